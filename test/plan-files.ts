@@ -22,7 +22,11 @@ export function withFiles<T>(files: Files, work: (folder: string) => T): T {
 }
 
 /** The result of `plan` from config directory `before` to `after`. `after.yaml`, if present, is the latter's fleet file. */
-export function planFiles(files: Files, strategy: PlanRequest["strategy"] = "auto"): PlanResult {
+export function planFiles(
+  files: Files,
+  strategy: PlanRequest["strategy"] = "auto",
+  guarded = false,
+): PlanResult {
   return withFiles(files, (folder) => {
     const tree = (name: string) =>
       ({
@@ -32,7 +36,7 @@ export function planFiles(files: Files, strategy: PlanRequest["strategy"] = "aut
         nix: "never",
       }) as const;
     const names = { from: "before", to: "after" };
-    const choices = { strategy, version: "0", overridesChecks: false } as const;
+    const choices = { strategy, guarded, version: "0", overridesChecks: false } as const;
     return orThrow(plan({ from: tree("before"), to: tree("after"), names, ...choices }));
   });
 }

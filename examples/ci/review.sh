@@ -1,7 +1,9 @@
 #!/bin/sh
-# review.sh BASE: checks the working tree against the commit BASE, and writes review.md for the reviewers.
+# review.sh BASE [OPTION...]: checks the working tree against the commit BASE, and writes review.md for the reviewers.
+# The options go to `pointsman plan`.
 set -u
 base=$1
+shift
 
 # Joins wrapped lines. Those at the margin become paragraphs, and the labelled lines below them a list.
 as_markdown() {
@@ -115,7 +117,7 @@ fi
 
 # `plan` lists the files that differ and were not read, so the results are not there while it runs.
 rm -f plan.json plan.txt review.html review.md
-said=$(pointsman plan --from "git:$base" --to . --fleet "$fleet" ${own:---to-fleet pointsman.yaml} --strict -o plan.json 2>&1)
+said=$(pointsman plan --from "git:$base" --to . --fleet "$fleet" ${own:---to-fleet pointsman.yaml} --strict "$@" -o plan.json 2>&1)
 code=$?
 # The temporary fleet file is gone before anyone could use it.
 printf '%s\n' "$said" |

@@ -19,20 +19,26 @@ it("A review starts with the duplicates that `init` has skipped", () => {
 }, 120_000);
 
 /** The output for an edit of one host, in a repository without a fleet file. */
-function reviewEdit(edit: string): string {
+function reviewEdit(edit: string, options = ""): string {
   const { path, remove } = makeScratch();
   onTestFinished(remove);
   const text = (last: number) =>
     `auto e0\niface e0 inet static\n address 10.0.0.${last}/24\n gateway 10.0.0.1\n`;
   writeFiles(path, { "a/interfaces": text(2), "b/interfaces": text(3) });
   const script = `git init -q; git add -A; git -c user.name=test -c user.email=test@example.invalid commit -qm base
-    sed -i '${edit}' a/interfaces; "$0" HEAD || true`;
+    sed -i '${edit}' a/interfaces; "$0" HEAD ${options} || echo "exit $?"`;
   const env = { ...process.env, PATH: `${join(ROOT, "bin")}:${process.env["PATH"]}` };
   return String(execFileSync("sh", ["-ec", script, join(ROOT, "examples/ci/review.sh")], { cwd: path, env }));
 }
 
 it("A review lists the gateway that it planned with, not a mistyped one", () => {
   expect(reviewEdit("s/0.1$/0.254/")).toMatch(/^Guessed hosts: a, b, gateway-10-0-0-1\n/);
+}, 120_000);
+
+it("A review passes a DNS edit only with the option that it names", () => {
+  const edit = "$a dns-nameservers 10.0.0.1";
+  expect(reviewEdit(edit)).toMatch(/--allow-guarded.*^exit 3$/ms);
+  expect(reviewEdit(edit, "--allow-guarded")).not.toMatch(/^(?:exit|Refused)/m);
 }, 120_000);
 
 it("A review's next step needs no temporary file", () => {

@@ -47,6 +47,7 @@ interface PlanOptions extends ChangeOptions {
   readonly overrideCheck?: true;
   readonly guarded?: true;
   readonly strict?: true;
+  readonly allowGuarded?: true;
   readonly detailedExitcode?: true;
 }
 
@@ -97,6 +98,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
       "--strict",
       "also exit 3 for a guarded plan, a new warning, a hard-coded old address, or an unknown effect on the cluster",
     )
+    .option("--allow-guarded", "let a guarded plan pass --strict")
     .option("--detailed-exitcode", "exit 2 if the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
@@ -194,7 +196,7 @@ function waysOf({ outcome: whole, before, after }: PlanResult): Ways {
 
 /** Returns false if `--strict` refuses the plan. */
 function chooseExitCode(result: PlanResult, options: PlanOptions, context: CommandContext): boolean {
-  const doubts = options.strict === true ? findDoubts(result) : [];
+  const doubts = options.strict === true ? findDoubts(result, options.allowGuarded) : [];
   if (doubts.length > 0) {
     context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
     context.exitWith(EXIT.refused);

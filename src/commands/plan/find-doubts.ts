@@ -9,15 +9,17 @@ import type { PlanResult } from "./plan-request.js";
 const MAX_DOUBTS = 10;
 
 /** Why `--strict` refuses a plan, one sentence per reason. Empty if it passes or there is no plan. */
-export function findDoubts(result: PlanResult): readonly string[] {
-  const { file, before, after } = result;
+export function findDoubts(result: PlanResult, allowsGuarded = false): readonly string[] {
+  const { file, before, target: after = result.after } = result;
   if (file === null) return [];
   const doubts = [
     ...(isClusterEvaluated(file) ? [] : ["the effect on the cluster is unknown."]),
-    ...(file.result === "guarded" ? ["the plan has steps that are not proved."] : []),
+    ...(file.result === "guarded" && !allowsGuarded
+      ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
+      : []),
     ...nameWarnings(file),
     ...findRuleFaults(before, after),
-    ...nameStalePins(result, file),
+    ...nameStalePins({ ...result, after }, file),
   ];
   const more = doubts.length - MAX_DOUBTS;
   return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more reasons.`] : doubts;

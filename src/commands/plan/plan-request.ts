@@ -52,6 +52,8 @@ export interface PlanResult {
   readonly before: Network;
   /** For a guarded plan, the network after its proved phases. */
   readonly after: Network;
+  /** For a guarded plan, the network after all of its steps. */
+  readonly target?: Network;
   /** null unless there is a plan. */
   readonly file: PlanFile | null;
   /** The counterexample, as a state that a script can build; null if there is none. */

@@ -1,3 +1,4 @@
+import { findPinCaveats } from "#edit/pins/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
@@ -18,7 +19,13 @@ import {
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { alignIpv6, cableSpareNics, findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import { type ChangeEnds, openWholeNetwork, withBalancers, withQuorums } from "#workspace/index.js";
+import {
+  type ChangeEnds,
+  openScans,
+  openWholeNetwork,
+  withBalancers,
+  withQuorums,
+} from "#workspace/index.js";
 import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
@@ -188,26 +195,27 @@ function planGuarded(
   const { steps } = work;
   const proved = settleQuorums(reviewChange(part, true), steps, after);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
+  const outcome = { kind: "guarded", proved: proved.outcome } as const;
+  const [files, naming] = [findChangedFiles(before, after), namingOf(request, before)];
+  const placed = { before: naming.place(before), after: naming.place(after), outcome, files };
+  const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
   const caveats = [
     ...explainMissingProof(whole),
     ...work.caveats,
-    ...withoutMovedPins(proved.caveats, steps).filter((caveat) => !isSettledByDnsSteps(caveat, steps)),
+    ...withoutMovedPins([...proved.caveats, ...pins], steps).filter(
+      (caveat) => !isSettledByDnsSteps(caveat, steps),
+    ),
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
     ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
   ];
   const result = { ...proved, caveats, checked, unmodelledLines: whole.lines.unmodelled };
-  const written = {
-    files: findChangedFiles(before, after),
-    naming: namingOf(request, before),
-    guarded: steps,
-    guardedGaps: work.gaps,
-    target: after,
-  };
+  const written = { files, naming, guarded: steps, guardedGaps: work.gaps, target: after };
   return {
     ...result,
-    outcome: { kind: "guarded", proved: proved.outcome },
+    outcome,
+    target: after,
     file: fileOf(request, result, written),
   };
 }

@@ -9,6 +9,7 @@ import type { Network } from "#simulate/boot/index.js";
 import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
+import { scanModules } from "./scan-modules.js";
 
 /** The scans that were run. */
 export interface Scans {
@@ -35,7 +36,7 @@ export function findPinCaveats(
   openScans: (network: Network) => Scans,
 ): readonly Caveat[] {
   const { before, after, outcome, files } = change;
-  if (outcome.kind !== "proved") return [];
+  if (outcome.kind !== "proved" && outcome.kind !== "guarded") return [];
   const losses = findLosses(before, after);
   if (losses.moves.size === 0) return [];
   const scans = openScans(before);
@@ -46,7 +47,7 @@ export function findPinCaveats(
     })),
     ...(scans.tree === null ? [] : [{ host: null, ...scans.tree }]),
   ];
-  const named = [...searched, { host: null, found: findDnsServers(after) }];
+  const named = [...searched, { host: null, found: [...findDnsServers(after), ...scanModules(after)] }];
   const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const places = (pins.get(kind) ?? [])
@@ -58,7 +59,9 @@ export function findPinCaveats(
   });
   const unread = searched.flatMap(({ host, unread }) => unread.map((place) => ({ ...place, host })));
   const notes = [
-    ...(ofKinds.some((caveat) => caveat.pins?.when === "both-held") ? [tellWhen(outcome, losses)] : []),
+    ...(outcome.kind === "proved" && ofKinds.some((caveat) => caveat.pins?.when === "both-held")
+      ? [tellWhen(outcome, losses)]
+      : []),
     ...dnsServersLeftBehind(named, losses),
     ...(unread.length === 0 ? [] : [say.unread(unread)]),
     ...nameUnlooked(before, scans),

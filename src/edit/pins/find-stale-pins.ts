@@ -1,8 +1,10 @@
+import type { ScannedPlace } from "#formats/pins/index.js";
 import { hostId } from "#model/index.js";
 import { canonicalIps } from "#model/ip/index.js";
 import type { Pin } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findPinCaveats, type PinnedChange, placePin, type Scans } from "./find-pin-caveats.js";
+import { scanModules } from "./scan-modules.js";
 
 /**
  * The hard-coded addresses that the target does not fix. A plan's caveats list those in the current config directory, since the
@@ -18,20 +20,31 @@ export function findStalePins(change: PinnedChange, openScans: (network: Network
     scans = { hosts, tree: hosts.size > 0 ? null : openScans(after).tree };
     return scans;
   });
+  const lists = caveats.some(({ pins }) => pins?.when === "before") ? scanModules(after) : [];
   return caveats
     .flatMap(
-      ({ pins }) => pins?.places.filter((pin) => pins.when !== "before" || !admitsNew(pin, scans)) ?? [],
+      ({ pins }) =>
+        pins?.places.filter((pin) => pins.when !== "before" || !admitsNew(pin, scans, lists)) ?? [],
     )
     .filter(({ key = "" }) => !key.includes("tls-san"))
     .map((pin) => placePin(pin, after));
 }
 
-function admitsNew({ hosts, place, names }: Pin, scans: Scans): boolean {
+function admitsNew(
+  { hosts, place, names, key }: Pin,
+  scans: Scans,
+  modules: readonly ScannedPlace[],
+): boolean {
+  // A module holds the settings of many programs.
+  const found = modules.map((module) => ({
+    ...module,
+    lines: module.lines.filter((line) => line.key === key),
+  }));
   const searched =
     hosts.length === 0
-      ? [scans.tree, ...scans.hosts.values()]
+      ? [scans.tree, { found }, ...scans.hosts.values()]
       : hosts.map((host) => scans.hosts.get(hostId(host)));
-  const there = searched.flatMap((scan) => scan?.found.filter((found) => found.place === place) ?? []);
+  const there = searched.flatMap((scan) => scan?.found.filter((each) => each.place === place) ?? []);
   return there.every(({ lines }) =>
     names.every((name) =>
       lines.some(({ addresses }) => addresses.map(canonicalIps).includes(name.new ?? "")),

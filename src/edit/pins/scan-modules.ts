@@ -1,0 +1,97 @@
+import { listNixosStatements } from "#formats/nixos/index.js";
+import { type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
+import type { FileStatement } from "#formats/reading/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import { attempt, type ConfigurationTree, cached, groupBy, ok, type Source } from "#model/index.js";
+import { namesServers } from "#plan/review/index.js";
+import { type Network, recordingTree } from "#simulate/boot/index.js";
+
+/** The proof and the caveats for firewall rules cover these. */
+const MODELLED =
+  /^(?:networking\.(?:interfaces|defaultGateway6?|localCommands|firewall|nftables)|systemd\.network\.networks\..+\.(?:address|addresses|gateway|routes|routingPolicyRules|Address|Gateway))\b/;
+
+/** The first match counts. Any other option is of the kind `other`. */
+const KIND_OF_OPTION: readonly (readonly [RegExp, PinKind])[] = [
+  [/^networking\.(?:hosts|extraHosts)\b/, "hosts"],
+  [/^services\.(?:kea\b|dnsmasq\.settings\.dhcp-)|\.dhcpServer/, "dhcp"],
+  [/^services\.nfs\.server\.exports\b/, "nfs-export"],
+  [/^services\.postgresql\.authentication\b|\.(?:access-control|cacheNetworks|ignoreIP)\b/, "access"],
+  [/^services\.(?:dnsmasq|unbound|bind|nsd|knot|coredns|blocky|adguardhome)\b/, "dns"],
+  [/^(?:services\.resolved|networking\.resolvconf)\b/, "resolver"],
+  [/^(?:fileSystems|systemd\.mounts|services\.autofs)\b/, "storage"],
+  [/^services\.(?:frr|bird2?)\b/, "bgp-peer"],
+  [/^services\.keepalived\b/, "keepalived"],
+  [/^services\.ceph\b/, "ceph"],
+  [/^services\.corosync\b/, "corosync"],
+  [/^(?:networking\.timeServers|services\.(?:chrony|ntp|timesyncd)\.servers)\b/, "time"],
+  [/\.knownHosts\b/, "known-hosts"],
+  [/\.listenAddress(?:es)?\b/, "socket"],
+];
+
+const SYNTAX = { comment: "(^|[ ;])#", keys: "", through: "" };
+
+/**
+ * Finds the addresses in the options of the NixOS hosts. It takes the merged values, so it sees computed addresses and no unused module.
+ * An unreadable module has already been reported by its reader.
+ */
+export function scanModules({ fleet, tree: masked }: Network): readonly ScannedPlace[] {
+  if (fleet === null || masked === null) return [];
+  // Only addresses are kept, and one may be next to a secret.
+  const tree = originalTree(masked);
+  const locate = buildLocator(tree);
+  const found = fleet.hosts
+    .flatMap(({ configuration }) => configuration.filter(({ dialect }) => dialect === "nixos"))
+    .flatMap(({ host, path }) => {
+      const recording = recordingTree(tree);
+      const read = attempt(() => ok(listNixosStatements({ ...recording, host }, path)));
+      return (read.ok ? read.value : []).flatMap(scanOption).map(({ source, address, ...option }) => {
+        const { file, line } = locate(source, address, recording.opened);
+        return { place: file, named: { ...option, line, addresses: [address] } };
+      });
+    });
+  return [...groupBy(found, ({ place }) => place)].map(([place, all]) => ({
+    place,
+    lines: all.map(({ named }) => named),
+  }));
+}
+
+interface OptionAddress {
+  readonly kind: PinKind;
+  readonly key: string;
+  readonly address: string;
+  readonly source: Source;
+}
+
+function scanOption(statement: FileStatement): readonly OptionAddress[] {
+  const { key: option, value, source, effect } = statement;
+  if (effect === "none" || MODELLED.test(option) || namesServers(statement)) return [];
+  const kind = KIND_OF_OPTION.find(([pattern]) => pattern.test(option))?.[1] ?? "other";
+  // Deeper names are the user's, and may be secret. They may also be addresses, as in `networking.hosts`.
+  const key = /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ?? "";
+  return scanText(`${option}\n${value}`, SYNTAX)
+    .flatMap(({ addresses }) => addresses)
+    .map((address) => ({ kind, key, address, source }));
+}
+
+/**
+ * The source of a text is where its first definition begins, but the address may be further down, or in another module. An address that
+ * is computed keeps the source.
+ */
+function buildLocator(
+  tree: ConfigurationTree,
+): (source: Source, address: string, modules: Iterable<string>) => Source {
+  const known = new Map<string, ReadonlyMap<string, readonly Source[]>>();
+  const index = (file: string) =>
+    groupBy(
+      scanText(tree.read(file) ?? "", SYNTAX).flatMap(({ line, addresses }) =>
+        addresses.map((address) => ({ file, line, column: 1, address })),
+      ),
+      ({ address }) => address,
+    );
+  return (source, address, modules) => {
+    const uses = (file: string) => cached(known, file, () => index(file)).get(address) ?? [];
+    return (
+      uses(source.file).find(({ line }) => line >= source.line) ?? [...modules].flatMap(uses)[0] ?? source
+    );
+  };
+}
