@@ -71,7 +71,7 @@ describe("Unknown flows to another site", () => {
 const UPLINK = "{ to: default, via: 10.0.0.1 }";
 
 /** Files that change the gateway of `a` to the Linux router `g`, or away from it if it has a route into a `tunnel`. */
-function withRouter({ far = "203.0.113", routes = UPLINK, rule = "", tunnel = "" }) {
+function withRouter({ far = "203.0.113", routes = UPLINK, rule = "", tunnel = "", mtu = 1500 }) {
   const tunnels = `, tunnels: { t0: { mode: gre, local: 10.0.0.2, remote: 10.0.0.1, routes: [{ to: ${tunnel}, via: 10.99.0.1, on-link: true }] } }`;
   return {
     "pointsman.yaml": `version: 1
@@ -88,7 +88,7 @@ segments:
 `,
     "a.yaml": netplan("10.0.0").replace("10.0.0.1", tunnel ? "10.0.0.2" : "10.0.0.1"),
     "far.yaml": netplan(far),
-    "g/etc/netplan/1.yaml": `network: { version: 2, ethernets: { eth0: { addresses: [10.0.0.2/24], routes: [${routes}] } }${tunnel && tunnels} }\n`,
+    "g/etc/netplan/1.yaml": `network: { version: 2, ethernets: { eth0: { mtu: ${mtu}, addresses: [10.0.0.2/24], routes: [${routes}] } }${tunnel && tunnels} }\n`,
     "g/etc/sysctl.conf": "net.ipv4.ip_forward=1\n",
     "rules.v4": `*filter\n:FORWARD ACCEPT [0:0]\n-A FORWARD ${rule} -j DROP\nCOMMIT\n`,
     "change.yaml": `version: 1\nchanges: [{ hosts: a, gateway: 10.0.0.${tunnel ? 1 : 2} }]\n`,
@@ -104,6 +104,7 @@ describe("A new path to another site", () => {
     ["its firewall drops the requests", { rule: "-d 203.0.113.5" }],
     ["its firewall sees only one direction", { far: "10.9.0", rule: "-m conntrack --ctstate INVALID" }],
     ["it ends in a blackhole route", { routes: `${UPLINK}, { to: 203.0.113.0/24, type: blackhole }` }],
+    ["its router has a smaller MTU", { mtu: 1400 }],
     ["its router has no route", { routes: "" }],
     ["it bypasses the tunnel to a public address", { tunnel: "203.0.113.5/32" }],
     ["it bypasses the tunnel for all outside traffic", { routes: "", tunnel: "default" }],

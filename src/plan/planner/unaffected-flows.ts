@@ -78,6 +78,7 @@ function getsAsFar(now: World, then: World, flow: Flow, isPublic: boolean): bool
   const [old, next] = [follow(now, flow), follow(then, flow)];
   // No reply is simulated, so nothing shows what a firewall does that joins the path or leaves it.
   if (!isSameList(old.firewalls, next.firewalls) || (next.isFiltered && !old.isFiltered)) return false;
+  if (next.mtu < old.mtu) return false;
   // Any default route leads to the internet, but only the old exit is known to lead to a private network.
   if (isPublic && old.takesDefault && next.takesDefault) return true;
   return isSameList(old.exits, next.exits) && (old.mayBeLost || !next.mayBeLost);
@@ -88,8 +89,20 @@ function follow(world: World, flow: Flow) {
   const stateOf = (id: HostId) => world.hosts[world.indexOf.get(id) ?? -1]?.stages[0];
   const { paths, verdicts } = evaluateFlow(world, key, false);
   const exits = evaluateExits(world, key);
+  const hops = [...new Set([flow.from, ...paths.flat()])].flatMap((id) => stateOf(id) ?? []);
+  const mtuTo = (state: (typeof hops)[number], to: Ip): number => {
+    const found = lookupOwnRoute(state, to);
+    const link = found.kind === "found" ? found.route.link : null;
+    return state.host.links.find(({ name }) => name === link)?.mtu ?? Number.POSITIVE_INFINITY;
+  };
+  const sources = hops[0]?.host.addresses.flatMap(({ ip, scope }) => (scope === "global" ? ip : [])) ?? [];
   return {
     exits,
+    mtu: Math.min(
+      ...hops.flatMap((state, index) =>
+        [flow.to, ...(index === 0 ? [] : sources)].map((to) => mtuTo(state, to)),
+      ),
+    ),
     mayBeLost: verdicts.includes("lost"),
     isFiltered: isFilteredOut(world, key),
     firewalls: [...new Set(paths.flat())].filter((id) => {
