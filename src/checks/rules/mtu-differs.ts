@@ -20,10 +20,42 @@ function check(input: CheckInput): readonly Found[] {
   const stated = new Set(
     input.fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? [id] : [])),
   );
-  const differing = topologyOf(input.snapshot)
-    .domains.flatMap((members) => findOddMtus(members, "smaller"))
-    .flatMap(({ odd, usual }) => odd.map((one) => describeOdd(input, one, usual, stated.has(one.host.id))));
+  const differing = topologyOf(input.snapshot).domains.flatMap(
+    (members) =>
+      noteDevices(input, members) ??
+      findOddMtus(members, "smaller").flatMap(({ odd, usual }) =>
+        odd.map((one) => describeOdd(input, one, usual, stated.has(one.host.id))),
+      ),
+  );
   return [...differing, ...checkSegments(input)];
+}
+
+/** The fleet file cannot state a device's MTU. Returns null if the hosts disagree too, or a change sets their MTU. */
+function noteDevices(
+  { fleet, today }: CheckInput,
+  members: readonly DomainMember[],
+): readonly Found[] | null {
+  if (members.every(({ link }) => link.mtu === members[0]?.link.mtu)) return [];
+  const devices = new Set(
+    fleet?.hosts.flatMap(({ id, device }) => (device && !device.isStatedByChange ? [id] : [])),
+  );
+  const [mtu, ...others] = new Set(
+    members.flatMap(({ host, link }) => (devices.has(host.id) ? [] : link.mtu)),
+  );
+  const isKept = ({ host, link }: DomainMember): boolean =>
+    today?.hosts.get(host.id)?.links.find(({ name }) => name === link.name)?.mtu === link.mtu;
+  if (mtu === undefined || others.length > 0 || (today !== undefined && !members.every(isKept))) return null;
+  return members
+    .filter(({ link }) => link.mtu !== mtu)
+    .map(({ host, link }) => ({
+      severity: "note",
+      subject: `unknown ${link.name}`,
+      message: `The MTU of \`${link.name}\` on the device \`${host.id}\` is not known. The hosts on its segment use ${mtu}.`,
+      host: host.id,
+      source: link.source,
+      evidence: [`the simulation assumes MTU ${link.mtu}`],
+      wayOut: `Check that the device uses MTU ${mtu} too.`,
+    }));
 }
 
 function describeOdd(
