@@ -197,3 +197,18 @@ it("With nix, a plain module's argument does not keep its default beside `_modul
   expect(said).toContain("both a default and a value");
   expect(said).not.toContain("10.0.0.4");
 });
+
+it.each([
+  ["host", "other", 2],
+  ["box", "c", 2],
+  ["box", "other", 0],
+])("A flake's only system `%s` with the host name `%s` gives `c` %i addresses", (system, name, count) => {
+  const flake = readFileSync(join(folder, "first/site/flake.nix"), "utf8");
+  const tree = treeWith({
+    "flake.nix": flake.replace("Configurations.a", `Configurations.${system}`).replace(/colmena = .*/, ""),
+    "host.nix": HOST.replace("{", `{ networking.hostName = "${name}";`),
+  });
+  expect(read(tree, "c").steps.filter(({ operation }) => operation.kind === "address-add")).toHaveLength(
+    count,
+  );
+});

@@ -32,8 +32,8 @@ export function findGap({ root, draft }: RuleReading, read: () => void): Source 
   return gaps.length === 0 ? null : (gaps[0]?.source ?? root.source);
 }
 
-/** A placeholder for a value that the files do not provide: no rule option accepts it. */
-const HOLE = "$UNKNOWN";
+/** A placeholder for a value that the files do not provide: no rule option accepts it. Messages quote it with its rule. */
+const HOLE = "$...";
 
 /** A value as a word of a rule. */
 export function wordOf(fact: NixFact | null): string {
@@ -55,7 +55,7 @@ export function scriptOf(reading: RuleReading, fact: NixFact): RuleScript {
   const cuts = [0, ...whole.holes.map(({ at }) => at)];
   const text = cuts.map((at, index) => whole.text.slice(at, cuts[index + 1])).join(HOLE);
   // The path of a program does not affect the rules.
-  if (/\$UNKNOWN(?!\/s?bin\/)/.test(text)) findGap(reading, () => readText(fact));
+  if (/\$\.{3}(?!\/s?bin\/)/.test(text)) findGap(reading, () => readText(fact));
   const lines = text.split("\n");
   const written = lines.length > MAX_PLACED_LINES ? [] : listLines(reading.texts, fact.source);
   const sourceOf = (index: number): Source => findLine(written, lines[index]?.trim() ?? "") ?? fact.source;

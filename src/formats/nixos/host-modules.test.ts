@@ -126,7 +126,7 @@ it.each([
   [flake("{ }"), "Expected the system `a` in this flake, found none."],
   [
     flake("utils.lib.mkFlake { }"),
-    "Expected the system `a` in this flake, found a value that cannot be evaluated: the input `utils` cannot be read without nix.",
+    "Only nix can evaluate the host's system in this flake: the input `utils` cannot be read without nix.",
   ],
   [`{ defaults = { }; b = ${B}; }`, "Expected the system `a` in this hive, found `b`."],
   [

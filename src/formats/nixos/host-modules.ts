@@ -10,7 +10,7 @@ import {
   systemOf,
 } from "./flake-inputs.js";
 import { outsideArgument } from "./foreign-modules.js";
-import { findHostFolders } from "./host-folders.js";
+import { findHostFolders, GENERIC_SYSTEMS } from "./host-folders.js";
 import { markOf } from "./lib-modules.js";
 import { say } from "./messages.js";
 import { entryFile, type OpenSession, openSession } from "./open-session.js";
@@ -76,13 +76,18 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
       special: entriesOf(valueAt(system, "specialArgs")),
       system: { nixpkgs: kind === "flake" ? [nixpkgsOf(value)] : [] },
     };
+  if (system?.kind === "unknown") {
+    open.session.issues.push(say.needsNix(startOf(file), kind, system.reason));
+    return { root: ownModule(file, tree), special: new Map() };
+  }
   open.session.issues.push(say.noHost(startOf(file), kind, host, foundInstead(system, systems)));
-  // A framework may add any module, so the issue stays. The host's own module still shows its addresses.
-  const own =
-    system?.kind === "unknown" ? findHostFolders(tree.list(folderOf(file))).get(host ?? "") : undefined;
-  const module =
-    own === undefined ? entryOf(NO_ATTRIBUTES) : entryOf({ kind: "path", text: own }, startOf(own));
-  return { root: module, special: new Map() };
+  return { root: entryOf(NO_ATTRIBUTES), special: new Map() };
+}
+
+/** A framework may add any module, but the host's own still shows its addresses. */
+function ownModule(file: string, tree: ConfigurationTree): Entry {
+  const own = findHostFolders(tree.list(folderOf(file))).get(tree.host?.id ?? "");
+  return own === undefined ? entryOf(NO_ATTRIBUTES) : entryOf({ kind: "path", text: own }, startOf(own));
 }
 
 /** The sets of systems in a flake or hive, and a flake's outputs; null for any other file. */
@@ -152,7 +157,10 @@ function systemsOf(
   });
   const own = named.filter(([name]) => !isFlake || name !== "default");
   // A flake's other modules are no systems to choose from.
-  return isFlake && choose(attributes(own), host) === null ? configurations : attributes(own);
+  const isOfHost = own.some(
+    ([name]) => name === host || (own.length === 1 && (host === null || name === "nixos")),
+  );
+  return isFlake && !isOfHost ? configurations : attributes(own);
 }
 
 /** Each node has `defaults` before its own modules, and the arguments `name` and `nodes`. */
@@ -182,16 +190,24 @@ function nodesOf(hive: Value, reading: FlakeReading): Value {
   return attributes(nodes, hive.rest);
 }
 
-/** The system named after the host. A sole system is used if it is not named after any host, or if no host is given. */
+/** The system named after the host. A sole system is used if its name is generic, if it has that host name, or if no host is given. */
 function choose(systems: Value, host: string | null): Value | null {
   const names = namesOf(systems);
   const [only = ""] = names;
-  const isOnly = names.length === 1 && (host === null || only === "default" || only === "nixos");
+  const isOnly =
+    names.length === 1 &&
+    (host === null ||
+      GENERIC_SYSTEMS.includes(only) ||
+      (only !== host && hasHostName(valueAt(systems, only), host)));
   return attributeOf(systems, isOnly ? only : (host ?? ""));
 }
 
+function hasHostName(system: Value, host: string): boolean {
+  const name = valueAt(system, "config", "networking", "hostName");
+  return name.kind === "string" && name.holes.length === 0 && name.text === host;
+}
+
 function foundInstead(system: Value | null, systems: Value): string {
-  if (system?.kind === "unknown") return `a value that cannot be evaluated: ${system.reason}`;
   if (system !== null) return "a value that does not come from `nixosSystem`";
   const names = namesOf(systems)
     .toSorted()

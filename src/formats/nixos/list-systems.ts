@@ -13,21 +13,24 @@ export interface SystemOutline {
   readonly target: { readonly user: string; readonly host: string; readonly port: string };
   /** An installer, a netboot image or WSL, and so no machine on a network. */
   readonly isImage: boolean;
+  /** It has a root file system and a boot loader, which a part of a system rarely has. */
+  readonly isBootable: boolean;
   /** The containers that are on one of its bridges or NICs. */
   readonly containers: readonly string[];
   /** The files that it imports, and its own. */
   readonly files: readonly string[];
 }
 
-/** The names of the systems in a flake or hive; null for another file. `isOpen`: it may have more, which only nix can list. */
+/** The names of the systems in a flake or hive; null for another file. `isOpen`: it may have more, which only nix can list. `hasUnread`: only nix can evaluate one. */
 export function listSystems(
   tree: ConfigurationTree,
   file: string,
-): { readonly names: readonly string[]; readonly isOpen: boolean } | null {
+): { readonly names: readonly string[]; readonly isOpen: boolean; readonly hasUnread: boolean } | null {
   const found = systemsIn(file, { open: openSession(tree), tree });
   if (found === null) return null;
   return {
     names: [...new Set(found.sets.flatMap(namesOf))],
+    hasUnread: found.sets.some((set) => namesOf(set).some((name) => valueAt(set, name).kind === "unknown")),
     isOpen: found.sets.some((set) => set.kind !== "attributes" || set.rest !== null),
   };
 }
@@ -59,6 +62,7 @@ export function outlineSystem(files: ConfigurationTree, file: string, name: stri
           ...imported.flatMap(([path, text]) => (shared.has(path) ? [] : text)),
           ...open.session.issues.flatMap(({ unread }) => unread ?? []),
         ].some((text) => INSTALLER.test(text))),
+    isBootable: entryAt(config, "fileSystems", "/") !== null && entryAt(config, "boot", "loader") !== null,
     containers: namesOf(valueAt(config, "containers")).filter((one) =>
       ["hostBridge", "macvlans", "interfaces"].some((key) => textAt(config, "containers", one, key) !== ""),
     ),

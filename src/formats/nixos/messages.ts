@@ -144,6 +144,11 @@ export const say = {
     message: `Expected ${host === null ? "one system" : `the system \`${host}\``} in this ${what}, found ${found}.`,
     hint: `Name the host after its system in the fleet file, or list its modules there. If the name is right: ${WITH_NIX}`,
   })),
+  /** A system that a framework builds. */
+  needsNix: unmodelled("host-not-found", (what: string, reason: string) => ({
+    message: `Only nix can evaluate the host's system in this ${what}: ${reason}.`,
+    hint: "Install `nix`, run `nix flake archive` in a flake, and omit `--no-nix`. Or read the live state with `pointsman collect`.",
+  })),
   /** A system that `nix-instantiate` failed to evaluate; an error if NixOS rejects a network option. */
   systemFailed: (
     { file, host }: { readonly file: string; readonly host: string },

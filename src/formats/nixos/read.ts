@@ -12,7 +12,7 @@ import { entryFile, type OpenSession, openSession } from "./open-session.js";
 import { type AllModules, buildOptionScope, type OptionScope } from "./option-scope.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
 import { namesOf, valueAt } from "./set-parts.js";
-import { isDeclaredHarmless, ofItsFile, settleProxmoxGuest } from "./unread-modules.js";
+import { isDeclaredHarmless, ofItsFile, settleProxmoxGuest, withoutFutileIssues } from "./unread-modules.js";
 import { attributesOf, entryOf, list, type Value } from "./value.js";
 
 /** Option sets whose unknown definitions are reported, because the reader inspects them. */
@@ -131,7 +131,7 @@ export function convertMerged(
   const firewall = firewallOf(root, open);
   const configuration = convertConfiguration(root, { firewall, host: tree.host, whole: wholeOf(root, tree) });
   if (open.session.budget.isSpent) issues.push(say.budget(source));
-  const left = issues.filter((issue) => !isDeclaredHarmless(issue, tree.host));
+  const left = withoutFutileIssues(issues).filter((issue) => !isDeclaredHarmless(issue, tree.host));
   return { ...configuration, issues: left.flatMap((issue) => settleProxmoxGuest(issue, root)) };
 }
 

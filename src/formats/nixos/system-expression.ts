@@ -1,3 +1,4 @@
+import { GENERIC_SYSTEMS } from "./host-folders.js";
 import { SYSTEM_OPTIONS } from "./system-options.js";
 
 /**
@@ -64,9 +65,11 @@ let
     else if outputs ? colmenaHive then outputs.colmenaHive.nodes
     else if outputs ? colmena then nodesOf outputs.colmena
     else configurations;
+  isMeant = name:
+    elem name [ "${GENERIC_SYSTEMS.join('" "')}" ] || (getAttr name systems).config.networking.hostName or null == host;
   system =
     if hasAttr host systems then getAttr host systems
-    else if elem (attrNames systems) [ [ "default" ] [ "nixos" ] ] then head (builtins.attrValues systems)
+    else if length (attrNames systems) == 1 && isMeant (head (attrNames systems)) then head (builtins.attrValues systems)
     else throw ("there is no system \`" + host + "\`");
   inherit (system) config options;
 ${SYSTEM_OPTIONS}`;

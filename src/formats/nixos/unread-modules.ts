@@ -37,6 +37,15 @@ export function settleProxmoxGuest(issue: Issue, root: NixFact): readonly Issue[
   ];
 }
 
+/** A host whose system was not found stays unknown whatever is declared, listed or renamed, so the issues that ask for that are dropped. */
+export function withoutFutileIssues(issues: readonly Issue[]): readonly Issue[] {
+  if (!issues.some(({ code }) => code === "nixos/host-not-found")) return issues;
+  return issues.filter(
+    ({ code, unread }) =>
+      unread === undefined && code !== "nixos/not-a-module" && code !== "nixos/unknown-option",
+  );
+}
+
 /** For a path like `"${input}/module.nix"`, the module there. Any other value stays. */
 export function moduleAt(value: Value): Value {
   if (value.kind !== "string") return value;

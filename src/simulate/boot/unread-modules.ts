@@ -12,8 +12,9 @@ import { say } from "./messages.js";
 
 type Configurations = ReadonlyMap<HostId, HostConfiguration>;
 
-/** Modules for containers, images and hypervisors often set up DHCP or bridges. */
-const OFTEN_OF_NETWORK = /nixpkgs\/.*\/(?:virtualisation|installer|profiles)\/|srvos|microvm|proxmox|network/;
+/** Modules for containers, images, hypervisors and hardware detection often set up DHCP or bridges. */
+const OFTEN_OF_NETWORK =
+  /nixpkgs\/.*\/(?:virtualisation|installer|profiles)\/|srvos|microvm|proxmox|network|bridge|vlan|firewall|nftables|wireguard|vpn|facter/;
 
 /** Gives all unread inputs of a fleet the one line that declares them. Each that needs a closer look gets its own, as do modules of the repository. */
 export function withDeclarationHint(fleet: Fleet, configurations: Configurations): Configurations {
