@@ -503,6 +503,7 @@ it.each([
     nixpkgs.lib.nixosSystem { modules = [ { networking.hostName = "${name}"; } ]; }; }; }`;
   const { hosts } = await init({ "a/flake.nix": flake("a"), "b/flake.nix": flake("b") });
   expect(Object.keys(hosts)).toEqual(names);
+  expect((await run("check --no-nix --json")).stdout).not.toContain("Expected the system");
 });
 
 it("A machine is no image because the same file defines an installer", async () => {

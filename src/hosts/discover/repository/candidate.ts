@@ -70,10 +70,17 @@ export function skip(host: HostCandidate, reason: SkippedFile["reason"], other?:
 const EXAMPLE_FOLDER =
   /(?:^|\/)[._]?(?:examples?|samples?|fixtures?|testdata|molecule|archived?|attic|deprecated|retired|old|(?<!(?:hosts|machines|nodes)\/)tests?)\//i;
 const EXAMPLE_FILE = /(?:^|[/._-])(?:example|sample|bak|old|orig|dist|disabled)(?:[._-][^/]*)?$|~$/i;
+/** What editors, package managers and operators append to the name of a file or directory that they copy. */
+const COPY =
+  /[^/](?:\.(?:bak|bc?kp?|old|orig(?:inal)?|saved?|(?:rpm|pac)(?:save|new)|dpkg-\w+)| \(?copy\)?)[\d ._-]*(?:\/|(?:\.(?:ya?ml|nix))?$)/i;
 
 /** Whether its path marks a file as an example, a test or an old copy. */
 export function isExample(path: string): boolean {
-  return EXAMPLE_FOLDER.test(path) || EXAMPLE_FILE.test(path.replaceAll(/example\.(?:com|org|net)/g, ""));
+  return (
+    EXAMPLE_FOLDER.test(path) ||
+    COPY.test(path) ||
+    EXAMPLE_FILE.test(path.replaceAll(/example\.(?:com|org|net)/g, ""))
+  );
 }
 
 /** The directory of a path with its final slash; empty at the top. */

@@ -1,5 +1,6 @@
+import { findHostFolders } from "#formats/nixos/index.js";
 import { baseName } from "#formats/reading/index.js";
-import { bareOperation, cached, formatSource } from "#model/index.js";
+import { bareOperation, cached, formatSource, type Issue } from "#model/index.js";
 import { hostPrefix, type Ip } from "#model/ip/index.js";
 import { folderOf, type HostCandidate, type Repository, type SkippedFile, skip } from "./candidate.js";
 import { findFileHosts } from "./find-files.js";
@@ -19,6 +20,7 @@ export interface EarlierChoice {
 
 const MOST_HOSTS = 2000;
 const ASIDE = /(?:^|[/._-])(?:backups?|docs?|before|new)\b/i;
+const BACKUP = /(?:^|\/)[._]?(?:backups?|bak)[\d._-]*\//i;
 
 /** Finds the hosts of a repository, and takes one of each set of alternatives. A host in the fleet file stays, under its name there. */
 export function chooseHosts(
@@ -36,7 +38,9 @@ export function chooseHosts(
     );
   const hosts = new Map<string, ReadCandidate>();
   const owners = new Map<Ip, ReadCandidate[]>();
-  for (const host of read) {
+  const copies = new Set(read.filter((host) => host.listedAs === undefined && isBackup(host, read)));
+  skipped.push(...[...copies].map((host) => skip(host, "alternative", host.name)));
+  for (const host of read.filter((one) => !copies.has(one))) {
     const name = host.listedAs ?? freeName(host, hosts);
     const refusal = findRefusal(host, earlier, hosts, owners);
     if (refusal !== null && host.listedAs === undefined) skipped.push(refusal);
@@ -60,6 +64,13 @@ export function chooseHosts(
       ...candidates.slice(MOST_HOSTS).map((one) => skip(one, "too-many")),
     ],
   };
+}
+
+function isBackup(host: ReadCandidate, all: readonly ReadCandidate[]): boolean {
+  return (
+    BACKUP.test(host.path) &&
+    all.some(({ name, path, legs }) => name === host.name && legs.length > 0 && !BACKUP.test(path))
+  );
 }
 
 function skipContainers({ path, name, containers = [] }: HostCandidate): readonly SkippedFile[] {
@@ -155,10 +166,18 @@ function findRefusal(
     .flatMap((ip) => owners.get(ip) ?? [])
     .find((one) => !areNeighbours(host, one));
   if (owner !== undefined && isOld) return skip(host, "same-address", owner.name);
-  const error = host.configuration.issues.find(({ severity }) => severity === "error");
+  const error = host.configuration.issues.find(
+    (issue) => issue.severity === "error" || lacksOwnModule(host, issue),
+  );
   if (error === undefined) return host.legs.length > 0 ? null : skip(host, "no-address");
   const place = error.source === null ? host.path : formatSource(error.source);
   return isOld ? { ...skip(host, "unreadable"), error: `${place}: ${error.message}` } : null;
+}
+
+/** A flake often keeps the entry of a machine whose directory was deleted. */
+function lacksOwnModule(host: ReadCandidate, { unread, source }: Issue): boolean {
+  if (!host.isDeclared || unread === undefined || source?.file !== host.path) return false;
+  return ownAddresses(host).length === 0 && findHostFolders([unread, `${unread}/default.nix`]).has(host.name);
 }
 
 /** Two machines that are kept side by side and use one gateway. An address that both have is a fault for `check` to report. */

@@ -97,11 +97,7 @@ function describeParts(
         compact({ ...one, agents: one.agents.length > 0 ? one.agents : undefined }),
       ),
     ),
-    assumptions: [
-      say.assumption,
-      ...assumeUnused(skipped),
-      ...(hosts.some(({ os, isDeclared }) => os === "nixos" && !isDeclared) ? [say.wholeModules] : []),
-    ],
+    assumptions: [say.assumption, ...assumeUnused(skipped), ...assumeListed(hosts)],
   });
   const comments = [
     ...hosts.flatMap((host) => noteOfHost(host, hops)),
@@ -139,6 +135,14 @@ function assumeUnused(skipped: readonly SkippedFile[]): readonly string[] {
   return [
     ...(faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))]),
     ...(rules.length === 0 ? [] : [say.unreadRules(rules)]),
+  ];
+}
+
+function assumeListed(hosts: readonly ReadCandidate[]): readonly string[] {
+  const hasRules = hosts.some(({ entries }) => entries.some(({ dialect }) => dialect === "netfilter"));
+  return [
+    ...(hasRules ? [say.loadedRules] : []),
+    ...(hosts.some(({ os, isDeclared }) => os === "nixos" && !isDeclared) ? [say.wholeModules] : []),
   ];
 }
 

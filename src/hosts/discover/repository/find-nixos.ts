@@ -1,4 +1,10 @@
-import { findHostFolders, listSystems, outlineSystem, type SystemOutline } from "#formats/nixos/index.js";
+import {
+  findHostFolders,
+  GENERIC_SYSTEMS,
+  listSystems,
+  outlineSystem,
+  type SystemOutline,
+} from "#formats/nixos/index.js";
 import { baseName } from "#formats/reading/index.js";
 import { destinationLike } from "../destination.js";
 import {
@@ -62,8 +68,14 @@ function findDeclared(search: Search, path: string): readonly Sighting[] {
   if (/installer\/$/.test(folder)) return [{ path, reason: "image" }];
   if (isSample(path)) return listed.names.length === 0 ? [] : [{ path, reason: "example" }];
   const isOpen = listed.isOpen && listed.names.length === 0;
-  const below = isOpen ? paths.filter((one) => one.startsWith(folder) && !isSample(one)) : [];
-  const names = [...listed.names, ...findHostFolders(below).keys()];
+  const below =
+    isOpen || (listed.isOpen && listed.hasUnread)
+      ? paths.filter((one) => one.startsWith(folder) && !isSample(one))
+      : [];
+  const placed = [...findHostFolders(below)];
+  const names = isOpen
+    ? placed.flatMap(([name, top]) => (showsNixos(search, top) ? name : []))
+    : listed.names;
   if (names.length > 0) search.closed.push(folder);
   const hosts = names.map((system): Sighting => {
     if (search.names.size >= MOST_SYSTEMS) return { path, system, reason: "too-many" };
@@ -79,13 +91,24 @@ function findDeclared(search: Search, path: string): readonly Sighting[] {
     search.names.add(name);
     return candidateOf(outline, { name, path, isDeclared: true, notes: isOpen ? [say.framework(path)] : [] });
   });
-  return isOpen && names.length === 0 ? [{ path, reason: "not-evaluated" }] : hosts;
+  const unsure = placed.flatMap(([name, top]) =>
+    !names.includes(name) && (isOpen || used.has(top)) ? top : [],
+  );
+  if (isOpen && names.length === 0) unsure.push(path);
+  return [...hosts, ...unsure.map((one): Sighting => ({ path: one, reason: "not-evaluated" }))];
+}
+
+const OF_NIXOS = /^[^#\n]*\b(?:imports|networking|fileSystems|boot|systemd|stateVersion|nixos\w*) *[.=]/m;
+
+/** Frameworks also keep directories for Macs, appliances and machines with other distributions. */
+function showsNixos({ paths, matches }: Repository, top: string): boolean {
+  return paths.some((path) => path.startsWith(folderOf(top)) && matches(path, OF_NIXOS));
 }
 
 /** Whether a system's name does not identify a machine, as when each has a flake of its own. */
 function isGenericName({ names, hostNames }: Search, system: string, hostName: string | null): boolean {
   const isTaken = names.has(system) && hostName !== null && !hostNames.has(hostName);
-  return isTaken || /^(?:default|nixos|host|system|machine)$/.test(system);
+  return isTaken || GENERIC_SYSTEMS.includes(system);
 }
 
 /** A module that another one imports is only a part. One beside a flake's systems is not deployed. */
@@ -107,17 +130,27 @@ function findModules(search: Search): readonly Sighting[] {
   });
   const outlines = tops.slice(0, MOST_SYSTEMS).map((path) => ({ path, ...outlineSystem(tree, path, "") }));
   const parts = new Set(outlines.flatMap(({ path, files }) => files.filter((file) => file !== path)));
-  const found = outlines.flatMap((outline): readonly Sighting[] => {
+  const systems = outlines.filter(({ path }) => !parts.has(path)).filter((one, _, all) => isSystem(one, all));
+  const found = systems.flatMap((outline): readonly Sighting[] => {
     const { path, hostName } = outline;
-    if (parts.has(path) || (hostName === null && baseName(path) !== "configuration.nix")) return [];
     if (isSample(path)) return [{ path, reason: "example" }];
     if (closed.some((folder) => path.startsWith(folder))) return [{ path, reason: "unused" }];
     const stated = hostName === "nixos" ? null : hostName;
     const name = validName(stated ?? placed.get(path) ?? nameByPath(search, path, true).name);
-    const beside = findBeside(search, path, name).filter((one) => !parts.has(one) && !tops.includes(one));
+    const beside = findBeside(search, path, name).filter(
+      (one) => !parts.has(one) && !systems.some((top) => top.path === one),
+    );
     return [candidateOf(outline, { name, path, notes: [say.plainModule] }, beside)];
   });
   return [...found, ...tops.slice(MOST_SYSTEMS).map((path): Sighting => ({ path, reason: "too-many" }))];
+}
+
+type TopModule = SystemOutline & { readonly path: string };
+
+/** One without a host name must be alone in its directory, or it may be a part of the other. */
+function isSystem({ path, hostName, isBootable }: TopModule, all: readonly TopModule[]): boolean {
+  if (hostName !== null || baseName(path) === "configuration.nix") return true;
+  return isBootable && !all.some((one) => one.path !== path && one.path.startsWith(folderOf(path)));
 }
 
 /** If a host's directory has no top module, something else imports each of its files. */

@@ -36,13 +36,34 @@ export function addRuleFiles(
     // Beside a firewall that is known to be loaded, or a second file for one tool, a file may be a leftover.
     const own = grouped(near, (path) => toolOfSavedRules(path, tree.read(path) ?? ""))
       .filter((same) => same.length === 1)
-      .flat();
+      .flat()
+      .filter((path) => !isLeftOver(repository, path));
     if (own.length === 0 || near.some((path) => loaded.has(path))) return host;
     return { ...host, entries: [...own.map(entryOf), ...entries], notes: [...notes, say.rules(own)] };
   });
   const listed = new Set(hosts.flatMap(({ entries }) => entries.map(({ path }) => path)));
   const unread = files.filter((path) => !loaded.has(path) && !listed.has(path));
   return { hosts, unread: unread.map((path) => ({ path, reason: "firewall" })) };
+}
+
+const STARTS_PROGRAMS = /^(?:rc\.local|cron|network|NetworkManager\/|local\.d\/|init\.d\/|systemd\/system\/)/;
+const ENABLED = /^(?:systemd\/system\/[^/]+\.(?:wants|requires)\/|rc.\.d\/S|runlevels\/)/;
+
+/** Whether a whole copy of `/etc` shows its enabled services, and neither they nor a script load these rules. */
+function isLeftOver({ paths, matches }: Repository, path: string): boolean {
+  const etc = /^(?:.*\/)?etc\//.exec(path)?.[0];
+  if (etc === undefined) return false;
+  const files = paths.flatMap((one) => (one.startsWith(etc) ? one.slice(etc.length) : []));
+  const enabled = files.filter((one) => ENABLED.test(one));
+  const loader = baseName(path).startsWith("nftables")
+    ? /\bnft\b|nftables|firewall/
+    : /ip6?tables|netfilter|firewall/;
+  return (
+    files.includes("passwd") &&
+    enabled.length > 0 &&
+    !enabled.some((one) => loader.test(one)) &&
+    !files.some((one) => STARTS_PROGRAMS.test(one) && matches(etc + one, loader))
+  );
 }
 
 function hasRules(path: string, matches: Repository["matches"]): boolean {

@@ -11,7 +11,8 @@ export const say = {
   unnamed: (nics: readonly string[]): string =>
     `Guessed: the NIC name ${list(nics)}, which no file states. Correct it before you apply a plan.`,
   rules: (paths: readonly string[]): string =>
-    `Guessed: it loads the firewall rules in ${list(paths)} at boot.`,
+    `Guessed: it loads the firewall rules in ${list(paths)} at boot. Remove the entry of a leftover file.`,
+  loadedRules: "Hosts load their `netfilter` files at boot, as `pointsman init` guessed from the file names.",
   unreadRules: (paths: readonly string[]): string =>
     `These firewall rules are not in use, unless a listed file loads them: ${list(paths, 8)}.`,
   role: "Guessed: it forwards, because other hosts use it as their gateway.",
