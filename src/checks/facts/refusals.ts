@@ -146,8 +146,3 @@ function holdsRoute(host: Host, { operation }: BootStep): boolean {
 function placeKey({ source }: Pick<Issue, "source">): string {
   return source === null ? "" : formatSource(source);
 }
-
-/** Whether an issue only advises against an option that works. */
-export function isDiscouraged({ code }: Issue): boolean {
-  return code === "netplan/gateway4-deprecated" || code === "nixos/dhcp-everywhere";
-}

@@ -18,7 +18,6 @@ export { clusterPortClosed } from "./cluster-port-closed.js";
 export { configurationNotInForce } from "./configuration-not-in-force.js";
 export { conntrackNearLimit } from "./conntrack-near-limit.js";
 export { dhcpRangeOverStatic } from "./dhcp-range-over-static.js";
-export { discouragedOption } from "./discouraged-option.js";
 export { dnsServerDead } from "./dns-server-dead.js";
 export { dualStack } from "./dual-stack.js";
 export { duplicateAddress } from "./duplicate-address.js";

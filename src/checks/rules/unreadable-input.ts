@@ -1,6 +1,6 @@
 import type { Issue } from "#model/index.js";
 import { isOfNodeLink } from "../facts/cluster-view.js";
-import { hostOf, isDiscouraged } from "../facts/refusals.js";
+import { hostOf } from "../facts/refusals.js";
 import { defineRule, type Found, foundOfIssue } from "../findings/rule.js";
 
 /** Issues from the file readers, other than unmodelled features. */
@@ -13,7 +13,6 @@ export const unreadableInput = defineRule({
   check: (input) =>
     input.issues.flatMap((issue): readonly Found[] => {
       if (issue.severity === "unmodelled" || issue.code.startsWith("boot/") || isOfNodeLink(issue)) return [];
-      if (isDiscouraged(issue)) return [];
       return [foundOfIssue(issue, isOfStockLine(issue) ? "note" : issue.severity, hostOf(input, issue))];
     }),
 });

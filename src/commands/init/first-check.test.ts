@@ -150,11 +150,6 @@ describe("The first check", () => {
     expect(messages).toContain("`$...`");
   });
 
-  it("does not call a deprecated option unreadable", async () => {
-    await init({ "a/netplan.yaml": netplan(2, "gateway4: 10.0.0.1") });
-    expect(await check()).toMatchObject([{ rule: "discouraged-option", severity: "warning", host: "a" }]);
-  });
-
   it.each([
     [9000, { severity: "note", host: "gateway-10-0-0-1" }],
     [1500, { severity: "warning", host: "a" }],
