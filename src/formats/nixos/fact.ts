@@ -142,13 +142,11 @@ export function readText(fact: NixFact | null): string | null {
 function wholeOrReport(fact: NixFact, value: StringValue): string | null {
   const [hole] = value.holes;
   if (hole === undefined) return value.text;
-  const known = `${
-    value.text
-      .slice(0, hole.at)
-      .split("\n")
-      .findLast((line) => line.trim() !== "")
-      ?.trimStart() ?? ""
-  }...`;
+  const lastLine = value.text
+    .slice(0, hole.at)
+    .split("\n")
+    .findLast((line) => line.trim() !== "");
+  const known = `${lastLine?.trimStart() ?? ""}...`;
   const issue = say.unknown(
     fact.source,
     optionOf(fact),

@@ -21,7 +21,10 @@ export interface SystemOutline {
   readonly files: readonly string[];
 }
 
-/** The names of the systems in a flake or hive; null for another file. `isOpen`: it may have more, which only nix can list. `hasUnread`: only nix can evaluate one. */
+/**
+ * The names of the systems in a flake or hive; null for another file. `isOpen`: it may have more, which only nix can list. `hasUnread`: only
+ * nix can evaluate one.
+ */
 export function listSystems(
   tree: ConfigurationTree,
   file: string,
