@@ -24,8 +24,8 @@ it.each<[string, OpenedHosts, Partial<RunProgram>, string]>([
     "Run `r` is unfinished",
   ],
   ["pinned by this fix", hostsIn(PINNED, { hasPinned: () => true }), FIX, "fits"],
-  ["pinned by another", hostsIn(PINNED), FIX, "out of date"],
-  ["pinned outside a fix", hostsIn(PINNED, { hasPinned: () => true }), {}, "out of date"],
+  ["pinned by another", hostsIn(PINNED), FIX, "since the diagnosis"],
+  ["pinned outside a fix", hostsIn(PINNED, { hasPinned: () => true }), {}, "plan is out of date"],
 ])("A host that is %s fits the plan, or the refusal says why not", async (_, hosts, more, text) => {
   const live = await checkLiveState(
     programWith({ hosts: [hostId("a")], ...more }),

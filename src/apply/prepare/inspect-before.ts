@@ -59,8 +59,8 @@ export async function checkLiveState(
   // A change that another run has armed must be rolled back by that run, not by hand.
   const [other] = await findClaims(program.hosts, hosts);
   if (other !== undefined) return err(say.leftBehind(other));
-  const isDone = misfitsAt("after").length === 0;
-  return err(isDone ? say.carriedOut(misfits) : say.stale(misfits));
+  if (misfitsAt("after").length === 0) return err(say.carriedOut(misfits));
+  return err(program.fix === undefined ? say.stale(misfits) : say.staleFix(misfits));
 }
 
 /** Leaves out the hosts that `diagnose` could not read, and the ARP entries that this run has pinned. */

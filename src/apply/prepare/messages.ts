@@ -116,6 +116,11 @@ export const say = {
     topic: "hosts-have-changed-since-the-plan",
     hint: `The commands above would restore the state that the plan expects. To keep the current state, run \`pointsman init\` or \`pointsman collect\` (or update the config files), then plan again.${settingHint(misfits)}`,
   })),
+  /** It lists no commands, because those that restore the diagnosed state would bring a fault back. */
+  staleFix: fails("altered", (misfits: readonly Misfit[]) => ({
+    message: `The fix is out of date: the network on ${hostsOf(misfits)} has changed since the diagnosis. ${NOTHING_CHANGED}`,
+    hint: "Run `pointsman diagnose` again.",
+  })),
   otherFiles: fails("altered", (files: readonly (HostFile & { readonly why: FileMisfit })[]) => ({
     message: `Cannot safely update ${plural(files.length, "config file")} on the hosts. ${NOTHING_CHANGED}`,
     more: byText(files, ({ path, why }) => `${path} ${FILE_MISFITS[why]}`),
