@@ -99,7 +99,12 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     storesAddresses: true,
     snapshots: {
       folder: "/var/backups/etcd",
-      command: "etcdctl snapshot save /var/backups/etcd/snapshot.db",
+      // Only etcd's image has etcdctl, and it can write only to the data directory.
+      command: [
+        "kubectl --kubeconfig /etc/kubernetes/admin.conf -n kube-system exec etcd-$(uname -n) -- etcdctl",
+        "--cacert /etc/kubernetes/pki/etcd/ca.crt --cert /etc/kubernetes/pki/etcd/peer.crt --key /etc/kubernetes/pki/etcd/peer.key",
+        "snapshot save /var/lib/etcd/snapshot.db && mkdir -p /var/backups/etcd && mv /var/lib/etcd/snapshot.db /var/backups/etcd",
+      ].join(" "),
     },
     serviceCidr: "10.96.0.0/12",
     kubectl: "kubectl --kubeconfig /etc/kubernetes/admin.conf",

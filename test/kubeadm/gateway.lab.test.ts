@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
+import { DISTRIBUTIONS } from "#model/index.js";
 import { buildPointsman } from "../repository/built.js";
 import { KubeadmSite } from "./cluster.js";
 
@@ -33,6 +34,12 @@ describe("A real kubeadm cluster", () => {
       },
     ]);
     await site.sh("pointsman check && pointsman verify");
+  });
+
+  it("saves an etcd snapshot with the command that `apply` advises", async () => {
+    const { command, folder } = DISTRIBUTIONS.kubeadm.snapshots;
+    await site.on("cp1", command);
+    expect(await site.on("cp1", `find ${folder} -size +100k`)).toContain("snapshot.db");
   });
 
   it("gets a new gateway and the old one back, while its pods lose no request", async () => {
