@@ -1,4 +1,4 @@
-import { cpSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { ROOT } from "../repository/root.js";
@@ -10,12 +10,18 @@ const { path: cwd, remove } = makeScratch();
 for (const name of ["site", "stacked"]) cpSync(join(import.meta.dirname, name), cwd, { recursive: true });
 afterAll(remove);
 
-it("A kernel without bonds is refused, with the way to a full one", async () => {
+it.each([
+  ["hosts", "", /: bonds\..*pointsman lab kernel --systemd/s],
+  ["a cluster", "clusters: { c: { servers: [ubu] } }", /: bonds\.\s+Next: +Use a machine/],
+])("A kernel without bonds is refused, with the way to a full one for %s", async (_, more, advice) => {
+  writeFileSync(join(cwd, "fleet.yaml"), readFileSync(join(cwd, "pointsman.yaml"), "utf8") + more);
   writeFileSync(join(cwd, "ip"), '#!/bin/sh\n[ "$*" != "link add type bond" ]\n', { mode: 0o755 });
   const env = { ...process.env, PATH: `${cwd}:${process.env["PATH"]}` };
-  expect(await runProgram([PROGRAM, "lab", "up", "--systemd"], { cwd, env })).toMatchObject({
+  expect(
+    await runProgram([PROGRAM, "lab", "up", "--systemd", "--fleet", "fleet.yaml"], { cwd, env }),
+  ).toMatchObject({
     code: 3,
-    stderr: expect.stringMatching(/: bonds\..*pointsman lab kernel --systemd/s),
+    stderr: expect.stringMatching(advice),
   });
 });
 

@@ -72,7 +72,9 @@ export async function specifyLab(request: LabRequest): Promise<Result<LabSpecifi
     return err(say.unknownHost(wanted, [...snapshot.hosts.keys()]));
   const operator = wanted ?? fleet?.operator ?? null;
   const drivers = findDrivers(snapshot.hosts.values(), snapshot.segments);
-  const supported = await asResult(() => requireDrivers(drivers, request.kind));
+  const supported = await asResult(() =>
+    requireDrivers(drivers, request.kind, (fleet?.clusters.length ?? 0) > 0),
+  );
   if (!supported.ok) return supported;
   const finish = (lab: Result<LabSpecification, string>): Result<LabSpecification, Failure> =>
     lab.ok ? lab : err(sayOfLab.cannotBuild(lab.error));

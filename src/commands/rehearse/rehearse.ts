@@ -28,6 +28,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
+import { clustersOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findDrivers } from "../lab/find-drivers.js";
 import { asResult } from "../lab/lab.js";
@@ -72,7 +73,11 @@ export async function rehearse(request: RehearseRequest): Promise<Result<Rehears
   const { before, after } = ready.value.ends;
   const drivers = findDrivers([...before.hosts.values(), ...after.hosts.values()], before.segments);
   const supported = await asResult(() =>
-    requireDrivers(drivers, request.fleetFile === null ? "netns" : "systemd"),
+    requireDrivers(
+      drivers,
+      request.fleetFile === null ? "netns" : "systemd",
+      clustersOf(ready.value.plan).length > 0,
+    ),
   );
   if (!supported.ok) return supported;
   const folder = mkdtempSync(join(tmpdir(), "pointsman-rehearsal-"));

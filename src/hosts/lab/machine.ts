@@ -33,7 +33,11 @@ const DRIVERS = {
 export type LabDriver = keyof typeof DRIVERS;
 
 /** Throws unless the kernel creates each of these in a temporary namespace. It loads the modules that it has. */
-export async function requireDrivers(drivers: readonly LabDriver[], kind: LabHost["kind"]): Promise<void> {
+export async function requireDrivers(
+  drivers: readonly LabDriver[],
+  kind: LabHost["kind"],
+  hasCluster = false,
+): Promise<void> {
   if (drivers.length === 0) return;
   requireMachine({ hasSystemd: kind === "systemd" });
   const probes = drivers.map((driver) => `ip link add ${DRIVERS[driver].probe} || echo ${driver}`);
@@ -42,9 +46,10 @@ export async function requireDrivers(drivers: readonly LabDriver[], kind: LabHos
   const missing = drivers.filter((driver) => failed.includes(driver)).map((driver) => DRIVERS[driver]);
   if (missing.length === 0) return;
   const modules = [...new Set(missing.map(({ module }) => module))];
+  const ofBooted = hasCluster ? null : " --systemd";
   throw say.noDrivers(
     missing.map(({ makes }) => makes),
     modules,
-    kind === "systemd" ? " --systemd" : "",
+    kind === "systemd" ? ofBooted : "",
   );
 }

@@ -11,11 +11,15 @@ export const say = {
     message: `A lab needs commands that are not installed: ${quoted(commands)}.`,
     hint: "Install them: `apt-get install iproute2 util-linux nftables systemd-container openssh-client`.",
   })),
+  /** `options` is null for a cluster, for which the lab's own kernel is too slow. */
   noDrivers: labError(
     "not-possible",
-    (kinds: readonly string[], modules: readonly string[], options: string) => ({
+    (kinds: readonly string[], modules: readonly string[], options: string | null) => ({
       message: `The lab needs interfaces that this kernel cannot create: ${kinds.join(", ")}.`,
-      hint: `Run \`pointsman lab kernel${options}\` and repeat the command in its shell, or use a machine whose kernel has ${quoted(modules)}.${options === "" ? "" : " A cluster needs such a machine: the lab's kernel is too slow for it."}`,
+      hint:
+        options === null
+          ? `Use a machine or VM whose kernel has ${quoted(modules)}, as those of Debian and Ubuntu do.`
+          : `Run \`pointsman lab kernel${options}\` and repeat the command in its shell, or use a machine whose kernel has ${quoted(modules)}.`,
     }),
   ),
   notOneSwitch: labError("usage", (host: string, links: readonly string[]) => ({
