@@ -97,9 +97,10 @@ guess_fleet() {
   scratch=$(mktemp -d) || exit
   made="$made pointsman.yaml"
   for file in .pointsman-init.json change.example.yaml; do [ -e "$file" ] || made="$made $file"; done
-  mkdir "$scratch/fleet" && git archive "$base" | tar -x -C "$scratch/fleet"
-  if (cd "$scratch/fleet" && pointsman init --files >/dev/null 2>&1); then
-    cp "$scratch/fleet/pointsman.yaml" "$scratch/fleet/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
+  copy=$scratch/${PWD##*/} # `init` may name a host after the directory
+  mkdir -p "$copy" && git archive "$base" | tar -x -C "$copy"
+  if (cd "$copy" && pointsman init --files >/dev/null 2>&1); then
+    cp "$copy/pointsman.yaml" "$copy/.pointsman-init.json" . && cp pointsman.yaml "$fleet"
   fi
   guessed=$(pointsman init --files --json)
   case $made in *change.example.yaml) rm -f change.example.yaml ;; esac

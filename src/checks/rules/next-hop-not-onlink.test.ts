@@ -29,7 +29,7 @@ describe("next-hop-not-onlink", () => {
         source: PLACE,
         evidence: ["connected subnets on `nl-k8s-01`: `10.10.0.0/16` on `enp1s0`", SAID],
         wayOut:
-          "Add `onlink` to the route via `10.0.0.1`, or use a gateway in a connected subnet, such as `10.10.0.1` (`r5c`).",
+          "Use a gateway in a connected subnet, such as `10.10.0.1` (`r5c`). If `10.0.0.1` really is on this link, add `onlink` to the route.",
       },
     ]);
   });
@@ -71,7 +71,7 @@ describe("next-hop-not-onlink", () => {
       issues: [refusal("invalid-gateway", PLACE)],
     });
     expect(finding?.wayOut).toBe(
-      "Add `onlink` to the route via `10.0.0.1`, or give a router an address in a connected subnet and use that as the gateway.",
+      "Give a router an address in a connected subnet and use that as the gateway. If `10.0.0.1` really is on this link, add `onlink` to the route.",
     );
   });
 

@@ -67,7 +67,7 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
 
 function fix(input: CheckInput, host: Host, gateway: Ip): string {
   const snapshot = snapshotIn(input.booted ?? input.snapshot, familyOf(gateway));
-  const onlink = `Add \`onlink\` to the route via \`${formatIp(gateway)}\``;
+  const onlink = `If \`${formatIp(gateway)}\` really is on this link, add \`onlink\` to the route.`;
   // Nodes and hypervisors forward for their pods and guests, which does not make them routers.
   const best = alternatives(snapshot, host, gateway).find(
     ({ host: other }) =>
@@ -75,6 +75,6 @@ function fix(input: CheckInput, host: Host, gateway: Ip): string {
       input.fleet?.hosts.some(({ id, role }) => id === other.id && role === "router"),
   );
   if (best !== undefined)
-    return `${onlink}, or use a gateway in a connected subnet, such as \`${formatIp(best.address.ip)}\` (\`${best.host.id}\`).`;
-  return `${onlink}, or give a router an address in a connected subnet and use that as the gateway.`;
+    return `Use a gateway in a connected subnet, such as \`${formatIp(best.address.ip)}\` (\`${best.host.id}\`). ${onlink}`;
+  return `Give a router an address in a connected subnet and use that as the gateway. ${onlink}`;
 }

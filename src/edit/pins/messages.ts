@@ -132,7 +132,7 @@ export const say = {
     return `The scan for ${WHAT} is incomplete: ${parts.join("; ")}.`;
   },
   nobodyLooked: (hasTree: boolean): string =>
-    `The hosts were not scanned for ${WHAT} (DNS, DHCP, storage, load balancers)${hasTree ? ", only the local config files" : ""}. ${AGAIN}.`,
+    `The hosts were not scanned for ${WHAT} (DNS, DHCP, storage, load balancers). ${AGAIN}.${hasTree ? " In this directory, only the files of known programs were scanned. Search the others with `grep`." : ""}`,
   notLookedAt: (hosts: readonly HostId[]): string =>
     `The scan for ${WHAT} did not cover ${names(hosts)}. ${AGAIN}.`,
   onlyIpv4: (hosts: readonly HostId[]): string =>

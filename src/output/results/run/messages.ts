@@ -77,7 +77,9 @@ export const say = {
         return [`To undo the change, run ${rollback}.`];
       case "rolled-back":
         if (isRollbackAsked) return [];
-        return ["Fix the cause, then apply the same plan again. If the plan is wrong, run `pointsman plan`."];
+        return [
+          "If the change is the cause, correct it and run `pointsman plan`. Otherwise fix the cause, then apply the same plan again.",
+        ];
       case "kept":
         return [
           `Undo the confirmed phases with ${rollback}, or plan the rest from the current state with \`pointsman plan\`.`,
