@@ -81,7 +81,7 @@ describe("next-hop-not-onlink", () => {
       a: { links: links("10.5.0.1/24"), routes: ["default via 10.0.0.1 dev e0"] },
       b: { links: links("10.5.0.2/24"), sysctls: { ip_forward: 1 } },
     });
-    expect(runRule(nextHopNotOnlink, { snapshot })[0]?.wayOut).toContain("give a router an address");
+    expect(runRule(nextHopNotOnlink, { snapshot })[0]?.wayOut).toContain("Give a router an address");
   });
 
   it("finds the same in a live table, where the route survives from a wider prefix", () => {
