@@ -2,7 +2,8 @@ import { findRuleFaults } from "#edit/firewall/index.js";
 import { findStalePins } from "#edit/pins/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
-import { describePin, type PlanFile } from "#plan/file/index.js";
+import { describePin, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { isSettledBySteps } from "#plan/guarded/index.js";
 import { openScans } from "#workspace/index.js";
 import type { PlanResult } from "./plan-request.js";
 
@@ -34,8 +35,11 @@ function nameWarnings({ findings = [] }: PlanFile): readonly string[] {
     });
 }
 
-function nameStalePins({ before, after, outcome }: PlanResult, { files }: PlanFile): readonly string[] {
-  return findStalePins({ before, after, outcome, files }, openScans)
+function nameStalePins({ before, after, outcome }: PlanResult, file: PlanFile): readonly string[] {
+  const steps = guardedStepsOf(file);
+  return findStalePins({ before, after, outcome, files: file.files }, openScans, (caveat) =>
+    isSettledBySteps(caveat, steps),
+  )
     .map((pin) => describePin(pin, (hosts) => fewQuoted(hosts)))
     .map((pin) => `${pin}, which the change removes. Update or delete the reference.`);
 }

@@ -82,3 +82,11 @@ it("An address that only a guarded step removes is reported too", () => {
   expect(result.caveats.flatMap(({ pins }) => pins?.kind ?? [])).toEqual(["hosts"]);
   expect(findDoubts(result, true)).toContainEqual(expect.stringContaining("networking.extraHosts"));
 });
+
+it.each([
+  ['services.kubernetes.apiserver.extraSANs = [ "10.0.0.2" ];', 0],
+  ['services.rke2.extraFlags = [ "--tls-san=10.0.0.2" ];', 0],
+  ['services.rke2.extraFlags = [ "--tls-san=a --bind-address=10.0.0.2" ];', 1],
+])("Only a certificate may keep the old address: %j", (options, count) => {
+  expect(findDoubts(move(options)).filter((doubt) => doubt.includes("10.0.0.2"))).toHaveLength(count);
+});

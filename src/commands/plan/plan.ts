@@ -11,7 +11,7 @@ import {
   findRemovedSysctls,
   foreseeObjects,
   isResolverFile,
-  isSettledByDnsSteps,
+  isSettledBySteps,
   type Obstacle,
   offerCoreDnsRestart,
   withoutMovedPins,
@@ -202,8 +202,8 @@ function planGuarded(
   const caveats = [
     ...explainMissingProof(whole),
     ...work.caveats,
-    ...withoutMovedPins([...proved.caveats, ...pins], steps).filter(
-      (caveat) => !isSettledByDnsSteps(caveat, steps),
+    ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
+      (caveat) => !isSettledBySteps(caveat, steps),
     ),
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),

@@ -1,7 +1,7 @@
 import type { ScannedPlace } from "#formats/pins/index.js";
 import { hostId } from "#model/index.js";
 import { canonicalIps } from "#model/ip/index.js";
-import type { Pin } from "#plan/file/index.js";
+import type { Caveat, Pin } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findPinCaveats, type PinnedChange, placePin, type Scans } from "./find-pin-caveats.js";
 import { scanModules } from "./scan-modules.js";
@@ -10,8 +10,13 @@ import { scanModules } from "./scan-modules.js";
  * The hard-coded addresses that the target does not fix. A plan's caveats list those in the current config directory, since the
  * operator has to deploy each to its owner.
  * Omits those that the advice keeps during the change: an old address in `tls-san`, or in a list that also allows the new one.
+ * `isSettled`: whether guarded steps update what was found on the hosts.
  */
-export function findStalePins(change: PinnedChange, openScans: (network: Network) => Scans): readonly Pin[] {
+export function findStalePins(
+  change: PinnedChange,
+  openScans: (network: Network) => Scans,
+  isSettled: (caveat: Caveat) => boolean,
+): readonly Pin[] {
   const { before, after } = change;
   let scans: Scans = { hosts: new Map(), tree: null };
   const unplaced = { ...change, before: { ...before, placeOf: (same) => same } } satisfies PinnedChange;
@@ -22,11 +27,12 @@ export function findStalePins(change: PinnedChange, openScans: (network: Network
   });
   const lists = caveats.some(({ pins }) => pins?.when === "before") ? scanModules(after) : [];
   return caveats
+    .filter((caveat) => scans.hosts.size === 0 || !isSettled(caveat))
     .flatMap(
       ({ pins }) =>
         pins?.places.filter((pin) => pins.when !== "before" || !admitsNew(pin, scans, lists)) ?? [],
     )
-    .filter(({ key = "" }) => !key.includes("tls-san"))
+    .filter(({ key = "" }) => !/tls-san|extraSANs/.test(key))
     .map((pin) => placePin(pin, after));
 }
 

@@ -28,6 +28,9 @@ const KIND_OF_OPTION: readonly (readonly [RegExp, PinKind])[] = [
   [/\.listenAddress(?:es)?\b/, "socket"],
 ];
 
+/** These keep their own key, because a certificate needs the old address during the change. */
+const CERTIFICATE_NAME = /\b(tls-san|extraSANs)[ =:]+[\w"'.:,-]+$/;
+
 const SYNTAX = { comment: "(^|[ ;])#", keys: "", through: "" };
 
 /**
@@ -67,7 +70,8 @@ function scanOption(statement: FileStatement): readonly OptionAddress[] {
   if (effect === "none" || MODELLED.test(option) || namesServers(statement)) return [];
   const kind = KIND_OF_OPTION.find(([pattern]) => pattern.test(option))?.[1] ?? "other";
   // Deeper names are the user's, and may be secret. They may also be addresses, as in `networking.hosts`.
-  const key = /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ?? "";
+  const key =
+    CERTIFICATE_NAME.exec(`${option} ${value}`)?.[1] ?? /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ?? "";
   return scanText(`${option}\n${value}`, SYNTAX)
     .flatMap(({ addresses }) => addresses)
     .map((address) => ({ kind, key, address, source }));
@@ -91,7 +95,9 @@ function buildLocator(
   return (source, address, modules) => {
     const uses = (file: string) => cached(known, file, () => index(file)).get(address) ?? [];
     return (
-      uses(source.file).find(({ line }) => line >= source.line) ?? [...modules].flatMap(uses)[0] ?? source
+      uses(source.file).find(({ line }) => line >= source.line) ??
+      [...modules].flatMap((file) => uses(file)[0] ?? [])[0] ??
+      source
     );
   };
 }

@@ -65,8 +65,13 @@ export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Cave
   return hosts.length === 0 ? [] : [{ kind: "setting", message }];
 }
 
+/** Whether the steps update all hard-coded addresses that a caveat names. */
+export function isSettledBySteps(caveat: Caveat, steps: readonly GuardedStep[]): boolean {
+  return isSettledByDnsSteps(caveat, steps) || isSettledByClusterSteps(caveat, steps);
+}
+
 /** Whether a caveat only names old servers in the resolv.conf of hosts whose steps replace them. */
-export function isSettledByDnsSteps({ pins }: Caveat, steps: readonly GuardedStep[]): boolean {
+function isSettledByDnsSteps({ pins }: Caveat, steps: readonly GuardedStep[]): boolean {
   const updated = new Set(steps.flatMap(({ host, newDnsServers }) => (newDnsServers ? host : [])));
   return (
     pins?.places.every(

@@ -10,7 +10,7 @@ export {
   findGuardedCaveats,
   findIgnoredDns,
   findRemovedSysctls,
-  isSettledByDnsSteps,
+  isSettledBySteps,
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "./caveats.js";
