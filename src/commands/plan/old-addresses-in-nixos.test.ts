@@ -47,6 +47,7 @@ it.each([
   ['fileSystems."/srv" = {\nfsType = "nfs";\ndevice = "10.0.0.2:/srv"; };', "storage", 4],
   ['services.nfs.server.exports = "/srv 10.0.0.2(rw)";', "nfs-export", 2],
   ['networking.timeServers = [ ("10.0.0." + toString 2) ];', "time", 2],
+  ['services.nginx = { sso.enable = false; upstreams.a.extraConfig = "server 10.0.0.2"; };', "other", 2],
   ['networking.nameservers = [ "10.0.0.2" ];', "resolver", 2],
   ['services.nginx.virtualHosts.x.locations."/".proxyPass = "http://10.0.0.2:80";', "other", 2],
   ['services.loki.configFile = pkgs.writeText "loki" "host: 10.0.0.2";', "other", 2],
@@ -60,6 +61,7 @@ it.each([
 it.each([
   '# networking.extraHosts = "10.0.0.2 a";',
   'networking.extraHosts = "# 10.0.0.2 a";',
+  'services.nginx = { enable = false; upstreams.a.extraConfig = "server 10.0.0.2"; };',
   'networking.extraHosts = lib.mkIf false "10.0.0.2 a";',
   'networking.extraHosts = "CURRENT a";',
 ])("Nothing is reported in %j, or in an unused module", (options) => {

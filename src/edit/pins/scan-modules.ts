@@ -47,15 +47,27 @@ export function scanModules({ fleet, tree: masked }: Network): readonly ScannedP
     .flatMap(({ host, path }) => {
       const recording = recordingTree(tree);
       const read = attempt(() => ok(listNixosStatements({ ...recording, host }, path)));
-      return (read.ok ? read.value : []).flatMap(scanOption).map(({ source, address, ...option }) => {
-        const { file, line } = locate(source, address, recording.opened);
-        return { place: file, named: { ...option, line, addresses: [address] } };
-      });
+      return withoutDisabled(read.ok ? read.value : [])
+        .flatMap(scanOption)
+        .map(({ source, address, ...option }) => {
+          const { file, line } = locate(source, address, recording.opened);
+          return { place: file, named: { ...option, line, addresses: [address] } };
+        });
     });
   return [...groupBy(found, ({ place }) => place)].map(([place, all]) => ({
     place,
     lines: all.map(({ named }) => named),
   }));
+}
+
+/** Leaves out the options beside and below an `enable` that is false. */
+function withoutDisabled(statements: readonly FileStatement[]): readonly FileStatement[] {
+  const off = new Set(
+    statements.flatMap(({ key, value, scope }) => (value === "false" && scope === "" ? key : [])),
+  );
+  return statements.filter(
+    ({ key }) => ![...key.matchAll(/\./g)].some(({ index }) => off.has(`${key.slice(0, index)}.enable`)),
+  );
 }
 
 interface OptionAddress {
