@@ -36,6 +36,12 @@ export function etcOf(host: FleetHost): string | null {
   const { id, os, configuration } = host;
   if (hasNoLogin(host) || os === "nixos" || configuration.some(({ dialect }) => dialect === "nixos"))
     return null;
+  // The config directory may itself be the root of a single host.
+  if (
+    configuration.length > 0 &&
+    configuration.every(({ path }) => /^(?:\.\/)?etc\//.test(path) && !path.split(/[/.]/).includes(id))
+  )
+    return "etc";
   // An entry that is named after its host may be a file.
   const isFile = (home: string): boolean =>
     configuration.some(({ path }) => path.replace(/^\.\//, "") === home);

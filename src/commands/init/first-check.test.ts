@@ -161,3 +161,64 @@ describe("The first check", () => {
     expect((await check()).filter(({ rule }) => rule === "mtu-differs")).toMatchObject([finding]);
   });
 });
+
+describe("The first verdicts", () => {
+  const trace = async (ends: string) => (await runHere(folder, `trace ${ends} --no-nix`.split(" "))).stdout;
+  const link = (name: string, address: string, gateway = ""): string =>
+    `auto ${name}\niface ${name} inet static\n address ${address}\n${gateway && ` gateway ${gateway}\n`}`;
+
+  it("follow the sysctls of a repository that is a host's root", async () => {
+    await init({ "etc/network/interfaces": link("e0", "10.0.0.2/24", "10.0.0.1") });
+    expect(await trace("gateway-10-0-0-1 10.0.0.2")).toMatch(/^.*: delivered/);
+    writeFiles(folder, { "etc/sysctl.conf": "net.ipv4.conf.all.arp_ignore=8\n" });
+    expect(await trace("gateway-10-0-0-1 10.0.0.2")).toMatch(/^.*: lost/);
+  });
+
+  it.each([
+    [{ br0: 8 }, false],
+    [{ "br*": 8 }, false],
+    [{ "br*": 8, br0: 0 }, true],
+    [{ "wg*": 8 }, true],
+  ])("follow NixOS's `arp_ignore` %j on a bridge that is created later", async (values, answers) => {
+    const sysctls = Object.entries(values).map(
+      ([name, value]) => `boot.kernel.sysctl."net.ipv4.conf.${name}.arp_ignore" = ${value};`,
+    );
+    const more = `networking = { useDHCP = false; bridges.br0.interfaces = [ "e0" ]; }; ${sysctls.join(" ")}`;
+    await init({
+      "a/configuration.nix": module(2, more).replace("ens3", "br0"),
+      "b/netplan.yaml": netplan(3),
+    });
+    expect(await check()).not.toContainEqual(expect.objectContaining({ rule: "boot-refused" }));
+    expect(await trace("b 10.0.0.2")).toMatch(answers ? /^.*: delivered/ : /^.*: lost/);
+  });
+
+  it.each([
+    ["in its subnet", link("e1", "198.51.100.1/29"), link("e0", "198.51.100.2/29", "198.51.100.1")],
+    [
+      "along its route",
+      `${link("e1", "10.0.0.1/24")} up ip route add 198.51.100.2/32 via 10.0.0.2\n`,
+      `${link("e0", "10.0.0.2/24", "10.0.0.1")} up ip addr add 198.51.100.2/32 dev lo\n`,
+    ],
+  ])("reach a public address behind a server, %s", async (_, inner, guest) => {
+    await init({
+      "a/interfaces": link("e0", "203.0.113.2/24", "203.0.113.1") + inner,
+      "b/interfaces": guest,
+    });
+    expect(await trace("internet 198.51.100.2")).toMatch(/^.*: delivered/);
+  });
+
+  it("do not advise `onlink` for a gateway that is the host itself", async () => {
+    const routes = 'routes: [{ to: "fd00:9::/64", via: "fd00::2" }]';
+    await init({ "a/netplan.yaml": netplan(2, routes).replace("10.0.0.2/24", '"fd00::2/64"') });
+    expect(await check()).toMatchObject([{ wayOut: expect.stringContaining("own address") }]);
+  });
+
+  it("know the link-local gateway of a DHCP host", async () => {
+    const routes = 'dhcp4: true, routes: [{ to: "::/0", via: "fe80::1" }]';
+    await init({
+      "a/netplan.yaml": netplan(2),
+      "b/netplan.yaml": netplan(3, routes).replace("10.0.0.3/24", ""),
+    });
+    expect(readFileSync(join(folder, "pointsman.yaml"), "utf8")).toContain("fe80::1/64");
+  });
+});

@@ -1,13 +1,15 @@
 import {
   dottedSysctl,
   isFollowedSysctl,
+  isPattern,
+  matchesGlob,
   readIn,
   reportIpv6Sysctl,
   splitSysctl,
 } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { inFamily } from "#model/index.js";
-import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
+import { type BootStep, bareOperation, groupBy, inFamily, linkOfSysctl } from "#model/index.js";
+import { FAMILIES, type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, SYSCTL_UNIT } from "./boot-plan.js";
 import { compareText } from "./compare.js";
 import {
@@ -39,6 +41,42 @@ export function convertSysctls(plan: BootPlan, root: NixFact): void {
     for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b)))
       addStep(plan, inFamily({ kind: "sysctl", key, value }, family), source, SYSCTL_UNIT);
   }
+}
+
+/**
+ * udev runs systemd-sysctl for each interface as it appears. A pattern sets all matching keys that have no line of their own; sysctl.d(5).
+ */
+export function placeLinkSysctls(steps: readonly BootStep[], nics: readonly string[]): readonly BootStep[] {
+  const madeBy = ({ operation }: BootStep): readonly string[] =>
+    operation.kind === "link-add" ? [operation.link.name] : [];
+  const made = new Set(steps.flatMap(madeBy));
+  const names = [...new Set(["all", "default", "lo", ...nics, ...made])];
+  const stated = new Set(steps.flatMap((step) => settingOf(step)?.name ?? []));
+  const all = steps.flatMap((step) => {
+    const setting = settingOf(step);
+    if (setting === null || !isPattern(setting.link)) return step;
+    const { link, bare, family } = setting;
+    return names
+      .filter((name) => matchesGlob(link, name))
+      .map((name) => ({
+        ...step,
+        operation: inFamily(
+          { ...bare, key: bare.key.replace(/(?<=\.).*(?=\.)/, () => name.replaceAll(".", "/")) },
+          family,
+        ),
+      }))
+      .filter((each) => !stated.has(settingOf(each)?.name ?? ""));
+  });
+  const byLink = groupBy(all, (step) => settingOf(step)?.link ?? "");
+  return all
+    .filter((step) => !made.has(settingOf(step)?.link ?? ""))
+    .flatMap((step) => [step, ...madeBy(step).flatMap((link) => byLink.get(link) ?? [])]);
+}
+
+function settingOf({ operation, unit }: BootStep) {
+  const [bare, family] = [bareOperation(operation), operation.kind === "ipv6" ? IPV6 : IPV4];
+  if (unit !== SYSCTL_UNIT.name || bare.kind !== "sysctl") return null;
+  return { bare, family, name: family.sysctlPrefix + bare.key, link: linkOfSysctl(bare.key) ?? "" };
 }
 
 function readStated(all: ReturnType<typeof children>, own: Family): Map<string, Placed<number>> {

@@ -5,7 +5,7 @@ import { convertFirewall } from "./convert-firewall.js";
 import { convertK3s } from "./convert-k3s.js";
 import { addNetworkd, readNetworkdOptions } from "./convert-networkd.js";
 import { convertScripted } from "./convert-scripted.js";
-import { convertSysctls } from "./convert-sysctls.js";
+import { convertSysctls, placeLinkSysctls } from "./convert-sysctls.js";
 import { convertUnmodelled } from "./convert-unmodelled.js";
 import { child, type NixFact, readBoolean, report } from "./fact.js";
 import type { FirewallOptions } from "./firewall-facts.js";
@@ -35,7 +35,8 @@ export function convertConfiguration(root: NixFact, { firewall, host, whole }: S
   if (whole !== null)
     addDefaultDhcp(plan, whole, host, whole === root ? units : readNetworkdOptions(whole, host));
   convertUnmodelled(plan, root);
-  const { steps, dynamicLinks, ipv6Daemons, dhcpRanges } = plan;
+  const { dynamicLinks, ipv6Daemons, dhcpRanges } = plan;
+  const steps = placeLinkSysctls(plan.steps, host?.ports.map(({ name }) => name) ?? []);
   const k3s = convertK3s(root, issues, host);
   const { rules: ofFirewall, issues: ofRules } =
     firewall === null ? { rules: [], issues: [] } : convertFirewall(firewall);

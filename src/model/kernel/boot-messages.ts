@@ -52,6 +52,7 @@ export const sayOfBoot = {
     ]),
     concerns: "sizes",
   }),
+  ownGatewayHint: "The gateway is this host's own address. Use the router's, or leave the gateway out.",
   /** What to do about a gateway that is no neighbour. */
   gatewayHint: (connected: readonly Prefix[], gateway: string): string => {
     const names = quoted(connected.map((network) => formatPrefix(network)));

@@ -228,10 +228,12 @@ function severityOf({ kind }: Refusal, { operation }: BootStep): Severity {
 
 function hintFor(draft: Draft, { operation }: BootStep, refusal: Refusal): string {
   if (refusal.kind === "invalid-gateway" && "route" in operation && operation.route.gateway !== null) {
+    const { gateway } = operation.route;
+    if (draft.addresses.list.some(({ ip }) => ip === gateway)) return sayOfBoot.ownGatewayHint;
     const connected = draft.addresses.list.filter(
       (address) => hasNetwork(address) && address.link !== LOOPBACK.name && address.origin !== "kernel",
     );
-    return sayOfBoot.gatewayHint(connected.map(networkOf), formatIp(operation.route.gateway));
+    return sayOfBoot.gatewayHint(connected.map(networkOf), formatIp(gateway));
   }
   return HINTS[refusal.kind] ?? "Correct or remove the line. The host boots without it.";
 }

@@ -7,6 +7,7 @@ import {
   type Ip,
   isIPv6,
   isLinkLocalIp,
+  isPublicIp,
   isUnicastIp,
   prefix,
 } from "#model/ip/index.js";
@@ -14,6 +15,7 @@ import { compact, type TreeMap, unlessEmpty } from "../fleet-file/described.js";
 import { renderInline } from "../fleet-file/render-tree.js";
 import { type GuessedNetwork, isPublic, type PlacedLeg } from "./guess-networks.js";
 import { joinBy } from "./join-by.js";
+import { subnetOf } from "./legs.js";
 import { say } from "./messages.js";
 
 /** A router that hosts use, and that no file describes. */
@@ -43,8 +45,8 @@ export function guessGateways(
   const names = new Map<Use, string>();
   for (const network of networks) {
     const uses = network
-      .filter(({ addresses }) => addresses.length > 0)
-      .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })));
+      .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })))
+      .filter(({ leg, gateway }) => leg.addresses.length > 0 || (isIPv6(gateway) && isLinkLocalIp(gateway)));
     for (const [gateway, same] of groupBy(uses, (use) => use.gateway)) {
       const name =
         owned.has(gateway) || !isUnicastIp(gateway) ? null : routerOf(same.find(isDefault) ?? same[0], owned);
@@ -54,7 +56,7 @@ export function guessGateways(
   const exits = [...names.keys()].filter(isDefault);
   const routers = joinSites(networks, exits, names);
   return [...groupBy(names.keys(), (use) => routers.get(names.get(use)) ?? names.get(use) ?? "")].map(
-    ([name, uses]) => describe(name, uses, exits, owned),
+    ([name, uses]) => describe(name, uses, { exits, networks }, owned),
   );
 }
 
@@ -108,7 +110,7 @@ function routerOf(use: Use, owned: ReadonlySet<Ip>): string | null {
 function describe(
   name: string,
   uses: readonly Use[],
-  exits: readonly Use[],
+  { exits, networks }: { readonly exits: readonly Use[]; readonly networks: readonly GuessedNetwork[] },
   owned: ReadonlySet<Ip>,
 ): GuessedGateway {
   const sides = sidesOf(uses);
@@ -124,6 +126,12 @@ function describe(
     ...(defaults.length === 0 && sideRoutes(sides, uses, owned)),
     ...Object.fromEntries(defaults.filter(isSure).map((use) => [keyOf(use), UPLINK])),
     ...Object.fromEntries(sides.flatMap((side) => side.beyond)),
+    ...(name === INTERNET &&
+      routesToGuests(
+        owned,
+        defaults,
+        networks.filter((network) => !links.has(network)),
+      )),
   };
   const isOpen = !defaults.every(isSure);
   const whole = renderInline({
@@ -146,6 +154,35 @@ function describe(
       routes: unlessEmpty(routes),
     }),
   };
+}
+
+/** A provider routes the public addresses behind a server to that server. */
+function routesToGuests(
+  owned: ReadonlySet<Ip>,
+  uplinks: readonly Use[],
+  inner: readonly GuessedNetwork[],
+): TreeMap {
+  const outer = uplinks.flatMap(({ leg, gateway }) =>
+    leg.addresses.map((address) => ({ ...address, host: leg.host, gateway })),
+  );
+  const guests = [...owned].filter(
+    (ip) => isPublicIp(ip) && !isIPv6(ip) && !outer.some((one) => one.ip === ip),
+  );
+  const routes = inner.flat().flatMap((leg) => {
+    // A device's next hop must be in one of its subnets.
+    const via = outer.find(
+      (one) => one.host === leg.host && !isIPv6(one.ip) && contains(subnetOf(one), one.gateway),
+    );
+    if (via === undefined) return [];
+    const behind = [
+      ...leg.addresses.map(subnetOf),
+      ...leg.routes.flatMap((route) => (isDefault(route) ? [] : route.destination)),
+    ];
+    return guests
+      .filter((ip) => behind.some((network) => contains(network, ip)))
+      .map((ip) => [formatPrefix(hostPrefix(ip)), formatIp(via.ip)]);
+  });
+  return Object.fromEntries(routes);
 }
 
 /** A next hop of static routes only is taken to have the default gateway of its neighbours. Its way to hosts of the fleet stays unknown. */
