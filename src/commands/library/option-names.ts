@@ -5,7 +5,8 @@ const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
 /** `port` is not an option, but the name that results use for the value of `tcp` or `udp`. */
 const PACKETS = ["tcp", "udp", "size", "port", "ipv6"];
 const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
-const CHOICES = ["strategy", "helpers", "guarded", "overrideCheck", "strict", "detailedExitcode"];
+const CHOICES = ["strategy", "helpers", "guarded", "overrideCheck"];
+const EXIT_CODE = ["strict", "allowGuarded", "detailedExitcode"];
 
 /** Each command's options, as a program would spell them. */
 export const OPTIONS = {
@@ -13,7 +14,7 @@ export const OPTIONS = {
   trace: [...SOURCE, ...PACKETS, ...OUTPUT],
   matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
   edit: ["fleet", "from", "snapshot", "change", "diff", "rulesOnly", "json", "output", ...NIX],
-  plan: [...ENDS, ...CHOICES, "verbose", "json", "output", "runbook", "witnessScript", ...NIX],
+  plan: [...ENDS, ...CHOICES, ...EXIT_CODE, "verbose", "json", "output", "runbook", "witnessScript", ...NIX],
   diagnose: [...SOURCE, ...REACH, "pinArp", "fixOut", "wayOut", ...OUTPUT],
   collect: ["fleet", ...REACH, "measure", "json", ...NIX],
   verify: [...SOURCE, "hosts", "tcp", "noTcp", ...REACH, ...OUTPUT],
