@@ -98,7 +98,7 @@ scenes(
         past: `claim, ${confirmed(1)}`,
         entries: [],
         answers: {
-          "h1 status": [DOWN],
+          "h1 status": [status()],
           status: [status(["x-p1", "r-p1", "r-p2", "r-p3"].map((id) => record(id, "confirmed")))],
         },
       },
@@ -130,6 +130,14 @@ scenes(
     ],
     "makes the outcome unknown if its host is silent": [
       { past: "claim", answers: { "revert p2": [LOST] } },
+      { result: { kind: "unknown", why: messages.backUnknown(result.why, ["h2"]), hosts: [H2] } },
+    ],
+    "is reverted last if its host answers only then": [
+      { answers: { "h2 status": [DOWN, DOWN, UNLISTED], "revert p2": [""] } },
+      { result, journal: expect.stringContaining("take-back, revert p2 h2, matrix-after-take-back") },
+    ],
+    "may be on a host that never shows its records": [
+      { answers: { "h2 status": [DOWN] } },
       { result: { kind: "unknown", why: messages.backUnknown(result.why, ["h2"]), hosts: [H2] } },
     ],
     "counts as a change once it is reverted": [{ past: "claim", answers: { "revert p2": [""] } }, { result }],

@@ -1,18 +1,16 @@
-import type { HostId } from "#model/index.js";
 import { conduct } from "./conduct.js";
-import { findEdits, recall, revert } from "./host-client/subcommands.js";
+import { findEdits, recall } from "./host-client/subcommands.js";
 import type { JournalEntry } from "./journal/entry.js";
-import { hostsThat, isKept, type Standing, whereItStood } from "./journal/where-it-stood.js";
+import { isKept, type Standing, whereItStood } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
 import { claimMissing, noRun, stayAsItWas } from "./resume.js";
-import { collectFailed, noTrouble, type Trouble } from "./rollback/rollback.js";
+import { noTrouble } from "./rollback/rollback.js";
 import { rollbackSteps } from "./rollback/rollback-steps.js";
+import { rollBackUnlisted } from "./rollback/unlisted-records.js";
 import { giveBack, takeOver } from "./rounds/claims.js";
-import { append, type RunContext, speakTo, standingOf, whoWorks } from "./rounds/context.js";
-import { goRound } from "./rounds/round.js";
+import { append, type RunContext, speakTo, whoWorks } from "./rounds/context.js";
 import { isRefusedAs } from "./terms/host-reply.js";
 import type { RunOutcome } from "./terms/outcome.js";
-import { placeOf } from "./terms/record-id.js";
 import type { RunProgram } from "./terms/run-program.js";
 import { messages } from "./wording/messages.js";
 
@@ -42,7 +40,8 @@ async function rollBackAll(run: RunContext, standing: Standing): Promise<RunOutc
   await append(run, { kind: "resume", ...whoWorks(run.ports) });
   const notHad = (await takeOver(run)) ?? (await claimMissing(run)) ?? (await recallAll(run, standing));
   if (notHad !== null) return stayAsItWas(run, standing, notHad);
-  const trouble = await rollBackUnknown(run);
+  const trouble = noTrouble(run.program.hosts);
+  await rollBackUnlisted(run, trouble);
   return rollbackSteps(run, { why: messages.rollbackAsked(), scope: "all", isAsked: true }, trouble);
 }
 
@@ -69,33 +68,4 @@ async function recallAll(run: RunContext, { ended, records }: Standing): Promise
 async function refuse(run: RunContext, why: string, hint: string): Promise<RunOutcome> {
   await giveBack(run);
   return { kind: "refused", why, hint };
-}
-
-/** Rolls back records of this run that hosts hold but the truncated journal never announced. Newest first on each host. */
-async function rollBackUnknown(run: RunContext): Promise<Trouble> {
-  // An earlier try has put such a record into the journal, but not its arming.
-  const armed = standingOf(run).records.filter(
-    (record) => hostsThat([record], (words) => words.has("arm")).length > 0,
-  );
-  const known = new Set(armed.map(({ id }) => id));
-  const found = new Map<string, HostId[]>();
-  for (const host of run.program.hosts) {
-    const status = await speakTo(run, host).client.observe();
-    if (status.kind !== "done") continue;
-    for (const { id } of status.value.records.toReversed()) {
-      const isOurs = placeOf(run.program.runId, id) !== null && !known.has(id);
-      if (isOurs) found.set(id, [...(found.get(id) ?? []), host]);
-    }
-  }
-  const trouble = noTrouble();
-  for (const [record, hosts] of found) {
-    const replies = await goRound(run, {
-      verb: "revert",
-      record,
-      hosts,
-      act: (to) => revert(to, record, true),
-    });
-    for (const host of collectFailed(replies, trouble)) trouble.silent.add(host);
-  }
-  return trouble;
 }

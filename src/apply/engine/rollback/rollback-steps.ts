@@ -19,6 +19,7 @@ import type { RunOutcome } from "../terms/outcome.js";
 import { messages } from "../wording/messages.js";
 import { leavePhase } from "./leave-phase.js";
 import { noTrouble, type Trouble } from "./rollback.js";
+import { rollBackUnlisted } from "./unlisted-records.js";
 
 /**
  * Rolls back the unfinished phase, and earlier ones as the policy or the operator requires, one by one with a gate in between; then
@@ -106,7 +107,10 @@ interface Back {
 async function evaluate(run: RunContext, back: Back): Promise<RunOutcome> {
   // The old pod network returns only when its nodes start.
   if (run.program.starts !== undefined) await startServices(run);
-  const matrix = await measureOld(run, back);
+  const first = await measureOld(run, back);
+  // A host that the change had cut off may answer now.
+  const matrix = (await rollBackUnlisted(run, back.trouble)) ? await measureOld(run, back) : first;
+  for (const host of back.trouble.unread) back.trouble.silent.add(host);
   const stillStopped = await startServices(run);
   const wrong = byTrouble(back) ?? byServices(run, stillStopped) ?? byMatrix(back, matrix);
   if (wrong !== null) return wrong;

@@ -22,11 +22,13 @@ export interface Trouble {
   readonly silent: Set<HostId>;
   /** Those that did not empty their caches: they are not asked to again. */
   readonly unflushed: Set<HostId>;
+  /** Those that may hold records that the journal lacks. */
+  readonly unread: Set<HostId>;
 }
 
 /** Nothing is wrong yet. */
-export function noTrouble(): Trouble {
-  return { failed: new Map(), silent: new Set(), unflushed: new Set() };
+export function noTrouble(unread: readonly HostId[] = []): Trouble {
+  return { failed: new Map(), silent: new Set(), unflushed: new Set(), unread: new Set(unread) };
 }
 
 /**
