@@ -299,6 +299,14 @@ describe("An option of the repository", () => {
       "head config.my.l == 1",
       "lost",
     ],
+    [`listOf (submodule { ${ip} })`, "[ { } ]", '(head config.my).ip or "" == "10.0.0.8"', "lost"],
+    [`listOf (submodule { ${ip} })`, '[ { ip = ""; } ]', '(head config.my).ip == ""', "lost"],
+    [`listOf (submodule { ${ip} })`, "[ (mkIf false { }) ]", "config.my == [ ]", "lost"],
+    [`listOf (submodule { ${ip} })`, "[ (mkIf pkgs.isOn { }) ]", "length config.my == 1", "unknown"],
+    [`listOf (submodule { ${ip} config.ip = ""; })`, "[ { } ]", '(head config.my).ip == ""', "lost"],
+    [`listOf (attrsOf (submodule { ${ip} }))`, "[ { a = { }; } ]", "(head config.my).a ? ip", "lost"],
+    [`attrsOf (listOf (submodule { ${ip} }))`, "{ a = [ { } ]; }", "(head config.my.a) ? ip", "lost"],
+    ["listOf (submodule { imports = [ pkgs.a ]; })", "[ { } ]", "(head config.my) ? ip", "unknown"],
   ])("of the type `%s`, set to `%s`, is not misread in `%s`", (...[type, value, test, verdict]) => {
     const files = site(`options.my = with lib; mkOption { type = with types; ${type}; };
       config = with lib; { my = ${value}; networking.localCommands = mkIf (${test}) "ip route add blackhole 10.0.0.2"; };`);

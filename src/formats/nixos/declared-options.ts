@@ -23,6 +23,8 @@ export const TYPE_FUNCTIONS: FunctionTable = {
   attrsOf: lazy((each) => attributes(Object.entries({ each, strict: each }))),
   deferredModule: attributesOf({ deferred: NULL }),
   lazyAttrsOf: lazy((each) => attributes([["each", each]])),
+  listOf: lazy((item) => attributes([["item", item]])),
+  nonEmptyListOf: lazy((item) => attributes([["item", item]])),
   nullOr: lazy(forced),
   submodule: builtin(["lazy"], (module) => attributes([["module", module]])),
 };
@@ -67,6 +69,21 @@ export function hasType(
 ): boolean {
   return isOwnOption(from, path) && optionsAt(from, path).every((option) => entryAt(option, "type", kind));
 }
+
+/** The type of the items of an own list option; null unless it leads to a submodule. */
+export function submodulesOfList(from: Declarations, path: readonly string[]): Value | null {
+  const [option = NULL] = optionsAt(from, path);
+  const type = valueAt(option, "type", "item");
+  let inner = type;
+  // A type may contain itself.
+  for (let depth = 0; depth < DEEPEST_TYPE && inner.kind === "attributes"; depth++) {
+    if (entryAt(inner, "module") !== null) return isOwnOption(from, path) ? type : null;
+    inner = valueAt(inner, entryAt(inner, "each") === null ? "item" : "each");
+  }
+  return null;
+}
+
+const DEEPEST_TYPE = 8;
 
 /** Whether the modules declare an option here. Without a default, they may only be extending one of NixOS. */
 export function isOwnOption(from: Declarations, path: readonly string[]): boolean {

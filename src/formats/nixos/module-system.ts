@@ -1,31 +1,29 @@
 import { type ConfigurationTree, cached, type Source } from "#model/index.js";
 import { collectModules, type NixModule } from "./collect-modules.js";
 import {
-  type Declarations,
   declaredNames,
   hasType,
   isDeclaredGroup,
   isOpenAt,
   isOwnOption,
   optionPart,
-  optionsAt,
-  setBySubmodule,
+  submodulesOfList,
 } from "./declared-options.js";
-import {
-  definitionOf,
-  holdingOf,
-  type OptionDefinition,
-  openDefinition,
-  winningDefinitions,
-} from "./definitions.js";
+import { winningDefinitions } from "./definitions.js";
 import { applyValue } from "./evaluate.js";
+import {
+  type Definitions,
+  definitionsAt,
+  isDefined,
+  isPlainSet,
+  unknownDefinitions,
+} from "./find-definitions.js";
 import { outsideArgument } from "./foreign-modules.js";
 import { builtin } from "./functions.js";
-import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
 import { mergeLeaf, undefinedAt } from "./merge-leaf.js";
 import type { OpenSession } from "./open-session.js";
 import { updateAttributes } from "./operators.js";
-import { holdsModules, isOfOneLink, isPrefix } from "./option-paths.js";
+import { holdsModules } from "./option-paths.js";
 import { DEEPEST_EVALUATION } from "./session.js";
 import { entriesOf, entryAt, valueAt } from "./set-parts.js";
 import {
@@ -37,9 +35,11 @@ import {
   entryOf,
   force,
   forced,
+  type ListValue,
   later,
   list,
   type Thunk,
+  text,
   type UnknownValue,
   unknown,
   type Value,
@@ -59,13 +59,10 @@ export interface MergedConfiguration {
   readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
 
-interface Merge extends Declarations {
-  readonly modules: Thunk;
+interface Merge extends Definitions {
   readonly open: OpenSession;
   /** Nobody reports the definitions that are skipped, so each makes its value unknown. */
   readonly isStrict: boolean;
-  readonly collected: () => readonly NixModule[];
-  readonly definitions: Map<string, readonly OptionDefinition[]>;
   readonly values: Map<string, Thunk>;
 }
 
@@ -93,23 +90,28 @@ interface MergeSetting extends Pick<Merge, "open" | "isStrict"> {
 
 function startMerge(root: Entry, { open, tree, special, isStrict }: MergeSetting): Merge {
   let modules: readonly NixModule[] | null = null;
+  const collecting = delay(() => {
+    const given = {
+      config: merge.configAt([]),
+      given: (name: string) => (modules === null ? null : moduleArgument(merge, name)),
+      lib: later(() => withEvalModules(open, tree)),
+      special,
+    };
+    modules = collectModules(root, { open, tree, given });
+    return { kind: "null" };
+  });
+  const merge = mergeOf(open, isStrict, () => {
+    force(collecting);
+    return modules ?? [];
+  });
+  return merge;
+}
+
+function mergeOf(open: OpenSession, isStrict: boolean, collected: Merge["collected"]): Merge {
   const merge: Merge = {
     open,
     isStrict,
-    modules: delay(() => {
-      const given = {
-        config: later(() => configurationAt(merge, [])),
-        given: (name: string) => (modules === null ? null : moduleArgument(merge, name)),
-        lib: later(() => withEvalModules(open, tree)),
-        special,
-      };
-      modules = collectModules(root, { open, tree, given });
-      return { kind: "null" };
-    }),
-    collected: () => {
-      force(merge.modules);
-      return modules ?? [];
-    },
+    collected,
     definitions: new Map(),
     lib: open.prelude.lib,
     configAt: (path) => later(() => configurationAt(merge, path)),
@@ -173,7 +175,24 @@ function mergedValue(merge: Merge, path: readonly string[]): Value {
   if (holdsModules(path) || hasType(merge, path, "deferred"))
     return attributesOf({ imports: list(winningDefinitions(found).map(({ entry }) => entry)) });
   if (found.some((definition) => isPlainSet(forced(definition.entry)))) return node(merge, path);
-  return mergeLeaf(path, winningDefinitions(found), merge.open.session);
+  const value = mergeLeaf(path, winningDefinitions(found), merge.open.session);
+  const type = submodulesOfList(merge, path);
+  return type === null || value.kind !== "list" ? value : mergeItems(value, type, merge.open);
+}
+
+/** Each item of a `listOf` is merged like an option of its own, and exists only if a definition applies; lib/types.nix. */
+function mergeItems({ items, rest }: ListValue, type: Value, open: OpenSession): Value {
+  const options = entryOf(attributesOf({ item: attributesOf({ _type: text("option"), type }) }));
+  const merged: Entry[] = [];
+  let unsure = rest;
+  for (const item of items) {
+    const modules = [{ options, config: entryOf(attributes([["item", item]])) }];
+    const merge = mergeOf(open, true, () => modules);
+    const holding = isDefined(merge, ["item"]);
+    if (holding === true) merged.push({ ...merge.configAt(["item"]), source: item.source });
+    else if (holding !== false) unsure ??= holding;
+  }
+  return list(merged, unsure);
 }
 
 /** An unknown definition of an option, or of a group above it, may override what was read. Those of NixOS' options are reported instead. */
@@ -181,10 +200,6 @@ function findSkipped(merge: Merge, path: readonly string[]): UnknownValue | unde
   if (merge.isStrict) return unknownDefinitions(merge, path)[0];
   if (!isOwnOption(merge, path)) return undefined;
   return path.flatMap((_, depth) => unknownDefinitions(merge, path.slice(0, depth + 1)))[0];
-}
-
-function isPlainSet(value: Value): boolean {
-  return value.kind === "attributes" && markOf(value) === null;
 }
 
 /** Attributes whose names and values are merged on access. */
@@ -210,12 +225,9 @@ function definedNames(merge: Merge, path: readonly string[]): AttributesValue {
   const entries = new Map<string, Entry>();
   let rest: AttributesValue["rest"] = null;
   for (const [name, entry] of childEntries(merge, path)) {
-    const holdings = childDefinitions(merge, [...path, name]).flatMap((one) =>
-      openDefinition(one).map(holdingOf),
-    );
-    const why = holdings.find((holding) => typeof holding !== "boolean");
-    if (holdings.includes(true)) entries.set(name, entry);
-    else if (why !== undefined) rest = () => unknown(why.reason, why.source);
+    const holding = isDefined(merge, [...path, name]);
+    if (holding === true) entries.set(name, entry);
+    else if (holding !== false) rest = () => unknown(holding.reason, holding.source);
   }
   return attributes(entries, rest);
 }
@@ -235,64 +247,4 @@ function childEntries(merge: Merge, path: readonly string[]): ReadonlyMap<string
       later(() => configurationAt(merge, [...path, name]), source),
     ]),
   );
-}
-
-/**
- * The unwrapped definitions at a path. Above the option level their priorities are propagated down; from that level on, only the
- * winners are followed.
- */
-function definitionsAt(merge: Merge, path: readonly string[]): readonly OptionDefinition[] {
-  const key = path.join("\0");
-  const known = merge.definitions.get(key);
-  if (known !== undefined) return known;
-  merge.definitions.set(key, []);
-  const written =
-    path.length === 0
-      ? merge.collected().map((found) => definitionOf(found.config))
-      : childDefinitions(merge, path);
-  const opened = written.flatMap((definition) => openDefinition(definition));
-  const winners = isAboveOptions(merge, path) ? opened : winningDefinitions(opened);
-  // A submodule without any definition is empty, but a name of `attrsOf` is then missing.
-  const isEmpty = winners.length === 0 && isDeclaredGroup(merge, path.slice(0, -1));
-  const ofType =
-    isEmpty || winners.some(({ entry }) => isPlainSet(forced(entry)))
-      ? optionsAt(merge, path).flatMap((option) => setBySubmodule(option, path, merge))
-      : [];
-  const found = [...winners, ...ofType.flatMap((entry) => openDefinition(definitionOf(entry)))];
-  // They are the modules of a submodule, so their order is reversed once more.
-  if (isOfOneLink(path) || hasType(merge, path, "module")) found.reverse();
-  merge.definitions.set(key, found);
-  return found;
-}
-
-function isAboveOptions(merge: Merge, path: readonly string[]): boolean {
-  return isPrefix(path) && !isOwnOption(merge, path);
-}
-
-function childDefinitions(merge: Merge, path: readonly string[]): readonly OptionDefinition[] {
-  const parent = path.slice(0, -1);
-  const name = path.at(-1) ?? "";
-  const isHandedDown = isAboveOptions(merge, parent);
-  const children: OptionDefinition[] = [];
-  for (const definition of definitionsAt(merge, parent)) {
-    const value = forced(definition.entry);
-    const entry = value.kind === "attributes" ? value.entries.get(name) : undefined;
-    if (entry === undefined) continue;
-    const inherited = isHandedDown
-      ? definition
-      : { ...definitionOf(entry), conditions: definition.conditions };
-    children.push({ ...inherited, entry });
-  }
-  const fallback = optionPart(merge, path, "default");
-  return fallback === null ? children : [...children, definitionOf(fallback, OPTION_DEFAULT_PRIORITY)];
-}
-
-function unknownDefinitions(merge: Merge, path: readonly string[]): readonly UnknownValue[] {
-  return definitionsAt(merge, path).flatMap((definition) => {
-    const value = forced(definition.entry);
-    const why =
-      value.kind === "unknown" ? value : value.kind === "attributes" ? (value.rest?.("") ?? null) : null;
-    if (why === null || holdingOf(definition) === false) return [];
-    return [unknown(why.reason, definition.entry.source ?? why.source)];
-  });
 }
