@@ -39,7 +39,7 @@ function findRefusals(input: CheckInput): readonly BootRefusal[] {
   const refused = new Map<string, BootRefusal>();
   for (const issue of input.issues.filter((one) => one.code.startsWith(PREFIX))) {
     const kind = issue.about?.[0] ?? issue.code.slice(PREFIX.length);
-    const places = cached(byPlace, placeKey(issue), () => findSteps(input, issue));
+    const places = cached(byPlace, `${placeKey(issue)} ${issue.about?.[1]}`, () => findSteps(input, issue));
     const key = `${issue.code} ${issue.message} ${placeKey(issue)}`;
     if (places.length === 0) refused.set(key, { kind, issue, at: null });
     for (const at of places) refused.set(`${key} ${at.host.id}`, { kind, issue, at });
@@ -103,13 +103,13 @@ interface PlacedStep {
 
 const stepsByPlace = new WeakMap<CheckInput, ReadonlyMap<string, readonly PlacedStep[]>>();
 
-/** A shared file gives several hosts the same location. Hosts that have the requested item were not refused. */
+/** A shared file gives several hosts the same location, and one line several steps. A route that the host has was not refused. */
 function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step: BootStep }[] {
   const index = cached(stepsByPlace, input, indexSteps);
   const found = issue.source === null ? [] : (index.get(placeKey(issue)) ?? []);
   const refused = found.flatMap(({ id, step }) => {
     const host = (input.booted ?? input.snapshot).hosts.get(id);
-    if (host === undefined) return [];
+    if (host === undefined || id !== (issue.about?.[1] ?? id)) return [];
     const { operation } = step;
     const at =
       operation.kind === "ipv6"
@@ -129,8 +129,8 @@ function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[
 const routesByAddress = new WeakMap<Host, ReadonlyMap<Ip, readonly Route[]>>();
 
 function holdsRoute(host: Host, { operation }: BootStep): boolean {
-  if (operation.kind !== "route-add" && operation.kind !== "route-append") return false;
-  const wanted = operation.route;
+  const wanted = installedRoute(operation);
+  if (wanted === null) return false;
   const byAddress = cached(routesByAddress, host, ({ routes }) =>
     groupBy(routes, ({ destination }) => destination.address),
   );

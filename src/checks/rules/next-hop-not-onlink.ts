@@ -1,5 +1,5 @@
 import type { Host, Route, Source } from "#model/index.js";
-import { snapshotIn } from "#model/index.js";
+import { isOwnDoubt, snapshotIn } from "#model/index.js";
 import { FAMILIES, familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { alternatives, connectedLine, gatewayRoutes, isGatewayOnlink, routeText } from "../facts/next-hop.js";
 import { isGatewayNotOnlink, refusalsOf, refusedRoute } from "../facts/refusals.js";
@@ -45,10 +45,13 @@ interface Case {
 
 function describe(input: CheckInput, { host, route, gateway, source, refusal }: Case): Found {
   const cause = `Gateway \`${formatIp(gateway)}\` is not in any subnet of \`${host.id}\``;
+  const isUnsure = refusal !== null && host.unmodelled.some(isOwnDoubt);
   const effect =
-    refusal === null ? "will be lost at the next reboot or link flap" : "will be rejected at boot";
+    refusal === null
+      ? "will be lost at the next reboot or link flap"
+      : `will be rejected at boot${isUnsure ? ", unless the unknown settings add an address" : ""}`;
   return {
-    severity: "error",
+    severity: isUnsure ? "warning" : "error",
     message: `${cause}, so the route \`${routeText(route)}\` ${effect}.`,
     host: host.id,
     source,

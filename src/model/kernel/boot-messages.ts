@@ -9,6 +9,7 @@ import type { Refusal } from "./refusal.js";
 /** The messages of a cold boot; each returns one issue. */
 export const sayOfBoot = {
   refused: (
+    host: string,
     step: BootStep,
     refusal: Refusal,
     way: { readonly hint: string; readonly severity: Severity },
@@ -17,7 +18,7 @@ export const sayOfBoot = {
       `The kernel will reject ${describe(step)} at boot: \`${refusal.kernelMessage.trim()}\`.`,
       way.hint,
     ]),
-    about: [refusal.kind],
+    about: [refusal.kind, host],
   }),
   /** How to report a VLAN that cannot come up on such a port. */
   outsideWiring: (port: string): { readonly hint: string; readonly severity: Severity } => ({

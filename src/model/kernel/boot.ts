@@ -43,6 +43,7 @@ interface BootInput {
 
 /** A boot in progress. `stopped` maps each unit that ended early to the step that ended it. */
 interface Boot {
+  readonly id: HostId;
   draft: Draft;
   readonly issues: Issue[];
   readonly stopped: Map<string, BootStep>;
@@ -72,6 +73,7 @@ export function bootHost(given: BootInput): BootResult {
   const { dynamicLinks, ipv6Daemons = [] } = given.configuration;
   const notUnderstood = given.configuration.issues.filter(({ severity }) => severity === "unmodelled");
   const booted: Boot = {
+    id: given.id,
     draft: bareHost(given),
     issues: [],
     stopped: new Map(),
@@ -179,7 +181,9 @@ function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal)
   const bare = { ...step, operation: bareOperation(step.operation) };
   const way = { severity: severityOf(refusal, bare), hint: hintFor(stack, bare, refusal) };
   const port = findUnwiredParent(boot, bare.operation);
-  boot.issues.push(sayOfBoot.refused(bare, refusal, port === null ? way : sayOfBoot.outsideWiring(port)));
+  boot.issues.push(
+    sayOfBoot.refused(boot.id, bare, refusal, port === null ? way : sayOfBoot.outsideWiring(port)),
+  );
   if (step.onRefusal === "stop-unit") boot.stopped.set(step.unit, step);
 }
 
