@@ -30,11 +30,12 @@ const ALWAYS_DENIED = ["lo", "peth*", "vif*", "tap*", "tun*", "virbr*", "vnet*",
 export function addNamedDhcp(plan: BootPlan, root: NixFact, shadowed: ReadonlySet<string>): void {
   const networking = child(root, "networking");
   const everywhere = child(networking, "useDHCP");
-  // nixos-generate-config only repeats the default.
+  // nixos-generate-config only repeats the default, and NetworkManager's module turns it off.
   if (
     everywhere !== null &&
     readBoolean(everywhere) === true &&
-    !everywhere.source.file.endsWith("hardware-configuration.nix")
+    !everywhere.source.file.endsWith("hardware-configuration.nix") &&
+    readBoolean(child(networking, "networkmanager", "enable")) !== true
   )
     report(everywhere, say.globalDhcp(everywhere.source));
   const client = clientOf(networking);

@@ -8,7 +8,7 @@ import {
   splitSysctl,
 } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { type BootStep, bareOperation, groupBy, inFamily, linkOfSysctl } from "#model/index.js";
+import { type BootStep, bareOperation, groupBy, inFamily, linkOfSysctl, roleOfLink } from "#model/index.js";
 import { FAMILIES, type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, SYSCTL_UNIT } from "./boot-plan.js";
 import { compareText } from "./compare.js";
@@ -68,8 +68,11 @@ export function placeLinkSysctls(steps: readonly BootStep[], nics: readonly stri
       .filter((each) => !stated.has(settingOf(each)?.name ?? ""));
   });
   const byLink = groupBy(all, (step) => settingOf(step)?.link ?? "");
+  // Docker, a VPN or a CNI creates its interface after the boot.
+  const comesLater = (link: string): boolean =>
+    made.has(link) || (!nics.includes(link) && roleOfLink(link) !== null);
   return all
-    .filter((step) => !made.has(settingOf(step)?.link ?? ""))
+    .filter((step) => !comesLater(settingOf(step)?.link ?? ""))
     .flatMap((step) => [step, ...madeBy(step).flatMap((link) => byLink.get(link) ?? [])]);
 }
 
