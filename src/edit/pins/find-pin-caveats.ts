@@ -10,6 +10,7 @@ import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
 import { scanModules } from "./scan-modules.js";
+import { scanTunnels } from "./scan-tunnels.js";
 
 /** The scans that were run. */
 export interface Scans {
@@ -47,7 +48,10 @@ export function findPinCaveats(
     })),
     ...(scans.tree === null ? [] : [{ host: null, ...scans.tree }]),
   ];
-  const named = [...searched, { host: null, found: [...findDnsServers(after), ...scanModules(after)] }];
+  const named = [
+    ...searched,
+    { host: null, found: [...findDnsServers(after), ...scanModules(after), ...scanTunnels(after)] },
+  ];
   const pins = findPins(named, { losses, files, tree: after.tree && originalTree(after.tree) });
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const places = (pins.get(kind) ?? [])
