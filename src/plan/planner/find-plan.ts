@@ -172,14 +172,21 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
   const guests = findCutGuests(asked, asked.invariants);
   if (guests.length > 0) return refused(CUTS_GUESTS, [...guests, ...findBrokenFlows(rated, asked.after)]);
   const unknown = findUnknownFlows(rated);
-  if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
-  const broken = findBrokenFlows(rated, asked.after);
+  // A certain loss stands whatever the unknown flows do.
+  const broken = findBrokenFlows(rated, asked.after).filter(
+    (flow) => unknown.length === 0 || isCertain(flow),
+  );
   if (broken.length > 0)
     return { kind: "refused", why: describeAll(broken, asked), findings: [], broken, labels: rated.labels };
+  if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const left = findLeftGateway(asked.before, asked.after);
   if (left !== null) return refused(left);
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
+}
+
+function isCertain({ before, after }: BrokenFlow): boolean {
+  return !before.includes("unknown") && !after.includes("unknown");
 }
 
 /** Temporary settings may touch things that the change itself does not. */
