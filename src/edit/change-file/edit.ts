@@ -159,7 +159,8 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
     ...{ before: loaded.fleet, after: devices.fleet },
     ...{ aims: granted.aims, wiring: live?.segments ?? [] },
   });
-  if (fleets.issues.length > 0) return err(failureOfIssues(fleets.issues, ""));
+  // A refused host uses no new router, and its refusal is the cause.
+  if (fleets.issues.length > 0 && refused.size === 0) return err(failureOfIssues(fleets.issues, ""));
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited);
   const left = edited.refusals.length > 0 ? [] : findLeftPrefixes(granted, overlayTree(tree, edited.texts));

@@ -15,7 +15,7 @@ import {
   ofFamily,
 } from "./host-aim.js";
 import { refusal } from "./messages.js";
-import { addressesInScope, linksInScope, passesOver } from "./scope.js";
+import { addressesInScope, blameUnread, linksInScope, passesOver } from "./scope.js";
 import { say } from "./setting-messages.js";
 
 /** Methods that provide an IPv4 address with its prefix length and a gateway. */
@@ -33,7 +33,11 @@ export function withoutLeased(granting: Granting, request: Wish): Granting {
   );
   const able = leaveOut({ ...granting, aims }, (aim) => {
     const lease = leaseOf(granting, aim, request);
-    return lease && refusal.leased({ what, ...lease });
+    if (lease === null) return null;
+    const unread = blameUnread([aim], lease.source);
+    return unread === null
+      ? refusal.leased({ what, ...lease })
+      : { message: unread.message, hint: unread.hint, source: null };
   });
   // A client keeps its own address, but its references to the others follow them.
   return request.kind === "renumber" ? granting : able;

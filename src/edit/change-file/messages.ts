@@ -123,7 +123,7 @@ export const mistake = {
   noNetwork: error.located("router-without-network", (router: StatedRouter) => ({
     source: router.source,
     message: `The router \`${formatIp(router.ip)}\` is outside the subnets of the hosts that use it.`,
-    hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/${isIPv6(router.ip) ? 64 : 8}\`.`,
+    hint: `Add the router's prefix length, for example \`${formatIp(router.ip)}/${isIPv6(router.ip) ? 64 : 24}\`.`,
   })),
   noWiring: error.located("router-without-segment", (router: StatedRouter) => ({
     source: router.source,

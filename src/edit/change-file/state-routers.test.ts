@@ -209,7 +209,7 @@ describe("a declared router", () => {
   it("needs a prefix length if no host's subnet contains it", () => {
     const changes = "[{ hosts: role=node, gateway: 10.0.0.1, onlink: true }]";
     expect(planChangeFile(home("10.0.0.1: { forwards: default }", { changes }))).toBe(
-      "change.yaml:4:3 The router `10.0.0.1` is outside the subnets of the hosts that use it. Add the router's prefix length, for example `10.0.0.1/8`.",
+      "change.yaml:4:3 The router `10.0.0.1` is outside the subnets of the hosts that use it. Add the router's prefix length, for example `10.0.0.1/24`.",
     );
     const stated = home("10.0.0.1/8: { forwards: default }", { changes });
     expect(planned(planChangeFile(stated)).outcome.kind).toBe("proved");

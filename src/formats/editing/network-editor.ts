@@ -17,6 +17,7 @@ import type {
   RouteEdit,
   ValueEdit,
 } from "./edit.js";
+import { formatRoute } from "./keys.js";
 import type { Proposal } from "./text.js";
 
 /** A network config format's view of its files, opened once for each version of them. */
@@ -115,6 +116,8 @@ function hintFor(hints: EditHints, edit: ValueEdit): string {
   if (edit.subject === "mtu") return hints.setMtu(edit);
   const value = edit.to ?? edit.from;
   if (value === null) return "No manual edit is needed.";
+  if (edit.subject === "route" && edit.from !== null && edit.to !== null)
+    return `Change the route \`${formatRoute(edit.from)}\` to \`${formatRoute(edit.to)}\` manually.`;
   if ("destination" in value) return (edit.to === null ? hints.dropRoute : hints.setRoute)(value);
   return (edit.to === null ? hints.dropAddress : hints.setAddress)(formatPrefix(value), edit.link);
 }
