@@ -133,7 +133,7 @@ function describeExceptions(plan: Headed): string {
   const gaps = plan.gaps?.length ?? 0;
   const exceptions = [
     ...(has(plan, "freed") ? ["flows that an invariant exempts"] : []),
-    ...(has(plan, "partly-read") ? ["hosts with unknown settings"] : []),
+    ...(has(plan, "partly-read") ? ["traffic with unknown settings or routes"] : []),
     ...(has(plan, "pod-gap") ? ["a moment at each restart"] : []),
     ...(gaps === 0 ? [] : [`the ${gaps === 1 ? "gap" : "gaps"} below`]),
   ];

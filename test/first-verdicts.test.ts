@@ -1,0 +1,121 @@
+import { describe, expect, it } from "vitest";
+import { findDoubts } from "../src/commands/plan/find-doubts.js";
+import { planChangeFile } from "./plan-change-file.js";
+import { checkFiles, type Files, planFiles } from "./plan-files.js";
+
+/** Hosts `a` and `b` of one flake, whose shared module gets each one's address as `ip`. */
+function flake(options: string, [a, b] = ['"10.0.0.2"', '"10.0.0.3"']): Files {
+  return {
+    "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { os: nixos, configuration: [{ nixos: flake.nix }] }
+  b: { os: nixos, configuration: [{ nixos: flake.nix }] }
+  r: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: b, link: eth0 }, { host: r, link: lan }] }
+`,
+    "flake.nix": `{ outputs = { nixpkgs, private, ... }: let lib = nixpkgs.lib;
+      host = ip: lib.nixosSystem { modules = [ { ${options} } ]; };
+      in { nixosConfigurations = { a = host ${a}; b = host ${b}; }; }; }`,
+  };
+}
+
+const STATIC = `networking.defaultGateway = "10.0.0.1";
+  networking.interfaces.eth0.ipv4.addresses = [ { address = ip; prefixLength = 24; } ];`;
+
+function faultsOf(files: Files): readonly string[] {
+  return checkFiles(files)
+    .findings.filter(({ severity }) => severity !== "note")
+    .map(({ severity, rule, host }) => `${severity} ${rule} ${host}`);
+}
+
+describe("A shared line that the kernel rejects", () => {
+  const ofBoot = (files: Files) => faultsOf(files).filter((fault) => /boot-refused|not-onlink/.test(fault));
+
+  it("is an error only of the host that rejects it", () => {
+    expect(ofBoot(flake(STATIC, ['"10.0.0.2"', '"10.9.0.3"']))).toEqual(["error next-hop-not-onlink b"]);
+  });
+
+  it("is an error of each host that rejects it", () => {
+    expect(ofBoot(flake(STATIC, ['"10.9.0.2"', '"10.9.0.3"']))).toEqual([
+      "error next-hop-not-onlink a",
+      "error next-hop-not-onlink b",
+    ]);
+  });
+
+  it("is only a warning if an unknown address may make it valid", () => {
+    expect(ofBoot(flake(STATIC, ['"10.0.0.2"', "private.ip"]))).toEqual(["warning next-hop-not-onlink b"]);
+  });
+});
+
+it.each([
+  ["networking.useDHCP = lib.mkDefault true;", 2],
+  ["networking.useDHCP = lib.mkDefault true; networking.networkmanager.enable = true;", 0],
+  ['boot.kernel.sysctl."net.ipv4.conf.eht0.rp_filter" = 0;', 2],
+  ['boot.kernel.sysctl."net.ipv4.conf.docker0.rp_filter" = 0;', 0],
+])("`%s` gives %i warnings", (options, count) => {
+  expect(faultsOf(flake(STATIC + options))).toHaveLength(count);
+});
+
+it.each(["", "routers: { 10.0.0.9: { forwards: [default] } }"])(
+  "A host that was not read is not said to have a lease, with `%s`",
+  (routers) => {
+    const files = {
+      ...flake("imports = [ private.nixosModules.site ]; networking.useDHCP = lib.mkDefault true;"),
+      "change.yaml": `version: 1\nchanges: [{ hosts: a, gateway: 10.0.0.9 }]\n${routers}\n`,
+    };
+    expect(() => planChangeFile(files)).toThrow("not fully read");
+  },
+);
+
+describe("Beside a tunnel that is not modelled", () => {
+  const host = (own: number, peer: number, more = "") => `auto eth0
+iface eth0 inet static
+  address 10.0.0.${own}/24
+  gateway 10.0.0.1
+  ${more}
+auto vx
+iface vx
+  vxlan-id 7
+  vxlan_remoteip 10.0.0.${peer}
+auto guests
+iface guests inet static
+  address 10.9.0.${own % 10}/24
+  bridge_ports vx
+`;
+  const change = (after: Files, invariants = "") =>
+    planFiles({
+      "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { os: debian, configuration: [{ ifupdown: a }] }
+  b: { os: debian, configuration: [{ ifupdown: b }] }
+  r: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: b, link: eth0 }, { host: r, link: lan }] }
+${invariants}
+`,
+      "before/a": host(11, 12),
+      "before/b": host(12, 11),
+      "after/a": host(11, 12),
+      "after/b": host(12, 11),
+      ...after,
+    });
+
+  it.each([
+    ["unknown", "up ip route add 10.5.0.0/24 via 10.0.0.1"],
+    ["refused", "up ip route add blackhole 10.0.0.12"],
+  ])("a plan is %s for `%s`", (kind, line) => {
+    expect(change({ "after/a": host(11, 12, line) }).outcome.kind).toBe(kind);
+  });
+
+  it("a removed address is reported if a peer still sends to it", () => {
+    const free = "invariants: [{ flow: { from: any, to: 10.9.0.0/24 }, expect: free, why: overlay }]";
+    const result = change({ "after/b": host(22, 11) }, free);
+    expect(result.caveats.flatMap(({ pins }) => pins?.places ?? [])).toMatchObject([
+      { place: expect.stringMatching(/a$/), line: 9, names: [{ old: "10.0.0.12", new: "10.0.0.22" }] },
+    ]);
+    expect(findDoubts(result)).toHaveLength(1);
+  });
+});
