@@ -561,6 +561,13 @@ describe("init, run again", () => {
     expect((await run("check")).stdout).toContain("duplicate-address");
   });
 
+  it("guesses no second gateway for a segment, so that `check` reports a mistyped one", async () => {
+    await init(TWO);
+    await init({ "c/netplan.yaml": fixed("10.0.0.4/24", "10.0.0.111") });
+    expect((await init()).names).toEqual(["a", "b", GATEWAY, "c"]);
+    expect((await run("check")).stdout).toContain("next-hop-unowned");
+  });
+
   it("searches files in a clone that has only the fleet file, but not for any other fleet", async () => {
     await init(TWO);
     rmSync(join(folder, ".pointsman-init.json"));

@@ -10,7 +10,7 @@ import {
   type TreeMap,
   unlessEmpty,
 } from "../fleet-file/described.js";
-import type { KnownFleet } from "../fleet-file/known-fleet.js";
+import { type KnownFleet, readKnownFleet } from "../fleet-file/known-fleet.js";
 import type { Repository, SkippedFile } from "./candidate.js";
 import { chooseHosts } from "./choose-hosts.js";
 import { addRuleFiles } from "./find-rules.js";
@@ -55,6 +55,7 @@ export function describeRepository(
     hosts,
     networks,
     known.hosts.filter(({ name }) => !written.includes(name)),
+    known.hosts.length === 0 ? null : addressesOf(readKnownFleet(last?.fleet.tree).hosts),
   );
   const segments = nameGroups(guessSegments(hosts, networks, gateways), ({ ports }) => ports.map(portKey), {
     known: new Map([...known.segments].map(([name, ports]) => [name, ports.map(portKey)])),
@@ -111,21 +112,26 @@ function describeParts(
   return { tree, comments, isFromFiles: true };
 }
 
-/** `others` are the hosts and devices that the operator has added. */
+/** `others` are the hosts and devices that the operator has added, and `earlier` the addresses of those that were guessed. */
 function findGateways(
   hosts: readonly ReadCandidate[],
   networks: readonly GuessedNetwork[],
   others: KnownFleet["hosts"],
+  earlier: readonly Ip[] | null,
 ): readonly GuessedGateway[] {
   const owned = [
     ...hosts.flatMap(({ configuration }) => addressesIn(configuration).map(({ ip }) => ip)),
-    ...others.flatMap(({ addresses }) => addresses.flatMap((text) => parseIpCidr(text)?.address ?? [])),
+    ...addressesOf(others),
   ];
   const names = new Set([...hosts, ...others].map(({ name }) => name));
-  return guessGateways(networks, new Set(owned)).map((one) => ({
+  return guessGateways(networks, new Set(owned), earlier).map((one) => ({
     ...one,
     name: unusedName(validName(one.name), names),
   }));
+}
+
+function addressesOf(devices: KnownFleet["hosts"]): readonly Ip[] {
+  return devices.flatMap(({ addresses }) => addresses.flatMap((text) => parseIpCidr(text)?.address ?? []));
 }
 
 /** These may be real faults, so every verdict names them. */

@@ -1,4 +1,4 @@
-import { distinctBy, groupBy, mostFrequent } from "#model/index.js";
+import { distinctBy, type Group, groupBy, grouped, mostFrequent } from "#model/index.js";
 import {
   contains,
   formatIp,
@@ -36,20 +36,20 @@ const INTERNET = "internet";
 
 /**
  * Makes a device of each next hop that is not `owned`. The default gateways of public addresses reach each other, so they are one
- * device. So are the private ones of one site.
+ * device. So are the private ones of one site. `earlier` has the addresses of the devices so far, and is null in the first run.
  */
 export function guessGateways(
   networks: readonly GuessedNetwork[],
   owned: ReadonlySet<Ip>,
+  earlier: readonly Ip[] | null,
 ): readonly GuessedGateway[] {
   const names = new Map<Use, string>();
   for (const network of networks) {
     const uses = network
       .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })))
       .filter(({ leg, gateway }) => leg.addresses.length > 0 || (isIPv6(gateway) && isLinkLocalIp(gateway)));
-    for (const [gateway, same] of groupBy(uses, (use) => use.gateway)) {
-      const name =
-        owned.has(gateway) || !isUnicastIp(gateway) ? null : routerOf(same.find(isDefault) ?? same[0], owned);
+    for (const same of findDeviceUses(uses, owned, earlier)) {
+      const name = routerOf(same.find(isDefault) ?? same[0], owned);
       if (name !== null) for (const use of same) names.set(use, name);
     }
   }
@@ -57,6 +57,39 @@ export function guessGateways(
   const routers = joinSites(networks, exits, names);
   return [...groupBy(names.keys(), (use) => routers.get(names.get(use)) ?? names.get(use) ?? "")].map(
     ([name, uses]) => describe(name, uses, { exits, networks }, owned),
+  );
+}
+
+/** The uses of each next hop of a network that is taken for a device. */
+function findDeviceUses(
+  uses: readonly Use[],
+  owned: ReadonlySet<Ip>,
+  earlier: readonly Ip[] | null,
+): readonly Group<Use>[] {
+  return grouped(uses, ({ gateway }) => gateway)
+    .filter(([{ gateway }]) => !owned.has(gateway) && isUnicastIp(gateway))
+    .filter((same) => earlier === null || !same.some((use) => mayBeMistyped(use, uses, earlier, owned)));
+}
+
+/**
+ * Whether a next hop is new, replaces no device, and its neighbours reach the same destination through a known one. A device at that
+ * address would hide the mistake from `check`.
+ */
+function mayBeMistyped(
+  { gateway, destination, leg }: Use,
+  uses: readonly Use[],
+  earlier: readonly Ip[],
+  owned: ReadonlySet<Ip>,
+): boolean {
+  const isReplaced = (ip: Ip): boolean =>
+    leg.addresses.some((address) => contains(subnetOf(address), ip)) &&
+    !uses.some((use) => use.gateway === ip);
+  if (earlier.includes(gateway) || earlier.some(isReplaced)) return false;
+  return uses.some(
+    (other) =>
+      formatPrefix(other.destination) === formatPrefix(destination) &&
+      (earlier.includes(other.gateway) || owned.has(other.gateway)) &&
+      leg.addresses.every(({ ip }) => ip !== other.gateway),
   );
 }
 
