@@ -85,7 +85,10 @@ list_found() {
 # The hosts and rules that `init` has left out, although they may be in use.
 warn_of_skipped() {
   [ ! -f .pointsman-init.json ] || node -e '
-    const why = { "same-address": "shares an address or gateway with", unreadable: "has errors", firewall: "has firewall rules" };
+    const why = {
+      "same-address": "shares an address or gateway with", "no-address": "gives no interface an address",
+      unreadable: "has errors", firewall: "has firewall rules",
+    };
     for (const { path, system = path, reason, other } of require("./.pointsman-init.json").skipped ?? [])
       if (why[reason]) console.log(`\nWarning: \`${system}\` ${why[reason]}${other ? ` \`${other}\`` : ""}, and is not checked.`);
   '

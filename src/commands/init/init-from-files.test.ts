@@ -568,6 +568,17 @@ describe("init, run again", () => {
     expect((await run("check")).stdout).toContain("next-hop-unowned");
   });
 
+  it("adds a new host whose address does not come up, so that `check` reports it", async () => {
+    await init(TWO);
+    const mistyped = stanza("eth0", "10.0.0.4/24").replace("auto eth0", "auto eht0");
+    const { skipped } = await init({
+      "c/interfaces": mistyped,
+      "d/interfaces": "auto lo\niface lo inet loopback\n",
+    });
+    expect(skipped).toEqual({ "d/interfaces": "no-address" });
+    expect((await run("check")).stdout).toContain("ifupdown/not-at-boot");
+  });
+
   it("searches files in a clone that has only the fleet file, but not for any other fleet", async () => {
     await init(TWO);
     rmSync(join(folder, ".pointsman-init.json"));

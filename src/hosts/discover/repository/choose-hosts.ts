@@ -169,9 +169,14 @@ function findRefusal(
   const error = host.configuration.issues.find(
     (issue) => issue.severity === "error" || lacksOwnModule(host, issue),
   );
-  if (error === undefined) return host.legs.length > 0 ? null : skip(host, "no-address");
+  if (error === undefined) return needsNoCheck(host, isOld) ? skip(host, "no-address") : null;
   const place = error.source === null ? host.path : formatSource(error.source);
   return isOld ? { ...skip(host, "unreadable"), error: `${place}: ${error.message}` } : null;
+}
+
+/** Files without an address describe no host. In a new one, a warning may be the reason that it has none. */
+function needsNoCheck({ legs, configuration }: ReadCandidate, isOld: boolean): boolean {
+  return legs.length === 0 && (isOld || configuration.issues.every(({ severity }) => severity !== "warning"));
 }
 
 /** A flake often keeps the entry of a machine whose directory was deleted. */
