@@ -137,6 +137,16 @@ describe("A change that adds a host", () => {
     await expectNoPlan("nas to 10.10.0.11");
   });
 
+  it("names the fleet entry that changes too", async () => {
+    copy("a1", "a2");
+    addDevice("10.10.0.50/24", ["now"]);
+    addDevice("10.10.0.51/24");
+    expect(await plan()).toMatchObject({
+      code: 3,
+      stdout: expect.stringMatching(/nas\s+\(\S*pointsman.yaml:\d/),
+    });
+  });
+
   it("must be split if another host changes too", async () => {
     copy("a1", "a2");
     edit("s2/config.yaml", "0.11:", "0.13:");

@@ -222,3 +222,12 @@ describe("The first verdicts", () => {
     expect(readFileSync(join(folder, "pointsman.yaml"), "utf8")).toContain("fe80::1/64");
   });
 });
+
+it("`plan` accepts hosts in a new subnet, for which `init` gives the gateway another interface", async () => {
+  await init({ "a/netplan.yaml": netplan(2) });
+  writeFiles(folder, { "old.yaml": readFileSync(join(folder, "pointsman.yaml"), "utf8") });
+  const moved = (last: number): string => netplan(last).replaceAll("10.0.0.", "10.0.9.");
+  await init({ "b/netplan.yaml": moved(2), "c/netplan.yaml": moved(3) });
+  const { result } = await run("plan --fleet old.yaml --from . --to-fleet pointsman.yaml --to .");
+  expect(result).toBe("nothing-to-do");
+});

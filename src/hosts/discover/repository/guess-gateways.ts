@@ -44,7 +44,14 @@ export function guessGateways(
   earlier: readonly Ip[] | null,
 ): readonly GuessedGateway[] {
   const names = new Map<Use, string>();
-  for (const network of networks) {
+  // A device is named after its first network, and numbers its interfaces, so new networks come last.
+  const ageOf = (network: GuessedNetwork): number => {
+    const hops = new Set(network.flatMap(({ routes }) => routes.map(({ gateway }) => gateway)));
+    const index = earlier?.findIndex((ip) => hops.has(ip)) ?? -1;
+    return index === -1 ? (earlier?.length ?? 0) : index;
+  };
+  const ordered = networks.toSorted((a, b) => ageOf(a) - ageOf(b));
+  for (const network of ordered) {
     const uses = network
       .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })))
       .filter(({ leg, gateway }) => leg.addresses.length > 0 || (isIPv6(gateway) && isLinkLocalIp(gateway)));
@@ -54,7 +61,7 @@ export function guessGateways(
     }
   }
   const exits = [...names.keys()].filter(isDefault);
-  const routers = joinSites(networks, exits, names);
+  const routers = joinSites(ordered, exits, names);
   return [...groupBy(names.keys(), (use) => routers.get(names.get(use)) ?? names.get(use) ?? "")].map(
     ([name, uses]) => describe(name, uses, { exits, networks }, owned),
   );

@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { hostId } from "#model/index.js";
+import { type FleetHost, formatSource, hostId } from "#model/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { type PlanOutcome, refused } from "#plan/planner/index.js";
 import type { OtherHosts } from "#simulate/boot/index.js";
@@ -44,9 +44,23 @@ function identify({ rule, severity, host, message, subject = message }: Finding)
   return `${rule} ${severity} ${rule === "next-hop-unowned" ? "" : host} ${subject}`;
 }
 
-function refuseMix({ added, removed, staying }: OtherHosts): PlanOutcome {
+function refuseMix({ after, added, removed, staying }: OtherHosts): PlanOutcome {
+  const coming = [...added, ...removed];
   const changed = new Set(findChangedFiles(staying.before, staying.after).map(({ host }) => host));
-  return refused(say.mixed([...added, ...removed], [...changed].map(hostId)));
+  const old = new Map(staying.before.fleet?.hosts.map((host) => [host.id, describeEntry(host)]));
+  const entry = staying.after.fleet?.hosts.find((host) => old.get(host.id) !== describeEntry(host));
+  if (changed.size > 0 || entry === undefined) return refused(say.mixed(coming, [...changed].map(hostId)));
+  const files = after.fleet.hosts.flatMap(({ id, configuration }) =>
+    added.has(id) ? configuration.map(({ path }) => path) : [],
+  );
+  return refused(say.otherEntry(coming, entry.id, formatSource(after.placeOf(entry.source)), files));
+}
+
+/** What the fleet file says about a host's network, wherever in the file that is. */
+function describeEntry({ device, macs, sysctls, ipv6Sysctls = new Map() }: FleetHost): string {
+  return JSON.stringify([device, [...macs], [...sysctls], [...ipv6Sysctls]], (key, value) =>
+    key === "source" ? undefined : value,
+  );
 }
 
 /** These are only risks if an existing host works despite them; nothing shows that a new host would. */
@@ -65,10 +79,11 @@ function refuseFindings(
   return why === null ? [] : [{ kind: "refused", why, findings, broken: [] }];
 }
 
-function findCaveats({ before, added, removed }: OtherHosts): readonly Caveat[] {
+function findCaveats({ before, added, removed, devicePorts }: OtherHosts): readonly Caveat[] {
   return [
     ...(added.size === 0 ? [] : [say.added(added)]),
     ...(removed.size === 0 ? [] : [say.removed(removed)]),
+    ...(devicePorts.length === 0 ? [] : [say.devicePorts(devicePorts)]),
     ...before.fleet.clusters.flatMap(({ name, servers, agents }) => {
       const leaving = [...servers, ...agents].flatMap(({ host }) => (removed.has(host) ? host : []));
       return leaving.length === 0 ? [] : say.leaving(name, leaving);

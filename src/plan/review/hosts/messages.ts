@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import type { HostId, Port } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
@@ -9,6 +9,8 @@ type Hosts = Iterable<HostId>;
 export const say = {
   mixed: (coming: Hosts, changed: readonly HostId[]): string =>
     `The change adds or removes ${names(coming)}, and also changes ${changed.length > 0 ? names(changed) : "the remaining hosts or their wiring"}. Split it: add hosts first, then change the others, and remove hosts last.`,
+  otherEntry: (coming: Hosts, host: HostId, place: string, files: readonly string[]): string =>
+    `The change adds or removes ${names(coming)}, and also changes the fleet entry of \`${host}\` (${place}). ${files.length > 0 ? `If \`pointsman init\` guessed that, check the address and gateway in ${fewQuoted(files)}. If they are right, edit` : "Edit"} that entry in a separate change.`,
   checked: "The desired state fails a check.",
   breaks: "The change breaks flows that work now or that an invariant requires.",
   gateway: (host: HostId, ip: Ip, users: Hosts): string =>
@@ -49,6 +51,10 @@ export const say = {
   removed: (hosts: Hosts): Caveat => ({
     kind: "hosts",
     message: `Shut down ${names(hosts)} yourself. The plan does not check for clients of services there, such as storage or DNS.`,
+  }),
+  devicePorts: (ports: readonly Port[]): Caveat => ({
+    kind: "hosts",
+    message: `Add or remove the interface ${fewQuoted(ports.map(({ host, link }) => `${host}:${link}`))} yourself, as in the new fleet file.`,
   }),
   leaving: (cluster: string, hosts: Hosts): Caveat => ({
     kind: "hosts",
