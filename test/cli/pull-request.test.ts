@@ -163,6 +163,8 @@ describe("A plan for a pull request", () => {
     expect(stderr).toMatch(
       wrapped("Refused by `--strict`: the change introduces the warning `next-hop-unowned`."),
     );
+    const [finding] = await findingsOf("next-hop-unowned");
+    expect(stderr).toMatch(wrapped(finding?.wayOut ?? "a fix"));
   });
 
   it("does not vouch for the cluster if a node is to join on a different port", async () => {

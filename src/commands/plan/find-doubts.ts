@@ -18,7 +18,7 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
     ...(file.result === "guarded" && !allowsGuarded
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
-    ...nameWarnings(file),
+    ...nameWarnings(file, result.checked),
     ...findRuleFaults(before, after),
     ...nameStalePins({ ...result, after }, file),
   ];
@@ -26,12 +26,17 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
   return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more reasons.`] : doubts;
 }
 
-function nameWarnings({ findings = [] }: PlanFile): readonly string[] {
-  return findings
+/** A plan file has the new findings in their order, with paths in the repository but without fixes. */
+function nameWarnings(
+  { findings = [] }: PlanFile,
+  { newFindings }: PlanResult["checked"],
+): readonly string[] {
+  return newFindings
+    .map((finding, index) => ({ ...finding, ...findings[index] }))
     .filter(({ severity }) => severity !== "note")
-    .map(({ severity, rule, source = null, message }) => {
+    .map(({ severity, rule, source = null, message, wayOut }) => {
       const place = source === null ? "" : `${source.file}:${source.line}: `;
-      return `the change introduces the ${severity} \`${rule}\`. ${place}${message}`;
+      return `the change introduces the ${severity} \`${rule}\`. ${place}${message} ${wayOut}`;
     });
 }
 
