@@ -167,6 +167,19 @@ describe("A plan for a pull request", () => {
     expect(stderr).toMatch(wrapped(finding?.wayOut ?? "a fix"));
   });
 
+  it("passes `--strict` with a deprecated key that works, and still warns of it", async () => {
+    const host = "  pc: { role: other, os: ubuntu, configuration: [{ netplan: pc.yaml }] }";
+    replace("pointsman.yaml", "segments:", `${host}\nsegments:`);
+    replace("pointsman.yaml", "clusters:", "      - { host: pc, link: eth0 }\nclusters:");
+    const eth0 = "{ addresses: [10.10.0.50/24], gateway4: 10.10.0.1 }";
+    writeFileSync(join(folder, "pc.yaml"), `network: { version: 2, ethernets: { eth0: ${eth0} } }\n`);
+    const { code, stdout } = await plan("--own-fleets", "--strict", "--json");
+    expect([code, JSON.parse(stdout).findings]).toMatchObject([
+      0,
+      [{ rule: "unreadable-input", severity: "warning" }],
+    ]);
+  });
+
   it("does not vouch for the cluster if a node is to join on a different port", async () => {
     replace("a1/config.yaml", ":6443", ":6433");
     const { code, stdout } = await plan("--strict");

@@ -9,6 +9,9 @@ import type { PlanResult } from "./plan-request.js";
 
 const MAX_DOUBTS = 10;
 
+/** Issues that only advise against an option that works, and whose effect is modelled. */
+const DISCOURAGED: readonly string[] = ["netplan/gateway4-deprecated", "nixos/dhcp-everywhere"];
+
 /** Why `--strict` refuses a plan, one sentence per reason. Empty if it passes or there is no plan. */
 export function findDoubts(result: PlanResult, allowsGuarded = false): readonly string[] {
   const { file, before, target: after = result.after } = result;
@@ -33,7 +36,7 @@ function nameWarnings(
 ): readonly string[] {
   return newFindings
     .map((finding, index) => ({ ...finding, ...findings[index] }))
-    .filter(({ severity }) => severity !== "note")
+    .filter(({ severity, code = "" }) => severity !== "note" && !DISCOURAGED.includes(code))
     .map(({ severity, rule, source = null, message, wayOut }) => {
       const place = source === null ? "" : `${source.file}:${source.line}: `;
       return `the change introduces the ${severity} \`${rule}\`. ${place}${message} ${wayOut}`;
