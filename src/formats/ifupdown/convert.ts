@@ -11,7 +11,13 @@ import { type Interface, type Interfaces, joinInterfaces, linkOfName, unitOf } f
 import { planLink } from "./links.js";
 import { INVISIBLE, say } from "./messages.js";
 import { rewriteOpenVswitch, type Switch } from "./open-vswitch.js";
-import { isKnownOption, isReadOption, isUnmodelledOption, isUnmodelledVlanOption } from "./options.js";
+import {
+  findBadDnsServers,
+  isKnownOption,
+  isReadOption,
+  isUnmodelledOption,
+  isUnmodelledVlanOption,
+} from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { confineTemplates } from "./templates.js";
@@ -88,6 +94,8 @@ function reportInterface(boot: Boot, iface: Interface): void {
 function reportOption(boot: Boot, iface: Interface, option: InterfaceOption): void {
   const { issues } = boot.draft;
   const { text, source } = option.name;
+  for (const server of findBadDnsServers(option).slice(0, 1))
+    issues.push(say.badDnsServer(option.value.source, server));
   if (isVlanOption(option)) reportVlans(boot, iface, option);
   else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
   else if (isUnmodelledOption(option)) issues.push(say.unknownOption(option));

@@ -63,6 +63,10 @@ export const say = {
     message: `Expected ${expected} for \`${shorten(option.name.text)}\`, found \`${shorten(option.value.text)}\`. The option is ignored.`,
     hint: "Use a literal value, and put any comment on its own line.",
   })),
+  badDnsServer: tool.warning("bad-dns-server", (server: string) => ({
+    message: `The DNS server \`${server}\` is not an IP address.`,
+    hint: "Write each address in full, and separate them with spaces.",
+  })),
   ignoredOption: warning.located("ignored-option", (option: InterfaceOption, method: string) => ({
     source: option.value.source,
     message: `\`${shorten(option.name.text)}\` (\`${shorten(option.value.text)}\`) has no effect with method \`${shorten(method)}\`. It requires method \`static\`.`,

@@ -146,6 +146,12 @@ describe("Debian's ifupdown", () => {
       UP,
     ],
     ["refuses a route with host bits", `${LAN}up ip route add 10.7.0.1/16 dev e0`, `${UP}, error command`],
+    [
+      "reports a DNS server that is no address",
+      `${LAN}dns-nameservers 9.9.9`,
+      `${UP}, warning bad-dns-server`,
+    ],
+    ["accepts DNS servers of both families", `${LAN}dns-nameservers 9.9.9.9 fe80::1%e0 # ours`, UP],
     ["refuses an empty option", `${LAN}dns-search`, `${UP}, error empty-option`],
     ["refuses an option twice", `${LAN}metric 1\nmetric 2`, `${UP}, error repeated-option`],
     ["refuses a static stanza without address", STATIC, "e0 1500, error no-address"],

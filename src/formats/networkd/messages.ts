@@ -34,6 +34,10 @@ export const say = {
     message: `Expected ${expected} for \`${key}=\`, found \`${found}\`.`,
     hint: "Fix the value. Until then, networkd ignores the setting or its entire section.",
   })),
+  badDnsServer: warning("bad-dns-server", (server: string) => ({
+    message: `The DNS server \`${server}\` is not an IP address. networkd ignores it.`,
+    hint: "Write each address in full, and separate them with spaces.",
+  })),
   missingKey: error("missing-key", (key: string, section: string, detail: string = "") => ({
     message: `\`[${section}]\`${detail} is missing \`${key}=\`.`,
     hint: "Add the setting. Until then, networkd ignores the section or the entire file.",

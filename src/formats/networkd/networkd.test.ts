@@ -376,6 +376,11 @@ describe("readNetworkd: a directory", () => {
       { "a.network": "[Match]\nName=e\n[Network]\nAdress=10.0.0.1/24" },
       "networkd/unknown-key",
     ],
+    [
+      "a DNS server that is no address",
+      { "a.network": "[Match]\nName=e\n[Network]\nDNS=9.9.9 9.9.9.9:853#dns.example [fe80::1]:53%e" },
+      "networkd/bad-dns-server",
+    ],
     ["a line that is none", { "a.network": "[Match]\nName=e\nnonsense" }, "networkd/malformed-line"],
     [
       "an address without length",

@@ -1,7 +1,7 @@
 import { readIn } from "#formats/reading/index.js";
 import { readBoolean } from "#formats/systemd/index.js";
 import type { Source } from "#model/index.js";
-import { type Family, IPV4, IPV6, isIPv6, isZeroIp } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, isIPv6, isZeroIp, parseIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
@@ -29,6 +29,7 @@ import {
   joinedSettings,
   type OpenFile,
   type Settings,
+  takeAll,
   takeBoolean,
   takeChoice,
   takeEach,
@@ -37,6 +38,7 @@ import {
   takeOwnMac,
   takeText,
   withoutLaterKeys,
+  wordsOf,
 } from "./settings.js";
 
 /** Reads a `.network` file; null if networkd ignores it on this host. */
@@ -72,11 +74,19 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   };
   const arp = takeBoolean(link, "ARP");
   if (arp?.value === false) file.issues.push(say.unmodelledKey(arp.source, "Link", "ARP"));
+  for (const { value, source } of takeAll(network, "DNS").flatMap(wordsOf))
+    if (!isDnsServer(value)) file.issues.push(say.badDnsServer(source, value));
   closeSettings(network, NETWORK_KEYS);
   closeSettings(link, LINK_KEYS);
   closeSettings(joinedSettings(file, "Bridge"), BRIDGE_PORT_KEYS);
   reportSections(file, (name) => READ_SECTIONS.has(name) || isHarmlessSection(name));
   return document;
+}
+
+/** `ADDRESS[:PORT][%INTERFACE][#NAME]`, with IPv6 in brackets before a port; systemd.network(5). */
+function isDnsServer(word: string): boolean {
+  const [server = ""] = word.split(/[%#]/, 1);
+  return parseIp(server.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, "$1$2")) !== null;
 }
 
 type Addressing = Pick<

@@ -52,6 +52,10 @@ export const say = {
     message: `Expected ${expected} for \`${key}\`, found \`${found}\`. NetworkManager ignores it.`,
     hint: "Fix the value. A trailing comment or space counts as part of it.",
   })),
+  badDnsServer: warning("bad-dns-server", (server: string, family: string) => ({
+    message: `The DNS server \`${server}\` is not an ${family} address. NetworkManager ignores it.`,
+    hint: "Write each address in full, in the group of its family.",
+  })),
   ignoredKey: warning("ignored-key", (group: string, key: string) => ({
     message: `Unknown key \`${key}\` in \`[${group}]\`. NetworkManager ignores it.`,
     hint: "Check the spelling in nm-settings-keyfile(5).",

@@ -329,6 +329,7 @@ describe("NetworkManager", () => {
     ["address2=10.2.0.2/24 # ours", ["error ignored-value"]],
     ["never-default=yes", ["error ignored-value"]],
     ["routing-rule1=from 10.0.0.0/8 table 5", ["error ignored-value"]],
+    ["dns=9.9.9;9.9.9.9#dns.example;dns+tls://9.9.9.9;", ["warning bad-dns-server"]],
     ["netmask=255.255.0.0", ["warning ignored-key"]],
     ["[connection]\nautoconnect=yes", []],
   ])("goes on without %j", (line, expected) => {

@@ -29,6 +29,7 @@ export function parseIpSetting(setting: Setting, usual: string, gaps: Issue[]): 
       setting.issues.push(say.ignoredKey(source, setting.name, key));
   }
   const { method, addresses, gateway, isNeverDefault } = parseCommon(setting, family, usual);
+  reportDnsServers(setting, family);
   const metric = numberOf(setting, "route-metric", -1, MAX_U32)?.value ?? -1;
   const forwarding = family === IPV6 ? null : numberOf(setting, "forwarding", -1, 2);
   return {
@@ -57,6 +58,17 @@ export function parseIpv6Metric(setting: Setting): Profile["ipv6Metric"] {
   const hasOwn = /^\d/.test(textOf(setting, "route-metric")?.value ?? "");
   if (hasOwn || method === "disabled" || method === "ignore") return "none";
   return entriesOfList(setting, "address").length > 0 ? "counted" : "perhaps";
+}
+
+/** A server may have a name after `#`, or be a URI such as `dns+tls://9.9.9.9`, which is not checked. */
+function reportDnsServers(setting: Setting, family: Family): void {
+  const text = textOf(setting, "dns");
+  if (text === null) return;
+  for (const server of text.value.match(/[^;,\s]+/g) ?? []) {
+    const [address = ""] = server.split(/[%#]/, 1);
+    if (address !== "" && !address.includes("://") && parseIpOf(family, address) === null)
+      setting.issues.push(say.badDnsServer(text.source, server, family.name));
+  }
 }
 
 interface Common {

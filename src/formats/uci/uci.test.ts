@@ -292,6 +292,10 @@ config route
       "config device\noption name a\noption type 8021q\noption ifname b\noption vid 2\nconfig device\noption name b\noption type 8021q\noption ifname a\noption vid 3\nconfig interface x\noption device a\noption proto none\n",
       ["uci/device-nesting"],
     ],
+    [
+      "config interface g\noption proto none\noption device eth0\noption dns '9.9.9 fd00::1'\n",
+      ["uci/bad-value"],
+    ],
     ["config rule\noption lookup vpn\n", ["uci/rule"]],
     ["config firewall\n", ["uci/unknown-section"]],
   ])("reports what has no effect or is not modelled: %j", (text, expected) => {
