@@ -79,6 +79,14 @@ describe("A change that adds a host", () => {
     });
   });
 
+  it("lists neither fleet file as unread", async () => {
+    copy("a1", "a2");
+    cpSync(join(folder, "now", FLEET), join(folder, "now", "base.yaml"));
+    const ends = `--fleet now/base.yaml --from now --to-fleet next/${FLEET} --to next`;
+    const { code, stdout } = await runHere(folder, ["plan", "--json", ...ends.split(" ")]);
+    expect([code, JSON.parse(stdout).unreadFiles]).toEqual([0, undefined]);
+  });
+
   it("is not blamed for a gateway that the fleet file has never named", async () => {
     remove("gw", ["now", "next"]);
     copy("a1", "a2");

@@ -67,7 +67,7 @@ export function fileOf(
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
       ...files.map(({ path }) => path),
       ...listCoveredManifests({ before: start, after: target }),
-      ...[before, after].flatMap((end) => ownFleets(naming, end)),
+      ...[start, target].flatMap((end) => ownFleets(naming, end)),
     ]),
   });
 }
