@@ -231,3 +231,14 @@ it("`plan` accepts hosts in a new subnet, for which `init` gives the gateway ano
   const { result } = await run("plan --fleet old.yaml --from . --to-fleet pointsman.yaml --to .");
   expect(result).toBe("nothing-to-do");
 });
+
+it("An OpenWrt router boots with `wan6` on the switch VLAN below a bridged `wan`", async () => {
+  const network = `config interface lan\noption ifname eth0.1\noption proto static\noption ipaddr 10.0.0.1/24
+config interface wan\noption type bridge\noption ifname eth0.2\noption proto dhcp
+config interface wan6\noption ifname eth0.2\noption proto dhcpv6
+config switch\noption name switch0
+config switch_vlan\noption device switch0\noption vlan 1\noption ports '0t 2'
+config switch_vlan\noption device switch0\noption vlan 2\noption ports '0t 1'\n`;
+  await init({ "etc/config/network": network });
+  expect((await check()).filter(({ severity }) => severity !== "note")).toEqual([]);
+});

@@ -58,11 +58,13 @@ export function findLegs(configuration: HostConfiguration, hasSwitch: boolean): 
     );
   const leased = configuration.dynamicLinks.filter(({ protocol }) => protocol === "dhcp");
   const links = [...new Set([...addresses, ...leased].map(({ link }) => link))];
+  // A bridge that a segment lists hides its ports, so one that DHCPv6 or PPPoE runs on counts too.
+  const used = [...links, ...configuration.dynamicLinks.map(({ link }) => link)];
   return links
     .filter((link) => isEthernet(link, stack))
     .map((link) => ({
       link,
-      ...findPorts(link, stack, hasSwitch ? links : null),
+      ...findPorts(link, stack, hasSwitch ? used : null),
       addresses: addresses.filter((address) => address.link === link),
       routes: routes.flatMap((route) => hopsOf(route, link)),
     }));
