@@ -54,7 +54,7 @@ export const say = {
   })),
   badDnsServer: warning("bad-dns-server", (server: string, family: string) => ({
     message: `The DNS server \`${server}\` is not an ${family} address. NetworkManager ignores it.`,
-    hint: "Write each address in full, in the group of its family.",
+    hint: "Write each address in full, in the group of its family. Separate them with `;` alone.",
   })),
   ignoredKey: warning("ignored-key", (group: string, key: string) => ({
     message: `Unknown key \`${key}\` in \`[${group}]\`. NetworkManager ignores it.`,

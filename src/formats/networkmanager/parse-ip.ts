@@ -60,13 +60,13 @@ export function parseIpv6Metric(setting: Setting): Profile["ipv6Metric"] {
   return entriesOfList(setting, "address").length > 0 ? "counted" : "perhaps";
 }
 
-/** A server may have a name after `#`, or be a URI such as `dns+tls://9.9.9.9`, which is not checked. */
+/** Only `;` separates servers, as `nmcli --offline` 1.42 shows. One may have a name after `#`. A URI of later versions is not checked. */
 function reportDnsServers(setting: Setting, family: Family): void {
   const text = textOf(setting, "dns");
   if (text === null) return;
-  for (const server of text.value.match(/[^;,\s]+/g) ?? []) {
-    const [address = ""] = server.split(/[%#]/, 1);
-    if (address !== "" && !address.includes("://") && parseIpOf(family, address) === null)
+  for (const server of text.value.split(";")) {
+    const [address = ""] = server.split(family === IPV6 ? /[%#]/ : "#", 1);
+    if (address.trim() !== "" && !address.includes("://") && parseIpOf(family, address) === null)
       setting.issues.push(say.badDnsServer(text.source, server, family.name));
   }
 }
