@@ -12,11 +12,12 @@ import {
   type Snapshot,
   type Source,
 } from "#model/index.js";
-import { contains, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { type BrokenFlow, routeTo } from "#plan/planner/index.js";
 import { compileHost, type FlowResult, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
 import { changed, listInterfaceChanges, type ValueChange } from "./host-changes.js";
+import { findLoneAddress } from "./lone-address.js";
 
 /** The two states of a change that has no plan. */
 export interface RefusedChange extends Pick<CheckInput, "configurations"> {
@@ -64,7 +65,7 @@ export function explainDrop(found: Drop): DropCause {
     };
   if (asked !== null) return explainSilence(found, asked);
   if (rule === "MTU") return explainMtu(found);
-  if (rule === HOP_RULE.noRoute) return explainNoRoute(found);
+  if (rule === HOP_RULE.noRoute) return explainLoneAddress(found) ?? explainNoRoute(found);
   if (rule === HOP_RULE.notLocal)
     return cause(
       `Packets are routed through \`${host}\`, but forwarding is off on its \`${found.drop.link}\`.`,
@@ -75,10 +76,26 @@ export function explainDrop(found: Drop): DropCause {
       `Reverse path filtering (${rule}) drops packets at ${place}: ${why}.`,
       "Route both directions over the same interface, or relax `rp_filter`.",
     );
-  return cause(
-    `Packets are dropped at ${place}: ${why}.`,
-    `Correct the config of \`${host}\`, or route around it.`,
+  return (
+    explainLoneAddress(found) ??
+    cause(
+      `Packets are dropped at ${place}: ${why}.`,
+      `Correct the config of \`${host}\`, or route around it.`,
+    )
   );
+}
+
+function explainLoneAddress({ before, after, flow, traced }: Drop): DropCause | null {
+  const lone = findLoneAddress({ before, after }, flow.from, parseIp(traced.to));
+  if (lone === null) return null;
+  const { host, address } = lone;
+  return {
+    key: `lone address ${host}`,
+    host,
+    source: address.source,
+    text: `\`${host}\` gets the address \`${formatIp(address.ip)}/${address.length}\`, and no other host is in that subnet.`,
+    fix: "Correct the address, or give a router an address in that subnet.",
+  };
 }
 
 function placeOf({ host, link }: Pick<Hop, "host" | "link">): string {
