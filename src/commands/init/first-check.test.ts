@@ -223,13 +223,13 @@ describe("The first verdicts", () => {
   });
 });
 
-it("`plan` accepts hosts in a new subnet, for which `init` gives the gateway another interface", async () => {
+it("`plan` does not trust the interface that `init` guesses for new hosts in another subnet", async () => {
   await init({ "a/netplan.yaml": netplan(2) });
   writeFiles(folder, { "old.yaml": readFileSync(join(folder, "pointsman.yaml"), "utf8") });
   const moved = (last: number): string => netplan(last).replaceAll("10.0.0.", "10.0.9.");
   await init({ "b/netplan.yaml": moved(2), "c/netplan.yaml": moved(3) });
   const { result } = await run("plan --fleet old.yaml --from . --to-fleet pointsman.yaml --to .");
-  expect(result).toBe("nothing-to-do");
+  expect(result).toBe("refused");
 });
 
 it("An OpenWrt router boots with `wan6` on the switch VLAN below a bridged `wan`", async () => {

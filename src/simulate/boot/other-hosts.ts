@@ -1,13 +1,10 @@
-import { deviceConfiguration } from "#formats/fleet/index.js";
 import {
   type Cluster,
   type ClusterMember,
   clustersIn,
   type Fleet,
-  type FleetHost,
   groupBy,
   type HostId,
-  type Port,
   type Snapshot,
   tellNetworks,
   withSlices,
@@ -26,9 +23,7 @@ export interface OtherHosts {
   readonly after: OfFiles;
   readonly added: ReadonlySet<HostId>;
   readonly removed: ReadonlySet<HostId>;
-  /** The interfaces that a device gains or loses with these hosts, because they lead to no other. */
-  readonly devicePorts: readonly Port[];
-  /** Both sides as if they had only the hosts that stay, and none of `devicePorts`. */
+  /** Both sides as if they had only the hosts that stay. */
   readonly staying: Readonly<Record<"before" | "after", Network>>;
 }
 
@@ -40,12 +35,8 @@ export function findOtherHosts(before: Network, after: Network): OtherHosts | nu
   if (!isOfFiles(before) || !isOfFiles(after)) return null;
   const [added, removed] = [onlyIn(after, before), onlyIn(before, after)];
   if (added.size + removed.size === 0) return null;
-  const [lost, gained] = [
-    portsFor(removed, before.fleet, after.fleet),
-    portsFor(added, after.fleet, before.fleet),
-  ];
-  const staying = { before: without(before, removed, lost), after: without(after, added, gained) };
-  return { before, after, added, removed, devicePorts: [...lost, ...gained], staying };
+  const staying = { before: without(before, removed), after: without(after, added) };
+  return { before, after, added, removed, staying };
 }
 
 function isOfFiles(network: Network): network is OfFiles {
@@ -56,34 +47,14 @@ function onlyIn({ snapshot }: Network, other: Network): ReadonlySet<HostId> {
   return new Set([...snapshot.hosts.keys()].filter((id) => !other.snapshot.hosts.has(id)));
 }
 
-/** The device interfaces that `other` lacks, and that share their segment only with the hosts in `gone`. */
-function portsFor(gone: ReadonlySet<HostId>, { hosts, segments }: Fleet, other: Fleet): readonly Port[] {
-  const deviceIn = (all: Fleet["hosts"], host: HostId) => all.find(({ id }) => id === host)?.device;
-  return segments.flatMap(({ ports }) => {
-    const [port, ...more] = ports.filter(({ host }) => !gone.has(host));
-    if (port === undefined || more.length > 0 || ports.length === 1) return [];
-    const isNew = deviceIn(other.hosts, port.host)?.links.every(({ name }) => name !== port.link);
-    return isNew && deviceIn(hosts, port.host) !== undefined ? port : [];
-  });
-}
-
-function withoutPorts(host: FleetHost, ports: readonly Port[]): FleetHost {
-  const { id, device } = host;
-  if (device === undefined) return host;
-  const stays = (name: string): boolean => !ports.some((port) => port.host === id && port.link === name);
-  const links = device.links.filter(({ name }) => stays(name));
-  return { ...host, device: { ...device, links, routes: device.routes.filter(({ link }) => stays(link)) } };
-}
-
-function without(network: OfFiles, gone: ReadonlySet<HostId>, devicePorts: readonly Port[]): Network {
+function without(network: OfFiles, gone: ReadonlySet<HostId>): Network {
   const stays = ({ host }: { readonly host: HostId }): boolean => !gone.has(host);
-  const isWired = (port: Port): boolean => stays(port) && !devicePorts.includes(port);
   const { hosts, segments, clusters, operator } = network.fleet;
   const fleet = {
     ...network.fleet,
-    hosts: hosts.filter(({ id }) => !gone.has(id)).map((host) => withoutPorts(host, devicePorts)),
+    hosts: hosts.filter(({ id }) => !gone.has(id)),
     segments: segments
-      .map((segment) => ({ ...segment, ports: segment.ports.filter(isWired) }))
+      .map((segment) => ({ ...segment, ports: segment.ports.filter(stays) }))
       .filter(({ ports }) => ports.length > 0),
     clusters: clusters
       .map((each) => ({ ...each, servers: each.servers.filter(stays), agents: each.agents.filter(stays) }))
@@ -91,9 +62,6 @@ function without(network: OfFiles, gone: ReadonlySet<HostId>, devicePorts: reado
     operator: operator !== null && gone.has(operator) ? null : operator,
   };
   const configurations = new Map([...network.configurations].filter(([id]) => !gone.has(id)));
-  for (const { id, device, source } of fleet.hosts)
-    if (device !== undefined && devicePorts.some(({ host }) => host === id))
-      configurations.set(id, deviceConfiguration(device, source));
   return { ...network, ...deriveSnapshot(fleet, configurations, network.hasIpv6), fleet };
 }
 

@@ -79,11 +79,10 @@ function refuseFindings(
   return why === null ? [] : [{ kind: "refused", why, findings, broken: [] }];
 }
 
-function findCaveats({ before, added, removed, devicePorts }: OtherHosts): readonly Caveat[] {
+function findCaveats({ before, added, removed }: OtherHosts): readonly Caveat[] {
   return [
     ...(added.size === 0 ? [] : [say.added(added)]),
     ...(removed.size === 0 ? [] : [say.removed(removed)]),
-    ...(devicePorts.length === 0 ? [] : [say.devicePorts(devicePorts)]),
     ...before.fleet.clusters.flatMap(({ name, servers, agents }) => {
       const leaving = [...servers, ...agents].flatMap(({ host }) => (removed.has(host) ? host : []));
       return leaving.length === 0 ? [] : say.leaving(name, leaving);

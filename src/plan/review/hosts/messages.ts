@@ -1,4 +1,4 @@
-import type { HostId, Port } from "#model/index.js";
+import type { HostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
@@ -51,10 +51,6 @@ export const say = {
   removed: (hosts: Hosts): Caveat => ({
     kind: "hosts",
     message: `Shut down ${names(hosts)} yourself. The plan does not check for clients of services there, such as storage or DNS.`,
-  }),
-  devicePorts: (ports: readonly Port[]): Caveat => ({
-    kind: "hosts",
-    message: `Add or remove the interface ${fewQuoted(ports.map(({ host, link }) => `${host}:${link}`))} yourself, as in the new fleet file.`,
   }),
   leaving: (cluster: string, hosts: Hosts): Caveat => ({
     kind: "hosts",
