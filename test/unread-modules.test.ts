@@ -306,6 +306,7 @@ describe("An option of the repository", () => {
     [`listOf (submodule { ${ip} config.ip = ""; })`, "[ { } ]", '(head config.my).ip == ""', "lost"],
     [`listOf (attrsOf (submodule { ${ip} }))`, "[ { a = { }; } ]", "(head config.my).a ? ip", "lost"],
     [`attrsOf (listOf (submodule { ${ip} }))`, "{ a = [ { } ]; }", "(head config.my.a) ? ip", "lost"],
+    ["listOf (submodule ./item.nix)", '[ { ip = ""; } ]', '(head config.my).ip == ""', "lost"],
     ["listOf (submodule { imports = [ pkgs.a ]; })", "[ { } ]", "(head config.my) ? ip", "unknown"],
   ])("of the type `%s`, set to `%s`, is not misread in `%s`", (...[type, value, test, verdict]) => {
     const files = site(`options.my = with lib; mkOption { type = with types; ${type}; };

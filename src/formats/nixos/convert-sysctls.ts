@@ -70,7 +70,7 @@ export function placeLinkSysctls(steps: readonly BootStep[], nics: readonly stri
   const byLink = groupBy(all, (step) => settingOf(step)?.link ?? "");
   // Docker, a VPN or a CNI creates its interface after the boot.
   const comesLater = (link: string): boolean =>
-    made.has(link) || (!nics.includes(link) && roleOfLink(link) !== null);
+    made.has(link) || (!nics.includes(link) && (roleOfLink(link)?.certainty ?? "guess") !== "guess");
   return all
     .filter((step) => !comesLater(settingOf(step)?.link ?? ""))
     .flatMap((step) => [step, ...madeBy(step).flatMap((link) => byLink.get(link) ?? [])]);

@@ -20,7 +20,7 @@ import { isOfOneLink, isPrefix } from "./option-paths.js";
 import { forced, type UnknownValue, unknown, type Value } from "./value.js";
 
 /** The modules, and the definitions that were looked up so far. */
-export interface Definitions extends Declarations {
+export interface ModuleDefinitions extends Declarations {
   readonly collected: () => readonly NixModule[];
   readonly definitions: Map<string, readonly OptionDefinition[]>;
 }
@@ -29,7 +29,10 @@ export interface Definitions extends Declarations {
  * The unwrapped definitions at a path. Above the option level their priorities are propagated down; from that level on, only the
  * winners are followed.
  */
-export function definitionsAt(merge: Definitions, path: readonly string[]): readonly OptionDefinition[] {
+export function definitionsAt(
+  merge: ModuleDefinitions,
+  path: readonly string[],
+): readonly OptionDefinition[] {
   const key = path.join("\0");
   const known = merge.definitions.get(key);
   if (known !== undefined) return known;
@@ -53,11 +56,11 @@ export function definitionsAt(merge: Definitions, path: readonly string[]): read
   return found;
 }
 
-function isAboveOptions(merge: Definitions, path: readonly string[]): boolean {
+function isAboveOptions(merge: ModuleDefinitions, path: readonly string[]): boolean {
   return isPrefix(path) && !isOwnOption(merge, path);
 }
 
-function childDefinitions(merge: Definitions, path: readonly string[]): readonly OptionDefinition[] {
+function childDefinitions(merge: ModuleDefinitions, path: readonly string[]): readonly OptionDefinition[] {
   const parent = path.slice(0, -1);
   const name = path.at(-1) ?? "";
   const isHandedDown = isAboveOptions(merge, parent);
@@ -76,13 +79,16 @@ function childDefinitions(merge: Definitions, path: readonly string[]): readonly
 }
 
 /** Whether any definition at a path applies, or the condition that leaves this open. */
-export function isDefined(merge: Definitions, path: readonly string[]): boolean | UnknownValue {
+export function isDefined(merge: ModuleDefinitions, path: readonly string[]): boolean | UnknownValue {
   const holdings = childDefinitions(merge, path).flatMap((one) => openDefinition(one).map(holdingOf));
   return holdings.includes(true) || (holdings.find((holding) => holding !== false) ?? false);
 }
 
 /** The definitions at a path that may apply, and that cannot be read in full. */
-export function unknownDefinitions(merge: Definitions, path: readonly string[]): readonly UnknownValue[] {
+export function unknownDefinitions(
+  merge: ModuleDefinitions,
+  path: readonly string[],
+): readonly UnknownValue[] {
   return definitionsAt(merge, path).flatMap((definition) => {
     const value = forced(definition.entry);
     const why =

@@ -12,10 +12,10 @@ import {
 import { winningDefinitions } from "./definitions.js";
 import { applyValue } from "./evaluate.js";
 import {
-  type Definitions,
   definitionsAt,
   isDefined,
   isPlainSet,
+  type ModuleDefinitions,
   unknownDefinitions,
 } from "./find-definitions.js";
 import { outsideArgument } from "./foreign-modules.js";
@@ -49,7 +49,7 @@ import {
 export interface MergedConfiguration {
   /** `config`: attributes all the way down, computed on access. */
   readonly root: Value;
-  /** Definitions that are skipped because their value is unknown, by path. */
+  /** ModuleDefinitions that are skipped because their value is unknown, by path. */
   readonly unknownAt: (path: readonly string[]) => readonly UnknownValue[];
   /** The names of the options that the modules themselves declare below a path. */
   readonly declaredAt: (path: readonly string[]) => readonly string[];
@@ -59,7 +59,7 @@ export interface MergedConfiguration {
   readonly hasUnknownOptions: (path: readonly string[]) => boolean;
 }
 
-interface Merge extends Definitions {
+interface Merge extends ModuleDefinitions {
   readonly open: OpenSession;
   /** Nobody reports the definitions that are skipped, so each makes its value unknown. */
   readonly isStrict: boolean;
@@ -189,10 +189,19 @@ function mergeItems({ items, rest }: ListValue, type: Value, open: OpenSession):
     const modules = [{ options, config: entryOf(attributes([["item", item]])) }];
     const merge = mergeOf(open, true, () => modules);
     const holding = isDefined(merge, ["item"]);
-    if (holding === true) merged.push({ ...merge.configAt(["item"]), source: item.source });
+    if (holding === true)
+      merged.push(later(() => orAsWritten(configurationAt(merge, ["item"]), item), item.source));
     else if (holding !== false) unsure ??= holding;
   }
   return list(merged, unsure);
+}
+
+/** If its submodule cannot be read, an item has what it states, and perhaps more. */
+function orAsWritten(merged: Value, item: Entry): Value {
+  const written = forced(item);
+  return merged.kind === "unknown" && isPlainSet(written)
+    ? attributes(entriesOf(written), () => merged)
+    : merged;
 }
 
 /** An unknown definition of an option, or of a group above it, may override what was read. Those of NixOS' options are reported instead. */
