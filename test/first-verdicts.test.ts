@@ -47,6 +47,16 @@ describe("A shared line that the kernel rejects", () => {
   it("is only a warning if an unknown address may make it valid", () => {
     expect(ofBoot(flake(STATIC, ['"10.0.0.2"', "private.ip"]))).toEqual(["warning next-hop-not-onlink b"]);
   });
+
+  it.each([
+    ["error", "mtu = private.mtu"],
+    ["warning", "ipv4.addresses = [ { address = private.ip; prefixLength = 24; } ]"],
+  ])("has the severity %s beside a known address and `%s`", (severity, option) => {
+    const more = `imports = [ { networking.interfaces.eth0.${option}; } ];`;
+    expect(ofBoot(flake(STATIC + more, ['"10.0.0.2"', '"10.9.0.3"']))).toEqual([
+      `${severity} next-hop-not-onlink b`,
+    ]);
+  });
 });
 
 it.each([

@@ -45,7 +45,7 @@ interface Case {
 
 function describe(input: CheckInput, { host, route, gateway, source, refusal }: Case): Found {
   const cause = `Gateway \`${formatIp(gateway)}\` is not in any subnet of \`${host.id}\``;
-  const isUnsure = refusal !== null && host.unmodelled.some(isOwnDoubt);
+  const isUnsure = refusal !== null && mayHaveOtherAddress(host);
   const effect =
     refusal === null
       ? "will be lost at the next reboot or link flap"
@@ -66,6 +66,14 @@ function describe(input: CheckInput, { host, route, gateway, source, refusal }: 
     },
     wayOut: fix(input, host, gateway),
   };
+}
+
+/** Any unknown setting may hide a host's only address. Beside a known one, it must be about addresses. */
+function mayHaveOtherAddress({ addresses, unmodelled }: Host): boolean {
+  const hasNone = addresses.every(({ scope }) => scope !== "global");
+  return unmodelled.some(
+    (issue) => isOwnDoubt(issue) && (hasNone || /\.address(?:es)?\b/i.test(issue.about?.[0] ?? "")),
+  );
 }
 
 function fix(input: CheckInput, host: Host, gateway: Ip): string {

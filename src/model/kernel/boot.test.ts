@@ -87,7 +87,7 @@ it("A gateway outside every connected prefix is refused in the kernel's words, w
   expect(issues).toEqual<Issue[]>([
     {
       code: "boot/refused-route",
-      about: ["invalid-gateway"],
+      about: ["invalid-gateway", "h"],
       severity: "error",
       message:
         "The kernel will reject the route to `10.0.0.0/16` at boot: `Error: Nexthop has invalid gateway.`.",
