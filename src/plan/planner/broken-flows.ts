@@ -28,6 +28,11 @@ export function findBrokenFlows(rated: RatedChange, target: Snapshot): readonly 
   return familiesOf(rated).flatMap(([family, own]) => findBrokenIn(own, snapshotIn(target, family)));
 }
 
+/** Whether a flow's outcome is known both before and after the change. */
+export function isCertain({ before, after }: BrokenFlow): boolean {
+  return !before.includes("unknown") && !after.includes("unknown");
+}
+
 function lossOf(exits: EndVerdicts["exits"]): keyof typeof OUTSIDE_LOSSES | null {
   if (exits?.losesRoute) return "route";
   if (exits?.getsFiltered) return "filter";

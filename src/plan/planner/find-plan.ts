@@ -14,7 +14,7 @@ import {
 } from "#plan/search/index.js";
 import { adviseOnMoves } from "./advise-on-moves.js";
 import { askFlow } from "./ask-flow.js";
-import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
+import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { proveDraft } from "./draft-order.js";
 import { expectFlows } from "./expected-flows.js";
@@ -183,10 +183,6 @@ function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | nu
   if (left !== null) return refused(left);
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
-}
-
-function isCertain({ before, after }: BrokenFlow): boolean {
-  return !before.includes("unknown") && !after.includes("unknown");
 }
 
 /** Temporary settings may touch things that the change itself does not. */

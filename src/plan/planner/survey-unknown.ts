@@ -1,7 +1,7 @@
 import { foldOverlays, type Host, type HostId, type Snapshot, tellOwners } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findChanges, findOtherCni, joinWiring } from "#plan/search/index.js";
-import { findBrokenFlows } from "./broken-flows.js";
+import { findBrokenFlows, isCertain } from "./broken-flows.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
@@ -53,7 +53,7 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies">): Survey {
   const kept = new Set(addressesIn(ends.after));
   const open = new Set(addressesIn(ends.before).filter((address) => !kept.has(address)));
   const broken = findBrokenFlows(rateMeasured(asked), ends.after).filter(
-    ({ to, before, after }) => !open.has(to) && ![...before, ...after].includes("unknown"),
+    (flow) => !open.has(flow.to) && isCertain(flow),
   );
   return { hosts, refusal: broken.length === 0 ? null : refused(describeAll(broken, asked), broken) };
 }
