@@ -25,7 +25,12 @@ export function scanTunnels({ fleet, tree, configurations }: Network): readonly 
   return [...groupBy(found, ({ source }) => source.file)].map(([place, statements]) => ({
     place,
     lines: statements.flatMap(({ key, value, source: { line } }) =>
-      scanText(value, SYNTAX).map(({ addresses }) => ({ kind: "other" as const, key, line, addresses })),
+      scanText(value, SYNTAX).map(({ addresses }) => ({
+        kind: "other" as const,
+        key,
+        line,
+        addresses: [...addresses],
+      })),
     ),
   }));
 }
