@@ -1,4 +1,5 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import {
   chmodSync,
   copyFileSync,
@@ -525,13 +526,17 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
     });
   });
 
-  it("retries with jitter if the server drops logins because too many are pending", async () => {
+  it("retries if the server drops logins because too many are pending", async () => {
     await network.stopServers();
-    await network.serve("s", "server", { options: ["MaxStartups 2:100:2"] });
-    const reach = reachOf(ADDRESS.server);
-    const opened = await Promise.all(Array.from({ length: 5 }, () => reach.open(HOST, "change")));
-    expect(opened.map(({ ok }) => ok)).toEqual(Array.from({ length: 5 }, () => true));
-    expect(network.log("s")).toMatch(/past MaxStartups|drop connection/);
+    await network.serve("s", "server", { options: ["MaxStartups 1:100:1"] });
+    // A client that never logs in takes the only place. On a busy machine, parallel logins need not overlap.
+    const hold = `exec 3<>/dev/tcp/${ADDRESS.server}/${network.port} && read -r <&3 && echo held && exec cat`;
+    const holder = spawn("nsenter", [`--net=/run/netns/${network.namespace("c")}`, "bash", "-c", hold]);
+    await once(holder.stdout, "data");
+    const opening = reachOf(ADDRESS.server, PATIENT).open(HOST, "change");
+    await expect.poll(() => network.log("s"), { interval: 10 }).toMatch(/past MaxStartups|drop connection/);
+    holder.kill();
+    expect(await opening).toMatchObject({ ok: true });
   });
 });
 
