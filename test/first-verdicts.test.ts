@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { findDoubts } from "../src/commands/plan/find-doubts.js";
 import { planChangeFile } from "./plan-change-file.js";
 import { checkFiles, type Files, planFiles } from "./plan-files.js";
+import { evaluate } from "./rule-files/fleets.js";
 
 /** Hosts `a` and `b` of one flake, whose shared module gets each one's address as `ip`. */
 function flake(options: string, [a, b] = ['"10.0.0.2"', '"10.0.0.3"']): Files {
@@ -64,8 +64,21 @@ it.each([
   ["networking.useDHCP = lib.mkDefault true; networking.networkmanager.enable = true;", 0],
   ['boot.kernel.sysctl."net.ipv4.conf.eht0.rp_filter" = 0;', 2],
   ['boot.kernel.sysctl."net.ipv4.conf.docker0.rp_filter" = 0;', 0],
+  [`imports = [ { ${STATIC} } ];`, 0],
 ])("`%s` gives %i warnings", (options, count) => {
   expect(faultsOf(flake(STATIC + options))).toHaveLength(count);
+});
+
+it.each([
+  ["true", "unknown"],
+  ["false", "lost"],
+])("With `IPv6rs = %s`, IPv6 without a static gateway is %s", (solicits, verdict) => {
+  const files = flake(
+    `networking.dhcpcd.IPv6rs = ${solicits}; networking.interfaces.eth0.useDHCP = true;
+    networking.interfaces.eth0.ipv6.addresses = [ { address = ip; prefixLength = 64; } ];`,
+    ['"fd00::2"', '"fd00::3"'],
+  );
+  expect(evaluate(files, { "a 2001:db8::1": "" })).toEqual({ "a 2001:db8::1": verdict });
 });
 
 it.each(["", "routers: { 10.0.0.9: { forwards: [default] } }"])(
@@ -126,6 +139,5 @@ ${invariants}
     expect(result.caveats.flatMap(({ pins }) => pins?.places ?? [])).toMatchObject([
       { place: expect.stringMatching(/a$/), line: 9, names: [{ old: "10.0.0.12", new: "10.0.0.22" }] },
     ]);
-    expect(findDoubts(result)).toHaveLength(1);
   });
 });

@@ -15,6 +15,8 @@ interface ClientLease extends Pick<DynamicLink, "metric" | "hasNoDefault"> {
   readonly skipsIpv4?: boolean;
   /** It leaves router advertisements to the kernel; dhcpcd's if-linux.c, if_setup_inet6. */
   readonly skipsRouters?: boolean;
+  /** The files ask for router advertisements, so a router outside the fleet may send them. */
+  readonly asksRouters?: boolean;
 }
 
 /** The lowest metric that dhcpcd assigns: 1000 plus the link index, which is 2 for the first port; `metric` in dhcpcd.conf(5). */
@@ -131,10 +133,11 @@ function isSettled(fact: NixFact | undefined, isManaged: boolean): boolean {
 
 function addLease(plan: BootPlan, name: string, lease: ReturnType<Client>, source: Source): void {
   if (lease === null) return;
-  const { skipsIpv4, skipsRouters, ...routes } = lease;
+  const { skipsIpv4, skipsRouters, asksRouters, ...routes } = lease;
   const client = { link: linkName(name), ...routes, source };
   if (!skipsIpv4) plan.dynamicLinks.push({ ...client, protocol: "dhcp" });
   if (!skipsRouters) plan.ipv6Daemons.push({ ...client, protocol: "ra", role: "listens" });
+  if (asksRouters && !skipsRouters) plan.dynamicLinks.push({ ...client, protocol: "ra" });
 }
 
 function clientOf(networking: NixFact | null): Client {
@@ -147,8 +150,12 @@ function clientOf(networking: NixFact | null): Client {
   const extra = [...listRouterLines(networking), readText(child(dhcpcd, "extraConfig")) ?? ""].join("\n");
   // Without the global option, the links that ask for DHCP are added to the allowed ones.
   const isLimited = allowed !== null && readBoolean(child(networking, "useDHCP")) !== false;
-  return (link) =>
-    fits(denied, link) || (isLimited && !fits(textsOf(allowed), link)) ? null : readDhcpcdLease(extra, link);
+  const asksRouters = readBoolean(child(dhcpcd && withoutReports(dhcpcd), "IPv6rs")) === true;
+  return (link) => {
+    if (fits(denied, link) || (isLimited && !fits(textsOf(allowed), link))) return null;
+    const lease = readDhcpcdLease(extra, link);
+    return lease && { ...lease, asksRouters };
+  };
 }
 
 /** What dhcpcd.nix writes before `extraConfig`, whose first lines then belong to the last of these interfaces. */

@@ -1,6 +1,15 @@
 import { readIn } from "#formats/reading/index.js";
 import { linkName, linkSysctlKey, operation, type Route } from "#model/index.js";
-import { defaultPrefix, FAMILIES, type Family, hostPrefix, IPV4, IPV6, parseMac } from "#model/ip/index.js";
+import {
+  defaultPrefix,
+  FAMILIES,
+  type Family,
+  formatPrefix,
+  hostPrefix,
+  IPV4,
+  IPV6,
+  parseMac,
+} from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, SYSCTL_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";
 import { readRoute } from "./convert-routes.js";
@@ -135,10 +144,13 @@ function addAddresses(scripted: Scripted, name: string, fact: NixFact): void {
   if (scripted.shadowed.has(name)) return;
   if (scripted.isNetworkd)
     plan.ipv6Daemons.push({ link, role: "listens", protocol: "ra", source: fact.source });
+  // The script runs `ip addr replace`, so a repeated address is harmless; network-interfaces-scripted.nix.
+  const added = new Set<string>();
   inEachFamily(scripted, (family) => {
     for (const item of addressesOf(fact, family)) {
       const pair = readAddressPair(item, family);
-      if (pair === null) continue;
+      if (pair === null || added.has(formatPrefix(pair))) continue;
+      added.add(formatPrefix(pair));
       const address = operation.address({ link, ip: pair.address, length: pair.length, source: item.source });
       addStep(plan, { kind: "address-add", address }, item.source, unit);
     }
