@@ -140,6 +140,10 @@ scenes(
       { answers: { "h2 status": [DOWN] } },
       { result: { kind: "unknown", why: messages.backUnknown(result.why, ["h2"]), hosts: [H2] } },
     ],
+    "may be on a silent host even if the journal has no phase": [
+      { past: "claim", answers: { "h2 status": [DOWN] } },
+      { result: { kind: "unknown", why: messages.backUnknown(result.why, ["h2"]), hosts: [H2] } },
+    ],
     "counts as a change once it is reverted": [{ past: "claim", answers: { "revert p2": [""] } }, { result }],
     "is tried again by the next rollback": [
       { past: `claim, ${confirmed(1)}, revert p2 h2:failed`, answers: { "revert p2": [""] } },

@@ -39,7 +39,7 @@ export async function rollbackSteps(
     await note(run, ROLL_BACK_ALL, halted.why, { kind: ROLL_BACK_ALL, isAsked: halted.isAsked === true });
   const standing = standingOf(run);
   const numbers = phasesToRollBack(standing);
-  if (standing.records.length === 0 && standing.phases.size === 0)
+  if (standing.records.length === 0 && standing.phases.size === 0 && trouble.unread.size === 0)
     return refuseRun(run, halted.why, messages.nothingChangedHint());
   for (const number of numbers) await decideRollback(run, number, halted.why);
   const back = { why: halted.why, numbers, trouble };
