@@ -12,6 +12,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, join } from "node:path";
+import { installNodePackages } from "./install.js";
 import { ROOT, run } from "./spawn.js";
 import { stripTypes } from "./strip-types.js";
 
@@ -123,4 +124,7 @@ function hashOfSources() {
   return hash.digest("hex");
 }
 
-if (process.argv[1] === import.meta.filename) build();
+if (process.argv[1] === import.meta.filename) {
+  installNodePackages();
+  build();
+}
