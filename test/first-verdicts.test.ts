@@ -1,6 +1,8 @@
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { edit } from "#commands/index.js";
 import { planChangeFile } from "./plan-change-file.js";
-import { checkFiles, type Files, planFiles } from "./plan-files.js";
+import { checkFiles, type Files, planFiles, withFiles } from "./plan-files.js";
 import { evaluate } from "./rule-files/fleets.js";
 
 /** Hosts `a` and `b` of one flake, whose shared module gets each one's address as `ip`. */
@@ -91,6 +93,31 @@ it.each(["", "routers: { 10.0.0.9: { forwards: [default] } }"])(
     expect(() => planChangeFile(files)).toThrow("not fully read");
   },
 );
+
+it.each([
+  ["renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }", "private.ip", true],
+  ["within: 10.0.0.0/24, prefix: 16", "private.ip", true],
+  ["renumber: { from: 10.0.0.2, to: 10.0.0.7 }", "private.ip", false],
+  ["within: 10.0.0.0/24, prefix: 16", '"10.9.0.3"', false],
+])("With `%s` and the address %s, a skipped host is reported: %s", (keys, address, isReported) => {
+  const own = `networking.useDHCP = false;
+    networking.interfaces.eth0.ipv4.addresses = [ { address = ip; prefixLength = length; } ];`;
+  const files = flake(own, ['"10.0.0.2" 24', `${address} 24`]);
+  const edited = withFiles(
+    {
+      ...files,
+      "flake.nix": String(files["flake.nix"]).replace("ip:", "ip: length:"),
+      "change.yaml": `version: 1\nchanges: [{ hosts: [a, b], ${keys} }]\n`,
+    },
+    (folder) =>
+      edit({
+        from: { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: folder, nix: "never" },
+        change: join(folder, "change.yaml"),
+      }),
+  );
+  expect(edited.ok && edited.value.notes.some((note) => note.startsWith("b: skipped"))).toBe(isReported);
+  expect(edited.ok && edited.value.hosts.map(({ host }) => host.id)).toEqual(["a"]);
+});
 
 describe("Beside a tunnel that is not modelled", () => {
   const host = (own: number, peer: number, more = "") => `auto eth0

@@ -20,7 +20,7 @@ import { withoutLeased } from "./leased.js";
 import { mistake, note } from "./messages.js";
 import { givenUp, renumberHosts } from "./renumber.js";
 import { applyWork } from "./request-work.js";
-import { checkScope } from "./scope.js";
+import { checkScope, noteUnknownAddresses } from "./scope.js";
 import { selectHosts } from "./select-hosts.js";
 import { applyVip } from "./virtual-address.js";
 
@@ -114,6 +114,8 @@ function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
 function applyToHosts(context: ChangeContext, entry: Extract<ChangeEntry, { kind: "hosts" }>): void {
   let granting = grantingOf(context, entry.hosts, entry.scope, entry.source);
   if (granting === null) return;
+  const within = entry.scope.within ?? entry.wishes.find((wish) => wish.kind === "renumber")?.from;
+  if (within !== undefined) noteUnknownAddresses(granting, within);
   for (const request of entry.links ?? []) {
     granting = applyLinks(granting, request, entry.hosts);
     if (granting.aims.length === 0) return;

@@ -169,6 +169,8 @@ export const note = {
   nothingToRemove: (host: HostId, what: string): string => `${host}: nothing to remove, it has no ${what}.`,
   isGateway: (host: HostId, gateway: string): string =>
     `${host}: skipped, because \`${gateway}\` is its own address. Its routes are unchanged.`,
+  unknownAddress: (host: HostId, network: string, source: Source | null): string =>
+    `${host}: skipped, but its configuration is not fully known${source === null ? "" : ` (${formatSource(source)})`}. If it has an address in \`${network}\`, edit it yourself.`,
   oldServer: (host: HostId, server: string, ip: string): string =>
     `${host}: k3s joins via \`${server}\`, but this change removes \`${ip}\`. Update the URL yourself.`,
   oldNodeIp: (host: HostId, ip: string): string =>

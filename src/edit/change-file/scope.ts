@@ -11,6 +11,7 @@ import {
   linkOf,
   operation,
   type Source,
+  viewOf,
 } from "#model/index.js";
 import {
   contains,
@@ -22,6 +23,7 @@ import {
   IPV6,
   type Ip,
   isOnEveryLink,
+  type Prefix,
 } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import type { Granting } from "./granting.js";
@@ -34,7 +36,7 @@ import {
   leasesOfAim,
   ofFamily,
 } from "./host-aim.js";
-import { mistake } from "./messages.js";
+import { mistake, note } from "./messages.js";
 import { say } from "./setting-messages.js";
 
 /** The links of a host that match `link` and `segment`, or null if the entry has neither. */
@@ -204,6 +206,20 @@ export function linkTowards(
         mistake.severalLinks(source, aim.host.id, what, left),
     );
   return only;
+}
+
+/** Notes the hosts that are skipped for having no address in a network, although their files may hide one. */
+export function noteUnknownAddresses({ aims, notes }: Granting, network: Prefix): void {
+  const isInside = ({ ip }: { readonly ip: Ip }): boolean => contains(network, ip);
+  if (network.length === familyOf(network.address).bits) return;
+  for (const { host, addresses, configuration, live } of aims) {
+    const cause = configuration.issues.find(
+      ({ severity, concerns }) => severity === "unmodelled" && concerns === undefined,
+    );
+    if (cause === undefined || addresses.some(isInside)) continue;
+    if (live === null || viewOf(live, familyOf(network.address)).addresses.some(isInside))
+      notes.push(note.unknownAddress(host.id, formatPrefix(network), cause.source));
+  }
 }
 
 /** The error for a host that may only seem to have no address, because a module was not read; otherwise null. */
