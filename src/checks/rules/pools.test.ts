@@ -102,6 +102,13 @@ describe("A pool that cannot be read", () => {
     expect(found(POOLS.metallb(range))).toEqual(["warning pool-not-read"]);
   });
 
+  it("is quoted as a template if Helm fills in its range", () => {
+    const pool = `apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata: { name: lan }
+spec:\n  addresses:\n    - {{ .Values.range }}\n`;
+    const { findings } = checkFiles({ ...site(), "apps/lb.yaml": pool });
+    expect(findings.find(({ rule }) => rule === "pool-not-read")?.message).toContain("`{{ ... }}`");
+  });
+
   it("is not one of IPv6, nor kube-vip's request for DHCP", () => {
     expect(found(POOLS.metallb("fd00::/120") + POOLS.kubeVip("0.0.0.0/32"))).toEqual([]);
   });
