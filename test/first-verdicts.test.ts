@@ -67,6 +67,8 @@ it.each([
   ['boot.kernel.sysctl."net.ipv4.conf.eht0.rp_filter" = 0;', 2],
   ['boot.kernel.sysctl."net.ipv4.conf.docker0.rp_filter" = 0;', 0],
   [`imports = [ { ${STATIC} } ];`, 0],
+  ['networking.nameservers = [ "9.9.9" ];', 2],
+  ['networking.nameservers = [ "9.9.9.9#dns.quad9.net" "fe80::1%eth0" private.dns ];', 0],
 ])("`%s` gives %i warnings", (options, count) => {
   expect(faultsOf(flake(STATIC + options))).toHaveLength(count);
 });
@@ -117,6 +119,23 @@ it.each([
   );
   expect(edited.ok && edited.value.notes.some((note) => note.startsWith("b: skipped"))).toBe(isReported);
   expect(edited.ok && edited.value.hosts.map(({ host }) => host.id)).toEqual(["a"]);
+});
+
+it.each([
+  ["networking.ourGateway", "proved"],
+  ["services.ours.gateway", "unknown"],
+])("A gateway in the repository's own option `%s` gives a plan that is %s", (option, kind) => {
+  const module = `({ config, lib, ... }: {
+    options.${option} = lib.mkOption { default = "10.0.0.1"; };
+    config.networking.defaultGateway = config.${option};
+  })`;
+  const result = planChangeFile({
+    ...flake(`imports = [ ${module} ]; ${STATIC.replace(/^.*\n/, "")}`),
+    "change.yaml": `version: 1
+changes: [{ hosts: [a, b], gateway: 10.0.0.9 }]
+routers: { 10.0.0.9: { forwards: [default] } }\n`,
+  });
+  expect(result).toMatchObject({ outcome: { kind } });
 });
 
 describe("Beside a tunnel that is not modelled", () => {

@@ -84,7 +84,7 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
 }
 
 /** `ADDRESS[:PORT][%INTERFACE][#NAME]`, with IPv6 in brackets before a port; systemd.network(5). */
-function isDnsServer(word: string): boolean {
+export function isDnsServer(word: string): boolean {
   const [server = ""] = word.split(/[%#]/, 1);
   return parseIp(server.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, "$1$2")) !== null;
 }

@@ -248,6 +248,11 @@ export const NETWORK_OPTIONS: OptionType = group("any", {
   services: group("any", { k3s: K3S }),
 });
 
+/** Whether NixOS or a common module may act on an option. Only below `networking` are all of their names known. */
+export function mayBeOfNixos([root = "", name = ""]: readonly string[]): boolean {
+  return root === "networking" ? Object.hasOwn(NETWORKING.options, name) : ROOT_OPTIONS.has(root);
+}
+
 /** The top-level option names of NixOS, and of the modules that hosts commonly add. */
 export const ROOT_OPTIONS =
   wordSet(`_module appstream assertions boot console containers documentation ec2 environment fileSystems fonts gtk hardware

@@ -12,7 +12,7 @@ import { convertConfiguration } from "./convert.js";
 import { factOf, isConfigurationNode, type NixFact, optionOf, rootFact } from "./fact.js";
 import type { MergedConfiguration } from "./module-system.js";
 import { entryFile } from "./open-session.js";
-import { ROOT_OPTIONS } from "./option-types.js";
+import { mayBeOfNixos } from "./option-types.js";
 import { buildCopyFinder } from "./option-uses.js";
 import { readModules } from "./read.js";
 import { type Entry, type Hole, type StringValue, text, type UnknownValue, type Value } from "./value.js";
@@ -101,7 +101,7 @@ export function listNixosStatements(
               extent === "excerpt" ? { path: fact.path, entry } : undefined,
             ),
           );
-        const isVariable = !ROOT_OPTIONS.has(fact.path[0] ?? "") && merged.isOwn(fact.path) && isCopied(fact);
+        const isVariable = !mayBeOfNixos(fact.path) && merged.isOwn(fact.path) && isCopied(fact);
         const effect = isVariable ? "none" : effectOf(key, value);
         return { scope, block, key, value, source: fact.source, effect, read };
       },
