@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab, type RenumberOptions } from "./renumber-lab.js";
-import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK, readJournal } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const { places, remove } = testPlaces("recas");
@@ -27,7 +27,7 @@ describe("A cluster is renumbered and rolled back", () => {
       const drain = options.api === undefined ? [] : ["--drain"];
       const applied = await lab.apply(await quickPlan(lab), "--log-watch", "0", ...drain).ended;
       expectSuccess(applied);
-      expect(applied.stdout.includes("kubernetes-not-measured")).toBe(options.api === undefined);
+      expect(readJournal(lab).includes('"kubernetes-not-measured"')).toBe(options.api === undefined);
       await expectAt(lab, "after");
 
       lab.pointNamesAt("after");

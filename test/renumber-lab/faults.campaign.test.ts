@@ -1,12 +1,11 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeEach, describe, expect, it } from "vitest";
 import { labCut, labHeal, labKill, labReboot, labStart } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { heldAddresses, memberList, silentPods } from "./inspection.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK, readJournal } from "./trials.js";
 import { startWriters, type Writers } from "./writers.js";
 
 const { places, remove } = testPlaces("refau");
@@ -54,11 +53,6 @@ function entriesOf(phase: number): readonly Kill[] {
 function phases(): readonly number[] {
   const plan: { phases: readonly unknown[] } = JSON.parse(readFileSync(planPath, "utf8"));
   return plan.phases.map((_, index) => index + 1);
-}
-
-function journal(): string {
-  const runs = join(lab.stateFolder, "renumber", "runs");
-  return readFileSync(join(runs, readdirSync(runs)[0] ?? "", "journal.ndjson"), "utf8");
 }
 
 describe("A renumbering", () => {
@@ -166,6 +160,6 @@ describe("A renumbering", () => {
     });
     await expectAt(lab, "before");
     expect((await writers.verdict()).lost).toEqual([]);
-    expect(journal()).not.toContain("of-this-lab");
+    expect(readJournal(lab)).not.toContain("of-this-lab");
   });
 });

@@ -1,4 +1,5 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect } from "vitest";
 import { labWords } from "#hosts/lab/index.js";
 import { digestOf } from "#plan/file/index.js";
@@ -21,6 +22,12 @@ export function hurry(path: string, limits: { readonly timeoutSeconds?: number }
   for (const { gate } of plan.phases) Object.assign(gate, { consecutive: 2, settleSeconds: 0, ...limits });
   writeFileSync(path, JSON.stringify({ ...plan, digest: digestOf(plan) }));
   return path;
+}
+
+/** The journal of the lab's only run. */
+export function readJournal(lab: RenumberLab): string {
+  const runs = join(lab.stateFolder, "renumber", "runs");
+  return readFileSync(join(runs, readdirSync(runs)[0] ?? "", "journal.ndjson"), "utf8");
 }
 
 /** The exit code of a fully rolled back run. */
