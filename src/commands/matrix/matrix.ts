@@ -22,7 +22,7 @@ import {
 } from "#simulate/dataplane/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parseFamily, parsePackets } from "../trace/asked-packets.js";
-import { doubtVip } from "../trace/doubt-vip.js";
+import { doubtClusterAddress } from "../trace/doubt-cluster-address.js";
 import { say } from "../trace/messages.js";
 
 /** The flows from every host to every address, evaluated lazily because a large fleet's matrix does not fit in memory. */
@@ -79,7 +79,9 @@ function* evaluateAll(
     for (const to of targets) {
       const key = { host, to, ...packets };
       const brief = isBrief ? evaluateFlow(world, key, false) : null;
-      yield brief?.verdict === "delivered" ? brief : doubtVip(network, evaluateFlow(world, key, true));
+      yield brief?.verdict === "delivered"
+        ? brief
+        : doubtClusterAddress(network, evaluateFlow(world, key, true));
     }
   }
 }

@@ -40,6 +40,8 @@ export const say = {
   })),
   vipOfFiles: (address: string, cluster: string): string =>
     `\`${address}\` is the virtual IP of cluster \`${cluster}\`, and only a snapshot shows which host has it`,
+  networkOfFiles: (address: string, what: "Service" | "pod", cluster: string): string =>
+    `\`${address}\` is in the ${what} network of cluster \`${cluster}\`, which only a snapshot shows`,
   noPod: fails("usage", (host: string) => ({
     message: `\`${host}\` has no active pod interface, such as \`cni0\` or a routed \`cali\` interface.`,
     hint: "Choose a node that runs a pod, or run `pointsman collect` again.",

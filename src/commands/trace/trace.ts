@@ -28,7 +28,7 @@ import {
 } from "#simulate/dataplane/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { type AskedPackets, parseFamily, parsePackets } from "./asked-packets.js";
-import { doubtVip } from "./doubt-vip.js";
+import { doubtClusterAddress } from "./doubt-cluster-address.js";
 import { findHost, hostsWithAddress } from "./find-host.js";
 import { say } from "./messages.js";
 
@@ -86,7 +86,7 @@ function traceIn(
   if (!to.ok) return to;
   const { address, target } = to.value;
   const key = { ...from.value, host: world.indexOf.get(from.value.host) ?? 0, to: address, ...packets };
-  const flow = doubtVip(network, evaluateFlow(world, key, true));
+  const flow = doubtClusterAddress(network, evaluateFlow(world, key, true));
   return ok({ network, flow, target, exit: findExit(snapshot, address, flow) });
 }
 
