@@ -41,7 +41,7 @@ export function registerInit(program: Command, context: CommandContext): void {
     .command("init")
     .summary("discover the hosts and write pointsman.yaml")
     .description(
-      "Without hosts, finds them in the config files below this directory, and contacts none. With a host, logs in over SSH and discovers the rest of the cluster and its neighbours. Writes pointsman.yaml, hosts/ (copies of the network config files, without secrets), change.example.yaml and a snapshot. Changes nothing on hosts. If you run it again, it shows what changed and keeps your edits.",
+      "With a host, logs in over SSH and discovers the rest of the cluster and its neighbours. Without hosts, searches the config files below this directory instead, unless pointsman.yaml lists hosts and did not come from such a search. Writes pointsman.yaml, hosts/ (copies of the network config files, without secrets), change.example.yaml and a snapshot. Changes nothing on hosts. If you run it again, it shows what changed and keeps your edits.",
     )
     .argument("[hosts...]", "[user@]host[:port] (default: search the files, or refresh pointsman.yaml)");
   addMeasureOption(addHostOptions(command))

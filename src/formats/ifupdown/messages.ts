@@ -60,7 +60,7 @@ export const say = {
   })),
   badValue: error.located("bad-value", (option: InterfaceOption, expected: string) => ({
     source: option.value.source,
-    message: `Expected ${expected} for \`${shorten(option.name.text)}\`, found \`${shorten(option.value.text)}\`. The option is ignored.`,
+    message: `Expected ${expected} for \`${shorten(option.name.text)}\`, found \`${shorten(option.value.text)}\`.`,
     hint: "Use a literal value, and put any comment on its own line.",
   })),
   badDnsServer: tool.warning("bad-dns-server", (server: string) => ({
