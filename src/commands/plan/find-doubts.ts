@@ -21,6 +21,7 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
     ...(file.result === "guarded" && !allowsGuarded
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
+    ...(file.caveats ?? []).flatMap(({ kind, message }) => (kind === "cut-off" ? message : [])),
     ...nameWarnings(file, result.checked),
     ...findRuleFaults(before, after),
     ...nameStalePins({ ...result, after }, file),

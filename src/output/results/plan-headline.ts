@@ -111,7 +111,8 @@ function describeRemainingErrors(rules: readonly string[]): readonly string[] {
 /** What a plan guarantees for traffic and for the cluster: no more than was checked. */
 export function describeStrategy(plan: Headed): string {
   const isLive = plan.strategy === "live" || plan.clusters.length === 0;
-  const traffic = `${isLive ? "" : "other "}${has(plan, "ipv6") ? "IPv4 " : ""}traffic${has(plan, "outside") ? " inside the fleet" : ""}`;
+  const isInside = has(plan, "outside") || has(plan, "cut-off");
+  const traffic = `${isLive ? "" : "other "}${has(plan, "ipv6") ? "IPv4 " : ""}traffic${isInside ? " inside the fleet" : ""}`;
   const flows = `All ${traffic} that works now keeps working in every intermediate state${describeExceptions(plan)}.`;
   if (plan.clusters.length === 0) return flows;
   const cluster = isClusterEvaluated(plan)

@@ -153,6 +153,7 @@ const caveat = z.strictObject({
     "request",
     "ha",
     "quorum-moves",
+    "cut-off",
   ]),
   message: z.string().min(1),
   /** For kind `pins`: all locations. The message names only the first. */

@@ -86,6 +86,10 @@ export const caveat = {
     kind: "outside",
     message: `\`${network}\` moves to another VLAN or segment on ${fewQuoted(hosts)}. Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.`,
   }),
+  cutOff: (hosts: readonly HostId[], network: string): Caveat => ({
+    kind: "cut-off",
+    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`, so the other machines there become unreachable. Keep its VLAN and port, or remove its address too.`,
+  }),
   untestedPorts: (ports: string, vlan: number | undefined): Caveat => ({
     kind: "outside",
     message: `The plan cannot test ${vlan === undefined ? "untagged traffic" : `VLAN ${vlan}`} on ${ports} before it is used. Check the switch yourself.`,

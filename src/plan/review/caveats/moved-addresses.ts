@@ -1,35 +1,48 @@
 import {
+  type Address,
   findPlug,
   fixedAddresses,
   groupBy,
+  type Host,
   type HostId,
   indexSockets,
+  isSameValue,
+  isTransientLink,
+  linkOf,
   networkOf,
   plugText,
   roleOf,
+  type Sockets,
 } from "#model/index.js";
-import { formatPrefix } from "#model/ip/index.js";
+import { familyOf, formatPrefix, isOnEveryLink } from "#model/ip/index.js";
+import { walkStack } from "#model/stack/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
 
-/** What stays behind when addresses move to another VLAN or segment: unlisted neighbours, and pod networks that no step restarts. */
+/**
+ * What stays behind when addresses move to another VLAN or segment, or lose their way to a NIC: unlisted neighbours, and pod networks
+ * that no step restarts.
+ */
 export function findMovedAddressCaveats(
   before: Network,
   after: Network,
   restarted: ReadonlySet<HostId>,
 ): readonly Caveat[] {
   const [was, is] = [indexSockets(before.snapshot.segments), indexSockets(after.snapshot.segments)];
-  const moves = [...after.snapshot.hosts.values()].flatMap((host) => {
+  const changed = [...after.snapshot.hosts.values()].flatMap((host) => {
     const start = before.snapshot.hosts.get(host.id) ?? host;
     const held = groupBy(fixedAddresses(start), ({ ip }) => ip);
+    const hasSameLinks = isSameValue(start.links, host.links);
     return fixedAddresses(host).flatMap((address) => {
-      const old = held.get(address.ip);
-      if (old === undefined || old.some(({ link }) => link === address.link)) return [];
-      const [from, to] = [findPlug(start, old[0].link, was), findPlug(host, address.link, is)];
-      return from && to && plugText(from) !== plugText(to) ? { host: host.id, address } : [];
+      const olds = held.get(address.ip) ?? [];
+      const old = olds.find(({ link }) => link === address.link) ?? olds[0];
+      if (old === undefined || (hasSameLinks && old.link === address.link)) return [];
+      const how = compareWays({ host: start, address: old, sockets: was }, { host, address, sockets: is });
+      return how === "same" ? [] : { host: host.id, address, how };
     });
   });
+  const moves = changed.filter(({ how }) => how === "moved");
   const nodes = moves.filter(
     ({ host, address }) =>
       !restarted.has(host) &&
@@ -39,10 +52,40 @@ export function findMovedAddressCaveats(
   const hostsOf = (some: Readonly<typeof moves>): readonly HostId[] => [
     ...new Set(some.map(({ host }) => host)),
   ];
+  const byNetwork = (some: Readonly<typeof moves>, say: typeof caveat.cutOff): readonly Caveat[] =>
+    [...groupBy(some, ({ address }) => formatPrefix(networkOf(address)))].map(([network, same]) =>
+      say(hostsOf(same), network),
+    );
+  const cuts = changed.filter(({ how }) => how === "cut");
   return [
-    ...[...groupBy(moves, ({ address }) => formatPrefix(networkOf(address)))].map(([network, same]) =>
-      caveat.leftBehind(hostsOf(same), network),
-    ),
+    ...byNetwork(cuts, caveat.cutOff),
+    ...byNetwork(moves, caveat.leftBehind),
     ...(nodes.length === 0 ? [] : [caveat.boundCni(hostsOf(nodes))]),
   ];
+}
+
+/** An address at one end of the change. */
+interface AddressEnd {
+  readonly host: Host;
+  readonly address: Address;
+  readonly sockets: Sockets;
+}
+
+/** Compares the ways of an address to its neighbours: by their segments, or by NICs and tags if the fleet lists none. */
+function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "cut" {
+  const [oldExits, exits] = [listExits(old), listExits(young)];
+  const { ip, length, link } = young.address;
+  const hasNeighbours = oldExits.length > 0 && length < familyOf(ip).bits && !isOnEveryLink(ip);
+  if (hasNeighbours && exits.length === 0) return "cut";
+  const losesExits = hasNeighbours && !oldExits.some((exit) => exits.includes(exit));
+  if (link === old.address.link && !losesExits) return "same";
+  const [from, to] = [old, young].map(({ host, address, sockets }) => findPlug(host, address.link, sockets));
+  return (from && to ? plugText(from) !== plugText(to) : losesExits) ? "moved" : "same";
+}
+
+/** Each NIC through which the frames of an address leave the host, with their tag. */
+function listExits({ host, address }: AddressEnd): readonly string[] {
+  return walkStack(host, linkOf(host, address.link), ({ tag }) => tag !== null).flatMap(({ link, tag }) =>
+    link.type.kind === "ethernet" && !isTransientLink(link.name) ? `${link.name} ${tag}` : [],
+  );
 }
