@@ -109,6 +109,12 @@ spec:\n  addresses:\n    - {{ .Values.range }}\n`;
     expect(findings.find(({ rule }) => rule === "pool-not-read")?.message).toContain("`{{ ... }}`");
   });
 
+  it("does not hide the literal range beside it", () => {
+    const pools = `apiVersion: v1\nkind: ConfigMap\nmetadata: { name: kubevip, namespace: kube-system }
+data:\n  {{ .Values.key }}: ${FREE}\n  range-global: 10.0.0.1-10.0.0.20\n`;
+    expect(found(pools)).toContain("error pool-covers-address");
+  });
+
   it("is not one of IPv6, nor kube-vip's request for DHCP", () => {
     expect(found(POOLS.metallb("fd00::/120") + POOLS.kubeVip("0.0.0.0/32"))).toEqual([]);
   });

@@ -72,11 +72,11 @@ export const say = {
     message: `Cannot determine \`${option}\` from the files: ${reason}.`,
     hint: WITH_NIX,
   })),
-  /** A value of the wrong type for its option. */
   badDnsServer: warning("bad-dns-server", (server: string) => ({
     message: `The DNS server \`${truncate(server)}\` is not an IP address, so the resolver ignores it.`,
     hint: "Write each address in full, as an item of `networking.nameservers`.",
   })),
+  /** A value of the wrong type for its option. */
   wrongType: error("wrong-type", (option: string, expected: string, found: string) => ({
     about: [option],
     message: `Expected ${expected} for \`${option}\`, found \`${truncate(found)}\`.`,

@@ -8,7 +8,7 @@ export function toJson(tree: YamlTree | null): unknown {
   if (tree === null) return null;
   if (tree.kind === "list") return tree.items.map(toJson);
   // Helm's unquoted `{{ value }}` is valid YAML: a map whose key is a map.
-  if (tree.kind === "map" && tree.entries[0]?.key === "(map)") return "{{ ... }}";
+  if (tree.kind === "map" && tree.entries.map(({ key }) => key).join() === "(map)") return "{{ ... }}";
   if (tree.kind === "map")
     return Object.fromEntries(tree.entries.map(({ key, value }) => [key, toJson(value)]));
   const { text, isQuoted } = tree;
