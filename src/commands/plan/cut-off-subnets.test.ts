@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
+import { planFiles } from "../../../test/plan-files.js";
+import { findDoubts } from "./find-doubts.js";
+import type { PlanResult } from "./plan-request.js";
 
 const ADDRESS = "inet static\n  address 10.30.0.2/24";
 
@@ -12,32 +14,40 @@ function bridge(port: string): string {
   return `\n${vlan}auto vmbr1\niface vmbr1 ${ADDRESS}\n  bridge-ports ${port}`;
 }
 
-/** The kinds of the caveats about 10.30.0.0/24, in which the fleet has only one host. */
-function findKinds(before: string, after: string): readonly string[] {
+/** The fleet has only one host in 10.30.0.0/24. `fleet` continues the segments of its file. */
+function plan(before: string, after: string, fleet = ""): PlanResult {
   const interfaces = (more: string): string => `auto eno2\niface eno2 inet manual
 auto vmbr0\niface vmbr0 inet static
   address 10.0.0.2/24
   gateway 10.0.0.1
   bridge-ports eno1
   ${more}\n`;
-  const { outcome, caveats } = planFiles({
+  const k3s = fleet.includes("clusters") ? ", { k3s: config.yaml }" : "";
+  return planFiles({
     "pointsman.yaml": `version: 1
 name: t
 hosts:
-  pve: { role: hypervisor, os: proxmox, configuration: [{ ifupdown: interfaces }] }
+  pve: { role: hypervisor, os: proxmox, configuration: [{ ifupdown: interfaces }${k3s}] }
   gw: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
 segments:
   lan: { ports: [{ host: pve, link: eno1 }, { host: gw, link: lan }] }
+${fleet}
 `,
+    "before/config.yaml": "node-ip: 10.30.0.2\n",
+    "after/config.yaml": "node-ip: 10.30.0.2\n",
     "before/interfaces": interfaces(before),
     "after/interfaces": interfaces(after),
   });
+}
+
+/** The kinds of the caveats about that subnet. */
+function findKinds({ outcome, caveats }: PlanResult): readonly string[] {
   expect(outcome.kind).toBe("proved");
   return caveats.flatMap(({ kind, message }) => (message.includes("10.30.0.0/24") ? kind : []));
 }
 
 describe("A subnet whose other machines are not listed", () => {
-  it.each([
+  it.each<[string, string, string, readonly string[]]>([
     ["the trunk drops its VLAN", trunk("2-100"), trunk("10 20"), ["cut-off"]],
     ["the trunk drops other VLANs", trunk("2-100"), trunk("10 30"), []],
     ["the trunk never had its VLAN", trunk("10 20"), trunk("10"), []],
@@ -45,6 +55,23 @@ describe("A subnet whose other machines are not listed", () => {
     ["its bridge gets a NIC", bridge("none"), bridge("eno2"), []],
     ["its bridge gets another VLAN", bridge("eno2.30"), bridge("eno2.31"), ["outside"]],
   ])("has the right caveats if %s", (_, before, after, kinds) => {
-    expect(findKinds(before, after)).toEqual(kinds);
+    const result = plan(before, after);
+    expect(findKinds(result)).toEqual(kinds);
+    expect(findDoubts(result)).toHaveLength(kinds.includes("cut-off") ? 1 : 0);
+  });
+
+  it.each([
+    ["10.30.0.0/24", "outside"],
+    ["10.30.0.0/25", "cut-off"],
+  ])("and is cut off beside an invariant for %s has the caveat `%s`", (network, kind) => {
+    const free = `invariants: [{ flow: { from: any, to: ${network} }, expect: free, why: guests only }]`;
+    expect(findKinds(plan(bridge("eno2"), bridge("none"), free))).toEqual([kind]);
+  });
+
+  it("leaves the CNI alone if a node's address stays on its bridge", () => {
+    const cluster = "  k8s: { ports: [{ host: pve, link: eno2 }] }\nclusters: { c: { servers: [pve] } }";
+    const result = plan(bridge("eno2"), bridge("eno2.30"), cluster);
+    expect(findKinds(result)).toEqual(["outside"]);
+    expect(result.caveats.map(({ kind }) => kind)).not.toContain("restart");
   });
 });

@@ -88,7 +88,15 @@ export const caveat = {
   }),
   cutOff: (hosts: readonly HostId[], network: string): Caveat => ({
     kind: "cut-off",
-    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`, so the other machines there become unreachable. Keep its VLAN and port, or remove its address too.`,
+    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`, so the other machines there become unreachable. If that is intended, add the invariant \`{ flow: { from: any, to: ${network} }, expect: free, why: REASON }\`.`,
+  }),
+  cutOffAsAllowed: (hosts: readonly HostId[], network: string): Caveat => ({
+    kind: "outside",
+    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`. An invariant allows this.`,
+  }),
+  otherExit: (hosts: readonly HostId[], network: string): Caveat => ({
+    kind: "outside",
+    message: `\`${network}\` will use another NIC or VLAN tag on ${fewQuoted(hosts)}, and the fleet file does not show where it leads. Check the switch yourself.`,
   }),
   untestedPorts: (ports: string, vlan: number | undefined): Caveat => ({
     kind: "outside",

@@ -14,7 +14,7 @@ import {
   roleOf,
   type Sockets,
 } from "#model/index.js";
-import { familyOf, formatPrefix, isOnEveryLink } from "#model/ip/index.js";
+import { covers, familyOf, formatPrefix, isOnEveryLink } from "#model/ip/index.js";
 import { walkStack } from "#model/stack/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
@@ -39,12 +39,13 @@ export function findMovedAddressCaveats(
       const old = olds.find(({ link }) => link === address.link) ?? olds[0];
       if (old === undefined || (hasSameLinks && old.link === address.link)) return [];
       const how = compareWays({ host: start, address: old, sockets: was }, { host, address, sockets: is });
-      return how === "same" ? [] : { host: host.id, address, how };
+      return how === "same" ? [] : { host: host.id, address, how, isOnNewLink: old.link !== address.link };
     });
   });
   const moves = changed.filter(({ how }) => how === "moved");
   const nodes = moves.filter(
-    ({ host, address }) =>
+    ({ host, address, isOnNewLink }) =>
+      isOnNewLink &&
       !restarted.has(host) &&
       nodeAddressOf(after, host) === address.ip &&
       after.fleet?.clusters.some((cluster) => roleOf(cluster, host) !== null),
@@ -56,12 +57,29 @@ export function findMovedAddressCaveats(
     [...groupBy(some, ({ address }) => formatPrefix(networkOf(address)))].map(([network, same]) =>
       say(hostsOf(same), network),
     );
-  const cuts = changed.filter(({ how }) => how === "cut");
+  const cuts = groupBy(
+    changed.filter(({ how }) => how === "cut"),
+    ({ host, address }) => isFreed(after, host, address),
+  );
+  const unsure = changed.filter(({ how }) => how === "unlisted");
   return [
-    ...byNetwork(cuts, caveat.cutOff),
+    ...byNetwork(cuts.get(false) ?? [], caveat.cutOff),
+    ...byNetwork(cuts.get(true) ?? [], caveat.cutOffAsAllowed),
+    ...byNetwork(unsure, caveat.otherExit),
     ...byNetwork(moves, caveat.leftBehind),
     ...(nodes.length === 0 ? [] : [caveat.boundCni(hostsOf(nodes))]),
   ];
+}
+
+/** Whether an invariant lets a host lose the whole subnet of an address. */
+function isFreed({ fleet }: Network, host: HostId, address: Address): boolean {
+  return (fleet?.invariants ?? []).some(
+    ({ from, to, expect }) =>
+      expect !== "delivered" &&
+      (from.kind === "any" || (from.kind === "host" && from.host === host)) &&
+      to.kind === "prefix" &&
+      covers(to.prefix, networkOf(address)),
+  );
 }
 
 /** An address at one end of the change. */
@@ -71,8 +89,8 @@ interface AddressEnd {
   readonly sockets: Sockets;
 }
 
-/** Compares the ways of an address to its neighbours: by their segments, or by NICs and tags if the fleet lists none. */
-function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "cut" {
+/** Compares the ways of an address to its neighbours. `unlisted`: it takes another NIC or tag, whose segment is not known. */
+function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "unlisted" | "cut" {
   const [oldExits, exits] = [listExits(old), listExits(young)];
   const { ip, length, link } = young.address;
   const hasNeighbours = oldExits.length > 0 && length < familyOf(ip).bits && !isOnEveryLink(ip);
@@ -80,7 +98,8 @@ function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "cu
   const losesExits = hasNeighbours && !oldExits.some((exit) => exits.includes(exit));
   if (link === old.address.link && !losesExits) return "same";
   const [from, to] = [old, young].map(({ host, address, sockets }) => findPlug(host, address.link, sockets));
-  return (from && to ? plugText(from) !== plugText(to) : losesExits) ? "moved" : "same";
+  if (from && to) return plugText(from) === plugText(to) ? "same" : "moved";
+  return losesExits ? "unlisted" : "same";
 }
 
 /** Each NIC through which the frames of an address leave the host, with their tag. */
