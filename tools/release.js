@@ -15,6 +15,6 @@ installNodePackages();
 const { name, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 const file = join(ROOT, `${name}-${version}.tgz`);
 runOrExit("npm", ["pack", "--loglevel=warn"]);
-process.exitCode = runTests(["tools"], ["test/repository/release"], { POINTSMAN_PACKAGE: file });
+process.exitCode = runTests([], ["test/repository/release"], { POINTSMAN_PACKAGE: file });
 if (process.exitCode === 0) process.stdout.write(`\nThe package is ${file}\n`);
 else rmSync(file);
