@@ -1,5 +1,5 @@
 import { mkdirSync, readFileSync, rmSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname, join, relative } from "node:path";
 import { pathWithKubernetes } from "./kubernetes.js";
 import { ROOT, run } from "./spawn.js";
 
@@ -9,7 +9,7 @@ const RESULTS = join(ROOT, "node_modules", ".cache", "pointsman", "test-results.
 /**
  * Runs vitest and prints the numbers of passed and failed tests alone on the last line.
  *
- * @param {readonly string[]} projects Projects from vitest.config.ts.
+ * @param {readonly string[]} projects Projects from vitest.config.ts. Without any, the arguments choose among all tests.
  * @param {readonly string[]} args Paths, or vitest options.
  * @param {Readonly<Record<string, string>>} [env] Environment variables for the tests. Those already set take precedence.
  * @returns {number} The exit code.
@@ -39,8 +39,8 @@ function chosenByUser(defaults) {
 }
 
 /**
- * Prints the closing line from what vitest recorded. A test file that could not be loaded, or whose hooks failed, counts as one failed
- * test.
+ * Prints the files with skipped tests, and the closing line. A test file that could not be loaded, or whose hooks failed, counts as one
+ * failed test.
  *
  * @param {number} code The exit code of vitest.
  * @returns {number} The same, or 1 if nothing was recorded.
@@ -58,6 +58,10 @@ function printCounts(code) {
     (file) => file.status === "failed" && file.assertionResults.every(({ status }) => status !== "failed"),
   );
   const failed = results.numFailedTests + broken.length;
+  for (const { name, assertionResults } of results.testResults) {
+    const count = assertionResults.filter(({ status }) => status === "skipped").length;
+    if (count > 0) process.stdout.write(`Skipped: ${count} in ${relative(ROOT, name)}\n`);
+  }
   const skipped = results.numPendingTests + results.numTodoTests;
   const tail = skipped > 0 ? `, ${skipped} skipped` : "";
   process.stdout.write(`${results.numPassedTests} passed, ${failed} failed${tail}\n`);
@@ -70,5 +74,5 @@ function printCounts(code) {
  * @property {number} numFailedTests
  * @property {number} numPendingTests
  * @property {number} numTodoTests
- * @property {readonly { status: string, assertionResults: readonly { status: string }[] }[]} testResults
+ * @property {readonly { name: string, status: string, assertionResults: readonly { status: string }[] }[]} testResults
  */

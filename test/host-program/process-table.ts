@@ -4,8 +4,8 @@ import { until } from "./test-host.js";
 
 const ALL = "/sys/fs/cgroup/pids";
 
-/** Whether this machine can give one host its own process table, which needs cgroup v1. */
-export const CAN_FILL_TABLE = existsSync(`${ALL}/cgroup.procs`);
+/** Giving one host its own process table needs cgroup v1. Without it, the tests are skipped, but fail in CI. */
+export const SKIPS_FULL_TABLE = !existsSync(`${ALL}/cgroup.procs`) && process.env["CI"] !== "true";
 
 /** Limits a namespace to `room` extra processes at a time until more than `refusals` forks have failed, then lifts the limit. */
 export async function fillTable(namespace: string, room: number, refusals: number): Promise<void> {

@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { parseArmed, parseStatus, renderUpload, whyOf } from "#apply/engine/index.js";
-import { CAN_FILL_TABLE, fillTable } from "./process-table.js";
+import { fillTable, SKIPS_FULL_TABLE } from "./process-table.js";
 import { DASH, openHost, SHELLS, sha256, type TestHost, until, WIDEN } from "./test-host.js";
 
 const opened: TestHost[] = [];
@@ -324,17 +324,20 @@ describe("A host without setsid, such as OpenWrt", () => {
 
 describe("A rollback timer without systemd", () => {
   // Only cgroup v1 gives one host its own process table; otherwise this would fill the machine's.
-  it.skipIf(!CAN_FILL_TABLE)("survives while no process can be started, and fires when one can", async () => {
-    const host = await openHost(DASH);
-    opened.push(host);
-    const before = await host.dump();
-    await host.stage("run-p1", WIDEN);
-    await host.run(["arm", "run-p1", "5"]);
-    await host.run(["switch", "run-p1"]);
-    await fillTable(host.namespace, -1, 20);
-    await until(async () => (await host.run(["status"])).stdout.includes("record run-p1 reverted"));
-    expect(await host.dump()).toBe(before);
-  });
+  it.skipIf(SKIPS_FULL_TABLE)(
+    "survives while no process can be started, and fires when one can",
+    async () => {
+      const host = await openHost(DASH);
+      opened.push(host);
+      const before = await host.dump();
+      await host.stage("run-p1", WIDEN);
+      await host.run(["arm", "run-p1", "5"]);
+      await host.run(["switch", "run-p1"]);
+      await fillTable(host.namespace, -1, 20);
+      await until(async () => (await host.run(["status"])).stdout.includes("record run-p1 reverted"));
+      expect(await host.dump()).toBe(before);
+    },
+  );
 });
 
 describe("Services stopped by a separate record", () => {

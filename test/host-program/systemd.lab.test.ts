@@ -5,7 +5,7 @@ import { testPlaces } from "../lab-hosts/places.js";
 import { SYSCTL, UFW } from "./activation-cases.js";
 import { tryUndo } from "./activation-trials.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
-import { CAN_FILL_TABLE, fillTable } from "./process-table.js";
+import { fillTable, SKIPS_FULL_TABLE } from "./process-table.js";
 import { compareWithUfw } from "./real-ufw.js";
 import { type Change, sha256, until } from "./test-host.js";
 
@@ -170,7 +170,7 @@ describe("The rollback timer of a host with systemd", () => {
   });
 
   // Only cgroup v1 gives one host its own process table; otherwise this would fill the machine's.
-  it.skipIf(!CAN_FILL_TABLE).each([
+  it.skipIf(SKIPS_FULL_TABLE).each([
     ["none", 0],
     ["some of those that it needs", 4],
   ])("retries until processes can be started, if at first it can start %s", async (_, room) => {
