@@ -179,6 +179,18 @@ it.each([
   expectFlows(flake(`imports = [ (${module}) ]; ${options}`), { [flow]: "delivered" });
 });
 
+it("A port that a NixOS script brought up still joins a bond of systemd-networkd", () => {
+  const bond = `networking.useDHCP = false; networking.interfaces.eth0.useDHCP = false;
+    systemd.network = {
+      enable = true;
+      netdevs.bond.netdevConfig = { Kind = "bond"; Name = "bond0"; };
+      networks.port = { matchConfig.Name = "eth0"; networkConfig.Bond = "bond0"; };
+      networks.lan = { matchConfig.Name = "bond0"; address = [ "10.0.0.1/24" ]; };
+    };`;
+  expectFlows(nixModule(bond), { "b 10.0.0.1": "delivered" });
+  expect(issuesOf(nixModule(bond))).toEqual([]);
+});
+
 it("A NixOS bridge with `virtual = true` is still a bridge", () => {
   const bridge = 'networking.bridges.br0.interfaces = [ "eth0" ]; networking.interfaces.br0.virtual = true;';
   expectFlows(nixModule(`${address().replace("eth0", "br0")} ${bridge}`), { "b 10.0.0.1": "delivered" });

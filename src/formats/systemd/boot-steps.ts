@@ -39,7 +39,7 @@ export function bootSteps(host: DeclaredHost): readonly BootStep[] {
     ...each(hardwareSteps),
     ...each((link) => creationSteps(link, byName)),
     ...each((link) => link.sysctls.map((sysctl) => sysctlStep(sysctl, link.unit))),
-    ...each(masterSteps),
+    ...each((link) => masterSteps(link, byName)),
     ...each(activationSteps),
     ...each(implicitDefaultSteps),
     ...each(addressSteps),
@@ -126,10 +126,14 @@ export function mtuOf(link: DeclaredLink, byName: LinksByName, depth = 0): numbe
   return link.created?.kind === "vxlan" ? lowerMtu - VXLAN_BYTES : lowerMtu;
 }
 
-function masterSteps(link: DeclaredLink): readonly BootStep[] {
+/** A bond refuses a port that is up, so networkd takes it down first (networkd-setlink.c, link_is_ready_to_set_link). */
+function masterSteps(link: DeclaredLink, byName: LinksByName): readonly BootStep[] {
   if (link.master === null) return [];
   const { value: master, source } = link.master;
-  return [buildStep({ kind: "link-master", link: link.name, master }, source, link.unit)];
+  const join = buildStep({ kind: "link-master", link: link.name, master }, source, link.unit);
+  if (byName.get(master)?.created?.kind !== "bond") return [join];
+  const down = buildStep({ kind: "link-down", link: link.name }, source, link.unit);
+  return [{ ...down, habitOf: "systemd-networkd" }, join];
 }
 
 function activationSteps(link: DeclaredLink): readonly BootStep[] {
