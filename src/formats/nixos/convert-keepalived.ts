@@ -3,6 +3,7 @@ import { linkName } from "#model/index.js";
 import { contains, IPV6, prefix } from "#model/ip/index.js";
 import type { BootPlan } from "./boot-plan.js";
 import { child, children, items, type NixFact, readBoolean, readText, reportUnmodelled } from "./fact.js";
+import type { Hole } from "./value.js";
 
 /** One virtual address as it is written, and the link that it goes to. */
 interface Virtual {
@@ -64,6 +65,15 @@ function describeInstance(name: string, fact: NixFact, moving: readonly Virtual[
 
 /** keepalived.conf(5): `virtual_ipaddress`, `virtual_routes`, `virtual_rules`, `virtual_server` and their static equivalents. */
 function reportText(fact: NixFact | null): void {
-  const found = /\b(?:virtual|static)_(?:ipaddress|routes|rules|server)/.exec(readText(fact) ?? "")?.[0];
+  const found = /\b(?:virtual|static)_(?:ipaddress|routes|rules|server)/.exec(settingsOf(fact) ?? "")?.[0];
   if (fact !== null && found !== undefined) reportUnmodelled(fact, `\`${found}\` is not read`);
+}
+
+/** The path of a script is usually in the store, and so unknown. It sets no more than a known path does. */
+function settingsOf(fact: NixFact | null): string | null {
+  if (fact?.value.kind !== "string") return readText(fact);
+  const { text, holes } = fact.value;
+  const isArgument = ({ at }: Hole): boolean =>
+    /^\s*(?:notify\w*|script|auth_pass)[ \t]/.test(text.slice(text.lastIndexOf("\n", at - 1) + 1, at));
+  return holes.every(isArgument) ? text : readText(fact);
 }

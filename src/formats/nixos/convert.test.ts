@@ -208,10 +208,18 @@ it.each([
   ],
   [
     'systemd.services.a = { wantedBy = [ "x" ]; script = "ip route add 10.1.0.0/16 dev eth0"; };',
-    "`systemd.services.a.script` changes addresses or routes with `ip`",
+    "`systemd.services.a.script` changes addresses or routes",
   ],
   [
     'systemd.services.a = { wantedBy = [ "x" ]; script = "ip netns exec a ip route add default dev a"; };',
+    null,
+  ],
+  ...["route add -net 10.1.0.0/16 gw 10.0.0.1", "/bin/wg-quick up /srv/wg0.conf"].map((command) => [
+    `systemd.services.a = { wantedBy = [ "x" ]; serviceConfig.ExecStart = "${command}"; };`,
+    "`systemd.services.a.serviceConfig.ExecStart` changes addresses or routes",
+  ]),
+  [
+    'systemd.services.a = { wantedBy = [ "x" ]; script = "cloudflared tunnel route add 10.1.0.0/16"; };',
     null,
   ],
   ['systemd.services.a.script = "ip route add 10.1.0.0/16 dev eth0";', null],
@@ -237,6 +245,18 @@ it.each([
     ]);
   },
 );
+
+it.each([
+  ["notify_master HOLE", []],
+  ['notify "HOLE/bin/tell"\nauth_pass HOLE', []],
+  ["notify HOLE\nvirtual_routes { 10.1.0.0/16 }", ["nixos/unmodelled-option"]],
+  ["notify /bin/true\nHOLE", ["nixos/unknown-value"]],
+  ["HOLE", ["nixos/unknown-value"]],
+])("keepalived's `extraConfig` may have an unknown script or password, but no more: %j", (text, codes) => {
+  const { issues } = read(`imports = [ ({ pkgs, ... }: { networking.useDHCP = false;
+    services.keepalived.extraConfig = ''${text.replaceAll("HOLE", `\${pkgs.a}`)}''; }) ];`);
+  expect(issues.map(({ code }) => code)).toEqual(codes);
+});
 
 it("Settings that do not affect IPv4 packets may be unknown, as may a program's directory", () => {
   const host = read(`imports = [ ({ pkgs, secret, ... }: {

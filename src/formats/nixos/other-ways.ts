@@ -16,7 +16,7 @@ import { say } from "./messages.js";
 const NETWORK_FILE = /^(?:\/(?:etc|run)\/)?(?:systemd\/network|NetworkManager\/system-connections)\//;
 /** A command that changes IPv4 addresses, routes or rules in the namespace that it runs in. */
 const CHANGE =
-  /(?:^|[\s/;])ip\s+(?:-4\s+)?(?:a|addr|address|r|ro|route|ru|rule)\s+(?:add|append|replace|change|del|delete|flush)\b/;
+  /(?:^|[\s/;])(?:ip\s+(?:-4\s+)?(?:a|addr|address|r|ro|route|ru|rule)\s+(?:add|append|replace|change|del|delete|flush)|route\s+(?:add|del)\s+(?:-net|-host|default)|wg-quick\s+up)\b/;
 const SCRIPTS = [
   ["script"],
   ["preStart"],
@@ -32,7 +32,7 @@ const DAEMONS =
 
 /**
  * Reports network configuration that bypasses the network options: files installed for a daemon, other daemons, and services that run
- * `ip`.
+ * `ip`, `route` or `wg-quick`.
  */
 export function reportOtherWays(root: NixFact): void {
   const quiet = withoutReports(root);
@@ -47,7 +47,7 @@ export function reportOtherWays(root: NixFact): void {
   for (const [, service] of children(child(quiet, "systemd", "services"))) {
     const script = runsOnHost(service) ? findChange(service) : undefined;
     if (script !== undefined)
-      report(root, say.otherWay(script.source, optionOf(script), "changes addresses or routes with `ip`"));
+      report(root, say.otherWay(script.source, optionOf(script), "changes addresses or routes"));
   }
 }
 

@@ -44,7 +44,7 @@ export const sayOfBoot = {
       `Interface \`${link}\` uses \`${protocol}\`, so its ${family === IPV6 ? "IPv6 " : ""}addresses and routes are not in the config files.${hanging.length === 0 ? "" : ` These routes depend on them: ${list(hanging.map(sayWay), 8)}.`}`,
       family === IPV6
         ? "Only IPv6 flows that depend on them are unknown. To check them, pass `--snapshot`."
-        : "Only flows through this interface are unknown. To check them, pass `--snapshot`, or list the interface under `macs` and add the DHCP server's config files with a reservation.",
+        : `Only flows through this interface are unknown. To check them, pass \`--snapshot\`${protocol === "dhcp" ? ", or list the interface under `macs` and add the DHCP server's config files with a reservation" : ""}.`,
     ]),
   ipv6Mtu: (mtu: number, source: Source): Issue => ({
     ...issue("unmodelled", "ipv6/interface-mtu", source, [
