@@ -121,6 +121,41 @@ it.each([
   expect(edited.ok && edited.value.hosts.map(({ host }) => host.id)).toEqual(["a"]);
 });
 
+describe("An edit for one host", () => {
+  const own = (last: number, gateway: string): string =>
+    `{ gateway, private, ... }: { ${STATIC.replace('"10.0.0.1"', gateway).replace("= ip", `= "10.0.0.${last}"`)} }`;
+
+  it.each([
+    ["a shared value, and a system that is not found", { builder: "private.lib" }, ["b"]],
+    ["a module, and a system that is not found", { builder: "private.lib", ofA: '"10.0.0.1"' }, ["b"]],
+    ["a shared value, and an unknown use of it", { ofB: "private.pick gateway" }, ["b"]],
+    ["a module that the other does not import", { ofA: '"10.0.0.1"', ofB: "private.gateway" }, []],
+    ["a shared file, and a host that is fully read", { ofB: '"10.0.0.1"' }, []],
+  ])("names the hosts that it may change too: %s", (_, given, unchecked) => {
+    const { builder, ofA, ofB } = { builder: "lib", ofA: "gateway", ofB: "gateway", ...given };
+    const files = {
+      ...flake(""),
+      "flake.nix": `{ outputs = { nixpkgs, private, ... }: let lib = nixpkgs.lib;
+        specialArgs = { gateway = "10.0.0.1"; inherit private; }; in { nixosConfigurations = {
+          a = lib.nixosSystem { inherit specialArgs; modules = [ ./a.nix ]; };
+          b = ${builder}.nixosSystem { inherit specialArgs; modules = [ ./b.nix ]; }; }; }; }`,
+      "a.nix": own(2, ofA),
+      "b.nix": own(3, ofB),
+      "change.yaml": `version: 1
+changes: [{ hosts: [a], gateway: 10.0.0.9 }]
+routers: { 10.0.0.9: { forwards: [default] } }\n`,
+    };
+    const edited = withFiles(files, (folder) =>
+      edit({
+        from: { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: folder, nix: "never" },
+        change: join(folder, "change.yaml"),
+      }),
+    );
+    expect(edited).toMatchObject({ value: { refusals: [], unchecked } });
+    expect(edited.ok && edited.value.after?.caveats).toHaveLength(unchecked.length);
+  });
+});
+
 it.each([
   ["networking.ourGateway", "proved"],
   ["services.ours.gateway", "unknown"],

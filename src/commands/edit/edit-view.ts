@@ -24,12 +24,12 @@ export function editView(result: EditResult, names: Names): EditView {
 
 /** The edits with unmasked text, only for `edit --diff` and `edit --json`, whose patch must apply. */
 export function patchView(result: EditResult, names: Names): EditView {
-  const { files, refusals, notes } = result;
+  const { files, refusals, notes, unchecked } = result;
   const hosts = result.hosts.map((each) => ({ ...each, host: each.host.id }));
   const guarded = [...(result.after?.requested ?? [])]
     .map(([host, requested]) => ({ host, work: describeWork(requested) }))
     .filter(({ work }) => work.length > 0);
-  return { ...names, hosts, files, refusals, notes, ...(guarded.length > 0 && { guarded }) };
+  return { ...names, hosts, files, refusals, notes, unchecked, ...(guarded.length > 0 && { guarded }) };
 }
 
 function describeWork({ files, activations, checks }: RequestedWork): readonly string[] {

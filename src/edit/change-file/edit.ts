@@ -15,6 +15,7 @@ import {
   type Fleet,
   type FleetHost,
   failureOfIssues,
+  type HostId,
   ok,
   overlayTree,
   type Result,
@@ -38,8 +39,9 @@ import { grantChange } from "./grant-change.js";
 import type { SourceFiles } from "./granting.js";
 import { findLeftPrefixes } from "./left-prefixes.js";
 import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
+import { note } from "./messages.js";
 import { placeWork } from "./place-work.js";
-import { proveEdits } from "./prove-edits.js";
+import { findUncheckedHosts, proveEdits } from "./prove-edits.js";
 import { renumberManifests } from "./renumber.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
@@ -71,6 +73,8 @@ export interface EditResult {
   readonly hosts: readonly EditedHost[];
   /** Sorted by path; files of refused hosts are not among them. */
   readonly files: readonly FileEdit[];
+  /** Hosts that may use an edited file, and are not known well enough to show that they stay as they are. */
+  readonly unchecked: readonly HostId[];
   readonly refusals: readonly HostRefusal[];
   readonly notes: readonly string[];
   /** All files that the fleet reads, with the edits applied: a file tree that can be the target of a plan. */
@@ -164,7 +168,8 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited);
   const left = edited.refusals.length > 0 ? [] : findLeftPrefixes(granted, overlayTree(tree, edited.texts));
-  const caveats = [...new Set([...granted.caveats, ...left])];
+  const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });
+  const caveats = [...new Set([...granted.caveats, ...left, ...noteUnchecked(unchecked)])];
   const requested = placeWork(granted, tree, edited);
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
@@ -182,6 +187,7 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
     },
     hosts: listHosts(loaded.fleet, wanted, settings),
     files: filesOf(tree, edited.texts),
+    unchecked,
     refusals: edited.refusals.map((each) => ({
       ...each,
       source: each.source === null ? null : before.value.placeOf(each.source),
@@ -194,6 +200,10 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
     ],
     tree: after.value.opened,
   });
+}
+
+function noteUnchecked(hosts: readonly HostId[]): readonly string[] {
+  return hosts.length === 0 ? [] : [note.unchecked(hosts)];
 }
 
 function listHosts(

@@ -171,6 +171,8 @@ export const note = {
     `${host}: skipped, because \`${gateway}\` is its own address. Its routes are unchanged.`,
   unknownAddress: (host: HostId, network: string, source: Source | null): string =>
     `${host}: skipped, but its configuration is not fully known${source === null ? "" : ` (${formatSource(source)})`}. If it has an address in \`${network}\`, edit it yourself.`,
+  unchecked: (hosts: readonly HostId[]): string =>
+    `The edits may also change ${listed(hosts)}, whose configuration is not fully known. Check what else uses the edited lines.`,
   oldServer: (host: HostId, server: string, ip: string): string =>
     `${host}: k3s joins via \`${server}\`, but this change removes \`${ip}\`. Update the URL yourself.`,
   oldNodeIp: (host: HostId, ip: string): string =>

@@ -1,6 +1,6 @@
 import { compareEdited, type FactDifference, splitEdits } from "#formats/editing/index.js";
 import type { ConfigurationTree, HostConfiguration, HostId } from "#model/index.js";
-import { overlayTree } from "#model/index.js";
+import { isUnreadModule, overlayTree } from "#model/index.js";
 import { type FileReader, readHost, recordingTree } from "#simulate/boot/index.js";
 import type { EditedTexts, HostEdits } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
@@ -66,6 +66,27 @@ function proveHost(
     edited.editors.delete(path);
   }
   return paths.length === 0;
+}
+
+/**
+ * The hosts that may take a value from a file that was edited for others, without showing it: their modules or values are not all
+ * known. A system that was not found may import any module.
+ */
+export function findUncheckedHosts(
+  tree: ConfigurationTree,
+  { texts, editors }: EditedTexts,
+  { aims, read }: Pick<Asked, "aims" | "read">,
+): readonly HostId[] {
+  return aims.flatMap(({ host, configuration: { issues } }) => {
+    if (!issues.some((issue) => isUnreadModule(issue) || issue.code === "nixos/unknown-value")) return [];
+    const recording = recordingTree(tree);
+    readHost(host, recording, read);
+    const isLost = issues.some(({ code }) => code === "nixos/host-not-found");
+    const mayRead = (path: string): boolean =>
+      recording.opened.has(path) || (isLost && path.endsWith(".nix"));
+    const ofOthers = [...texts.keys()].filter((path) => !editors.get(path)?.includes(host.id));
+    return ofOthers.some(mayRead) ? host.id : [];
+  });
 }
 
 /** The first differences, for a message. */

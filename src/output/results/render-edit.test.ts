@@ -62,6 +62,9 @@ Notes:
     expect(renderEditText({ ...view, refusals: [], notes: [] })).toContain(
       "Proved: the edits to 1 file on 2 hosts",
     );
+    expect(renderEditText({ ...view, refusals: [], unchecked: [hostId("c")] })).toContain(
+      "change.yaml, but may also change c.",
+    );
     expect(renderEditText({ ...view, hosts: [], files: [], refusals: [] })).toBe(
       "Nothing to do: the config files already match change.yaml.\n\nNotes:\n  - Correct the DNS.\n",
     );

@@ -21,6 +21,8 @@ export interface EditView {
   /** What the change asks of hosts besides edits, in words. Missing if nothing. */
   readonly guarded?: readonly { readonly host: HostId; readonly work: readonly string[] }[];
   readonly files: readonly DiffedFile[];
+  /** Hosts that the edits may change too. */
+  readonly unchecked?: readonly HostId[];
   readonly refusals: readonly HostRefusal[];
   readonly notes: readonly string[];
 }
@@ -66,7 +68,8 @@ export function renderRefusal(
   return wrap(lines.join("\n"), style, 7);
 }
 
-function verdict({ files, refusals, hosts, change, guarded }: EditView, style: TextStyle): string {
+function verdict(view: EditView, style: TextStyle): string {
+  const { files, refusals, hosts, change, guarded, unchecked = [] } = view;
   if (refusals.length > 0) {
     const refused = plural(new Set(refusals.map(({ host }) => host)).size, "host");
     const rest = files.length === 0 ? "" : " The diff below covers the other hosts.";
@@ -75,7 +78,8 @@ function verdict({ files, refusals, hosts, change, guarded }: EditView, style: T
   if (guarded !== undefined)
     return `${style.yellow("Guarded")}: \`${change}\` edits ${plural(files.length, "config file")}, and has files or commands for ${plural(guarded.length, "host")}.\nRun \`pointsman plan --change\` to see them in full.`;
   if (hosts.length === 0) return `Nothing to do: the config files already match \`${change}\`.`;
-  return `${style.green("Proved")}: the edits to ${plural(files.length, "file")} on ${plural(hosts.length, "host")} implement \`${change}\` and nothing else.\nRun \`pointsman plan\` to check that the change is safe.`;
+  const rest = unchecked.length === 0 ? " and nothing else" : `, but may also change ${hostList(unchecked)}`;
+  return `${style.green("Proved")}: the edits to ${plural(files.length, "file")} on ${plural(hosts.length, "host")} implement \`${change}\`${rest}.\nRun \`pointsman plan\` to check that the change is safe.`;
 }
 
 /** The same as one JSON document. */
