@@ -207,7 +207,7 @@ const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
 
 /**
  * The devices in use, as the fleet wires them. A bridge, bond or VLAN that is wired instead of its lower links is an ordinary port, as
- * is a macvlan; a built-in switch becomes a bridge.
+ * is a macvlan, unless it stands on another bridge or bond. A built-in switch becomes a bridge.
  */
 function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
   const ports = new Map<string, KnownPort>(wiring.host?.ports.map((port) => [port.name, port]));
@@ -222,10 +222,17 @@ function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
     }
     const isJack = hasSwitch && device?.type?.kind === "vlan" && port.mac === null;
     if (device === undefined || !(isJack || isPluggedItself(device, port, { used, ports }))) continue;
+    if (!hasSwitch && standsOnMaster(device, used)) continue;
     const { vlans: _, ...plain } = device;
     devices.set(name, { ...plain, type: null, ports: [], lower: null });
   }
   return withSwitches(devices, new Set(ports.keys()), wiring);
+}
+
+/** Such a master may serve other interfaces too. Cut loose from it, the device would outlive the loss of its ports or VLAN there. */
+function standsOnMaster(device: Device, used: UciDevices): boolean {
+  const isStacked = device.type?.kind === "vlan" || device.ports.length > 0;
+  return isStacked && [...withAllBelow(used, partsOf(device)).values()].some(({ ports }) => ports.length > 0);
 }
 
 /** A port with a MAC address may be listed in the fleet only for that address; one without is wired. */

@@ -14,4 +14,12 @@ export {
   isNativeTagged,
   settlePort,
 } from "./native-vlan.js";
-export { isVlanAware, type StackHop, tagOnEgress, vlanOnIngress, walkStack } from "./walk-stack.js";
+export {
+  isNic,
+  isVlanAware,
+  listExits,
+  type StackHop,
+  tagOnEgress,
+  vlanOnIngress,
+  walkStack,
+} from "./walk-stack.js";

@@ -1,4 +1,12 @@
-import { DEFAULT_PORT_VLANS, type Host, type Link, linkOf, portsOfLink } from "#model/index.js";
+import {
+  DEFAULT_PORT_VLANS,
+  type Host,
+  isTransientLink,
+  type Link,
+  type LinkName,
+  linkOf,
+  portsOfLink,
+} from "#model/index.js";
 
 /** A frame on its way from an interface to the wire. */
 export interface StackHop {
@@ -29,6 +37,18 @@ export function walkStack(
   };
   if (top !== null) visit({ link: top, tag, above: null }, 0);
   return hops;
+}
+
+/** Each NIC through which the frames of an interface leave the host, with their tag. */
+export function listExits(host: Pick<Host, "links">, name: LinkName): readonly string[] {
+  return walkStack(host, linkOf(host, name), ({ tag }) => tag !== null).flatMap(({ link, tag }) =>
+    isNic(link) ? `${link.name} ${tag}` : [],
+  );
+}
+
+/** Whether an interface may have a cable, unlike the port of a guest. */
+export function isNic({ type, name }: Link): boolean {
+  return type.kind === "ethernet" && !isTransientLink(name);
 }
 
 function tagBelow({ link, tag }: StackHop, lower: Link): number | null {

@@ -1,9 +1,18 @@
-import { type Host, type LinkName, linkOf, linksBelow, type Segment, standsOnPorts } from "#model/index.js";
+import {
+  type Host,
+  type LinkName,
+  linkOf,
+  linksBelow,
+  type Segment,
+  standsOnPorts,
+  vlansOfLink,
+} from "#model/index.js";
+import { listExits } from "#model/stack/index.js";
 import type { HostChange } from "#plan/search/index.js";
 
 /**
- * Explains why a change cannot be proved if it alters the ports of a bridge, bond or VLAN that the wiring names instead of those ports.
- * Otherwise null.
+ * Explains why a change cannot be proved if it alters the ports of a bridge, bond or VLAN that the wiring names instead of those ports,
+ * or takes one of the host's VLANs from them. Otherwise null.
  */
 export function findUnknownCable(
   segments: readonly Segment[],
@@ -13,9 +22,10 @@ export function findUnknownCable(
   const ports = segments.flatMap((segment) => segment.ports);
   const wired = new Set(ports.map(({ host, link }) => `${host} ${link}`));
   const found = ports.find(({ host, link }) => {
-    const shapes = (stagesOf.get(host) ?? []).map((stage) => portsOf(stage, link));
+    const stages = stagesOf.get(host) ?? [];
+    const shapes = stages.map((stage) => portsOf(stage, link));
     const isTold = shapes.flat().some((name) => wired.has(`${host} ${name}`));
-    return !isTold && new Set(shapes.map(String)).size > 1;
+    return !isTold && (new Set(shapes.map(String)).size > 1 || losesExit(stages, link));
   });
   return found === undefined
     ? null
@@ -26,4 +36,17 @@ function portsOf(host: Host, name: LinkName): readonly LinkName[] {
   const link = linkOf(host, name);
   const below = link !== null && standsOnPorts(link) ? linksBelow(host.links, link) : [];
   return below.flatMap((lower) => (lower.isUp ? lower.name : []));
+}
+
+/** Whether an interface, or a VLAN on it, stays up while a NIC stops carrying its frames with their tag. */
+function losesExit([first, ...later]: readonly Host[], name: LinkName): boolean {
+  const link = first === undefined ? null : linkOf(first, name);
+  if (first === undefined || link === null || !standsOnPorts(link)) return false;
+  return [link, ...vlansOfLink(first, name)].some((top) => {
+    const exits = listExits(first, top.name);
+    return later.some((stage) => {
+      const left = listExits(stage, top.name);
+      return linkOf(stage, top.name)?.isUp === true && exits.some((exit) => !left.includes(exit));
+    });
+  });
 }

@@ -29,6 +29,7 @@ import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
 import { findMovedAddressCaveats } from "./moved-addresses.js";
 import { findMtuCaveats } from "./mtus.js";
+import { findNarrowedBridges } from "./narrowed-bridges.js";
 import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
 import { findRestarted, findRestartStepCaveats } from "./restarts.js";
@@ -111,6 +112,7 @@ export function findStepCaveats(
     ...findSourceCaveats(outcome.change.changes),
     ...findFreedFlows(outcome, given),
     ...findUntaggedBridges(outcome.change),
+    ...findNarrowedBridges(outcome.change.changes),
     ...(outcome.switchSteps ?? []).flatMap((step) => {
       const ports = listUntestedPorts(step);
       return ports.length === 0
@@ -137,6 +139,7 @@ export function findReplayedCaveats(
     ...findDownCaveats({ ...change, clusters, strategy }),
     ...findRestartStepCaveats(change.changes, strategy),
     ...findUntaggedBridges(change),
+    ...findNarrowedBridges(change.changes),
     ...findIpv6Caveats(change, plan.phases),
     ...findAdvertisedCaveats(change.changes),
     ...findSourceCaveats(change.changes),

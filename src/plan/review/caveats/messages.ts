@@ -106,6 +106,14 @@ export const caveat = {
     kind: "outside",
     message: `Guests without a VLAN tag on ${fewQuoted(bridges)} lose their network for good. Tag them too, or put the VLAN on the NIC and make it the bridge's port.`,
   }),
+  droppedVlans: (ports: readonly string[], vlans: string): Caveat => ({
+    kind: "outside",
+    message: `VLAN ${vlans} will no longer pass ${fewQuoted(ports)}. Check that no guest or machine outside the fleet file needs that.`,
+  }),
+  uncabledBridges: (bridges: readonly string[]): Caveat => ({
+    kind: "outside",
+    message: `No NIC will be left in ${fewQuoted(bridges)}. Check that no guest outside the fleet file needs one.`,
+  }),
   boundCni: (hosts: readonly HostId[]): Caveat => ({
     kind: "restart",
     message: `The CNI on ${fewQuoted(hosts)} may stay bound to the old interface. Restart its pods after the run, before the switch stops carrying the old network.`,

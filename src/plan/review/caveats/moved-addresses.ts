@@ -7,15 +7,13 @@ import {
   type HostId,
   indexSockets,
   isSameValue,
-  isTransientLink,
-  linkOf,
   networkOf,
   plugText,
   roleOf,
   type Sockets,
 } from "#model/index.js";
 import { covers, familyOf, formatPrefix, isOnEveryLink } from "#model/ip/index.js";
-import { walkStack } from "#model/stack/index.js";
+import { listExits } from "#model/stack/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -91,7 +89,10 @@ interface AddressEnd {
 
 /** Compares the ways of an address to its neighbours. `unlisted`: it takes another NIC or tag, whose segment is not known. */
 function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "unlisted" | "cut" {
-  const [oldExits, exits] = [listExits(old), listExits(young)];
+  const [oldExits, exits] = [
+    listExits(old.host, old.address.link),
+    listExits(young.host, young.address.link),
+  ];
   const { ip, length, link } = young.address;
   const hasNeighbours = oldExits.length > 0 && length < familyOf(ip).bits && !isOnEveryLink(ip);
   if (hasNeighbours && exits.length === 0) return "cut";
@@ -100,11 +101,4 @@ function compareWays(old: AddressEnd, young: AddressEnd): "same" | "moved" | "un
   const [from, to] = [old, young].map(({ host, address, sockets }) => findPlug(host, address.link, sockets));
   if (from && to) return plugText(from) === plugText(to) ? "same" : "moved";
   return losesExits ? "unlisted" : "same";
-}
-
-/** Each NIC through which the frames of an address leave the host, with their tag. */
-function listExits({ host, address }: AddressEnd): readonly string[] {
-  return walkStack(host, linkOf(host, address.link), ({ tag }) => tag !== null).flatMap(({ link, tag }) =>
-    link.type.kind === "ethernet" && !isTransientLink(link.name) ? `${link.name} ${tag}` : [],
-  );
 }
