@@ -137,10 +137,7 @@ function explainNoRoute({ drop: { host }, before, after, traced, flow }: Drop): 
       key: `route ${routeText({ ...route, link: null, preferredSource: null })}`,
       host,
       text: `\`${host}\` loses the route \`${routeText(route)}\`, and no other route replaces it.`,
-      fix:
-        route.protocol === "kernel"
-          ? "Keep the address and its prefix length, or add a route via a gateway."
-          : "Keep that route, or add one via a different gateway.",
+      fix: adviseOnLostRoute(route),
     };
   const target = isReply ? `back to \`${flow.from}\`` : `to \`${traced.to}\``;
   return {
@@ -188,6 +185,7 @@ function explainSilence(found: Drop, asked: Ip): DropCause {
       ? "as its gateway"
       : `because of the route \`${routeText({ ...route, preferredSource: null })}\``;
   return (
+    explainOtherRoute(found, asked) ??
     (owner && explainLayer2(found, owner)) ?? {
       key: `off link ${isGateway && asked}`,
       host,
@@ -196,6 +194,36 @@ function explainSilence(found: Drop, asked: Ip): DropCause {
       fix: `Check the ${isGateway ? "gateway" : "prefix length, the routes"} and the VLAN of \`${host}\`.`,
     }
   );
+}
+
+/** A router that is asked for an address is not at fault if the packet only reaches it because an earlier host takes another route. */
+function explainOtherRoute(found: Drop, to: Ip): DropCause | null {
+  const { before, after, drop, traced } = found;
+  const [turn] = traced.hops.flatMap(({ host }) => {
+    const [old, now] = [routeOn(before, host, to), routeOn(after, host, to)];
+    return old === null || now === null || old.destination.length === now.destination.length
+      ? []
+      : { host, old, now };
+  });
+  if (turn === undefined || turn.host === drop.host) return null;
+  const { host, old, now } = turn;
+  const [was, is] = [old, now].map((route) => routeText({ ...route, preferredSource: null }));
+  const isAdded = now.destination.length > old.destination.length;
+  return (
+    explainLoneAddress(found) ?? {
+      key: `other route ${routeText({ ...(isAdded ? now : old), link: null, preferredSource: null })}`,
+      host,
+      source: isAdded ? now.source : undefined,
+      text: `\`${host}\` uses the route \`${is}\` instead of \`${was}\`, and those packets are dropped at ${placeOf(drop)}.`,
+      fix: isAdded ? "Correct the new route." : adviseOnLostRoute(old),
+    }
+  );
+}
+
+function adviseOnLostRoute({ protocol }: Route): string {
+  return protocol === "kernel"
+    ? "Keep the address and its prefix length, or add a route via a gateway."
+    : "Keep that route, or add one via a different gateway.";
 }
 
 /** Blames the changed interfaces of the two hosts, or else those of bridges that may lie between them. */
