@@ -54,6 +54,7 @@ export function guessGateways(
   for (const network of ordered) {
     const uses = network
       .flatMap((leg) => leg.routes.map((route) => ({ ...route, leg, network })))
+      .filter(({ isRejected }) => !isRejected)
       .filter(({ leg, gateway }) => leg.addresses.length > 0 || (isIPv6(gateway) && isLinkLocalIp(gateway)));
     for (const same of findDeviceUses(uses, owned, earlier)) {
       const name = routerOf(same.find(isDefault) ?? same[0], owned);

@@ -25,7 +25,12 @@ export interface StatedLeg {
   readonly nics: readonly LinkName[];
   /** Empty with DHCP. */
   readonly addresses: readonly Address[];
-  readonly routes: readonly { readonly destination: Prefix; readonly gateway: Ip }[];
+  /** `isRejected`: the kernel refuses the route, because nothing leads to its gateway. */
+  readonly routes: readonly {
+    readonly destination: Prefix;
+    readonly gateway: Ip;
+    readonly isRejected: boolean;
+  }[];
 }
 
 interface Stack {
@@ -45,15 +50,20 @@ export function findLegs(configuration: HostConfiguration, hasSwitch: boolean): 
     ({ ip, scope }) => scope !== "host" && !(isIPv6(ip) && isLinkLocalIp(ip)),
   );
   const routes = configuration.steps.flatMap(
-    ({ operation }) => installedRoute(bareOperation(operation)) ?? [],
+    ({ operation, becomes }) => installedRoute(bareOperation(becomes ?? operation)) ?? [],
   );
   const linkOf = (gateway: Ip): LinkName | null | undefined =>
     addresses.find((address) => contains(subnetOf(address), gateway))?.link ??
     routes.find((route) => route.gateway === null && contains(route.destination, gateway))?.link;
+  const isWhole =
+    configuration.dynamicLinks.length === 0 &&
+    configuration.issues.every(({ severity }) => severity !== "unmodelled");
+  const isOutOfReach = (gateway: Ip): boolean =>
+    isWhole && !isLinkLocalIp(gateway) && linkOf(gateway) === undefined;
   const hopsOf = (route: Route, link: LinkName): StatedLeg["routes"] =>
-    (route.nextHops ?? [route]).flatMap(({ gateway, link: stated }) =>
+    (route.nextHops ?? [route]).flatMap(({ gateway, link: stated, isOnlink }) =>
       gateway !== null && (stated ?? linkOf(gateway)) === link
-        ? { destination: route.destination, gateway }
+        ? { destination: route.destination, gateway, isRejected: !isOnlink && isOutOfReach(gateway) }
         : [],
     );
   const leased = configuration.dynamicLinks.filter(({ protocol }) => protocol === "dhcp");
