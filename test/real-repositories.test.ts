@@ -61,7 +61,7 @@ describe.each([
       "b 10.0.0.77": "unknown",
       "a 10.0.0.9": "unknown",
     });
-    expect(open(files).network.assumptions.join()).toContain("unread modules of `a`");
+    expect(open(files).network.assumptions.join()).toContain("unknown settings of `a`");
   });
 
   it("is not said to use DHCP", () => {

@@ -34,6 +34,7 @@ import { editNixos, readNixos, writeNixosDns, writeNixosLinks } from "#formats/n
 import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import { parseLineStatements, type StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
+import { readRouting } from "#formats/routing/index.js";
 import { parseSysctlStatements, readSysctlFiles, refuseOtherEdits } from "#formats/sysctl/index.js";
 import { editUci, parseUciStatements, readUci, writeUciDns, writeUciLinks } from "#formats/uci/index.js";
 import type { ConfigFormat, ConfigurationTree, HostConfiguration } from "#model/index.js";
@@ -53,6 +54,7 @@ export const CONFIG_FORMATS: Readonly<Record<ConfigFormat, ConfigurationReader>>
   proxmox: readProxmox,
   routeros: readRouteros,
   dnsmasq: readDnsmasq,
+  routing: readRouting,
   netfilter: readSavedRules,
   sysctl: readSysctlFiles,
 };
@@ -69,6 +71,7 @@ export const EDITORS: Readonly<Record<ConfigFormat, ConfigurationEditor>> = {
   proxmox: refuseNetworkEdits,
   routeros: editRouteros,
   dnsmasq: editDnsmasq,
+  routing: refuseNetworkEdits,
   netfilter: refuseNetworkEdits,
   sysctl: refuseOtherEdits,
 };
@@ -83,6 +86,7 @@ export const STATEMENT_PARSERS: Readonly<Record<Exclude<ConfigFormat, "nixos" | 
   proxmox: parseFirewallStatements,
   routeros: parseExportStatements,
   dnsmasq: parseDnsmasqStatements,
+  routing: parseLineStatements,
   netfilter: parseLineStatements,
   sysctl: parseSysctlStatements,
 };

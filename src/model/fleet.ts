@@ -17,6 +17,7 @@ export type ConfigFormat =
   | "proxmox"
   | "routeros"
   | "dnsmasq"
+  | "routing"
   | "netfilter"
   | "sysctl";
 export type FlannelBackend = (typeof FLANNEL_BACKENDS)[number];

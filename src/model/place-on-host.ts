@@ -47,6 +47,7 @@ function defaultPlace(
     case "proxmox":
     case "routeros":
     case "dnsmasq":
+    case "routing":
     case "sysctl":
       return null;
     case "ifupdown":

@@ -9,9 +9,12 @@ export function isUnread({ unmodelled }: Host): boolean {
   return unmodelled.some(({ code }) => code === NO_STATE);
 }
 
-/** Whether an issue is about a NixOS setting whose effect is unknown. Its host is assumed to leave its neighbours' addresses alone. */
+/**
+ * Whether an issue is about a NixOS setting or a routing daemon whose effect is unknown. Its host is assumed to leave its neighbours'
+ * addresses alone.
+ */
 export function isOwnDoubt({ code, severity, concerns }: Issue): boolean {
-  return severity === "unmodelled" && concerns === undefined && code.startsWith("nixos/");
+  return severity === "unmodelled" && concerns === undefined && /^(?:nixos|routing)\//.test(code);
 }
 
 /** Whether an issue is about a module that was not read, as opposed to a setting that was read and is not modelled. */

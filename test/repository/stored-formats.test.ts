@@ -33,7 +33,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     watch: "d9af436dab4e",
     snapshot: "860cf1ba535d",
     pins: "e71471d767f6",
-    fleet: "36e9a169684c",
+    fleet: "71c5b25227ed",
     change: "9df8343b9a6e",
   },
 };

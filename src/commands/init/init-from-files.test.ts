@@ -76,6 +76,25 @@ const system = (text: string): string => `nixpkgs.lib.nixosSystem { modules = [ 
 const GATEWAY = "gateway-10-0-0-1";
 const TWO = { "a/netplan.yaml": fixed("10.0.0.2/24"), "b/netplan.yaml": fixed("10.0.0.3/24") };
 
+it("init lists the files of routing daemons that set routes", async () => {
+  const { hosts } = await init({
+    ...TWO,
+    "a/etc/quagga/ospfd.conf": "router ospf\n",
+    "a/etc/quagga/zebra.conf": "hostname a\n",
+    "b/bird/bird.conf": "protocol bgp { }\n",
+  });
+  expect(hosts.a.configuration.slice(1)).toEqual([{ routing: "a/etc/quagga/ospfd.conf" }]);
+  expect(hosts.b.configuration.slice(1)).toEqual([{ routing: "b/bird/bird.conf" }]);
+});
+
+it.each([
+  ["", ["a"]],
+  ["onlink", ["a", "gateway-10-7-0-1"]],
+])("init makes a device of a distant next hop only if the kernel accepts it: %j", async (flag, names) => {
+  const route = ` up ip route add 10.5.0.0/16 via 10.7.0.1 dev eth0 ${flag}\n`;
+  expect((await init({ "a/interfaces": stanza("eth0", "10.0.0.2/24", route) })).names).toEqual(names);
+});
+
 describe("init in a repository of NixOS hosts", () => {
   it("finds a flake in a subdirectory, with logins and the cluster, and skips its installer", async () => {
     const k3s = (more: string): string =>

@@ -62,6 +62,7 @@ const configurationFile = z
     routeros: path.optional(),
     netfilter: path.optional(),
     dnsmasq: path.optional(),
+    routing: path.optional(),
     at: place.optional().describe("The path of the file or directory on the host, for `pointsman apply`."),
   })
   .refine((value) => Object.keys(value).filter((key) => key !== "at").length === 1, {

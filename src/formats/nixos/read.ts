@@ -163,7 +163,7 @@ function wholeOf(root: NixFact, tree: ConfigurationTree): NixFact | null {
   return rootFact(merged.root, { session: open.session, issues: [], told: new Set() }, root.source);
 }
 
-const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq", "netfilter"];
+const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq", "routing", "netfilter"];
 
 /** The option sets of each link. One module may define such a set readably, and another not. */
 function listLinkSets({ root }: MergedConfiguration): readonly (readonly string[])[] {

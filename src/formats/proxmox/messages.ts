@@ -1,7 +1,7 @@
 /** Messages specific to these files, in addition to those for all rules. */
 export const say = {
   noNetwork: (file: string) => ({
-    message: `\`${file}\` is a firewall file and does not configure interfaces.`,
+    message: `\`${file}\` does not configure interfaces.`,
     hint: "List the host's /etc/network/interfaces in the fleet file as `ifupdown: PATH`.",
     source: { file, line: 1, column: 1 },
   }),

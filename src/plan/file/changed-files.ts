@@ -105,10 +105,10 @@ interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at">
 
 /**
  * Some files are left to the operator: Proxmox VE activates its firewall files on all nodes as soon as they are written, an export is
- * not a file on its router, and restarting dnsmasq requires knowing how it is run.
+ * not a file on its router, and restarting dnsmasq or a routing daemon requires knowing how it is run.
  */
 function isWritten(configFormat: ConfigFormat): configFormat is ChangedFile["dialect"] {
-  return configFormat !== "proxmox" && configFormat !== "routeros" && configFormat !== "dnsmasq";
+  return !["proxmox", "routeros", "dnsmasq", "routing"].includes(configFormat);
 }
 
 /** The files of each host, without those that it also reads on the other side, with the same text. */

@@ -95,7 +95,7 @@ export function refuseUnwritten(
   const ofProxmox = files.find((file) => /\.fw(?: |$)/.test(file));
   if (ofProxmox !== undefined) return refuseClusterWide(ofProxmox);
   const manual =
-    lines.find(({ dialect }) => ["proxmox", "routeros", "dnsmasq"].includes(dialect))?.file ??
+    lines.find(({ dialect }) => ["proxmox", "routeros", "dnsmasq", "routing"].includes(dialect))?.file ??
     ruleFiles.find((file) => /\.rsc(?: |$)/.test(file));
   if (manual === undefined) return null;
   return {

@@ -18,7 +18,7 @@ export const assume = {
   kernelDefaults: (): string =>
     "Sysctls that are not set in the fleet file or a config file have kernel defaults: no forwarding, `rp_filter` 0, `arp_ignore` 0, redirects sent and accepted. No package overrides them in `sysctl.d`.",
   unreadModules: (hosts: readonly HostId[]): string =>
-    `The unread modules of ${list(hosts)} and their unknown settings do not take or answer for an address of another host.`,
+    `The unread modules and unknown settings of ${list(hosts)} do not take or answer for an address of another host.`,
   settledModules: (hosts: readonly HostId[]): string =>
     `The unread modules of ${list(hosts)} have no network settings: the snapshot matches the files that were read.`,
   rulesOfFiles: (): string =>

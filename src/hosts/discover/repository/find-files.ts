@@ -1,5 +1,6 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { baseName, filesIn } from "#formats/reading/index.js";
+import { ROUTE_SOURCE } from "#formats/routing/index.js";
 import { type ConfigFormat, type Group, groupBy, grouped, type OperatingSystem } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import {
@@ -53,7 +54,7 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
   });
   const extras = groupBy(
     paths.filter((path) => extraFormat(path, matches) !== null && !isExample(path)),
-    homeOf,
+    (path) => homeOf(path.replace(DAEMON_FOLDER, "")),
   );
   const hosts = grouped(files, ({ dialect, path }) => `${dialect} ${folderOf(path)}`).flatMap((group) => {
     const [{ dialect }] = group;
@@ -113,10 +114,14 @@ function placeOf({ dialect, path }: SignedFile, matches: Repository["matches"]):
 
 const K3S_KEY = /^(?:node-ip|cluster-init|flannel-[a-z]+|tls-san):|^server: *["']?https:.*:6443/m;
 
+const DAEMON_FOLDER = /(?<=^|\/)(?:frr|quagga|zebra|bird)\/(?=[^/]+\.conf$)/;
+const DAEMON_FILE = /^(?:frr|Quagga|zebra|(?:bgp|ospf6?|rip(?:ng)?|isis|eigrp|static)d|bird6?)\.conf$/;
+
 /** The format of a file that adds to the host in whose directory it is. */
 function extraFormat(path: string, matches: Repository["matches"]): ConfigFormat | null {
   if (/^(?:k3s[-_])?config\.yaml$/.test(baseName(path)) && matches(path, K3S_KEY)) return "k3s";
   if (/(?:(?:k3s|rke2)\/config\.yaml|\bk3s(?:-agent)?\.service)$/.test(path)) return "k3s";
+  if (DAEMON_FILE.test(baseName(path)) && matches(path, ROUTE_SOURCE)) return "routing";
   return /(?:^|\/)(?:host|cluster)\.fw$/.test(path) ? "proxmox" : null;
 }
 

@@ -80,6 +80,7 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
     case "proxmox":
     case "routeros":
     case "dnsmasq":
+    case "routing":
     case "netfilter":
     case "sysctl":
     // Only an OpenWrt router reads UCI.

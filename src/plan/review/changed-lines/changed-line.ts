@@ -21,5 +21,5 @@ export function describeLine({ file, line, key, change }: ChangedLine): string {
 
 /** Whether `apply` writes files in this config format. */
 export function isWritten(configFormat: ConfigFormat): boolean {
-  return configFormat !== "dnsmasq" && configFormat !== "routeros";
+  return !["dnsmasq", "routeros", "routing"].includes(configFormat);
 }
