@@ -197,7 +197,7 @@ it("The defaults of a submodule declared in the files apply", () => {
   expect([facts(host), host.issues]).toEqual([["eth0 10.0.0.7"], []]);
 });
 
-it.each([
+it.each<readonly [string, string | null]>([
   [
     'environment.etc."systemd/network/10-a.network".text = "";',
     '`environment.etc."systemd/network/10-a.network"` writes `systemd/network/10-a.network`',
@@ -214,14 +214,18 @@ it.each([
     'systemd.services.a = { wantedBy = [ "x" ]; script = "ip netns exec a ip route add default dev a"; };',
     null,
   ],
-  ...["route add -net 10.1.0.0/16 gw 10.0.0.1", "/bin/wg-quick up /srv/wg0.conf"].map((command) => [
-    `systemd.services.a = { wantedBy = [ "x" ]; serviceConfig.ExecStart = "${command}"; };`,
-    "`systemd.services.a.serviceConfig.ExecStart` changes addresses or routes",
-  ]),
-  [
-    'systemd.services.a = { wantedBy = [ "x" ]; script = "cloudflared tunnel route add 10.1.0.0/16"; };',
-    null,
-  ],
+  ...["route add -net 10.1.0.0/16 gw 10.0.0.1", "/bin/wg-quick up /srv/wg0.conf"].map(
+    (command): [string, string | null] => [
+      `systemd.services.a = { wantedBy = [ "x" ]; serviceConfig.ExecStart = "${command}"; };`,
+      "`systemd.services.a.serviceConfig.ExecStart` changes addresses or routes",
+    ],
+  ),
+  ...["cloudflared tunnel route add 10.1.0.0/16", "ip -n vpn route add default dev wg0"].map(
+    (command): [string, string | null] => [
+      `systemd.services.a = { wantedBy = [ "x" ]; script = "${command}"; };`,
+      null,
+    ],
+  ),
   ['systemd.services.a.script = "ip route add 10.1.0.0/16 dev eth0";', null],
 ])("Network configuration that bypasses the options is reported: %s", (text, found) => {
   const expected = ["nixos/other-way", expect.stringContaining(`${found}.`)];

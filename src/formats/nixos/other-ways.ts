@@ -14,9 +14,12 @@ import { say } from "./messages.js";
 
 /** The paths under `/etc` from which daemons read link configuration. */
 const NETWORK_FILE = /^(?:\/(?:etc|run)\/)?(?:systemd\/network|NetworkManager\/system-connections)\//;
-/** A command that changes IPv4 addresses, routes or rules in the namespace that it runs in. */
-const CHANGE =
-  /(?:^|[\s/;])(?:ip\s+(?:-4\s+)?(?:a|addr|address|r|ro|route|ru|rule)\s+(?:add|append|replace|change|del|delete|flush)|route\s+(?:add|del)\s+(?:-net|-host|default)|wg-quick\s+up)\b/;
+/** The commands that change IPv4 addresses, routes or rules in the namespace that they run in. */
+const CHANGES = [
+  /(?:^|[\s/;])ip\s+(?:-4\s+)?(?:a|addr|address|r|ro|route|ru|rule)\s+(?:add|append|replace|change|del|delete|flush)\b/,
+  /(?:^\s*|[/;] ?)route\s+(?:add|del)\s+(?:-net|-host|default)\b/,
+  /(?:^|[\s/;])wg-quick\s+up\b/,
+];
 const SCRIPTS = [
   ["script"],
   ["preStart"],
@@ -93,6 +96,8 @@ function findChange(service: NixFact): NixFact | undefined {
   return SCRIPTS.flatMap((path) => oneOrMore(child(service, ...path))).find(
     ({ value }) =>
       value.kind === "string" &&
-      value.text.split("\n").some((line) => CHANGE.test(line) && !/^\s*#|\bnetns\b/.test(line)),
+      value.text
+        .split("\n")
+        .some((line) => CHANGES.some((change) => change.test(line)) && !/^\s*#|\bnetns\b/.test(line)),
   );
 }
