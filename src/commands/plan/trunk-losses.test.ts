@@ -3,8 +3,9 @@ import { planFiles } from "../../../test/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
 import type { PlanResult } from "./plan-request.js";
 
-/** `link` is what the segment lists for the host. */
-function plan(entry: string, link: string, before: string, after: string): PlanResult {
+/** `links` are what the segment lists for the host. */
+function plan(entry: string, links: string, before: string, after: string): PlanResult {
+  const ports = links.split(" ").map((link) => `{ host: a, link: ${link} }`);
   return planFiles({
     "pointsman.yaml": `version: 1
 name: t
@@ -12,7 +13,7 @@ hosts:
   a: { ${entry} }
   gw: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
 segments:
-  lan: { ports: [{ host: a, link: ${link} }, { host: gw, link: lan${link === "eth0" ? ", vlan: 99" : ""} }] }
+  lan: { ports: [${ports.join(", ")}, { host: gw, link: lan${links === "eth0" ? ", vlan: 99" : ""} }] }
 `,
     "before/network": before,
     "after/network": after,
@@ -21,6 +22,8 @@ segments:
 
 const PROXMOX = "os: proxmox, configuration: [{ ifupdown: network }]";
 const OPENWRT = "os: openwrt, configuration: [{ uci: network }]";
+
+const SWITCH = uci("switch name=switch0", "switch_vlan device=switch0 vlan=1 ports=0");
 
 function trunk(vids: string, guestPort = "eth1"): string {
   return `auto br0 br0.99 br1
@@ -52,14 +55,49 @@ describe("If the fleet file lists a VLAN instead of its port", () => {
     ["a trunk drops another", PROXMOX, [trunk("10 99"), trunk("99")], "proved"],
     ["one of two ports drops it", OPENWRT, [accessPoint(both, both), accessPoint(both, "eth1:t")], "unknown"],
     ["a port untags it", OPENWRT, [accessPoint(both, both), accessPoint(both, "eth0 eth1:t")], "unknown"],
+    [
+      "a port drops it beside swconfig",
+      OPENWRT,
+      [SWITCH + accessPoint(both, both), SWITCH + accessPoint(both, "eth1:t")],
+      "unknown",
+    ],
+    ["another port gains it", OPENWRT, [accessPoint(both, "eth0:t"), accessPoint(both, both)], "proved"],
     ["a port drops another", OPENWRT, [accessPoint(both, both), accessPoint("eth1:t", both)], "proved"],
   ] as const)("and %s, the plan has the right verdict", (_, entry, [before, after], kind) => {
     expect(plan(entry, "br0.99", before, after).outcome.kind).toBe(kind);
   });
 });
 
+it("A listed port that does not carry a listed VLAN does not show where that VLAN's cable is", () => {
+  const [before, after] = [accessPoint("eth1", "eth0:t"), accessPoint("eth1", "eth1:t")];
+  expect(plan(OPENWRT, "br0.99 eth1", before, after).outcome.kind).toBe("unknown");
+});
+
+it("A second bridge that names the port of a listed one gets no proved plan", () => {
+  const own = uci(
+    "device type=bridge name=br0 ports=eth0",
+    "interface own device=br0 proto=static ipaddr=10.0.0.2/24",
+  );
+  const other = uci("device type=bridge name=br1 ports=eth0", "interface other device=br1 proto=none");
+  expect(plan(OPENWRT, "br0", own, own + other).outcome.kind).toBe("unknown");
+});
+
+it("A trunk whose unlisted NIC is replaced has a caveat for the VLANs that it loses", () => {
+  const [before, after] = [
+    ["eth1", "10 20"],
+    ["eth2", "10"],
+  ].map(([port, vids]) => trunk("99", `${port}\n  bridge-vlan-aware yes\n  bridge-vids ${vids}`));
+  const { caveats } = plan(PROXMOX, "eth0", before ?? "", after ?? "");
+  expect(caveats.map(({ message }) => message).join()).toContain("VLAN 20 will no longer pass `a:br1`");
+});
+
 it.each([
-  ["a trunk that drops VLANs", trunk("10 99"), ["VLAN 11-20 will no longer pass `a:eth0`"]],
+  ["a trunk that drops VLANs", trunk("10 99"), ["VLANs 11-20 will no longer pass `a:eth0`"]],
+  [
+    "a bridge that starts to filter",
+    trunk("10-20 99").replace("eth1", "eth1\n  bridge-vlan-aware yes\n  bridge-vids 2-30"),
+    ["VLANs 31-4094 will no longer pass `a:eth1`"],
+  ],
   ["a trunk that gains VLANs", trunk("10-30 99"), []],
   ["a bridge that loses its NIC", trunk("10-20 99", "none"), ["No NIC will be left in `a:br1`"]],
   ["a bridge that gets another NIC", trunk("10-20 99", "eth2"), []],

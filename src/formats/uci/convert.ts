@@ -222,7 +222,8 @@ function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
     }
     const isJack = hasSwitch && device?.type?.kind === "vlan" && port.mac === null;
     if (device === undefined || !(isJack || isPluggedItself(device, port, { used, ports }))) continue;
-    if (!hasSwitch && standsOnMaster(device, used)) continue;
+    if (standsOnMaster(device, used)) continue;
+    wiring.draft.issues.push(...findSharedPorts(device, used));
     const { vlans: _, ...plain } = device;
     devices.set(name, { ...plain, type: null, ports: [], lower: null });
   }
@@ -233,6 +234,16 @@ function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
 function standsOnMaster(device: Device, used: UciDevices): boolean {
   const isStacked = device.type?.kind === "vlan" || device.ports.length > 0;
   return isStacked && [...withAllBelow(used, partsOf(device)).values()].some(({ ports }) => ports.length > 0);
+}
+
+/** The ports of a wired device are not modelled, so nothing shows that a second master takes one. */
+function findSharedPorts({ name, ports }: Device, used: UciDevices): readonly Issue[] {
+  const own = new Set(ports.map(({ text }) => text));
+  return [...used.values()].flatMap((other) =>
+    other.ports
+      .filter(({ text }) => other.name !== name && own.has(text))
+      .map(({ text, source }) => say.sharedPort(source, text, name, other.name)),
+  );
 }
 
 /** A port with a MAC address may be listed in the fleet only for that address; one without is wired. */

@@ -244,6 +244,10 @@ export const say = {
     message: `\`${link}\` (in \`${labelOf(section)}\`) is not in any segment. Pointsman cannot infer what a macvlan or veth is connected to.`,
     hint: `Add \`${link}\` to the ports of its segment in the fleet file.`,
   })),
+  sharedPort: unmodelled("shared-port", (port: string, listed: string, other: string) => ({
+    message: `\`${port}\` is a port of both \`${listed}\` and \`${other}\`, so \`${listed}\` may lose its cable.`,
+    hint: `Remove it from one of them. Or, in the fleet file, list the port with the cable instead of \`${listed}\`.`,
+  })),
   /** A wired link that only /etc/config/wireless places. */
   unplacedWifi: unmodelled("wifi-port", (link: string) => ({
     message: `\`${link}\` is in the fleet file, but no interface in this file uses it. Pointsman does not take ports from /etc/config/wireless.`,

@@ -7,7 +7,7 @@ import {
   standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
-import { listExits } from "#model/stack/index.js";
+import { listExits, walkStack } from "#model/stack/index.js";
 import type { HostChange } from "#plan/search/index.js";
 
 /**
@@ -23,9 +23,11 @@ export function findUnknownCable(
   const wired = new Set(ports.map(({ host, link }) => `${host} ${link}`));
   const found = ports.find(({ host, link }) => {
     const stages = stagesOf.get(host) ?? [];
+    const isWired = (name: LinkName): boolean => wired.has(`${host} ${name}`);
     const shapes = stages.map((stage) => portsOf(stage, link));
-    const isTold = shapes.flat().some((name) => wired.has(`${host} ${name}`));
-    return !isTold && (new Set(shapes.map(String)).size > 1 || losesExit(stages, link));
+    if (new Set(shapes.map(String)).size > 1 && !shapes.flat().some(isWired)) return true;
+    const [first, ...later] = stages;
+    return first !== undefined && !carriersOf(first, link).some(isWired) && losesExit(first, later, link);
   });
   return found === undefined
     ? null
@@ -38,10 +40,18 @@ function portsOf(host: Host, name: LinkName): readonly LinkName[] {
   return below.flatMap((lower) => (lower.isUp ? lower.name : []));
 }
 
+/** The ports that may have its cable. For a VLAN, those are only the ones that carry it. */
+function carriersOf(host: Host, name: LinkName): readonly LinkName[] {
+  const link = linkOf(host, name);
+  if (link?.type.kind !== "vlan") return portsOf(host, name);
+  const [, ...below] = walkStack(host, link, ({ tag }) => tag !== null);
+  return below.map((hop) => hop.link.name);
+}
+
 /** Whether an interface, or a VLAN on it, stays up while a NIC stops carrying its frames with their tag. */
-function losesExit([first, ...later]: readonly Host[], name: LinkName): boolean {
-  const link = first === undefined ? null : linkOf(first, name);
-  if (first === undefined || link === null || !standsOnPorts(link)) return false;
+function losesExit(first: Host, later: readonly Host[], name: LinkName): boolean {
+  const link = linkOf(first, name);
+  if (link === null || !standsOnPorts(link)) return false;
   return [link, ...vlansOfLink(first, name)].some((top) => {
     const exits = listExits(first, top.name);
     return later.some((stage) => {

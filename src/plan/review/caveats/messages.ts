@@ -108,7 +108,7 @@ export const caveat = {
   }),
   droppedVlans: (ports: readonly string[], vlans: string): Caveat => ({
     kind: "outside",
-    message: `VLAN ${vlans} will no longer pass ${fewQuoted(ports)}. Check that no guest or machine outside the fleet file needs that.`,
+    message: `${/\D/.test(vlans) ? "VLANs" : "VLAN"} ${vlans.replaceAll(" ", ", ")} will no longer pass ${fewQuoted(ports)}. Check that no guest or machine outside the fleet file needs that.`,
   }),
   uncabledBridges: (bridges: readonly string[]): Caveat => ({
     kind: "outside",

@@ -20,14 +20,14 @@ import { caveat } from "./messages.js";
 export function findNarrowedBridges(changes: readonly HostChange[]): readonly Caveat[] {
   const losses = changes.flatMap(({ host, stages }) => {
     const [first, last] = [stages[0], stages.at(-1)];
-    if (first === undefined || last === undefined) return [];
+    if (first === undefined || last === undefined || first.links === last.links) return [];
     return first.links
       .filter(({ type }) => type.kind === "bridge")
       .flatMap((bridge) => findLosses(first, last, bridge))
       .map(({ link, vlans }) => ({ place: `${host}:${link}`, vlans }));
   });
   return [...groupBy(losses, ({ vlans }) => vlans)].map(([vlans, same]) => {
-    const places = same.map(({ place }) => place);
+    const places = [...new Set(same.map(({ place }) => place))];
     return vlans === null ? caveat.uncabledBridges(places) : caveat.droppedVlans(places, vlans);
   });
 }
@@ -41,14 +41,23 @@ function findLosses(
   const kept = linkOf(last, bridge.name);
   if (kept === null || !hasNic(first, bridge)) return [];
   if (!hasNic(last, kept)) return [{ link: bridge.name, vlans: null }];
-  if (!isVlanAware(bridge) || !isVlanAware(kept)) return [];
-  return portsOfLink(first, bridge.name).flatMap((port) => {
-    const now = linkOf(last, port.name);
-    if (now?.master !== bridge.name || !hasNic(first, port)) return [];
-    const left = new Set(vlansOf(now));
-    const lost = vlansOf(port).filter((vlan) => !left.has(vlan));
-    return lost.length === 0 ? [] : { link: port.name, vlans: formatVlans(lost) };
+  if (!isVlanAware(kept)) return [];
+  const [was, is] = [listCarried(first, bridge), listCarried(last, kept)];
+  // A port that is replaced loses only what no port carries afterwards.
+  const anywhere = [...is.values()].flat();
+  return [...was].flatMap(([port, vlans]) => {
+    const left = new Set(is.get(port) ?? anywhere);
+    const lost = vlans.filter((vlan) => !left.has(vlan));
+    return lost.length === 0 ? [] : { link: is.has(port) ? port : bridge.name, vlans: formatVlans(lost) };
   });
+}
+
+const ALL_VLANS = Array.from({ length: 4094 }, (_, index) => index + 1);
+
+/** The VLANs of each cabled port. A bridge that does not filter them passes all. */
+function listCarried(host: Host, bridge: Link): ReadonlyMap<string, readonly number[]> {
+  const cabled = portsOfLink(host, bridge.name).filter((port) => hasNic(host, port));
+  return new Map(cabled.map((port) => [port.name, isVlanAware(bridge) ? vlansOf(port) : ALL_VLANS]));
 }
 
 function hasNic({ links }: Host, link: Link): boolean {
