@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { planChangeFile, planLiveChange } from "./plan-change-file.js";
-import { type Files, planFiles } from "./plan-files.js";
+import { checkFiles, type Files, planFiles } from "./plan-files.js";
 import { evaluate, stanza } from "./rule-files/fleets.js";
 
 const BGP = "router bgp 65000\n neighbor 10.0.0.2 remote-as 65001\n";
@@ -44,6 +44,22 @@ describe("A host with a routing daemon", () => {
     const result = planLiveChange({ "pointsman.yaml": FLEET, ...hosts(BGP), "change.yaml": change });
     const places = typeof result === "string" ? [] : result.caveats.flatMap(({ pins }) => pins?.places ?? []);
     expect(places).toMatchObject([{ place: expect.stringMatching(/frr\.conf$/), line: 2 }]);
+  });
+
+  it.each([
+    ["node-ip: 10.0.0.77", BGP, ["node-ip-ambiguous"]],
+    ["flannel-iface: eht0", BGP, ["flannel-link-ambiguous"]],
+    ["node-ip: 10.0.0.77", `${BGP}interface lo\n ip address 10.0.0.77/32\n`, []],
+  ])("has the errors of k3s's `%s`, unless the daemon sets addresses: %j", (setting, daemon, rules) => {
+    const fleet = `${FLEET.replace("{ routing", "{ k3s: config.yaml }, { routing")}clusters: { c: { servers: [a] } }\n`;
+    const a = `${stanza("eth0", "10.0.0.1")}  gateway 10.0.0.9\n`;
+    const { findings } = checkFiles({ "pointsman.yaml": fleet, "config.yaml": setting, ...hosts(daemon), a });
+    expect(findings.flatMap(({ severity, rule }) => (severity === "error" ? rule : []))).toEqual(rules);
+  });
+
+  it("may get a comment in the daemon's file", () => {
+    const files = { "pointsman.yaml": FLEET, ...hosts(BGP, "before/"), ...hosts(`${BGP}! note\n`, "after/") };
+    expect(planFiles(files).outcome.kind).toBe("nothing-to-do");
   });
 
   it.each([false, true])("gets no plan for an edit of the daemon's file (guarded: %s)", (isGuarded) => {

@@ -34,7 +34,7 @@ import { editNixos, readNixos, writeNixosDns, writeNixosLinks } from "#formats/n
 import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import { parseLineStatements, type StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
-import { readRouting } from "#formats/routing/index.js";
+import { parseRoutingStatements, readRouting } from "#formats/routing/index.js";
 import { parseSysctlStatements, readSysctlFiles, refuseOtherEdits } from "#formats/sysctl/index.js";
 import { editUci, parseUciStatements, readUci, writeUciDns, writeUciLinks } from "#formats/uci/index.js";
 import type { ConfigFormat, ConfigurationTree, HostConfiguration } from "#model/index.js";
@@ -86,7 +86,7 @@ export const STATEMENT_PARSERS: Readonly<Record<Exclude<ConfigFormat, "nixos" | 
   proxmox: parseFirewallStatements,
   routeros: parseExportStatements,
   dnsmasq: parseDnsmasqStatements,
-  routing: parseLineStatements,
+  routing: parseRoutingStatements,
   netfilter: parseLineStatements,
   sysctl: parseSysctlStatements,
 };

@@ -309,6 +309,6 @@ export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js"
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
-export { isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
+export { hidesOnlyRoutes, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

@@ -17,6 +17,11 @@ export function isOwnDoubt({ code, severity, concerns }: Issue): boolean {
   return severity === "unmodelled" && concerns === undefined && /^(?:nixos|routing)\//.test(code);
 }
 
+/** Whether an issue is about a routing daemon that sets only routes. The host's interfaces and addresses are then as its files say. */
+export function hidesOnlyRoutes({ code }: Issue): boolean {
+  return code === "routing/run-time-routes";
+}
+
 /** Whether an issue is about a module that was not read, as opposed to a setting that was read and is not modelled. */
 export function isUnreadModule({ code }: Issue): boolean {
   return code === "nixos/missing-import" || code === "nixos/not-a-module" || code === "nixos/host-not-found";

@@ -1,4 +1,4 @@
-import { factsOfService, isMadeByVpn, type LinkName, nodeIpsOf } from "#model/index.js";
+import { factsOfService, hidesOnlyRoutes, isMadeByVpn, type LinkName, nodeIpsOf } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -42,7 +42,8 @@ function checkMember(
   if (k3s.flannelLink !== null) {
     const isThere = host.links.some((link) => link.name === k3s.flannelLink);
     const isUnknown =
-      host.unmodelled.length > 0 || (input.booted === null && isMadeByVpn(host, k3s.flannelLink));
+      !host.unmodelled.every(hidesOnlyRoutes) ||
+      (input.booted === null && isMadeByVpn(host, k3s.flannelLink));
     if (!isThere) return isUnknown ? [] : [missing(member, k3s.flannelLink, links)];
     const why = whyK3sDoesNotStart(host, k3s);
     return why === null ? [] : [unable(member, why, candidates)];

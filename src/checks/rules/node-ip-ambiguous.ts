@@ -1,4 +1,4 @@
-import { nodeIpsOf } from "#model/index.js";
+import { hidesOnlyRoutes, nodeIpsOf } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
@@ -41,7 +41,7 @@ function checkMember(
   const candidates = nodeCandidates(input, member);
   if (k3s.nodeIp !== null) {
     const isOwn = candidates.placed.some(({ address }) => address.ip === k3s.nodeIp);
-    if (isOwn || host.unmodelled.length > 0 || mayBeOfVpn(input, member, k3s.nodeIp)) return [];
+    if (isOwn || !host.unmodelled.every(hidesOnlyRoutes) || mayBeOfVpn(input, member, k3s.nodeIp)) return [];
     const wanted = formatIp(k3s.nodeIp);
     const found = notOwn(member, wanted, candidates);
     return [atLinkLeftDown(input, found, wanted)];

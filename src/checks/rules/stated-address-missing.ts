@@ -1,4 +1,4 @@
-import { opaqueSetting, statedIpv6 } from "#model/index.js";
+import { hidesOnlyRoutes, opaqueSetting, statedIpv6 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { clustersOf, type MemberView } from "../facts/cluster-view.js";
 import { fewLines } from "../findings/evidence.js";
@@ -36,7 +36,7 @@ function checkMember(
     ipv6.length > 0 && !configuration.dynamicLinks.some(({ protocol }) => LEASED.test(protocol));
   const isMissing = (flag: string, address: string): boolean => {
     if (own.includes(address) || /^(?:0\.0\.0\.0|::1?|127\..*|fe80:.*)$/.test(address)) return false;
-    if (!address.includes(":")) return flag === "bind-address" && host.unmodelled.length === 0;
+    if (!address.includes(":")) return flag === "bind-address" && host.unmodelled.every(hidesOnlyRoutes);
     return isIpv6Known && !(flag === "server" && all.has(address));
   };
   const server = { key: "server", value: k3s.server ?? "", source: k3s.serverSource ?? k3s.source };

@@ -3,6 +3,6 @@
  *
  * For: knowing that a host gets routes at run time, so that a route missing from its files is not taken for a lost flow.
  * Not for: the routes themselves. Only a snapshot has them.
- * Law: never throws; a file that sets routes makes its host unknown, and one that sets none has no effect.
+ * Law: never throws; a file that sets routes or addresses makes its host unknown, and one that sets none has no effect.
  */
-export { ROUTE_SOURCE, readRouting } from "./read.js";
+export { parseRoutingStatements, ROUTE_SOURCE, readRouting } from "./read.js";

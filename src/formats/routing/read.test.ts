@@ -27,6 +27,10 @@ it.each([
   expect(read(text)).toEqual([]);
 });
 
+it("reports an address before any route", () => {
+  expect(read("router ospf\ninterface lo\n ip address 10.0.0.9/32\n")).toEqual(["routing/addresses 3"]);
+});
+
 it("reports a missing file", () => {
   expect(read(null)).toEqual(["routing/missing-file 1"]);
 });

@@ -6,6 +6,7 @@ import {
   type Host,
   type HostConfiguration,
   type HostId,
+  hidesOnlyRoutes,
   type Issue,
   isDefaultRoute,
   isLeasedDefault,
@@ -70,11 +71,14 @@ export function findOverlayNodes(
     if (found.issues.some((issue) => issue.lease !== undefined))
       leased.push({ ...host, unmodelled: [...host.unmodelled, ...found.issues] });
     // Anything that a host seems to lack may be in the unreadable file.
-    const isDamaged =
-      configuration?.issues.some((issue) => issue.severity === "error" || isOwnDoubt(issue)) === true;
+    const isDamaged = configuration?.issues.some(mayHideSettings) === true;
     issues.push(...found.issues.filter(({ severity }) => !isDamaged || severity !== "error"));
   }
   return { nodes, issues, leased };
+}
+
+function mayHideSettings(issue: Issue): boolean {
+  return issue.severity === "error" || (isOwnDoubt(issue) && !hidesOnlyRoutes(issue));
 }
 
 type Found =
