@@ -1,4 +1,13 @@
-import { familyOfRule, type HostId, isIpv6Read, type Source, snapshotIn } from "#model/index.js";
+import {
+  familyOfRule,
+  type Host,
+  type HostId,
+  isDefaultRoute,
+  isIpv6Read,
+  leasesOf,
+  type Source,
+  snapshotIn,
+} from "#model/index.js";
 import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { listChains, listRules } from "./held-rules.js";
@@ -31,7 +40,13 @@ export function findRuleDifferences(before: Network, after: Network): readonly R
   });
   return [...after.snapshot.hosts.keys()].flatMap((host): readonly RuleDifference[] => {
     const inFiles = (family: Family): Sides => [written(before, host, family), written(after, host, family)];
-    const ofFiles = compareFamilies(inFiles(IPV4), inFiles(IPV6), ({ source }) => JSON.stringify(source));
+    const uplinks = listUplinks(after.snapshot.hosts.get(host));
+    const ofFiles = compareFamilies(
+      inFiles(IPV4),
+      inFiles(IPV6),
+      ({ source }) => JSON.stringify(source),
+      uplinks,
+    );
     if (ofFiles.length > 0) return ofFiles.map((each) => ({ host, ...each, isOfFiles: true }));
     const ends = [before, after].flatMap(({ snapshot }) => snapshot.hosts.get(host) ?? []);
     const hasIpv6 = ends.every(isIpv6Read) && ends[0]?.ipv6?.firewall !== ends[1]?.ipv6?.firewall;
@@ -40,6 +55,7 @@ export function findRuleDifferences(before: Network, after: Network): readonly R
       listHeld(before, after, host),
       six,
       ({ text, source }) => `${source.file} ${text}`,
+      uplinks,
     );
     return ofState.map((each) => ({ host, ...each, isOfFiles: false }));
   });
@@ -49,8 +65,13 @@ type Sides = readonly [old: readonly Entry[], young: readonly Entry[]];
 type Found = Omit<RuleDifference, "host" | "isOfFiles">;
 
 /** Most lines make rules for both families, and must count once: IPv6 has only the changes of other origins. */
-function compareFamilies(four: Sides, six: Sides, originOf: (entry: Entry) => string): readonly Found[] {
-  const first = compare(...four);
+function compareFamilies(
+  four: Sides,
+  six: Sides,
+  originOf: (entry: Entry) => string,
+  uplinks: readonly string[],
+): readonly Found[] {
+  const first = compare(...four, uplinks);
   const untold = (side: 0 | 1, other: 0 | 1): readonly Entry[] => {
     const told = new Set(
       (first?.kind === "moved" ? four[side] : only(four[side], four[other])).map(originOf),
@@ -58,7 +79,7 @@ function compareFamilies(four: Sides, six: Sides, originOf: (entry: Entry) => st
     const changed = new Set(first?.kind === "moved" ? six[side] : only(six[side], six[other]));
     return six[side].filter((entry) => !changed.has(entry) || !told.has(originOf(entry)));
   };
-  const second = first === null ? compare(...six) : compare(untold(0, 1), untold(1, 0));
+  const second = first === null ? compare(...six, []) : compare(untold(0, 1), untold(1, 0), []);
   return [first, second].filter((found) => found !== null);
 }
 
@@ -103,17 +124,34 @@ function held({ snapshot, placeOf }: Network, id: HostId, list: typeof listRules
     .sort((a, b) => Number(a.order > b.order) - Number(a.order < b.order));
 }
 
-function compare(old: readonly Entry[], young: readonly Entry[]): Found | null {
+function compare(old: readonly Entry[], young: readonly Entry[], uplinks: readonly string[]): Found | null {
   const [added, gone] = [only(young, old), only(old, young)];
   const first =
     added[0] ?? gone[0] ?? young.find(({ key }, index) => key !== old[index]?.key) ?? old[young.length];
   if (first === undefined) return null;
   const kind = added.length > 0 ? "new" : gone.length > 0 ? "gone" : "moved";
-  const lostTranslation = added.some(translatesSource) ? null : (gone.find(translatesSource) ?? null);
+  const isReplaced = (rule: Entry): boolean => {
+    const link = outLinkOf(rule);
+    // A rule for another interface replaces one for an uplink only if the uplink moves too.
+    if (link === null || !uplinks.includes(link)) return added.some(translatesSource);
+    return added.some((other) => translatesSource(other) && (outLinkOf(other) ?? link) === link);
+  };
+  const lostTranslation = gone.find((rule) => translatesSource(rule) && !isReplaced(rule)) ?? null;
   const count = Math.max(1, added.length, gone.length);
   return { kind, text: first.text, source: first.source, count, lostTranslation };
 }
 
 function translatesSource({ text }: Entry): boolean {
   return /-j (?:MASQUERADE|SNAT)\b| (?:masquerade|snat)(?: |$)/.test(text);
+}
+
+/** The one outgoing interface that a rule names, or null. */
+function outLinkOf({ text }: Entry): string | null {
+  return /(?<!!) (?:-o|oif(?:name)?) "?([\w.-]+)"?(?= |$)/.exec(text)?.[1] ?? null;
+}
+
+/** The interfaces that have an IPv4 default route, or may get one from a lease. */
+function listUplinks(host: Host | undefined): readonly string[] {
+  if (host === undefined) return [];
+  return [...host.routes.filter(isDefaultRoute), ...leasesOf(host)].flatMap(({ link }) => link ?? []);
 }
