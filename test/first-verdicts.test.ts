@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { edit } from "#commands/index.js";
+import { findRuleDifferences } from "#edit/firewall/index.js";
 import { planChangeFile } from "./plan-change-file.js";
 import { checkFiles, type Files, planFiles, withFiles } from "./plan-files.js";
 import { evaluate } from "./rule-files/fleets.js";
@@ -119,6 +120,29 @@ it.each([
   );
   expect(edited.ok && edited.value.notes.some((note) => note.startsWith("b: skipped"))).toBe(isReported);
   expect(edited.ok && edited.value.hosts.map(({ host }) => host.id)).toEqual(["a"]);
+});
+
+describe("An edit of a NixOS node", () => {
+  const NAT = `networking.useDHCP = false; networking.firewall.trustedInterfaces = [ "eth0" ];
+    networking.nat = { enable = true; internalInterfaces = [ "eth1" ]; externalInterface = "eth0"; };`;
+  const NODE = flake(`${STATIC} ${NAT} services.k3s = { enable = true; role = "server"; };`);
+
+  it.each([
+    ["k3s = { enable = true", "k3s = { enable = false", ["setting"], 0],
+    ['"server"', '"agent"', ["setting"], 0],
+    ['role = "server";', "", [], 0],
+    ['externalInterface = "eth0"', 'externalInterface = "eth2"', [], 2],
+    ['[ "eth1" ]', '[ "eth1" "eth2" ]', [], 0],
+  ])("from `%s` to `%s` reports a stopped server or a lost translation", (from, to, kinds, lost) => {
+    const text = String(NODE["flake.nix"]);
+    const { caveats, before, after } = planFiles({
+      ...NODE,
+      "before/flake.nix": text,
+      "after/flake.nix": text.replace(from, to),
+    });
+    expect(caveats.flatMap(({ kind }) => (kind === "setting" ? kind : []))).toEqual(kinds);
+    expect(findRuleDifferences(before, after).filter((one) => one.lostTranslation)).toHaveLength(lost);
+  });
 });
 
 describe("An edit for one host", () => {

@@ -36,9 +36,11 @@ export interface SettingChange {
 export function findChangedSettings(before: Network, after: Network): readonly SettingChange[] {
   const isMove = findMoves(before, after);
   const [had, has] = [readSettings(before), readSettings(after)];
-  return [...has].flatMap(([host, young]) => {
+  return [...has].flatMap(([host, young]): readonly SettingChange[] => {
+    const role = findRoleChange(host, before, after);
+    if (role?.flag === STOPPED) return [role];
     const old = had.get(host) ?? new Map<string, Setting>();
-    return [...new Set([...old.keys(), ...young.keys()])].flatMap((name) => {
+    const flags = [...new Set([...old.keys(), ...young.keys()])].flatMap((name) => {
       const [was, is] = [old.get(name), young.get(name)];
       if (was?.value === is?.value && areAlike(was, is, (one, other) => one === other)) return [];
       const flag = (is ?? was)?.flag ?? "";
@@ -51,7 +53,30 @@ export function findChangedSettings(before: Network, after: Network): readonly S
         { host, flag, name, ...values, isModelled, changesFamilies, followsHosts: areAlike(was, is, isMove) },
       ];
     });
+    return role === null ? flags : [role, ...flags];
   });
+}
+
+/** The `flag` of the change that turns k3s off. */
+export const STOPPED = "enable";
+
+/** A node that stops running k3s, or becomes the other of server and agent. */
+function findRoleChange(host: HostId, before: Network, after: Network): SettingChange | null {
+  const [from, to] = [statedRole(host, before), statedRole(host, after)];
+  if (from === undefined || from === "off" || to === undefined || from === to) return null;
+  const known = { host, from, to, isModelled: false, changesFamilies: false, followsHosts: false };
+  return to === "off"
+    ? { ...known, flag: STOPPED, name: "services.k3s.enable", text: "k3s is turned off" }
+    : { ...known, flag: "role", name: "role", text: `The role of k3s changes from ${from} to ${to}` };
+}
+
+/** NixOS runs k3s only if its modules say so, and by default as a server. Elsewhere it may run without a listed file. */
+function statedRole(id: HostId, { fleet, configurations }: Network): string | undefined {
+  const entries = fleet?.hosts.find((host) => host.id === id)?.configuration ?? [];
+  const k3s = configurations.get(id)?.k3s ?? null;
+  const isOfNixos = entries.length > 0 && entries.every(({ dialect }) => dialect === "nixos");
+  if (!isOfNixos) return k3s?.role ?? undefined;
+  return k3s === null ? "off" : (k3s.role ?? "server");
 }
 
 const MODELLED: ReadonlySet<string> = new Set(

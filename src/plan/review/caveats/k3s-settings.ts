@@ -16,7 +16,7 @@ import { familyOf, formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
-import { findChangedSettings, type SettingChange } from "./k3s-differences.js";
+import { findChangedSettings, type SettingChange, STOPPED } from "./k3s-differences.js";
 import { caveat } from "./messages.js";
 
 interface Effect {
@@ -38,6 +38,7 @@ export function findSettingCaveats(
     cached(found, `${text} ${unit}`, () => ({ change, unit, hosts: [] })).hosts.push(host);
   }
   return [...found.values()].map(({ hosts, change, unit }) => {
+    if (change.flag === STOPPED) return caveat.k3sStops(hosts);
     const [restart, what] = [`\`systemctl restart ${unit}\``, effectOf(change, after)];
     return what.isKnown
       ? caveat.harmless(hosts, change.text, restart, what.text)

@@ -30,6 +30,10 @@ export const caveat = {
     kind: "setting",
     message: `${change} on ${fewQuoted(hosts)}. This needs ${restart}. The effect is ${what}.`,
   }),
+  k3sStops: (hosts: readonly HostId[]): Caveat => ({
+    kind: "setting",
+    message: `k3s is turned off on ${fewQuoted(hosts)}. The effect on the cluster is unknown.`,
+  }),
   harmless: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "known-setting",
     message: `${change} on ${fewQuoted(hosts)}. This needs ${restart}. ${what}.`,
