@@ -21,7 +21,7 @@ drop_included() {
   node -e '
     const fs = require("fs"), read = (file) => fs.readFileSync(file, "utf8");
     const unread = fs.existsSync("plan.json") && (JSON.parse(read("plan.json")).unreadFiles ?? { count: 0, paths: [] });
-    const cited = read("plan.txt").match(/[^\s(`]+(?=:\d+:\d+)/g) ?? [];
+    const cited = read("plan.txt").match(/[^\s(`]+(?=:\d+\b)/g) ?? [];
     for (const path of read(0).split("\n").filter(Boolean)) {
       const isCovered = unread && unread.count === unread.paths.length && !/(^|\/)(node_modules|\.[^/]+)\//.test(path);
       if (isCovered ? unread.paths.includes(path.normalize()) : !cited.includes(path)) console.log(path);
