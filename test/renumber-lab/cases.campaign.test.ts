@@ -124,14 +124,16 @@ it("Three servers put their link below a bridge one after the other, and etcd go
         .replace("ubuntu", "debian");
       const free =
         "invariants: [{ flow: { from: operator, to: 10.10.0.0/29 }, expect: free, why: a link goes below a bridge }]\n";
-      return { ...files, ...Object.fromEntries(trees), "pointsman.yaml": `${fleet}${free}` };
+      // Left in place, the files of the other formats would differ without being listed.
+      const kept = Object.entries(files).filter(([path]) => !/\/net(?:plan|workd?)\//.test(path));
+      return { ...Object.fromEntries([...kept, ...trees]), "pointsman.yaml": `${fleet}${free}` };
     },
   });
   try {
     const writers = await startWriters(lab);
     const applied = await lab.apply(await quickPlan(lab), "--log-watch", "0").ended;
     expectSuccess(applied);
-    expect(applied.stderr).toMatch(/etcd loses quorum.*Services: stopped on/s);
+    expect(applied.stderr).toMatch(/etcd loses quorum.*Phase 1: confirmed on s1.*Phase 2: applied on s2/s);
     expect(await lab.sh("s2", "ip -4 -br addr show dev br0")).toContain("10.10.0.2/24");
     expect(await lab.isEtcdWhole()).toBe(true);
     expect((await writers.verdict()).lost).toEqual([]);
