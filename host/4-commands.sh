@@ -133,6 +133,12 @@ without_detection() {
   rm -f "$R/lent.$$"
   return "$code"
 }
+# Takes the words of `ip neigh flush`, which repeats until it finds no entry. It would thus delete those that are being resolved again, and
+# the packets that wait for them (net/core/neighbour.c, neigh_invalidate). On a busy host it gives up, but has flushed each entry by then.
+flush_neighbours() {
+  said=$("$@" nud reachable nud stale nud delay nud probe nud failed 2>&1) ||
+    case $said in *'not complete'*) ;; *) say "$said"; return 1 ;; esac
+}
 # `ip` cannot delete a cached route that a more specific route hides, and tries for 30 s. The kernel's garbage collection removes such a
 # redirect; older kernels act on the value that was written before (net/ipv6/route.c, ipv6_sysctl_rtcache_flush).
 flush_ipv6_routes() {
@@ -167,7 +173,7 @@ run_line() {
       said=$("$@" 2>&1) && return
       case $said in *nodad*) without_detection "$@" ;; *) say "$said"; return 1 ;; esac ;;
     ip:-6:route) if [ "${4:-} ${5:-}" = 'flush cache' ]; then flush_ipv6_routes; else "$@"; fi ;;
-    ip:-6:neigh*) case $4 in del*) shift 2 && run_line ip "$@" ;; *) "$@" ;; esac ;;
+    ip:-6:neigh*) case $4 in del*) shift 2 && run_line ip "$@" ;; flush) flush_neighbours "$@" ;; *) "$@" ;; esac ;;
     ip:addr*:del*)
       dev_of "$@"
       shift 3
@@ -178,6 +184,7 @@ run_line() {
       "$@" || return
       case $4 in *:*) ;; */*) ! holds_keep "$dev" || put_first "$dev" "$4" keep ;; esac ;;
     ip:link:add) add_link "$@" && keep_ipv6 "$@" ;;
+    ip:neigh*:flush) flush_neighbours "$@" ;;
     ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;
     *) "$@" ;;
   esac

@@ -210,8 +210,7 @@ flush() {
   ip -o link show | while read -r _ link _; do
     link=${link%:}
     is_cni "${link%%@*}" && continue
-    # Without `nud`, permanent entries stay. `ip` gives up if entries are relearnt too quickly, but has flushed each of them by then.
-    out=$(ip neigh flush dev "${link%%@*}" 2>&1) || case $out in *'not complete'*) ;; *) exit 1 ;; esac
+    flush_neighbours ip neigh flush dev "${link%%@*}" >/dev/null || exit 1
   done && ip route flush cache >/dev/null 2>&1 || fail 'the caches cannot be flushed'
   flush_ipv6_routes
   say flushed

@@ -232,14 +232,17 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
     expect(host.processes()).toEqual([]);
   });
 
-  it("flushes what is learnt and nothing that is permanent", async () => {
+  it("flushes what is learnt, but no permanent entry and none that packets wait for", async () => {
     const host = await open();
+    await host.sh("ip neigh add 10.10.0.6 dev e0 nud incomplete");
+    await host.sh("ip neigh add 10.10.0.7 lladdr 02:00:00:00:00:07 dev e0 nud stale");
     await host.sh("ip neigh add 10.10.0.8 lladdr 02:00:00:00:00:08 dev e0 nud reachable");
     await host.sh("ip neigh add 10.42.1.8 lladdr 02:00:00:00:00:08 dev cni0 nud reachable");
     const before = await host.dump();
     expect(await host.run(["flush"])).toMatchObject({ code: 0 });
     const neighbours = await host.sh("ip neigh show");
-    expect(neighbours).not.toContain("10.10.0.8");
+    expect(neighbours).not.toMatch(/10\.10\.0\.[78] /);
+    expect(neighbours).toMatch(/10\.10\.0\.6 .*INCOMPLETE/);
     expect(neighbours).toContain("10.42.1.8");
     expect(await host.dump()).toBe(before);
   });
@@ -247,7 +250,7 @@ describe.each(SHELLS)("The host program under $name", (shell) => {
   it("counts a flush as done even if entries are relearnt at once, as on a host that sends constantly", async () => {
     const host = await open();
     const tool = shell.isBusybox ? "busybox ip" : "/sbin/ip";
-    const ip = `#!/bin/sh\ncase $* in *"neigh flush dev e0") echo "*** Flush not complete bailing out after 10 rounds"; exit 255 ;; *"neigh flush dev p0") [ ! -e ${host.dir}/broken ] || exit 1 ;; esac\nexec ${tool} "$@"\n`;
+    const ip = `#!/bin/sh\ncase $* in *"neigh flush dev e0 "*) echo "*** Flush not complete bailing out after 10 rounds"; exit 255 ;; *"neigh flush dev p0 "*) [ ! -e ${host.dir}/broken ] || exit 1 ;; esac\nexec ${tool} "$@"\n`;
     writeFileSync(join(host.dir, "bin/ip"), ip, { mode: 0o755 });
     expect(await host.run(["flush"])).toMatchObject({ code: 0, stdout: "flushed\n" });
     writeFileSync(join(host.dir, "broken"), "");
