@@ -41,7 +41,7 @@ import type {
   UnitSurroundings,
 } from "./document.js";
 import { say } from "./messages.js";
-import { createdType, reportUnattached, resolveNetdevs } from "./netdev-links.js";
+import { createdType, parentAttribute, reportUnattached, resolveNetdevs } from "./netdev-links.js";
 import { type Assignment, assignFiles } from "./select.js";
 
 interface Converting extends UnitSurroundings {
@@ -155,7 +155,12 @@ function convertLink(assignment: Assignment, converting: Converting): DeclaredLi
       ? { sysctls: [], addresses: [], routes: [] }
       : convertAddressing({ link, network }, converting)),
     ...(created?.kind === "bridge" && created.isVlanAware ? { bridgeVlans: DEFAULT_PORT_VLANS } : {}),
-    attributes: { ...netdev?.attributes, ...defaultPvidOf(netdev), ...converting.primaries.get(link) },
+    attributes: {
+      ...netdev?.attributes,
+      ...defaultPvidOf(netdev),
+      ...parentAttribute(assignment),
+      ...converting.primaries.get(link),
+    },
     entries: [
       ...convertPort(assignment),
       ...convertVlans(assignment, bridge, converting.host),

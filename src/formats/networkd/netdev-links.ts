@@ -1,4 +1,4 @@
-import { type Issue, type LinkType, linkName } from "#model/index.js";
+import { type Issue, type LinkAttributes, type LinkType, linkName } from "#model/index.js";
 import type { Documents, NamedLink, NetdevDocument, NetworkDocument, UnitSurroundings } from "./document.js";
 import { STACKED_KINDS } from "./known-keys.js";
 import { say } from "./messages.js";
@@ -26,6 +26,13 @@ export function createdType({ netdev, lower }: Assignment): LinkType | null {
     case "incomplete":
       return null;
   }
+}
+
+/** Names the link below a macvlan or a similar link, as `ip link` does. */
+export function parentAttribute({ netdev, lower }: Assignment): LinkAttributes {
+  return lower !== null && /^(?:(?:mac|ip)v(?:lan|tap)|macsec)$/.test(netdev?.kind ?? "")
+    ? { "link.link": lower }
+    : {};
 }
 
 /** Reports the netdevs that no file puts on a lower link: they are not created, unless files are missing. */

@@ -102,7 +102,8 @@ export function addNetdev(creation: Creation, name: string, netdev: Netdev): voi
  * `driverOptions` are arguments to `ip link add`, and three also have a legacy option. `rstp` hands STP to a daemon (`stp_state 2`),
  * which no plan starts. `primary` is not passed to networkd (network-interfaces-systemd.nix).
  */
-function attributesOf({ kind, fact }: Netdev, isNetworkd: boolean): LinkAttributes {
+function attributesOf({ kind, fact, lower: [parent] }: Netdev, isNetworkd: boolean): LinkAttributes {
+  if (kind === "macvlan" && parent !== undefined) return { "link.link": parent };
   if (kind === "bridge") return readBoolean(child(fact, "rstp")) === true ? { "bridge.stp_state": "2" } : {};
   if (kind !== "bond") return {};
   const stated = [

@@ -9,7 +9,7 @@ export interface Device {
   readonly name: string;
   /** null for hardware, which exists at boot and is not created. */
   readonly type: LinkType | null;
-  /** The options that a bridge or bond is created with. */
+  /** The options that a bridge, bond or macvlan is created with. */
   readonly attributes?: LinkAttributes;
   /** Names of the ports of a bridge or bond, each with its place. */
   readonly ports: readonly UciValue[];
@@ -31,6 +31,8 @@ export interface Device {
   readonly isIsolated?: boolean;
   /** It is up without an interface of this file, as a built-in switch is. */
   readonly isAlwaysUp?: true;
+  /** A macvlan or veth that a segment lists. */
+  readonly isWired?: true;
   readonly source: Source;
 }
 

@@ -78,6 +78,7 @@ function readDevice(section: UciSection, reading: Reading): Device | null {
   return {
     ...implicitDevice(name.text, section.source),
     ...(type === null ? {} : { type, lower }),
+    ...(type?.kind === "ethernet" && lower !== null ? { attributes: { "link.link": lower } } : {}),
     ...(type?.kind === "bond"
       ? { ports: optionValues(section, "ports"), attributes: bondAttributes(section) }
       : {}),

@@ -42,7 +42,7 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
   const { links } = boot;
   const { draft } = links;
   const { kind } = protocolOf(section);
-  const { type } = findDevice(links.devices, link, section.source);
+  const { type, isWired } = findDevice(links.devices, link, section.source);
   const up: UciInterface = {
     section,
     unit: labelOf(section),
@@ -66,7 +66,8 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
   else if (kind === "tunnel") addWireguard(up, boot.document, draft);
   if (kind === "lease") addLease(up, draft);
   else if (type?.kind === "other") draft.issues.push(say.unfollowedLink(section, link, type.name));
-  if (kind === "static" && type?.kind === "ethernet") draft.issues.push(say.macvlan(section, link));
+  if (kind === "static" && type?.kind === "ethernet" && !isWired)
+    draft.issues.push(say.macvlan(section, link));
   return up;
 }
 

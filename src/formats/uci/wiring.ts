@@ -8,7 +8,7 @@ const WIFI_LINK = /^(?:wlan\d|wl\d|phy\d|ath\d|ra[ix]?\d|apcli)/;
 
 /**
  * The devices in use, as the fleet wires them. A bridge, bond or VLAN that is wired instead of its lower links is an ordinary port,
- * unless it stands on another bridge or bond. A macvlan always is. A built-in switch becomes a bridge.
+ * unless it stands on another bridge or bond. A built-in switch becomes a bridge.
  */
 export function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
   const ports = new Map<string, KnownPort>(wiring.host?.ports.map((port) => [port.name, port]));
@@ -21,6 +21,7 @@ export function withWiring(used: UciDevices, wiring: SwitchWiring): UciDevices {
       wiring.draft.issues.push(say.unplacedWifi(source, name));
       devices.set(name, buildDevice({ name, source, isAlwaysUp: true }));
     }
+    if (device?.type?.kind === "ethernet") devices.set(name, { ...device, isWired: true });
     const isJack = hasSwitch && device?.type?.kind === "vlan" && port.mac === null;
     if (device === undefined || !(isJack || isPluggedItself(device, port, { used, ports }))) continue;
     if (standsOnMaster(device, used)) continue;
@@ -53,9 +54,8 @@ function isPluggedItself(
   port: KnownPort,
   { used, ports }: { readonly used: UciDevices; readonly ports: ReadonlyMap<string, KnownPort> },
 ): boolean {
-  if (device.type === null) return false;
+  if (device.type === null || device.type.kind === "ethernet") return false;
   if (device.type.kind === "other") return !device.hasSection;
-  if (device.type.kind === "ethernet") return true;
   const below = [...withAllBelow(used, partsOf(device)).keys()].flatMap((name) => ports.get(name) ?? []);
   return port.mac === null ? below.every(({ mac }) => mac !== null) : below.length === 0;
 }

@@ -36,7 +36,7 @@ export function setAttribute(draft: Draft, { link: name, attribute, value }: Lin
 const RESELECTING = ["bond.primary", "bond.primary_reselect", "bond_slave.prio"];
 
 /**
- * A link as `ip link add` makes it with the options of its kind. Those that the kernel would refuse are left out, as the tools of the
+ * A link as `ip link add` makes it with its parent and the options of its kind. Those that the kernel would refuse are left out, as the tools of the
  * platforms do and as its command does.
  */
 export function asCreated({
@@ -47,7 +47,7 @@ export function asCreated({
 }: Link): Link {
   const start = bare.type.kind === "bond" ? withValue(bare, "bond.mode", bare.type.mode) : bare;
   return Object.entries(attributes)
-    .filter(([attribute]) => scopeOf(attribute) === bare.type.kind)
+    .filter(([attribute]) => attribute === "link.link" || scopeOf(attribute) === bare.type.kind)
     .sort(inKernelOrder)
     .reduce<Link>(
       (link, [attribute, value]) =>

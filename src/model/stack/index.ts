@@ -18,6 +18,7 @@ export {
   isNic,
   isVlanAware,
   listExits,
+  parentOf,
   type StackHop,
   tagOnEgress,
   vlanOnIngress,

@@ -4,6 +4,7 @@ import {
   isTransientLink,
   type Link,
   type LinkName,
+  linkName,
   linkOf,
   portsOfLink,
 } from "#model/index.js";
@@ -44,6 +45,12 @@ export function listExits(host: Pick<Host, "links">, name: LinkName): readonly s
   return walkStack(host, linkOf(host, name), ({ tag }) => tag !== null).flatMap(({ link, tag }) =>
     isNic(link) ? `${link.name} ${tag}` : [],
   );
+}
+
+/** The interface that a macvlan or a similar link is created on, and deleted with. A VLAN has it in its type. */
+export function parentOf(link: Link | null): LinkName | null {
+  const name = link?.attributes?.["link.link"];
+  return name === undefined ? null : linkName(name);
 }
 
 /** Whether an interface may have a cable, unlike the port of a guest. */

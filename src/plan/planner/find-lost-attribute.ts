@@ -18,6 +18,7 @@ import {
   routeText,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
+import { listExits, parentOf } from "#model/stack/index.js";
 import { quoted } from "#model/text/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { changesIn } from "./one-family.js";
@@ -32,7 +33,8 @@ export function findLostAttribute(changes: readonly HostChange[]): string | null
     if (start === undefined || isDevice(start) || isWiringHost(host)) continue;
     for (const [index, operation] of operations.entries()) {
       const [before = start, after = start] = stages.slice(index, index + 2);
-      const [why] = evaluate(operation, { start, before, after, end: stages.at(-1) ?? start });
+      const around = { start, before, after, end: stages.at(-1) ?? start };
+      const [why] = [...evaluate(operation, around), ...evaluateParents(around)];
       if (why !== undefined) return `On \`${host}\`, ${why}. Make this change manually.`;
     }
   }
@@ -90,6 +92,19 @@ function evaluate(operation: Operation, around: Around): readonly string[] {
   }
 }
 
+/** The model sends a macvlan's frames straight to its segment, and would not miss the way there. */
+function evaluateParents({ before, after }: Around): readonly string[] {
+  if (before.links === after.links) return [];
+  return before.links.flatMap((link) => {
+    const parent = link.isUp && link.type.kind === "ethernet" ? parentOf(link) : null;
+    if (parent === null) return [];
+    const left = listExits(after, parent);
+    return listExits(before, parent).every((exit) => left.includes(exit))
+      ? []
+      : `\`${parent}\` would lose a way to the cable, and the proof does not cover what that does to \`${link.name}\``;
+  });
+}
+
 /** A macvlan takes the frames of the interface below it, and only one may (net/core/dev.c, netdev_rx_handler_register). */
 function evaluateJoined(
   { link, master }: Extract<Operation, { kind: "link-master" }>,
@@ -98,9 +113,9 @@ function evaluateJoined(
   const kind = master === null ? null : linkOf(host, master)?.type.kind;
   if (kind !== "bridge" && kind !== "bond") return [];
   const uppers = host.links.filter(
-    ({ type, attributes }) =>
-      attributes?.["link.link"] === link &&
-      (type.kind === "other" ? TAKES_FRAMES.test(type.name) : type.kind === "ethernet"),
+    (upper) =>
+      parentOf(upper) === link &&
+      (upper.type.kind === "other" ? TAKES_FRAMES.test(upper.type.name) : upper.type.kind === "ethernet"),
   );
   return uppers.length === 0
     ? []
@@ -178,7 +193,7 @@ function evaluateDeleted(host: Host, link: Link): readonly string[] {
     return [`${start}, and a rollback could not restore its options, because they are not in the snapshot`];
   if (link.isNoArp && link.type.kind !== "dummy" && link.type.kind !== "vrf")
     return lostText(start, ["arp off"]);
-  const uppers = host.links.filter(({ attributes }) => attributes?.["link.link"] === link.name);
+  const uppers = host.links.filter((upper) => parentOf(upper) === link.name);
   if (uppers.length > 0)
     return [
       `${start}, and with it ${quoted(uppers.map(({ name }) => name))}, which a rollback cannot create`,

@@ -7,12 +7,12 @@ import {
   standsOnPorts,
   vlansOfLink,
 } from "#model/index.js";
-import { listExits, walkStack } from "#model/stack/index.js";
+import { listExits, parentOf, walkStack } from "#model/stack/index.js";
 import type { HostChange } from "#plan/search/index.js";
 
 /**
  * Explains why a change cannot be proved if it alters the ports of a bridge, bond or VLAN that the wiring names instead of those ports,
- * or takes one of the host's VLANs from them. Otherwise null.
+ * or takes one of the host's VLANs from them. A macvlan stands for its parent. Otherwise null.
  */
 export function findUnknownCable(
   segments: readonly Segment[],
@@ -21,13 +21,15 @@ export function findUnknownCable(
   const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
   const ports = segments.flatMap((segment) => segment.ports);
   const wired = new Set(ports.map(({ host, link }) => `${host} ${link}`));
-  const found = ports.find(({ host, link }) => {
+  const found = ports.find(({ host, link: listed }) => {
     const stages = stagesOf.get(host) ?? [];
+    const [first, ...later] = stages;
+    if (first === undefined) return false;
+    const link = parentOf(linkOf(first, listed)) ?? listed;
     const isWired = (name: LinkName): boolean => wired.has(`${host} ${name}`);
     const shapes = stages.map((stage) => portsOf(stage, link));
     if (new Set(shapes.map(String)).size > 1 && !shapes.flat().some(isWired)) return true;
-    const [first, ...later] = stages;
-    return first !== undefined && !carriersOf(first, link).some(isWired) && losesExit(first, later, link);
+    return !carriersOf(first, link).some(isWired) && losesExit(first, later, link);
   });
   return found === undefined
     ? null

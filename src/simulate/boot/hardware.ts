@@ -9,6 +9,7 @@ import {
   type LinkName,
   type Source,
 } from "#model/index.js";
+import { parentOf } from "#model/stack/index.js";
 import type { MacSource } from "./mac.js";
 
 /**
@@ -45,8 +46,8 @@ export function deriveHardware(
     }));
 }
 
-/** A wired bridge without ports, such as one for guests, has no port to take a MAC address from. */
-export function withBridgeMacs(
+/** A wired macvlan, veth, or bridge without ports has no interface to take a MAC address from. */
+export function withOwnMacs(
   fleet: Fleet,
   host: FleetHost,
   { configuration, macOf }: { readonly configuration: HostConfiguration; readonly macOf: MacSource },
@@ -56,8 +57,8 @@ export function withBridgeMacs(
   const give = (step: BootStep): BootStep => {
     if (step.operation.kind !== "link-add") return step;
     const { link } = step.operation;
-    if (link.type.kind !== "bridge" || link.mac !== null || !wired.has(link.name) || lowers.has(link.name))
-      return step;
+    const needsOwn = link.type.kind === "ethernet" || (link.type.kind === "bridge" && !lowers.has(link.name));
+    if (!needsOwn || link.mac !== null || !wired.has(link.name)) return step;
     const mac = host.macs.get(link.name) ?? macOf(host.id, link.name);
     return { ...step, operation: { ...step.operation, link: { ...link, mac } } };
   };
@@ -90,7 +91,8 @@ function indexLowers({ steps }: HostConfiguration): ReadonlyMap<LinkName, readon
     if (operation.kind !== "link-add") continue;
     const { name, type, master } = operation.link;
     if (master !== null) addTo(lowers, master, name);
-    if (type.kind === "vlan") addTo(lowers, name, type.lower);
+    const lower = type.kind === "vlan" ? type.lower : parentOf(operation.link);
+    if (lower !== null) addTo(lowers, name, lower);
   }
   return lowers;
 }

@@ -34,7 +34,7 @@ import { IPV6 } from "#model/ip/index.js";
 import { assume, assumeOf } from "./assumptions.js";
 import { deriveEtcdMembers } from "./etcd-members.js";
 import { deriveFirewalls } from "./firewalls.js";
-import { deriveHardware, withBridgeMacs } from "./hardware.js";
+import { deriveHardware, withOwnMacs } from "./hardware.js";
 import { buildWires, findAdvertised, placeLeases } from "./leases.js";
 import { buildMacSource, type MacSource } from "./mac.js";
 import { deriveOverlay } from "./overlay.js";
@@ -151,7 +151,7 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
     id: host.id,
     configuration: withoutStatedImplicitDefaults(
       host,
-      withBridgeMacs(fleet, host, { configuration, macOf: given.macOf }),
+      withOwnMacs(fleet, host, { configuration, macOf: given.macOf }),
     ),
     hardware,
     sysctls: platformSysctls(host),
