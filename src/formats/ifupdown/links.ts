@@ -38,7 +38,7 @@ function planByType(iface: Interface, draft: IfupdownDraft): LinkPlan {
   const { options } = iface;
   const linkType = optionOf(options, "link-type")?.value.text;
   if (linkType === "dummy") return { ...HARDWARE, type: { kind: "dummy" } };
-  if (linkType === "veth" || linkType === "macvlan") return { ...HARDWARE, type: { kind: "ethernet" } };
+  if (linkType === "veth") return { ...HARDWARE, type: { kind: "ethernet" } };
   if (linkType === "bridge") return planBridge(iface, draft);
   if (linkType !== undefined && linkType !== "ether") return planOther(iface, linkType, draft);
   if (iface.stanzas.some((stanza) => /^(?:tunnel|v4tunnel|6to4)$/.test(stanza.method ?? "")))

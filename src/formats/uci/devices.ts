@@ -72,13 +72,14 @@ function readDevice(section: UciSection, reading: Reading): Device | null {
     draft.issues.push(name === null ? say.missingOption(section, "name") : say.badDevice(section, name));
     return null;
   }
-  if (optionValue(section, "type")?.text === "bridge") return readBridge(section, name.text, reading);
+  const kind = optionValue(section, "type")?.text;
+  if (kind === "bridge") return readBridge(section, name.text, reading);
   const lower = resolveAlias(document, optionValue(section, "ifname")?.text ?? "@");
   const type = readType(section, { name: name.text, lower }, draft);
   return {
     ...implicitDevice(name.text, section.source),
     ...(type === null ? {} : { type, lower }),
-    ...(type?.kind === "ethernet" && lower !== null ? { attributes: { "link.link": lower } } : {}),
+    ...(kind === "macvlan" && lower !== null ? { attributes: { "link.link": lower } } : {}),
     ...(type?.kind === "bond"
       ? { ports: optionValues(section, "ports"), attributes: bondAttributes(section) }
       : {}),

@@ -1,9 +1,10 @@
-import { type Host, type Link, type LinkName, linkOf, type Operation, portsOfLink } from "#model/index.js";
+import { type Host, type Link, linkOf, type Operation, portsOfLink } from "#model/index.js";
+import { parentOf } from "#model/stack/index.js";
 import { changesBond, isOtherType } from "./link-operations.js";
 
 /**
  * The MTUs to set, ordered so that no link ever sends more than its lower link accepts: increases go bottom-up, decreases top-down. A
- * bridge is above its ports; a VLAN or tunnel is above the link that carries it.
+ * bridge is above its ports; a VLAN, macvlan or tunnel is above the link that carries it.
  */
 export function changeMtus(state: Host, after: Host): readonly Operation[] {
   if (state.links === after.links) return [];
@@ -25,8 +26,9 @@ function depthOf(links: readonly Link[], link: Link, guard = links.length): numb
   return below.reduce((deepest, lower) => Math.max(deepest, 1 + depthOf(links, lower, guard - 1)), 0);
 }
 
-function belowOf(links: readonly Link[], { name, type }: Link): readonly Link[] {
-  const lower: LinkName | null = type.kind === "vlan" || type.kind === "vxlan" ? type.lower : null;
+function belowOf(links: readonly Link[], link: Link): readonly Link[] {
+  const { name, type } = link;
+  const lower = type.kind === "vlan" || type.kind === "vxlan" ? type.lower : parentOf(link);
   const below = lower === null ? null : linkOf({ links }, lower);
   return [...(below === null ? [] : [below]), ...portsOfLink({ links }, name)];
 }

@@ -92,12 +92,18 @@ function evaluate(operation: Operation, around: Around): readonly string[] {
   }
 }
 
-/** The model sends a macvlan's frames straight to its segment, and would not miss the way there. */
+/**
+ * The model sends a macvlan's frames straight to its segment, and would not miss the way there. Nor does it lower its MTU with the
+ * parent's, as drivers/net/macvlan.c does in macvlan_device_event.
+ */
 function evaluateParents({ before, after }: Around): readonly string[] {
   if (before.links === after.links) return [];
   return before.links.flatMap((link) => {
     const parent = link.isUp && link.type.kind === "ethernet" ? parentOf(link) : null;
     if (parent === null) return [];
+    const [old = 0, mtu = old] = [before, after].map((stage) => linkOf(stage, parent)?.mtu);
+    if (mtu < old && mtu < link.mtu)
+      return `\`${link.name}\` would shrink to the MTU of \`${parent}\`, and a rollback would not restore it`;
     const left = listExits(after, parent);
     return listExits(before, parent).every((exit) => left.includes(exit))
       ? []

@@ -65,12 +65,17 @@ export function withOwnMacs(
   return { ...configuration, steps: configuration.steps.map(give) };
 }
 
-/** The ports below wired links that have nothing wired below them. A link's first port is returned with that link. */
+/** The ports below wired links that have nothing wired below them. The port whose MAC address a link takes is returned with that link. */
 function findPortsBelow(
   configuration: HostConfiguration,
   wired: ReadonlyMap<LinkName, Source>,
 ): ReadonlyMap<LinkName, LinkName | null> {
   const lowers = indexLowers(configuration);
+  const macvlans = new Set(
+    configuration.steps.flatMap(({ operation }) =>
+      operation.kind === "link-add" && parentOf(operation.link) !== null ? operation.link.name : [],
+    ),
+  );
   return new Map(
     [...wired.keys()].flatMap((top) => {
       const found = new Set(lowers.get(top));
@@ -78,7 +83,7 @@ function findPortsBelow(
       if ([...found].some((name) => wired.has(name))) return [];
       return [...found]
         .filter((name) => !lowers.has(name))
-        .map((name, place) => [name, place === 0 ? top : null] as const);
+        .map((name, place) => [name, place === 0 && !macvlans.has(top) ? top : null] as const);
     }),
   );
 }

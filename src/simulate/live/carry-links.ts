@@ -49,10 +49,10 @@ function fillLink(link: Link, stated: Link | null): Link {
     const type = link.type.kind === "bond" && link.type.mode === "unknown" ? stated.type : link.type;
     return withAttributes({ ...read, type }, { ...stated.attributes, ...link.attributes });
   }
-  const cost = stated.master === link.master ? stated.attributes?.[COST] : undefined;
-  return cost === undefined || link.attributes?.[COST]
-    ? link
-    : withAttributes(link, { ...link.attributes, [COST]: cost });
+  const isHidden = (name: string): boolean =>
+    !link.attributes?.[name] && (name === "link.link" || (name === COST && stated.master === link.master));
+  const hidden = attributesWhere(stated, isHidden);
+  return Object.keys(hidden).length === 0 ? link : withAttributes(link, { ...link.attributes, ...hidden });
 }
 
 const COST = "bridge_slave.cost";
