@@ -8,6 +8,7 @@ shift
 # Joins wrapped lines. Those at the margin become paragraphs, and the labelled lines below them a list.
 as_markdown() {
   awk '
+    sub(/^  See: .*\/docs\//, "") { printf "\n- See: `docs/%s` in the Pointsman package", $0; next }
     /^[^ ]/ { printf "\n\n%s", $0; next }
     sub(/^  - /, "") || /^  [A-Z][a-z]*: / { sub(/^ +/, ""); sub(/: +/, ": "); printf "\n- %s", $0; next }
     sub(/^ +/, "") { printf " %s", $0 }
@@ -141,8 +142,11 @@ unnamed=$(list_unnamed; warn_of_skipped)
   [ -z "$unnamed" ] || printf '%s\n\n' "$unnamed"
   if [ -f plan.json ]; then
     pointsman report --plan plan.json -o review.html
+    # Its verdict is that of the proof alone, and would read as a pass.
+    [ "$code" = 0 ] || printf '%s\n\n' '<details><summary>The refused plan. Its proof does not cover the reasons above.</summary>'
     pointsman report --plan plan.json | awk '/^## / { long = /^## (Network|Timeline|Connectivity by phase|Traces)$/ } !long'
     printf '\n%s\n' 'The full report, with the network and every flow, is `review.html`.'
+    [ "$code" = 0 ] || printf '\n%s\n' '</details>'
   else
     as_markdown <plan.txt
   fi

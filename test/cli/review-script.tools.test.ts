@@ -46,3 +46,19 @@ it("A review's next step needs no temporary file", () => {
   expect(output).toMatch(/^Next: .*pointsman init/m);
   expect(output).not.toContain(".pointsman-base.yaml");
 }, 120_000);
+
+const REVIEW_ONLY = ">/dev/null || true; cat review.md";
+
+it("A review names the manual without the runner's path", () => {
+  const review = reviewEdit("s/0.2/0.3/", REVIEW_ONLY);
+  expect(review).toContain("See: `docs/troubleshooting.md#");
+  expect(review).not.toContain(ROOT);
+}, 120_000);
+
+it("A review folds away the proof of a plan that `--strict` refuses, and of no other", () => {
+  const [shown, folded] = reviewEdit("s,/24,/23,", REVIEW_ONLY).split("<details>");
+  expect(shown).toMatch(/^Refused/m);
+  expect(shown).not.toMatch(/^Proved/m);
+  expect(folded).toMatch(/^Proved.*<\/details>/ms);
+  expect(reviewEdit("s/0.2/0.9/", REVIEW_ONLY)).not.toContain("<details>");
+}, 120_000);
