@@ -168,6 +168,8 @@ describe("init in a repository of NixOS hosts", () => {
       "flake.nix": "{ outputs = { frame, ... }: frame.mkFlake ./.; }",
       "systems/x86_64-linux/a/default.nix": module(2),
       "systems/common/default.nix": "{ }",
+      "modules/systems/kiosk.nix": `{ config, lib, ... }: { options.kiosk.enable = lib.mkEnableOption "kiosk";
+        config = lib.mkIf config.kiosk.enable { networking.useDHCP = false; }; }`,
     });
     expect(fleet.names).toEqual(["a", GATEWAY]);
     expect(await verdict("a 10.0.0.1")).toBe("unknown");

@@ -72,7 +72,7 @@ function findDeclared(search: Search, path: string): readonly Sighting[] {
     isOpen || (listed.isOpen && listed.hasUnread)
       ? paths.filter((one) => one.startsWith(folder) && !isSample(one))
       : [];
-  const placed = [...findHostFolders(below)];
+  const placed = [...findHostFolders(below)].filter(([, top]) => !isRole(search, top));
   const names = isOpen
     ? placed.flatMap(([name, top]) => (showsNixos(search, top) ? name : []))
     : listed.names;
@@ -96,6 +96,15 @@ function findDeclared(search: Search, path: string): readonly Sighting[] {
   );
   if (isOpen && names.length === 0) unsure.push(path);
   return [...hosts, ...unsure.map((one): Sighting => ({ path: one, reason: "not-evaluated" }))];
+}
+
+/** A module that does nothing until another one enables it, and that names no machine. */
+function isRole({ matches }: Repository, path: string): boolean {
+  return (
+    matches(path, /\bmkEnableOption\b/) &&
+    matches(path, /\bconfig\s*=\s*(?:lib\.)?mkIf\b/) &&
+    !matches(path, /\bhostName\s*=/)
+  );
 }
 
 const OF_NIXOS = /^[^#\n]*\b(?:imports|networking|fileSystems|boot|systemd|stateVersion|nixos\w*) *[.=]/m;
