@@ -49,7 +49,8 @@ export function tryLeases(change: MeasuredChange, way: Way | null): LeaseRisk | 
     const filled = fillChange(change, trial);
     const rated = rateMeasured(filled);
     const unknown = findUnknownFlows(rated);
-    if (unknown.length > 0) return { why: UNKNOWN_FLOWS, flows: unknown };
+    if (unknown[0] !== undefined)
+      return { why: describe(trial, { ...unknown[0], what: UNMODELLED }), flows: unknown };
     const broken = findBrokenFlows(rated, filled.after);
     const [first] = broken;
     const atEnds = first === undefined ? findStranded(rated, trial) : { ...first, what: BREAKS };
@@ -59,6 +60,7 @@ export function tryLeases(change: MeasuredChange, way: Way | null): LeaseRisk | 
   return null;
 }
 
+const UNMODELLED = "some traffic depends on settings that are not modelled";
 const BREAKS = "the change would break traffic that works now";
 
 function fillChange(change: MeasuredChange, trial: LeaseTrial): MeasuredChange {
