@@ -1,33 +1,14 @@
 import { readIn } from "#formats/reading/index.js";
-import { linkName, linkSysctlKey, operation, type Route } from "#model/index.js";
-import {
-  defaultPrefix,
-  FAMILIES,
-  type Family,
-  formatPrefix,
-  hostPrefix,
-  IPV4,
-  IPV6,
-  parseMac,
-} from "#model/ip/index.js";
+import { linkName, linkSysctlKey, operation } from "#model/index.js";
+import { type Family, formatPrefix, IPV4, IPV6, parseMac } from "#model/ip/index.js";
 import { addStep, type BootPlan, NETWORKD_UNIT, SYSCTL_UNIT, scriptUnit, type Unit } from "./boot-plan.js";
+import { addDefaultGateway } from "./convert-gateway.js";
 import { addNetdev, type Hardware, type Netdev, netdevsOf } from "./convert-netdevs.js";
 import { readRoute } from "./convert-routes.js";
-import {
-  child,
-  items,
-  type NixFact,
-  optionOf,
-  readBoolean,
-  readInteger,
-  readText,
-  report,
-  reportUnmodelled,
-  wrongType,
-} from "./fact.js";
+import { child, items, type NixFact, readBoolean, readInteger, readText, wrongType } from "./fact.js";
 import { addressesOf, interfacesOf } from "./interface-facts.js";
-import { say } from "./messages.js";
-import { readAddressPair, readIp } from "./read-addresses.js";
+import type { GatewayUnit } from "./option-scope.js";
+import { readAddressPair } from "./read-addresses.js";
 
 /** The backend that applies the options. */
 interface Backend {
@@ -37,6 +18,7 @@ interface Backend {
   readonly shadowed: ReadonlySet<string>;
   /** Whether a daemon brings up ports that `networking.interfaces` does not name. */
   readonly raisesPorts: boolean;
+  readonly gatewayUnit: GatewayUnit;
 }
 
 /** The context for converting scripted networking. */
@@ -167,83 +149,4 @@ function addProxyArp(plan: BootPlan, name: string, fact: NixFact | null): void {
   if (fact === null || readBoolean(fact) !== true) return;
   const key = linkSysctlKey(name, "proxy_arp");
   addStep(plan, { kind: "sysctl", key, value: 1 }, fact.source, SYSCTL_UNIT);
-}
-
-/** network-setup.service: with `interface`, first a host route to the gateway, which makes it on-link, then the default route. */
-function addDefaultGateway(scripted: Scripted, family: Family): void {
-  const { plan, networking } = scripted;
-  const fact = child(networking, family === IPV4 ? "defaultGateway" : "defaultGateway6");
-  const route = fact === null ? null : readDefaultRoute(fact, family);
-  if (fact === null || route === null) return;
-  const unit = unitOf(scripted, "network-setup.service");
-  if (scripted.isNetworkd) {
-    addUnitGateway(scripted, route, fact);
-    return;
-  }
-  if (route.link !== null && route.gateway !== null) {
-    const { link, metric, protocol, source } = route;
-    const toGateway = operation.route({
-      destination: hostPrefix(route.gateway),
-      link,
-      metric,
-      protocol,
-      source,
-    });
-    addStep(plan, { kind: "route-replace", route: toGateway }, fact.source, unit);
-  }
-  addStep(plan, { kind: "route-replace", route }, fact.source, unit);
-}
-
-/** Only `Gateway=`, which networkd treats as on-link only if the link has no static address; network-interfaces-systemd.nix. */
-function addUnitGateway(scripted: Scripted, given: Route, fact: NixFact): void {
-  const { plan, interfaces, shadowed } = scripted;
-  if (given.link === null) {
-    report(
-      fact,
-      say.refused(fact.source, `\`${optionOf(fact)}\` needs an \`interface\` if \`useNetworkd\` is set.`),
-    );
-    return;
-  }
-  if (shadowed.has(given.link)) return;
-  const unit = unitOf(scripted, "network-setup.service");
-  const own = interfaces.get(given.link);
-  if (own === undefined) addStep(plan, { kind: "link-up", link: given.link }, fact.source, unit);
-  const isOnlink = own === undefined || FAMILIES.every((family) => addressesOf(own, family).length === 0);
-  addStep(plan, { kind: "route-replace", route: { ...given, isOnlink } }, fact.source, unit);
-}
-
-function readDefaultRoute(fact: NixFact, family: Family): Route | null {
-  const base = { destination: defaultPrefix(family), protocol: "static", source: fact.source } as const;
-  if (fact.value.kind !== "attributes") {
-    const gateway = readIp(fact, family);
-    return gateway === null ? null : operation.route({ ...base, gateway });
-  }
-  const device = child(fact, "interface");
-  const deviceName = readText(device);
-  const address = child(fact, "address");
-  if (address === null) {
-    const only = deviceName === null ? "" : `, only \`interface = ${deviceName}\``;
-    reportUnmodelled(fact, `no \`address\` is set in the files read${only}`);
-  }
-  const gateway = readIp(address, family);
-  const metric = orDefault(child(fact, "metric"), readInteger, 0);
-  const preferredSource = orDefault(child(fact, "source"), (each) => readIp(each, family), "none");
-  const link = orDefault(device, readText, "none");
-  if (gateway === null || metric === null || preferredSource === null || link === null) return null;
-  return operation.route({
-    ...base,
-    gateway,
-    metric,
-    link: device === null ? null : linkName(link),
-    preferredSource: preferredSource === "none" ? null : preferredSource,
-  });
-}
-
-/** Returns the default if the option is not set, and null if it is set but unknown. */
-function orDefault<T, D>(
-  fact: NixFact | null,
-  read: (fact: NixFact) => T | null,
-  otherwise: D,
-): T | D | null {
-  return fact === null ? otherwise : read(fact);
 }

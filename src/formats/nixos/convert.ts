@@ -9,6 +9,7 @@ import { convertSysctls, placeLinkSysctls } from "./convert-sysctls.js";
 import { convertUnmodelled } from "./convert-unmodelled.js";
 import { child, type NixFact, readBoolean, report } from "./fact.js";
 import type { FirewallOptions } from "./firewall-facts.js";
+import type { GatewayUnit } from "./option-scope.js";
 
 /** The context for reading the options. */
 interface Setting {
@@ -17,10 +18,12 @@ interface Setting {
   readonly host: HostFacts | undefined;
   /** The options from all of the host's files, if this read must supply the defaults; else null. */
   readonly whole: NixFact | null;
+  readonly gatewayUnit: GatewayUnit;
 }
 
 /** Turns the merged options of a host into the operations of its boot, in the order of the boot. */
-export function convertConfiguration(root: NixFact, { firewall, host, whole }: Setting): HostConfiguration {
+export function convertConfiguration(root: NixFact, setting: Setting): HostConfiguration {
+  const { firewall, host, whole, gatewayUnit } = setting;
   const plan = emptyPlan();
   const { issues } = root.reader;
   const networking = child(root, "networking");
@@ -29,7 +32,7 @@ export function convertConfiguration(root: NixFact, { firewall, host, whole }: S
   const raisesPorts =
     isNetworkd || units.configured.size > 0 || readBoolean(child(networking, "useDHCP")) !== false;
   convertSysctls(plan, root);
-  convertScripted(plan, networking, { isNetworkd, raisesPorts, shadowed: units.shadowed });
+  convertScripted(plan, networking, { isNetworkd, raisesPorts, gatewayUnit, shadowed: units.shadowed });
   addNamedDhcp(plan, root, units.shadowed);
   addNetworkd(plan, root, units);
   if (whole !== null)

@@ -3,7 +3,7 @@ import { applyValue } from "./evaluate.js";
 import { outsideArgument } from "./foreign-modules.js";
 import { builtin, type FunctionTable } from "./functions.js";
 import { markOf } from "./lib-modules.js";
-import { ROOT_OPTIONS } from "./option-types.js";
+import { mayBeOfNixos } from "./option-types.js";
 import { entryAt, namesOf, valueAt } from "./set-parts.js";
 import {
   attributes,
@@ -90,8 +90,7 @@ export function isOwnOption(from: Declarations, path: readonly string[]): boolea
   return (
     optionsAt(from, path).length > 0 &&
     path[0] !== "flake" &&
-    (!ROOT_OPTIONS.has(path[0] ?? "") ||
-      path.some((_, at) => optionPart(from, path.slice(0, at + 1), "default") !== null))
+    (!mayBeOfNixos(path) || path.some((_, at) => optionPart(from, path.slice(0, at + 1), "default") !== null))
   );
 }
 

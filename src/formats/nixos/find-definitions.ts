@@ -16,8 +16,8 @@ import {
   winningDefinitions,
 } from "./definitions.js";
 import { markOf, OPTION_DEFAULT_PRIORITY } from "./lib-modules.js";
-import { isOfOneLink, isPrefix } from "./option-paths.js";
-import { forced, type UnknownValue, unknown, type Value } from "./value.js";
+import { isGateway, isOfOneLink, isPrefix } from "./option-paths.js";
+import { attributes, entryOf, forced, type UnknownValue, unknown, type Value } from "./value.js";
 
 /** The modules, and the definitions that were looked up so far. */
 export interface ModuleDefinitions extends Declarations {
@@ -49,11 +49,23 @@ export function definitionsAt(
     isEmpty || winners.some(({ entry }) => isPlainSet(forced(entry)))
       ? optionsAt(merge, path).flatMap((option) => setBySubmodule(option, path, merge))
       : [];
-  const found = [...winners, ...ofType.flatMap((entry) => openDefinition(definitionOf(entry)))];
+  const found = [
+    ...(isGateway(path) ? asSets(winners) : winners),
+    ...ofType.flatMap((entry) => openDefinition(definitionOf(entry))),
+  ];
   // They are the modules of a submodule, so their order is reversed once more.
   if (isOfOneLink(path) || hasType(merge, path, "module")) found.reverse();
   merge.definitions.set(key, found);
   return found;
+}
+
+/** One module may give a gateway as a string, and another its interface. */
+function asSets(definitions: readonly OptionDefinition[]): readonly OptionDefinition[] {
+  if (!definitions.some(({ entry }) => isPlainSet(forced(entry)))) return definitions;
+  return definitions.map(({ entry, ...marks }) => ({
+    ...marks,
+    entry: forced(entry).kind === "string" ? entryOf(attributes([["address", entry]]), entry.source) : entry,
+  }));
 }
 
 function isAboveOptions(merge: ModuleDefinitions, path: readonly string[]): boolean {

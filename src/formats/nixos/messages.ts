@@ -126,6 +126,11 @@ export const say = {
     message: "`networking.useDHCP = true` enables DHCP on every Ethernet interface that has no address.",
     hint: "Set `networking.useDHCP = false`, and enable DHCP per interface with `networking.interfaces.NAME.useDHCP`.",
   })),
+  ignoredGateway: warning("ignored-gateway", (option: string, isCertain: boolean) => ({
+    about: [option],
+    message: `NixOS 26.05 and later ignore \`${option}\`: it neither names one of \`networking.interfaces\` nor is in one of their subnets.`,
+    hint: `Set \`${option}.interface\` to one of \`networking.interfaces\`.${isCertain ? "" : " The results assume an older release; set `versions.nixos` in the fleet file to say which."}`,
+  })),
   /** A systemd-networkd unit whose link the files do not specify. */
   unnamedLink: unmodelled("link-not-named", (option: string) => ({
     about: [option],

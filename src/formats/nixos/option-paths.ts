@@ -34,6 +34,11 @@ export function isOfOneLink(path: readonly string[]): boolean {
   );
 }
 
+/** Whether NixOS takes a string for `{ address = STRING; }` here (`types.coercedTo`). */
+export function isGateway(path: readonly string[]): boolean {
+  return path.length === 2 && /^networking\.defaultGateway6?$/.test(path.join("."));
+}
+
 const LINES: ReadonlySet<string> = new Set([
   "networking.extraHosts",
   "networking.localCommands",

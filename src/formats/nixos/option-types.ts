@@ -250,6 +250,8 @@ export const NETWORK_OPTIONS: OptionType = group("any", {
 
 /** Whether NixOS or a common module may act on an option. Only below `networking` are all of their names known. */
 export function mayBeOfNixos([root = "", name = ""]: readonly string[]): boolean {
+  // Deployment tools only log in and copy secrets.
+  if (root === "deployment") return /^(?:target|keys$|secrets$)/.test(name);
   return root === "networking" ? Object.hasOwn(NETWORKING.options, name) : ROOT_OPTIONS.has(root);
 }
 

@@ -108,6 +108,9 @@ const definition = fc.oneof(
   wrapped(addressExpression).map(
     (address) => `networking.defaultGateway = { address = ${address}; interface = "eth0"; };`,
   ),
+  addressExpression.map(
+    (address) => `networking.defaultGateway = lib.mkMerge [ ${address} { interface = "eth0"; } ];`,
+  ),
   fc
     .tuple(fc.integer({ min: 1, max: 4094 }), linkNames)
     .map(

@@ -1,6 +1,6 @@
 import { readOnce, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue, Source } from "#model/index.js";
-import { emptyConfiguration } from "#model/index.js";
+import { emptyConfiguration, isUnreadModule } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
 import { keyOf, type NixFact, report, rootFact } from "./fact.js";
@@ -129,7 +129,11 @@ export function convertMerged(
   if (merged !== null) reportFacter(root);
   const { tree } = open;
   const firewall = firewallOf(root, open);
-  const configuration = convertConfiguration(root, { firewall, host: tree.host, whole: wholeOf(root, tree) });
+  const whole = wholeOf(root, tree);
+  const hasUnread = issues.some((issue) => isUnreadModule(issue) && !isDeclaredHarmless(issue, tree.host));
+  // Another entry or an unread module may have the gateway's interface.
+  const gatewayUnit = whole === root && !hasUnread ? open.scope().gatewayUnit : "setup";
+  const configuration = convertConfiguration(root, { firewall, host: tree.host, whole, gatewayUnit });
   if (open.session.budget.isSpent) issues.push(say.budget(source));
   const left = withoutFutileIssues(issues).filter((issue) => !isDeclaredHarmless(issue, tree.host));
   return { ...configuration, issues: left.flatMap((issue) => settleProxmoxGuest(issue, root)) };

@@ -80,7 +80,10 @@ ${SHIM_LIBRARY}
     let
       opened = concatMap open written;
       winners = if isPrefix path && optionAt path == [ ] then opened else winning opened;
-      found = if isOfOneLink path then functions.reverseList winners else winners;
+      isGatewaySet = elem path [ [ "networking" "defaultGateway" ] [ "networking" "defaultGateway6" ] ]
+        && any (definition: isPlainSet definition.value) winners;
+      asSet = definition: if builtins.isString definition.value then definition // { value.address = definition.value; } else definition;
+      found = if isOfOneLink path then functions.reverseList winners else if isGatewaySet then map asSet winners else winners;
       sets = filter (definition: isPlainSet definition.value) found;
       names = functions.unique (concatMap attrNames (map (definition: definition.value) sets ++ groupsAt path));
       below = name: concatMap

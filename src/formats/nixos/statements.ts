@@ -85,6 +85,8 @@ export function listNixosStatements(
       firewall: { root, texts: open.texts, isSystem: false },
       host: tree.host,
       whole: root,
+      // An excerpt lacks the interface that a newer release needs.
+      gatewayUnit: "setup",
     });
   const codeAt = buildCodeReader(open.texts);
   const { leaves, isWhole } = findLeaves(start(), wanted);
