@@ -46,10 +46,21 @@ describe("A gateway that only a route makes on-link", () => {
     ["26.05", ON_ETH0, "delivered", false],
     ["unstable", "", "delivered", true],
     ["unstable", 'system.stateVersion = "26.05";', "lost", true],
+    ["26.05", "networking.interfaces.eth0.ipv6.addresses = config.secret.addresses;", "lost", true],
     ["26.05", "imports = [ ./gone.nix ];", "unknown", false],
   ])("on %s with `%s` gives %s", (branch, more, verdict, isWarned) => {
     const files = site(branch, ROUTED, GATEWAY, more);
     expect([verdictOf(files), warns(files)]).toEqual([verdict, isWarned]);
+  });
+
+  it.each([
+    ["26.05", "25.11", "delivered"],
+    ["25.11", "unstable", "delivered"],
+    ["26.05", "unstable", "lost"],
+  ])("on %s beside %s gives a warning and %s", (branch, other, verdict) => {
+    const input = `{ inputs.other.url = "github:NixOS/nixpkgs/nixos-${other}";`;
+    const files = { ...site(branch), "flake.nix": flake(branch, ROUTED, GATEWAY).replace("{", input) };
+    expect([verdictOf(files), warns(files)]).toEqual([verdict, true]);
   });
 
   it("stops the upgrade to 26.05", () => {
@@ -91,6 +102,16 @@ describe("On NixOS 26.05, a gateway", () => {
 describe.each(["25.11", "26.05"])("A new gateway on %s", (branch) => {
   it("is proved if one module has the address and another the interface", () => {
     expect(outcomeOf(site(branch, nic(24), GATEWAY, ON_ETH0))).toBe("proved");
+  });
+
+  it("is proved with a new subnet", () => {
+    const change = "{ hosts: a, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }, gateway: 10.1.0.9 }";
+    const files = {
+      ...site(branch, nic(24), GATEWAY),
+      "pointsman.yaml": FLEET.replace("10.0.0.8", "10.1.0.9"),
+      "change.yaml": `version: 1\nchanges: [${change}]`,
+    };
+    expect(outcomeOf(files)).toBe("proved");
   });
 
   it.each([

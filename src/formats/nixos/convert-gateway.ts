@@ -67,25 +67,28 @@ function chooseUnit(setting: GatewaySetting, { gateway, link }: DefaultRoute, fa
     link !== null && interfaces.has(link)
       ? link
       : addresses.find(({ ip, length }) => contains(prefix(ip, length), gateway))?.link;
-  if (owner !== undefined)
-    return gatewayUnit === "either" ? SETUP_UNIT : scriptUnit(`network-addresses-${owner}.service`);
-  if (mayHideInterface(fact)) return SETUP_UNIT;
+  const unitOf = (name: string): Unit =>
+    gatewayUnit === "either" ? SETUP_UNIT : scriptUnit(`network-addresses-${name}.service`);
+  if (owner !== undefined) return unitOf(owner);
+  if (mayHideInterface(fact, familyOf(gateway))) return SETUP_UNIT;
   const isRouted = operations.some(
     (each) =>
       each.kind === "route-add" && each.route.gateway === null && contains(each.route.destination, gateway),
   );
   // No release reaches this gateway. Its step stays, because the checks explain the likely typo by it.
-  if (link === null && !isRouted && addresses.length > 0)
-    return gatewayUnit === "either"
-      ? SETUP_UNIT
-      : { name: "networking-scripted.target", onRefusal: "continue" };
+  if (link === null && !isRouted && addresses[0] !== undefined) return unitOf(addresses[0].link);
   report(fact, say.ignoredGateway(fact.source, optionOf(fact), gatewayUnit === "interface"));
   return gatewayUnit === "either" ? SETUP_UNIT : null;
 }
 
-function mayHideInterface({ reader }: NixFact): boolean {
+/** Whether an unknown value may hold an interface, or an address of this family. */
+function mayHideInterface({ reader }: NixFact, family: Family): boolean {
+  const own = family === IPV4 ? "ipv4|ip4|ipAddress|prefixLength" : "ipv6\\w*|ip6";
+  const option = new RegExp(
+    String.raw`^(?:config|networking(?:\.interfaces(?:\.(?:"[^"]*"|[^.]+)(?:\.(?:name|${own})(?!\.routes)\b.*)?)?)?)$`,
+  );
   return reader.issues.some(
-    ({ code, concerns }) => code === "nixos/unknown-value" && concerns !== "packet-filter",
+    ({ code, about }) => code === "nixos/unknown-value" && option.test(about?.[0] ?? ""),
   );
 }
 

@@ -2,7 +2,7 @@ import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { type NixSource, readSource } from "./edit-source.js";
 import { findSystem } from "./host-modules.js";
 import { ROOT_OPTIONS } from "./option-types.js";
-import { readNixos, recordingTree } from "./read.js";
+import { readNixosToEdit, recordingTree } from "./read.js";
 
 /** The files that the reader opens for a module. */
 export function readFiles(tree: ConfigurationTree, path: string): readonly NixSource[] {
@@ -18,7 +18,7 @@ export interface OpenedModules {
 /** Reads both at once. */
 export function readWithFiles(tree: ConfigurationTree, path: string): OpenedModules {
   const texts = new Map<string, string>();
-  const configuration = readNixos(recordingTree(tree, texts), path);
+  const configuration = readNixosToEdit(recordingTree(tree, texts), path);
   const system = findSystem(tree, path);
   const sources = [...texts].map(([file, text]) => {
     const source = readSource(file, text);

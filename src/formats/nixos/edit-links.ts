@@ -24,11 +24,11 @@ import { writeString } from "./edit-insert.js";
 import type { OptionNames } from "./edit-options.js";
 import { linkOptions } from "./edit-style.js";
 import { nixosUnits } from "./edit-units.js";
-import { readNixos } from "./read.js";
+import { readNixosToEdit } from "./read.js";
 
 /** Writes VLANs, bonds and bridges in the style of the interfaces around them: `networking`, or units of `systemd.network`. */
 export const writeNixosLinks: LinkWriter = (tree, path, edit) =>
-  (usesUnits(readNixos(tree, path), edit) ? writeUnits : writeScripted)(tree, path, edit);
+  (usesUnits(readNixosToEdit(tree, path), edit) ? writeUnits : writeScripted)(tree, path, edit);
 
 function usesUnits(configuration: HostConfiguration, edit: LinkEdit): boolean {
   const own = edit.subject === "add" && edit.type.kind === "vlan" ? edit.type.lower : edit.link;

@@ -5,14 +5,14 @@ import { readFiles } from "./edit-files.js";
 import { insertOption, writeString } from "./edit-insert.js";
 import type { NixSource } from "./edit-source.js";
 import { linkOptions } from "./edit-style.js";
-import { readNixos } from "./read.js";
+import { readNixosToEdit } from "./read.js";
 
 /** The names that lead to an option. */
 export type OptionNames = readonly string[];
 
 /** Writes the DNS options of an interface's networkd unit if it has them, otherwise `networking.nameservers` and `networking.search`. */
 export const writeNixosDns: DnsWriter = (tree, path, dns) => {
-  const [sources, configuration] = [readFiles(tree, path), readNixos(tree, path)];
+  const [sources, configuration] = [readFiles(tree, path), readNixosToEdit(tree, path)];
   const { base } = linkOptions(configuration, dns.link);
   const setList = (items: readonly string[] | null, ofHost: string, key: string): Proposal => {
     if (items === null) return [];
@@ -71,7 +71,7 @@ export function proposeDhcp(
   path: string,
   { link, to }: DhcpEdit,
 ): readonly Proposal[] {
-  const [sources, configuration] = [readFiles(tree, path), readNixos(tree, path)];
+  const [sources, configuration] = [readFiles(tree, path), readNixosToEdit(tree, path)];
   const { base, isNetworkd } = linkOptions(configuration, link);
   if (!isNetworkd) return [setOption(sources, [...base, "useDHCP"], String(to))];
   const isShort = replaceOption(sources, [...base, "DHCP"], "").length > 0;

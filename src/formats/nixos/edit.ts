@@ -31,7 +31,7 @@ import { proposeFlags } from "./edit-flags.js";
 import { proposeDhcp } from "./edit-options.js";
 import { proposeNixos } from "./edit-propose.js";
 import { linkOptions } from "./edit-style.js";
-import { readNixos } from "./read.js";
+import { readNixosToEdit } from "./read.js";
 
 /**
  * Edits NixOS modules that the static reader understands: literal values of `networking` and `systemd.network` (including those in a
@@ -40,10 +40,10 @@ import { readNixos } from "./read.js";
  * @example editNixos(tree, "machines/a/networking.nix", [{ subject: "mtu", link: linkName("eth0"), from: null, to: 9000 }])
  */
 export const editNixos: ConfigurationEditor = (tree, path, edits) => {
-  const before = readNixos(tree, path);
+  const before = readNixosToEdit(tree, path);
   // An address that a `let` gives to a link and to k3s changes for both at once.
   const read = (from: ConfigurationTree, file: string): HostConfiguration =>
-    plainGateways({ ...readNixos(from, file), ...(edits.some(isFlagEdit) && { k3s: null }) });
+    plainGateways({ ...readNixosToEdit(from, file), ...(edits.some(isFlagEdit) && { k3s: null }) });
   const seen = read(tree, path);
   const asked = edits.filter((edit) => !isFlagEdit(edit)).map((edit) => reachable(edit, seen));
   const mixesDhcp = edits.some(
@@ -53,12 +53,12 @@ export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const network = changeEditor(format)(tree, path, asked);
   if (!network.ok) return err(explained(network.error, before));
   const flags = editFlags(
-    { read: readNixos, propose: proposeFlags },
+    { read: readNixosToEdit, propose: proposeFlags },
     { tree: overlayOf(tree, network.value), path, edits: edits.filter(isFlagEdit) },
   );
   if (!flags.ok) return err(explained(flags.error, before));
   const edited = overlayOf(tree, [...network.value, ...flags.value]);
-  const refusal = differenceOf(edits, before, readNixos(edited, path));
+  const refusal = differenceOf(edits, before, readNixosToEdit(edited, path));
   return refusal === null ? ok(changedFiles(edited)) : err(refusal);
 };
 

@@ -34,7 +34,7 @@ import {
 export interface HostModules {
   readonly root: Entry;
   readonly special: ReadonlyMap<string, Entry>;
-  /** Set if the modules form a complete system; `nixpkgs` is the URL of that flake input. */
+  /** Set if the modules form a complete system; `nixpkgs` has the URL of that flake input, then those of its other branches. */
   readonly system?: { readonly nixpkgs: readonly string[] };
 }
 
@@ -74,7 +74,7 @@ export function findHostModules(file: string, open: OpenSession, tree: Configura
     return {
       root: { ...root, source: root.source ?? whole.source },
       special: entriesOf(valueAt(system, "specialArgs")),
-      system: { nixpkgs: kind === "flake" ? [nixpkgsOf(value)] : [] },
+      system: { nixpkgs: kind === "flake" ? nixpkgsOf(value) : [] },
     };
   if (system?.kind === "unknown") {
     open.session.issues.push(say.needsNix(startOf(file), kind, system.reason));
@@ -104,9 +104,13 @@ export function systemsIn(
 }
 
 /** Without a URL the input is the registry's, which follows the unstable channel. */
-function nixpkgsOf(flake: Value): string {
-  const url = valueAt(flake, "inputs", "nixpkgs", "url");
-  return url.kind === "string" ? url.text : "nixpkgs";
+function nixpkgsOf(flake: Value): readonly string[] {
+  const urlOf = (name: string): string => {
+    const url = valueAt(flake, "inputs", name, "url");
+    return url.kind === "string" ? url.text : name;
+  };
+  const all = namesOf(valueAt(flake, "inputs")).map(urlOf);
+  return [urlOf("nixpkgs"), ...all.filter((url) => /(?:^|[/:])(?:nixpkgs(?:$|[/?])|nixexprs\.)/i.test(url))];
 }
 
 /** The flake or hive that an entry of a host names; null for a module, and where no host is given. */

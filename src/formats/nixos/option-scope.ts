@@ -38,9 +38,10 @@ const ROLLING = "99.99";
 export function buildOptionScope(all: AllModules, { host }: ConfigurationTree): OptionScope {
   const { merged, isWhole, nixpkgs } = all;
   const state = textOf(valueAt(merged.root, "system", "stateVersion"));
-  const [url] = nixpkgs;
-  const ofFlake = url === undefined ? undefined : (/\b\d\d\.(?:05|11)\b/.exec(url)?.[0] ?? ROLLING);
-  const release = (host?.versions.nixos ?? ofFlake)?.slice(0, LISTED_RELEASE.length);
+  const stated = host?.versions.nixos?.slice(0, LISTED_RELEASE.length);
+  const releases =
+    stated === undefined ? nixpkgs.map((url) => /\b\d\d\.(?:05|11)\b/.exec(url)?.[0] ?? ROLLING) : [stated];
+  const [release] = releases;
   const isOld = release !== undefined && release < OLDEST_RELEASE;
   const check = valueAt(merged.root, "_module", "check");
   const takesAll = check.kind === "boolean" && !check.value;
@@ -49,14 +50,17 @@ export function buildOptionScope(all: AllModules, { host }: ConfigurationTree): 
     mayDeclare: (path) => takesAll || (!isWhole && path.length <= 3) || isDeclared(merged, path),
     isSystem,
     // A part of a system may lack the interface.
-    gatewayUnit: isSystem || release !== undefined ? gatewayUnitOf(release, state) : "setup",
+    gatewayUnit: isSystem || release !== undefined ? gatewayUnitOf(releases, state) : "setup",
     release: (release ?? state ?? "") > LISTED_RELEASE ? "newer" : isOld ? "old" : "listed",
   };
 }
 
-function gatewayUnitOf(release = ROLLING, state = ""): GatewayUnit {
-  if (release !== ROLLING) return release < FIRST_WITHOUT_SETUP ? "setup" : "interface";
-  return state < FIRST_WITHOUT_SETUP ? "either" : "interface";
+/** Any of a flake's branches may build the host. A rolling one is taken to be ahead of the others. */
+function gatewayUnitOf(releases: readonly string[], state = ""): GatewayUnit {
+  const older = releases.filter((release) => release < FIRST_WITHOUT_SETUP);
+  if (older.length > 0 && older.length === releases.length) return "setup";
+  const isNew = older.length === 0 && releases.some((release) => release !== ROLLING);
+  return isNew || state >= FIRST_WITHOUT_SETUP ? "interface" : "either";
 }
 
 function textOf(value: Value): string | undefined {

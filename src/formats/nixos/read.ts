@@ -51,11 +51,25 @@ export function readNixos(tree: ConfigurationTree, path: string): HostConfigurat
   return readOnce(evaluateEntry, tree, path);
 }
 
-function evaluateEntry(tree: ConfigurationTree, path: string): HostConfiguration {
+/** The same with the default gateway as it is written, whichever unit sets it. An edit of an address thus leaves its step alone. */
+export function readNixosToEdit(tree: ConfigurationTree, path: string): HostConfiguration {
+  return readOnce(evaluateToEdit, tree, path);
+}
+
+function evaluateToEdit(tree: ConfigurationTree, path: string): HostConfiguration {
+  return evaluateEntry(tree, path, { gatewayUnit: "setup" });
+}
+
+function evaluateEntry(
+  tree: ConfigurationTree,
+  path: string,
+  fixed?: Partial<OptionScope>,
+): HostConfiguration {
   const file = entryFile(path, tree);
   if (file === null) return { ...emptyConfiguration(), issues: [say.missingFile(path)] };
   const { open, merged } = readModules(tree, file);
-  return convertMerged(open, merged.root, startOf(file), merged);
+  const scope = (): OptionScope => ({ ...open.scope(), ...fixed });
+  return convertMerged({ ...open, scope }, merged.root, startOf(file), merged);
 }
 
 /** A session with the texts that it has read so far. */
