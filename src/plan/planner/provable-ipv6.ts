@@ -1,5 +1,6 @@
 import {
   type Host,
+  type HostId,
   isIpv6Read,
   isSameValue,
   type LinkName,
@@ -8,8 +9,9 @@ import {
   operationIn,
   viewOf,
 } from "#model/index.js";
-import { IPV6 } from "#model/ip/index.js";
-import { isFullyStated } from "./one-family.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
+import { compileHost } from "#simulate/dataplane/index.js";
+import { isFullyStated, stageIn } from "./one-family.js";
 import type { ChangeToRate } from "./rate-flows.js";
 
 /**
@@ -31,6 +33,17 @@ export function findIpv6Standing({
     return all.every((stage) => isFullyStated(stage) || isIpv6Read(stage)) && keepsLeases(all);
   });
   return isKnown ? "provable" : "unknown";
+}
+
+/** The hosts that change only their IPv6, all of which is in doubt. A proof without their unknown flows would say nothing about them. */
+export function findBlindChanges({ changes }: Pick<ChangeToRate, "changes">): ReadonlySet<HostId> {
+  const blind = changes.filter(
+    ({ operations, stages: [now] }) =>
+      now !== undefined &&
+      operations.every((each) => operationIn(each, IPV4) === null) &&
+      compileHost(stageIn(now, IPV6)).doubt !== null,
+  );
+  return new Set(blind.map(({ host }) => host));
 }
 
 function usesIpv6({ ipv6 }: Host): boolean {

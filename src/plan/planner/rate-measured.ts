@@ -14,7 +14,7 @@ import type { Verdict } from "#simulate/dataplane/index.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
-import { findIpv6Standing } from "./provable-ipv6.js";
+import { findBlindChanges, findIpv6Standing } from "./provable-ipv6.js";
 import {
   type ChangeToRate,
   type EndVerdicts,
@@ -45,9 +45,10 @@ export function rateMeasured(change: MeasuredChange): RatedChange {
   const ipv4 = rateIpv4(changeIn(change, IPV4));
   if (findIpv6Standing(change) !== "provable") return ipv4;
   const ipv6 = rateFamily(changeIn(change, IPV6));
+  const blind = findBlindChanges(change);
   // Flows that are already unknown, as behind a delegated prefix, are left to the gates, unless an invariant names their address.
   const isOpen = (flow: Flow): boolean =>
-    isUnknown(ipv6, flow, "before") && ipv6.invariantOf(flow)?.to.kind !== "prefix";
+    !blind.has(flow.from) && isUnknown(ipv6, flow, "before") && ipv6.invariantOf(flow)?.to.kind !== "prefix";
   return joinRatings(ipv4, leaveOut(ipv6, isOpen));
 }
 
