@@ -1,4 +1,4 @@
-import { bareOperation, linkName, operation, type Route } from "#model/index.js";
+import { bareOperation, type HostConfiguration, linkName, operation, type Route } from "#model/index.js";
 import {
   contains,
   defaultPrefix,
@@ -34,6 +34,17 @@ export function addDefaultGateway(setting: GatewaySetting, family: Family): void
   if (fact === null || route === null) return;
   if (setting.isNetworkd) addUnitGateway(setting, route, fact);
   else addScriptedGateway(setting, route, fact);
+}
+
+/** Whether a gateway is ignored, or is set by the unit of an interface, which replaces no other route. */
+export function hasMovedGateway({ steps, issues }: HostConfiguration): boolean {
+  return (
+    issues.some(({ code }) => code === "nixos/ignored-gateway") ||
+    steps.some(
+      (step) =>
+        bareOperation(step.operation).kind === "route-replace" && step.unit.startsWith("network-addresses-"),
+    )
+  );
 }
 
 type DefaultRoute = Route & { readonly gateway: Ip };

@@ -3,6 +3,7 @@ import type { ConfigurationTree, HostConfiguration, Issue, Source } from "#model
 import { emptyConfiguration, isUnreadModule } from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
+import { hasMovedGateway } from "./convert-gateway.js";
 import { keyOf, type NixFact, report, rootFact } from "./fact.js";
 import type { FirewallOptions } from "./firewall-facts.js";
 import { findHostModules } from "./host-modules.js";
@@ -53,7 +54,8 @@ export function readNixos(tree: ConfigurationTree, path: string): HostConfigurat
 
 /** The same with the default gateway as it is written, whichever unit sets it. An edit of an address thus leaves its step alone. */
 export function readNixosToEdit(tree: ConfigurationTree, path: string): HostConfiguration {
-  return readOnce(evaluateToEdit, tree, path);
+  const read = readNixos(tree, path);
+  return hasMovedGateway(read) ? readOnce(evaluateToEdit, tree, path) : read;
 }
 
 function evaluateToEdit(tree: ConfigurationTree, path: string): HostConfiguration {
