@@ -6,7 +6,9 @@ import {
   defaultPlaces,
   type LabFile,
   labDown,
+  labKill,
   labReboot,
+  labStart,
   labUp,
   labWords,
   type ProxyMode,
@@ -123,6 +125,21 @@ export class Site {
   /** Resolves when the host answers on SSH again. */
   reboot(host: string): Promise<void> {
     return labReboot(this.#lab, host, this.#places);
+  }
+
+  /** Cuts the host's power. */
+  switchOff(host: string): Promise<void> {
+    return labKill(this.#lab, host, this.#places);
+  }
+
+  /** Resolves when the host has booted. */
+  switchOn(host: string): Promise<void> {
+    return labStart(this.#lab, host, this.#places);
+  }
+
+  /** The words that run a command at a host's console. */
+  wordsAt(host: string, words: CommandWords): CommandWords {
+    return labWords(this.#lab, host, words, this.#places);
   }
 
   /** Reads a file in the operator's directory. */
