@@ -49,7 +49,7 @@ export interface Unreachable extends NoSession {
 
 /**
  * Opens sessions. `change` sessions run as root (directly or through sudo) and are used only for the host program; `probe` sessions
- * need no privilege. A lost session is reopened by asking again. A `change` session is a separate login, and so proves that the host is
+ * need no privilege, but are root's if the user has full passwordless sudo. A lost session is reopened by asking again. A `change` session is a separate login, and so proves that the host is
  * reachable, unless it may be `kept`: then it may reuse an existing connection. An implementation without connection reuse always logs
  * in.
  */

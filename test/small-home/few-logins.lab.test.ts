@@ -1,4 +1,4 @@
-import { writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { buildPointsman } from "../repository/built.js";
@@ -28,7 +28,8 @@ async function letUserRunProgram(): Promise<void> {
     await home.run("init", "--sudoers", "ops"),
     await home.run("init", "--host-program"),
   ];
-  const put = "rm /etc/sudoers.d/ops; cat > /etc/sudoers.d/pointsman && chmod 0440 /etc/sudoers.d/pointsman";
+  const put =
+    "rm -f /etc/sudoers.d/ops; cat > /etc/sudoers.d/pointsman && chmod 0440 /etc/sudoers.d/pointsman";
   await home.on("n2", put, rule.stdout);
   const folder = "/var/lib/pointsman";
   const setUp = `install -d -m 0700 ${folder} && cat > ${folder}/pointsman-host && chmod 0700 ${folder}/pointsman-host`;
@@ -38,14 +39,10 @@ async function letUserRunProgram(): Promise<void> {
 beforeAll(async () => {
   buildPointsman();
   await home.open();
-  await letUserRunProgram();
   writeFileSync(
     join(home.desk, "change.yaml"),
     "version: 1\nchanges:\n  - hosts: [n1, n2, n3]\n    prefix: 16\n",
   );
-});
-beforeEach(async () => {
-  for (const host of HOSTS) await home.on(host, LIMIT);
 });
 afterAll(() => home.remove());
 
@@ -59,7 +56,48 @@ async function logIn(times: number): Promise<void> {
   for (let logins = 0; logins < times; logins += 1) expect((await home.atDesk(words)).code).toBe(0);
 }
 
+/** Runs Pointsman in a directory of its own, and returns what it printed. */
+async function runIn(folder: string, ...args: readonly string[]): Promise<string> {
+  const { code, stdout, stderr } = await home.runIn(folder, ...args);
+  expect(code, stdout + stderr).toBe(0);
+  return stdout + stderr;
+}
+
+describe("a login with passwordless sudo", () => {
+  it("goes from init to rollback without preparation", { timeout: 300_000 }, async () => {
+    const copy = join(home.desk, "sudo/hosts/n2/etc/netplan/50-cloud-init.yaml");
+    await home.on("n2", "chmod 600 /etc/netplan/*");
+    expect(await runIn("sudo", "init", "ops@n2", "root@n1", "root@n3", ...ssh())).not.toContain("Not read");
+    expect(await runIn("sudo", "collect")).not.toContain("only root");
+    expect(await runIn("sudo", "check")).not.toContain("is not in the config files");
+    await runIn("sudo", "verify");
+    const change = "version: 1\nchanges:\n  - hosts: [n2]\n    prefix: 23\n";
+    writeFileSync(join(home.desk, "sudo/change.yaml"), change);
+    await runIn("sudo", "plan", "--change", "change.yaml", "-o", "plan.json");
+    expect(await runIn("sudo", "apply", "plan.json", "--yes", "--log-watch", "0")).toMatch(/^Done: /m);
+    await runIn("sudo", "sync");
+    expect(readFileSync(copy, "utf8")).toContain("10.7.0.12/23");
+    const taken = await home.runIn("sudo", "rollback", "--yes");
+    expect(taken.stdout + taken.stderr).toMatch(/^Rolled back: /m);
+    expect(readFileSync(copy, "utf8")).toContain("10.7.0.12/24");
+  });
+});
+
+describe("a login that may run only the host program", () => {
+  it("is told which files were not read, and gets no advice about them", async () => {
+    await letUserRunProgram();
+    const summary = await runIn("narrow", "init", "ops@n2", ...ssh());
+    expect(summary).toContain("Not read\n  n2: /etc/netplan/50-cloud-init.yaml");
+    expect(await runIn("narrow", "check")).not.toContain("is not in the config files");
+  });
+});
+
 describe("hosts that refuse the sixth connection within half a minute", () => {
+  beforeAll(letUserRunProgram);
+  beforeEach(async () => {
+    for (const host of HOSTS) await home.on(host, LIMIT);
+  });
+
   it("are queried, changed and rolled back, one command right after the other", async () => {
     const codes = [
       (await home.run("collect", ...ssh())).code,

@@ -80,6 +80,12 @@ export class SmallHome {
     return this.atDesk([process.execPath, PROGRAM, ...args]);
   }
 
+  /** Runs Pointsman at the desk, in a subdirectory that is created if necessary. */
+  runIn(folder: string, ...args: readonly string[]): Promise<Run> {
+    mkdirSync(join(this.desk, folder), { recursive: true });
+    return this.atDesk(["env", "-C", join(this.desk, folder), process.execPath, PROGRAM, ...args]);
+  }
+
   /** Runs Pointsman in the desk's directory but outside the lab, for commands that log in to no host. */
   runOutside(...args: readonly string[]): Promise<Run> {
     return this.#start([process.execPath, PROGRAM, ...args]);

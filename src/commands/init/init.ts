@@ -30,6 +30,7 @@ import {
 import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
 import { type CopiedFile, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
+import { fillFromCopies } from "./fill-from-copies.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { findLastFindings, renderFindings } from "./findings.js";
 import { isSpoilt, problemsOf } from "./fleet-problems.js";
@@ -130,7 +131,8 @@ export function write(
   found: SearchResult,
 ): Result<InitResult, Failure> {
   const last = findLastFindings(folder)?.findings ?? null;
-  const { fleet, hints } = setSilentHostsAside(found, file.known);
+  const { fleet: answered, hints } = setSilentHostsAside(found, file.known);
+  const { fleet, keptCopies } = fillFromCopies(folder, answered);
   const fresh = describeFleet(fleet, file.known, file.name ?? nameOf(folder));
   const { clusters } = file.known;
   const stopped = fleet.hosts.flatMap((host) => (stoppedUnitOf(host, clusters) === null ? [] : [host.id]));
@@ -140,7 +142,8 @@ export function write(
   if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
   const copies = copyFiles(found);
   const known = last?.digests ?? {};
-  const { written, removed, notes } = compareCopies(folder, copies, known);
+  const comparable = Object.fromEntries(Object.entries(known).filter(([path]) => !keptCopies.includes(path)));
+  const { written, removed, notes } = compareCopies(folder, copies, comparable);
   const example = { path: EXAMPLE, text: renderExampleChange(found.fleet, fresh.tree) };
   const snapshot = newSnapshotFolder(FLEET_FILE, now.getTime());
   const state = renderState(found, text);
@@ -166,6 +169,7 @@ export function write(
     changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
     silent: found.silent,
     hints,
+    keptCopies,
     hasUnasked: fleet.devices.some(({ isAskedNext }) => isAskedNext),
     copies: notes,
     states: compareStates(last?.states ?? {}, states),

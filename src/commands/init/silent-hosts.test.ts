@@ -146,3 +146,25 @@ describe("A host with the name of a device", () => {
     expect(fleetFile()).toBe(renamed);
   });
 });
+
+describe("A file that the login may not read", () => {
+  const withoutRights = (): readonly FoundHost[] =>
+    hostsIn("10.0.0").map((host) => ({
+      ...host,
+      survey: { ...host.survey, files: new Map(), unread: [NETPLAN] },
+    }));
+
+  it("is named on the terminal", () => {
+    const summary = run(withoutRights());
+    expect(summary).toMatch(/s1 .*config files not read/);
+    expect(summary).toContain(`Not read\n  s1: ${NETPLAN}\n`);
+    expect(fleetFile()).not.toContain("netplan: ");
+  });
+
+  it("is replaced by its copy, if there is one", () => {
+    run(hostsIn("10.0.0"));
+    const before = fleetFile();
+    expect(run(withoutRights())).toContain(`hosts/s1${NETPLAN} is used as it is.`);
+    expect(fleetFile()).toBe(before);
+  });
+});

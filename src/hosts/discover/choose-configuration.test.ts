@@ -117,6 +117,24 @@ describe("The files that configure a host", () => {
       /^Not read .*: \/etc\/netplan\/50\.yaml\. .* as root/,
     ],
     [
+      "are not listed in part",
+      "file /etc/netplan/10.yaml\n network: {}\nunreadable /etc/netplan/50.yaml\n",
+      [],
+      /^Not read .*: \/etc\/netplan\/50\.yaml\./,
+    ],
+    [
+      "are not taken from another tool if those in use could not be read",
+      "networkmanager eth0 /etc/NetworkManager/system-connections/lan\nunreadable /etc/NetworkManager/system-connections\nfile /etc/netplan/10.yaml\n network: {}\n",
+      [],
+      /^Also present, but not used/,
+    ],
+    [
+      "do not include a unit of k3s whose settings could not be read",
+      "file /etc/systemd/system/k3s.service\n [Service]\nunreadable /etc/rancher/k3s/config.yaml\n",
+      [],
+      /^Not read .*config\.yaml/,
+    ],
+    [
       "lie elsewhere on a NixOS that is built from afar",
       "os nixos\n",
       [],

@@ -16,6 +16,7 @@ export interface ChosenConfiguration {
 }
 
 const KEYFILES = "/etc/NetworkManager/system-connections";
+const INTERFACES = "/etc/network/interfaces";
 
 interface Candidate {
   readonly file: ChosenFile;
@@ -25,7 +26,8 @@ interface Candidate {
 
 /**
  * Chooses the files that actually configure a host: those that a daemon reports using for a link, or that a tool has recorded as
- * applied. Without such evidence, falls back to the files that exist and notes that this is a guess.
+ * applied. Without such evidence, falls back to the files that exist and notes that this is a guess. If one of the chosen files was not
+ * read, none is listed: the rest would pass for the host's whole configuration.
  */
 export function chooseConfiguration(survey: HostSurvey): ChosenConfiguration {
   const candidates = [...networkCandidates(survey)];
@@ -33,18 +35,40 @@ export function chooseConfiguration(survey: HostSurvey): ChosenConfiguration {
   const chosen = (proved.length > 0 ? proved : candidates).map(({ file }) => file);
   const left = candidates.filter(({ file }) => !chosen.includes(file)).map(({ file }) => file.at);
   const isGuessed = proved.length === 0 && chosen.length > 0 && !isWholePlatform(chosen);
+  const isWhole = !chosen.some((file) => hasUnreadPart(survey, file));
+  const k3s = k3sFiles(survey);
+  const isK3sWhole = !survey.unread.some((path) => K3S_SETTINGS.test(path));
   return {
-    files: [...chosen, ...firewallFiles(survey), ...k3sFiles(survey)],
+    files: [...(isWhole ? chosen : []), ...firewallFiles(survey), ...(isK3sWhole ? k3s : [])],
     notes: [
-      ...(isGuessed ? [say.guessed(chosen.map(({ at }) => at))] : []),
+      ...(isGuessed && isWhole ? [say.guessed(chosen.map(({ at }) => at))] : []),
       ...(left.length > 0 ? [say.leftOut(left)] : []),
       ...notesOf(survey, chosen),
     ],
   };
 }
 
+/** Not the unit's environment file, which is always root's alone and usually holds only the token. */
+const K3S_SETTINGS = /^\/etc\/(?:rancher\/|systemd\/system\/k3s.*\.(?:service|conf)$)/;
+
+/** Where a format keeps files apart from the path that the fleet file lists. */
+const INCLUDED: Readonly<Partial<Record<ConfigFormat, string>>> = {
+  ifupdown: "/etc/network/interfaces.d",
+  nixos: "/etc/nixos",
+};
+
+function hasUnreadPart({ unread }: HostSurvey, { dialect, at }: ChosenFile): boolean {
+  const places = [at, INCLUDED[dialect] ?? at];
+  return unread.some((path) => places.some((place) => isWithin(path, place) || isWithin(place, path)));
+}
+
+function isWithin(path: string, folder: string): boolean {
+  return `${path}/`.startsWith(`${folder}/`);
+}
+
 function* networkCandidates(survey: HostSurvey): Iterable<Candidate> {
-  const has = (pattern: RegExp): boolean => [...survey.files.keys()].some((path) => pattern.test(path));
+  const paths = [...survey.files.keys(), ...survey.unread];
+  const has = (pattern: RegExp): boolean => paths.some((path) => pattern.test(path));
   const daemonFiles = [...survey.networkd.values(), ...survey.networkManager.values()];
   if (has(/^\/etc\/config\/network$/)) {
     yield { file: { dialect: "uci", at: "/etc/config/network" }, isProved: true };
@@ -58,24 +82,25 @@ function* networkCandidates(survey: HostSurvey): Iterable<Candidate> {
     return;
   }
   const isByNetplan = daemonFiles.some((path) => /\/\d*-?netplan-/.test(path));
-  if (has(/^\/etc\/netplan\/[^/]+\.yaml$/))
+  if (has(/^\/etc\/netplan(?:\/[^/]+\.yaml)?$/))
     yield { file: { dialect: "netplan", at: "/etc/netplan" }, isProved: isByNetplan };
-  if (has(/^\/etc\/systemd\/network\/[^/]+\.network$/))
+  if (has(/^\/etc\/systemd\/network(?:\/[^/]+\.network)?$/))
     yield {
       file: { dialect: "networkd", at: "/etc/systemd/network" },
       isProved: daemonFiles.some((path) => path.startsWith("/etc/systemd/network/")),
     };
   yield* keyfileCandidates(survey);
-  if (configuresLinks(survey.files.get("/etc/network/interfaces")))
+  if (configuresLinks(survey.files.get(INTERFACES)) || survey.unread.includes(INTERFACES))
     yield {
-      file: { dialect: "ifupdown", at: "/etc/network/interfaces" },
+      file: { dialect: "ifupdown", at: INTERFACES },
       isProved: survey.hasIfupdown2 || survey.ifupdown.length > 0,
     };
 }
 
-function keyfileCandidates({ files, networkManager }: HostSurvey): readonly Candidate[] {
-  if (![...files.keys()].some((path) => path.startsWith(`${KEYFILES}/`))) return [];
-  const isProved = [...networkManager.values()].some((path) => files.has(path));
+function keyfileCandidates({ files, unread, networkManager }: HostSurvey): readonly Candidate[] {
+  const paths = [...files.keys(), ...unread].filter((path) => isWithin(path, KEYFILES));
+  if (paths.length === 0) return [];
+  const isProved = [...networkManager.values()].some((used) => paths.some((path) => isWithin(used, path)));
   return [{ file: { dialect: "networkmanager", at: KEYFILES }, isProved }];
 }
 
@@ -130,7 +155,10 @@ function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFi
 function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly string[] {
   const { unread, os } = survey;
   const profiles = [...survey.networkManager].filter(
-    ([, path]) => !survey.files.has(path) && !unread.includes(path) && !path.includes("/netplan-"),
+    ([, path]) =>
+      !survey.files.has(path) &&
+      !unread.some((place) => isWithin(path, place)) &&
+      !path.includes("/netplan-"),
   );
   const others = [...survey.networkd].filter(([, path]) => /^\/(?:usr\/)?lib\//.test(path));
   const early = [...survey.files.keys()].filter((path) => /^\/(?:run|lib)\/netplan\//.test(path));
@@ -152,7 +180,7 @@ const say = {
   networkManager: (link: string, file: string): string =>
     `NetworkManager configures ${link} from ${file || "a profile without a file"}, which Pointsman does not read. ${file.includes("/ifcfg-") ? "`nmcli connection migrate`" : "`nmcli connection modify NAME autoconnect yes`"} saves it as a keyfile in ${KEYFILES}.`,
   unread: (files: readonly string[]): string =>
-    `Not read (permission denied, or too large): ${files.join(", ")}. Try logging in as root.`,
+    `Not read (permission denied, or too large): ${files.join(", ")}. Log in as root or with passwordless sudo.`,
   early: (files: readonly string[]): string =>
     `Also read by netplan, but not listed here: ${files.join(", ")}.`,
   defaults: (links: readonly string[]): string =>

@@ -23,6 +23,8 @@ export interface Summary {
   readonly silent: readonly SilentHost[];
   /** Hints for fleet file hosts whose login failed. */
   readonly hints?: readonly string[];
+  /** Copies that stand in for files that could not be read. */
+  readonly keptCopies?: readonly string[];
   /** Whether another run would query neighbours that this one discovered too late. */
   readonly hasUnasked?: boolean;
   readonly copies: readonly { readonly kind: FleetChange["kind"]; readonly path: string }[];
@@ -37,17 +39,8 @@ export interface Summary {
 
 /** Renders a one-page summary of findings, changes and next steps. */
 export function renderSummary(summary: Summary): string {
-  const {
-    found,
-    described,
-    changes,
-    silent,
-    states,
-    isFirst,
-    problems,
-    snapshot,
-    known = new Map(),
-  } = summary;
+  const { found, described, changes, silent, states, isFirst, problems, snapshot } = summary;
+  const known = summary.known ?? new Map();
   const copies = summary.copies.filter(({ kind }) => !isFirst || kind === "kept");
   const isSame = !isFirst && changes.length + copies.length + states.length === 0;
   const guesses = described.comments.length;
@@ -69,6 +62,7 @@ export function renderSummary(summary: Summary): string {
       "Not reached",
       silent.map(({ name, why }) => `${name}: ${why}`),
     ),
+    ...section("Not read", unreadLines(found.hosts, summary.keptCopies ?? [])),
     ...section("Login failed", summary.hints ?? []),
     ...section("In pointsman.yaml", changes.map(changeLine)),
     ...section("Still named as devices", found.hosts.filter(hasDeviceName).map(renameLine)),
@@ -97,6 +91,23 @@ export function section(title: string, lines: readonly string[]): readonly strin
   return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
 }
 
+function unreadLines(hosts: readonly FoundHost[], keptCopies: readonly string[]): readonly string[] {
+  const lines = hosts.flatMap(({ id, survey }) =>
+    survey.unread.length === 0 ? [] : [`${id}: ${list(survey.unread, MOST_UNREAD)}`],
+  );
+  const advice = [
+    "The login may not read these, or they are over 1 MiB. Pointsman cannot check or change what they configure.",
+    "Log in as root or as a user with passwordless sudo, or copy them to the same paths below hosts/NAME/. Then run this again.",
+  ];
+  return [
+    ...lines,
+    ...(lines.length === 0 ? [] : advice),
+    ...keptCopies.map((path) => `${path} is used as it is. It could not be compared with the host's file.`),
+  ];
+}
+
+const MOST_UNREAD = 8;
+
 function stoppedLines(host: FoundHost, known: KnownFleet["clusters"]): readonly string[] {
   const unit = stoppedUnitOf(host, known);
   if (unit === null) return [];
@@ -122,7 +133,8 @@ type Row = readonly [name: string, what: string, how: string];
 
 function hostRow({ id, survey, ssh }: FoundHost): Row {
   const configFormats = [...new Set(chooseConfiguration(survey).files.map(({ dialect }) => dialect))];
-  const files = configFormats.length === 0 ? "no supported config files" : configFormats.join(", ");
+  const none = survey.unread.length === 0 ? "no supported config files" : "config files not read";
+  const files = configFormats.length === 0 ? none : configFormats.join(", ");
   return [id, `${platformOf(survey)}: ${files}`, ssh ?? ""];
 }
 

@@ -31,7 +31,7 @@ export const say = {
     kind: "refused",
     login: "not-root",
     why: `Cannot run the host program as root on \`${host}\`: ${why}.`,
-    hint: "Pointsman never asks for a password. Connect as root, or install the sudo rule from `pointsman init --sudoers USER`.",
+    hint: "Pointsman never asks for a password. Connect as root or as a user with passwordless sudo, or install the sudo rule from `pointsman init --sudoers USER`.",
   }),
   noProgram: (program: string): string => `the user is not root and \`${program}\` is not installed`,
   noSudoAnswer: (): string => "the user is not root and `sudo` did not answer",

@@ -1,4 +1,13 @@
-import type { Fleet, Host, HostConfiguration, HostId, Issue, Snapshot } from "#model/index.js";
+import { LINK_WRITERS } from "#formats/index.js";
+import type {
+  ConfigurationFile,
+  Fleet,
+  Host,
+  HostConfiguration,
+  HostId,
+  Issue,
+  Snapshot,
+} from "#model/index.js";
 import { seedConfigurations, seedFleet, useLiveMacs } from "#simulate/live/index.js";
 import { deriveSnapshot } from "./snapshot.js";
 
@@ -30,7 +39,7 @@ export function deriveSeeded(
   const derived = deriveSnapshot(seedFleet(files.fleet, live), configurations, hasIpv6);
   const snapshot = useLiveMacs(derived.snapshot, live, files);
   const isWhole = ({ id, unmodelled }: Host): boolean =>
-    files.fleet.hosts.some((host) => host.id === id && host.configuration.length > 0) &&
+    files.fleet.hosts.some((host) => host.id === id && host.configuration.some(setsInterfaces)) &&
     unmodelled.every(({ code }) => code === DYNAMIC);
   return {
     snapshot,
@@ -40,4 +49,9 @@ export function deriveSeeded(
       ({ code, severity }) => code.startsWith("overlay/") && severity === "error",
     ),
   };
+}
+
+/** Files of k3s or of a firewall alone say nothing about a host's addresses and routes. */
+function setsInterfaces({ dialect }: ConfigurationFile): boolean {
+  return dialect in LINK_WRITERS || dialect === "routeros";
 }

@@ -2,7 +2,7 @@
  * Defines `ask`, which passes its arguments to the kubectl for the host's own cluster. k3s, RKE2, MicroK8s and kubeadm each have their
  * own access method. The choice depends on what is installed, never on what responds: if the host's API server is down, a plain kubectl
  * may answer for another cluster. Plain kubectl is used only if there is no alternative or the user cannot read the k3s file. `can_ask`
- * reports whether any method exists.
+ * reports whether any method exists. After sudo, plain kubectl runs as the SSH user, unless root has a kubeconfig.
  */
 export const ASK_KUBECTL = `
 rke=/var/lib/rancher/rke2/bin/kubectl k3s=/etc/rancher/k3s/k3s.yaml
@@ -13,6 +13,8 @@ ask() {
   elif [ -x $rke ]; then $rke --kubeconfig /etc/rancher/rke2/rke2.yaml --request-timeout=8s "$@"
   elif has microk8s; then microk8s kubectl --request-timeout=8s "$@"
   elif [ -r /etc/kubernetes/admin.conf ]; then kubectl --kubeconfig /etc/kubernetes/admin.conf --request-timeout=8s "$@"
+  elif [ -n "\${SUDO_USER:-}" ] && [ ! -e ~/.kube/config ]; then
+    sudo -n -H -u "$SUDO_USER" -- "$(command -v kubectl)" --request-timeout=8s "$@"
   else kubectl --request-timeout=8s "$@"; fi
 } 2>/dev/null
 `;

@@ -27,7 +27,7 @@ export interface HostSurvey {
   readonly hasIfupdown2: boolean;
   /** Keyed by absolute path, with secrets masked. */
   readonly files: ReadonlyMap<string, string>;
-  /** Files that exist but could not be copied. */
+  /** Files and directories that exist but could not be copied. */
   readonly unread: readonly string[];
   readonly leases: readonly SurveyedLease[];
   readonly kubernetes: KubernetesSurvey;

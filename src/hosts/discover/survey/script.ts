@@ -74,6 +74,10 @@ for link in /sys/class/net/*; do
   ! grep -q "^$name=" /run/network/ifstate 2>/dev/null || fact ifupdown "$name"
 done
 for state in /run/network/ifstatenew /var/tmp/network/ifstatenew; do [ ! -s "$state" ] || fact ifupdown2; done
+for folder in /etc/netplan /etc/network/interfaces.d /etc/systemd/network /etc/NetworkManager/system-connections \\
+  /etc/config /etc/nixos /etc/rancher/k3s /etc/rancher/rke2 /etc/rancher/*/config.yaml.d; do
+  if [ -d "$folder" ] && ! ls "$folder/." >/dev/null 2>&1; then fact unreadable "$folder"; fi
+done
 copy /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
 copy /etc/network/interfaces /etc/network/interfaces.d/*
 copy /etc/systemd/network/*.network /etc/systemd/network/*.netdev /etc/systemd/network/*.link /etc/systemd/network/*.d/*.conf
