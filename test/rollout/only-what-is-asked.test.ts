@@ -51,7 +51,7 @@ it("A large fleet is claimed in five rounds, and all of it is given back if one 
 it.each([
   { hosts: 31, afterMs: 110_000, extensions: 1 },
   { hosts: 31, afterMs: 0, extensions: 0 },
-  { hosts: 3, afterMs: 110_000, extensions: 0 },
+  { hosts: 3, afterMs: 110_000, extensions: 1 },
 ])(
   "$hosts hosts that apply in $afterMs ms get $extensions new timers",
   async ({ hosts, afterMs, extensions }) => {

@@ -83,6 +83,7 @@ export type {
   RunProgram,
   SwitchTest,
 } from "./terms/run-program.js";
+export { rulesOfRun } from "./terms/run-rules.js";
 export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, type StepFile, textOf } from "./terms/step-files.js";
 export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";

@@ -24,6 +24,7 @@ import { halt } from "./rounds/halt.js";
 import { askEach } from "./rounds/round.js";
 import type { RunOutcome } from "./terms/outcome.js";
 import type { RunPhase, RunProgram } from "./terms/run-program.js";
+import { rulesOfRun } from "./terms/run-rules.js";
 import { messages } from "./wording/messages.js";
 
 /**
@@ -159,7 +160,7 @@ async function differsFrom(run: RunContext, number: number, phase: RunPhase): Pr
     phase: number - 1,
     cells: expectedBefore(run, number),
     withinSeconds: patienceOf(phase),
-    withQuorum: run.program.strategy !== "full-stop",
+    withQuorum: rulesOfRun(run.program).betweenPhases !== "stopped",
     endsOnAbort: true,
   });
   await note(run, "matrix-at-resume", answer.what.join("; "));

@@ -1,4 +1,4 @@
-import type { MeasureHealth, RunProgram } from "#apply/engine/index.js";
+import { type MeasureHealth, type RunProgram, rulesOfRun } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { err, type Failure, failure, ok, type Result } from "#model/index.js";
 import { quoted, shellQuote } from "#model/text/index.js";
@@ -34,7 +34,7 @@ export async function fitToOutage(
   { sessionOf, leaveOut }: OpenedHosts,
   tell: ApplyRequest["tell"],
 ): Promise<RunProgram> {
-  if (program.fix === undefined) return program;
+  if (!rulesOfRun(program).toleratesSilentHosts) return program;
   const changed = new Set(program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)));
   const answers = await inParallel(program.hosts, 32, sessionOf);
   const lost = program.hosts.filter((host, at) => !answers[at]?.ok && !changed.has(host));
@@ -49,10 +49,11 @@ export async function fitToOutage(
 }
 
 /** A fix only has to keep a quorum that it found. Kubernetes reports an outage late, so it would blame the fix for it. */
-export function healthFor({ fix }: RunProgram, measure: MeasureHealth): MeasureHealth {
-  if (fix === undefined) return measure;
+export function healthFor(program: RunProgram, measure: MeasureHealth): MeasureHealth {
+  const { needsHealthyCluster, needsQuorum } = rulesOfRun(program);
+  if (needsHealthyCluster) return measure;
   return async (aspect) => {
     if (aspect === "all") return { kind: "not-measured", why: "a fix does not wait for nodes and pods" };
-    return aspect === "logs" || fix.keepsQuorum ? measure(aspect) : { kind: "healthy" };
+    return aspect === "logs" || needsQuorum ? measure(aspect) : { kind: "healthy" };
   };
 }

@@ -7,6 +7,7 @@ import { waitForAll } from "../rounds/keep-trying.js";
 import { stoppedIn } from "../rounds/services.js";
 import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
+import { rulesOfPhase } from "../terms/run-rules.js";
 import { disconnectApiClients } from "./api-clients.js";
 import { inspectBatches, inspectMembers } from "./inspect-batches.js";
 import { say } from "./messages.js";
@@ -19,8 +20,9 @@ import { batchesAfterRollback, restartAgain } from "./restart-again.js";
  * @returns null, or why it may not begin.
  */
 export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<string | null> {
+  const { clearance } = rulesOfPhase(run.program, phase);
   const ill = await waitForAll(run, "forward", () =>
-    run.program.strategy === "live" && !phase.isGuarded ? inspectLive(run, phase) : inspectSpare(run, phase),
+    clearance === "members" ? inspectLive(run, phase) : inspectSpare(run, phase),
   );
   const fault = ill ?? (await waitForAll(run, "forward", async () => run.ports.quorums?.findFaults(0) ?? []));
   if (fault !== null) return say.notBegun(phase.number, fault);
@@ -122,8 +124,9 @@ async function inspectSpare(run: RunContext, phase: RunPhase): Promise<readonly 
 }
 
 function downIn(run: RunContext, phase: RunPhase): readonly HostId[] {
-  if (phase.isGuarded) return phase.steps.map(({ host }) => host);
-  const stopped = run.program.strategy === "rolling-stop" ? stoppedIn(run, phase) : [];
+  const { mayLoseAnyHost, strategy } = rulesOfPhase(run.program, phase);
+  if (mayLoseAnyHost) return phase.steps.map(({ host }) => host);
+  const stopped = strategy === "rolling-stop" ? stoppedIn(run, phase) : [];
   const cutOff = phase.steps.filter(isCutover);
   return [...new Set([...restartedIn(phase), ...stopped, ...cutOff.map(({ host }) => host)])];
 }
@@ -135,10 +138,10 @@ function isCutover({ forward }: HostStep): boolean {
 type Release = Pick<HostStep, "host" | "released">;
 
 /** A guarded step gives up a virtual address, which any server may have. */
-function releasedIn({ program }: RunContext, { steps, isGuarded }: RunPhase): readonly Release[] {
-  if (!isGuarded) return steps;
+function releasedIn({ program }: RunContext, phase: RunPhase): readonly Release[] {
+  if (!rulesOfPhase(program, phase).mayLoseAnyHost) return phase.steps;
   const batches = program.phases.flatMap(({ turns = [] }) => turns);
-  return steps.flatMap(({ host, released = [] }) => {
+  return phase.steps.flatMap(({ host, released = [] }) => {
     const servers = batches.find((batch) => isServer(host, batch))?.servers ?? [{ host }];
     return servers.map((server) => ({ host: server.host, released }));
   });

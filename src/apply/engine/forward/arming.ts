@@ -11,7 +11,8 @@ import { withCueForSwitch } from "../rounds/switch-turn.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import { phaseRecord } from "../terms/record-id.js";
 import { patienceMsOf } from "../terms/restart-time.js";
-import { type HostStep, type RunPhase, strategyIn } from "../terms/run-program.js";
+import type { HostStep, RunPhase } from "../terms/run-program.js";
+import { rulesOfPhase } from "../terms/run-rules.js";
 import { filesOf } from "../terms/step-files.js";
 import { messages } from "../wording/messages.js";
 
@@ -71,7 +72,7 @@ async function mayTake(run: RunContext, trial: RoundTrial, next: HostId): Promis
   const { control, health } = run.ports;
   if (control.wish() === "abort") return ABORTED;
   const quorum =
-    strategyIn(run.program, trial.phase) === "full-stop"
+    rulesOfPhase(run.program, trial.phase).strategy === "full-stop"
       ? ({ kind: "healthy" } as const)
       : await health("quorum");
   if (quorum.kind !== "healthy") return halt(messages.noQuorum(quorum));

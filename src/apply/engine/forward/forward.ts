@@ -18,17 +18,18 @@ import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import { servicesHeld, startServices, withHaStarted } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunPhase } from "../terms/run-program.js";
+import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { runPhase } from "./phase.js";
 
-/** Goes from claimed hosts to the first phase. Nothing is touched unless the network and the cluster match the plan, or it is a fix. */
+/** Goes from claimed hosts to the first phase. Nothing is touched unless the network and the cluster are as its rules require. */
 export async function beginForward(run: RunContext): Promise<RunOutcome> {
-  const isFix = run.program.fix !== undefined;
-  const ill = isFix ? null : await inspectHealth(run);
+  const { needsHealthyCluster, needsBaseline } = rulesOfRun(run.program);
+  const ill = needsHealthyCluster ? await inspectHealth(run) : null;
   if (ill !== null) return refuseRun(run, ill, messages.illHint());
   const obstacle = await findObstacle(run);
   if (obstacle !== null) return refuseRun(run, obstacle.why, obstacle.hint);
-  const disagreement = isFix ? null : await measureBaseline(run);
+  const disagreement = needsBaseline ? await measureBaseline(run) : null;
   if (disagreement !== null) return refuseRun(run, disagreement, messages.baselineHint());
   const open = await clearForeignRecords(run);
   if (open !== null) return refuseRun(run, open, messages.foreignHint());

@@ -67,11 +67,7 @@ scenes(
       { program: { fix: { keepsQuorum: false } }, ports: { quorums } },
       { journal: `arm p1, switch p1, flush, ${REST}` },
     ],
-    "of 30 hosts keeps its timers": [slowRound(30), { journal: expect.not.stringContaining("extend") }],
-    "of 31 hosts extends them after slow rounds": [
-      slowRound(31),
-      { journal: expect.stringContaining("extend") },
-    ],
+    "extends its timers after slow rounds": [slowRound(2), { journal: expect.stringContaining("extend") }],
     "halts an untouched run if the cluster is not ready": [
       { ports: { quorums } },
       { result: halt(say.notBegun(1, "fault; gave up after 0 s")) },

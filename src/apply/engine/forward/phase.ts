@@ -15,7 +15,8 @@ import { holdHa, holdServices, startServices, stoppedIn } from "../rounds/servic
 import { RunLeft } from "../rounds/stopped.js";
 import { isReadyAtSwitch } from "../rounds/switch-turn.js";
 import type { RoundTrial } from "../rounds/trial.js";
-import { type ManualSteps, type RunPhase, strategyIn } from "../terms/run-program.js";
+import type { ManualSteps, RunPhase } from "../terms/run-program.js";
+import { rulesOfPhase, rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { applyAll, armAll, nextTrial } from "./arming.js";
 import { carryConfirm } from "./confirming.js";
@@ -40,51 +41,40 @@ async function meetAtSwitch(run: RunContext, { number: phase, steps }: RunPhase)
   return isAborted(run) ? ABORTED : halt(messages.notReadyAtSwitch(phase));
 }
 
-/** A phase with only manual steps has already passed its gate. */
+/**
+ * A phase with only manual steps has already passed its gate. Slow rounds may use up the gate's time, so half-spent timers restart: all
+ * hosts have just answered, and none is cut off for longer than one timer.
+ */
 async function tryHosts(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   if (trial.steps.length === 0) return null;
   return (
     (await armAll(run, trial)) ??
     (await applyAll(run, trial)) ??
-    (await extendForMany(run, trial)) ??
-    (await forgetOutage(run, trial)) ??
+    (await extendInTime(run, trial)) ??
+    (await flushCaches(run, trial)) ??
     (await passTrial(run, trial))
   );
 }
 
-/** The budget of the rollback timer allows for rounds of this many hosts. */
-const BUDGETED_HOSTS = 30;
-
-/** Larger rounds may use up the gate's time. All hosts have just answered, so none is cut off for longer than one timer. */
-async function extendForMany(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
-  return trial.steps.length > BUDGETED_HOSTS ? extendInTime(run, trial) : null;
-}
-
-/**
- * Wrong ARP entries, redirects and path MTUs outlast their cause. So does an old MAC address whose announcement a switch port has dropped.
- * If a host cannot flush them, the gate decides whether that matters.
- */
-async function forgetOutage(run: RunContext, { steps }: RoundTrial): Promise<null> {
-  if (run.program.fix !== undefined || steps.some(({ atSwitch }) => atSwitch)) await flushAll(run);
+/** If a host cannot flush its caches, the gate decides whether that matters. */
+async function flushCaches(run: RunContext, { phase }: RoundTrial): Promise<null> {
+  if (rulesOfPhase(run.program, phase).flushesCaches) await flushAll(run);
   return null;
 }
 
 async function prepare(run: RunContext, phase: RunPhase): Promise<Halt | null> {
-  const stopped =
-    run.program.strategy === "full-stop" &&
-    run.program.phases.find(({ isGuarded }) => isGuarded)?.number === phase.number
-      ? await bringBack(run)
-      : null;
+  const rules = rulesOfPhase(run.program, phase);
+  const stopped = rules.startsCluster ? await bringBack(run) : null;
   if (stopped !== null) return stopped;
-  const waiting = run.program.fix === undefined ? await clearForPhase(run, phase) : null;
+  const waiting = rules.clearance === "none" ? null : await clearForPhase(run, phase);
   if (waiting !== null) return pause(run, waiting);
   const hook = await run.ports.hooks.before(phase);
   if (!hook.ok) return halt(messages.hookRefused(phase.number, hook.why));
-  const obstacles = (phase.isGuarded && (await run.ports.beforeGuarded?.(phase))) || [];
+  const obstacles = (rules.gate === "guarded" && (await run.ports.beforeGuarded?.(phase))) || [];
   if (obstacles.length > 0) return halt(obstacles.join("; "));
   const running = await holdServices(run, stoppedIn(run, phase));
   if (running !== null) return halt(running);
-  return strategyIn(run.program, phase) === "full-stop" ? haltFor(await flushAll(run)) : null;
+  return rules.strategy === "full-stop" ? haltFor(await flushAll(run)) : null;
 }
 
 /** The last thing that can still go either way: after this entry the direction is fixed. */
@@ -100,7 +90,7 @@ export async function closePhase(run: RunContext, phase: RunPhase): Promise<Halt
   const trouble = await restartAgain(run, phase.turns ?? [], "after");
   if (trouble !== null) return trouble.wasTried ? halt(trouble.why) : pause(run, trouble.why);
   await run.ports.hooks.after(phase, "confirmed");
-  const halted = run.program.strategy === "rolling-stop" ? await bringBack(run) : null;
+  const halted = rulesOfRun(run.program).betweenPhases === "starting" ? await bringBack(run) : null;
   if (halted !== null) return halted;
   const stale = await renewAfterPhase(run, phase, "after");
   return stale === null ? null : pause(run, stale);
@@ -180,7 +170,7 @@ async function measureIt(
     consecutive,
     settleSeconds,
     untilMs: run.ports.clock.monotonicMs() + seconds * 1000,
-    withQuorum: run.program.strategy !== "full-stop",
+    withQuorum: rulesOfRun(run.program).betweenPhases !== "stopped",
     endsOnAbort: true,
     ...(isOnNodes ? { lookAtCluster: () => inspectBatches(run, phase, "after") } : {}),
   });

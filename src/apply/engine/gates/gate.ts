@@ -20,7 +20,7 @@ import { askEach } from "../rounds/round.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
-import { strategyIn } from "../terms/run-program.js";
+import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { blameSwitch } from "./blame-switch.js";
 import { explainFailure, findSoakSeconds, forgetNeighbours, inspectGuarded } from "./guarded.js";
@@ -31,9 +31,9 @@ import { type GateAnswer, passGate } from "./measure.js";
  * was armed.
  */
 export async function passTrial(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
-  const { isGuarded, gate } = trial.phase;
+  const { gate } = rulesOfPhase(run.program, trial.phase);
   return (
-    (await (isGuarded ? gateGuarded(run, trial) : gateOnce(run, trial, gate))) ??
+    (await (gate === "guarded" ? gateGuarded(run, trial) : gateOnce(run, trial, trial.phase.gate))) ??
     (await askOperator(run, trial)) ??
     (await inspectHosts(run, trial))
   );
@@ -68,6 +68,7 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
 
 function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<GateAnswer> {
   const { phase } = trial;
+  const { strategy, gate } = rulesOfPhase(run.program, phase);
   const nowMs = run.ports.clock.monotonicMs();
   return passGate(run, {
     phase: phase.number,
@@ -75,10 +76,11 @@ function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<
     ...often,
     untilMs: nowMs + secondsLeft(run, trial) * 1000,
     failsAtMs: nowMs + phase.gate.timeoutSeconds * 1000,
-    withQuorum: strategyIn(run.program, phase) !== "full-stop",
+    withQuorum: strategy !== "full-stop",
     endsOnAbort: true,
     findChange: () => findChange(run, trial.record),
-    lookAtCluster: () => (phase.isGuarded ? inspectGuarded(run, trial) : inspectBatches(run, phase, "after")),
+    lookAtCluster: () =>
+      gate === "guarded" ? inspectGuarded(run, trial) : inspectBatches(run, phase, "after"),
   });
 }
 

@@ -3,6 +3,7 @@ import type { RunContext } from "../rounds/context.js";
 import { askEach } from "../rounds/round.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import type { RunPhase } from "../terms/run-program.js";
+import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { findIllness } from "./health.js";
 import type { GateAnswer } from "./measure.js";
@@ -43,12 +44,11 @@ export function explainFailure(
  * How long the first host of a guarded change must stay healthy before others follow: Kubernetes keeps reporting a broken node as
  * Ready for a while. 0 for every other phase, which the end of the run covers.
  */
-export async function findSoakSeconds(run: RunContext, { number, gate }: RunPhase): Promise<number> {
-  const [first, second] = run.program.phases.filter(({ isGuarded }) => isGuarded);
-  if (first?.number !== number || second === undefined) return 0;
+export async function findSoakSeconds(run: RunContext, phase: RunPhase): Promise<number> {
+  if (!rulesOfPhase(run.program, phase).soaks) return 0;
   const reading = await run.ports.health("all");
   // Any other reading is newer than the gate that has passed, so that gate must run again.
-  return reading.kind === "healthy" ? (reading.lagSeconds ?? 0) : gate.settleSeconds;
+  return reading.kind === "healthy" ? (reading.lagSeconds ?? 0) : phase.gate.settleSeconds;
 }
 
 /**

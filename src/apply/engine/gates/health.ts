@@ -2,6 +2,7 @@ import { notesIn } from "../journal/where-it-stood.js";
 import type { Heartbeats, RunControl } from "../ports/ports.js";
 import type { RunEvent } from "../ports/run-event.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
+import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 
 const INSPECTION_MS = 2000;
@@ -61,13 +62,13 @@ export async function findIllness({ ports }: RunContext): Promise<string | null>
  * @returns null, or what is wrong with the cluster.
  */
 export async function awaitLastingHealth(run: RunContext): Promise<string | null> {
-  const { light } = run.program;
+  const { finalWait } = rulesOfRun(run.program);
   const startedMs = run.ports.clock.monotonicMs();
-  const isCurrent = light !== undefined && (await awaitHeartbeats(run));
+  const isCurrent = finalWait !== "lag" && (await awaitHeartbeats(run));
   const watchedMs = run.ports.clock.monotonicMs() - startedMs;
   const ill = await awaitHealth(run, "forward");
   if (ill !== null) return ill;
-  const hasWatched = await watchLogs(run, watchedMs, isCurrent && light.endsWatchEarly);
+  const hasWatched = await watchLogs(run, watchedMs, isCurrent && finalWait === "heartbeats-and-logs");
   if (!isCurrent) return confirmHealth(run, startedMs);
   return hasWatched ? awaitHealth(run, "forward") : null;
 }

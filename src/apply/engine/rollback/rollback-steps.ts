@@ -16,6 +16,7 @@ import { append, endRun, isAborted, note, type RunContext, standingOf } from "..
 import { ABORTED, type Halt } from "../rounds/halt.js";
 import { servicesHeld, startServices, withHaStarted } from "../rounds/services.js";
 import type { RunOutcome } from "../terms/outcome.js";
+import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { leavePhase } from "./leave-phase.js";
 import { noTrouble, type Trouble } from "./rollback.js";
@@ -197,7 +198,8 @@ interface Pace {
  */
 async function paceBack(run: RunContext, number: number, pace: Pace, trouble: Trouble): Promise<void> {
   const isConsistent = trouble.failed.size + trouble.silent.size === 0;
-  const ill = run.program.strategy === "rolling-stop" && pace.opens ? await awaitHealth(run, "back") : null;
+  const isStarting = rulesOfRun(run.program).betweenPhases === "starting";
+  const ill = isStarting && pace.opens ? await awaitHealth(run, "back") : null;
   if (ill === null && hasGoneFurther(run, number)) return;
   const answer = await agreeOnce(run, {
     phase: number - 1,

@@ -14,6 +14,7 @@ import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { type HearReply, withCueForSwitch } from "../rounds/switch-turn.js";
 import { patienceMsOf, startSecondsOf } from "../terms/restart-time.js";
 import type { RunProgram } from "../terms/run-program.js";
+import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 
 /** Hosts that are not restored: `failed` ones reported it, `silent` ones did not answer. */
@@ -55,7 +56,7 @@ export async function rollBackPhase(run: RunContext, number: number, trouble: Tr
   if (phase.steps.some(({ guarded }) => guarded !== undefined))
     for (const record of records) await noteOutput(run, record, trouble);
   await forgetPhase(run, number, trouble);
-  if (run.program.strategy === "rolling-stop") await startServices(run);
+  if (rulesOfRun(run.program).betweenPhases === "starting") await startServices(run);
   await run.ports.hooks.after(phase, "reverted");
 }
 

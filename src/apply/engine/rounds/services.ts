@@ -4,13 +4,8 @@ import { applyPhase, arm, revert } from "../host-client/subcommands.js";
 import { holders, hostsThat, type RecordStanding, recordsOf } from "../journal/where-it-stood.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import { servicesRecord } from "../terms/record-id.js";
-import {
-  type HostServices,
-  type HostStep,
-  type RunPhase,
-  type RunPolicy,
-  strategyIn,
-} from "../terms/run-program.js";
+import type { HostServices, HostStep, RunPhase, RunPolicy } from "../terms/run-program.js";
+import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { releaseRecord } from "./claims.js";
 import { note, type RunContext, standingOf } from "./context.js";
@@ -94,7 +89,7 @@ export async function withHaStarted(run: RunContext, outcome: RunOutcome): Promi
 
 /** Hosts whose services are stopped while a phase runs. */
 export function stoppedIn(run: RunContext, phase: RunPhase): readonly HostId[] {
-  switch (strategyIn(run.program, phase)) {
+  switch (rulesOfPhase(run.program, phase).strategy) {
     case "live":
       return [];
     case "rolling-stop":

@@ -55,7 +55,7 @@ export function startSecondsOf({ forward }: Pick<HostStep, "forward">): number {
 
 /** How long hosts may take to apply or roll back a phase; undefined: as long as any request. */
 export function patienceMsOf(phase: TimedPhase): number | undefined {
-  const isGuarded = phase.steps.some(({ guarded }) => guarded !== undefined);
-  const seconds = waitSecondsOf(phase) + (isGuarded ? RESTORE_SECONDS : 0);
+  const activates = phase.steps.some(({ guarded }) => guarded !== undefined);
+  const seconds = waitSecondsOf(phase) + (activates ? RESTORE_SECONDS : 0);
   return seconds > 0 ? seconds * 1000 : undefined;
 }

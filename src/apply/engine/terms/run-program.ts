@@ -118,11 +118,6 @@ export interface RunPhase {
   readonly switchTests?: readonly SwitchTest[];
 }
 
-/** Guarded phases follow the proved ones with the cluster running, because their gates measure it. A trial needs no stop. */
-export function strategyIn({ strategy }: RunProgram, phase: RunPhase | undefined): Strategy {
-  return phase?.isGuarded || phase?.isTrial ? "live" : strategy;
-}
-
 /** Units that are stopped on a host while its network changes. */
 export interface HostServices {
   readonly host: HostId;

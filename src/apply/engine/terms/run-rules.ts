@@ -1,0 +1,76 @@
+import type { Strategy } from "#plan/search/index.js";
+import type { RunPhase, RunProgram } from "./run-program.js";
+
+/** What a run requires and waits for. It follows from the stored program, and is not stored itself. */
+export interface RunRules {
+  /** The cluster must be healthy before the run, and its nodes and pods are waited for. */
+  readonly needsHealthyCluster: boolean;
+  /** etcd must have its quorum whenever its services run. */
+  readonly needsQuorum: boolean;
+  /** The network must be as the plan expects before the first phase. Without it, the checks of a working network are skipped too. */
+  readonly needsBaseline: boolean;
+  /** Hosts that do not answer, and that the run does not change, are left out of it. */
+  readonly toleratesSilentHosts: boolean;
+  /** Between two phases, the cluster's services are running, are being started again, or stay stopped. */
+  readonly betweenPhases: "running" | "starting" | "stopped";
+  /**
+   * What shows after the last phase that the cluster is well: the time that it needs to notice harm, or heartbeats. With
+   * `heartbeats-and-logs`, logs without errors also end the log watch.
+   */
+  readonly finalWait: "lag" | "heartbeats" | "heartbeats-and-logs";
+}
+
+/** What one phase requires and waits for. */
+export interface PhaseRules {
+  /** Guarded phases and trials run with the cluster up, whatever the strategy of the run. */
+  readonly strategy: Strategy;
+  /** The cluster, stopped for the phases before, is started before this one. */
+  readonly startsCluster: boolean;
+  /** What it waits for before it begins: nothing, healthy etcd members, or a majority without the hosts that may go down. */
+  readonly clearance: "none" | "members" | "majority";
+  /** No proof says which hosts go down or which server holds an address, so it may be any. */
+  readonly mayLoseAnyHost: boolean;
+  /** `guarded` also reads the hosts' real state, before and after, and runs the operator's checks. */
+  readonly gate: "probes" | "guarded";
+  /**
+   * All hosts flush their caches before the gate. Wrong ARP entries, redirects and path MTUs outlast an outage. So does an old MAC
+   * address whose announcement a switch port has dropped.
+   */
+  readonly flushesCaches: boolean;
+  /** Its hosts must stay healthy for a while, because others follow without a proof. */
+  readonly soaks: boolean;
+}
+
+const BETWEEN_PHASES = { live: "running", "rolling-stop": "starting", "full-stop": "stopped" } as const;
+
+/** The rules of a whole run. */
+export function rulesOfRun({ fix, light, strategy }: RunProgram): RunRules {
+  const startsFromWorkingNetwork = fix === undefined;
+  const afterLightChange = light?.endsWatchEarly ? "heartbeats-and-logs" : "heartbeats";
+  return {
+    needsHealthyCluster: startsFromWorkingNetwork,
+    needsQuorum: fix?.keepsQuorum ?? true,
+    needsBaseline: startsFromWorkingNetwork,
+    toleratesSilentHosts: !startsFromWorkingNetwork,
+    betweenPhases: BETWEEN_PHASES[strategy],
+    finalWait: light === undefined ? "lag" : afterLightChange,
+  };
+}
+
+/** The rules of one phase of a run. */
+export function rulesOfPhase(program: RunProgram, phase: RunPhase): PhaseRules {
+  const isGuarded = phase.isGuarded === true;
+  const isFix = program.fix !== undefined;
+  const [first, second] = program.phases.filter((each) => each.isGuarded);
+  const isFirstGuarded = first?.number === phase.number;
+  const usualClearance = program.strategy === "live" && !isGuarded ? "members" : "majority";
+  return {
+    strategy: isGuarded || phase.isTrial ? "live" : program.strategy,
+    startsCluster: isFirstGuarded && program.strategy === "full-stop",
+    clearance: isFix ? "none" : usualClearance,
+    mayLoseAnyHost: isGuarded,
+    gate: isGuarded ? "guarded" : "probes",
+    flushesCaches: isFix || phase.steps.some(({ atSwitch }) => atSwitch !== undefined),
+    soaks: isFirstGuarded && second !== undefined,
+  };
+}
