@@ -15,11 +15,14 @@ import {
   type SessionOf,
 } from "#hosts/probe/index.js";
 import { type Failure, groupBy, type HostId, hasNoLogin, mapHosts, ok, type Result } from "#model/index.js";
-import type { Measurement } from "#model/probes/index.js";
+import { IPV4, IPV6 } from "#model/ip/index.js";
+import type { MeasuredPair, Measurement } from "#model/probes/index.js";
+import { reviseExpectations } from "#monitor/diagnose/index.js";
 import {
   evaluatePairs,
   expectIpv6,
   expectPairs,
+  findMissingAddresses,
   findNeededComponents,
   membersWithComponents,
   type Verification,
@@ -114,7 +117,16 @@ async function withIpv6(
   });
   if (expected.length === 0) return result;
   const ipv6 = withDuplicatesLost(await measurePairs(sessionOf, expected), now);
-  return { ...result, ipv6: evaluatePairs(ipv6), measurement: { ...result.measurement, ipv6 } };
+  return {
+    ...result,
+    ipv6: evaluatePairs(reviseExpectations(result.network, ipv6, IPV6)),
+    measurement: { ...result.measurement, ipv6: ofSnapshot(ipv6, scope) },
+  };
+}
+
+/** A measurement is stored with a snapshot, and so holds only its addresses. */
+function ofSnapshot(pairs: readonly MeasuredPair[], { missing }: VerifyScope): readonly MeasuredPair[] {
+  return pairs.filter(({ to }) => missing?.has(to) !== true);
 }
 
 /** A host that could measure nothing is not waited for again. One without IPv4 has not been tried yet. */
@@ -146,7 +158,12 @@ export async function verifyNetwork(
   if (!scope.ok) return scope;
   const pairs = await measurePairs(sessionOf, expectPairs(scope.value));
   const at = new Date().toISOString().replace(/\.\d+Z$/, "Z");
-  const ipv4 = { ...evaluatePairs(pairs), network, senders: scope.value.senders, measurement: { at, pairs } };
+  const ipv4 = {
+    ...evaluatePairs(reviseExpectations(network, pairs, IPV4)),
+    network,
+    senders: scope.value.senders,
+    measurement: { at, pairs: ofSnapshot(pairs, scope.value) },
+  };
   return ok(await withIpv6(ipv4, sessionOf, scope.value));
 }
 
@@ -169,6 +186,7 @@ function scopeOf(network: Network, { hosts: names, ...ways }: VerifyPart): Resul
     nodeAddressOf: (host) => (snapshot.hosts.has(host) ? (nodeAddressesIn(network, host)[0] ?? null) : null),
     senders: targets.filter((host) => !mute.has(host)),
     targets,
+    missing: findMissingAddresses(network, targets),
   });
 }
 

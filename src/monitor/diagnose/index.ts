@@ -21,3 +21,4 @@ export { type Diagnosed, diagnoseNetwork } from "./fleet/diagnose-network.js";
 export { describeStop } from "./fleet/fix.js";
 export { buildFixPlan, describeFix } from "./fleet/fix-plan.js";
 export type { PastedText } from "./paste/pieces.js";
+export { reviseExpectations } from "./scene/revise-expectations.js";

@@ -23,6 +23,8 @@ export interface ExpectedPair<To extends Ip = Ip> extends ProbedPair<To> {
   readonly expected: Expectation;
   /** All simulator verdicts for it, worst last. */
   readonly verdicts: readonly Verdict[];
+  /** A firewall rule, route or sysctl blocks it, and no invariant says that it should. */
+  readonly isBlocked?: true;
 }
 
 /**
@@ -39,9 +41,11 @@ export function expectPairs(
   const snapshot = snapshotIn(scope.snapshot, family);
   const hosts = scope.targets.flatMap((id) => snapshot.hosts.get(id) ?? []);
   const virtual = scope.clusters.flatMap((cluster) => virtualAddressOf(cluster, scope) ?? []);
+  const missing = scope.missing ?? new Map<Ip, HostId>();
   const evaluation: Evaluation = {
     world: buildSnapshotWorld(snapshot),
     owners: ownersOf(snapshot),
+    missing,
     hasSizes:
       scope.hasFullSize === true ||
       hasMixedMtus(
@@ -49,9 +53,9 @@ export function expectPairs(
         snapshot.segments,
       ),
   };
-  const addresses = [...new Set([...(pinged ?? ownedAddresses(hosts)), ...virtual])].filter(
-    (to) => familyOf(to) === family,
-  );
+  const addresses = [
+    ...new Set([...(pinged ?? ownedAddresses(hosts)), ...virtual, ...missing.keys()]),
+  ].filter((to) => familyOf(to) === family);
   const listeners = scope.hasPorts ? scope.clusters.flatMap((cluster) => findListeners(scope, cluster)) : [];
   return scope.senders.flatMap((from) => [
     ...addresses.flatMap((to) => expectPings(evaluation, from, to)),
@@ -64,11 +68,14 @@ export function expectPairs(
 interface Evaluation {
   readonly world: World;
   readonly owners: ReadonlyMap<Ip, readonly HostId[]>;
+  readonly missing: ReadonlyMap<Ip, HostId>;
   readonly hasSizes: boolean;
 }
 
 function expectPings(evaluation: Evaluation, from: HostId, to: Ip): readonly ExpectedPair[] {
   const small = expectPair(evaluation, { from, to, probe: { kind: "echo" } });
+  const formerOwner = evaluation.missing.get(to);
+  if (formerOwner !== undefined) return [{ ...small, owners: [formerOwner] }];
   if (!evaluation.hasSizes || small.expected === "lost" || small.owners.includes(from)) return [small];
   const host = evaluation.world.indexOf.get(from) ?? 0;
   const full = evaluateFlow(evaluation.world, { host, to, size: "full" }, false);

@@ -21,5 +21,6 @@ export type { Expectation, ExpectedPair } from "./expect-pairs.js";
 export { expectPairs } from "./expect-pairs.js";
 export type { PairDestination, PairGroup } from "./group-pairs.js";
 export { groupPairs } from "./group-pairs.js";
+export { findMissingAddresses } from "./missing-addresses.js";
 export { portOn, servedPort } from "./served-ports.js";
 export type { VerifyScope } from "./verify-scope.js";

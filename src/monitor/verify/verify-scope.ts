@@ -15,4 +15,6 @@ export interface VerifyScope {
   readonly senders: readonly HostId[];
   /** Hosts whose addresses are probed. */
   readonly targets: readonly HostId[];
+  /** Addresses that the config files give to a target, and that no host of the snapshot has. They are pinged too. */
+  readonly missing?: ReadonlyMap<Ip, HostId>;
 }

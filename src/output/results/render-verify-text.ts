@@ -55,7 +55,11 @@ export function renderVerifyVerdict(view: VerifyView, style: TextStyle = PLAIN):
   const answered = pairs.filter(
     ({ outcome, observed }) => outcome === "nothing-expected" && observed === "delivered",
   ).length;
+  const blocked = pairs.filter(({ isBlocked, observed }) => isBlocked && observed === "lost").length;
   const parts = [
+    ...(blocked === 0
+      ? []
+      : [`A firewall rule, route or sysctl blocks ${blocked} (see \`pointsman diagnose\`).`]),
     ...(unmeasured === 0 ? [] : [`${unmeasured} could not be measured.`]),
     ...(free === 0
       ? []
