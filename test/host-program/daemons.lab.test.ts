@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, rmSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -57,19 +56,6 @@ async function staysThrough(troubles: typeof TROUBLES, platform: Platform): Prom
   }
 }
 
-/** Lab hosts have ifupdown2, and the two packages cannot share a root, so the older one is unpacked over it. */
-async function installOlderIfupdown(host: RemoteHost): Promise<void> {
-  execFileSync("apt-get", ["-q", "download", "ifupdown"], { cwd: folder, stdio: "ignore" });
-  const [name = ""] = readdirSync(folder).filter((file) => /^ifupdown_.*\.deb$/.test(file));
-  const files = execFileSync("dpkg-deb", ["--fsys-tarfile", join(folder, name)], { maxBuffer: 1e8 });
-  await host.sh(
-    "rm /sbin/ifreload /sbin/ifquery; base64 -d | tar -x --keep-directory-symlink -C /",
-    files.toString("base64"),
-  );
-  await labReboot(hosts.name, "old", places);
-  expect(await host.sh("ifup --version")).toMatch(/^ifup version 0\./);
-}
-
 /** netifd restarts the interface when it reads its files, and plans declare that gap. No other daemon loses a packet. */
 async function withoutLoss(platform: Platform, subcommand: string): Promise<void> {
   const told = (): Promise<void> => must(hosts.host(platform.host), subcommand, "run-p1");
@@ -80,7 +66,6 @@ async function withoutLoss(platform: Platform, subcommand: string): Promise<void
 describe.each(PLATFORMS)("The network of a host with $name", (platform) => {
   it("is the new one in its window, with what others put there, whatever happens to cable and daemon", async () => {
     const host = hosts.host(platform.host);
-    if (platform.host === "old") await installOlderIfupdown(host);
     await host.sh(FOREIGN);
     await host.stage("run-p1", change(platform));
     await must(host, "arm", "run-p1", "900");

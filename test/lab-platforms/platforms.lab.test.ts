@@ -37,7 +37,7 @@ beforeAll(async () => {
 afterAll(() => leave(NAME));
 
 const HOSTS = [
-  ["ifupdown2 on Debian, with k3s by host-gw", "deb"],
+  ["classic ifupdown on Debian, with k3s by host-gw", "deb"],
   ["netplan with systemd-networkd", "ubu"],
   ["systemd-networkd", "net"],
   ["ifupdown2 on Proxmox VE, with a bridge for guests alone", "pve"],
@@ -67,6 +67,12 @@ describe("a host of the lab", () => {
       await eventually(() => Promise.resolve(differencesOn(host)), [], 30_000);
     },
   );
+
+  it("has classic ifupdown if the fleet file names it, and ifupdown2 otherwise", async () => {
+    expect(await run("deb", "ifquery", "--state")).toContain("br0=br0");
+    expect((await ended("deb", "sh", "-c", "command -v ifreload"))[0]).not.toBe(0);
+    expect(await run("pve", "ifreload", "--version")).toContain("ifupdown2");
+  });
 
   it("has a service manager that is not degraded, if it has systemd", async () => {
     for (const host of ["deb", "ubu", "net", "pve"]) {

@@ -31,7 +31,8 @@ async function runKernel(
   { terminal }: CommandContext,
 ): Promise<number> {
   requireRoot();
-  if (bootsHosts) await ensureRoot();
+  // This builds the plain root too. The guest could not keep either.
+  if (bootsHosts) await ensureRoot("ifupdown");
   const path = `PATH=${BIN}:${dirname(process.execPath)}:${process.env["PATH"]}`;
   const { child, ended } = startProcess(["env", path, "FULL_KERNEL_TIMEOUT=0", "sh", SCRIPT, ...words], {
     stdio: "inherit",

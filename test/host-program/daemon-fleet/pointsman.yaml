@@ -18,6 +18,7 @@ hosts:
     os: debian
     configuration:
       - ifupdown: old/interfaces
+    versions: { ifupdown: 0.8.41 }
   wrt:
     os: openwrt
     configuration:

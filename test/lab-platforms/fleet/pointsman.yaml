@@ -7,6 +7,7 @@ hosts:
     os: debian
     configuration:
       - ifupdown: deb/interfaces
+    versions: { ifupdown: 0.8.41 }
   ubu:
     role: node
     os: ubuntu

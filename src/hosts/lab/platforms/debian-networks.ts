@@ -1,10 +1,16 @@
-import type { ConfigurationFile } from "#model/index.js";
+import type { ConfigurationFile, FleetHost } from "#model/index.js";
 import { copiedFiles, filesBelow, folderName } from "./copied-files.js";
 import { type LabFile, plainFile, programFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
 import { enabledUnit, unitPath } from "./systemd-files.js";
 
-/** ifupdown2, which reads /etc/network/interfaces in networking.service: Debian, and Proxmox VE. */
+/** Whether the fleet file names Debian's own ifupdown. All other hosts get ifupdown2, which reads the files of both. */
+export function hasClassicIfupdown({ configuration }: FleetHost): boolean {
+  const versions = configuration.find(({ dialect }) => dialect === "ifupdown")?.host?.versions;
+  return versions?.ifupdown !== undefined && versions.ifupdown2 === undefined;
+}
+
+/** ifupdown or ifupdown2, which reads /etc/network/interfaces in networking.service: Debian, and Proxmox VE. */
 export function ifupdownFiles(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
   const folder = "/etc/network";
   const beside = filesBelow(host.tree, folderName(file.path)).filter(({ below }) =>
@@ -16,9 +22,16 @@ export function ifupdownFiles(host: PlatformHost, file: ConfigurationFile): read
     enabledUnit("networking.service", "network.target", "/lib/systemd/system/networking.service"),
     enabledUnit("networking.service", "multi-user.target", "/lib/systemd/system/networking.service"),
     plainFile(unitPath("networking.service.d/order.conf"), NETWORKING_ORDER),
+    ...(hasClassicIfupdown(host.host) ? [HOTPLUG] : []),
     ...writableInterfaces("networking.service"),
   ];
 }
+
+/** Lab hosts have no udev, which would start each `allow-hotplug` interface. */
+const HOTPLUG = plainFile(
+  "/usr/lib/systemd/system/networking.service.d/hotplug.conf",
+  "[Service]\nExecStart=-/sbin/ifup --all --read-environment --allow=hotplug\n",
+);
 
 function writableInterfaces(unit: string): readonly LabFile[] {
   return [

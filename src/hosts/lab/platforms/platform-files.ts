@@ -1,7 +1,14 @@
 import { findUfwPaths } from "#formats/ufw/index.js";
 import type { ConfigurationFile, FleetHost } from "#model/index.js";
 import { copiedFiles } from "./copied-files.js";
-import { firstInterfaces, ifupdownFiles, keyfiles, netplanFiles, networkdFiles } from "./debian-networks.js";
+import {
+  firstInterfaces,
+  hasClassicIfupdown,
+  ifupdownFiles,
+  keyfiles,
+  netplanFiles,
+  networkdFiles,
+} from "./debian-networks.js";
 import { filesReadWith, k3sFiles } from "./k3s-files.js";
 import { type LabFile, plainFile } from "./lab-file.js";
 import { nixosFiles } from "./nixos-files.js";
@@ -11,7 +18,8 @@ import { copiedSettings, fleetSysctls } from "./sysctl-files.js";
 
 /** The shared root that a host uses: plain busybox for an OpenWrt router, systemd for all others. */
 export function rootKindOf(host: FleetHost): RootKind {
-  return host.os === "openwrt" ? "busybox" : "debian";
+  if (host.os === "openwrt") return "busybox";
+  return hasClassicIfupdown(host) ? "ifupdown" : "debian";
 }
 
 /**
@@ -89,5 +97,5 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
   }
 }
 
-/** The shared root that a host uses: Debian with systemd, the same with Kubernetes, or plain busybox. */
-export type RootKind = "debian" | "kubernetes" | "busybox";
+/** The shared root that a host uses: Debian with systemd, the same with classic ifupdown or Kubernetes, or plain busybox. */
+export type RootKind = "debian" | "ifupdown" | "kubernetes" | "busybox";

@@ -5,6 +5,7 @@ import type { RootKind } from "../platforms/platform-files.js";
 import { makeBusyboxRoot } from "./busybox-root.js";
 import { debianSteps } from "./debian-root.js";
 import { findMirror } from "./find-mirror.js";
+import { IFUPDOWN_RECIPE, ifupdownSteps } from "./ifupdown-root.js";
 import { isInstalled } from "./is-installed.js";
 import { KUBERNETES_RECIPE } from "./kubernetes-recipe.js";
 import { kubernetesSteps } from "./kubernetes-root.js";
@@ -27,9 +28,11 @@ export async function ensureRoot(kind: RootKind = "debian", cache = cacheFolder(
     ...debianSteps(join(folder, "debian"), mirror, log),
     busybox: () => makeBusyboxRoot(join(folder, "debian"), join(folder, "busybox")),
   }));
-  if (kind !== "kubernetes") return join(base, kind);
-  const made = await ensureBuilt(cache, kubernetesName(), (folder, mirror, log) =>
-    kubernetesSteps({ debian: join(base, "debian"), root: join(folder, kind) }, mirror, log),
+  if (kind === "debian" || kind === "busybox") return join(base, kind);
+  const name = kind === "ifupdown" ? `ifupdown-${digestOf([RECIPE, IFUPDOWN_RECIPE])}` : kubernetesName();
+  const stepsOf = kind === "ifupdown" ? ifupdownSteps : kubernetesSteps;
+  const made = await ensureBuilt(cache, name, (folder, mirror, log) =>
+    stepsOf({ debian: join(base, "debian"), root: join(folder, kind) }, mirror, log),
   );
   return join(made, kind);
 }

@@ -1,6 +1,6 @@
 /**
- * The shared read-only roots of all lab hosts: a Debian root with systemd, built by debootstrap, and two derived from it:
- * one with busybox alone, and one with Kubernetes.
+ * The shared read-only roots of all lab hosts: a Debian root with systemd, built by debootstrap, and three derived from it:
+ * one with busybox alone, one with classic ifupdown in place of ifupdown2, and one with Kubernetes.
  *
  * For: the lab, which mounts an overlay on a root for each host.
  * Not for: per-host differences (`platforms`).

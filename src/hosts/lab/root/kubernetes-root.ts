@@ -1,5 +1,6 @@
-import { copyFileSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, readdirSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { downloadPackages } from "./download-packages.js";
 import { makeImages } from "./images.js";
 import { CONDA_PACKAGES, NEWER_SUITE, NODE_PACKAGES } from "./kubernetes-recipe.js";
 import { SUITE } from "./recipe.js";
@@ -14,31 +15,12 @@ export function kubernetesSteps(
   const work = `${root}.work`;
   return {
     copy: () => runLogged(["cp", "--archive", "--reflink=auto", debian, root], log),
-    apt: () => download(work, mirror, log),
+    apt: () => downloadPackages(work, { mirror, suites: [SUITE, NEWER_SUITE], packages: NODE_PACKAGES }, log),
     unpack: () => runLogged(["sh", "-ec", UNPACK, "sh", work, root], log),
     micromamba: () => addKubernetes(join(work, "conda"), root, log),
     images: () => makeImages(root, log),
     "clean up": () => rmSync(work, { recursive: true }),
   };
-}
-
-/** apt gets its own sources and lists, so that those of this machine stay as they are. */
-async function download(work: string, mirror: string, log: string): Promise<void> {
-  mkdirSync(join(work, "lists/partial"), { recursive: true });
-  const sources = [...new Set([SUITE, NEWER_SUITE])].map(
-    (suite) => `deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] ${mirror} ${suite} main\n`,
-  );
-  writeFileSync(join(work, "sources.list"), sources.join(""));
-  const options = [
-    `Dir::Etc::SourceList=${work}/sources.list`,
-    "Dir::Etc::SourceParts=-",
-    `Dir::State::Lists=${work}/lists`,
-    "Dir::State::status=/dev/null",
-    `Dir::Cache=${work}`,
-    "Acquire::Languages=none",
-  ].flatMap((option) => ["-o", option]);
-  await runLogged(["apt-get", ...options, "update"], log);
-  await runLogged(["env", "-C", work, "apt-get", ...options, "download", ...NODE_PACKAGES], log);
 }
 
 /** `dpkg-deb --extract` would replace the link `/lib` with a directory. */
