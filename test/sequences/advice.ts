@@ -1,0 +1,27 @@
+import { HOST_NAMES, type HostName } from "./hosts.js";
+import type { Planted } from "./untidy.js";
+
+/** What an operator does about a stop. */
+export type Remedy =
+  | { readonly kind: "plan-option"; readonly option: string; readonly leftOut?: HostName }
+  | { readonly kind: "remove-line"; readonly host: HostName }
+  | { readonly kind: "command"; readonly command: string };
+
+/**
+ * The remedies that a message names, in the order in which a careful operator would try them. It never overrides an objection, as
+ * `--skip-check` would.
+ */
+export function readAdvice(message: string, unloaded: readonly Planted[]): readonly Remedy[] {
+  const text = message.replaceAll(/\s+/g, " ");
+  const remedies: Remedy[] = [];
+  for (const { host, marker } of unloaded)
+    if (text.includes(marker) && /\b(?:remove|delete)\b/i.test(text))
+      remedies.push({ kind: "remove-line", host });
+  for (const host of HOST_NAMES)
+    if (new RegExp(`--leave-out ${host}\\b`).test(text))
+      remedies.push({ kind: "plan-option", option: `--leave-out ${host}`, leftOut: host });
+  for (const [, command] of text.matchAll(/`(?:pointsman )?((?:init|collect|sync)(?: [^`]*)?)`/g))
+    remedies.push({ kind: "command", command: `pointsman ${command}` });
+  if (text.includes("--guarded")) remedies.push({ kind: "plan-option", option: "--guarded" });
+  return remedies;
+}

@@ -1,0 +1,109 @@
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import type { Site } from "../everyday/site.js";
+import type { JobTask } from "./jobs.js";
+import type { JobStep } from "./steps.js";
+
+/** The exit code of a command, and all that it printed. */
+export interface Answer {
+  readonly code: number | null;
+  readonly text: string;
+}
+
+const COMMIT = "git add -A && git -c user.name=ops -c user.email=ops@lan commit -q --allow-empty -m work";
+
+/** Plans and change files stay outside the checkout, so that they are not edits of it. */
+const PLAN = "../plan.json";
+
+/** The operator's one directory, and the commands that are typed there. */
+export class Desk {
+  readonly #site: Site;
+  readonly #bin: string;
+
+  /** `checkout` is the built checkout whose program is judged. */
+  constructor(site: Site, checkout: string) {
+    this.#site = site;
+    this.#bin = join(checkout, "bin");
+  }
+
+  async type(script: string): Promise<Answer> {
+    const { code, stdout } = await this.#site.attempt(
+      "operator",
+      `PATH='${this.#bin}':$PATH; ${script} 2>&1`,
+    );
+    return { code, text: stdout };
+  }
+
+  async commit(): Promise<void> {
+    await this.#site.sh(COMMIT);
+  }
+
+  /** Makes edits, and returns those that undo them. Files that do not exist are left out. */
+  rewrite(edits: JobTask["edits"]): JobTask["edits"] {
+    return edits
+      .filter(({ path }) => existsSync(join(this.#site.desk, path)))
+      .map(({ path, rewrite }) => {
+        const old = this.#site.read(path);
+        this.#site.write(path, rewrite(old));
+        return { path, rewrite: () => old };
+      });
+  }
+
+  /** The task's edits must have been made. */
+  plan(task: JobTask, options: readonly string[]): Promise<Answer> {
+    const words = ["timeout 600 pointsman plan -o", PLAN, ...options];
+    if (task.entries.length === 0) return this.type(words.join(" "));
+    for (const [name, text] of Object.entries(task.sources)) this.#site.write(`../${name}`, text);
+    const entries = task.entries.map((entry) => `  - { ${entry} }\n`).join("");
+    this.#site.write("../change.yaml", `version: 1\nchanges:\n${entries}`);
+    return this.type(`${words.join(" ")} --change ../change.yaml`);
+  }
+
+  /** Applies the last plan. If the controller is killed, the answer is that of the recovery. */
+  async apply(job: JobStep, task: JobTask): Promise<Answer & { readonly wasKilled: boolean }> {
+    const sync = job.syncsAtOnce ? "--sync" : "";
+    const limit = job.what === "harmful-firewall" ? "--gate-timeout 10 --deadline 40" : "";
+    const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
+    const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${systems}`;
+    const answer = await this.type(
+      job.kill === undefined ? `timeout 1200 ${apply}` : killed(apply, job.kill.after),
+    );
+    if (job.kill === undefined || answer.code !== 137) return { ...answer, wasKilled: false };
+    return {
+      ...(await this.type(`timeout 1200 pointsman ${job.kill.recovery} --yes ${sync}`)),
+      wasKilled: true,
+    };
+  }
+
+  rollBack(run: string): Promise<Answer> {
+    return this.type(`timeout 1200 pointsman rollback ${run} --yes --sync`);
+  }
+
+  /** The locks in the state directory that were not released. The file with the highest number counts. */
+  async heldLocks(): Promise<readonly string[]> {
+    const script = `for lock in ~/.local/state/pointsman/*/lock; do
+  last=$(ls -v "$lock"/lock.* 2>/dev/null | tail -n 1)
+  if [ -n "$last" ]; then grep -Hvx free "$last"; fi
+done`;
+    const { stdout } = await this.#site.attempt("operator", script);
+    return stdout.split("\n").filter((line) => line !== "");
+  }
+
+  /** `lab build` stands in for the evaluation of NixOS, and prints the options for `apply`. */
+  async #buildNixos({ entries }: JobTask): Promise<string> {
+    if (entries.length > 0)
+      await this.type("rm -rf ../edited && pointsman edit --change ../change.yaml -o ../edited >/dev/null");
+    return `$(pointsman lab build "$LAB" --fleet pointsman.yaml --from ${entries.length > 0 ? "../edited" : "."})`;
+  }
+}
+
+/** A script that kills `apply` once it has announced this many actions other than taking locks. */
+function killed(apply: string, actions: number): string {
+  return `: >../events; ${apply} --events ../events 2>&1 & pid=$!
+for _ in $(seq 12000); do
+  kill -0 $pid 2>/dev/null || break
+  [ "$(grep '"kind":"intent"' ../events | grep -vc '"verb":"claim"')" -lt ${actions} ] || break
+  sleep 0.1
+done
+kill -KILL $pid 2>/dev/null; wait $pid`;
+}

@@ -1,0 +1,154 @@
+import { type Remedy, readAdvice } from "./advice.js";
+import { missingEffects, type SequenceViolation, sideEffects, violated } from "./conditions.js";
+import type { Answer } from "./desk.js";
+import { copyOf, type HostName } from "./hosts.js";
+import { buildTask, type JobEdit, type JobTask } from "./jobs.js";
+import { type Ending, type Session, SKIPPED, type StepResult } from "./session.js";
+import { differences, has, type SiteState } from "./state.js";
+import type { JobStep } from "./steps.js";
+
+/** The exit codes that promise untouched hosts. */
+export const UNTOUCHED: readonly (number | null)[] = [3, 6, 7, 9, 64];
+
+const MOST_REMEDIES = 4;
+
+/** One try of a job, from `plan` to the end of its run. */
+interface Attempt {
+  readonly before: SiteState;
+  readonly plan: string;
+  readonly answer: Answer;
+  readonly result: "done" | "stopped" | "undone" | "failed";
+  readonly reverts: readonly JobEdit[];
+}
+
+/** Does a job as an operator would, follows the advice of each stop, and checks the hosts after each try. */
+export async function doJob(session: Session, job: JobStep): Promise<StepResult> {
+  const { consoles, untidiness } = session;
+  await consoles.observe();
+  const task = buildTask(job, consoles.known);
+  if (task === null || task.hosts.every((host) => consoles.off.has(host))) return SKIPPED;
+  if (job.first !== "nothing") await session.refresh(`pointsman ${job.first}`);
+  const isHarmful = job.what === "harmful-firewall";
+  const isInTheWay = (host: HostName): boolean =>
+    untidiness.unloaded.has(host) || untidiness.edited.has(host);
+  const isSafe =
+    !isHarmful &&
+    !session.hasDrifted &&
+    !task.hosts.some((host) => consoles.off.has(host)) &&
+    !scopeOf(session, task).some(isInTheWay);
+  const remedies: Remedy[] = [];
+  const end = (ending: Ending, violations: readonly SequenceViolation[]): StepResult => ({
+    ending,
+    isSafe,
+    remedies: remedies.map((remedy) => Object.values(remedy).slice(0, 2).join(" ")),
+    violations,
+  });
+  for (;;) {
+    const attempt = await tryJob(session, job, task, remedies);
+    const reached = remedies.length === 0 ? "hands-off" : "advised";
+    if (attempt.result === "done") return end(reached, await checkDone(session, job, task, attempt));
+    const violations = await checkUnchanged(session, attempt);
+    if (attempt.result === "undone") return end(reached, violations);
+    if (attempt.result === "failed" && isHarmful) return end("averted", violations);
+    // Nothing happens to the hosts during a run, so whatever made it fail was there before.
+    if (attempt.result === "failed") return end("failed", [...violations, failedRun(attempt.answer)]);
+    const remedy = readAdvice(attempt.answer.text, [...untidiness.unloaded.values()]).find(
+      (found) => !remedies.some((tried) => JSON.stringify(tried) === JSON.stringify(found)),
+    );
+    if (remedy === undefined || violations.length > 0 || remedies.length === MOST_REMEDIES)
+      return end(isHarmful ? "averted" : "stuck", violations);
+    remedies.push(remedy);
+    await follow(session, remedy);
+  }
+}
+
+/** The violation for a run that changed hosts and did not reach its goal. */
+export function failedRun({ code, text }: Answer): SequenceViolation {
+  const report = text.split("\n").filter((line) => !/^(?:\d\d:|Using |$)/.test(line));
+  return { condition: "failed-run", details: [`exit code ${code}`, ...report.slice(-20)] };
+}
+
+/** The job's hosts, and those that an earlier plan left out: the next plan brings them up to date. */
+function scopeOf({ runs }: Session, task: JobTask): readonly HostName[] {
+  return [...task.hosts, ...runs.flatMap(({ owed }) => owed.map(({ host }) => host))];
+}
+
+async function tryJob(
+  session: Session,
+  job: JobStep,
+  task: JobTask,
+  remedies: readonly Remedy[],
+): Promise<Attempt> {
+  const { desk, consoles } = session;
+  const before = await consoles.observe();
+  const reverts = desk.rewrite(task.edits);
+  const options = remedies.flatMap((remedy) => (remedy.kind === "plan-option" ? [remedy.option] : []));
+  const plan = await desk.plan(task, task.isGuarded ? ["--guarded", ...options] : options);
+  const applied = plan.code === 0 ? await desk.apply(job, task) : null;
+  let result: Attempt["result"] = "failed";
+  if (applied === null || UNTOUCHED.includes(applied.code)) result = "stopped";
+  else if (applied.wasKilled && job.kill?.recovery === "rollback")
+    result = applied.code === 4 ? "undone" : "failed";
+  else if (applied.code === 0) result = "done";
+  if (result !== "done") desk.rewrite(reverts);
+  else if (!job.syncsAtOnce) await desk.type("pointsman sync");
+  for (const [line] of applied?.text.matchAll(/^ {2}echo .*known_hosts$/gm) ?? [])
+    await desk.type(`{ ${line}; }`);
+  await desk.commit();
+  return { before, plan: plan.text, answer: applied ?? plan, result, reverts };
+}
+
+async function follow(session: Session, remedy: Remedy): Promise<void> {
+  if (remedy.kind === "command") await session.refresh(remedy.command);
+  if (remedy.kind !== "remove-line") return;
+  const lines = session.untidiness.unloaded.get(remedy.host)?.lines ?? "";
+  await session.untidiness.removeUnloaded(remedy.host);
+  session.desk.rewrite([{ path: copyOf(remedy.host), rewrite: (text) => text.replace(lines, "") }]);
+  await session.desk.commit();
+}
+
+async function checkUnchanged(session: Session, { before }: Attempt): Promise<readonly SequenceViolation[]> {
+  const access = await session.checkAccess();
+  return [
+    ...access,
+    ...violated("restored", await session.consoles.settle((state) => differences(before, state))),
+  ];
+}
+
+async function checkDone(
+  session: Session,
+  job: JobStep,
+  task: JobTask,
+  { before, plan, answer, reverts }: Attempt,
+): Promise<readonly SequenceViolation[]> {
+  const { consoles, untidiness, runs } = session;
+  const access = await session.checkAccess();
+  const scope = scopeOf(session, task);
+  const owed = runs.flatMap((run) => run.owed).filter(({ host }) => !task.hosts.includes(host));
+  const missing = await consoles.settle((state) => missingEffects([...task.effects, ...owed], state));
+  // A file that starts with `flush ruleset` states that other rules go.
+  const flushes = (host: HostName): boolean =>
+    job.what === "firewall" && has(before.get(host), "file /etc/nftables.conf flush ruleset");
+  const byHand = untidiness.byHand.filter(
+    ({ host, marker }) => !(flushes(host) && marker.startsWith("by_hand")),
+  );
+  const planted = [...untidiness.unloaded.values(), ...byHand];
+  const unstated = await consoles.settle((state) =>
+    sideEffects({ before, hosts: scope, planted, plan }, state),
+  );
+  const after = await consoles.observe();
+  session.noteSnapshot();
+  const hosts = consoles.running.filter((host) => scope.includes(host));
+  for (const run of runs) run.owed = run.owed.filter(({ host }) => consoles.off.has(host));
+  const [, id] = /^Done: run (\S+)/m.exec(answer.text) ?? [];
+  const left = task.effects.filter(({ host }) => consoles.off.has(host));
+  if (id !== undefined) runs.push({ id, hosts, before, after, reverts, owed: left });
+  const violations = [...access, ...violated("effect", missing), ...violated("side-effect", unstated)];
+  const rebooted = hosts[job.reboot % hosts.length];
+  if (access.length > 0 || rebooted === undefined) return violations;
+  return [
+    ...violations,
+    ...violated("reboot", await untidiness.reboot(rebooted)),
+    ...(await session.checkAccess()),
+  ];
+}

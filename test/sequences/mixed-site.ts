@@ -1,0 +1,94 @@
+import { join } from "node:path";
+import { parseDocument } from "yaml";
+import { guestPortFiles, type LabFile } from "#hosts/lab/index.js";
+import { writeFiles } from "../cli/snapshot-files.js";
+import type { Site, SiteDesign } from "../everyday/site.js";
+import { copyOf, HOST_NAMES, HOSTS, userOf } from "./hosts.js";
+import { DNSMASQ, FIREWALL, LAB_FILES, NETWORK_FILES } from "./site-files.js";
+
+/**
+ * One host of each format in a dual-stack LAN. The OpenWrt router `wrt` is both IPv4 gateways, and the operator is behind it. Its
+ * stand-in has no IPv6 or DHCP, so the hypervisor `hv` is both IPv6 gateways and runs dnsmasq. `nix` is a guest of `hv`, on a port that
+ * no file names. With sudo, root has no login.
+ */
+export function mixedSite(hasSudo: boolean, checkout: string): SiteDesign {
+  return {
+    name: "mixed",
+    source: (folder) => {
+      writeFiles(folder, LAB_FILES);
+      return { file: join(folder, "lab.yaml"), tree: folder };
+    },
+    filesOf: (host) => OTHER_FILES[host] ?? [],
+    units: { s1: "k3s", a1: "k3s-agent", a2: "k3s-agent" },
+    discover: (site) => discover(site, hasSudo, checkout),
+  };
+}
+
+const ADD_USER = `useradd -m -p '*' ops && mv /root/.ssh ~ops/ && chown -R ops: ~ops/.ssh &&
+echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`;
+
+async function discover(site: Site, hasSudo: boolean, checkout: string): Promise<void> {
+  const withUser = HOST_NAMES.filter((host) => userOf(host, hasSudo) === "ops");
+  await Promise.all(withUser.map((host) => site.on(host, ADD_USER)));
+  // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.
+  await site.on("hv", "ip link set br0 type bridge fdb_flush");
+  const logins = HOST_NAMES.map(
+    (host) => `${userOf(host, hasSudo)}@${host === "wrt" ? "10.9.0.1" : `10.7.0.${HOSTS[host].number}`}`,
+  );
+  await site.sh(`'${checkout}/bin/pointsman' init ${logins.join(" ")} --ssh-config "$SSH_CONFIG"`);
+  // The NixOS modules are in the operator's repository, so they are added as `init` asks.
+  site.write(copyOf("nix"), NETWORK_FILES.nix);
+  const fleet = parseDocument(site.read("pointsman.yaml"));
+  fleet.setIn(["hosts", "nix", "configuration"], [{ nixos: copyOf("nix") }]);
+  fleet.setIn(["hosts", "nix", "os"], "nixos");
+  site.write("pointsman.yaml", fleet.toString());
+}
+
+const WANTED = "/etc/systemd/system/multi-user.target.wants";
+const RESOLVER = "/lib/systemd/system/systemd-resolved.service";
+
+const RESOLVED: readonly LabFile[] = [
+  { path: `${WANTED}/systemd-resolved.service`, symlink: RESOLVER },
+  { path: "/etc/systemd/system/dbus-org.freedesktop.resolve1.service", symlink: RESOLVER },
+  { path: "/etc/resolv.conf", symlink: "../run/systemd/resolve/stub-resolv.conf" },
+];
+
+const RESOLV_CONF: LabFile = {
+  path: "/etc/resolv.conf",
+  mode: 0o644,
+  text: "search lan\nnameserver 10.7.0.20\n",
+};
+
+function firewall(start: string): readonly LabFile[] {
+  return [
+    { path: "/etc/nftables.conf", mode: 0o644, text: `${start}${FIREWALL}` },
+    { path: `${WANTED}/nftables.service`, symlink: "/lib/systemd/system/nftables.service" },
+  ];
+}
+
+const OTHER_FILES: Readonly<Record<string, readonly LabFile[]>> = {
+  wrt: [
+    {
+      path: "/etc/nftables.d/nat.nft",
+      mode: 0o644,
+      text: 'chain out {\n  type nat hook postrouting priority 100\n  oifname "eth2" masquerade\n}\n',
+    },
+  ],
+  s1: RESOLVED,
+  a1: [...RESOLVED, ...firewall("")],
+  a2: RESOLVED,
+  deb: [RESOLV_CONF, ...firewall("flush ruleset\n")],
+  hv: [
+    RESOLV_CONF,
+    ...firewall("table inet site\ndelete table inet site\n"),
+    // As Proxmox VE does, a guest's port gets the MTU of its bridge.
+    ...guestPortFiles([["sh", "-c", "ip link set tap0 mtu $(cat /sys/class/net/br0/mtu) master br0 up"]]),
+    { path: "/etc/dnsmasq.conf", mode: 0o644, text: DNSMASQ },
+    {
+      path: "/etc/systemd/system/dnsmasq.service",
+      mode: 0o644,
+      text: "[Unit]\nAfter=network.target\n[Service]\nType=forking\nExecStart=/usr/sbin/dnsmasq\n",
+    },
+    { path: `${WANTED}/dnsmasq.service`, symlink: "../dnsmasq.service" },
+  ],
+};

@@ -1,0 +1,52 @@
+# shellcheck shell=dash
+# Prints the state of a host, each line after a label. state.ts reads it. It also runs on OpenWrt's busybox.
+
+label() {
+  local name="$1" line
+  shift
+  "$@" 2>/dev/null | while IFS= read -r line; do printf '%s %s\n' "$name" "$line"; done
+}
+
+lines_of() {
+  local line
+  while IFS= read -r line || [ -n "$line" ]; do printf '%s\n' "$line"; done <"$1"
+}
+
+label link ip -o link show
+label address ip -o address show
+label route ip -4 route show table all
+label route6 ip -6 route show table all
+label rule ip -4 rule show
+label rule6 ip -6 rule show
+label nft nft -s list ruleset
+
+for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward \
+  /proc/sys/net/ipv4/tcp_keepalive_time /proc/sys/net/ipv4/conf/all/rp_filter /proc/sys/net/ipv4/conf/all/arp_* \
+  /proc/sys/net/ipv4/conf/all/*_redirects /proc/sys/net/ipv6/conf/all/forwarding; do
+  if [ -f "$path" ]; then label "setting ${path##*/}" lines_of "$path"; fi
+done
+
+if [ -h /etc/resolv.conf ]; then
+  label dns grep '^nameserver' /run/systemd/resolve/resolv.conf
+else
+  label dns grep '^nameserver' /etc/resolv.conf
+fi
+
+for path in /etc/netplan/* /etc/systemd/network/* /etc/systemd/network/*/* /etc/network/interfaces \
+  /etc/network/interfaces.d/* /etc/NetworkManager/system-connections/* /etc/config/* /etc/sysctl.d/* \
+  /etc/nftables.conf /etc/hosts /etc/resolv.conf /etc/rancher/k3s/config.yaml /etc/rancher/k3s/config.yaml.d/*; do
+  if [ -f "$path" ] && [ ! -h "$path" ]; then label "file $path" lines_of "$path"; fi
+done
+label "file /boot/standin-default-system" readlink /boot/standin-default-system
+
+for state in /var/lib/pointsman /etc/pointsman; do
+  label "left a lock of run" readlink "$state/claim"
+  for path in "$state"/records/*/state.*; do
+    case ${path##*.} in armed | switching | switched | reverting) echo "left the open record $path" ;; esac
+  done
+done
+if [ -d /run/systemd/system ]; then
+  label "left the timer" systemctl list-units --plain --no-legend --state=active 'pointsman*.timer'
+  label unit systemctl list-units --plain --no-legend --state=active 'k3s*.service' nftables.service \
+    dnsmasq.service NetworkManager.service systemd-networkd.service
+fi

@@ -1,0 +1,92 @@
+import type { Site } from "../everyday/site.js";
+import { type Condition, leftovers, type SequenceViolation, violated } from "./conditions.js";
+import { Consoles } from "./consoles.js";
+import { Desk } from "./desk.js";
+import type { HostName } from "./hosts.js";
+import type { JobEdit, JobEffect } from "./jobs.js";
+import { has, type SiteState } from "./state.js";
+import { Untidiness } from "./untidy.js";
+
+/** A run that is done and was not rolled back. */
+export interface StandingRun {
+  readonly id: string;
+  readonly hosts: readonly HostName[];
+  readonly before: SiteState;
+  readonly after: SiteState;
+  /** The operator's own edits are not taken out by a rollback. These do it. */
+  readonly reverts: readonly JobEdit[];
+  /** What hosts that were left out have still to get. */
+  owed: readonly JobEffect[];
+}
+
+/**
+ * How a job or rollback went. `advised`: it stopped before any change, and the advice worked. `stuck`: no advice did. `failed`: it
+ * changed hosts and did not reach its goal. `averted`: a harmful job was refused or rolled back. `skipped`: there was nothing to do.
+ */
+export type Ending = "hands-off" | "advised" | "stuck" | "failed" | "averted" | "skipped";
+
+export interface StepResult {
+  readonly ending: Ending;
+  /** Nothing that the generator did gives a reason to stop. */
+  readonly isSafe: boolean;
+  readonly remedies: readonly string[];
+  readonly violations: readonly SequenceViolation[];
+}
+
+export const SKIPPED: StepResult = { ending: "skipped", isSafe: false, remedies: [], violations: [] };
+
+/** After these, no further job can be judged on the site. */
+export const FATAL: readonly Condition[] = ["login", "lock"];
+
+/** All that lasts from one step of a sequence to the next. */
+export class Session {
+  readonly consoles: Consoles;
+  readonly desk: Desk;
+  readonly untidiness: Untidiness;
+  /** Oldest first. */
+  readonly runs: StandingRun[] = [];
+  readonly #hasSudo: boolean;
+  #routesInSnapshot = "";
+
+  constructor(site: Site, checkout: string, hasSudo: boolean) {
+    this.consoles = new Consoles(site);
+    this.desk = new Desk(site, checkout);
+    this.untidiness = new Untidiness(this.consoles);
+    this.#hasSudo = hasSudo;
+  }
+
+  /** Runs `init`, `collect` or `sync`, and commits what it wrote. */
+  async refresh(command: string): Promise<void> {
+    await this.desk.type(`timeout 600 ${command}`);
+    await this.desk.commit();
+    this.noteSnapshot();
+    if (!command.startsWith("pointsman init")) return;
+    for (const host of this.consoles.running) this.untidiness.edited.delete(host);
+  }
+
+  /** Call it when Pointsman has saved a snapshot of the hosts as they were last observed. */
+  noteSnapshot(): void {
+    this.#routesInSnapshot = this.#routesByHand();
+  }
+
+  /** Whether a route was made by hand since the last snapshot, or was lost in a reboot. `apply` may then ask for a new plan. */
+  get hasDrifted(): boolean {
+    return this.#routesInSnapshot !== this.#routesByHand();
+  }
+
+  #routesByHand(): string {
+    const { known } = this.consoles;
+    const routes = this.untidiness.byHand.filter(({ host, marker }) =>
+      has(known.get(host), `route ${marker}`),
+    );
+    return routes.map(({ marker }) => marker).join();
+  }
+
+  /** The condition that holds after every step. Timers are read once, because waiting would let them run out. */
+  async checkAccess(): Promise<readonly SequenceViolation[]> {
+    const left = [...leftovers(await this.consoles.observe()), ...(await this.desk.heldLocks())];
+    const lockedOut = await this.consoles.lockedOut(this.#hasSudo);
+    const logins = lockedOut.map((host) => `${host}: the operator cannot log in`);
+    return [...violated("login", logins), ...violated("lock", left)];
+  }
+}

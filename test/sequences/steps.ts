@@ -1,0 +1,77 @@
+import { z } from "zod";
+import { HOST_NAMES } from "./hosts.js";
+
+const host = z.enum(HOST_NAMES);
+
+/** Most jobs switch between two settings, so that any part of a sequence can run. */
+const job = z.strictObject({
+  kind: z.literal("job"),
+  what: z.enum([
+    "route",
+    "gateway",
+    "address",
+    "policy-rule",
+    "dns",
+    "sysctl",
+    "firewall",
+    "bridge",
+    "dhcp",
+    "prefix",
+    "renumber",
+    "mtu",
+    "harmful-firewall",
+  ]),
+  hosts: z.array(host).min(1).readonly(),
+  family: z.literal([4, 6]).default(4),
+  /** Chooses among a few routes, addresses or ports. */
+  slot: z.int().min(1).max(3).default(1),
+  /** A change file, or edits in git. A job that has only one of the forms ignores this. */
+  form: z.enum(["change", "git"]).default("change"),
+  /** What the operator runs before `plan`. */
+  first: z.enum(["nothing", "collect", "init"]).default("nothing"),
+  /** `apply --sync`, or else `sync` afterwards. */
+  syncsAtOnce: z.boolean().default(true),
+  /** The controller is killed when it has announced this many actions. The operator then runs `recovery`. */
+  kill: z.strictObject({ after: z.int().min(1), recovery: z.enum(["resume", "rollback"]) }).optional(),
+  /** Chooses the changed host that reboots. */
+  reboot: z.int().min(0).default(0),
+});
+
+/** `age` 0 is the newest run that is still in effect. */
+const rollback = z.strictObject({ kind: z.literal("rollback"), age: z.int().min(0) });
+
+const untidy = z.strictObject({
+  kind: z.literal("untidy"),
+  what: z.enum([
+    "unloaded-lock-out",
+    "unloaded-route",
+    "unloaded-address",
+    "route-by-hand",
+    "edited-file",
+    "runtime-rule",
+    "restarted-daemon",
+    "switched-off",
+    "switched-on",
+  ]),
+  host,
+});
+
+/** A case file: all that a replay needs. */
+export const sequenceSchema = z.strictObject({
+  suite: z.string(),
+  hasSudo: z.boolean(),
+  steps: z.array(z.discriminatedUnion("kind", [job, rollback, untidy])).readonly(),
+});
+
+export type JobStep = z.infer<typeof job>;
+export type UntidyStep = z.infer<typeof untidy>;
+export type Sequence = z.infer<typeof sequenceSchema>;
+export type SequenceStep = Sequence["steps"][number];
+
+/** A few words for the log. */
+export function describeStep(step: SequenceStep): string {
+  if (step.kind === "untidy") return `${step.what} on ${step.host}`;
+  if (step.kind === "rollback") return `rollback of the run of age ${step.age}`;
+  const kill = step.kill === undefined ? "" : `, killed, then ${step.kill.recovery}`;
+  return `${step.what}${step.family === 6 ? " (IPv6)" : ""} on ${step.hosts.join(" ")}, ${step.form}${kill}`;
+}

@@ -1,0 +1,151 @@
+import { diffLines } from "diff";
+import { type AddedLine, addLine } from "./add-line.js";
+import type { Consoles } from "./consoles.js";
+import { HOSTS, type HostName, nextHopOf, type SiteFormat } from "./hosts.js";
+import { differences, type Facts, select } from "./state.js";
+import type { UntidyStep } from "./steps.js";
+
+/** Something that the generator left on a host. Each fact about it contains `marker`. */
+export interface Planted {
+  readonly host: HostName;
+  readonly marker: string;
+}
+
+/** Lines in the host's network file that were never loaded. */
+export interface UnloadedLines extends Planted {
+  readonly lines: string;
+}
+
+const RESTART: Readonly<Record<SiteFormat, string>> = {
+  netplan: "netplan generate && systemctl restart systemd-networkd",
+  networkd: "systemctl restart systemd-networkd",
+  networkmanager: "systemctl restart NetworkManager",
+  ifupdown: "systemctl restart networking",
+  // ifupdown2 unplugs the guest, so its hypervisor plugs it in again.
+  ifupdown2: "ifreload -a; systemctl restart lab-guests",
+  uci: "/etc/init.d/network reload",
+  nixos: ":",
+};
+
+/** Makes hosts untidy, and remembers how. */
+export class Untidiness {
+  /** At most one for each host. */
+  readonly unloaded = new Map<HostName, UnloadedLines>();
+  /** Routes and firewall rules that no file states. Some may be gone since. */
+  readonly byHand: Planted[] = [];
+  /** Hosts with a file that was edited since the last `init`. */
+  readonly edited = new Set<HostName>();
+  readonly #consoles: Consoles;
+  #count = 0;
+
+  constructor(consoles: Consoles) {
+    this.#consoles = consoles;
+  }
+
+  /** Returns what a boot or a restart has changed on the host, which is nothing if earlier jobs were complete. */
+  async make({ what, host }: UntidyStep): Promise<Facts> {
+    const { site, off } = this.#consoles;
+    if (off.has(host) !== (what === "switched-on")) return [];
+    this.#count += 1;
+    const number = this.#count % 250;
+    switch (what) {
+      case "unloaded-lock-out":
+        // The operator is in this network, and no such router exists.
+        return this.#addUnloaded(host, "10.9.0.64/26", {
+          kind: "route",
+          to: "10.9.0.64/26",
+          via: "10.7.0.99",
+        });
+      case "unloaded-route": {
+        const to = `10.97.${number}.0/24`;
+        return this.#addUnloaded(host, to, { kind: "route", to, via: nextHopOf(host, 4) });
+      }
+      case "unloaded-address":
+        return this.#addUnloaded(host, `10.96.${number}.`, {
+          kind: "address",
+          address: `10.96.${number}.1/24`,
+        });
+      case "route-by-hand":
+        await site.on(host, `ip route add 10.98.${number}.0/24 via ${nextHopOf(host, 4)}`);
+        this.byHand.push({ host, marker: `10.98.${number}.0/24` });
+        return [];
+      case "runtime-rule":
+        await site.on(host, runtimeRule(`by_hand_${number}_`));
+        this.byHand.push({ host, marker: `by_hand_${number}_` });
+        return [];
+      case "edited-file":
+        await site.on(host, `sed -i '1i # Checked for ticket ${number}.' ${HOSTS[host].file}`);
+        this.edited.add(host);
+        return [];
+      case "restarted-daemon":
+        return this.#reloading(host, () => site.on(host, RESTART[HOSTS[host].format]));
+      case "switched-off":
+        // The boot would load the lines, and the lock-out would be the generator's own.
+        await this.removeUnloaded(host);
+        await this.#consoles.observe([host]);
+        await site.switchOff(host);
+        off.add(host);
+        return [];
+      case "switched-on":
+        off.delete(host);
+        return this.#compareAfter(host, () => site.switchOn(host));
+    }
+  }
+
+  /** Returns what differs after a reboot, apart from what was made by hand. */
+  reboot(host: HostName): Promise<Facts> {
+    return this.#reloading(host, () => this.#consoles.site.reboot(host));
+  }
+
+  /** Takes a host's unloaded lines out of its file. */
+  async removeUnloaded(host: HostName): Promise<void> {
+    const planted = this.unloaded.get(host);
+    if (planted === undefined) return;
+    await this.#consoles.write(host, HOSTS[host].file, await this.#textWithout(planted));
+    this.unloaded.delete(host);
+    this.edited.add(host);
+  }
+
+  async #addUnloaded(host: HostName, marker: string, line: AddedLine): Promise<Facts> {
+    if (this.unloaded.has(host)) return [];
+    const { file } = HOSTS[host];
+    const old = await this.#consoles.read(host, file);
+    const text = addLine(host, old, line);
+    const added = diffLines(old, text).find((part) => part.added && part.value.includes(marker));
+    if (added === undefined) throw new Error(`No line could be added to ${file} on ${host}:\n${old}`);
+    await this.#consoles.write(host, file, text);
+    this.unloaded.set(host, { host, marker, lines: added.value });
+    this.edited.add(host);
+    return [];
+  }
+
+  async #textWithout({ host, lines }: UnloadedLines): Promise<string> {
+    return (await this.#consoles.read(host, HOSTS[host].file)).replace(lines, "");
+  }
+
+  /** Unloaded lines are out of the file while the host loads it, and back afterwards. */
+  async #reloading(host: HostName, act: () => Promise<unknown>): Promise<Facts> {
+    const { file } = HOSTS[host];
+    const planted = this.unloaded.get(host);
+    const whole = planted === undefined ? null : await this.#consoles.read(host, file);
+    if (planted !== undefined) await this.#consoles.write(host, file, await this.#textWithout(planted));
+    await this.#consoles.observe([host]);
+    const changes = await this.#compareAfter(host, act);
+    if (whole !== null) await this.#consoles.write(host, file, whole);
+    return changes;
+  }
+
+  async #compareAfter(host: HostName, act: () => Promise<unknown>): Promise<Facts> {
+    const before = select(this.#consoles.known, [host]);
+    await act();
+    const { unit } = HOSTS[host];
+    if (unit !== undefined) await this.#consoles.site.attempt(host, `timeout 120 systemctl start ${unit}`);
+    const markers = this.byHand.map(({ marker }) => marker);
+    return this.#consoles.settle((state) => differences(before, state, markers), [host]);
+  }
+}
+
+function runtimeRule(table: string): string {
+  const chain = "chain input { type filter hook input priority 5; tcp dport 7777 drop; }";
+  return `nft 'table inet ${table} { ${chain}; }'`;
+}
