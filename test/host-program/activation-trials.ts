@@ -1,6 +1,7 @@
 import { expect, vi } from "vitest";
+import { readActivationScripts } from "#apply/prepare/index.js";
 import type { OperatingSystem } from "#model/index.js";
-import { findActivations } from "#plan/activation/index.js";
+import { findActivations, withScripts } from "#plan/activation/index.js";
 import { applied, must } from "./guarded-host.js";
 import type { RemoteHost } from "./platform-hosts.js";
 import type { Change } from "./test-host.js";
@@ -19,6 +20,8 @@ export interface ToolCase {
   readonly isActive: string;
   /** A script that must exit 0 after the activation and after its undo. */
   readonly survives?: string;
+  /** A script that brings back what the setup started and a reboot has ended. */
+  readonly afterBoot?: string;
   /** Edits that must fail, each with a part of the reason. */
   readonly broken?: readonly (readonly [Edits, string])[];
 }
@@ -68,6 +71,7 @@ export async function tryReboot(
   await expectActive(host, tried, true);
   await must(host, `confirm ${id}`, `release ${id}`);
   await reboot();
+  await host.sh(tried.afterBoot ?? ":");
   await expectActive(host, tried, true);
   await must(host, `recall ${id}`, `revert ${id}`, `release ${id}`);
   await expectActive(host, tried, false);
@@ -80,8 +84,9 @@ async function changeOf(host: RemoteHost, { edits, os = "debian" }: ToolCase): P
     const before = await host.sh(`cat '${at}'`).catch(() => null);
     changed.push({ at, before, after: edit(before ?? "") });
   }
-  const { activations, unknownPaths } = findActivations({ os, files: changed });
-  expect(unknownPaths).toEqual([]);
+  const found = findActivations({ os, files: changed });
+  expect(found.unknownPaths).toEqual([]);
+  const activations = found.activations.map((each) => withScripts(each, readActivationScripts()));
   const files = changed.map(({ at, after }) => ({ path: at, text: after }));
   return { forward: [], revert: [], guarded: { files, activations, checks: [], timeoutSeconds: 120 } };
 }

@@ -43,7 +43,7 @@ export { askMember } from "./health/member.js";
 export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { Webhook } from "./hooks/webhook.js";
-export { readHostProgram } from "./host-program.js";
+export { readActivationScripts, readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
 export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 export { say } from "./messages.js";

@@ -1,3 +1,4 @@
+import { readActivationScripts } from "#apply/prepare/index.js";
 import { SECRET_MARK } from "#formats/secrets/index.js";
 import { isFromUtf16, need } from "#model/index.js";
 import { describeStaleFiles, type NewText, renderRunbook, viewPlan } from "#output/results/index.js";
@@ -35,6 +36,7 @@ export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
     before,
     after,
     guardedTexts: readGuardedTexts(plan, fleetFile, before).texts,
+    scripts: readActivationScripts(),
     ...(warning === null ? {} : { warning }),
     textOf: ({ host, path }) => newTextOf(texts.get(`${host} ${path}`)),
   });

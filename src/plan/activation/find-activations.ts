@@ -1,7 +1,7 @@
 import type { Activation, OperatingSystem } from "#model/index.js";
 import type { ActivatedFile } from "./activated-file.js";
 import { FIREWALLD, nftables, UFW } from "./firewalls.js";
-import { IFUPDOWN2, NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
+import { IFUPDOWN, NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
 import { keepalived, kubernetes, RESOLVER_FILES, resolved, wgQuick } from "./services.js";
 import { busyboxSysctl, findBadLines, SYSCTL_FILES, systemdSysctl } from "./sysctl.js";
@@ -65,7 +65,7 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
   ],
   [/^\/etc\/NetworkManager\/(NetworkManager|conf\.d\/[^/]+)\.conf$/, () => NETWORKMANAGER_SETTINGS],
   [/^\/etc\/NetworkManager\/system-connections\/[^/]+$/, profiles],
-  [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, () => IFUPDOWN2],
+  [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, () => IFUPDOWN],
   [/^\/etc\/systemd\/resolved\.conf(\.d\/[^/]+\.conf)?$/, resolved],
   [/^\/etc\/(resolv\.conf|hosts)$/, () => RESOLVER_FILES],
   [/^\/etc\/wireguard\/\w[\w.-]{0,14}\.conf$/, (files) => files.map(wgQuick)],

@@ -10,6 +10,7 @@ export { findActivations, NIXOS_ACTIVATION } from "./find-activations.js";
 export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from "./flannel.js";
 export { copyKubeVip, retireKubeVip } from "./kube-vip.js";
 export { changeObjects, type ObjectChange } from "./kubectl.js";
+export { type ActivationScripts, withScripts } from "./scripts.js";
 export { startKeepalived } from "./services.js";
 export { removesSysctl } from "./sysctl.js";
 export {

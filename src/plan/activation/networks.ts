@@ -1,7 +1,8 @@
 import type { Activation } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
-import { fail, inTurn, needs, needsRunning, withoutWarnings } from "./shell-lines.js";
+import { runScript } from "./scripts.js";
+import { inTurn, needs, needsRunning, withoutWarnings } from "./shell-lines.js";
 import { findChangedLinks } from "./virtual-links.js";
 
 const NETWORKD = "systemd-networkd";
@@ -82,13 +83,11 @@ export function profiles(files: readonly ActivatedFile[]): Activation {
   };
 }
 
-/** Classic ifupdown cannot reload: it takes an interface down by the new file, and so leaves the old addresses behind. */
-export const IFUPDOWN2: Activation = {
+/** The host chooses between ifupdown2 and classic ifupdown by what is installed. */
+export const IFUPDOWN: Activation = {
   tool: "ifupdown2",
-  save: `${needs("ifreload")} || ${fail("install ifupdown2, or set activate: and undo:")}`,
-  // The check also fails on values that work, such as `bridge-ports none`, so only bad lines and addresses count.
-  activate:
-    "! ifreload -a --syntax-check 2>&1 | grep -E ': line[0-9]|(address|gateway): invalid' && ifreload -a",
-  // ifupdown2 remembers a value that it has rejected, and then fails on it with the old files too.
-  undo: "ifreload -a || { rm -f /var/tmp/network/ifstatenew /run/network/ifstatenew; ifreload -a; }",
+  save: runScript("ifupdown", "save"),
+  activate: `${runScript("ifupdown", "load")} # ifreload -a; under classic ifupdown, only the changed stanzas`,
+  undo: runScript("ifupdown", "undo"),
+  confirm: runScript("ifupdown", "confirm"),
 };

@@ -9,6 +9,7 @@ import {
   type Result,
 } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
+import { withScripts } from "#plan/activation/index.js";
 import {
   clustersOf,
   type GuardedStep,
@@ -17,6 +18,7 @@ import {
   switchesSystem,
 } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
+import { readActivationScripts } from "../host-program.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { readPlannedText } from "./persist-items.js";
@@ -81,6 +83,7 @@ function buildStep(
   const host = hostId(planned.host);
   const system = switchesSystem(planned) ? systems.get(host) : null;
   if (system === undefined) return err(say.systemsMissing([host]));
+  const scripts = readActivationScripts();
   const files: GuardedFile[] = [];
   for (const { at, source, diff: _, ...attributes } of planned.files) {
     const text = source === null || tree === null ? ok(null) : readPlannedText(tree, { host, ...source });
@@ -96,7 +99,7 @@ function buildStep(
     persist: system === null ? [] : [{ kind: "nixos-system", system }],
     guarded: {
       files,
-      activations: planned.activations.map((each) => withSystem(each, system)),
+      activations: planned.activations.map((each) => withScripts(withSystem(each, system), scripts)),
       checks: planned.checks,
       timeoutSeconds: planned.pass === "pools" ? POOL_SECONDS : ACTIVATION_SECONDS,
     },

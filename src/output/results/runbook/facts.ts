@@ -1,4 +1,5 @@
 import type { Snapshot } from "#model/index.js";
+import type { ActivationScripts } from "#plan/activation/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 
 /**
@@ -16,6 +17,8 @@ export interface RunbookFacts {
   readonly textOf: (file: ChangedFile) => NewText;
   /** The texts that guarded steps write, by source path. Missing for one that has secrets or was not found. */
   readonly guardedTexts?: ReadonlyMap<string, string>;
+  /** The scripts that guarded steps install. */
+  readonly scripts?: ActivationScripts;
   /** What the reader must know first about the available files, if anything. */
   readonly warning?: string;
   /** The network before and after the change; null if unknown. */

@@ -1,5 +1,6 @@
 import { FOREIGN_RULES, inUndoOrder } from "#model/index.js";
 import { hostList, shellQuote } from "#model/text/index.js";
+import { withScripts } from "#plan/activation/index.js";
 import { type GuardedStep, switchesSystem } from "#plan/file/index.js";
 import { listGuardedEntries } from "../guarded-text.js";
 import { codeBlock, escapeMarkdown } from "../markdown.js";
@@ -48,6 +49,7 @@ function renderStep(page: RunbookPage, step: GuardedStep): readonly string[] {
   const [host, home] = [hostOf(plan, step.host), directoryOf(page, step)];
   const script = (lines: readonly string[]): string =>
     block(hereDocument(logins.rootShell(host), [`cd ${home}`, ...lines]));
+  const activations = step.activations.map((each) => withScripts(each, page.facts.scripts ?? new Map()));
   const isServer = plan.clusters.some(({ servers }) => servers.includes(host.name));
   return [
     ...(isServer ? [checkbox("All other servers and etcd members are healthy.")] : []),
@@ -56,7 +58,7 @@ function renderStep(page: RunbookPage, step: GuardedStep): readonly string[] {
     ),
     block([logins.runAsRoot(host, `mkdir -m 700 ${home}`)]),
     ...stageFiles(page, step),
-    script(activate(step, home)),
+    script(activate({ ...step, activations }, home)),
     script([
       "n=0; until [ -e ended ] || [ $((n += 1)) -gt 180 ]; do sleep 1; done",
       "cat log",
