@@ -6,6 +6,18 @@
 #
 # A record is a directory. Its state is the NAME of one file in it, such as `state.switched`. Each transition is one rename(2), so exactly
 # one side wins a race between `confirm` and the rollback timer, and a kill leaves either the old or the new state.
+#
+# The parts share these variables. A function declares any other `local`, unless its comment says that it sets it.
+#   S, R, ID      the state directory, the directory of the open record, and its name
+#   verb, by      the subcommand, and the controller that sent it
+#   boot, up      this boot's ID, and the uptime after `now`
+#   state, persisted, rebooted, deadline, unwritable   what is known about the open record
+#   touched, keep the links whose facts count, and the virtual addresses, which do not
+#   before, present, stay, gone, extra   facts: saved, current, of other software, missing and unexpected
+#   trouble       why the last function failed; problem and complaints collect that for a rollback
+#   kind, target, item, was, text, new, old   the current file of `each_item` or `each_file`
+#   line, n, out  the current line of `each_line`, its number, and the output of its command
+#   daemon, tried the network daemon after `find_daemon`, and whether it has read the new files
 set -uf
 umask 077
 # A shell exits if it cannot fork. The rollback timer's loop then re-executes itself, in the same process, until it can.

@@ -35,6 +35,7 @@ const PACKAGE_OF_COMMAND = new Map([
   ["promtool", "prometheus"],
   ["cpio", "cpio"],
   ["depmod", "kmod"],
+  ["shellcheck", "shellcheck"],
 ]);
 
 /**
