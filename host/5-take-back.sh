@@ -242,6 +242,8 @@ take_back() {
   level=1 problem='' on_disk='' bare='' stay='' lost='' theirs='' present='' complaints='' first_note=''
   [ ! -e "$R/first-note" ] || mv -f "$R/first-note" "$R/note" 2>/dev/null # drops what a failed attempt has noted
   [ ! -s "$R/note" ] || first_note=$(cat "$R/note")
+  [ "$1" = armed ] || time_rollback
+  uncover_netifd_file # a killed `switch` may have left it
   forget_guests
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
@@ -269,6 +271,7 @@ take_back() {
   [ "$1" = armed ] || wake_keepalived
   [ "$persisted" = no ] || { unpersist && persisted_is no; } || on_disk=${trouble:-what was written was not restored}
   [ "$1" = armed ] || daemon_back || problem="${problem:+$problem; }$trouble"
+  [ "$1" = armed ] || [ -n "$problem" ] || end_as_saved
   [ -z "$on_disk" ] || problem="${problem:-the live network is restored, but a reboot may reapply the change}; $on_disk"
   [ -z "$unwritable" ] || problem="${problem:+$problem; }the state directory cannot be written"
   # If no process can be started, nothing was restored: fail, so that the rollback timer retries.
@@ -283,8 +286,8 @@ take_back() {
     { empty "$R/level.$level"; } 2>/dev/null
     become reverting reverted
     beside_down
-    get "$R/timer" 2>/dev/null && stop_timer "$got"
   fi
+  get "$R/timer" 2>/dev/null && stop_timer "$got"
   tend_boot_unit
   to_disk
   [ -z "$problem" ]

@@ -1,8 +1,8 @@
 # --- the network daemon
 
 # A daemon keeps its last configuration in memory. networkd reapplies it when the carrier returns, at startup and on a package upgrade. So
-# the daemon is updated right after the kernel: before confirmation from trial files in /run, which a reboot clears, then from the real
-# files. OpenWrt's netifd leaves the kernel alone until it is reloaded, which happens once the files are written.
+# the daemon is updated right after the kernel, from trial files in /run, which a reboot clears. That happens under the rollback timer and
+# before the gate. Confirmation writes the same texts to the real files, and reloads nothing.
 N=/run/systemd/network
 NETWORKD_CONF=/run/systemd/networkd.conf.d/zz-pointsman.conf
 
@@ -29,6 +29,7 @@ trial_of() {
 }
 copy_of() { whole=${1##*/} && copy=$N/${whole%.*}.0pointsman.${whole##*.}; }
 is_not_hidden() {
+  [ "$target" != "$NETIFD_FILE" ] || { are_interfaces_stated; return; }
   trial_of || return 0
   case $place in "$PROFILES"/*) is_loaded; return ;; esac
   [ -e "$place" ] || return 0
@@ -36,6 +37,7 @@ is_not_hidden() {
 }
 lay_trial() {
   [ "$kind" != nixos-system ] || { lay_system "$target"; return; }
+  [ "$daemon:$target" != "netifd:$NETIFD_FILE" ] || { cover_netifd_file; return; }
   trial_of || return 0
   case $place in
     "$PROFILES"/*) ! has_profiles || lay_profile; return ;;
@@ -59,6 +61,7 @@ lay_whole() {
 }
 drop_trial() {
   [ "$kind" != nixos-system ] || { lay_system "$(cat "$R/old-system")"; return; }
+  [ "$target" != "$NETIFD_FILE" ] || { uncover_netifd_file; return; }
   trial_of || return 0
   case $place in
     /run/netplan/* | "$PROFILES"/*) rm -f "$place" ;;
@@ -115,7 +118,6 @@ read_again() {
   ! has_profiles || reapply || return
   [ "$daemon" != networkmanager ] || { until_calm; return; }
   keep_others
-  tried=$(! is_netplan_trial || daemon_files)
   metrics=$(address_metrics; [ ! -e "$R/metrics" ] || grep /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
   [ -e "$R/metrics" ] || store metrics "$metrics"
   systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
@@ -128,27 +130,21 @@ read_again() {
 netplan_generate() {
   if [ -e /usr/share/netplan/netplan/cli/commands/generate.py ] && [ -x /lib/netplan/generate ]; then /lib/netplan/generate; else netplan generate; fi
 }
-# Whether netplan reads during the trial exactly what it will read at the next boot.
-is_netplan_trial() {
-  [ "$daemon:$state" = networkd:switching ] && ! has_profiles || return
-  places=''
-  each_item is_netplan_item && list '/run/netplan/*.yaml /lib/netplan/*.yaml' || return
-  for file in $paths; do case $file in */\*.yaml) ;; *) within "$file" "$places" || return ;; esac; done
+# Prints a text that stays the same while netplan would read at the next boot exactly what it has accepted in the trial.
+netplan_trial() {
+  local places='' file
+  say tried
+  uses netplan && each_item is_netplan_item && list '/run/netplan/*.yaml /lib/netplan/*.yaml' || return 0
+  for file in $paths; do case $file in */\*.yaml) ;; *) within "$file" "$places" || return 0 ;; esac; done
+  find -L /lib/netplan /etc/netplan /run/netplan -name '*.yaml' -exec sha256sum {} + 2>/dev/null
 }
+is_as_tried() { grep -qs /netplan/ "$R/tried" && [ "$(netplan_trial)" = "$(cat "$R/tried")" ]; }
 is_netplan_item() {
   case $kind:$target in
-    check:netplan) ;;
     file*:/etc/netplan/*/*) return 1 ;;
     file*:/etc/netplan/*.yaml) trial_of && places=$places$NL$place ;;
-    *) return 1 ;;
   esac
 }
-daemon_files() {
-  find -L /lib/netplan /etc/netplan /run/netplan /usr/lib/systemd/network /usr/local/lib/systemd/network /etc/systemd/network "$N" \
-    /etc/systemd/networkd.conf /etc/systemd/networkd.conf.d "${NETWORKD_CONF%/*}" -print -type f -exec sha256sum {} + 2>/dev/null
-}
-# If no file has changed since such a trial, netplan has accepted the new files and networkd runs on them already.
-is_as_tried() { [ -s "$R/tried" ] && [ "$(daemon_files)" = "$(cat "$R/tried")" ]; }
 # Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told
 # to leave them and the links in $hidden alone, until it next reads its files.
 restart_networkd() {
@@ -191,56 +187,4 @@ daemon_state() {
     networkmanager) say configuring ;; # it reports a link as connected throughout a `Reapply`
     *) networkctl --no-legend --no-pager list ;;
   esac
-}
-# $1: lay_trial or drop_trial. The kernel state is the same before and after.
-tell_daemon() {
-  # NixOS runs the old system until the next boot, so its trial files stay.
-  find_daemon && case $daemon:$1:$state in netifd:lay_trial:* | nixos:drop_trial:confirmed) false ;; esac || return 0
-  own=$touched touched=$(say "$touched" && daemon_links)
-  wanted=$(view) at_rest=''
-  umask 022 # networkd ignores files that it cannot read
-  each_item "$1" && read_again
-  code=$?
-  umask 077
-  present=${at_rest:-$(view)}
-  if [ "$code" = 0 ] && [ "$present" != "$wanted" ]; then
-    gone=$(missing "$wanted" "$present")
-    [ -z "$gone" ] || each_fact "$(missing "$gone" "$(moved "$gone")")" add_back
-    present=$(view)
-  fi
-  touched=$own
-  [ "$code" = 0 ] || return
-  [ "$present" != "$wanted" ] || return 0
-  gone=$(of_daemon "$(missing "$wanted" "$present")" | head -n 1) come=$(of_daemon "$(missing "$present" "$wanted")" | head -n 1)
-  [ -z "$gone$come" ] || { trouble="$daemon configured a different network from its files: removed \`${gone#*"$TAB"}\`, added \`${come#*"$TAB"}\`"; return 1; }
-}
-daemon_links() { # links of guests, pods and VPNs come and go at any time
-  case $daemon in
-    netifd) ip -o link show ;;
-    networkmanager) LC_ALL=C nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected:/- /p' ;;
-    *) networkctl --no-legend --no-pager list 2>/dev/null | grep ' configur' ;;
-  esac | while read -r _ link _; do link=${link%:} && link=${link%%@*} && { is_cni "$link" || say "$link"; }; done
-}
-# Prints the facts in $1 that a daemon may have added or removed. Other software keeps changing virtual addresses, and routes and rules
-# without the daemon's protocol.
-of_daemon() { missing "$1" "$(moved "$1"; unnamed "$1" | grep "^[459]$TAB" | grep -v "${TAB}proto${TAB}static")"; }
-# Phases roll back one at a time. networkd gets the old files only with the last one, or it would undo the others too early.
-daemon_back() {
-  run=${ID%-p[0-9]*}
-  phases=$(names "$S/records" "$run-p")
-  for phase in $phases; do
-    [ "$run-p$phase" = "$ID" ] || ! (R=$S/records/$run-p$phase && state_of && case $state in armed | reverted) exit 1 ;; esac) || {
-      # Remove its trial files anyway: the phase may be retried, and a daemon restart must not apply them.
-      (umask 022 && find_daemon && each_item drop_trial && { ! uses netplan || netplan generate; } && has_profiles &&
-        nmcli connection reload && hand_back_early) >/dev/null 2>&1
-      return 0
-    }
-  done
-  for phase in $phases; do
-    trouble=$(ID=$run-p$phase R=$S/records/$run-p$phase && touched=$(cat "$R/touched") && { tell_daemon drop_trial >/dev/null || say "$trouble"; })
-    [ -z "$trouble" ] || return
-  done
-  # A run without files has not restarted networkd, which must get its ports back.
-  (set +f && set -- "$S/records/$run"-p*/hides && [ -e "$1" ] && ! grep -qs . "$S/records/$run"-p*/persist && set -f &&
-    umask 022 && daemon=networkd && read_again) || :
 }

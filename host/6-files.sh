@@ -157,9 +157,8 @@ note_edit() { unedited || edits="${edits:+$edits; }$trouble"; }
 persist() {
   [ -s "$R/persist" ] || return 0
   persisted_is failed && to_disk # first, so that a rollback after a power cut knows that files may have been written
-  handover=tell_daemon
-  ! is_as_tried || handover=each_item tried=yes
-  if each_item put && "$handover" drop_trial; then persisted_is yes && to_disk; return; fi
+  ! is_as_tried || tried=yes
+  if each_item put && end_trial; then persisted_is yes && to_disk; return; fi
   because=$trouble
   unpersist || because="$because; restoring the files failed: $trouble"
   trouble=$because

@@ -5,6 +5,37 @@
 # A bridge that loses its last user is deleted (netifd, device.c, device_release), and the kernel drops all routes of a link that loses its
 # last IPv4 address (net/ipv4/fib_frontend.c, fib_inetaddr_event). So for the time of the reload each link gets one more user and this address.
 SPARE_ADDRESS=127.0.77.1/32
+NETIFD_FILE=/etc/config/network
+
+# netifd has no directory for trial files, so the new text is mounted over the old one while it reads. A reboot clears that too.
+cover_netifd_file() {
+  [ "$kind" = file ] && [ -e "$target" ] || return 0
+  if ! trouble=$(mount -o bind "$new" "$target" 2>&1); then
+    trouble="the new \`$target\` cannot be tried before it is written: $trouble"
+    return 1
+  fi
+}
+uncover_netifd_file() { ! grep -qs " $NETIFD_FILE " /proc/mounts || umount -l "$NETIFD_FILE"; }
+# A reload stops each interface that the file no longer has. Its DHCP client and its place in the firewall could not be restored.
+are_interfaces_stated() {
+  local name
+  is_own_network && is_openwrt || return 0
+  for name in $(running_interfaces); do
+    case $(uci -q get "network.$name"):$(uci -q get "network.$name.disabled") in
+      :* | *:1 | *:true | *:on | *:yes) ;;
+      *) continue ;;
+    esac
+    trouble="netifd runs the interface \`$name\`, which \`$NETIFD_FILE\` disables or lacks, so a reload would stop it"
+    return 1
+  done
+}
+running_interfaces() { # without those that a protocol or a script has added
+  ubus call network.interface dump 2>/dev/null | awk -F '"' '
+    /^\t\t\t"interface"/ { name = $4; is_up = is_dynamic = 0 }
+    /^\t\t\t"up": true/ { is_up = 1 }
+    /^\t\t\t"dynamic": true/ { is_dynamic = 1 }
+    /^\t\t[}]/ && is_up && !is_dynamic { print name }'
+}
 
 reload_netifd() {
   had=$(view with_virtual) static=$(static_links)
@@ -12,12 +43,16 @@ reload_netifd() {
   drop_new_vlans
   trouble=$(ubus call network reload 2>&1)
   reloaded=$?
+  uncover_netifd_file
   # Other settings of a bridge, such as its MTU, still make netifd create it again.
   dropped=$(missing "$had" "$(view with_virtual)")
   ! runs_keepalived || dropped=$(missing "$dropped" "$(moved "$dropped")")
   each_fact "$dropped" add_back
   pause # hotplug scripts run after the answer
   each_static release_link
+  # netifd answers `remove` at once. It acts 100 ms later, and then takes down a link that has no other user.
+  patiently 5 holds_no_link
+  each_static drop_spare_address
   return "$reloaded"
 }
 # netifd never brings up a VLAN of a `device` section that it has not created itself (vlandev.c, vlandev_set_up).
@@ -40,7 +75,6 @@ hold_link() {
   ip addr add "$SPARE_ADDRESS" dev "$1" || ip link show dev "$1" || return 0 # netifd must let go of a deleted link, and of its ports
   ubus call network add_dynamic "{\"name\":\"$2\",\"proto\":\"none\",\"device\":\"$1\"}"
 }
-release_link() {
-  ubus call "network.interface.$2" remove # `down` removes it too, but is never answered
-  ip addr del "$SPARE_ADDRESS" dev "$1"
-}
+release_link() { ubus call "network.interface.$2" remove; } # `down` removes it too, but is never answered
+holds_no_link() { ! ubus call network.interface dump 2>/dev/null | grep -q '"interface": "pointsman[0-9]*"'; }
+drop_spare_address() { ip addr del "$SPARE_ADDRESS" dev "$1"; }

@@ -59,7 +59,7 @@ async function staysThrough(troubles: typeof TROUBLES, platform: Platform): Prom
 /** netifd restarts the interface when it reads its files, and plans declare that gap. No other daemon loses a packet. */
 async function withoutLoss(platform: Platform, subcommand: string): Promise<void> {
   const told = (): Promise<void> => must(hosts.host(platform.host), subcommand, "run-p1");
-  if (platform.check === "uci") await told();
+  if (platform.check === "uci" && subcommand !== "confirm") await told();
   else expect(await lostMeanwhile(hosts, platform, told)).toBe(0);
 }
 
@@ -69,7 +69,7 @@ describe.each(PLATFORMS)("The network of a host with $name", (platform) => {
     await host.sh(FOREIGN);
     await host.stage("run-p1", change(platform));
     await must(host, "arm", "run-p1", "900");
-    expect(await lostMeanwhile(hosts, platform, () => must(host, "switch", "run-p1"))).toBe(0);
+    await withoutLoss(platform, "switch");
     const switched = await networkOf(host);
     for (const fact of ["default via 10.9.1.4", "10.9.0.100/32", "10.42.7.0/24", "10.99.0.0/16"])
       expect(switched).toContain(fact);
@@ -117,16 +117,77 @@ describe("A host whose own tools put the old network back in the window", () => 
   });
 });
 
+/** Each would cut a host off from `deb`. */
+const UNLOADED = [
+  {
+    id: "ubu",
+    line: "a route via a router that does not exist",
+    path: "/etc/netplan/90-old.yaml",
+    text: "network: { ethernets: { eth0: { routes: [{ to: 10.9.0.1/32, via: 10.9.0.254 }] } } }",
+  },
+  {
+    id: "ubu",
+    line: "a bridge that takes the NIC",
+    path: "/etc/netplan/90-old.yaml",
+    text: "network: { bridges: { br7: { interfaces: [eth0] } } }",
+  },
+  {
+    id: "net",
+    line: "a black hole",
+    path: "/etc/systemd/network/10-main.network.d/old.conf",
+    text: "[Route]\nDestination=10.9.0.1/32\nType=blackhole",
+  },
+] as const;
+
+describe("A host whose files have a line that was never loaded", () => {
+  it.each(UNLOADED)("fails the change, and ends in its saved state: $line", async ({ id, path, text }) => {
+    const host = hosts.host(id);
+    await host.sh(`mkdir -p "$(dirname ${path})"; cat >${path}`, `${text}\n`);
+    const before = await networkOf(host);
+    await host.stage("stray-p1", change(platformOf(id)));
+    await must(host, "arm", "stray-p1", "900");
+    const answer = await host.run(["switch", "stray-p1"]);
+    expect(answer).toMatchObject({
+      code: 4,
+      stdout: expect.stringMatching(/from its files: .*; rolled back/),
+    });
+    expect(await networkOf(host)).toBe(before);
+    await host.sh("fping -q -r 5 10.9.0.1");
+    expect((await host.run(["status"])).stdout).toMatch(
+      /^record stray-p1 reverted .* not active before the run/m,
+    );
+    await must(host, "release", "stray-p1");
+    await host.sh(`rm ${path}; netplan generate; systemctl restart systemd-networkd`);
+  });
+
+  it("ends in its saved state if the line was added before a later rollback", async () => {
+    const [{ id, path, text }] = UNLOADED;
+    const host = hosts.host(id);
+    const before = await networkOf(host);
+    await host.stage("late-p1", change(platformOf(id)));
+    await must(host, "arm", "late-p1", "900");
+    await must(host, "switch", "late-p1");
+    await host.sh(`cat >${path}`, `${text}\n`);
+    await must(host, "confirm", "late-p1");
+    expect(await networkOf(host)).not.toContain("10.9.0.254");
+    await must(host, "revert", "late-p1");
+    expect(await networkOf(host)).toBe(before);
+    expect(await host.sh("systemctl list-timers --no-legend 'pointsman-*'")).toBe("");
+    await must(host, "release", "late-p1");
+    await host.sh(`rm ${path}; netplan generate; systemctl restart systemd-networkd`);
+  });
+});
+
 describe("A router", () => {
-  it("has its netifd read the files once they are written, and again once they are back", async () => {
+  it("has its netifd read the new file before confirmation, and the old one again in a rollback", async () => {
     const host = hosts.host("wrt");
     const remembered = (): Promise<string> => host.sh("cat /tmp/run/netifd-standin/steps");
     await host.stage("run-p2", change(platformOf("wrt")));
     await must(host, "arm", "run-p2", "900");
     await must(host, "switch", "run-p2");
-    expect(await remembered()).not.toContain("10.9.1.4");
-    await must(host, "confirm", "run-p2");
     expect(await remembered()).toContain("10.9.1.4");
+    expect(await host.sh("cat /etc/config/network")).not.toContain("10.9.1.4");
+    await must(host, "confirm", "run-p2");
     await must(host, "revert", "run-p2");
     expect(await remembered()).not.toContain("10.9.1.4");
   });

@@ -87,7 +87,8 @@ function* networkCandidates(survey: HostSurvey): Iterable<Candidate> {
   if (has(/^\/etc\/systemd\/network(?:\/[^/]+\.network)?$/))
     yield {
       file: { dialect: "networkd", at: "/etc/systemd/network" },
-      isProved: daemonFiles.some((path) => path.startsWith("/etc/systemd/network/")),
+      // Until it next reads its files, networkd names the trial copy that a run has given it.
+      isProved: daemonFiles.some((path) => /^\/etc\/systemd\/network\/|\.0pointsman\.network$/.test(path)),
     };
   yield* keyfileCandidates(survey);
   if (configuresLinks(survey.files.get(INTERFACES)) || survey.unread.includes(INTERFACES))

@@ -18,7 +18,7 @@ import type { PlannedSteps } from "./planned-steps.js";
 const RESTART_SECONDS = 2;
 
 /**
- * OpenWrt's netifd reads its file when a change is confirmed or rolled back. It then restarts each interface whose addresses, gateway or
+ * OpenWrt's netifd reads its file when a change is applied or rolled back. It then restarts each interface whose addresses, gateway or
  * device differ from what it read last, whatever the kernel has (interface.c, interface_change_config). Routes change without a restart.
  */
 export function findNetifdGaps({ before, changes, files }: PlannedSteps): readonly Gap[] {
@@ -81,7 +81,7 @@ function gatewaysOf({ routes }: Host, link: LinkName): readonly string[] {
 type Ends = readonly [Host, Host];
 
 function interruption(links: readonly LinkName[], ends: Ends): Gap {
-  const message = `netifd on \`${ends[0].id}\` restarts ${fewQuoted(links)} when the change is confirmed, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
+  const message = `netifd on \`${ends[0].id}\` restarts ${fewQuoted(links)} when it loads the change, and again in a rollback. Traffic there stops for up to ${RESTART_SECONDS} s.`;
   return { kind: "interruption", ...placeOf(links, ends), seconds: RESTART_SECONDS, message };
 }
 

@@ -1,0 +1,229 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+# shellcheck disable=SC2030,SC2031 # a subshell works on the record of another phase, and must not change ours
+
+# --- reloading the network daemon
+
+# A daemon loads whole files, so it also loads lines that the plan does not state. Whatever it changes in the kernel is
+# therefore put back at once. In a change that is a failure. A rollback goes on, and notes it.
+
+# Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The kernel state is the same afterwards.
+tell_daemon() {
+  local touched="$touched" managed links wanted present at_rest='' code strays=''
+  find_daemon || return 0
+  managed=$touched$NL$(daemon_links)
+  links=$(link_names)
+  # An unloaded file may give the daemon a link that it does not manage yet.
+  touched=$managed$NL$(say "$links" | grep -vE -e "$OTHERS_LINKS" -e '^lo$')
+  wanted=$(with_dead_ends "$(view)")
+  umask 022 # networkd ignores files that it cannot read
+  each_item "$1" && read_again
+  code=$?
+  umask 077
+  present=$(with_dead_ends "${at_rest:-$(view)}")
+  drop_new_links "$links"
+  if [ "$present" != "$wanted" ] && ! undo_daemon; then return 1; fi
+  [ "$code" = 0 ] || return "$code"
+  if [ -z "$strays" ]; then
+    [ "$1" != lay_trial ] || tried=$(netplan_trial)
+  elif [ "$1" = lay_trial ]; then
+    trouble="$daemon configured a different network from its files: $strays"
+    return 1
+  else
+    local R="${rolled_back:-$R}"
+    add_note "$daemon loaded settings that were not active before the run ($strays); the host has undone that," \
+      'but they return with the next reload, cable event or boot: correct the config files'
+  fi
+}
+# Links of guests, pods and VPNs come and go at any time.
+daemon_links() {
+  local link
+  case $daemon in
+    netifd) ip -o link show ;;
+    networkmanager) LC_ALL=C nmcli -t -e no -f STATE,DEVICE device | sed -n 's/^connected:/- /p' ;;
+    *) networkctl --no-legend --no-pager list 2>/dev/null | grep ' configur' ;;
+  esac | while read -r _ link _; do
+    link=${link%:}
+    is_cni "${link%%@*}" || say "${link%%@*}"
+  done
+}
+# Prints facts $1 and the daemon's routes without an interface, which facts include only if a command names them.
+with_dead_ends() {
+  local family
+  {
+    [ -z "$1" ] || say "$1"
+    for family in -4 -6; do
+      [ "$daemon:$family" != netifd:-6 ] || continue # netifd keeps one for each delegated prefix
+      ip "$family" route show table all 2>/dev/null | awk -v OFS="$TAB" -v family="$family" -v daemon="$daemon" '
+        /^(blackhole|unreachable|prohibit|throw) / && (/ proto static/ || daemon == "netifd") {
+          sub(/ error -?[0-9]+/, "")
+          $1 = family == "-6" ? 5 OFS family OFS $1 : 5 OFS $1
+          print
+        }'
+    done
+  } | sort -u
+}
+# Deletes the bridges, bonds and VLANs that the daemon has created beyond links $1. One may have taken a NIC's address.
+drop_new_links() {
+  local link created
+  created=$(missing "$(link_names | grep -vE "$OTHERS_LINKS")" "$1")
+  for link in $created; do
+    grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$link/uevent" || continue
+    if [ "$daemon" = netifd ] || networkctl status "$link" 2>/dev/null | grep -q 'Network File: /' ||
+      within "$link" "$(daemon_links)"; then
+      ip link del dev "$link" && strays="created \`$link\`"
+    fi
+  done
+}
+# Brings the kernel from facts $present back to $wanted, and adds what the daemon's files have changed to strays.
+undo_daemon() {
+  local bulk='' before="$wanted" gone come
+  managed=$managed$NL$(daemon_links)
+  # A restart also drops what other software has added. That says nothing about the files.
+  add_lost_facts
+  compare_with_wanted && return
+  strays=${strays:-$(describe_facts "$gone" "$come")}
+  for _ in 1 2 3; do
+    take_all "$come"
+    present=$(with_dead_ends "$(view)")
+    add_lost_facts
+    compare_with_wanted && return
+  done
+  trouble="$daemon configured a different network from its files, which cannot be undone:"
+  trouble="$trouble $(describe_facts "$gone" "$come")"
+  return 1
+}
+add_lost_facts() {
+  local lost
+  lost=$(of_managed "$(missing "$wanted" "$present")")
+  [ -n "$lost" ] || return 0
+  each_fact "$(missing "$lost" "$(moved "$lost")")" add_back
+  present=$(with_dead_ends "$(view)")
+}
+compare_with_wanted() { # sets gone and come
+  gone=$(of_daemon "$(of_managed "$(unlike "$wanted" "$present")")")
+  come=$(of_daemon "$(of_managed "$(unlike "$present" "$wanted")")")
+  [ -z "$gone$come" ]
+}
+describe_facts() { # REMOVED ADDED
+  local removed added
+  removed=$(first "$1")
+  added=$(first "$2")
+  say "removed \`${removed#*"$TAB"}\`, added \`${added#*"$TAB"}\`"
+}
+# Prints the facts of $1 that $2 lacks. If a route is both in a file and added by hand, the daemon adds its own copy.
+unlike() {
+  { say "$2" && printf '\001\n' && say "$1"; } | awk '
+    /^\001$/ { all = 1; next }
+    { key = $0; gsub(/\tproto\t[^\t]*|\tonlink/, "", key) }
+    !all { there[key]; next }
+    key != "" && !(key in there)'
+}
+# Prints the facts of $1, except those of links that neither the daemon nor the change manages.
+of_managed() {
+  [ -n "$1" ] || return 0
+  { missing "$touched" "$managed" && printf '\001\n' && say "$1"; } | awk -F "$TAB" '
+    /^\001$/ { all = 1; next }
+    !all { others[$0]; next }
+    /^[123789]/ && $2 in others { next }
+    { for (i = 2; i < NF; i++) if ($i == "dev" && $(i + 1) in others) next }
+    { print }'
+}
+# Prints the facts in $1 that a daemon may have added or removed. Other software keeps changing virtual addresses, and
+# routes and rules without the daemon's protocol. busybox shows no protocols, so all IPv4 routes and rules may be netifd's.
+of_daemon() {
+  local of_others
+  of_others=$(unnamed "$1" | grep "^[459]$TAB" | grep -v "${TAB}proto${TAB}static")
+  if [ "$daemon" = netifd ] && ! has_iproute2; then of_others=$(say "$of_others" | grep -E "^(9|[45]$TAB-6)$TAB"); fi
+  missing "$1" "$(moved "$1")$NL$of_others"
+}
+
+# At confirmation. The daemon already runs on the texts of the new files, so it is not reloaded.
+end_trial() {
+  local code
+  find_daemon || return 0
+  [ "$daemon" != nixos ] || return 0 # it runs the old system until the next boot, so its trial files stay
+  # Earlier versions did not try every daemon before confirmation.
+  [ -s "$R/tried" ] || { tell_daemon drop_trial; return; }
+  umask 022
+  each_item drop_trial
+  code=$?
+  [ "$daemon" != networkd ] || keep_others
+  umask 077
+  [ "$code" = 0 ] || return "$code"
+  # This applies nothing to an active link. Without it, NetworkManager would write later edits to the trial file.
+  if has_profiles && ! trouble=$(nmcli connection reload 2>&1); then
+    trouble="NetworkManager failed to reload its files: $trouble"
+    return 1
+  fi
+}
+
+# Phases roll back one at a time. The daemon gets the old files only with the last one, or it would undo the others too
+# early. A later run may have moved some of them to `history`.
+daemon_back() {
+  local phases phase
+  list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*"
+  phases=$paths
+  for phase in $phases; do
+    if [ "$phase" != "$R" ] && is_in_effect "$phase"; then
+      drop_own_trial >/dev/null 2>&1
+      return 0
+    fi
+  done
+  for phase in $phases; do
+    trouble=$(load_old_files "$phase")
+    [ -z "$trouble" ] || return
+  done
+  give_ports_back "$phases" || :
+}
+is_in_effect() (
+  R=$1
+  state_of || return
+  case $state in armed | reverted) return 1 ;; esac
+)
+# The phase may be retried, and a daemon restart must not apply its trial files.
+drop_own_trial() (
+  umask 022
+  find_daemon && each_item drop_trial || return
+  if uses netplan; then netplan generate || return; fi
+  has_profiles && nmcli connection reload && hand_back_early
+)
+load_old_files() ( # of record $1; prints what went wrong
+  rolled_back=$R R=$1 ID=${1##*/}
+  touched=$(cat "$R/touched")
+  tell_daemon drop_trial >/dev/null || say "$trouble"
+)
+# A run without files has not restarted networkd, which must get its ports back.
+give_ports_back() (
+  has_hidden=''
+  for phase in $1; do
+    [ ! -s "$phase/persist" ] || return 0
+    [ ! -e "$phase/hides" ] || has_hidden=yes
+  done
+  [ -n "$has_hidden" ] || return 0
+  umask 022
+  daemon=networkd
+  read_again
+)
+# The last step of a rollback: daemons have had their say, and the saved state has the last word. Sets problem.
+end_as_saved() {
+  find_daemon || return 0
+  settled && return
+  extra=$(of_daemon "$(unlike "$extra" "$before")")
+  gone=$(of_daemon "$(unlike "$(missing "$gone" "$stay")" "$present")")
+  [ -z "$gone$extra" ] || second_level
+}
+# A confirmed change has no timer left. If its rollback reloads a daemon, it gets a new one, which finishes the rollback
+# should this process be killed. A rollback never waits for that, and goes on without it.
+time_rollback() {
+  local seconds=120
+  [ "$verb" = revert ] && [ -s "$R/persist" ] && [ -z "$unwritable" ] || return 0
+  ! timer_lives 2>/dev/null || return 0
+  ! is_guarded || seconds=$((seconds + 2 * $(time_limit)))
+  [ ! -e "$R/node" ] || seconds=$((seconds + 2 * $(cat "$R/start-timeout" 2>/dev/null || say 180)))
+  now
+  if [ -e "$R/program" ] || cp "$0" "$R/program"; then
+    store deadline $((up + seconds)) && start_timer "$R" "pointsman-${ID}_$$" $((up + seconds))
+  fi >/dev/null 2>&1
+  return 0
+}
