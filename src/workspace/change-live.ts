@@ -33,7 +33,9 @@ import {
   fillAttributes,
   fillIpv6,
   findUnheld,
+  findUnloaded,
   notePodMtus,
+  type UnloadedSetting,
   withoutPods,
 } from "#simulate/live/index.js";
 import { say } from "./messages.js";
@@ -88,10 +90,9 @@ function carryChange(
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
   if (cutOff.length > 0) return err(say.cutsOff(cutOff));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
+  const isIdle = isSaid && after.requested === undefined && after.loaded === undefined;
   const unheld =
-    isSaid && after.requested === undefined && findChangedFiles(before, after).length === 0
-      ? findUnheld(snapshot, booted.whole)
-      : [];
+    isIdle && findChangedFiles(before, after).length === 0 ? findUnheld(snapshot, booted.whole) : [];
   if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
   const state = {
     hosts: carrySysctls(hosts, configurations, after.configurations),
@@ -109,8 +110,26 @@ function carryChange(
   const issues = [...changed.issues, ...lost];
   const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
   const withPods = notePodMtus(snapshot, collected.snapshot, told);
-  const start = { ...joined, snapshot: withPods, assumptions, liveStart: directory };
-  return ok({ before: start, after: warnOfUnread({ ...changed, issues }, start) });
+  const unloaded = listUnloaded(snapshot.hosts, before, booted.snapshot);
+  const start = { ...joined, snapshot: withPods, assumptions, liveStart: directory, unloaded };
+  const end = {
+    ...changed,
+    issues,
+    unloaded: unloaded.length === 0 ? [] : listUnloaded(hosts, after, target.snapshot),
+  };
+  return ok({ before: start, after: warnOfUnread(end, start) });
+}
+
+function listUnloaded(
+  hosts: Snapshot["hosts"],
+  { configurations }: Network,
+  files: Snapshot,
+): readonly UnloadedSetting[] {
+  return [...configurations].flatMap(([id, configuration]) => {
+    const live = hosts.get(id);
+    const booted = files.hosts.get(id);
+    return live === undefined || booted === undefined ? [] : findUnloaded(live, { configuration, booted });
+  });
 }
 
 /** The proof starts from the live state, but the changed host is rebuilt from all its modules. */

@@ -24,6 +24,7 @@ export { openGitTree } from "./git-tree.js";
 export { readGuardedTexts } from "./guarded-texts.js";
 export { holdHosts } from "./hold-hosts.js";
 export { loadFleet } from "./load-fleet.js";
+export { loadLive } from "./load-live.js";
 export { loadPlan } from "./load-plan.js";
 export { loadSnapshot } from "./load-snapshot.js";
 export { locateEnds, placeBeside } from "./locate-ends.js";

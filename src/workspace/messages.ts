@@ -144,8 +144,18 @@ export const say = {
     conflicting(
       "The config files already contain this change, but the hosts do not.",
       conflicts,
-      `If the hosts run the config of the last commit, use \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. Otherwise fix the drift first, and collect again.`,
+      `If the hosts run the config of the last commit, use \`pointsman plan --fleet pointsman.yaml --snapshot ${directory} --from git:HEAD --to .\`. If they have these files but never loaded them, use \`pointsman plan --load HOST\`. Otherwise fix the drift first, and collect again.`,
     ),
+  notLoadable: (conflicts: readonly Conflict[]): Failure =>
+    conflicting(
+      "The kernel would refuse a setting of the config files.",
+      conflicts,
+      "Correct the file on the host, then run `pointsman init`.",
+    ),
+  noHostToLoad: fails("usage", (host: HostId) => ({
+    message: `\`--load\` names \`${host}\`, but the fleet has no such host.`,
+    hint: "Use a name from `hosts` in the fleet file.",
+  })),
   withoutFiles: live.unmodelled.located("no-files", ({ message }: Failure) => ({
     message: `Only live state was checked, without the config files. ${message}`,
     source: null,

@@ -8,6 +8,7 @@ import { printed, RouterLab } from "./router-lab.js";
 
 const lab = new RouterLab();
 const HOST_PROGRAM = "sh /etc/pointsman/pointsman-host";
+const REFUSED = 3;
 const ROLLED_BACK = 4;
 const PATIENTLY = { timeout: 300_000, interval: 500 };
 
@@ -176,6 +177,50 @@ describe("A router with OpenWrt", () => {
     expect(await status()).toMatch(/ reverted .* note the rollback timer expired$/m);
     expect(await routerState()).toBe(before);
     expect(printed(await lab.run("rollback", "--yes"), ROLLED_BACK)).toMatch(/^Rolled back: /);
+  });
+
+  it("never loads a line that is in its file but not in the plan", async () => {
+    const route =
+      "config route\n\toption interface lan\n\toption target 192.168.1.90/32\n\toption gateway 192.168.1.77";
+    const second = "{ hosts: gw, link: br-lan, addresses: { add: [192.168.2.1/24] } }";
+    await onRouter(`cp /etc/config/network /tmp/clean; echo '${route}' >>/etc/config/network`);
+    printed(await lab.run("init", ...lab.ssh));
+    const untidy = await routerState();
+    lab.write("change.yaml", `version: 1\nchanges: [${second}]\n`);
+    const planning = ["plan", "--change", "change.yaml", "-o", "plan.json"];
+    expect(printed(await lab.run(...planning), REFUSED)).toMatch(
+      /via\s+192\.168\.1\.77.*config\/network:\d+/s,
+    );
+    printed(await lab.run(...planning, "--override-check"));
+    expect((await lab.run(...APPLY)).stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
+    const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
+    expect(printed(forced, ROLLED_BACK)).toMatch(/^Rolled back: /);
+    const kernelOf = (state: string): string => state.slice(0, state.indexOf("config interface"));
+    expect(kernelOf(await routerState())).toBe(kernelOf(untidy));
+    await onRouter("cat /tmp/clean >/etc/config/network; ubus call network reload");
+  });
+
+  it("does not reload if that would stop its uplink", async () => {
+    await onRouter("uci set network.wan.disabled=1; uci commit");
+    printed(await lab.run("init", ...lab.ssh));
+    const untidy = await routerState();
+    lab.write("change.yaml", "version: 1\nchanges: [{ hosts: gw, link: br-lan, prefix: 23 }]\n");
+    printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json", "--override-check"));
+    const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
+    expect(forced.stdout + forced.stderr).toMatch(/a\s+reload\s+would\s+stop\s+it/);
+    expect(await routerState()).toBe(untidy);
+    await onRouter("cat /tmp/clean >/etc/config/network");
+  });
+
+  it("loads a line as a change of its own", async () => {
+    const route =
+      "config route\n\toption interface wan\n\toption target 172.21.0.0/24\n\toption gateway 198.51.100.1";
+    await onRouter(`echo '${route}' >>/etc/config/network`);
+    printed(await lab.run("init", ...lab.ssh));
+    printed(await lab.run("plan", "--load", "gw", "-o", "plan.json"));
+    await apply();
+    expect(await onRouter("ip route")).toContain("172.21.0.0/24 via 198.51.100.1 ");
+    printed(await lab.run("init", ...lab.ssh));
   });
 
   it("ends a command that is given a time limit, without `timeout`", async () => {

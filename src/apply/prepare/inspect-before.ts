@@ -3,6 +3,7 @@ import { readCollected } from "#hosts/collect/index.js";
 import { err, type Failure, isUnread, mapHosts, ok, type Result, type Snapshot } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
+import { listReloadedHosts } from "#plan/review/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
@@ -20,6 +21,8 @@ export interface InspectionRequest
     "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "ofQuorums"
   > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan">;
+  /** The hosts as they are. */
+  readonly live?: Snapshot;
   /** ISO 8601, UTC. */
   readonly now: () => string;
 }
@@ -74,11 +77,14 @@ function asDiagnosed(live: Snapshot, planned: Snapshot, { hasPinned }: OpenedHos
 
 /** Runs all preflight checks; one failed check that was not skipped stops the run. */
 export async function inspectBefore(
-  { ready, now, ...known }: InspectionRequest,
+  { ready, now, live, ...known }: InspectionRequest,
   hosts: OpenedHosts,
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
+  const [start] = ready.states;
+  const reloaded = { hosts: listReloadedHosts(ready.plan), start, end: ready.states.at(-1) ?? start };
   const checks = await preflight({
     ...known,
+    ...(live && { reloads: { ...reloaded, live } }),
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,
     hostProgram: hosts.hostProgram,

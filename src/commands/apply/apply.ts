@@ -155,7 +155,7 @@ async function inspection(
   request.tell?.(say.inspectionsBefore());
   const { skippedChecks: skipped, clock } = request;
   const checks = await inspectBefore(
-    { ...prepared, skipped, ofQuorums: quorums.findings, now: clock.now },
+    { ...prepared, skipped, ofQuorums: quorums.findings, live: fits.value.snapshot, now: clock.now },
     hosts,
   );
   if (!checks.ok) return checks;

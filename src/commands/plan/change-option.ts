@@ -13,6 +13,7 @@ export interface ChangeOptions {
   readonly toFleet?: string;
   readonly ownFleets?: true;
   readonly change?: string;
+  readonly load?: readonly string[];
   readonly snapshot?: string;
   readonly toSnapshot?: string;
   /** False after `--no-nix`. */

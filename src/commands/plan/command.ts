@@ -61,13 +61,9 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .option("--from <dir|git:rev>", "the current config files")
     .option("--to <dir|git:rev>", "the desired config files")
     .option("--to-fleet <file>", "the desired fleet file, if the cabling changes")
-    .addOption(
-      new Option(
-        "--own-fleets",
-        "read each of --from and --to with the fleet file that it contains",
-      ).conflicts(["change", "toSnapshot"]),
-    )
+    .addOption(ownFleetsOption())
     .option("--change <file>", "a change file, instead of --to")
+    .addOption(loadOption())
     .option("--snapshot <dir>", "the current network, as a snapshot; with --fleet the plan starts from it")
     .option("--to-snapshot <dir>", "the desired network, as a snapshot directory")
     .addOption(
@@ -102,6 +98,20 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .option("--detailed-exitcode", "exit 2 if the plan has changes")
     .addHelpText("after", EXAMPLES)
     .action((options: PlanOptions) => runPlan(options, context));
+}
+
+function ownFleetsOption(): Option {
+  return new Option(
+    "--own-fleets",
+    "read each of --from and --to with the fleet file that it contains",
+  ).conflicts(["change", "toSnapshot"]);
+}
+
+function loadOption(): Option {
+  return new Option(
+    "--load <hosts...>",
+    "instead of --to: load the settings that these hosts' config files contain, but that are not active",
+  ).conflicts(["change", "from", "to", "toFleet", "ownFleets", "toSnapshot"]);
 }
 
 async function runPlan(given: PlanOptions, context: CommandContext): Promise<void> {

@@ -1,10 +1,19 @@
 import { dirname } from "node:path";
-import { type CommandContext, noteTaken, openState, orFail, usageFailure } from "#output/terminal/index.js";
+import { hostId } from "#model/index.js";
+import {
+  type CommandContext,
+  findFleet,
+  noteTaken,
+  openState,
+  orFail,
+  usageFailure,
+} from "#output/terminal/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   changeLive,
   findSource,
   isAheadOf,
+  loadLive,
   type NetworkSource,
   openNetwork,
   openWholeNetwork,
@@ -22,6 +31,7 @@ export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;
  */
 export function findStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
   const { fleet, snapshot, toSnapshot, to, change, from } = options;
+  if (options.load !== undefined) return findLoadStart(options, context);
   const hasNoStart = from === undefined && snapshot === undefined;
   if (fleet !== undefined && change !== undefined && hasNoStart) return { ...options, from: dirname(fleet) };
   const isNamed = [fleet, snapshot, toSnapshot].some((given) => given !== undefined);
@@ -33,6 +43,17 @@ export function findStart<Options extends ChangeOptions>(options: Options, conte
   const { source } = found;
   if (source.kind === "live") return { ...options, fleet: source.fleet.file, snapshot: source.directory };
   return { ...options, fleet: source.file, from: from ?? "." };
+}
+
+/** Only live state shows what is not loaded. */
+function findLoadStart<Options extends ChangeOptions>(options: Options, context: CommandContext): Options {
+  const found = findFleet(options.fleet);
+  const snapshot = options.snapshot ?? found.snapshot;
+  if (snapshot === null)
+    throw usageFailure("`--load` needs a snapshot.", "Run `pointsman collect`, or pass `--snapshot DIR`.");
+  if (options.snapshot === undefined)
+    noteTaken(orFail(findSource(dirname(found.file), { nowMs: Date.now() })), context);
+  return { ...options, fleet: found.file, snapshot, to: dirname(found.file) };
 }
 
 /** The start and target from the options or a change file. Starts from live state if the fleet comes with a snapshot. */
@@ -51,7 +72,11 @@ export function readEnds(
         end.kind === "fleet" && collected.ok ? { ...end, state: collected.value.snapshot } : end,
       ),
     );
-  const live = orFail(changeLive(snapshot, { before: open(files.from), after: open(files.to) }, collected));
+  const live = orFail(
+    options.load === undefined
+      ? changeLive(snapshot, { before: open(files.from), after: open(files.to) }, collected)
+      : loadLive(snapshot, open(files.from), options.load.map(hostId)),
+  );
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
   return { ...files, ...asSources(live) };

@@ -31,6 +31,7 @@ import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
 import { settleQuorums } from "./settle-quorums.js";
+import { stopAtReloads } from "./stop-at-reloads.js";
 import { fileOf, hasFile, namingOf } from "./store-plan.js";
 
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
@@ -83,7 +84,7 @@ function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
   const plain = reviewChange(whole);
   const { outcome } = plain;
   if (outcome.kind === "refused" || outcome.kind === "impossible") return { ...plain, file: null };
-  return coverRest(whole, plain);
+  return stopAtReloads(request, opened, coverRest(whole, plain));
 }
 
 /** Guards what the proof leaves, if there is anything and that is allowed. `plain` is the result without guarding. */

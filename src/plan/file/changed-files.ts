@@ -29,8 +29,8 @@ export interface PlannedText {
 export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
   if (before.tree === null || after.tree === null) return [];
   const trees = [originalTree(before.tree), originalTree(after.tree)] as const;
-  const old = listFiles(before, after);
-  const young = listFiles(after, before);
+  const old = new Map([...listFiles(before, after), ...listLoadedFiles(after)]);
+  const young = new Map([...listFiles(after, before), ...listLoadedFiles(after)]);
   const names = [...new Set([...old.keys(), ...young.keys()])].sort();
   const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
@@ -124,6 +124,18 @@ function listFiles(
     const differs = (path: string): boolean =>
       !opened.some((paths) => paths.has(path)) || tree.readOriginal(path) !== otherTree.readOriginal(path);
     return listHostFiles(host, tree, differs);
+  });
+  return new Map(files.map((file) => [`${file.host}\0${file.path}`, file]));
+}
+
+/** The files with the settings that `plan --load` loads. They are written as they are, so that their daemon reads them. */
+function listLoadedFiles({ fleet, tree, loaded = [] }: Network): ReadonlyMap<string, ReadFile> {
+  if (fleet === null || tree === null || loaded.length === 0) return new Map();
+  const files = fleet.hosts.flatMap((host) => {
+    const sources = loaded.flatMap((setting) => (setting.host === host.id ? [setting.source] : []));
+    const isNamed = ({ path, at }: ReadFile): boolean =>
+      sources.some((source) => (source === null ? at === "/etc/config/network" : source.file === path));
+    return sources.length === 0 ? [] : listHostFiles(host, tree).filter(isNamed);
   });
   return new Map(files.map((file) => [`${file.host}\0${file.path}`, file]));
 }

@@ -47,4 +47,4 @@ export {
   planFileSchema,
 } from "./schema.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
-export { buildPlanFile, digestOf, type PlanContext, withFix } from "./write.js";
+export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix } from "./write.js";

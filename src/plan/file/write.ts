@@ -175,6 +175,12 @@ function seal<T extends WithMatrices>(body: T): PlanFile {
   return { ...stored, phases: phases.value };
 }
 
+/** Adds caveats that only the finished plan could show. */
+export function withCaveats(plan: PlanFile, added: Readonly<NonNullable<PlanFile["caveats"]>>): PlanFile {
+  const caveats = [...(plan.caveats ?? []), ...added];
+  return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats });
+}
+
 /** Marks a plan as a fix. Its guarded steps are one batch, because only all of them together end the outage. */
 export function withFix(plan: PlanFile, fix: PlanFix, steps: readonly GuardedStep[] = []): PlanFile {
   const guarded = steps.length === 0 ? {} : { result: "guarded", guarded: { batches: [steps] } };

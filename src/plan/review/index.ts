@@ -13,6 +13,7 @@
  * - `k3s`: the k3s settings that block a plan: unread, changed, or naming a removed address.
  * - `hosts`: checks added and removed hosts, for which there are no steps.
  * - `quorums`: when corosync and Ceph move, and whether Proxmox HA must stop.
+ * - `reloads`: the lines of config files that a reload would load although the plan does not state them.
  * - `cilium`: the manual steps from flannel to Cilium, for which there is no plan.
  */
 
@@ -62,3 +63,4 @@ export { admitK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
 export { aimQuorum } from "./quorums/aim-quorum.js";
 export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
 export { reviewQuorums } from "./quorums/review-quorums.js";
+export { listReloadedHosts, reviewReloads } from "./reloads/unloaded-lines.js";

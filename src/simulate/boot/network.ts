@@ -25,6 +25,7 @@ import {
 import { type Family, IPV4, type Ip } from "#model/ip/index.js";
 import type { Balancers, SubnetMove } from "#model/pools/index.js";
 import type { Measurement } from "#model/probes/index.js";
+import type { UnloadedSetting } from "#simulate/live/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";
@@ -74,6 +75,10 @@ export interface Network {
   readonly assumptions: readonly string[];
   /** For the start of a change to live hosts: the snapshot directory with their state. */
   readonly liveStart?: string;
+  /** For either end of a change to live hosts: what their config files set beyond that state. */
+  readonly unloaded?: readonly UnloadedSetting[];
+  /** For the target of `plan --load`: the settings that it loads. Their files count as changed, so that daemons read them. */
+  readonly loaded?: readonly UnloadedSetting[];
   /** The location of a fact of this network, as a path from here. */
   readonly placeOf: PlaceSource;
 }

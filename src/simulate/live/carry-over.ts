@@ -200,7 +200,7 @@ interface Refused {
 }
 
 /** Runs operations in order. One that the kernel refuses is retried after the others. */
-function carryOut(
+export function carryOut(
   start: Host,
   operations: readonly Operation[],
 ): { readonly host: Host; readonly refused: readonly Refused[] } {

@@ -8,12 +8,13 @@
 
 export { fillIpv6 } from "./carry-ipv6.js";
 export { fillAttributes } from "./carry-links.js";
-export { type CarriedChange, type Conflict, carryOver, type FileChange } from "./carry-over.js";
+export { type CarriedChange, type Conflict, carryOut, carryOver, type FileChange } from "./carry-over.js";
 export { carrySysctls } from "./carry-sysctls.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findUnheld, matchesFiles } from "./find-unheld.js";
+export { type BootedFiles, findUnloaded, type UnloadedSetting } from "./find-unloaded.js";
 export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";

@@ -17,6 +17,7 @@ import { oldSystem } from "./checks/old-system.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
 import { sessions } from "./checks/sessions.js";
 import { sshAddress } from "./checks/ssh-address.js";
+import { unloadedLines } from "./checks/unloaded-lines.js";
 import { virtualAddress } from "./checks/virtual-address.js";
 import { workloads } from "./checks/workloads.js";
 
@@ -33,6 +34,7 @@ export const CHECKS: readonly PreflightRule[] = [
   oldSystem,
   interfacesNew,
   uciChanges,
+  unloadedLines,
   ifupdown2,
   kernelModules,
   cloudInit,

@@ -6,7 +6,7 @@ import type {
   RunProgram,
 } from "#apply/engine/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
-import type { Cluster, Fleet, HostId, HostReach, Result } from "#model/index.js";
+import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 
 /** The input of the preflight checks. */
@@ -26,6 +26,8 @@ export interface PreflightContext {
   readonly gatewaySwaps?: readonly GatewaySwap[];
   /** Missing: none. */
   readonly guardedSteps?: readonly GuardedStep[];
+  /** Missing: no host reloads its config files. */
+  readonly reloads?: RunReloads;
   /** What was found when corosync and Ceph were asked. Missing: nothing. */
   readonly ofQuorums?: readonly PreflightFinding[];
   /** A local directory with the new configuration; null for a git revision, or if nothing is written. */
@@ -34,6 +36,16 @@ export interface PreflightContext {
   readonly nowMs: () => number;
   /** Names of checks that the operator does not want. */
   readonly skipped: readonly string[];
+}
+
+/** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */
+export interface RunReloads {
+  readonly hosts: ReadonlySet<string>;
+  /** As collected just now. */
+  readonly live: Snapshot;
+  /** Before and after the plan's proved phases. */
+  readonly start: Snapshot;
+  readonly end: Snapshot;
 }
 
 /** A route of a host that gets a next hop outside the fleet. */

@@ -1,0 +1,92 @@
+import { describe, expect, it } from "vitest";
+import { parseFleet } from "#formats/fleet/index.js";
+import { hostId, ok, type Snapshot } from "#model/index.js";
+import { open } from "../../../../../test/rule-files/fleets.js";
+import { programWith } from "../../../../../test/run-examples.js";
+import type { CheckContext } from "./check.js";
+import { unloadedLines } from "./unloaded-lines.js";
+
+const FLEET = `version: 1
+name: site
+hosts:
+  h1: { os: ubuntu, configuration: [{ netplan: h1/50.yaml }] }
+segments:
+  lan: { ports: [{ host: h1, link: eth0 }] }
+`;
+
+const MAIN = "network: { ethernets: { eth0: { addresses: [10.0.0.2/24] } } }\n";
+const ROUTE = "network:\n  ethernets:\n    eth0:\n      routes: [{ to: 10.8.0.0/24, via: 10.0.0.1 }]\n";
+const WITH_ROUTE = `${ROUTE}      addresses: [10.0.0.2/24]\n`;
+
+function stateOf(text: string): Snapshot {
+  return open({ "pointsman.yaml": FLEET, "h1/50.yaml": text }).network.snapshot;
+}
+
+interface Situation {
+  /** By name in /etc/netplan. */
+  readonly onHost: Readonly<Record<string, string>>;
+  /** The new text of 50.yaml. */
+  readonly written: string;
+  /** The file whose boot gives the state after the plan. */
+  readonly planned?: string;
+}
+
+async function inspect({ onHost, written, planned = MAIN }: Situation): Promise<readonly string[]> {
+  const host = hostId("h1");
+  const read = parseFleet(FLEET, "pointsman.yaml");
+  const stdout = Object.entries(onHost)
+    .map(([name, text]) => `\n\u0001etc/netplan/${name}\n${text}`)
+    .join("");
+  const file = { kind: "file", path: "/etc/netplan/50.yaml", before: null, text: written } as const;
+  const gate = { consecutive: 1, settleSeconds: 1, timeoutSeconds: 1 };
+  const steps = [{ host, forward: [], revert: [], persist: [file] }];
+  const start = stateOf(MAIN);
+  const unused = (): never => expect.unreachable();
+  const context: CheckContext = {
+    program: programWith({ hosts: [host], phases: [{ number: 1, steps, gate, expected: [] }] }),
+    fleet: read.ok ? read.value.fleet : null,
+    clusters: [],
+    reloads: { hosts: new Set([host]), live: start, start, end: stateOf(planned) },
+    sessionOf: async () =>
+      ok({ run: async () => ({ kind: "ended", code: 0, stdout, stderr: "" }), close: async () => undefined }),
+    reach: { open: unused },
+    statusOf: unused,
+    firstStatusOf: unused,
+    measure: unused,
+    configurationFolder: null,
+    nowMs: unused,
+    skipped: [],
+  };
+  return (await unloadedLines.look(context)).map(({ outcome, detail }) => `${outcome} ${detail}`);
+}
+
+describe("The pre-flight check for lines that were never loaded", () => {
+  const PASSED = [expect.stringMatching(/^ok /)];
+
+  it("passes a host that is as its files say, although the new file adds a route", async () => {
+    expect(await inspect({ onHost: { "50.yaml": MAIN }, written: WITH_ROUTE })).toEqual(PASSED);
+  });
+
+  it("names a line in a file that the fleet file does not know", async () => {
+    expect(await inspect({ onHost: { "50.yaml": MAIN, "90.yaml": ROUTE }, written: MAIN })).toEqual([
+      expect.stringMatching(
+        /^failed `\/etc\/netplan\/90\.yaml:4` sets the route `10\.8\.0\.0\/24 via 10\.0\.0\.1/,
+      ),
+    ]);
+  });
+
+  it("passes a line that the run removes", async () => {
+    expect(await inspect({ onHost: { "50.yaml": WITH_ROUTE }, written: MAIN })).toEqual(PASSED);
+  });
+
+  it("passes a line that the plan's commands load", async () => {
+    const situation = { onHost: { "50.yaml": WITH_ROUTE }, written: WITH_ROUTE, planned: WITH_ROUTE };
+    expect(await inspect(situation)).toEqual(PASSED);
+  });
+
+  it("does not pass a host whose files it cannot read", async () => {
+    expect(await inspect({ onHost: { "50.yaml": "\u0002" }, written: MAIN })).toEqual([
+      expect.stringMatching(/^skipped .*cannot be read/),
+    ]);
+  });
+});

@@ -1,0 +1,134 @@
+import { filesOf, textOf } from "#apply/engine/index.js";
+import {
+  type ConfigFormat,
+  type ConfigurationTree,
+  type Fleet,
+  type FleetHost,
+  type HostId,
+  overlayTree,
+  type Snapshot,
+  treeOf,
+} from "#model/index.js";
+import { deriveSeeded, readFormat, readHost } from "#simulate/boot/index.js";
+import { type BootedFiles, findUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
+import type { PreflightContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
+import { askAll, changedHostsThat, failed, notApplicable, passedOver } from "./finding.js";
+
+/** What each daemon reads as a whole, relative to `/`. NetworkManager reapplies only the profiles that the plan has read. */
+const LOADED: Readonly<Partial<Record<ConfigFormat, string>>> = {
+  netplan: "etc/netplan",
+  networkd: "etc/systemd/network",
+  ifupdown: "etc/network/interfaces",
+  uci: "etc/config/network",
+};
+
+/** Prints each file after a line of \001 and its path, or \002 if it cannot be read. */
+const SCRIPT = `cd / && for file in etc/netplan/*.yaml etc/systemd/network/* etc/systemd/network/*.d/*.conf \\
+  etc/network/interfaces etc/network/interfaces.d/* etc/config/network; do
+  [ -f "$file" ] || continue
+  printf '\\n\\001%s\\n' "$file"
+  cat "$file" 2>/dev/null || printf '\\002'
+done`;
+
+const WELL = "The config files that the run reloads contain no setting that is not active.";
+
+/**
+ * The files on the hosts contain nothing that a reload would load beyond the plan. The plan has only seen their copies, and someone may
+ * have edited or added a file since.
+ */
+export const unloadedLines: PreflightRule = {
+  name: "unloaded-lines",
+  look: async (context) => {
+    const { reloads, fleet } = context;
+    if (reloads === undefined || context.program.policy.persist === "never")
+      return [notApplicable("No host reloads its config files.")];
+    return askAll(context, {
+      hosts: changedHostsThat(context, (host) => reloads.hosts.has(host.id) && entriesOf(host).length > 0),
+      script: SCRIPT,
+      what: "the config files",
+      kind: "reloads its config files",
+      well: WELL,
+      judge: ({ stdout }, host) =>
+        fleet === null ? [] : compareFiles(stdout, host, { ...context, fleet, reloads }),
+    });
+  },
+};
+
+interface Known extends PreflightContext {
+  readonly fleet: Fleet;
+  readonly reloads: RunReloads;
+}
+
+/** A line counts if it is in the files now, stays in them, and is not what the plan's commands load. */
+function compareFiles(printed: string, id: HostId, known: Known): readonly PreflightFinding[] {
+  const { live, start, end } = known.reloads;
+  const texts = parseFiles(printed);
+  const unread = [...texts].find(([, text]) => text === "\u0002");
+  if (unread !== undefined) return [passedOver(`\`/${unread[0]}\` cannot be read without root.`)];
+  const now = boot(treeOf(texts), id, known);
+  const found = findIn(live, id, now);
+  if (found.length === 0) return [];
+  const next = boot(overlayTree(treeOf(texts), findNewTexts(id, known)), id, known);
+  const namesIn = (state: Snapshot): ReadonlySet<string> =>
+    new Set(findIn(state, id, next).map(({ setting }) => setting));
+  const remaining = namesIn(live);
+  const atStart = namesIn(start);
+  const atEnd = namesIn(end);
+  return found
+    .filter(({ setting }) => remaining.has(setting) && (atEnd.has(setting) || !atStart.has(setting)))
+    .map(describeSetting);
+}
+
+function parseFiles(printed: string): ReadonlyMap<string, string> {
+  const parts = printed.split("\n\u0001").slice(1);
+  return new Map(
+    parts.map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
+  );
+}
+
+function findNewTexts(id: HostId, { program }: Known): ReadonlyMap<string, string | null> {
+  const steps = program.phases.flatMap((phase) => phase.steps.filter(({ host }) => host === id));
+  return new Map(steps.flatMap(filesOf).map((file) => [file.path.slice(1), textOf(file)]));
+}
+
+function entriesOf({ configuration }: FleetHost): FleetHost["configuration"] {
+  const byPlace = configuration.flatMap((entry) => {
+    const path = LOADED[entry.dialect];
+    return path === undefined ? [] : [[path, { ...entry, path, at: `/${path}` }] as const];
+  });
+  return [...new Map(byPlace).values()];
+}
+
+/** Boots the host alone from these files, with its real NICs and leases. */
+function boot(tree: ConfigurationTree, id: HostId, { fleet, reloads }: Known): BootedFiles | null {
+  const stated = fleet.hosts.find((host) => host.id === id);
+  if (stated === undefined) return null;
+  const isThere = ({ path }: { readonly path: string }): boolean =>
+    tree.read(path) !== null || tree.list(path).length > 0;
+  const host = { ...stated, configuration: entriesOf(stated).filter(isThere) };
+  const configuration = readHost(host, tree, readFormat);
+  const segments = fleet.segments.map((segment) => ({
+    ...segment,
+    ports: segment.ports.filter((port) => port.host === id),
+  }));
+  const alone = { ...fleet, hosts: [host], segments, clusters: [] };
+  const { snapshot } = deriveSeeded(reloads.live, {
+    fleet: alone,
+    configurations: new Map([[id, configuration]]),
+  });
+  const booted = snapshot.hosts.get(id);
+  return booted === undefined ? null : { configuration, booted };
+}
+
+function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): readonly UnloadedSetting[] {
+  const host = hosts.get(id);
+  return host === undefined || files === null ? [] : findUnloaded(host, files);
+}
+
+function describeSetting({ host, setting, source }: UnloadedSetting): PreflightFinding {
+  const place = source === null ? "The config files set" : `\`/${source.file}:${source.line}\` sets`;
+  return failed(
+    `${place} ${setting}, but that is not active. The run would load it, and the plan does not state it.`,
+    `To drop it, correct the file on \`${host}\`. To keep it, run \`pointsman init\`, and load it as a change of its own: \`pointsman plan --load ${host} -o plan.json\`.`,
+  );
+}

@@ -1,0 +1,190 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { hostId, type Result } from "#model/index.js";
+import { changeLive, loadLive, openWholeNetwork } from "#workspace/index.js";
+import { snapshotFiles } from "../../../test/cli/snapshot-files.js";
+import { type Files, withFiles } from "../../../test/plan-files.js";
+import { plan } from "./plan.js";
+import { asSources, type PlanChoices, type PlanResult } from "./plan-request.js";
+
+/** The files of `h1`, which has 10.0.0.1/24 and a default route via 10.0.0.3, with room for more lines. */
+const FORMATS = {
+  netplan: {
+    entry: "os: ubuntu, configuration: [{ netplan: h1/netplan }]",
+    path: "h1/netplan/50.yaml",
+    text: "network:\n  ethernets:\n    e0:\n      addresses: [10.0.0.1/24]\n      routes:\n        - { to: default, via: 10.0.0.3 }\n",
+    route: (to: string) => `        - { to: "${to}", via: 10.0.0.3 }\n`,
+  },
+  networkd: {
+    entry: "os: debian, configuration: [{ networkd: h1/network }]",
+    path: "h1/network/10.network",
+    text: "[Match]\nName=e0\n[Network]\nAddress=10.0.0.1/24\nGateway=10.0.0.3\n",
+    route: (to: string) => `[Route]\nDestination=${to}\nGateway=10.0.0.3\n`,
+  },
+  uci: {
+    entry: "os: openwrt, configuration: [{ uci: h1/network }]",
+    path: "h1/network",
+    text: "config interface lan\n option device e0\n option proto static\n option ipaddr 10.0.0.1/24\n option gateway 10.0.0.3\n",
+    route: (to: string) =>
+      `config route\n option interface lan\n option target ${to}\n option gateway 10.0.0.3\n`,
+  },
+  ifupdown: {
+    entry: "os: debian, configuration: [{ ifupdown: h1/interfaces }]",
+    path: "h1/interfaces",
+    text: "auto e0\niface e0 inet static\n address 10.0.0.1/24\n gateway 10.0.0.3\n",
+    route: (to: string) => ` up ip route add ${to} via 10.0.0.3\n`,
+  },
+} as const;
+
+type Format = (typeof FORMATS)[keyof typeof FORMATS];
+
+const PLANNED = "10.9.0.0/24";
+const UNLOADED = "10.8.0.0/24";
+
+function siteOf({ entry, path, text }: Format, before: string, after: string): Files {
+  const state = Object.entries(snapshotFiles()).map(([name, content]) => [`state/${name}`, content]);
+  return {
+    ...Object.fromEntries(state),
+    "pointsman.yaml": `version: 1
+name: site
+hosts:
+  h1: { ${entry} }
+  h2: { os: debian }
+  r1: { role: router, os: debian }
+segments:
+  main: { ports: [{ host: h1, link: e0 }, { host: h2, link: e0 }, { host: r1, link: e0 }] }
+  far: { ports: [{ host: r1, link: e1 }] }
+`,
+    [`before/${path}`]: text + before,
+    [`after/${path}`]: text + after,
+  };
+}
+
+function orThrow<T>(result: Result<T, { readonly message: string }>): T {
+  if (!result.ok) throw new Error(result.error.message);
+  return result.value;
+}
+
+function planLive(files: Files, choices: PlanChoices & { readonly load?: string } = {}): PlanResult {
+  return withFiles(files, (folder) => {
+    const open = (tree: string) =>
+      orThrow(
+        openWholeNetwork({
+          kind: "fleet",
+          file: join(folder, "pointsman.yaml"),
+          tree: join(folder, tree),
+          nix: "never",
+        }),
+      );
+    const state = join(folder, "state");
+    const ends =
+      choices.load === undefined
+        ? changeLive(state, { before: open("before"), after: open("after") })
+        : loadLive(state, open("before"), [hostId(choices.load)]);
+    return orThrow(plan({ ...asSources(orThrow(ends)), ...choices }));
+  });
+}
+
+/** Plans a route beside these lines, which are in the files on both sides. */
+function planBeside(format: Format, lines: string, choices: PlanChoices = {}): PlanResult {
+  const route = format.route(PLANNED);
+  return planLive(siteOf(format, lines, route + lines), choices);
+}
+
+function findingsOf({ outcome }: PlanResult): readonly string[] {
+  return outcome.kind === "refused"
+    ? outcome.findings.map(({ message, source }) => `${source?.line}: ${message}`)
+    : [];
+}
+
+describe("A plan that reloads config files", () => {
+  const reloaded = [FORMATS.netplan, FORMATS.networkd, FORMATS.uci];
+
+  it.each(reloaded)("is proved if $path has nothing that is not active", (format) => {
+    expect(planBeside(format, "").outcome.kind).toBe("proved");
+  });
+
+  it.each(reloaded)("is refused, with the line, if $path has a route that is not active", (format) => {
+    expect(findingsOf(planBeside(format, format.route(UNLOADED)))).toEqual([
+      expect.stringMatching(/^\d+: .*the route `10\.8\.0\.0\/24 via 10\.0\.0\.3 dev e0`/),
+    ]);
+  });
+
+  it.each([
+    ["[Address]\nAddress=10.7.0.1/24\n", "the address `10.7.0.1/24"],
+    ["[Route]\nDestination=10.8.0.0/24\nType=blackhole\n", "the route `blackhole 10.8.0.0/24"],
+    ["[Route]\nDestination=10.8.0.0/24\nGateway=10.0.0.3\nTable=100\n", "table 100"],
+    ["[RoutingPolicyRule]\nFrom=10.0.0.1/32\nTable=100\nPriority=100\n", "the rule `from 10.0.0.1/32"],
+    ["[Link]\nMTUBytes=1400\n", "MTU 1400 on `e0`"],
+  ])("is refused for %j", (lines, named) => {
+    expect(findingsOf(planBeside(FORMATS.networkd, lines))).toEqual([expect.stringContaining(named)]);
+  });
+
+  it("is refused for an interface that was never created", () => {
+    const vlan = "  vlans:\n    v7: { id: 7, link: e0 }\n";
+    expect(findingsOf(planBeside(FORMATS.netplan, vlan))).toContainEqual(
+      expect.stringContaining("the interface `v7`"),
+    );
+  });
+
+  it("ignores the settings of a NIC that the host does not have", () => {
+    expect(planBeside(FORMATS.netplan, "    usb0: { addresses: [10.7.0.1/24] }\n").outcome.kind).toBe(
+      "proved",
+    );
+  });
+
+  it("is proved under ifupdown, which a proved step does not reload", () => {
+    expect(planBeside(FORMATS.ifupdown, FORMATS.ifupdown.route(UNLOADED)).outcome.kind).toBe("proved");
+  });
+
+  it("is refused under ifupdown if a guarded step reloads it", () => {
+    const line = FORMATS.ifupdown.route(UNLOADED);
+    const site = siteOf(FORMATS.ifupdown, line, `${line} post-up /usr/local/bin/tune\n`);
+    expect(findingsOf(planLive(site, { guarded: true }))).toEqual([expect.stringContaining(UNLOADED)]);
+  });
+
+  it("names what a guarded reload may remove because it is in no file", () => {
+    const site = siteOf(FORMATS.netplan, "", "      nameservers: { addresses: [10.0.0.3] }\n");
+    const rule = { priority: 100, src: "10.0.0.1", table: "100" };
+    const rules = JSON.stringify([...JSON.parse(site["state/hosts/h1/rule.json"] ?? ""), rule]);
+    const caveatsOf = (files: Files) => planLive(files, { guarded: true }).file?.caveats;
+    const named = expect.objectContaining({ message: expect.stringContaining("from 10.0.0.1/32") });
+    expect(caveatsOf({ ...site, "state/hosts/h1/rule.json": rules })).toContainEqual(named);
+    expect(caveatsOf(site)).not.toContainEqual(named);
+  });
+
+  it("names the setting in the plan file if the refusal is overridden", () => {
+    const { file } = planBeside(FORMATS.netplan, FORMATS.netplan.route(UNLOADED), { overridesChecks: true });
+    expect(file?.caveats).toContainEqual({ kind: "request", message: expect.stringContaining(UNLOADED) });
+  });
+
+  it("is proved if it removes the line, and says what a rollback does", () => {
+    const { netplan } = FORMATS;
+    const { file } = planLive(siteOf(netplan, netplan.route(UNLOADED), netplan.route(PLANNED)));
+    expect(file?.caveats).toContainEqual({ kind: "way-back", message: expect.stringContaining(UNLOADED) });
+  });
+});
+
+describe("`plan --load`", () => {
+  it.each(Object.values(FORMATS))("plans the route that $path has, and keeps the file's text", (format) => {
+    const { file } = planLive(siteOf(format, format.route(PLANNED), ""), { load: "h1" });
+    expect(file?.result).toBe("proved");
+    expect(
+      file?.phases.flatMap(({ steps }) =>
+        steps.flatMap(({ operations }) => operations.map(({ command }) => command)),
+      ),
+    ).toEqual([expect.stringMatching(/^ip route add 10\.9\.0\.0\/24 via 10\.0\.0\.3/)]);
+    expect(file?.files.map(({ path, before, after }) => [path, before === after])).toEqual([
+      [format.path, true],
+    ]);
+  });
+
+  it("refuses a line that would break traffic", () => {
+    const capture = "[Route]\nDestination=10.0.0.2/32\nType=blackhole\n";
+    expect(planLive(siteOf(FORMATS.networkd, capture, ""), { load: "h1" }).outcome.kind).toBe("refused");
+  });
+
+  it("has nothing to do for a host that is as its files say", () => {
+    expect(planLive(siteOf(FORMATS.netplan, "", ""), { load: "h1" }).outcome.kind).toBe("nothing-to-do");
+  });
+});

@@ -1,0 +1,99 @@
+import type { Finding } from "#checks/index.js";
+import { type Activation, type ConfigFormat, type HostId, hostId } from "#model/index.js";
+import { type Caveat, type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { UnloadedSetting } from "#simulate/live/index.js";
+import { describeUnstated } from "./unstated-settings.js";
+
+/** What the reloads of a plan would do beyond the plan. */
+export interface ReviewedReloads {
+  /** One for each setting that the run would load. */
+  readonly findings: readonly Finding[];
+  readonly caveats: readonly Caveat[];
+}
+
+/** The daemons that read their files again in a proved step. ifupdown is not told. */
+const RELOADED: readonly ConfigFormat[] = ["netplan", "networkd", "networkmanager"];
+
+const RELOADING: readonly Activation["tool"][] = [
+  "netplan",
+  "networkd",
+  "networkmanager",
+  "ifupdown2",
+  "nixos",
+];
+
+const NETIFD_FILE = "/etc/config/network";
+
+/** Compares what a plan's reloads would load with the hosts' live state. Finds nothing for a plan that starts from files. */
+export function reviewReloads(plan: PlanFile, before: Network, after: Network): ReviewedReloads {
+  const remaining = new Set((after.unloaded ?? []).map(keyOf));
+  const atRisk = (before.unloaded ?? []).filter(buildReloadTest(plan, before));
+  const kept = atRisk.filter((each) => remaining.has(keyOf(each)));
+  return {
+    findings: kept.map((each) => describeUnloaded(each, before)),
+    caveats: [
+      ...atRisk.filter((each) => !remaining.has(keyOf(each))).map(describeRollback),
+      ...findRemovals(plan, before),
+    ],
+  };
+}
+
+/** A proved step has the daemon keep what is in no file. A guarded step cannot, because its files may remove settings. */
+function findRemovals(plan: PlanFile, { snapshot, booted }: Network): readonly Caveat[] {
+  const reloading = guardedStepsOf(plan).filter(isReloading);
+  return [...new Set(reloading.map(({ host }) => hostId(host)))].flatMap((id) => {
+    const live = snapshot.hosts.get(id);
+    const files = booted?.hosts.get(id);
+    return live === undefined || files === undefined ? [] : describeUnstated(live, files);
+  });
+}
+
+/** The hosts whose network daemon reads its files during the plan. */
+export function listReloadedHosts(plan: PlanFile): ReadonlySet<string> {
+  const changed = new Set(plan.phases.flatMap(({ steps }) => steps.map(({ host }) => host)));
+  const proved = plan.files.filter(
+    ({ host, dialect, at }) => changed.has(host) && (RELOADED.includes(dialect) || at === NETIFD_FILE),
+  );
+  return new Set([...proved, ...guardedStepsOf(plan).filter(isReloading)].map(({ host }) => host));
+}
+
+function isReloading({ activations, files }: GuardedStep): boolean {
+  return (
+    activations.some(({ tool }) => RELOADING.includes(tool)) || files.some(({ at }) => at === NETIFD_FILE)
+  );
+}
+
+/** NetworkManager reapplies only the profiles that change. NixOS restarts networkd, if that is what it runs. */
+function buildReloadTest(plan: PlanFile, { configurations }: Network): (setting: UnloadedSetting) => boolean {
+  const reloaded = listReloadedHosts(plan);
+  const written = new Set(plan.files.map(({ path }) => path));
+  const rebuilt = new Set(plan.files.filter(({ dialect }) => dialect === "nixos").map(({ host }) => host));
+  const runsNetworkd = (host: HostId): boolean =>
+    configurations.get(host)?.steps.some(({ habitOf }) => habitOf === "systemd-networkd") === true;
+  return ({ host, source }) => {
+    if (!reloaded.has(host)) return rebuilt.has(host) && runsNetworkd(host);
+    return source === null || !source.file.endsWith(".nmconnection") || written.has(source.file);
+  };
+}
+
+function keyOf({ host, setting }: UnloadedSetting): string {
+  return `${host} ${setting}`;
+}
+
+function describeUnloaded({ host, setting, source }: UnloadedSetting, { placeOf }: Network): Finding {
+  return {
+    rule: "configuration-not-in-force",
+    severity: "error",
+    message: `The config files of \`${host}\` set ${setting}, but that is not active.`,
+    host,
+    source: source && placeOf(source),
+    evidence: [],
+    wayOut: `To keep it, load it first as a change of its own: \`pointsman plan --load ${host} -o plan.json\`. To drop it, correct the file on \`${host}\`, then run \`pointsman init\`.`,
+  };
+}
+
+function describeRollback({ host, setting }: UnloadedSetting): Caveat {
+  const message = `The current config files of \`${host}\` set ${setting}, but that is not active. A rollback reloads those files, so it is active for a moment, until the host has undone it.`;
+  return { kind: "way-back", message };
+}

@@ -1,0 +1,45 @@
+import {
+  addressText,
+  EMPTY_PART,
+  type Host,
+  isOneWay,
+  routeText,
+  ruleText,
+  viewOf,
+  withOwnedPart,
+  withoutAutomatic,
+} from "#model/index.js";
+import { FAMILIES, familyOf, IPV4 } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import type { Caveat } from "#plan/file/index.js";
+
+/**
+ * Names what a host has beyond its files, because the reload of a guarded step may remove it. Single addresses are virtual ones, which
+ * their holder restores, and the host itself restores routes that were added by hand.
+ */
+export function describeUnstated(live: Host, booted: Host): readonly Caveat[] {
+  const families = live.ipv6 && booted.ipv6 ? FAMILIES : [IPV4];
+  const unstated = families.flatMap((family) => listUnstated(viewOf(live, family), viewOf(booted, family)));
+  if (unstated.length === 0) return [];
+  const message = `The guarded step reloads the network of \`${live.id}\`, which may remove what is in no config file: ${fewQuoted(unstated)}. To keep that, add it to the files in the same change.`;
+  return [{ kind: "request", message }];
+}
+
+function listUnstated(live: Host, booted: Host): readonly string[] {
+  const { addresses, routes, rules } = withoutAutomatic(withOwnedPart(live, EMPTY_PART));
+  const configured = new Set(booted.addresses.flatMap(({ link, source }) => (source === null ? [] : link)));
+  const statedAddresses = new Set(booted.addresses.map(addressText));
+  const statedRules = new Set(booted.rules.map(ruleText));
+  const ownAddresses = addresses.filter(
+    ({ link, ip, length, scope }) => configured.has(link) && scope === "global" && length < familyOf(ip).bits,
+  );
+  const staticRoutes = live.hasGuessedProtocols ? [] : routes.filter(({ protocol }) => protocol === "static");
+  return [
+    ...ownAddresses.map(addressText).filter((text) => !statedAddresses.has(text)),
+    ...staticRoutes
+      .filter((route) => route.link !== null && configured.has(route.link))
+      .filter((route) => !booted.routes.some((one) => isOneWay(one, route)))
+      .map(routeText),
+    ...rules.map(ruleText).filter((text) => !statedRules.has(text)),
+  ];
+}

@@ -1,0 +1,204 @@
+import {
+  type Address,
+  addressText,
+  type BootStep,
+  EMPTY_PART,
+  familyOfHost,
+  groupBy,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  isOneWay,
+  isUnread,
+  type Link,
+  type LinkName,
+  linkOf,
+  type Operation,
+  operationIn,
+  type Route,
+  roleOfLink,
+  routeSlot,
+  routeText,
+  ruleText,
+  type Source,
+  type StackOperation,
+  viewOf,
+  withOwnedPart,
+  withoutAutomatic,
+} from "#model/index.js";
+import { FAMILIES, IPV4 } from "#model/ip/index.js";
+import { isSet } from "./drift.js";
+
+/** A setting that a host's config files contain and its kernel lacks. The next reload of its network daemon loads it. */
+export interface UnloadedSetting {
+  readonly host: HostId;
+  /** Such as "the route `10.9.0.0/16 via 10.0.0.1 dev eth0`". It also identifies the setting on its host. */
+  readonly setting: string;
+  /** null if the files say it by leaving something out. */
+  readonly source: Source | null;
+  /** What loads it. */
+  readonly operations: readonly Operation[];
+}
+
+/** A host's config files, and the result of a cold boot from them. */
+export interface BootedFiles {
+  readonly configuration: HostConfiguration;
+  readonly booted: Host;
+}
+
+type Found = Omit<UnloadedSetting, "host">;
+
+/**
+ * Finds what a reload of a host's files would add to its live state, or take down. Leases, route metrics and the parts of other
+ * software do not count. Nor does an interface that is missing or has no carrier, because daemons wait for it.
+ */
+export function findUnloaded(live: Host, { configuration, booted }: BootedFiles): readonly UnloadedSetting[] {
+  if (isUnread(live)) return [];
+  const lines = configuration.steps.filter(({ habitOf }) => habitOf === undefined);
+  const families = live.ipv6 && booted.ipv6 ? FAMILIES : [IPV4];
+  const found = [
+    ...lines.flatMap((line) => compareLink(line, live, booted) ?? []),
+    ...findStoppedLinks(live, { configuration, booted }),
+    ...families.flatMap((family) => compareStack(viewOf(live, family), viewOf(booted, family), lines)),
+  ];
+  return [...new Map(found.map((each) => [each.setting, { ...each, host: live.id }])).values()];
+}
+
+function compareLink({ operation, source }: BootStep, live: Host, booted: Host): Found | null {
+  const setting =
+    operation.kind === "link-add"
+      ? nameMissingLink(operation.link, live, booted)
+      : nameLinkSetting(operation, live, booted);
+  return setting === null ? null : { setting, source, operations: [operation] };
+}
+
+const CREATED: readonly Link["type"]["kind"][] = ["bridge", "bond", "vlan", "vxlan", "vrf", "dummy"];
+
+function nameMissingLink({ name, type }: Link, live: Host, booted: Host): string | null {
+  if (!CREATED.includes(type.kind) || linkOf(live, name) !== null || roleOfLink(name) !== null) return null;
+  return linkOf(booted, name)?.isUp && isReady(live, booted, name) ? `the interface \`${name}\`` : null;
+}
+
+/** A later line may override this one, so it counts only if the boot ends with its value. */
+function nameLinkSetting(operation: Operation, live: Host, booted: Host): string | null {
+  if (operation.kind !== "link-mtu" && operation.kind !== "link-master" && operation.kind !== "link-up")
+    return null;
+  const { link } = operation;
+  const stated = linkOf(booted, link);
+  if (stated === null || !isReady(live, booted, link)) return null;
+  const held = linkOf(live, link);
+  const isDue = <Key extends keyof Link>(key: Key, value: Link[Key]): boolean =>
+    stated[key] === value && held?.[key] !== value;
+  switch (operation.kind) {
+    case "link-mtu":
+      return isDue("mtu", operation.mtu) ? `MTU ${operation.mtu} on \`${link}\`` : null;
+    case "link-master":
+      return operation.master !== null && isDue("master", operation.master)
+        ? `\`${link}\` as a port of \`${operation.master}\``
+        : null;
+    case "link-up":
+      return isDue("isUp", true) ? `\`${link}\` up` : null;
+  }
+}
+
+/** Whether a daemon would configure the interface now. It creates a missing one, unless that is a NIC. */
+function isReady(live: Host, booted: Host, name: LinkName | null): boolean {
+  if (name === null) return true;
+  const held = linkOf(live, name);
+  if (held !== null) return held.hasCarrier || !held.isUp;
+  const type = linkOf(booted, name)?.type;
+  if (type?.kind === "vlan") return isReady(live, booted, type.lower);
+  return type !== undefined && type.kind !== "ethernet" && type.kind !== "other";
+}
+
+/** netifd stops an interface that its file disables or lacks. Other daemons leave it alone, unless a line takes it down. */
+function findStoppedLinks(live: Host, { configuration, booted }: BootedFiles): readonly Found[] {
+  const { steps, dynamicLinks } = configuration;
+  const isOfNetifd = steps.some(({ habitOf }) => habitOf === "netifd");
+  return booted.links.flatMap(({ name: link, isUp }) => {
+    const hasAddress = (): boolean =>
+      live.addresses.some((one) => one.link === link && one.scope === "global");
+    if (isUp || linkOf(live, link)?.isUp !== true || !hasAddress()) return [];
+    const line = steps.findLast(({ operation }) => operation.kind === "link-down" && operation.link === link);
+    const isStopped = line !== undefined || (isOfNetifd && !dynamicLinks.some((one) => one.link === link));
+    const setting = `\`${link}\` down${line === undefined ? " (its `interface` section is disabled or missing)" : ""}`;
+    const operations = [{ kind: "link-down", link }] as const;
+    return isStopped ? [{ setting, source: line?.source ?? null, operations }] : [];
+  });
+}
+
+/** Compares the addresses, routes and rules of one family. */
+function compareStack(live: Host, booted: Host, lines: readonly BootStep[]): readonly Found[] {
+  const files = withoutAutomatic(withOwnedPart(booted, EMPTY_PART));
+  const places = new Set(lines.map(({ source }) => `${source.file}:${source.line}`));
+  const isDue = ({ source, link }: Address | Route): boolean =>
+    source !== null && places.has(`${source.file}:${source.line}`) && isReady(live, booted, link);
+  // A snapshot may list the IPv6 addresses alone.
+  const isWhole = live.routes.length > 0 || !live.isIpv6View;
+  const routes = isWhole ? files.routes.filter((route) => isSet(route) && isDue(route)) : [];
+  const found = [
+    ...compareAddresses(live, files.addresses.filter(isDue), booted),
+    ...compareRoutes(live, routes, booted),
+    ...(isWhole ? compareRules(live, booted, lines) : []),
+  ];
+  return found.map(({ operations, ...rest }) => ({
+    ...rest,
+    operations: operations.map((operation) => (live.isIpv6View ? { kind: "ipv6", operation } : operation)),
+  }));
+}
+
+interface FoundInStack extends Omit<Found, "operations"> {
+  readonly operations: readonly StackOperation[];
+}
+
+/** An address that no file states makes room if it is the same one with another prefix length. */
+function compareAddresses(live: Host, stated: readonly Address[], booted: Host): readonly FoundInStack[] {
+  const held = new Set(live.addresses.map(addressText));
+  const kept = new Set(booted.addresses.map(addressText));
+  return stated
+    .filter((address) => !held.has(addressText(address)))
+    .map((address) => ({
+      setting: `the address \`${addressText(address)}\``,
+      source: address.source,
+      operations: [
+        ...live.addresses
+          .filter((old) => old.link === address.link && old.ip === address.ip && !kept.has(addressText(old)))
+          .map(({ link, ip, length, peer }) => ({ kind: "address-delete", link, ip, length, peer }) as const),
+        { kind: "address-add", address },
+      ],
+    }));
+}
+
+/** A route that no file states is replaced if it has the same destination and metric. */
+function compareRoutes(live: Host, stated: readonly Route[], booted: Host): readonly FoundInStack[] {
+  const held = groupBy(live.routes, ({ destination }) => destination.address);
+  return stated.flatMap((route) => {
+    const near = held.get(route.destination.address) ?? [];
+    if (near.some((one) => isOneWay(one, route))) return [];
+    const rival = near.find((one) => routeSlot(one) === routeSlot(route));
+    const isReplaced = rival !== undefined && !booted.routes.some((one) => isOneWay(one, rival));
+    const operations = [{ kind: isReplaced ? "route-replace" : "route-append", route }] as const;
+    return [{ setting: `the route \`${routeText(route)}\``, source: route.source, operations }];
+  });
+}
+
+function compareRules(live: Host, booted: Host, lines: readonly BootStep[]): readonly FoundInStack[] {
+  const held = new Set(live.rules.map(ruleText));
+  const missing = new Map(
+    booted.rules.filter((rule) => !held.has(ruleText(rule))).map((rule) => [ruleText(rule), rule]),
+  );
+  return (missing.size === 0 ? [] : lines).flatMap(({ operation, source }) => {
+    const own = operationIn(operation, familyOfHost(live));
+    const rule = own?.kind === "rule-add" ? missing.get(ruleText(own.rule)) : undefined;
+    // The text of a rule that is not modelled may differ between a file and `ip rule`.
+    if (rule === undefined || rule.action.kind === "unmodelled") return [];
+    const family = live.isIpv6View ? "IPv6 " : "";
+    return [
+      {
+        setting: `the ${family}rule \`${ruleText(rule)}\``,
+        source,
+        operations: [{ kind: "rule-add", rule }],
+      },
+    ];
+  });
+}

@@ -1,0 +1,32 @@
+import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
+import { renderLine } from "#plan/steps/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { carryOut } from "#simulate/live/index.js";
+import { type ChangeEnds, changeLive } from "./change-live.js";
+import { say } from "./messages.js";
+
+/** The change that loads what the config files of these hosts set beyond their live state. The files stay as they are. */
+export function loadLive(
+  directory: string,
+  files: Network,
+  ids: readonly HostId[],
+): Result<ChangeEnds, Failure> {
+  const same = changeLive(directory, { before: files, after: { ...files, loaded: [] } });
+  if (!same.ok) return same;
+  const { before, after } = same.value;
+  const loaded = (before.unloaded ?? []).filter(({ host }) => ids.includes(host));
+  const hosts = new Map(after.snapshot.hosts);
+  for (const id of ids) {
+    const start = hosts.get(id);
+    if (start === undefined) return err(say.noHostToLoad(id));
+    const operations = loaded.flatMap((setting) => (setting.host === id ? setting.operations : []));
+    const { host, refused } = carryOut(start, operations);
+    const reasons = refused.map(
+      ({ operation, refusal }) => `\`${renderLine(operation)}\`: ${refusal.kernelMessage}`,
+    );
+    if (reasons.length > 0) return err(say.notLoadable([{ host: id, reasons }]));
+    hosts.set(id, host);
+  }
+  const unloaded = (after.unloaded ?? []).filter(({ host }) => !ids.includes(host));
+  return ok({ before, after: { ...after, snapshot: { ...after.snapshot, hosts }, unloaded, loaded } });
+}
