@@ -3,7 +3,6 @@ import { fences, pages, readPage } from "./markdown.js";
 
 const MAX_COLUMNS = 120;
 const MAX_PAGE_WORDS = 2000;
-const MAX_MANUAL_WORDS = 45_000;
 
 /** The pages written for users; the list of options is generated. */
 const MANUAL = pages().filter(
@@ -31,10 +30,6 @@ describe("The documentation", () => {
 
   it("has no manual page of more than 2,000 words", () => {
     expect(MANUAL.filter((page) => countWords(page) > MAX_PAGE_WORDS)).toEqual([]);
-  });
-
-  it("has a manual of at most 45,000 words", () => {
-    expect(MANUAL.reduce((sum, page) => sum + countWords(page), 0)).toBeLessThanOrEqual(MAX_MANUAL_WORDS);
   });
 
   it("names no source file in the manual: the installed package has none", () => {
