@@ -31,6 +31,7 @@ export class Desk {
       "operator",
       `PATH='${this.#bin}':$PATH; ${script} 2>&1`,
     );
+    if (code === 64) throw new Error(`The judge typed a wrong command: ${script}\n${stdout}`);
     return { code, text: stdout };
   }
 
@@ -62,7 +63,7 @@ export class Desk {
   /** Applies the last plan. If the controller is killed, the answer is that of the recovery. */
   async apply(job: JobStep, task: JobTask): Promise<Answer & { readonly wasKilled: boolean }> {
     const sync = job.syncsAtOnce ? "--sync" : "";
-    const limit = job.what === "harmful-firewall" ? "--gate-timeout 10 --deadline 40" : "";
+    const limit = job.what === "harmful-firewall" ? "--gate-timeout 10" : "";
     const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
     const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${systems}`;
     const answer = await this.type(

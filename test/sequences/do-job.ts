@@ -8,7 +8,7 @@ import { differences, has, type SiteState } from "./state.js";
 import type { JobStep } from "./steps.js";
 
 /** The exit codes that promise untouched hosts. */
-export const UNTOUCHED: readonly (number | null)[] = [3, 6, 7, 9, 64];
+export const UNTOUCHED: readonly (number | null)[] = [3, 6, 7, 9];
 
 const MOST_REMEDIES = 4;
 

@@ -79,8 +79,7 @@ const TASKS: Readonly<Record<JobStep["what"], (target: Target) => HostTask | nul
   prefix,
   renumber,
   mtu,
-  "harmful-firewall": (target) =>
-    withFirewall(target, (text) => addRule(text, "ip protocol { tcp, icmp } drop")),
+  "harmful-firewall": harmfulFirewall,
 };
 
 function adding(host: HostName, line: AddedLine): Pick<HostTask, "edit"> {
@@ -164,12 +163,20 @@ function sysctl({ job, host, facts }: Target): HostTask {
   return { entry, gains: [`setting ${setting.key} ${value}`], loses: [] };
 }
 
+const CHAIN = "nft table inet site chain input";
+
 function firewall(target: Target): HostTask {
   const rule = `tcp dport 900${target.job.slot} drop`;
-  const fact = `nft table inet site chain input ${rule}`;
+  const fact = `${CHAIN} ${rule}`;
   if (has(target.facts, fact))
     return { ...withFirewall(target, (text) => text.replace(`    ${rule}\n`, "")), loses: [fact] };
   return { ...withFirewall(target, (text) => addRule(text, rule)), gains: [fact] };
+}
+
+/** The first rule also blocks SSH, so that only the host's own timer can end it. Neither may stay. */
+function harmfulFirewall(target: Target): HostTask {
+  const rule = target.job.slot === 1 ? 'iifname != "lo" drop' : "icmp type echo-request drop";
+  return { ...withFirewall(target, (text) => addRule(text, rule)), loses: [`${CHAIN} ${rule}`] };
 }
 
 function addRule(text: string, rule: string): string {
