@@ -1,9 +1,9 @@
-import { HOST_NAMES, type HostName } from "./hosts.js";
+import type { HostName } from "./hosts.js";
 import type { Planted } from "./untidy.js";
 
 /** What an operator does about a stop. */
 export type Remedy =
-  | { readonly kind: "plan-option"; readonly option: string; readonly leftOut?: HostName }
+  | { readonly kind: "plan-option"; readonly option: string }
   | { readonly kind: "remove-line"; readonly host: HostName }
   | { readonly kind: "command"; readonly command: string };
 
@@ -11,15 +11,19 @@ export type Remedy =
  * The remedies that a message names, in the order in which a careful operator would try them. It never overrides an objection, as
  * `--skip-check` would.
  */
-export function readAdvice(message: string, unloaded: readonly Planted[]): readonly Remedy[] {
+export function readAdvice(
+  message: string,
+  unloaded: readonly Planted[],
+  off: readonly HostName[],
+): readonly Remedy[] {
   const text = message.replaceAll(/\s+/g, " ");
   const remedies: Remedy[] = [];
   for (const { host, marker } of unloaded)
-    if (text.includes(marker) && /\b(?:remove|delete)\b/i.test(text))
+    if (text.includes(marker) && /\b(?:remove|delete|drop)\b/i.test(text))
       remedies.push({ kind: "remove-line", host });
-  for (const host of HOST_NAMES)
-    if (new RegExp(`--leave-out ${host}\\b`).test(text))
-      remedies.push({ kind: "plan-option", option: `--leave-out ${host}`, leftOut: host });
+  for (const host of off)
+    if (new RegExp(`--leave-out (?:${host}|HOST)\\b`).test(text))
+      remedies.push({ kind: "plan-option", option: `--leave-out ${host}` });
   for (const [, command] of text.matchAll(/`(?:pointsman )?((?:init|collect|sync)(?: [^`]*)?)`/g))
     remedies.push({ kind: "command", command: `pointsman ${command}` });
   if (text.includes("--guarded")) remedies.push({ kind: "plan-option", option: "--guarded" });

@@ -1,7 +1,7 @@
 import { type Remedy, readAdvice } from "./advice.js";
 import { missingEffects, type SequenceViolation, sideEffects, violated } from "./conditions.js";
 import type { Answer } from "./desk.js";
-import { copyOf, type HostName } from "./hosts.js";
+import type { HostName } from "./hosts.js";
 import { buildTask, type JobEdit, type JobTask } from "./jobs.js";
 import { type Ending, type Session, SKIPPED, type StepResult } from "./session.js";
 import { differences, has, type SiteState } from "./state.js";
@@ -40,7 +40,7 @@ export async function doJob(session: Session, job: JobStep): Promise<StepResult>
   const end = (ending: Ending, violations: readonly SequenceViolation[]): StepResult => ({
     ending,
     isSafe,
-    remedies: remedies.map((remedy) => Object.values(remedy).slice(0, 2).join(" ")),
+    remedies: remedies.map((remedy) => Object.values(remedy).join(" ")),
     violations,
   });
   for (;;) {
@@ -52,7 +52,7 @@ export async function doJob(session: Session, job: JobStep): Promise<StepResult>
     if (attempt.result === "failed" && isHarmful) return end("averted", violations);
     // Nothing happens to the hosts during a run, so whatever made it fail was there before.
     if (attempt.result === "failed") return end("failed", [...violations, failedRun(attempt.answer)]);
-    const remedy = readAdvice(attempt.answer.text, [...untidiness.unloaded.values()]).find(
+    const remedy = readAdvice(attempt.answer.text, [...untidiness.unloaded.values()], [...consoles.off]).find(
       (found) => !remedies.some((tried) => JSON.stringify(tried) === JSON.stringify(found)),
     );
     if (remedy === undefined || violations.length > 0 || remedies.length === MOST_REMEDIES)
@@ -83,7 +83,9 @@ async function tryJob(
   const before = await consoles.observe();
   const reverts = desk.rewrite(task.edits);
   const options = remedies.flatMap((remedy) => (remedy.kind === "plan-option" ? [remedy.option] : []));
-  const plan = await desk.plan(task, task.isGuarded ? ["--guarded", ...options] : options);
+  if (task.isGuarded) options.push("--guarded");
+  if (job.ignoresSnapshot === true) options.push("--fleet pointsman.yaml --from git:HEAD --to .");
+  const plan = await desk.plan(task, options);
   const applied = plan.code === 0 ? await desk.apply(job, task) : null;
   let result: Attempt["result"] = "failed";
   if (applied === null || UNTOUCHED.includes(applied.code)) result = "stopped";
@@ -101,10 +103,8 @@ async function tryJob(
 async function follow(session: Session, remedy: Remedy): Promise<void> {
   if (remedy.kind === "command") await session.refresh(remedy.command);
   if (remedy.kind !== "remove-line") return;
-  const lines = session.untidiness.unloaded.get(remedy.host)?.lines ?? "";
   await session.untidiness.removeUnloaded(remedy.host);
-  session.desk.rewrite([{ path: copyOf(remedy.host), rewrite: (text) => text.replace(lines, "") }]);
-  await session.desk.commit();
+  await session.refresh("pointsman init");
 }
 
 async function checkUnchanged(session: Session, { before }: Attempt): Promise<readonly SequenceViolation[]> {

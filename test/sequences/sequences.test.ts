@@ -191,7 +191,7 @@ describe("The conditions", () => {
 describe("The operator", () => {
   it("follows advice that is printed, also across lines, and skips no check", () => {
     const message = "Refresh your copies with `pointsman\n  init`, or pass `--skip-check baseline`.";
-    expect(readAdvice(message, [])).toEqual([{ kind: "command", command: "pointsman init" }]);
+    expect(readAdvice(message, [], [])).toEqual([{ kind: "command", command: "pointsman init" }]);
   });
 
   it("removes only an unloaded line that the message names", () => {
@@ -199,7 +199,7 @@ describe("The operator", () => {
       { host: "s1", marker: "10.97.1.0/24" },
       { host: "a1", marker: "10.97.2.0/24" },
     ] as const;
-    expect(readAdvice("10.97.2.0/24 is not loaded. Remove it.", unloaded)).toEqual([
+    expect(readAdvice("10.97.2.0/24 is not loaded. Remove it.", unloaded, [])).toEqual([
       { kind: "remove-line", host: "a1" },
     ]);
   });
