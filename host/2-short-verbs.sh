@@ -90,11 +90,15 @@ release() {
   [ -d "$R" ] || { [ ! -d "$S/history/$ID" ] || { say "released $ID" && return; }; refuse "no record \`$ID\` on this host"; }
   open_record
   over || refuse "record $ID is $state, $([ "$state" = confirmed ] && say 'but not fully written to disk' || say 'and not finished'): confirm or revert it"
+  to_history
+  say "released $ID"
+}
+to_history() {
+  local other
   beside_down
   rm -f "$S/gc/$ID-new" "$S/gc/$ID-old" "$R/program" # its rollback timer has ended, and routers have little space
   rm -rf "$S/history/$ID"
   mv "$R" "$S/history/$ID" || refuse "the state directory \`$S\` cannot be written"
   by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
-  say "released $ID"
 }
 

@@ -63,6 +63,7 @@ revert() {
   state_of || refuse "no record \`$ID\` on this host"
   lock_by_force
   open_record
+  if [ "$state" = confirmed ] && [ -e "$R/recalled" ] && ! is_guarded; then accept_later_changes; fi
   while [ "$state" != reverted ]; do
     from=$state
     [ "$from" != confirmed ] || ! is_guarded || empty "$R/was-confirmed"
@@ -94,36 +95,6 @@ lock_by_force() {
     }
     pause
   done
-}
-# A confirmed and released change can still be rolled back if nothing has changed since. The rollback of a run calls this on every host
-# first, so it finds edited files before it changes anything.
-recall() {
-  [ -d "$R" ] || recall_it
-  persisted_of
-  edits=''
-  [ "$persisted" = no ] || each_item note_edit
-  [ ! -e "$R/state.confirmed" ] || ! is_guarded || { each_file note_edit; note_later_rules; }
-  [ -z "$edits" ] || { reason edited; refuse "$edits"; }
-  say "recalled $ID"
-}
-recall_it() {
-  lock "$S"
-  R=$S/history/$ID
-  [ -e "$R/state.confirmed" ] || refuse "no record \`$ID\` on this host"
-  services=$(cat "$R/services")
-  trouble=$(for other in $(names "$S/records" ''); do rival "$other"; done)
-  [ -z "$trouble" ] || refuse "$trouble"
-  scope_of
-  is_guarded || [ "$(view)" = "$(saved after)" ] || refuse "the network has changed since $ID was confirmed; nothing was changed"
-  # A reboot during its rollback needs the copy that `release` has removed.
-  ! is_guarded || { cp "$0" "$R/program" && to_disk; } || refuse "the state directory \`$S\` cannot be written"
-  # Also recall the earlier steps that are replayed at boot: after this rollback, the files no longer contain them.
-  for phase in $(names "$S/history" "${ID%-p[0-9]*}-p"); do
-    other=$S/history/${ID%-p[0-9]*}-p$phase
-    [ "$other" = "$R" ] || [ ! -e "$other/repeats" ] || [ ! -e "$other/state.confirmed" ] || mv "$other" "$S/records/"
-  done
-  mv "$R" "$S/records/$ID" || refuse "the state directory \`$S\` cannot be written"
-  R=$S/records/$ID
 }
 # Called by the rollback timer. An earlier `confirm` has already changed the state, and an extended deadline has its own timer.
 expire() {

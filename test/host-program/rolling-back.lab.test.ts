@@ -203,22 +203,25 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     ).toBe(pods);
   });
 
-  it("a released change as long as nothing has changed since", async () => {
-    const host = await armed(WIDEN);
+  it("a released change, and keeps what others have added, removed and set since", async () => {
+    const host = await armed(WIDEN, "ip route add 10.76.0.0/16 via 10.10.0.1 dev e0");
     for (const subcommand of ["switch", "confirm", "release"]) {
       expect(await host.run([subcommand, "run-p1"]), subcommand).toMatchObject({ code: 0 });
     }
-    await host.sh("ip route add 10.77.0.0/16 via 10.10.0.1 dev e0");
-    expect(whyOf((await host.run(["revert", "run-p1"])).stdout)).toBe(
-      "the network has changed since run-p1 was confirmed; nothing was changed",
+    await host.sh(
+      "ip route add 10.77.0.0/16 via 10.10.0.1; ip route del 10.76.0.0/16; ip link set e0 mtu 1400",
     );
-    expect(await host.run(["recall", "run-p1"])).toMatchObject({ code: 3 });
-    await host.sh("ip route del 10.77.0.0/16");
     for (const time of ["first", "again"]) {
       expect(await host.run(["recall", "run-p1"]), time).toMatchObject({ stdout: "recalled run-p1\n" });
     }
     expect((await host.run(["status"])).stdout).toMatch(/^record run-p1 confirmed /m);
     expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
+    expect(await host.sh("ip route show root 10.76.0.0/15; ip -o link show e0")).toMatch(
+      /^10\.77\..*\n.* mtu 1400 /,
+    );
+    await host.sh(
+      "ip route del 10.77.0.0/16; ip route add 10.76.0.0/16 via 10.10.0.1; ip link set e0 mtu 1500",
+    );
     expect(await host.dump()).toBe(host.before);
   });
 

@@ -53,7 +53,7 @@ export class FakeHost {
   readonly files = new Map<string, string>();
   readonly services = new Map<string, "active" | "inactive">();
   readonly records: FakeRecord[] = [];
-  /** Released records, which can be restored while the kernel is as they left it. */
+  /** Released records, which can be restored unless a later run is in the way. */
   readonly history: FakeRecord[] = [];
   /** How often forward commands of a record were begun: more than once is a fault of the run. */
   readonly switched = new Map<string, number>();
@@ -191,8 +191,9 @@ export class FakeHost {
     if (gone !== undefined && (verb === "recall" || verb === "revert")) {
       const other = this.#competitorOf(gone.id, gone.texts);
       if (other !== undefined) return refused(`record ${other.id} is ${other.state}`);
-      if (!isAsLeft(this.kernel, gone))
-        return refused(`the network has changed since ${id} was confirmed; nothing was changed`);
+      const later = this.#laterThan(gone);
+      if (later !== undefined)
+        return refused(`the later change ${later.id} has changed the same`, `later ${runOf(later)}`);
       this.history.splice(this.history.indexOf(gone), 1);
       this.records.push(gone);
     }
@@ -220,6 +221,19 @@ export class FakeHost {
         if (record.state === "confirmed") this.history.push(record);
         return done(`released ${id}`);
     }
+  }
+
+  /** A confirmed record of another run that has set a value of this one again. */
+  #laterThan(record: FakeRecord): FakeRecord | undefined {
+    const changedBy = ({ kernelAfter, kernelBefore }: FakeRecord): readonly string[] =>
+      [...kernelAfter].flatMap(([name, value]) => (kernelBefore.get(name) === value ? [] : name));
+    const undone = changedBy(record).filter((name) => this.kernel.get(name) !== record.kernelAfter.get(name));
+    return [...this.history.slice(this.history.indexOf(record)), ...this.records].findLast(
+      (other) =>
+        other.state === "confirmed" &&
+        runOf(other) !== runOf(record) &&
+        changedBy(other).some((name) => undone.includes(name)),
+    );
   }
 
   #recall({ id, texts, filesBefore, persisted }: FakeRecord): FakeAnswer {
@@ -436,6 +450,10 @@ export class FakeHost {
     record.persisted = "no";
     record.state = "reverted";
   }
+}
+
+function runOf({ id }: FakeRecord): string {
+  return id.replace(/-p\d.*/, "");
 }
 
 function isOver({ state, persisted }: FakeRecord): boolean {

@@ -525,10 +525,12 @@ describe("Rolling back", () => {
     const fleet = new FakeFleet(program);
     await start(fleet, program);
     for (const { id } of [...fleet.host("h2").records]) fleet.host("h2").tell(["release", id], "");
-    fleet.host("h2").kernel.set("net.test.p1", "newer");
+    fleet.host("h2").tell(["stage", "later-p1", "forward"], "sysctl\t-w\tnet.test.p1=newer\n");
+    fleet.host("h2").tell(["stage", "later-p1", "revert"], "");
+    for (const verb of ["arm", "switch", "confirm"]) fleet.host("h2").tell([verb, "later-p1", "60"], "");
     expect(await rollback(fleet)).toMatchObject({
       kind: "refused",
-      why: "`h2` cannot roll back the finished change `20260101T000000Z-test-p2`: the network has changed since 20260101T000000Z-test-p2 was confirmed; nothing was changed.",
+      why: "The later run later has changed the same settings or files on `h2`.",
     });
     expect(newHosts(fleet, program, 2)).toEqual(program.hosts);
     expect(program.hosts.map((host) => fleet.host(host).claim)).toEqual(program.hosts.map(() => null));

@@ -39,13 +39,14 @@ export { withoutReleasedEnding } from "./journal/released-notes.js";
 export type {
   HostNow,
   PreflightCheck,
+  RunListing,
   RunReport,
   RunStatus,
   WorkLeft,
 } from "./journal/run-report.js";
 export { entrySchema, parseEntry } from "./journal/schema.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
-export { isRollbackAsked } from "./journal/where-it-stood.js";
+export { isGivenUp, isRollbackAsked } from "./journal/where-it-stood.js";
 export type {
   Clock,
   HealthReading,
@@ -62,6 +63,7 @@ export type { RunEvent } from "./ports/run-event.js";
 export { type Armed, parseArmed, parseStatus, whyOf } from "./protocol/parse-answers.js";
 export { renderCommands, renderUpload, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
 export { resumeRun } from "./resume.js";
+export type { KeptStep, ReviewRollback, RollbackReview } from "./rollback/late-rollback.js";
 export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";

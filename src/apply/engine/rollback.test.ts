@@ -85,13 +85,29 @@ scenes(
       { result },
     ],
     "names an edited file": [
+      { answers: { "h2 recall": [EDITED] } },
+      { result: { kind: "refused", why: "On `h2`, edited.", hint: messages.editedHint("r") } },
+    ],
+    "names the newest later run that is in the way, rather than the files that it has written": [
+      { answers: { "h1 recall": [EDITED], "h2 recall": [exit(3, "reason later s\nwhy later\n")] } },
       {
-        answers: {
-          "h2 status": [status(), status([record("r-p1", "confirmed", { persisted: "yes" })])],
-          recall: [EDITED],
+        result: {
+          kind: "refused",
+          why: messages.laterRun("s", ["h2"]),
+          hint: messages.laterRunHint("s", "r"),
         },
       },
-      { result: { kind: "refused", why: "On `h2`, edited.", hint: messages.editedHint("r") } },
+    ],
+    "recalls all records of a host before it begins, newest first": [
+      {
+        phases: [{}, {}],
+        past: `claim, ${confirmed(1)}, ${confirmed(2)}, unclaim`,
+        answers: { "h2 recall p1": [EDITED] },
+      },
+      {
+        result: expect.objectContaining({ kind: "refused" }),
+        requests: expect.stringMatching(/^(?!.*revert).*h2 recall p2.*h2 recall p1/),
+      },
     ],
     "first reverts its records that the journal lacks, newest first": [
       {
@@ -109,6 +125,39 @@ scenes(
     ],
   },
 );
+
+const reviewed =
+  (isForced: boolean): Parameters<typeof scenes>[1] =>
+  ({ ports, program }) =>
+    rollbackRun([...ports.journal.entries()], ports, program, async (steps) => ({
+      objections: steps.map(({ host, phase }) => `${host} ${phase}.`),
+      isForced,
+      program: { ...program, baseline: [] },
+      leftOut: "outdated",
+    }));
+const FINISHED = { past: `claim, ${confirmed(1)}, unclaim`, ...ended({ kind: "done" }) };
+
+scenes("An objection", reviewed(false), FINISHED, {
+  "leaves a finished run as it was, and its hosts unlocked": [
+    {},
+    {
+      result: {
+        kind: "refused",
+        why: messages.objections(["h1 1.", "h2 1."]),
+        hint: messages.objectionsHint("r"),
+      },
+      journal: "resume, claim h1, claim h2, unclaim, attempt, end done",
+    },
+  ],
+  "never delays the rollback of an unfinished run": [{ entries: [] }, { result }],
+});
+
+scenes("A forced rollback", reviewed(true), FINISHED, {
+  "notes the objections, and sends only the probes that the review has left": [
+    { probes: ["lost"] },
+    { result, journal: expect.stringContaining("forced, probes-outdated, take-all-back") },
+  ],
+});
 
 const UNLISTED = status([record("r-p2", "confirmed")]);
 const stuck = (why: string) => ({

@@ -114,11 +114,6 @@ function isAtIt({ hasRebooted, secondsLeft, persisted, reason }: HostRecord): bo
 }
 
 /** See `Effect`. */
-export function effectOfRecall(record: HostRecord | null): RequestEffect {
-  return record === null ? TO_DO : DONE;
-}
-
-/** See `Effect`. */
 export function effectOfRelease(record: HostRecord | null): RequestEffect {
   return record === null ? DONE : TO_DO;
 }

@@ -2,7 +2,6 @@ import { describe, expect, it } from "vitest";
 import { type HostAnswer, hostId, ok } from "#model/index.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import {
-  CLAIMED,
   confirmed,
   DOWN,
   exit,
@@ -16,7 +15,7 @@ import {
 import { VirtualClock } from "../../../../test/rollout/virtual-clock.js";
 import { type RunContext, speakTo } from "../rounds/context.js";
 import { HostClient } from "./host-client.js";
-import { type Arming, arm, findEdits, recall, release, revert, runChecks, unclaim } from "./subcommands.js";
+import { type Arming, arm, recall, release, revert, runChecks, unclaim } from "./subcommands.js";
 
 const HOST = hostId("h1");
 const ARMING = {
@@ -226,32 +225,19 @@ scenes(
   async (run) => (await recall(speakTo(run, H1), "r-p1")).kind,
   {},
   {
-    "only if it is missing": [{ past: confirmed(1) }, { result: "done", requests: "h1 status" }],
-    "again if the request is lost": [
-      { answers: { recall: [LOST, ""] } },
-      { result: "done", requests: "h1 status, h1 recall p1, h1 status, h1 recall p1" },
+    "also if the host has it at hand": [{ past: confirmed(1) }, { result: "done", requests: "h1 recall p1" }],
+    "again if the answer is lost": [
+      { past: confirmed(1), answers: { recall: [LOST, ""] } },
+      { result: "done", requests: "h1 recall p1, h1 status, h1 recall p1" },
     ],
-    "once if only the answer is lost": [
-      { answers: { recall: [LOST], status: [DOWN, status([record("r-p1", "confirmed")])] } },
-      { result: "done", requests: "h1 status, h1 recall p1, h1 status" },
+    "without the subcommand if the host has it at hand": [
+      { past: confirmed(1), answers: { recall: [exit(64, "why no")] } },
+      { result: "done" },
     ],
-  },
-);
-
-const WRITTEN = status([
-  record("a", "confirmed"),
-  ...[..."bcde"].map((id) => record(id, "confirmed", { persisted: "yes" })),
-]);
-
-scenes(
-  "Edited files",
-  (run) => findEdits(speakTo(run, H1), [..."abcd"]),
-  {},
-  {
-    "are sought in the given records that wrote any": [
-      { answers: { status: [WRITTEN], recall: ["", CLAIMED, exit(3, "reason edited\nwhy edited")] } },
-      { result: ["edited"], requests: "h1 status, h1 recall b, h1 recall c, h1 recall d" },
+    "unless the host has lost it": [{ answers: { recall: [exit(3, "why no")] } }, { result: "refused" }],
+    "unless a file was edited": [
+      { past: confirmed(1), answers: { recall: [exit(3, "reason edited\nwhy edited")] } },
+      { result: "refused" },
     ],
-    "are not found on a silent host": [{ answers: { status: [DOWN] } }, { result: [] }],
   },
 );

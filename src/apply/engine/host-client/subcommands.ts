@@ -10,7 +10,6 @@ import {
   effectOfClaim,
   effectOfConfirm,
   effectOfExtend,
-  effectOfRecall,
   effectOfRelease,
   effectOfRevert,
   effectOfSwitch,
@@ -162,26 +161,20 @@ export function revert(
   });
 }
 
-/** Restores a released record so that it can be rolled back. Also succeeds if it is present; refused if anything has changed since. */
-export async function recall(to: Speaking, record: string): Promise<HostReply<unknown>> {
-  const status = await to.client.observe();
-  if (status.kind === "done" && recordOf(status.value, record) !== null) return status;
-  return ask(to, ["recall", record], (seen) => effectOfRecall(recordOf(seen, record)));
-}
-
 /**
- * The host's report of files edited since these records wrote them, with the fix. Only records it has at hand are queried, and any
- * other refusal counts as no edit: an old `sudo` rule may lack the subcommand, and `revert` checks the files again.
+ * Restores a released record so that it can be rolled back, and returns what the host says of its effect. Refused if a later run or an
+ * edited file is in the way. For a record that the host has at hand, no other refusal counts: an old `sudo` rule may lack the subcommand.
  */
-export async function findEdits(to: Speaking, records: readonly string[]): Promise<readonly string[]> {
+export async function recall(to: Speaking, record: string): Promise<HostReply<string>> {
+  // A status does not show whether anything is in the way, and asking again does no harm.
+  const reply = await ask(to, ["recall", record], () => ({ kind: "to-do" }));
+  if (reply.kind === "done")
+    return { kind: "done", value: reply.value.kind === "answered" ? reply.value.stdout : "" };
+  if (reply.kind !== "refused" || reply.reason !== undefined) return reply;
   const status = await to.client.observe();
-  const edits: string[] = [];
-  for (const { id, persisted } of status.kind === "done" ? status.value.records : []) {
-    if (persisted === "no" || !records.includes(id)) continue;
-    const reply = await to.client.tell(["recall", id]);
-    if (reply.kind === "refused" && reply.reason?.code === "edited") edits.push(reply.why);
-  }
-  return edits;
+  return status.kind === "done" && recordOf(status.value, record) !== null
+    ? { kind: "done", value: "" }
+    : reply;
 }
 
 /** Releases a finished record. */

@@ -58,6 +58,7 @@ type RunNote =
   | "evicting"
   | "files-not-written"
   | "final-matrix"
+  | "forced"
   | "health-before"
   | "hook-after"
   | "hook-before"
@@ -75,13 +76,15 @@ type RunNote =
   | "not-flushed"
   | "pods-left"
   | "pods-seen"
+  | "probes-outdated"
   | "restarted-again"
   | "restarting-again"
   | "services-left"
   | "services-run"
   | "still-claimed"
   | "take-all-back"
-  | "uncordoned";
+  | "uncordoned"
+  | "unlocked";
 
 type PhaseNote =
   | "asked-by-hand-back"

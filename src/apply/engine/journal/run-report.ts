@@ -61,3 +61,17 @@ export interface HostNow {
   /** Why it does not answer; empty otherwise. */
   readonly why: string;
 }
+
+/** One of the runs of a fleet. What its journal or its plan does not tell is null. */
+export interface RunListing {
+  readonly runId: string;
+  readonly fleet: string;
+  readonly folder: string;
+  readonly state: RunOutcome["kind"] | "running" | "not-finished" | "unreadable";
+  readonly started: string | null;
+  readonly by: string | null;
+  /** Those that it changes. */
+  readonly hosts: readonly HostId[];
+  /** The change file or config directory of its plan. */
+  readonly change: string | null;
+}

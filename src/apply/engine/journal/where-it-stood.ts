@@ -219,6 +219,11 @@ export function notesIn<Kind extends NoteData["kind"]>(
     .filter((data): data is NoteData & { readonly kind: Kind } => data?.kind === kind);
 }
 
+/** Whether `pointsman unlock` has given the run up. */
+export function isGivenUp(entries: readonly JournalEntry[]): boolean {
+  return entries.some((entry) => entry.kind === "note" && entry.what === "unlocked");
+}
+
 /** Whether the run is rolled back by `pointsman rollback`, and not after a failure or an abort. */
 export function isRollbackAsked(entries: readonly JournalEntry[]): boolean {
   return notesIn(entries, ROLL_BACK_ALL).at(-1)?.isAsked === true;

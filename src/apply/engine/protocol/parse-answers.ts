@@ -112,7 +112,9 @@ export function whyOf(stdout: string): string {
 export function reasonOf(stdout: string): RefusalReason | null {
   const [code, by] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
   if (code === "busy" || code === "edited") return { code };
-  return (code === "taken-over" || code === "claimed") && by !== undefined ? { code, by } : null;
+  return (code === "taken-over" || code === "claimed" || code === "later") && by !== undefined
+    ? { code, by }
+    : null;
 }
 
 function lastLine(stdout: string, key: string): string | undefined {

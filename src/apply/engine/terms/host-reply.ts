@@ -16,13 +16,13 @@ export type FailedReply = Exclude<HostReply<unknown>, { kind: "done" }>;
 
 /** The refusals that a controller tells apart. */
 export type RefusalReason =
-  /** Another controller (`RUN@CONTROLLER`) has the run, or another run has the host. */
-  | { readonly code: "taken-over" | "claimed"; readonly by: string }
+  /** Another controller (`RUN@CONTROLLER`) has the run, another run has the host, or a later run has changed the same thing. */
+  | { readonly code: "taken-over" | "claimed" | "later"; readonly by: string }
   /** Another process holds the lock, or a file was edited after the record wrote it. */
   | { readonly code: "busy" | "edited" };
 
-/** The run or controller that has the host, if the host refused with that code; else null. */
-export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed"): string | null {
+/** The run or controller that is in the way, if the host refused with that code; else null. */
+export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed" | "later"): string | null {
   return reply.kind === "refused" && reply.reason?.code === code ? reply.reason.by : null;
 }
 

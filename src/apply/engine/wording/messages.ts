@@ -37,7 +37,15 @@ export const messages = {
   notRecalled: (host: string, id: string, reply: FailedReply): string =>
     `\`${host}\` cannot roll back the finished change \`${id}\`: ${said(reply)}.`,
   notRecalledHint: (): string =>
-    "Roll back that host's later runs first with `pointsman rollback`. If that is not possible, run `pointsman-host revert` on each of the other hosts.",
+    "Fix that and try again. A host keeps only its last twenty records: undo an older run with a new plan for the old settings.",
+  laterRun: (later: string, hosts: readonly string[]): string =>
+    `The later run ${later} has changed the same settings or files on ${fewQuoted(hosts)}.`,
+  laterRunHint: (later: string, run: string): string =>
+    `Run \`pointsman rollback ${later}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`,
+  objections: (objections: readonly string[]): string =>
+    `The network has changed since the run, and the rollback would do harm. ${objections.join(" ")}`,
+  objectionsHint: (run: string): string =>
+    `Move or remove what depends on the run and try again, or plan the old settings as a new change. To accept the harm, run \`pointsman rollback ${run} --force\`.`,
   edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
   editedHint: (run: string): string =>
     `Do that as root on the host and run \`pointsman rollback ${run}\` again. Then redo the edit from your copy.`,
@@ -78,7 +86,7 @@ export const messages = {
   textMissing: (path: string): string =>
     `the new content of \`${path}\` is not available, and the journal keeps only digests`,
   servicesLeft: (hosts: readonly string[]): string =>
-    `The services on ${quoted(hosts)} may still be stopped. The rollback timer will start them`,
+    `The services on ${quoted(hosts)} may still be stopped. Check them, and start them if no rollback timer does`,
   servicesStarted: (hosts: readonly string[]): string =>
     `The rollback timer may have started the services on ${quoted(hosts)}`,
   askedFor: (host: string): string => `permission to continue with \`${host}\``,

@@ -47,6 +47,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
   "files-not-written": ["warning", (detail) => `These files were not written: ${detail}`],
   "final-matrix": ["audit", (result) => `Final connectivity test: ${result}`],
+  forced: ["warning", (harm) => `The rollback went ahead because of \`--force\`. ${harm}`],
   "health-before": ["progress", (health) => `Cluster health before the change: ${health}`],
   "hook-after": ["remark", (detail) => `Hook after ${detail}`],
   "hook-before": ["remark", (detail) => `Hook before ${detail}`],
@@ -64,6 +65,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "not-flushed": ["warning", asIs],
   "pods-seen": ["audit", asIs],
   "pods-left": ["warning", asIs],
+  "probes-outdated": ["remark", asIs],
   renewed: [
     "audit",
     (_detail, _phase, { data }) => `Replaced a pod${data && "node" in data ? ` on \`${data.node}\`` : ""}`,
@@ -74,6 +76,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "services-run": ["warning", (why) => `Services may have been running during the rollback. ${why}`],
   "still-claimed": ["warning", asIs],
   "take-all-back": ["audit", (why) => `Rolling back all phases. ${why}`],
+  unlocked: ["audit", (by) => `The run was given up and its hosts were unlocked${by && ` (${by})`}`],
   uncordoned: ["progress", (node) => `Uncordoned node \`${node}\``],
 };
 

@@ -1,0 +1,111 @@
+import { err, type HostId, ok, type Result } from "#model/index.js";
+import type { Speaking } from "../host-client/subcommands.js";
+import { recall } from "../host-client/subcommands.js";
+import { isKept, type Standing } from "../journal/where-it-stood.js";
+import { note, type RunContext } from "../rounds/context.js";
+import { askEach } from "../rounds/round.js";
+import { type FailedReply, holderIn, isRefusedAs } from "../terms/host-reply.js";
+import type { RunOutcome } from "../terms/outcome.js";
+import type { RunProgram } from "../terms/run-program.js";
+import { messages } from "../wording/messages.js";
+
+/** A confirmed step that is to be rolled back. */
+export interface KeptStep {
+  readonly host: HostId;
+  readonly phase: number;
+  /** The host's answer to `recall`. */
+  readonly answer: string;
+}
+
+/** What a rollback would do to the network as it is now. */
+export interface RollbackReview {
+  /** One sentence for each harm. */
+  readonly objections: readonly string[];
+  /** The operator wants the rollback despite them. */
+  readonly isForced: boolean;
+  /** The run's program, without the probes that later changes have made pointless. */
+  readonly program: RunProgram;
+  /** Says which those are; null if there are none. */
+  readonly leftOut: string | null;
+}
+
+/** Tests the rollback of these steps, which come newest first for each host. Changes nothing. */
+export type ReviewRollback = (steps: readonly KeptStep[]) => Promise<RollbackReview>;
+
+/**
+ * Finds what stands in the way of rolling back a finished run, before any host begins: a lost record, a later run, an edited file, or an
+ * objection of the review. Each host recalls all its records here, so that none is missed half way.
+ *
+ * @returns the program to roll back by, or the refusal.
+ */
+export async function clearLateRollback(
+  run: RunContext,
+  standing: Standing,
+  review?: ReviewRollback,
+): Promise<Result<RunProgram, RunOutcome>> {
+  if (standing.ended?.kind !== "done" && standing.ended?.kind !== "kept") return ok(run.program);
+  const replies = await askEach(run, run.program.hosts, async (to) => ({
+    kind: "done",
+    value: await recallOn(to, standing),
+  }));
+  const all = [...replies.values()].flatMap((reply) => (reply.kind === "done" ? reply.value : []));
+  const obstacles = all.flatMap((each) => each.obstacles);
+  const refusal = refuseFor(obstacles, run.program.runId);
+  if (refusal !== null) return err(refusal);
+  if (review === undefined) return ok(run.program);
+  const { objections, isForced, program, leftOut } = await review(all.flatMap(({ steps }) => steps));
+  if (objections.length > 0) {
+    const why = messages.objections(objections);
+    if (!isForced) return err({ kind: "refused", why, hint: messages.objectionsHint(program.runId) });
+    await note(run, "forced", objections.join(" "));
+  }
+  if (leftOut !== null) await note(run, "probes-outdated", leftOut);
+  return ok(program);
+}
+
+interface Obstacle {
+  readonly host: HostId;
+  readonly record: string;
+  readonly reply: FailedReply;
+}
+
+async function recallOn(
+  to: Speaking,
+  { records }: Standing,
+): Promise<{ readonly steps: readonly KeptStep[]; readonly obstacles: readonly Obstacle[] }> {
+  const { host } = to.client;
+  const steps: KeptStep[] = [];
+  const obstacles: Obstacle[] = [];
+  for (const { id, phase, hosts } of records.toReversed()) {
+    if (phase === null || !isKept(hosts.get(host))) continue;
+    const reply = await recall(to, id);
+    if (reply.kind === "done") steps.push({ host, phase, answer: reply.value });
+    else obstacles.push({ host, record: id, reply });
+    if (reply.kind !== "done" && !isRefusedAs(reply, "edited")) break;
+  }
+  return { steps, obstacles };
+}
+
+/** A later run comes first, because its rollback may remove the other obstacles. Run IDs sort by time. */
+function refuseFor(obstacles: readonly Obstacle[], runId: string): RunOutcome | null {
+  if (obstacles.length === 0) return null;
+  const later = obstacles
+    .flatMap(({ reply }) => holderIn(reply, "later") ?? [])
+    .sort()
+    .at(-1);
+  if (later !== undefined) {
+    const hosts = obstacles.filter(({ reply }) => holderIn(reply, "later") === later).map(({ host }) => host);
+    return {
+      kind: "refused",
+      why: messages.laterRun(later, hosts),
+      hint: messages.laterRunHint(later, runId),
+    };
+  }
+  const lost = obstacles.find(({ reply }) => !isRefusedAs(reply, "edited"));
+  if (lost !== undefined) {
+    const why = messages.notRecalled(lost.host, lost.record, lost.reply);
+    return { kind: "refused", why, hint: messages.notRecalledHint() };
+  }
+  const edits = obstacles.map(({ host, reply }) => messages.edited(host, reply.why));
+  return { kind: "refused", why: edits.join(" "), hint: messages.editedHint(runId) };
+}
