@@ -10,6 +10,7 @@
  * - `gate-probes`: what the gates measure besides pings.
  * - `guarded`: the gates of guarded phases, and what a run learns from the first hosts.
  * - `workloads`: what the gates measure of pods and Services.
+ * - `late-rollback`: tests the rollback of a finished run against the live state.
  * - `ports`: the interface to the opened hosts.
  * - `preflight`: inspects the hosts before a run; `checks` has one file for each check.
  * - `health`: evaluates etcd, Kubernetes and services.
@@ -45,6 +46,7 @@ export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { Webhook } from "./hooks/webhook.js";
 export { readActivationScripts, readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
+export { reviewRollback } from "./late-rollback/review-rollback.js";
 export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 export { say } from "./messages.js";
 export { type HostsRequest, openHosts, reachableAddresses } from "./open-hosts.js";
@@ -83,7 +85,7 @@ export { requestAbort, requestConfirm } from "./requests.js";
 export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
-export { type RecordedRun, readRun, selectRun } from "./select-run.js";
+export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
 export {
   HEALTH_NOTE,
   healthSchema,
@@ -100,4 +102,5 @@ export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
 export { clearRequests } from "./store/requests.js";
 export { createRunFolder, keepText, listRuns, lockFolderOf, type RunFolder } from "./store/run-folder.js";
 export { copySystem } from "./systems/copy-system.js";
+export { whoRunsThis } from "./who.js";
 export { buildMeasure } from "./workloads/measure-workloads.js";

@@ -15,6 +15,8 @@ import type { RunFolder } from "./store/run-folder.js";
 type TakenLock = Extract<LockAnswer, { readonly kind: "taken" }>;
 
 const MAX_RUNS = 3;
+const OTHERS_RUN =
+  "To undo a colleague's run, get a copy of its directory, put it at `DIR/FLEET/runs/RUN`, and run `pointsman rollback RUN --state DIR --fleet FILE`. Or plan the old settings as a new change.";
 
 interface HostFile {
   readonly host: HostId;
@@ -68,7 +70,7 @@ export const say = {
   claimed: fails("locked", (host: HostId, run: string) => ({
     message: `\`${host}\` is locked by run \`${run}\`, which may still be active. ${NOTHING_CHANGED}`,
     topic: "another-run-holds-the-fleet",
-    hint: `Run \`pointsman status ${run}\` on the machine that started it. If it is active, wait. If it was interrupted, run \`pointsman resume ${run}\`. If its journal is lost, run \`sh /var/lib/pointsman/pointsman-host unclaim ${run}\` on each host.`,
+    hint: `Run \`pointsman status ${run}\` on the machine that started it. If it is active, wait. If it was interrupted, run \`pointsman resume ${run}\`. If its journal is lost, run \`pointsman unlock ${run}\`.`,
   })),
   lockUnreadable: fails("locked", (file: string) => ({
     message: `The fleet is locked, but the lock file does not identify its owner. ${NOTHING_CHANGED}`,
@@ -92,7 +94,7 @@ export const say = {
   leftBehind: fails("refused", ({ host, run }: { readonly host: HostId; readonly run: string }) => ({
     message: `Run \`${run}\` is unfinished on \`${host}\`. ${NOTHING_CHANGED}`,
     topic: "another-run-holds-the-fleet",
-    hint: `Finish it with \`pointsman resume ${run}\`, or undo it with \`pointsman rollback ${run}\`.`,
+    hint: `Finish it with \`pointsman resume ${run}\`, or undo it with \`pointsman rollback ${run}\`. If neither works, run \`pointsman unlock ${run}\`.`,
   })),
   carriedOut: fails("altered", (misfits: readonly Misfit[]) => ({
     message: `The plan is already applied on ${hostsOf(misfits)}. ${NOTHING_CHANGED}`,
@@ -156,12 +158,12 @@ export const say = {
   noRuns: fails("usage", (stateFolder: string) => ({
     message: "No runs found.",
     where: stateFolder,
-    hint: "Start one with `pointsman apply PLAN`, or pass the directory that holds your runs with `--state DIR`.",
+    hint: `Start one with \`pointsman apply PLAN\`, or pass the directory that holds your runs with \`--state DIR\`. ${OTHERS_RUN}`,
   })),
   noRunOfFleet: fails("usage", (fleet: string, file: string, others: readonly RunFolder[]) => ({
     message: `Fleet \`${fleet}\` has no run. Nothing was changed.`,
     where: file,
-    hint: `To use another fleet's run, pass its ID. ${lastRuns(others)}`,
+    hint: `To use another fleet's run, pass its ID. ${lastRuns(others)} ${OTHERS_RUN}`,
   })),
   unreadFleet: (cause: Failure, runs: readonly RunFolder[]): Failure => ({
     ...cause,
@@ -169,7 +171,7 @@ export const say = {
   }),
   unknownRun: fails("usage", (run: string, known: readonly string[]) => ({
     message: `Run \`${run}\` was not found in the state directory.`,
-    hint: `Recent runs: ${list(known.slice(-MAX_RUNS).reverse())}.`,
+    hint: `Recent runs: ${list(known.slice(-MAX_RUNS).reverse())}. \`pointsman status --list\` shows all. ${OTHERS_RUN}`,
   })),
   noJournal: fails("unreadable", (path: string) => ({
     message: "The run's journal is missing.",
@@ -190,6 +192,10 @@ export const say = {
   ended: fails("refused", (run: string, outcome: RunOutcome["kind"]) => ({
     message: `Run \`${run}\` has already ended (${OUTCOME_WORDS[outcome].toLowerCase()}).`,
     hint: `Run \`pointsman status ${run}\` for details${outcome === "done" || outcome === "kept" ? `, or \`pointsman rollback ${run}\` to undo it` : ""}.`,
+  })),
+  givenUp: fails("refused", (run: string) => ({
+    message: `Run \`${run}\` was given up with \`pointsman unlock\`. ${NOTHING_CHANGED}`,
+    hint: "Read the hosts with `pointsman init`, then plan from that state.",
   })),
   nothingLeft: (): string => "The run had already ended. No host was changed or tested again.",
   nothingWaits: fails("refused", (run: string) => ({

@@ -92,6 +92,8 @@ export interface ContinueRequest extends RunSurroundings, RunSelection {
   readonly repairsJournal: boolean;
   /** Replace those of the run, for this request only. */
   readonly limits?: TimeLimits;
+  /** Rolls a finished run back even if that harms what has come to depend on it. */
+  readonly isForced?: boolean;
 }
 
 /** What `status` is asked. */

@@ -49,11 +49,11 @@ describe("A run", () => {
   it("must be there", async () => {
     const { stateFolder } = await state([BEGIN]);
     const none = selectRun({ stateFolder: join(stateFolder, "none"), fleetPath: null, run: null });
-    expect(none.ok ? "" : `${none.error.message} ${none.error.hint}`).toBe(
+    expect(none.ok ? "" : `${none.error.message} ${none.error.hint}`).toContain(
       "No runs found. Start one with `pointsman apply PLAN`, or pass the directory that holds your runs with `--state DIR`.",
     );
     const other = selectRun({ stateFolder, fleetPath: null, run: "r9" });
-    expect(other.ok ? "" : `${other.error.message} ${other.error.hint}`).toBe(
+    expect(other.ok ? "" : `${other.error.message} ${other.error.hint}`).toContain(
       `Run \`r9\` was not found in the state directory. Recent runs: \`${RUN}\`.`,
     );
   });

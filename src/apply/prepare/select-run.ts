@@ -26,6 +26,18 @@ export function selectRun(selection: RunSelection): Result<RunFolder, Failure> {
   return last === undefined ? err(say.noRunOfFleet(fleet.name, file, all)) : ok(last);
 }
 
+/** All runs of the fleet that is meant, or of every fleet if no fleet file is at hand; oldest first. */
+export function selectRuns(selection: RunSelection): Result<readonly RunFolder[], Failure> {
+  const file = selection.fleetPath ?? selection.defaultFleetPath;
+  if (file === undefined) return ok(listRuns(selection.stateFolder, null));
+  const loaded = loadFleet(file);
+  if (!loaded.ok) return loaded;
+  const { fleet } = loaded.value;
+  return ok(
+    listRuns(selection.stateFolder, fleet.name).filter((folder) => !isOfNamesake(folder, fleet, file)),
+  );
+}
+
 function pickRun(runs: readonly RunFolder[], { stateFolder, run }: RunSelection): Result<RunFolder, Failure> {
   const last = runs.at(-1);
   if (last === undefined) return err(say.noRuns(stateFolder));

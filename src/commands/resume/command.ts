@@ -24,6 +24,7 @@ import { resume } from "./resume.js";
 export interface ContinueOptions extends WatchOptions, TimeOptions {
   readonly repairJournal?: true;
   readonly yes?: true;
+  readonly force?: true;
 }
 
 /** Adds the `resume` command. */
@@ -89,6 +90,7 @@ export async function continueRun(
     reach,
     limits,
     repairsJournal: options.repairJournal === true,
+    isForced: options.force === true,
   };
   const result = await watch.carryOut(async () => {
     if (asks && !(await isMeant(watch, request.run))) return null;

@@ -1,5 +1,11 @@
 import { join } from "node:path";
-import { type RunReport, resumeRun } from "#apply/engine/index.js";
+import {
+  isGivenUp,
+  type ReviewRollback,
+  type RunReport,
+  resumeRun,
+  type rollbackRun,
+} from "#apply/engine/index.js";
 import {
   attemptRun,
   type ContinueRequest,
@@ -15,6 +21,7 @@ import {
   readHealthNote,
   readRun,
   reviewHa,
+  reviewRollback,
   say,
   selectRun,
   withFleetLock,
@@ -31,7 +38,7 @@ export function resume(request: ContinueRequest): Promise<Result<RunReport, Fail
 }
 
 interface Continuation {
-  readonly work: typeof resumeRun;
+  readonly work: typeof rollbackRun;
   readonly mayHaveEnded: boolean;
 }
 
@@ -58,6 +65,7 @@ async function continueLocked(
   const run = readRun(folder);
   if (!run.ok) return run;
   const { summary, entries } = run.value;
+  if (isGivenUp(entries)) return err(say.givenUp(folder.runId));
   if (!mayHaveEnded && !summary.canResume) return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
   const limited = changeTimeLimits(run.value.program, request.limits ?? {});
   if (!limited.ok) return limited;
@@ -79,7 +87,8 @@ async function continueLocked(
       journal,
       checks: [],
     };
-    const report = await carryOut(ready, request, (ports) => work(entries, ports, program));
+    const review: ReviewRollback = (steps) => reviewRollback(ready, steps, request.isForced === true);
+    const report = await carryOut(ready, request, (ports) => work(entries, ports, program, review));
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);

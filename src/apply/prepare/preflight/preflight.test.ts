@@ -219,12 +219,12 @@ describe("Before a run", () => {
     [
       "another claim",
       { claim: "run-0" },
-      "failed: On `h1`: run `run-0` holds the lock. Run `pointsman resume run-0` or `pointsman rollback run-0`. If its journal is lost, run `sh /var/lib/pointsman/pointsman-host unclaim run-0` on each locked host.",
+      "failed: On `h1`: run `run-0` holds the lock. Run `pointsman resume run-0` or `pointsman rollback run-0`. If neither works, or its journal is lost, run `pointsman unlock run-0`.",
     ],
     [
       "an armed record",
       { records: [record] },
-      "failed: On `h1`: the earlier change `run-0-p1` is unfinished (ready to apply). Finish its run with `pointsman resume`. To roll it back manually, run `sh /var/lib/pointsman/pointsman-host revert run-0-p1` on the host, then the same with `release run-0-p1`.",
+      "failed: On `h1`: the earlier change `run-0-p1` is unfinished (ready to apply). Finish its run with `pointsman resume`. To roll it back manually, run `sh /var/lib/pointsman/pointsman-host revert run-0-p1` on the host. To keep the host as it is, run `pointsman unlock run-0`.",
     ],
   ])("leftovers of other runs are found: %s", async (_, status, expected) => {
     expect(await inspection("leftovers", { statusOf: async () => ok({ ...STATUS, ...status }) })).toEqual([

@@ -30,9 +30,8 @@ function evaluateStatus(
   { claim, records }: HostStatus,
 ): readonly PreflightFinding[] {
   const isForeign = claim !== null && claim !== program.runId;
-  const folder = stateFolderOf(program, host);
   return [
-    ...(isForeign ? [failed(say.claimed(claim), say.claimedHint(claim, folder))] : []),
+    ...(isForeign ? [failed(say.claimed(claim), say.claimedHint(claim))] : []),
     ...records.flatMap((record) => evaluateRecord({ host, program }, record)),
   ];
 }

@@ -17,12 +17,12 @@ export const say = {
     "The rollback timer needs /proc/uptime. Detecting a reboot needs /proc/sys/kernel/random/boot_id.",
   clocks: "Every host has a boot ID and a monotonic clock.",
   claimed: (run: string): string => `run \`${run}\` holds the lock.`,
-  claimedHint: (run: string, folder: string): string =>
-    `Run \`pointsman resume ${run}\` or \`pointsman rollback ${run}\`. If its journal is lost, run \`sh ${folder}/pointsman-host unclaim ${run}\` on each locked host.`,
+  claimedHint: (run: string): string =>
+    `Run \`pointsman resume ${run}\` or \`pointsman rollback ${run}\`. If neither works, or its journal is lost, run \`pointsman unlock ${run}\`.`,
   leftover: (record: string, state: RecordState): string =>
     `the earlier change \`${record}\` is unfinished (${RECORD_STATES[state]}).`,
   leftoverHint: (record: string, folder: string): string =>
-    `Finish its run with \`pointsman resume\`. To roll it back manually, run \`sh ${folder}/pointsman-host revert ${record}\` on the host, then the same with \`release ${record}\`.`,
+    `Finish its run with \`pointsman resume\`. To roll it back manually, run \`sh ${folder}/pointsman-host revert ${record}\` on the host. To keep the host as it is, run \`pointsman unlock ${record.replace(/-(?:p\d+(?:-r\d+)?|(?:ha-)?services(?:-\d+)?)$/, "")}\`.`,
   unpersisted: (record: string): string =>
     `change \`${record}\` is confirmed, but not fully written to disk. A reboot would undo it.`,
   clear: "No host is locked or has an unfinished change.",

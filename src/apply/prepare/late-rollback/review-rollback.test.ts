@@ -1,0 +1,189 @@
+import { describe, expect, it } from "vitest";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
+import { parsePlanFile } from "#plan/file/index.js";
+import { fleet } from "../../../../test/fleet-text.js";
+import { renderLivePlan } from "../../../../test/proved-plan.js";
+import { scratchRun } from "../../../../test/run/scratch-run.js";
+import { programWith } from "../../../../test/run-examples.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
+import { reviewRollback } from "./review-rollback.js";
+
+interface Case {
+  readonly before: string;
+  readonly after: string;
+  /** Statements that `after` has got since, or the whole network of today. */
+  readonly since?: string;
+  readonly today?: string;
+  /** What `a` has reached before the run. */
+  readonly probes?: readonly string[];
+  /** The answer of `a` for a guarded step that follows the proved ones. */
+  readonly guarded?: string;
+}
+
+function collecting(snapshot: Snapshot, outcome = "whole"): OpenedHosts {
+  const hosts = [...snapshot.hosts.keys()].map((host) => ({ host, outcome }));
+  return { collect: async () => ({ files: renderSnapshot(snapshot), hosts }) } as unknown as OpenedHosts;
+}
+
+function review({ before, after, since = "", today, probes = [], guarded }: Case, outcome?: string) {
+  const text = renderLivePlan({ before: fleet(before), after: fleet(after) }, { to: "after", files: [] });
+  const read = parsePlanFile(text, "plan.json");
+  const phases = read.ok ? read.value.plan.phases : expect.unreachable();
+  const steps = phases.flatMap((phase, at) =>
+    phase.steps.map(({ host }) => ({ host: hostId(host), phase: at + 1, answer: "" })),
+  );
+  if (guarded !== undefined) steps.push({ host: hostId("a"), phase: phases.length + 1, answer: guarded });
+  const live = fleet(today ?? `${after}; a: ${since}`);
+  const baseline = probes.map((to): Cell => ({ from: hostId("a"), to, expected: "delivered" }));
+  const program = { ...programWith({}), hosts: [...live.hosts.keys()], baseline };
+  const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
+  return reviewRollback(run, steps.toReversed(), false);
+}
+
+const B = "b: e0 on=lan 10.0.0.2/24";
+const PLAIN = `a: e0 on=lan mac=1 10.0.0.1/24; ${B}`;
+const BRIDGE = {
+  before: `${PLAIN}; a: e1 on=other`,
+  after: `${PLAIN}; a: e1 on=other master=br0; br0 bridge 10.5.0.1/24`,
+};
+const SUBNET = { before: PLAIN, after: `${PLAIN}; a: e0 10.1.0.1/24; b: e0 10.1.0.2/24` };
+const TABLE = { before: PLAIN, after: `${PLAIN}; a: route 10.8.0.0/16 via 10.0.0.2 table 100` };
+const ROUTERS =
+  "b: e0 on=lan 10.0.0.2/24; far on=far 10.9.0.2/24; sysctl ip_forward=1; c: e0 on=lan 10.0.0.3/24; far on=far 10.9.0.3/24; sysctl ip_forward=1; d: e0 on=far 10.9.0.9/24; route default via 10.9.0.3";
+const GATEWAY = {
+  before: `a: e0 on=lan 10.0.0.1/24; route default via 10.0.0.2; ${ROUTERS}`,
+  after: `a: e0 on=lan 10.0.0.1/24; route default via 10.0.0.3; ${ROUTERS}`,
+  probes: ["10.9.0.9"],
+};
+const TRUNK = "a: e0 on=lan master=br0 pvid=1 untagged=1; br0 bridge aware pvid=1 untagged=1";
+const GUARDED_BRIDGE = [
+  "removes\t1\tbr0\tup\t1500\t-\t-",
+  "removes\t1\te1\tup\t1500\tbr0\t-",
+  "removes\t2\tbr0\t10.5.0.1/24",
+  "removes\t5\t10.6.0.0/16\tvia\t10.5.0.2\tdev\tbr0",
+  "restores\t1\tbr0\t-",
+  "restores\t1\te1\tup\t1500\t-\t-",
+].join("\n");
+const GUARDED = {
+  before: BRIDGE.before,
+  after: BRIDGE.before,
+  guarded: GUARDED_BRIDGE,
+  today: `${BRIDGE.after}; route 10.6.0.0/16 via 10.5.0.2`,
+};
+
+describe("A late rollback", () => {
+  it.each<[string, Case]>([
+    ["nothing has changed", BRIDGE],
+    ["it only ends what the run has made work", { ...SUBNET, probes: ["10.0.0.2"] }],
+    ["the old gateway still works", GATEWAY],
+    ["an unrelated route has come", { ...SUBNET, since: "route 10.7.0.0/16 via 10.0.0.2" }],
+    ["an unrelated address has come", { ...SUBNET, since: "e0 10.2.0.1/24" }],
+    ["a guest has come to another bridge", { ...BRIDGE, since: "br1 bridge; tap0 master=br1" }],
+    [
+      "a daemon has given the run's route a metric",
+      { ...GATEWAY, today: GATEWAY.after.replace("via 10.0.0.3", "via 10.0.0.3 metric 100") },
+    ],
+    ["a guarded step has made all that goes", GUARDED],
+  ])("meets no objection if %s", async (_, given) => {
+    expect(await review(given)).toMatchObject({ objections: [], leftOut: null });
+  });
+
+  it.each<[string, Case, string]>([
+    [
+      "flannel's tunnel on its bridge",
+      { ...BRIDGE, since: "flannel.1 vxlan=1 local=10.5.0.1 lower=br0" },
+      "On `a`, it would remove the interface `flannel.1` on `br0`. That cuts off the node's pods",
+    ],
+    ["a guest on its bridge", { ...BRIDGE, since: "tap0 master=br0" }, "the port `tap0` of `br0`"],
+    ["a VLAN on its bridge", { ...BRIDGE, since: "v7 vlan=7 lower=br0" }, "the interface `v7` on `br0`"],
+    [
+      "an address on its bridge",
+      { ...BRIDGE, since: "br0 10.6.0.1/24" },
+      "the address `10.6.0.1/24 dev br0`",
+    ],
+    [
+      "a route through its subnet",
+      { ...SUBNET, since: "route 10.7.0.0/16 via 10.1.0.2" },
+      "the gateway or the table of the route `10.7.0.0/16 via 10.1.0.2 dev e0`",
+    ],
+    [
+      "a rule for its table",
+      { ...TABLE, since: "rule 100 from=10.0.0.1/32 table=100" },
+      "the table of the rule",
+    ],
+    [
+      "a gateway that was changed again",
+      { ...GATEWAY, today: GATEWAY.after.replace("via 10.0.0.3", "via 10.0.0.4") },
+      "it would remove the route `default via 10.0.0.4 dev e0`",
+    ],
+    [
+      "a second default route, which the host takes for the run's",
+      { ...GATEWAY, since: "route default via 10.0.0.4 metric 500" },
+      "it would overwrite the route `default via 10.0.0.4 dev e0 metric 500`",
+    ],
+    [
+      "an old gateway that no longer forwards",
+      {
+        ...GATEWAY,
+        since: "b: sysctl ip_forward=0",
+        today: GATEWAY.after.replace("ip_forward=1", "ip_forward=0"),
+      },
+      "It would break traffic that works now: `a` to 10.9.0.9.",
+    ],
+    [
+      "a later address that only the run's route leads to",
+      { ...SUBNET, after: `${PLAIN}; a: route 10.8.0.0/16 via 10.0.0.2`, since: "; b: d0 dummy 10.8.0.5/24" },
+      "It would break traffic that works now: `a` to 10.8.0.5.",
+    ],
+    [
+      "an old address that another host has taken",
+      { before: `${PLAIN}; a: e0 10.0.0.7/24`, after: PLAIN, since: "; b: e0 10.0.0.7/24" },
+      "After it, `check` would report:",
+    ],
+    [
+      "an old route whose gateway is out of reach",
+      {
+        before: `${SUBNET.after}; a: route 10.7.0.0/16 via 10.1.0.2`,
+        after: `${SUBNET.after}; a: route 10.7.0.0/16 via 10.0.0.2`,
+        today: `${PLAIN}; a: route 10.7.0.0/16 via 10.0.0.2`,
+      },
+      "it could not restore the route `10.7.0.0/16 via 10.1.0.2 dev e0`",
+    ],
+    [
+      "a guest in its VLAN",
+      {
+        before: `${TRUNK}; ${B}`,
+        after: `${TRUNK}; e0 tagged=20; ${B}`,
+        since: "tap0 master=br0 pvid=20 untagged=20",
+      },
+      "the guest at `tap0` would lose VLAN 20",
+    ],
+    [
+      "a guest on the bridge of a guarded step",
+      { ...GUARDED, today: `${GUARDED.today}; tap0 master=br0` },
+      "On `a`, it would remove the port `tap0` of `br0`.",
+    ],
+  ])("names %s", async (_, given, objection) => {
+    expect((await review(given)).objections.join("\n")).toContain(objection);
+  });
+
+  it("does not probe an address that has gone since for another reason", async () => {
+    const today = SUBNET.after.replace("10.0.0.2/24", "10.0.0.9/24");
+    const { objections, program, leftOut } = await review({
+      ...SUBNET,
+      today,
+      probes: ["10.0.0.2", "10.0.0.1"],
+    });
+    expect(objections).toEqual([]);
+    expect(program.baseline.map(({ to }) => to)).toEqual(["10.0.0.1"]);
+    expect(leftOut).toContain("`a` to 10.0.0.2");
+  });
+
+  it("says that it is not tested if a changed host cannot be read", async () => {
+    expect((await review(BRIDGE, "partial")).objections).toEqual([
+      "It cannot be tested: the state of `a` could not be read.",
+    ]);
+  });
+});
