@@ -19,7 +19,9 @@ import {
   rollback,
   runStatus,
 } from "#commands/index.js";
-import { labExec } from "#hosts/lab/index.js";
+import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
+import { listRunsOfFleet } from "../../src/commands/status/list-runs.js";
+import { unlock } from "../../src/commands/unlock/unlock.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { buildReworded } from "../reworded/reword.js";
@@ -106,6 +108,10 @@ function request(given: Partial<ApplyRequest> = {}): ApplyRequest {
 async function routesOf(host: string): Promise<string> {
   const { stdout } = await labExec(LAB, host, ["ip", "route", "show", "10.11.0.0/16"]);
   return stdout.trim();
+}
+
+async function onHost(host: string, script: string): Promise<void> {
+  expect(await labExec(LAB, host, ["sh", "-c", script])).toMatchObject({ code: 0 });
 }
 
 function reportOf(result: Awaited<ReturnType<typeof apply>>): RunReport {
@@ -225,10 +231,46 @@ describe("Seven hosts in namespaces", () => {
     expect(again.ok ? "" : again.error.message).toContain("is already applied");
   });
 
-  it("are rolled back by the run's name", async () => {
+  it("are not rolled back if that would remove a route that was added since", async () => {
+    const link = /dev (\S+)/.exec(await routesOf("nl-k8s-01"))?.[1];
+    const route = `10.11.0.0/16 via 10.0.0.77 dev ${link} metric 500`;
+    await onHost("nl-k8s-01", `ip route add ${route} onlink`);
+    const { outcome } = reportOf(await rollback({ ...surroundings(), ...LAST, repairsJournal: false }));
+    await onHost("nl-k8s-01", `ip route del ${route}`);
+    expect(outcome).toMatchObject({ kind: "refused", why: expect.stringContaining(route) });
+    expect((await routes()).every(isNew)).toBe(true);
+  });
+
+  it("are rolled back by the run's name, and keep an unrelated route", async () => {
+    const link = /dev (\S+)/.exec(await routesOf("nl-k8s-01"))?.[1];
+    await onHost("nl-k8s-01", `ip route add 192.0.2.0/24 dev ${link}`);
     const report = reportOf(await rollback({ ...surroundings(), ...LAST, repairsJournal: false }));
-    expect(report.outcome.kind).toBe("rolled-back");
+    await onHost("nl-k8s-01", "ip route del 192.0.2.0/24");
+    expect(report.outcome).toMatchObject({ kind: "rolled-back" });
     expect(await routes()).toEqual(["", "", "", ""]);
+  });
+
+  it("are unlocked after a failed rollback, but not while a timer runs", async () => {
+    const { runId: run } = reportOf(await apply(request({ policy: QUICK, openJournal: dyingAt("switch") })));
+    const asked = { ...LAST, run, reachOfFleet: () => expect.unreachable() };
+    expect(await unlock(asked)).toMatchObject({ ok: false, error: { kind: "refused" } });
+    for (const host of NODES) {
+      const folder = labStateFolder(openLab(LAB), host);
+      const fail = `sh ${folder}/pointsman-host revert ${run}-p1 && mv state.reverted state.failed`;
+      await onHost(host, `cd ${folder}/records/${run}-p1 || exit 0; POINTSMAN_STATE=${folder} ${fail}`);
+    }
+    const unlocked = await unlock(asked);
+    expect(unlocked.ok && unlocked.value).toContainEqual(
+      expect.objectContaining({ problem: null, abandoned: [`${run}-p1`] }),
+    );
+    const status = await runStatus({ ...LAST, asksHosts: true });
+    expect(status.ok && status.value.hosts.map(({ status: now }) => [now?.claim, now?.records])).toEqual(
+      Array.from({ length: 7 }, () => [null, []]),
+    );
+    const again = await rollback({ ...surroundings(), ...LAST, repairsJournal: false });
+    expect(again).toMatchObject({ ok: false, error: { message: expect.stringContaining("given up") } });
+    const listed = await listRunsOfFleet(LAST);
+    expect(listed.ok && listed.value.map(({ state }) => state).slice(0, 2)).toEqual(["left", "rolled-back"]);
   });
 
   it("belong to one of two controllers", async () => {

@@ -22,6 +22,7 @@ import { registerStatus } from "../status/command.js";
 import { registerSync } from "../sync/command.js";
 import { registerTrace } from "../trace/command.js";
 import { registerUninstall } from "../uninstall/command.js";
+import { registerUnlock } from "../unlock/command.js";
 import { registerVerify } from "../verify/command.js";
 import { registerWatch } from "../watch/command.js";
 
@@ -68,6 +69,7 @@ export function buildProgram(
   registerAbort(program, context);
   registerResume(program, context);
   registerRollback(program, context);
+  registerUnlock(program, context);
   registerSync(program, context);
   registerUninstall(program, context);
   registerLab(program, context);

@@ -1,6 +1,12 @@
 import type { Command } from "commander";
 import type { RunStatus } from "#apply/engine/index.js";
-import { renderAudit, renderStatus, renderStatusJson } from "#output/results/index.js";
+import {
+  renderAudit,
+  renderRunList,
+  renderRunListJson,
+  renderStatus,
+  renderStatusJson,
+} from "#output/results/index.js";
 import {
   addReachOptions,
   type CommandContext,
@@ -10,11 +16,13 @@ import {
   readSelection,
   usageFailure,
 } from "#output/terminal/index.js";
+import { listRunsOfFleet } from "./list-runs.js";
 import { runStatus } from "./status.js";
 
 interface StatusOptions extends ReachOptions {
   readonly json?: true;
   readonly audit?: true;
+  readonly list?: true;
   /** False after `--no-hosts`. */
   readonly hosts: boolean;
 }
@@ -29,6 +37,7 @@ export function registerStatus(program: Command, context: CommandContext): void 
       "Shows the progress of a run and the rollback timer of each host. Safe to use while the run is active.",
     );
   addReachOptions(command)
+    .option("--list", "list the fleet's runs, newest first")
     .option("--no-hosts", "read only the journal; connect to no host")
     .option("--audit", "print the journal as a Markdown audit log")
     .option("--json", "print JSON")
@@ -42,6 +51,12 @@ async function showStatus(
 ): Promise<void> {
   if (options.audit === true && options.json === true)
     throw usageFailure("`--audit` and `--json` cannot be used together.", "Omit one of them.");
+  if (options.list === true) {
+    if (run !== undefined || options.audit === true)
+      throw usageFailure("`--list` cannot be used with a run or with `--audit`.", "Omit one of them.");
+    const runs = orFail(await listRunsOfFleet(readSelection(run, options)));
+    return context.print(options.json === true ? renderRunListJson(runs) : renderRunList(runs));
+  }
   const asksHosts = options.hosts && options.audit !== true;
   const request = { ...readSelection(run, options), reach: readReach(options), asksHosts };
   const status = orFail(await runStatus(request));

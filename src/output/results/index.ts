@@ -69,6 +69,7 @@ export {
   type WaitEvent,
 } from "./run/render-progress.js";
 export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-run-json.js";
+export { renderRunList, renderRunListJson } from "./run/render-run-list.js";
 export { describeChecks, renderRunText } from "./run/render-run-text.js";
 export { renderStatus } from "./run/render-status-text.js";
 export type { NewText } from "./runbook/facts.js";

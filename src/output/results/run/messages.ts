@@ -33,7 +33,7 @@ export const say = {
       case "unknown":
         return outcome.hosts.length === 0
           ? "The result of the run could not be verified."
-          : `The state of ${hostList(outcome.hosts)} is unknown. An unconfirmed host rolls back when its timer expires.`;
+          : `The state of ${hostList(outcome.hosts)} is unknown.`;
       case "refused":
         return "Nothing was changed.";
       case "locked":
@@ -54,7 +54,7 @@ export const say = {
   /** When the first of these rollback timers expires. */
   timer: (hosts: readonly { readonly secondsLeft: number | null }[]): string => {
     const seconds = hosts.flatMap(({ secondsLeft }) => secondsLeft ?? []);
-    if (seconds.length === 0) return "automatic rollback when the timer expires";
+    if (seconds.length === 0) return "automatic rollback only if its timer is still running";
     const first = Math.ceil(Math.min(...seconds));
     return first <= 0 ? "automatic rollback is due now" : `automatic rollback in ${first} s`;
   },
@@ -69,9 +69,10 @@ export const say = {
   },
   /** What to do next, one line each. */
   nextLines: (outcome: RunOutcome, runId: string, isRollbackAsked = false): readonly string[] => {
-    const [status, resume, rollback] = ["status", "resume", "rollback"].map(
+    const [status, resume, rollback, unlock] = ["status", "resume", "rollback", "unlock"].map(
       (name) => `\`pointsman ${name} ${runId}\``,
     );
+    const giveUp = `If that cannot work, unlock the hosts as they are with ${unlock}.`;
     switch (outcome.kind) {
       case "done":
         return [`To undo the change, run ${rollback}.`];
@@ -85,12 +86,13 @@ export const say = {
           `Undo the confirmed phases with ${rollback}, or plan the rest from the current state with \`pointsman plan\`.`,
         ];
       case "rollback-incomplete":
-        if (outcome.hosts.length === 0) return [`Repair the cluster, then run ${resume}.`];
+        if (outcome.hosts.length === 0) return [`Repair the cluster, then run ${resume}.`, giveUp];
         return [
           `Fix the errors above, on the console if SSH fails. The hosts stay locked until you run ${rollback}.`,
+          giveUp,
         ];
       case "unknown":
-        return [`Check the hosts with ${status}. When they answer, run ${resume}.`];
+        return [`Check the hosts with ${status}. When they answer, run ${resume}.`, giveUp];
       case "refused":
         return outcome.hint === "" ? [] : [outcome.hint];
       case "locked":
@@ -105,6 +107,10 @@ export const say = {
         return [`Continue with ${resume}, or undo the run with ${rollback}.`];
     }
   },
+  /** The same after `pointsman unlock`. */
+  nextAfterUnlock: [
+    "The run was given up with `pointsman unlock`. Read the hosts with `pointsman init`, then plan from that state.",
+  ],
   /** The same if a host contradicts the journal. */
   nextWhereHostsDiffer: (strange: string, runId: string): readonly string[] => [
     `${strange} The run cannot be resumed. Undo it with \`pointsman rollback ${runId}\`.`,

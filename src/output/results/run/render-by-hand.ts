@@ -16,7 +16,7 @@ export interface OpenRecord {
   readonly state: keyof typeof HOST_STATES;
   /** Seconds until the host rolls back automatically; null if unknown. */
   readonly secondsLeft: number | null;
-  /** `no-timer`: the host reports that its rollback timer is not running. */
+  /** `no-timer`: its rollback timer has expired, or the host reports that it is not running. */
   readonly reason?: "no-timer";
   /** The directory of its host program. */
   readonly folder: string;
@@ -33,8 +33,24 @@ export function openRecords(
     const isOpen = story.state === "armed" || story.state === "switched" || story.state === "unclear";
     const state = stateOf(story, entries);
     const folder = begin?.kind === "begin" ? stateFolderOf(begin.program, host) : STATE_FOLDER;
-    return isOpen ? [{ host, record, state, secondsLeft: secondsLeft.get(host) ?? null, folder }] : [];
+    if (!isOpen) return [];
+    const open = { host, record, state, secondsLeft: secondsLeft.get(host) ?? null, folder };
+    return [hasExpired(story, entries) ? { ...open, secondsLeft: null, reason: "no-timer" as const } : open];
   });
+}
+
+/** A run asks a silent host to roll back a second time only after it has waited for that host's timer. */
+function hasExpired({ host, record }: HostStory, entries: readonly JournalEntry[]): boolean {
+  const unanswered = entries.filter(
+    (entry) =>
+      entry.kind === "result" &&
+      entry.verb === "revert" &&
+      entry.record === record &&
+      entry.hosts.some(
+        (each) => each.host === host && (each.result === "unknown" || each.result === "unreachable"),
+      ),
+  );
+  return unanswered.length > 1;
 }
 
 /** A confirmed host stays confirmed until it reports a rollback. */

@@ -78,6 +78,17 @@ describe("The report of a run", () => {
     expect(say.nextLines({ kind: "rolled-back", why: "" }, RUN, true)).toEqual([]);
   });
 
+  it("promises no timer on a host that has stayed silent until its timer expired", () => {
+    const silent = [announced("revert", P1, "n1"), answered("revert", P1, { n1: "unreachable" })];
+    const report = text({
+      outcome: { kind: "unknown", why: "Silent", hosts: [N1] },
+      entries: [...did("arm", P1, "n1"), ...did("switch", P1, "n1"), ...silent, ...silent],
+    }).join("\n");
+    expect(report).toContain("Phase 1 on n1: state unknown; no automatic rollback");
+    expect(report).not.toMatch(/timer|confirm 2026/);
+    expect(report).toContain(`pointsman unlock ${RUN}`);
+  });
+
   it("shows the outcome, the timers, the console commands, and the next command", () => {
     expect(
       text({
@@ -94,7 +105,7 @@ describe("The report of a run", () => {
 
       Unfinished changes:
         Phase 1 on n1: state unknown; automatic rollback in 93 s
-        Phase 1 on n2: state unknown; automatic rollback when the timer expires
+        Phase 1 on n2: state unknown; automatic rollback only if its timer is still running
       To recover manually, run as root on the console of n1, n2:
         sh /var/lib/pointsman/pointsman-host status  # show the state and the time left
         sh /var/lib/pointsman/pointsman-host revert 20261123T031500Z-3f2a-p1  # roll back now

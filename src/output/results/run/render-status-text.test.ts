@@ -63,7 +63,7 @@ describe("The status of a run", () => {
 
       Unfinished changes:
         Phase 1 on n1: applied, not confirmed; automatic rollback in 40 s
-        Phase 1 on n2: applied, not confirmed; automatic rollback when the timer expires
+        Phase 1 on n2: applied, not confirmed; automatic rollback only if its timer is still running
       To recover manually, run as root on the console of n1, n2:
         sh /var/lib/pointsman/pointsman-host status  # show the state and the time left
         sh /var/lib/pointsman/pointsman-host revert 20261123T031500Z-3f2a-p1  # roll back now

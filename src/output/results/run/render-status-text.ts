@@ -1,9 +1,11 @@
 import {
   contradictions,
   type HostNow,
+  isGivenUp,
   isRollbackAsked,
   openPause,
   openQuestion,
+  type RunOutcome,
   type RunStatus,
   stateFolderOf,
 } from "#apply/engine/index.js";
@@ -26,7 +28,7 @@ export function renderStatus(status: RunStatus, style: TextStyle = PLAIN): strin
   return joinBlocks([
     outcome === null
       ? wrap(describeUnfinished(status, style), style)
-      : describeOutcome(status, outcome, style),
+      : describeOutcome(status, withTimersNow(outcome, status), style),
     describeJournal(status, style),
     hosts.length === 0 ? "" : wrap([style.bold("Hosts now:"), ...hosts].join("\n"), style),
     renderByHand(openNow(status), style),
@@ -38,15 +40,31 @@ function describeUnfinished(status: RunStatus, style: TextStyle): string {
   const { controller, entries } = status;
   const last = entries.at(-1);
   const since = last === undefined ? "" : ` Last activity: ${last.time}.`;
+  const timers = mayHaveTimers(status) ? " Hosts with a rollback timer will roll back." : "";
   return controller === null
-    ? `${style.yellow("Not finished:")} ${nameRun(status)}\nNo process is running it. Hosts with a rollback timer will roll back.${since}`
+    ? `${style.yellow("Not finished:")} ${nameRun(status)}\nNo process is running it.${timers}${since}`
     : `${style.bold("Running:")} ${nameRun(status)}\nProcess ${controller.pid} on ${controller.machine} is running it.${since}`;
+}
+
+/** The timers that an interrupted run has left expire. */
+function withTimersNow(outcome: RunOutcome, status: RunStatus): RunOutcome {
+  return outcome.kind === "left" && !mayHaveTimers(status) ? { ...outcome, armed: [] } : outcome;
+}
+
+function mayHaveTimers({ hosts }: RunStatus): boolean {
+  return (
+    hosts.length === 0 ||
+    hosts.some(
+      ({ status }) => status === null || status.records.some(({ secondsLeft }) => secondsLeft !== null),
+    )
+  );
 }
 
 function next(status: RunStatus): readonly string[] {
   const { runId, outcome, controller, entries, hosts } = status;
   if (outcome === null && controller !== null)
     return [`To stop and roll back, run \`pointsman abort ${runId}\`.`, ...waitsFor(status)];
+  if (isGivenUp(entries)) return say.nextAfterUnlock;
   const [strange] = outcome === null || outcome.kind === "left" ? contradictions(entries, hosts) : [];
   if (strange !== undefined) return say.nextWhereHostsDiffer(strange, runId);
   return say.nextLines(outcome ?? { kind: "left", armed: [] }, runId, isRollbackAsked(entries));
@@ -85,7 +103,7 @@ const LIVE: readonly string[] = ["armed", "switching", "switched", "reverting", 
 function openNow({ entries, hosts, outcome, runId, program }: RunStatus): readonly OpenRecord[] {
   const silent = new Set<string>(hosts.filter(({ status }) => status === null).map(({ host }) => host));
   const isAsked = hosts.length > 0;
-  const isEnded = outcome?.kind === "done" || outcome?.kind === "rolled-back";
+  const isEnded = outcome?.kind === "done" || outcome?.kind === "rolled-back" || isGivenUp(entries);
   const told = isEnded ? [] : openRecords(entries).filter(({ host }) => !isAsked || silent.has(host));
   const said = hosts.flatMap(({ host, status }) =>
     (status?.records ?? [])
