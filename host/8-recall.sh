@@ -3,8 +3,8 @@
 
 # --- a finished run: rolling it back later, or giving it up
 
-# The rollback of a finished run calls this for each of its records, newest first, so that it finds what is in the way before it changes
-# anything. Changes by hand to the network are left to the controller, which sees all hosts.
+# The rollback of a finished run calls this for each of its records, newest first, to find what is in the way before it
+# changes anything. Changes by hand to the network are left to the controller, which sees all hosts.
 recall() {
   if [ -d "$R" ]; then refuse_under_later_run; else recall_it; fi
   persisted_of
@@ -99,7 +99,8 @@ edited_paths() {
   if is_guarded; then each_file print_if_edited; fi
 }
 print_if_edited() { unedited || say "$target"; }
-# overlaps DIRECTORY FACTS PATHS: whether that record has changed one of these. A NixOS system and a node are restored as a whole.
+# overlaps DIRECTORY FACTS PATHS: whether that record has changed one of these.
+# A NixOS system and a node are restored as a whole.
 overlaps() {
   local file
   if [ -e "$R/node" ] && [ -e "$1/node" ]; then return 0; fi
@@ -120,7 +121,7 @@ print_effect() {
   missing "$new" "$old" | sed -n "s/^[125]$TAB/removes$TAB&/p"
   missing "$old" "$new" | sed -n "s/^[12]$TAB/restores$TAB&/p"
 }
-# Other runs have followed a recalled record. What it did not change, and others have removed or set since, stays as it is now.
+# Other runs have followed a recalled record. What it did not change, and others have removed or set since, stays so.
 accept_later_changes() {
   local new present outdated settings
   new=$(saved after) || return 0
@@ -136,7 +137,7 @@ accept_later_changes() {
   before=$({ missing "$before" "$outdated" && say "$settings"; } | grep . | sort -u)
   store before "$before"
 }
-# Gives up run $ID: its unfinished records go to the history, and its claim ends. The network and its files stay as they are.
+# Gives up run $ID: its unfinished records go to the history, and its claim ends. The network and its files stay.
 unlock() {
   local run="$ID" suffix
   lock "$S"

@@ -20,6 +20,7 @@ import {
   runStatus,
 } from "#commands/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
+import { hostId } from "#model/index.js";
 import { listRunsOfFleet } from "../../src/commands/status/list-runs.js";
 import { unlock } from "../../src/commands/unlock/unlock.js";
 import { writeFiles } from "../cli/snapshot-files.js";
@@ -255,7 +256,7 @@ describe("Seven hosts in namespaces", () => {
     const asked = { ...LAST, run, reachOfFleet: () => expect.unreachable() };
     expect(await unlock(asked)).toMatchObject({ ok: false, error: { kind: "refused" } });
     for (const host of NODES) {
-      const folder = labStateFolder(openLab(LAB), host);
+      const folder = labStateFolder(openLab(LAB), hostId(host));
       const fail = `sh ${folder}/pointsman-host revert ${run}-p1 && mv state.reverted state.failed`;
       await onHost(host, `cd ${folder}/records/${run}-p1 || exit 0; POINTSMAN_STATE=${folder} ${fail}`);
     }

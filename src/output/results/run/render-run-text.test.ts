@@ -79,7 +79,7 @@ describe("The report of a run", () => {
   });
 
   it("promises no timer on a host that has stayed silent until its timer expired", () => {
-    const silent = [announced("revert", P1, "n1"), answered("revert", P1, { n1: "unreachable" })];
+    const silent = [announced("revert", P1, "n1"), answered("revert", P1, ["n1", "unreachable"])];
     const report = text({
       outcome: { kind: "unknown", why: "Silent", hosts: [N1] },
       entries: [...did("arm", P1, "n1"), ...did("switch", P1, "n1"), ...silent, ...silent],
