@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import type { Command } from "commander";
 import { readHostProgram } from "#apply/prepare/index.js";
@@ -28,6 +28,7 @@ import { renderInitJson } from "./render-init.js";
 interface InitOptions extends HostOptions {
   readonly measure?: true;
   readonly files?: true;
+  readonly remove?: string;
   readonly json?: true;
   readonly sudoers?: string;
   readonly guarded?: true;
@@ -46,6 +47,7 @@ export function registerInit(program: Command, context: CommandContext): void {
     .argument("[hosts...]", "[user@]host[:port] (default: search the files, or refresh pointsman.yaml)");
   addMeasureOption(addHostOptions(command))
     .option("--files", "search the config files, even if pointsman.yaml did not come from them")
+    .option("--remove <names>", "remove these hosts from pointsman.yaml (comma-separated)")
     .addOption(noNixOption())
     .option("--json", "print JSON")
     .option("--sudoers <user>", "print a sudoers file that lets this user run only Pointsman's host program")
@@ -95,7 +97,8 @@ async function findFleet(
     return searchFiles(hosts, options, context);
   const reach = readHostOptions(options, context);
   const note = (text: string): void => context.note(`${text}\n`);
-  const result = orFail(await initFleet({ hosts, folder: ".", reach, now: new Date(), note }));
+  const remove = options.remove?.split(",").map((name) => name.trim()) ?? [];
+  const result = orFail(await initFleet({ hosts, remove, folder: ".", reach, now: new Date(), note }));
   keepSettings(options, context);
   const state = new Map<string, string>();
   for (const [path, text] of result.files) {
@@ -106,7 +109,7 @@ async function findFleet(
     }
   }
   await addOutputFiles(result.snapshot, state);
-  for (const path of result.removed) rmSync(path, { force: true });
+  for (const path of result.removed) removeCopy(path);
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);
   const fleetText = result.files.get(FLEET_FILE) ?? "";
   await context.print(
@@ -118,6 +121,17 @@ async function findFleet(
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
 }
 
+/** Also removes the directories that this leaves empty. */
+function removeCopy(path: string): void {
+  rmSync(path, { force: true });
+  for (
+    let folder = dirname(path);
+    folder !== "." && readdirSync(folder).length === 0;
+    folder = dirname(folder)
+  )
+    rmdirSync(folder);
+}
+
 async function searchFiles(
   hosts: readonly string[],
   options: InitOptions,
@@ -125,6 +139,11 @@ async function searchFiles(
 ): Promise<void> {
   if (hosts.length > 0)
     throw usageFailure(`\`--files\` takes no hosts, but \`${hosts[0]}\` was given.`, "Remove one of them.");
+  if (options.remove !== undefined)
+    throw usageFailure(
+      "`--remove` needs a fleet that was found over SSH, but this run only searches files.",
+      "Delete the host's config files, and run `pointsman init` again.",
+    );
   if (options.measure)
     throw usageFailure(
       "`--measure` needs hosts, but this run only searches files.",
@@ -156,9 +175,10 @@ Examples:
   pointsman init root@node-1
   pointsman init root@node-1 root@router --accept-new-host-keys
   pointsman init
+  pointsman init --remove node-4
   pointsman init --sudoers ops
   pointsman init --host-program -o pointsman-host
 
 Exit codes:
-  0  success
-  9  a host that you named was unreachable; any others are saved`;
+  0  success, also if a host of pointsman.yaml is down
+  9  a host that you named, or one that is up, gave no login; others are saved`;

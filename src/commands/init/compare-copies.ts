@@ -25,12 +25,13 @@ export interface CopyNote {
 /**
  * Compares new copies with the existing ones. `digests` come from the last run. A copy with a different digest was edited by the
  * operator, and is left alone unless it matches the host's current file. Replacing a placeholder with its secret does not count as an
- * edit.
+ * edit. The unedited copies of `removedHosts` are removed.
  */
 export function compareCopies(
   folder: string,
   copies: readonly CopiedFile[],
   digests: Readonly<Record<string, string>>,
+  removedHosts: readonly string[] = [],
 ): ComparedCopies {
   const written: CopiedFile[] = [];
   const notes: CopyNote[] = [];
@@ -42,7 +43,7 @@ export function compareCopies(
     notes.push({ kind: current === null ? "added" : isEdited ? "kept" : "changed", path: copy.path });
     if (!isEdited) written.push(copy);
   }
-  const hosts = new Set(copies.map(({ path }) => hostOf(path)));
+  const hosts = new Set([...copies.map(({ path }) => hostOf(path)), ...removedHosts]);
   const held = new Set(copies.map(({ path }) => path));
   const removed = Object.keys(digests).filter((path) => {
     const current = held.has(path) || !hosts.has(hostOf(path)) ? null : readHere(folder, path);

@@ -1,3 +1,4 @@
+import { hostname } from "node:os";
 import {
   addressesToAsk,
   chooseNames,
@@ -20,6 +21,7 @@ import {
 import { askPings, inParallel, measureCells, SMALL_PING } from "#hosts/probe/index.js";
 import type { HostId, NoSession } from "#model/index.js";
 import { formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
+import { withOperator } from "./find-operator.js";
 import type { InitLogins } from "./logins.js";
 import { askMachine, inspect, type Machine, withPins } from "./machine.js";
 import { say } from "./messages.js";
@@ -123,10 +125,14 @@ class Search {
   async enter(candidates: readonly Candidate[]): Promise<readonly (NoSession | null)[]> {
     const asked = await inParallel(candidates, AT_ONCE, (ways) => this.#knock(ways));
     const reached = asked.flatMap((one) => ("why" in one ? [] : [one]));
-    for (const machine of await inspect(this.#request.logins, reached)) {
+    const readable = await inspect(this.#request.logins, reached);
+    for (const machine of readable) {
       if (!this.machines.some((known) => isSameMachine(known, machine))) this.machines.push(machine);
     }
-    return asked.map((one) => ("why" in one ? one : null));
+    return asked.map((one) => {
+      if ("why" in one) return one;
+      return readable.some(({ key }) => key === one.key) ? null : { why: say.noState };
+    });
   }
 
   async #knock(ways: Candidate): Promise<Pick<Machine, "key" | "destination" | "survey"> | NoSession> {
@@ -239,6 +245,7 @@ function nameAll(
           ...nodeNameOf(addresses.map(({ ip }) => ip)),
           ...(mac === null ? [] : [leases.get(mac) ?? ""]),
           ...(isGateway ? ["gateway"] : []),
+          ...(addresses.some(({ ip }) => logins.isHere(ip)) ? [hostname()] : []),
         ],
         macs: mac === null ? [] : [mac],
         ip: addresses[0]?.ip ?? null,
@@ -258,10 +265,8 @@ function nameAll(
     }),
   );
   const devices = strangers.map((one, index): FoundDevice => ({ ...one, id: idAt(hosts.length + index) }));
-  const isHere = ({ state }: FoundHost): boolean =>
-    inBothFamilies(state).addresses.some(({ ip, scope }) => scope === "global" && logins.isHere(ip));
   return {
-    fleet: { hosts: found, devices, operator: found.find(isHere)?.id ?? null },
+    fleet: withOperator(found, devices, logins.isHere),
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
   };
 }

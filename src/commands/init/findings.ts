@@ -32,6 +32,18 @@ export function renderFindings(findings: InitFindings): string {
   return `${JSON.stringify({ schemaVersion: 1, ...findings }, null, 1)}\n`;
 }
 
+/** The findings that are committed with the fleet file. They let a checkout without snapshots tell edits from what `init` wrote. */
+export const SHARED_FINDINGS = ".pointsman-found.json";
+
+/** What earlier runs found, in this checkout or in another. `sync` keeps only the snapshot's digests and states up to date. */
+export function findKnownFindings(folder: string): InitFindings | null {
+  const own = findLastFindings(folder)?.findings ?? null;
+  const file = join(folder, SHARED_FINDINGS);
+  const shared = existsSync(file) ? parseFindings(readFileSync(file, "utf8")) : null;
+  if (own === null || shared === null) return own ?? shared;
+  return { ...own, fleet: shared.fleet, digests: { ...shared.digests, ...own.digests } };
+}
+
 /** The findings of the newest run whose file exists and is intact; null if earlier findings are unknown. */
 export function findLastFindings(
   folder: string,

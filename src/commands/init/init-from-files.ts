@@ -12,9 +12,10 @@ import { FLEET_FILE } from "#workspace/index.js";
 import { compareCopies } from "./compare-copies.js";
 import { findLastFindings, parseFindings, renderFindings } from "./findings.js";
 import { isSpoilt, problemsOf } from "./fleet-problems.js";
-import { EXAMPLE, nameOf, openFile } from "./init.js";
+import { EXAMPLE, openFile } from "./init.js";
 import { say } from "./messages.js";
 import { openRepository } from "./open-repository.js";
+import { nameOf } from "./update-fleet.js";
 
 /** The findings of the last search of the files. There is no snapshot to keep them in. */
 const FINDINGS = ".pointsman-init.json";

@@ -1,21 +1,16 @@
 import { existsSync } from "node:fs";
-import { basename, join, resolve } from "node:path";
+import { join } from "node:path";
 import { type CollectReach, closeAfter, renderWiring } from "#hosts/collect/index.js";
 import {
   compareStates,
   copyOf,
-  describeFleet,
   describeState,
-  type FleetChange,
-  keepAbsent,
   type OpenFleetFile,
   openFleetFile,
   parseDestination,
-  renderExampleChange,
   renderSummary,
   type SilentHost,
   type SshDestination,
-  stoppedUnitOf,
 } from "#hosts/discover/index.js";
 import {
   err,
@@ -28,20 +23,21 @@ import {
   sha256Of,
 } from "#model/index.js";
 import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
-import { type CopiedFile, compareCopies } from "./compare-copies.js";
+import { type ComparedCopies, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
-import { fillFromCopies } from "./fill-from-copies.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
-import { findLastFindings, renderFindings } from "./findings.js";
-import { isSpoilt, problemsOf } from "./fleet-problems.js";
+import { findKnownFindings, type InitFindings, renderFindings, SHARED_FINDINGS } from "./findings.js";
+import { ignoreSnapshots } from "./ignore-snapshots.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
-import { setSilentHostsAside } from "./silent-hosts.js";
+import { type FleetFile, type UpdatedFleet, updateFleet } from "./update-fleet.js";
 
 /** What `init` is asked to do. */
 export interface InitRequest {
   /** The hosts as the user names them. If empty, those in the existing fleet file. */
   readonly hosts: readonly string[];
+  /** The names of the hosts to remove from the fleet file. */
+  readonly remove?: readonly string[];
   /** The working directory, in which the fleet file exists or is created. */
   readonly folder: string;
   readonly reach: CollectReach;
@@ -59,7 +55,7 @@ export interface InitResult {
   readonly summary: string;
   /** The snapshot directory, relative to the working directory. */
   readonly snapshot: string;
-  /** Whether each host that was named answered. */
+  /** Whether each host answered, but for those of the fleet file that are down and were not named. */
   readonly isWhole: boolean;
   /** The reason for each host that did not answer. */
   readonly silences: readonly string[];
@@ -78,7 +74,11 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   const opened = openFile(request.folder);
   if (!opened.ok) return opened;
   const file = opened.value;
-  const seeds = findSeeds(request.hosts, file);
+  const { remove = [] } = request;
+  const unknown = remove.find((name) => !file.known.hosts.some((host) => host.name === name));
+  if (unknown !== undefined) return err(say.notInFleet(unknown));
+  const staying = file.known.hosts.filter(({ name }) => !remove.includes(name));
+  const seeds = findSeeds(request.hosts, { ...file.known, hosts: staying });
   if (!seeds.ok) return seeds;
   return closeAfter(openLogins(request.reach), async (logins) => {
     const { note } = request;
@@ -88,11 +88,6 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
       ? err(say.nobodyAnswered(found.silent))
       : write(request, file, found);
   });
-}
-
-interface FleetFile extends OpenFleetFile {
-  /** null: there is none yet. */
-  readonly text: string | null;
 }
 
 /** Opens a directory's fleet file, which need not exist yet. */
@@ -107,7 +102,7 @@ export function openFile(folder: string): Result<FleetFile, Failure> {
 /** The hosts that the user named, without duplicates, then those already in the fleet file. */
 function findSeeds(
   names: readonly string[],
-  { known }: OpenFleetFile,
+  known: OpenFleetFile["known"],
 ): Result<readonly SshDestination[], Failure> {
   // The operator's own machine is found by its address, without a login.
   const isHere = (name: string): boolean => name === known.operator;
@@ -126,78 +121,65 @@ function findSeeds(
 
 /** Builds the files and messages for a search result. */
 export function write(
-  { folder, now }: Pick<InitRequest, "folder" | "now">,
+  request: Pick<InitRequest, "folder" | "now" | "remove"> & Partial<Pick<InitRequest, "hosts">>,
   file: FleetFile,
-  found: SearchResult,
+  all: SearchResult,
 ): Result<InitResult, Failure> {
-  const last = findLastFindings(folder)?.findings ?? null;
-  const { fleet: answered, hints } = setSilentHostsAside(found, file.known);
-  const { fleet, keptCopies } = fillFromCopies(folder, answered);
-  const fresh = describeFleet(fleet, file.known, file.name ?? nameOf(folder));
-  const { clusters } = file.known;
-  const stopped = fleet.hosts.flatMap((host) => (stoppedUnitOf(host, clusters) === null ? [] : [host.id]));
-  const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, file.known, stopped);
-  const { text, changes } = file.update(described, last?.fleet ?? null);
-  const problems = problemsOf(text);
-  if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems));
-  const copies = copyFiles(found);
-  const known = last?.digests ?? {};
-  const comparable = Object.fromEntries(Object.entries(known).filter(([path]) => !keptCopies.includes(path)));
-  const { written, removed, notes } = compareCopies(folder, copies, comparable);
-  const example = { path: EXAMPLE, text: renderExampleChange(found.fleet, fresh.tree) };
-  const snapshot = newSnapshotFolder(FLEET_FILE, now.getTime());
-  const state = renderState(found, text);
+  const { folder } = request;
+  const last = findKnownFindings(folder);
+  const updated = updateFleet({ folder, file, found: all, last, remove: request.remove ?? [] });
+  if (!updated.ok) return updated;
+  const { found, fleet, text, described, example } = updated.value;
+  const copies = updateCopies(folder, updated.value, last?.digests ?? {});
+  const snapshot = newSnapshotFolder(FLEET_FILE, request.now.getTime());
   // A host's data survives a run in which it does not answer.
-  const digests = Object.fromEntries([
-    ...Object.entries(known).filter(([path]) => !removed.includes(path)),
-    ...[...copies, example].map((one) => [one.path, sha256Of(one.text)] as const),
-  ]);
   const seen = Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)]));
   const states = { ...last?.states, ...seen };
+  const findings = { fleet: described, digests: { ...copies.digests, [EXAMPLE]: sha256Of(example) }, states };
+  const examples = compareCopies(folder, [{ path: EXAMPLE, text: example }], last?.digests ?? {}).written;
   const files = new Map([
     [FLEET_FILE, text],
-    ...[...written, ...compareCopies(folder, [example], known).written].map(
-      (copy) => [copy.path, copy.text] as const,
-    ),
-    ...[...state].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
-    [`${snapshot}/found.json`, renderFindings({ fleet: described, digests, states })],
+    ...[...copies.written, ...examples].map((copy) => [copy.path, copy.text] as const),
+    // An operator who deletes the rule wants to commit snapshots.
+    ...(existsSync(join(folder, SHARED_FINDINGS)) ? [] : ignoreSnapshots(folder)),
+    [SHARED_FINDINGS, renderFindings({ ...findings, states: {} })],
+    ...[...renderState(found, text)].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
+    [`${snapshot}/found.json`, renderFindings(findings)],
   ]);
+  const { silent } = found;
   const summary = renderSummary({
+    ...updated.value.summary,
     found: fleet,
     described,
-    known: clusters,
-    changes: file.known.hosts.length === 0 ? [] : [...changes, ...absent.map(asMissing)],
-    silent: found.silent,
-    hints,
-    keptCopies,
+    silent,
     hasUnasked: fleet.devices.some(({ isAskedNext }) => isAskedNext),
-    copies: notes,
+    copies: copies.notes,
     states: compareStates(last?.states ?? {}, states),
     isFirst: last === null,
-    problems,
     snapshot,
   });
-  const { silent } = found;
+  const named = (request.hosts ?? []).map((name) => parseDestination(name)?.ssh);
+  const isWhole = silent.every(({ name }) => updated.value.down.includes(name) && !named.includes(name));
   const silences = silent.map(({ why }) => why);
-  return ok({ files, removed, summary, snapshot, isWhole: silences.length === 0, silences, silent });
+  return ok({ files, removed: copies.removed, summary, snapshot, isWhole, silences, silent });
 }
 
-function asMissing(host: string): FleetChange {
-  return { kind: "missing", path: ["hosts", host], from: "", to: "" };
-}
-
-/** The directory's name, if it is a valid fleet name. */
-export function nameOf(folder: string): string {
-  const name = basename(resolve(folder))
-    .replaceAll(/[^A-Za-z0-9_.-]+/g, "-")
-    .replace(/^[^A-Za-z0-9]+/, "");
-  return /[A-Za-z]/.test(name) ? name.slice(0, 63) : "home";
-}
-
-function copyFiles({ fleet }: SearchResult): readonly CopiedFile[] {
-  return fleet.hosts.flatMap(({ id, survey }) =>
-    [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })),
-  );
+/** What happens to the copies of the hosts' files, and the digests to compare them with next time. */
+function updateCopies(
+  folder: string,
+  { found, removedHosts, listed, summary }: UpdatedFleet,
+  known: InitFindings["digests"],
+): ComparedCopies & Pick<InitFindings, "digests"> {
+  const copies = found.fleet.hosts
+    .filter(({ id }) => listed.includes(id))
+    .flatMap(({ id, survey }) => [...survey.files].map(([path, text]) => ({ path: copyOf(id, path), text })));
+  const comparable = Object.entries(known).filter(([path]) => !summary.keptCopies.includes(path));
+  const compared = compareCopies(folder, copies, Object.fromEntries(comparable), removedHosts);
+  const digests = Object.fromEntries([
+    ...Object.entries(known).filter(([path]) => !compared.removed.includes(path)),
+    ...copies.map(({ path, text }) => [path, sha256Of(text)] as const),
+  ]);
+  return { ...compared, digests };
 }
 
 /**
@@ -214,9 +196,10 @@ function renderState({ states, silent }: SearchResult, fleetText: string): Reado
       ports: ports.filter(({ host }) => states.has(host)),
     }),
   );
+  const listed = [...states].filter(([host]) => known.hosts.some(({ name }) => name === host));
   return new Map([
     ["wiring.json", renderWiring(segments)],
-    ...[...states].flatMap(([host, files]) =>
+    ...listed.flatMap(([host, files]) =>
       [...files].map(([name, text]) => [`hosts/${host}/${name}`, text] as const),
     ),
     ...missing.map(({ name, ssh }) => {

@@ -1,6 +1,7 @@
 import { collectSnapshot, readCollected, scanForPins } from "#hosts/collect/index.js";
 import {
   type HostSurvey,
+  inBothFamilies,
   isNode,
   parseSurvey,
   type SshDestination,
@@ -41,7 +42,7 @@ export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Res
   return survey === null ? err({ why: say.noSurvey }) : ok(survey);
 }
 
-/** Reads the state of these hosts as `collect` does; one whose state cannot be read is left out. */
+/** Reads the state of these hosts as `collect` does; one whose addresses cannot be read, as on macOS, is left out. */
 export async function inspect(
   { sessionOf }: InitLogins,
   machines: readonly Pick<Machine, "key" | "destination" | "survey">[],
@@ -61,7 +62,7 @@ export async function inspect(
     const named = own.flatMap(([path, text]): readonly (readonly [string, string])[] =>
       path.startsWith(folder) ? [[path.slice(folder.length), text]] : [],
     );
-    return state === undefined
+    return state === undefined || inBothFamilies(state).addresses.length === 0
       ? []
       : [{ ...machine, state: withPorts(state, machine.survey), files: new Map(named) }];
   });

@@ -7,6 +7,23 @@ export const say = {
   asking: (names: readonly string[]): string => `Connecting to ${names.join(", ")} ...`,
   pinging: (count: number): string => `Pinging the known neighbours of ${plural(count, "host")} ...`,
   noSurvey: "its output was cut off",
+  noState: "`ip addr` lists nothing there, so it is probably not Linux",
+  gone: (name: string): string =>
+    `${name} was removed: it does not answer, and its cluster no longer lists it.`,
+  goneButEdited: (name: string): string =>
+    `${name} does not answer, and its cluster no longer lists it. It was kept because of your own settings or invariants. To remove it, run \`pointsman init --remove ${name}\`.`,
+  isDown: (name: string): string =>
+    `${name} stays in the fleet as it was. If it is gone for good, run \`pointsman init --remove ${name}\`.`,
+  notInFleet: fails("usage", (name: string) => ({
+    message: `Cannot remove \`${name}\`: pointsman.yaml has no such host. Nothing was written.`,
+    hint: "Pass a name that is listed under `hosts`.",
+  })),
+  stillNamed: fails("usage", (path: string, problems: readonly string[]) => ({
+    message: "The fleet file would be invalid without the removed host. Nothing was written.",
+    where: path,
+    hint: "Edit what still needs that host, such as an invariant or `operator`, and run this again.",
+    more: problems.map((problem) => `the updated file, line ${problem}`),
+  })),
   noWay: "no connection to it is configured",
   askedNext: "not tried yet, because only a neighbour lists it. The next `pointsman init` tries it.",
   onlyKnownHere: "not tried, because only this machine lists it. Pass it to `pointsman init` to try.",

@@ -1,11 +1,12 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession } from "#model/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
-import { openFile, write } from "./init.js";
+import { problemsOf } from "./fleet-problems.js";
+import { type InitResult, openFile, write } from "./init.js";
 
 const NETPLAN = "/etc/netplan/50-lan.yaml";
 const UNITS = { s1: "k3s", s2: "k3s", a1: "k3s-agent" };
@@ -43,20 +44,35 @@ function run(
   silent: readonly string[] = [],
   why: NoSession = { why: "" },
 ): string {
+  const devices = all.filter(({ id }) => silent.includes(id)).map(asNeighbour);
+  return runWith(all, { silent, why, devices }).summary;
+}
+
+interface Circumstances {
+  readonly silent?: readonly string[];
+  readonly why?: NoSession;
+  readonly devices?: readonly FoundDevice[];
+  readonly remove?: readonly string[];
+}
+
+function runWith(
+  all: readonly FoundHost[],
+  { silent = [], why = { why: "" }, devices = [], remove = [] }: Circumstances,
+): InitResult {
   const file = openFile(folder);
   if (!file.ok) throw new Error(file.error.message);
   const hosts = all.filter(({ id }) => !silent.includes(id));
-  const devices = all.filter(({ id }) => silent.includes(id)).map(asNeighbour);
   const reasons = all.flatMap(({ id, ssh }) => (silent.includes(id) ? [{ name: ssh ?? id, ...why }] : []));
   const found = { fleet: { hosts, devices, operator: null }, states: new Map(), silent: reasons };
   runs += 1;
-  const result = write({ folder, now: new Date(runs * 1000) }, file.value, found);
+  const result = write({ folder, now: new Date(runs * 1000), remove }, file.value, found);
   if (!result.ok) throw new Error(result.error.message);
   for (const [path, text] of result.value.files) {
     mkdirSync(dirname(join(folder, path)), { recursive: true });
     writeFileSync(join(folder, path), text);
   }
-  return result.value.summary;
+  for (const path of result.value.removed) rmSync(join(folder, path));
+  return result.value;
 }
 
 const fleetFile = (): string => readFileSync(join(folder, "pointsman.yaml"), "utf8");
@@ -166,5 +182,107 @@ describe("A file that the login may not read", () => {
     const before = fleetFile();
     expect(run(withoutRights())).toContain(`hosts/s1${NETPLAN} is used as it is.`);
     expect(fleetFile()).toBe(before);
+  });
+});
+
+describe("A node that is switched off", () => {
+  /** The hosts, whose servers list these nodes. */
+  function listing(...names: readonly string[]): readonly FoundHost[] {
+    const lines = Object.keys(UNITS).flatMap((name, index) => {
+      const label = name.startsWith("s") ? "node-role.kubernetes.io/control-plane" : "";
+      const fields = [
+        "node",
+        name,
+        `10.0.0.1${index}`,
+        `10.42.${index}.0/24`,
+        "v1.30.4+k3s1",
+        "vxlan",
+        label,
+      ];
+      return names.includes(name) ? [fields.join("\t")] : [];
+    });
+    const { kubernetes } = parseSurvey(`${lines.join("\n")}\nend\n`) ?? expect.unreachable();
+    return hostsIn("10.0.0").map((host) =>
+      host.id === "a1" ? host : { ...host, survey: { ...host.survey, kubernetes } },
+    );
+  }
+  const ALL = listing("s1", "s2", "a1");
+  const WITHOUT = listing("s1", "s2");
+  const edit = (change: (text: string) => string): void =>
+    writeFileSync(join(folder, "pointsman.yaml"), change(fleetFile()));
+
+  beforeEach(() => {
+    run(ALL);
+    edit((text) => `${text.replace("  s2:\n", "  # mine\n  s2:\n    console: BMC\n")}assumptions: [mine]\n`);
+  });
+
+  it.each([
+    ["its cluster lists it", ALL],
+    ["no server lists any nodes", hostsIn("10.0.0")],
+  ])("stays, is named, and is no failure while %s", (_, hosts) => {
+    const result = runWith(hosts, { silent: ["a1"] });
+    expect(result).toMatchObject({ isWhole: true, removed: [] });
+    expect(result.summary).toContain("pointsman init --remove a1");
+    expect(fleetFile().match(/\ba1\b(?!\/|\n)/g)).toHaveLength(3);
+  });
+
+  it("is a failure if its neighbours see it", () => {
+    const devices = ALL.slice(2).map(asNeighbour);
+    expect(runWith(WITHOUT, { silent: ["a1"], devices })).toMatchObject({ isWhole: false, removed: [] });
+  });
+
+  it.each([
+    ["its cluster no longer lists it", WITHOUT, [], (text: string) => text],
+    ["the operator asks for that", hostsIn("10.0.0"), ["a1"], (text: string) => text],
+    ["its entry was deleted", ALL, [], (text: string) => text.replace(/ {2}a1:\n(?: {4}.*\n)+/, "")],
+  ])("is removed in one run, and can come back, if %s", (_, hosts, remove, change) => {
+    edit(change);
+    const result = runWith(hosts, { silent: ["a1"], remove });
+    expect(result.removed).toEqual([`hosts/a1${NETPLAN}`]);
+    expect(result.summary).toContain("- hosts.a1\n");
+    expect(fleetFile()).not.toContain("a1");
+    expect(fleetFile()).toMatch(/# mine\n {2}s2:\n {4}console: BMC.*assumptions: \[mine\]/s);
+    expect(problemsOf(fleetFile())).toEqual([]);
+    run(WITHOUT.slice(0, 2));
+    expect(run(WITHOUT.slice(0, 2))).toContain("Nothing has changed");
+    run(ALL);
+    expect(openFile(folder)).toMatchObject({
+      value: { known: { clusters: new Map([["k3s", ["s1", "s2", "a1"]]]) } },
+    });
+    expect(fleetFile()).toContain("{ host: a1, link: eth0 }");
+  });
+
+  it.each([
+    (text: string) => text.replace("  a1:\n", "  a1:\n    console: BMC\n"),
+    (text: string) => `${text}invariants: [{ flow: { from: a1, to: s1 }, expect: delivered, why: mine }]\n`,
+  ])("is kept if the operator wrote something about it", (change) => {
+    edit(change);
+    expect(runWith(WITHOUT, { silent: ["a1"] }).summary).toContain("It was kept because of your own");
+    expect(fleetFile()).toContain("  a1:\n");
+  });
+
+  it("is named on the first run, although it cannot be described", () => {
+    for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
+    expect(run(ALL.slice(0, 2))).toContain("a1: its cluster lists this node, but it does not answer.");
+  });
+});
+
+describe("A directory in git", () => {
+  it("ignores snapshots once, and keeps the operator's rules", () => {
+    const file = join(folder, ".gitignore");
+    writeFileSync(file, "*.swp");
+    run(hostsIn("10.0.0"));
+    expect(readFileSync(file, "utf8")).toMatch(/^\*\.swp\n.*^\/snapshots\/$/ms);
+    writeFileSync(file, "");
+    run(hostsIn("10.0.0"));
+    expect(readFileSync(file, "utf8")).toBe("");
+  });
+
+  it("follows the hosts in a checkout without snapshots", () => {
+    run(hostsIn("10.0.0"));
+    rmSync(join(folder, "snapshots"), { recursive: true });
+    const summary = run(hostsIn("10.1.0").map((host) => ({ ...host, ssh: `ops@${host.id}` })));
+    expect(summary).toContain(`~ hosts/s1${NETPLAN}\n`);
+    expect(summary).toContain("~ hosts.s1.ssh: root@s1 -> ops@s1");
   });
 });

@@ -8,6 +8,8 @@ import { say } from "./messages.js";
 export interface WithoutSilentHosts {
   readonly fleet: FoundFleet;
   readonly hints: readonly string[];
+  /** The SSH destinations of the hosts that show no sign of life, not even to their neighbours. */
+  readonly down: readonly string[];
 }
 
 /** A host of the fleet file does not become a device because only its neighbours see it. */
@@ -27,7 +29,11 @@ export function setSilentHostsAside(
       return explain({ name, ssh: ssh ?? name, login, seenAt: seen.map(({ ip }) => formatIp(ip)) });
     });
   const hints = [...told.map(({ line }) => line), ...new Set(told.flatMap(({ next }) => next))];
-  return { fleet: { ...found, devices }, hints };
+  const down = silent
+    .filter(({ name }) => !found.devices.some(({ id, answers }) => id === name && answers))
+    .map(({ name, ssh }) => ssh ?? name)
+    .filter((ssh) => reasons.every(({ name, login }) => name !== ssh || login === undefined));
+  return { fleet: { ...found, devices }, hints, down };
 }
 
 interface AbsentHost {
@@ -45,5 +51,9 @@ function explain({ name, ssh, login, seenAt }: AbsentHost): {
 } {
   if (login === "unknown-key") return { line: say.staysForKey(name, ssh), next: [say.carryKeys] };
   if (seenAt.includes(parseDestination(ssh)?.host ?? "")) return { line: say.staysFor(name), next: [] };
-  return { line: say.stays(name, ssh, seenAt), next: [say.updateNames, say.carryKeys] };
+  const line = say.stays(name, ssh, seenAt);
+  return {
+    line: seenAt.length === 0 ? `${line} ${say.isDown(name)}` : line,
+    next: [say.updateNames, say.carryKeys],
+  };
 }

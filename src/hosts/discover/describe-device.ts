@@ -28,12 +28,13 @@ export function describeDevice(
   };
   const links = [...groupBy(addresses, ({ ip }) => deviceLinkOf(device, ip, guests))];
   const own = Object.fromEntries(links.map(([link, held]) => [link, held.map(textOf)]));
+  const ownRoutes = device.gateway === undefined ? undefined : { default: formatIp(device.gateway) };
   return compact({
     role: isMember ? "node" : isGateway ? "router" : "other",
     macs: mac === null ? undefined : Object.fromEntries(links.map(([link]) => [link, mac])),
     device: compact({
       links: isGateway ? { ...own, [FIX]: [] } : own,
-      routes: isGateway ? describeRoutes(device, guests) : undefined,
+      routes: isGateway ? describeRoutes(device, guests) : ownRoutes,
       forwards: isGateway,
       answers,
     }),
@@ -56,7 +57,8 @@ export function noteOfDevice(device: FoundDevice): string {
   const guess = device.isGateway
     ? " Guessed: it forwards, because hosts use it as their gateway. Its uplink is unknown."
     : "";
-  return `No login: ${shortReason(device)}.${guess}`;
+  const route = device.gateway === undefined ? "" : " Guessed: its default route.";
+  return `No login: ${shortReason(device)}.${guess}${route}`;
 }
 
 /** A short reason why logging in to a neighbour failed. */

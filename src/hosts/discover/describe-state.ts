@@ -8,7 +8,7 @@ import type { FoundHost } from "./found.js";
  * The addresses, routes and unusual MTUs of a host's own network, one per line as `ip` shows them: the things an operator checks after
  * a change. Entries added by pods, tunnels, IPv6 routers and the kernel are omitted because they are transient.
  */
-export function describeState({ state, survey }: FoundHost): readonly string[] {
+export function describeState({ state, survey }: Pick<FoundHost, "state" | "survey">): readonly string[] {
   const cables = new Set(cablesOf(state, survey).map(({ name }) => name));
   const isWired = (link: FoundHost["state"]["links"][number]["name"] | null): boolean =>
     link !== null && cablesBelow(state, link, cables).length > 0;

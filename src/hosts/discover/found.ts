@@ -34,6 +34,8 @@ export interface FoundDevice extends NoLogin {
   readonly answers: boolean;
   /** Hosts use it as their default gateway. */
   readonly isGateway: boolean;
+  /** Its own default gateway. Guessed only for the operator's machine, which must reach every host. */
+  readonly gateway?: Ip;
   /** The IPv6 subnets whose gateway it is, each with the address that they use. Its own address in them is often unknown. */
   readonly subnets?: readonly { readonly subnet: string; readonly at: Ip }[];
 }

@@ -31,7 +31,9 @@ export {
 } from "./find-neighbours.js";
 export type { DescribedFleet, TreeMap } from "./fleet-file/described.js";
 export { keepAbsent } from "./fleet-file/keep-absent.js";
+export { type KnownFleet, readKnownFleet } from "./fleet-file/known-fleet.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
+export { hasOwnSettings, removeHost } from "./fleet-file/remove-hosts.js";
 export { type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";
 export type { FoundDevice, FoundFleet, FoundHost, NoLogin, SilentHost } from "./found.js";
 export { parsePins } from "./pins/parse-pins.js";

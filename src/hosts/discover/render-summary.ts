@@ -3,14 +3,15 @@ import { formatIp } from "#model/ip/index.js";
 import { list, plural, table, truncate } from "#model/text/index.js";
 import { chooseConfiguration } from "./choose-configuration.js";
 import { hasUnknownKey, shortReason } from "./describe-device.js";
-import { type FoundCluster, findClusters } from "./find-clusters.js";
-import type { DescribedFleet } from "./fleet-file/described.js";
+import { type FoundCluster, findClusters, isNode } from "./find-clusters.js";
+import { type DescribedFleet, mapOf } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 import type { FoundDevice, FoundFleet, FoundHost, SilentHost } from "./found.js";
 import { findMissedNodes } from "./missed-nodes.js";
 import { platformOf } from "./platform.js";
 import { stoppedUnitOf } from "./stopped-nodes.js";
+import type { KubernetesNode } from "./survey/host-survey.js";
 
 /** Everything to report about one run. */
 export interface Summary {
@@ -23,6 +24,8 @@ export interface Summary {
   readonly silent: readonly SilentHost[];
   /** Hints for fleet file hosts whose login failed. */
   readonly hints?: readonly string[];
+  /** What happened to the nodes that their cluster no longer lists. */
+  readonly removals?: readonly string[];
   /** Copies that stand in for files that could not be read. */
   readonly keptCopies?: readonly string[];
   /** Whether another run would query neighbours that this one discovered too late. */
@@ -58,12 +61,10 @@ export function renderSummary(summary: Summary): string {
       "Not in any cluster",
       findMissedNodes(found.hosts, clusters).map(({ id, text }) => `${id}: ${text}`),
     ),
-    ...section(
-      "Not reached",
-      silent.map(({ name, why }) => `${name}: ${why}`),
-    ),
+    ...section("Not reached", [...silent.map(({ name, why }) => `${name}: ${why}`), ...unseenLines(summary)]),
     ...section("Not read", unreadLines(found.hosts, summary.keptCopies ?? [])),
     ...section("Login failed", summary.hints ?? []),
+    ...section("No longer in a cluster", summary.removals ?? []),
     ...section("In pointsman.yaml", changes.map(changeLine)),
     ...section("Still named as devices", found.hosts.filter(hasDeviceName).map(renameLine)),
     ...section(
@@ -89,6 +90,22 @@ const ASK_AGAIN = "pointsman init (to try the newly found devices), then ";
 /** Indented lines below a title, or nothing. */
 export function section(title: string, lines: readonly string[]): readonly string[] {
   return lines.length === 0 ? [] : ["", title, ...lines.map((line) => `  ${line}`)];
+}
+
+/** Nodes that the API lists, but that neither answer nor are in the fleet file. */
+function unseenLines({ found, described }: Summary): readonly string[] {
+  const inFleet = mapOf(described.tree["hosts"]);
+  const isSeen = (node: KubernetesNode): boolean =>
+    (node.name.split(".")[0] ?? "") in inFleet ||
+    found.hosts.some((host) => isNode(host, node)) ||
+    found.devices.some(({ addresses }) => addresses.some(({ ip }) => node.addresses.includes(ip)));
+  const unseen = found.hosts.flatMap((host) => {
+    const { nodes } = host.survey.kubernetes;
+    return nodes.some((node) => isNode(host, node)) ? nodes.filter((node) => !isSeen(node)) : [];
+  });
+  return [...new Set(unseen.map(({ name }) => name))].map(
+    (name) => `${name}: its cluster lists this node, but it does not answer. Run this again when it is up.`,
+  );
 }
 
 function unreadLines(hosts: readonly FoundHost[], keptCopies: readonly string[]): readonly string[] {

@@ -87,6 +87,7 @@ if [ ! -e /etc/NIXOS ] && [ ! -d /etc/nixos ]; then
   for file in /etc/sysctl.d/*.conf; do [ "$file" -ef /etc/sysctl.conf ] || copy "$file"; done
   if [ /etc/sysctl.d/99-sysctl.conf -ef /etc/sysctl.conf ] || [ -d /etc/config ]; then copy /etc/sysctl.conf; fi
   ${IS_RESOLV_CONF_GENERATED} || copy /etc/resolv.conf
+  copy /etc/hosts /etc/keepalived/keepalived.conf /etc/keepalived/conf.d/*.conf
   for file in /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf; do ! grep -qsE '^ *(DNS|Domains) *=' "$file" || copy "$file"; done
 fi
 copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
