@@ -15,7 +15,7 @@ export { readDigest } from "./digest-option.js";
 export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
 export { addFormatOptions, type FormatOptions, type Formats, gather, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
-export { keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
+export { findKeptSshConfig, keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
 export { noteTaken } from "./note-taken.js";
 export { writeOutputFile } from "./output-file.js";
 export { addOutputFiles, writeOutputTree } from "./output-tree.js";

@@ -34,13 +34,20 @@ export function keepSshConfig(file: string | null, context: Notes): void {
   }
 }
 
+/** The SSH configuration that `init` saved for a fleet file, with the digest that it had then; null if there is none. */
+export function findKeptSshConfig(fleet: string): { readonly file: string; readonly digest: string } | null {
+  const [, digest, file] = /^(\S+) (.+)$/s.exec(readText(recordOf(fleet)) ?? "") ?? [];
+  return digest === undefined || file === undefined ? null : { file, digest };
+}
+
 /** Adds what `init` saved for the fleet file, unless the options already say how to reach hosts. A file that has changed is rejected. */
 export function withKeptSshConfig<Given extends Options>(options: Given, context: Notes): Given {
   const { fleet = FLEET_FILE, sshConfig, lab } = options;
   if (sshConfig !== undefined || lab !== undefined || readText(fleet) === null) return options;
   const record = recordOf(fleet);
-  const [, digest, file] = /^(\S+) (.+)$/s.exec(readText(record) ?? "") ?? [];
-  if (file === undefined) return options;
+  const kept = findKeptSshConfig(fleet);
+  if (kept === null) return options;
+  const { digest, file } = kept;
   const text = readText(file);
   if (text === null || sha256Of(text) !== digest)
     throw usageFailure(

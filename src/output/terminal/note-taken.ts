@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { JOURNAL, listRuns } from "#apply/prepare/index.js";
+import { JOURNAL, listRuns, type RunFolder, readRun } from "#apply/prepare/index.js";
 import {
   type FoundSource,
   findUnsynced,
@@ -32,11 +32,26 @@ function findLaterRun({ fleet }: LiveSource): string | undefined {
   if (!loaded.ok || snapshot === null) return undefined;
   try {
     // A snapshot's name has a resolution of one second.
-    const isLater = (folder: string): boolean =>
-      (statSync(join(folder, JOURNAL), { throwIfNoEntry: false })?.mtimeMs ?? 0) > snapshot.timeMs + 1000;
-    return listRuns(stateFolder({}), loaded.value.fleet.name).findLast(({ path }) => isLater(path))?.runId;
+    const sinceMs = snapshot.timeMs + 1000;
+    return listRuns(stateFolder({}), loaded.value.fleet.name).findLast((run) => hasChangedHosts(run, sinceMs))
+      ?.runId;
   } catch {
     // A command that works on files does not need the state directory, and may lack permission to read it.
     return undefined;
   }
+}
+
+/** A refused rollback, or a run without phases, also writes its journal. */
+function hasChangedHosts(folder: RunFolder, sinceMs: number): boolean {
+  if ((statSync(join(folder.path, JOURNAL), { throwIfNoEntry: false })?.mtimeMs ?? 0) <= sinceMs)
+    return false;
+  const run = readRun(folder);
+  if (!run.ok || run.value.summary.ended === null) return true;
+  return run.value.entries.some(
+    (entry) =>
+      entry.kind === "result" &&
+      ["switch", "confirm", "revert"].includes(entry.verb) &&
+      Date.parse(entry.time) > sinceMs &&
+      entry.hosts.some(({ result }) => result !== "refused"),
+  );
 }
