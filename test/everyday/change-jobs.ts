@@ -154,7 +154,7 @@ export const CHANGE_JOBS: readonly Job[] = [
       ops.edit(netplanOf("s2"), '"fd00:17::7"', '"fd00:17::1"');
       await ops.rollOut("--guarded");
       await ops.sees("fping fd00:17::1 fd00:17::11 && ip -6 route show default", "via fd00:17::1 ");
-      expect(await ops.site.sh("pointsman init")).toContain("+ s1: fd00:17::11/64 on eth0");
+      expect(await ops.site.sh("pointsman init")).toMatch(/^IPv6: fd00:17::\/64 (?!.*On the hosts)/ms);
     },
   },
   {

@@ -1,6 +1,7 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS, SmallHome } from "./small-home.js";
 
@@ -19,6 +20,13 @@ new='-A INPUT -p tcp --dport 22 -m conntrack --ctstate NEW -m recent'
 iptables-nft -F INPUT && iptables-nft $new --set --name seen$$ &&
 iptables-nft $new --update --seconds 30 --name full$$ -j refused &&
 iptables-nft $new --rcheck --hitcount 2 --name seen$$ -m recent ! --rcheck --name full$$ -m recent --set --name full$$ -j refused`;
+
+const NEW_FILE = `version: 1
+changes:
+  - hosts: [n2]
+    files: [{ from: vrrp.conf, to: /etc/keepalived/keepalived.conf }]
+    activate: "true"
+`;
 
 const REFUSED = "iptables-nft -nvxL refused | awk '/REJECT/ { print $1 }'";
 
@@ -77,9 +85,46 @@ describe("a login with passwordless sudo", () => {
     expect(await runIn("sudo", "apply", "plan.json", "--yes", "--log-watch", "0")).toMatch(/^Done: /m);
     await runIn("sudo", "sync");
     expect(readFileSync(copy, "utf8")).toContain("10.7.0.12/23");
+    expect(await runIn("sudo", "init")).not.toMatch(/On the hosts|Config files/);
     const taken = await home.runIn("sudo", "rollback", "--yes");
     expect(taken.stdout + taken.stderr).toMatch(/^Rolled back: /m);
     expect(readFileSync(copy, "utf8")).toContain("10.7.0.12/24");
+  });
+});
+
+describe("a directory that `init` wrote", () => {
+  it("gets the files that a run writes, and loses them after a rollback", async () => {
+    const folder = join(home.desk, "sudo");
+    const copy = join(folder, "hosts/n2/etc/keepalived/keepalived.conf");
+    writeFileSync(join(folder, "vrrp.conf"), "global_defs {\n  router_id n2\n}\n");
+    writeFileSync(join(folder, "change.yaml"), NEW_FILE);
+    await runIn("sudo", "plan", "--change", "change.yaml", "--guarded", "-o", "plan.json");
+    await runIn("sudo", "apply", "plan.json", "--yes", "--log-watch", "0", "--sync");
+    expect(readFileSync(copy, "utf8")).toContain("router_id n2");
+    await home.runIn("sudo", "rollback", "--yes");
+    expect(existsSync(copy)).toBe(false);
+  });
+
+  it("does not make `verify` accept an outage that is in the newest snapshot", async () => {
+    await home.on("n3", "ip route add blackhole 10.7.0.11/32");
+    await runIn("sudo", "collect");
+    const verified = await home.runIn("sudo", "verify");
+    await home.on("n3", "ip route del blackhole 10.7.0.11/32");
+    expect(verified.stdout).toContain("n1 cannot reach n3 at 10.7.0.13");
+    expect(verified.code).toBe(3);
+  });
+});
+
+describe("an operator's machine without `ip`, such as a Mac", () => {
+  it("becomes a device and the operator", async () => {
+    const bin = join(home.desk, "mac/bin");
+    mkdirSync(bin, { recursive: true });
+    writeFileSync(join(bin, "ip"), "#!/bin/sh\nexit 127\n", { mode: 0o755 });
+    await runIn("mac", "init", "root@n1", "ops@n2", "root@n3", ...ssh());
+    const { operator, hosts } = parse(readFileSync(join(home.desk, "mac/pointsman.yaml"), "utf8"));
+    expect(hosts[operator].device).toMatchObject({ routes: { default: "10.7.0.1" } });
+    await runIn("mac", "collect");
+    expect(await runIn("mac", "plan", "--change", "../change.yaml")).toMatch(/^Proved/m);
   });
 });
 

@@ -80,10 +80,12 @@ export class SmallHome {
     return this.atDesk([process.execPath, PROGRAM, ...args]);
   }
 
-  /** Runs Pointsman at the desk, in a subdirectory that is created if necessary. */
+  /** Runs Pointsman at the desk, in a subdirectory that is created if necessary. Programs in its `bin` replace the machine's. */
   runIn(folder: string, ...args: readonly string[]): Promise<Run> {
-    mkdirSync(join(this.desk, folder), { recursive: true });
-    return this.atDesk(["env", "-C", join(this.desk, folder), process.execPath, PROGRAM, ...args]);
+    const directory = join(this.desk, folder);
+    mkdirSync(directory, { recursive: true });
+    const script = 'cd "$0" && PATH=$0/bin:$PATH exec "$@"';
+    return this.atDesk(["sh", "-c", script, directory, process.execPath, PROGRAM, ...args]);
   }
 
   /** Runs Pointsman in the desk's directory but outside the lab, for commands that log in to no host. */

@@ -17,12 +17,12 @@ import {
   type CommandContext,
   CommandFailure,
   EXIT,
+  findKeptSshConfig,
   orFail,
   type ReachOptions,
   readReach,
   readSelection,
   type WatchOptions,
-  withKeptSshConfig,
 } from "#output/terminal/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { listLabs } from "../lab/lab.js";
@@ -67,7 +67,7 @@ export async function syncAfterRun(
   const command = ["pointsman", "sync", runId, ...given].map((word) => shellQuote(word)).join(" ");
   try {
     const opened = openRun(runId, options);
-    if (!opened.ok || (options.sync !== true && (await isReplica(opened.value, context)))) return;
+    if (!opened.ok || (options.sync !== true && (await isReplica(opened.value)))) return;
     const request = { ...opened.value, writes } as const;
     const text = renderSync(request, await syncCheckout(request), command, context.style);
     if (options.json === true || options.events === "-") context.note(text);
@@ -119,16 +119,12 @@ function openRun(name: string | undefined, options: ReachOptions): Result<EndedR
 }
 
 /** A run on a lab's copy of the fleet says nothing about the real hosts. A lab that `init` has discovered is the fleet itself. */
-async function isReplica(
-  { hosts: { reach }, fleet, fleetFile, read }: EndedRun,
-  context: CommandContext,
-): Promise<boolean> {
+async function isReplica({ hosts: { reach }, fleet, fleetFile, read }: EndedRun): Promise<boolean> {
   // `diagnose` has made the outage of these hosts the newest snapshot.
   if (read.plan.fix !== undefined && read.plan.files.length === 0) return false;
   if (reach.kind !== "ssh") return fleet.hosts.some(({ ssh }) => ssh !== null);
   if (reach.configFile === null) return false;
   const file = resolve(reach.configFile);
-  const usual: ReachOptions = withKeptSshConfig({ fleet: fleetFile }, { ...context, note: () => undefined });
-  const labs = usual.sshConfig === file ? null : await listLabs();
+  const labs = findKeptSshConfig(fleetFile)?.file === file ? null : await listLabs();
   return labs?.ok === true && labs.value.some(({ lab }) => lab?.sshConfig === file);
 }

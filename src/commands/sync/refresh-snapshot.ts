@@ -2,30 +2,68 @@ import { existsSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
-import { type Fleet, ok } from "#model/index.js";
+import type { HostSurvey } from "#hosts/discover/index.js";
+import { inParallel, type SessionOf } from "#hosts/probe/index.js";
+import { type Fleet, type HostId, hostId, loginsOf, ok } from "#model/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
+import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
+import { askMachine } from "../init/machine.js";
 
-/**
- * Saves a snapshot next to the fleet file, and returns its directory; null if a host was not read. Hosts are reached as in the run, so
- * renumbered ones need no new entry in `known_hosts`.
- */
+interface RefreshRequest {
+  readonly fleet: Fleet;
+  readonly fleetFile: string;
+  readonly hosts: HostsRequest;
+  readonly read: ReadPlan;
+}
+
+/** What was read from the hosts after a run. */
+export interface RefreshedSnapshot {
+  /** null if a host was not read, unless it is down and the run did not change it. */
+  readonly directory: string | null;
+  /** Of the hosts that the run changed, as `init` asks them. */
+  readonly surveys: ReadonlyMap<HostId, HostSurvey>;
+}
+
+/** Saves a snapshot next to the fleet file. Hosts are reached as in the run, so renumbered ones need no new entry in `known_hosts`. */
 export async function refreshSnapshot(
-  { fleet, fleetFile }: { readonly fleet: Fleet; readonly fleetFile: string },
-  hosts: HostsRequest,
+  { fleet, fleetFile, hosts, read }: RefreshRequest,
   applied: AppliedFiles,
-): Promise<string | null> {
+  isSurveyed: boolean,
+): Promise<RefreshedSnapshot> {
   if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
   const startMs = Date.now();
-  const collected = await closeAfter(openHosts(hosts), async ({ sessionOf }) =>
-    ok(await collectFrom(fleet, sessionOf)),
-  );
-  if (!collected.ok || !isComplete(collected.value)) return null;
+  const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
+  const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {
+    const collected = await collectFrom(fleet, sessionOf);
+    const isUsable = isComplete({
+      ...collected,
+      hosts: collected.hosts.filter(
+        ({ host, outcome }) => outcome !== "not-reached" || changed.includes(host),
+      ),
+    });
+    return ok(isUsable ? { collected, surveys: await survey(sessionOf, isSurveyed ? changed : []) } : null);
+  });
+  if (!answers.ok || answers.value === null) return { directory: null, surveys: new Map() };
+  const { collected, surveys } = answers.value;
   const directory = newSnapshotFolder(fleetFile, startMs);
-  await writeOutputTree(directory, new Map([...collected.value.files, ...renderAppliedFiles(applied)]));
+  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(applied)]));
   await passSecond(startMs);
-  return directory;
+  return { directory, surveys };
+}
+
+function findChangedHosts(plan: ReadPlan["plan"]): readonly HostId[] {
+  const parts = [...plan.phases.flatMap(({ steps }) => steps), ...guardedStepsOf(plan), ...plan.files];
+  return [...new Set(parts.map(({ host }) => hostId(host)))];
+}
+
+async function survey(sessionOf: SessionOf, hosts: readonly HostId[]): Promise<RefreshedSnapshot["surveys"]> {
+  const answers = await inParallel(hosts, 16, async (host) => {
+    const answer = await askMachine(sessionOf, host);
+    return answer.ok ? [[host, answer.value] as const] : [];
+  });
+  return new Map(answers.flat());
 }
 
 /** A snapshot is named after a second, which the commands before and after this one must not share. */

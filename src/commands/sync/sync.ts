@@ -18,7 +18,9 @@ import {
   readAppliedFiles,
   realPlace,
 } from "#workspace/index.js";
+import { findLastFindings } from "../init/findings.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
+import { findStaleCopies, recordRun } from "./follow-hosts.js";
 import { refreshSnapshot } from "./refresh-snapshot.js";
 import { compareFiles, type DifferingFile, type RunEnd, writeFiles } from "./sync-files.js";
 
@@ -58,20 +60,33 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   const isWritten =
     writes === "all" || (writes === "home" && isHome) || existsSync(join(folder.path, SYNCED));
   const files = note === null ? [] : compareFiles(note, end);
-  if (isWritten && files.some(({ kind }) => kind === "behind")) {
-    writeFileSync(join(folder.path, SYNCED), "");
-    await writeFiles(directory, files);
-  }
+  if (isWritten) await writeBehind(folder, directory, files);
   const logins =
     hosts.reach.kind === "ssh" ? await findMovedLogins(fleet, read, end, hosts.reach.configFile) : [];
   const fleetChanges = await updateFleetFile(request, logins, isWritten ? note : null);
   const last = basename(fleetFile) === FLEET_FILE ? findWorkingState(dirname(fleetFile)).snapshot : null;
-  const applied = last && describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
-  return {
-    ...{ isWritten, fleetChanges, logins },
-    files: files.map((file) => ({ ...file, path: join(directory, file.path) })),
-    snapshot: applied && { directory: await refreshSnapshot(request, hosts, applied) },
-  };
+  const result = { isWritten, fleetChanges, logins };
+  const placed = (file: DifferingFile): DifferingFile => ({ ...file, path: join(directory, file.path) });
+  if (last === null) return { ...result, files: files.map(placed), snapshot: null };
+  const applied = describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
+  const isFromInit = isHome && findLastFindings(directory) !== null;
+  const refreshed = await refreshSnapshot(request, applied, isFromInit);
+  const surveyed = { directory, plan: read.plan, end, surveys: refreshed.surveys };
+  const stale = findStaleCopies(surveyed).filter(({ path }) => !files.some((file) => file.path === path));
+  if (isWritten) await writeBehind(folder, directory, stale);
+  if (isFromInit && refreshed.directory !== null)
+    await recordRun(surveyed, { old: last.directory, now: refreshed.directory });
+  return { ...result, files: [...files, ...stale].map(placed), snapshot: { directory: refreshed.directory } };
+}
+
+async function writeBehind(
+  folder: RunFolder,
+  directory: string,
+  files: readonly DifferingFile[],
+): Promise<void> {
+  if (!files.some(({ kind }) => kind === "behind")) return;
+  writeFileSync(join(folder.path, SYNCED), "");
+  await writeFiles(directory, files);
 }
 
 function otherEnd(end: RunEnd): RunEnd {
