@@ -147,6 +147,20 @@ flush_ipv6_routes() {
   [ $? != 127 ] || ip -6 route flush cache
   return 0 # the host may have no IPv6
 } >/dev/null 2>&1
+# The kernel takes rules that differ only in their protocol for two. A daemon would add its own copy beside one without.
+add_rule() {
+  case " $* " in *' proto '* | *' protocol '*) "$@"; return ;; esac
+  if has_static_rules; then "$@" protocol static; else "$@"; fi
+}
+# Whether a daemon runs that gives its rules the protocol `static`, as networkd does since version 248.
+has_static_rules() {
+  is_own_systemd || return
+  if [ -e "$NM_CONF" ] || systemctl is-active -q NetworkManager; then
+    NetworkManager --version | awk -F . '{ exit $1 == 1 && $2 < 42 }'
+  else
+    systemctl is-active -q systemd-networkd && networkctl --version | awk '{ exit $2 < 248 }'
+  fi
+}
 run_line() {
   case $1:${2:-}:${3:-} in
     ip-batch:*) run_batch "$@" ;;
@@ -172,6 +186,8 @@ run_line() {
     ip:-6:addr*)
       said=$("$@" 2>&1) && return
       case $said in *nodad*) without_detection "$@" ;; *) say "$said"; return 1 ;; esac ;;
+    ip:rule:add) add_rule "$@" ;;
+    ip:-6:rule) if [ "${4:-}" = add ]; then add_rule "$@"; else "$@"; fi ;;
     ip:-6:route) if [ "${4:-} ${5:-}" = 'flush cache' ]; then flush_ipv6_routes; else "$@"; fi ;;
     ip:-6:neigh*) case $4 in del*) shift 2 && run_line ip "$@" ;; flush) flush_neighbours "$@" ;; *) "$@" ;; esac ;;
     ip:addr*:del*)

@@ -18,6 +18,7 @@ gather_line() {
 fits_batch() {
   for word; do case $word in *[!A-Za-z0-9:.,/_@+-]*) return 1 ;; esac; done
   case $1:${2:-}:${3:-} in
+    ip:rule:* | ip:-6:rule) return 1 ;;
     ip:addr*) dev_of "$@" && ! holds_keep "$dev" ;;
     ip:link:add)
       while [ $# -gt 2 ] && [ "$1" != name ]; do shift; done

@@ -42,8 +42,13 @@ lay_profile() {
 reapply() {
   trouble=$(nmcli connection reload 2>&1) || { trouble="NetworkManager failed to reload its files: $trouble"; return 1; }
   [ ! -e "$NM_CONF" ] || { hand_back_links; return; }
-  trouble=$(profiles DEVICE --active | while IFS=: read -r link file; do
-    is_of_record "$file" || continue
+  if would_reset_ipv6 && can_adopt_all; then
+    remember_profiles
+    configure_manager '' # if this process is killed, the next one starts NetworkManager
+    hand_back_links
+    return
+  fi
+  trouble=$(links_of_record | while IFS= read -r link; do
     device=$(nmcli -g GENERAL.DBUS-PATH device show "$link") &&
       why=$(busctl call "$NM_BUS" "$device" "$NM_BUS.Device" Reapply 'a{sa{sv}}tu' 0 0 1 2>&1) && continue
     say "NetworkManager failed to reapply the profile on \`$link\`: ${why:-device not found}"
@@ -51,6 +56,23 @@ reapply() {
   done)
   [ -z "$trouble" ]
 }
+links_of_record() {
+  local link file
+  profiles DEVICE --active | while IFS=: read -r link file; do
+    if is_of_record "$file"; then say "$link"; fi
+  done
+}
+# After any change of a profile's IP settings, `Reapply` turns IPv6 off and on (nm-device.c, _dev_addrgenmode6_set).
+# Every IPv6 address then repeats duplicate detection, and gateways get stray host routes. Adopting a link does neither.
+would_reset_ipv6() {
+  local link
+  for link in $(links_of_record); do
+    [ -z "$(ip -o -6 addr show dev "$link" scope global)" ] || return 0
+  done
+  return 1
+}
+# These connections end with NetworkManager, and the controller may depend on one.
+can_adopt_all() { ! profiles TYPE --active | grep -qE '^(802-11-wireless|vpn|gsm|cdma|pppoe|adsl|bluetooth):'; }
 is_of_record() { # file $1; other profiles may have unapplied edits
   case $1 in
     "$PROFILES"/netplan-*) uses netplan ;;
@@ -63,17 +85,21 @@ is_of_record() { # file $1; other profiles may have unapplied edits
 # such commands run. Afterwards it is started as if the new profiles had been active: it then adopts the links as they are.
 borrow_links() {
   ! is_guarded && is_own_systemd && has_profiles && changes_profiles || return 0
+  remember_profiles
+  start_manager "[main]${NL}dns=none${NL}systemd-resolved=false${NL}[keyfile]${NL}unmanaged-devices=*"
+}
+remember_profiles() {
   { LC_ALL=C nmcli -t -e no -f STATE,DEVICE,CON-UUID device | sed -n 's/^connected://p' >>"$R/profiles"; } 2>/dev/null
   [ -d "$R/devices" ] || cp -r "$NM_DEVICES" "$R/devices" 2>/dev/null
-  start_manager "[main]${NL}dns=none${NL}systemd-resolved=false${NL}[keyfile]${NL}unmanaged-devices=*"
 }
 changes_profiles() {
   grep -qE "^file-delete$TAB.*/system-connections/|/system-connections/[^$TAB]*$TAB-$TAB" "$R/persist" ||
     (set +f && cat "${R%-p[0-9]*}"-p*/forward) 2>/dev/null | tr "$TAB" ' ' | grep -vE 'flannel|cni0' |
     grep -qE '^bridge vlan |^ip link (add|del|set .* (nomaster|master|type|address))'
 }
+configure_manager() { mkdir -p "${NM_CONF%/*}" && say "$1" >"$NM_CONF"; }
 start_manager() { # with the settings $1
-  mkdir -p "${NM_CONF%/*}" && say "$1" >"$NM_CONF"
+  configure_manager "$1"
   systemctl reset-failed NetworkManager # it may have been started often in the last seconds
   trouble=$(systemctl restart NetworkManager 2>&1) || { trouble="NetworkManager failed to start: $trouble"; return 1; }
 }

@@ -16,6 +16,13 @@ import {
   type Platform,
   platformOf,
 } from "./daemon-platforms.js";
+import {
+  changeForGood,
+  NETWORKMANAGER,
+  RULE_PLATFORMS,
+  revertExactly,
+  ruleCommands,
+} from "./daemon-rules.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hpd-"));
@@ -193,6 +200,56 @@ describe("A router", () => {
   });
 });
 
+describe("Policy rules of both families", () => {
+  it.concurrent.each(RULE_PLATFORMS)(
+    "are added once, removed and rolled back under $name",
+    async (platform) => {
+      const host = hosts.host(platform.host);
+      const rules = (): Promise<string> => host.sh("ip rule show pref 600; ip -6 rule show pref 600");
+      const old = await host.sh(`cat ${platform.path}`);
+      const add = ruleCommands("add");
+      const remove = ruleCommands("del");
+      await changeForGood(host, "add-p1", platform, {
+        forward: add,
+        revert: remove,
+        edit: platform.withRules,
+      });
+      const added = await rules();
+      expect(added.match(/lookup 101/g)).toHaveLength(2);
+      await changeForGood(host, "del-p1", platform, { forward: remove, revert: add, edit: () => old });
+      expect(await rules()).toBe("");
+      await revertExactly(host, "del-p1");
+      expect(await rules()).toBe(added);
+      await revertExactly(host, "add-p1");
+      expect(await rules()).toBe("");
+    },
+  );
+});
+
+describe("NetworkManager", () => {
+  it("takes a new IPv6 route and gives it up, while no address or other route comes or goes", async () => {
+    const host = hosts.host("nm");
+    await host.sh("ip addr add fd00:9::100/128 dev eth0 nodad; ip route add fd00:42::/64 via fd00:9::77");
+    await host.sh(
+      "systemd-run -q --unit events -p StandardOutput=file:/tmp/events ip -6 monitor address route",
+    );
+    const route = "fd00:88::/64 via fd00:9::5 dev eth0 proto static metric 100".split(" ");
+    await changeForGood(host, "six-p1", NETWORKMANAGER, {
+      forward: [["ip", "-6", "route", "add", ...route]],
+      revert: [["ip", "-6", "route", "del", ...route]],
+      edit: (text) => `${text}route1=fd00:88::/64,fd00:9::5\n`,
+    });
+    expect(await host.sh("nmcli -g GENERAL.STATE,GENERAL.CONNECTION device show eth0")).toBe(
+      "100 (connected)\neth0\n",
+    );
+    await revertExactly(host, "six-p1");
+    const events = (await host.sh("systemctl stop events; cat /tmp/events")).split("\n");
+    expect(events.filter((line) => /Deleted|tentative|^fd00:9::5 /.test(line))).toEqual([
+      expect.stringContaining("Deleted fd00:88::/64"),
+    ]);
+  });
+});
+
 describe("pointsman uninstall", () => {
   it("leaves nothing on hosts with no change in progress, and does not touch their network", async () => {
     const net = hosts.host("net");
@@ -213,7 +270,14 @@ describe("pointsman uninstall", () => {
     const outcomes = done.ok
       ? Object.fromEntries(done.value.map((one) => [one.host, one.outcome]))
       : done.error;
-    expect(outcomes).toEqual({ net: "clean", ubu: "refused", deb: "clean", old: "clean", wrt: "clean" });
+    expect(outcomes).toEqual({
+      net: "clean",
+      ubu: "refused",
+      deb: "clean",
+      old: "clean",
+      nm: "clean",
+      wrt: "clean",
+    });
     for (const id of ["net", "deb", "wrt"]) {
       expect(
         await hosts

@@ -19,6 +19,10 @@ hosts:
     configuration:
       - ifupdown: old/interfaces
     versions: { ifupdown: 0.8.41 }
+  nm:
+    os: debian
+    configuration:
+      - networkmanager: nm
   wrt:
     os: openwrt
     configuration:
@@ -30,4 +34,5 @@ segments:
       - { host: ubu, link: eth0 }
       - { host: deb, link: eth0 }
       - { host: old, link: eth0 }
+      - { host: nm, link: eth0 }
       - { host: wrt, link: eth0 }
