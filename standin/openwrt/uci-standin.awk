@@ -118,7 +118,12 @@ function apply_change(line,    kind, equals, path, value, s, n) {
   else set_option(s, pathOption, value)
 }
 
-function quote(text) { gsub(/'/, "'\\''", text); return "'" text "'" }
+# Versions of busybox disagree on a backslash in the replacement of `gsub`.
+function quote(text,    parts, total, i, quoted) {
+  total = split(text, parts, "'")
+  for (i = 1; i <= total; i++) quoted = quoted (i > 1 ? "'\\''" : "") parts[i]
+  return "'" quoted "'"
+}
 
 function shown_name(s,    i, n) {
   if (!isAnonymous[s] || extended == "yes") return nameOf[s]
