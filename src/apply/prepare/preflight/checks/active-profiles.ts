@@ -38,11 +38,14 @@ export const networkManager: PreflightRule = {
     }),
 };
 
+/** If a profile also changes in ways that are not proved, such as its DNS servers, a guarded step writes and loads it. */
 function takenOver({ program }: PreflightContext, host: HostId): readonly RegExp[] {
-  const items = program.phases.flatMap(({ steps }) =>
-    steps.flatMap((step) => (step.host === host ? step.persist : [])),
-  );
-  return items.flatMap((item) => (item.kind === "check" ? (TAKEN_OVER[item.platform] ?? []) : []));
+  const own = program.phases.flatMap(({ steps }) => steps.filter((step) => step.host === host));
+  const tools = own.flatMap(({ persist, guarded }) => [
+    ...persist.flatMap((item) => (item.kind === "check" ? [item.platform] : [])),
+    ...(guarded?.activations ?? []).map(({ tool }) => tool),
+  ]);
+  return tools.flatMap((tool) => TAKEN_OVER[tool] ?? []);
 }
 
 function changedLinks(context: PreflightContext, host: HostId): ReadonlySet<string> {

@@ -156,6 +156,12 @@ describe("A check of a platform", () => {
     { kind: "check", platform: "networkmanager" },
     { kind: "check", platform: "netplan" },
   ];
+  const loadsProfiles = {
+    files: [],
+    activations: [{ tool: "networkmanager", save: "", activate: "", undo: "" }],
+    checks: [],
+    timeoutSeconds: 1,
+  } as const;
   const profile = "e0:/etc/NetworkManager/system-connections/e0";
 
   it.each<[string, PreflightRule, HostStep[], string, string]>([
@@ -187,6 +193,13 @@ describe("A check of a platform", () => {
       "accepts a profile that the host's files replace",
       networkManager,
       [runStep("a", [mtu], { persist })],
+      profile,
+      "ok",
+    ],
+    [
+      "accepts a profile that a later guarded step loads",
+      networkManager,
+      [runStep("a", [mtu]), runStep("a", [], { guarded: loadsProfiles })],
       profile,
       "ok",
     ],
