@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { bootHost, emptyConfiguration, hostId, linkName } from "#model/index.js";
+import { formatPrefix } from "#model/ip/index.js";
 import { buildHost } from "../../../test/fleet-builder.js";
 import { seedConfigurations } from "./seed-configuration.js";
 
@@ -31,4 +32,23 @@ it.each([
   expect(issues.map(({ code }) => code)).toEqual(["boot/dynamic-address"]);
   expect(host.addresses.map(({ ip }) => ip)).toEqual(live.addresses.map(({ ip }) => ip));
   expect(host.routes).toHaveLength(live.routes.length);
+});
+
+it("drops NetworkManager's route to a gateway that the lease covers, and keeps that to another", () => {
+  const links = { e0: { on: "lan", addresses: ["10.0.0.5/32"] } };
+  const live = buildHost("n", { links, routes: ["10.0.0.0/24 dev e0 proto dhcp"] });
+  const routes = ["10.0.0.2/32 dev e0 proto static", "10.9.0.2/32 dev e0 proto static"];
+  const source = { file: "e0.nmconnection", line: 5, column: 1 };
+  const step = { source, unit: "NetworkManager", onRefusal: "continue", habitOf: "NetworkManager" } as const;
+  const asked = {
+    ...emptyConfiguration(),
+    steps: buildHost("n", { links, routes })
+      .routes.filter(({ protocol }) => protocol === "static")
+      .map((route) => ({ ...step, operation: { kind: "route-append", route } as const })),
+    dynamicLinks: [{ link: linkName("e0"), protocol: "dhcp", source }],
+  };
+  const state = { hosts: new Map([[live.id, live]]), segments: [] };
+  const { steps } = seedConfigurations(new Map([[live.id, asked]]), state).get(live.id) ?? asked;
+  const added = steps.flatMap(({ operation }) => (operation.kind === "route-append" ? operation.route : []));
+  expect(added.map(({ destination }) => formatPrefix(destination))).toEqual(["10.0.0.0/24", "10.9.0.2/32"]);
 });

@@ -18,7 +18,7 @@ import {
   type StackOperation,
   viewOf,
 } from "#model/index.js";
-import { hostPrefix, IPV6, prefix, samePrefix } from "#model/ip/index.js";
+import { contains, hostPrefix, IPV6, prefix, samePrefix } from "#model/ip/index.js";
 
 /**
  * Gives links with dynamic addresses (DHCP) the addresses that the hosts currently have. Anything that depends on a lease, such as a
@@ -84,7 +84,7 @@ function seedIpv6(configuration: HostConfiguration, host: Host): HostConfigurati
       .map((address) => step({ kind: "address-add", address }));
     return [...all.toSpliced(place + 1, 0, ...given.reverse(), ...routed(true)), ...routed(false)];
   }, configuration.steps);
-  return { ...configuration, steps };
+  return { ...configuration, steps: steps.filter((step) => !isCoveredGatewayRoute(step, routes)) };
 }
 
 /** A configuration in which a link's lease is applied as soon as the link is created and up. */
@@ -99,7 +99,20 @@ export function withLeaseSteps(
   const learnt = operations
     .flatMap((each) => [each, ...followersOf(each, dynamic)])
     .map((operation): BootStep => ({ operation, source, unit: unitOf(link), onRefusal: "continue" }));
-  return { ...configuration, steps: steps.toSpliced(place, 0, ...learnt) };
+  const direct = operations.flatMap((each) => (each.kind === "route-append" ? each.route : []));
+  const all = steps.toSpliced(place, 0, ...learnt);
+  return { ...configuration, steps: all.filter((step) => !isCoveredGatewayRoute(step, direct)) };
+}
+
+/** NetworkManager gives a gateway a route of its own only if no direct route covers it, and those of a lease count. */
+function isCoveredGatewayRoute(step: BootStep, leased: readonly Route[]): boolean {
+  const own = step.operation.kind === "ipv6" ? step.operation.operation : step.operation;
+  if (step.habitOf !== "NetworkManager" || own.kind !== "route-append" || own.route.protocol !== "static")
+    return false;
+  return leased.some(
+    ({ link, gateway, destination }) =>
+      link === own.route.link && gateway === null && contains(destination, own.route.destination.address),
+  );
 }
 
 /** Whether a link has its lease among the steps already. */
