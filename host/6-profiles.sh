@@ -45,7 +45,7 @@ reapply() {
   if would_reset_ipv6 && can_adopt_all; then
     remember_profiles
     configure_manager '' # if this process is killed, the next one starts NetworkManager
-    hand_back_links
+    hand_back_links "$NM_DEVICES"
     return
   fi
   trouble=$(links_of_record | while IFS= read -r link; do
@@ -113,12 +113,14 @@ pair_profiles() {
   } | awk -F : '$1 != "" && !seen[$1]++'
 }
 # With `keep-configuration=no`, it takes the UUID in a link's state file on trust; nm-manager.c, get_existing_connection.
-hand_back_links() {
+hand_back_links() { # $1 replaces the saved state files, which have the links' default metrics
+  local states="${1:-$R/devices}" metrics
   pairs=$(pair_profiles)
   systemctl stop NetworkManager
   adopted=$(say "$pairs" | while IFS=: read -r link uuid; do
     index=$(ip -o link show dev "$link" 2>/dev/null) && index=${index%%:*} || continue
-    { printf '[device]\nmanaged=true\nconnection-uuid=%s\n' "$uuid" && grep -s '^route-metric' "$R/devices/$index"; } >"$NM_DEVICES/$index"
+    metrics=$(grep -s '^route-metric' "$states/$index")
+    printf '[device]\nmanaged=true\nconnection-uuid=%s\n%s\n' "$uuid" "$metrics" >"$NM_DEVICES/$index"
     printf 'interface-name:=%s;' "$link"
   done)
   start_manager "[device-pointsman]${NL}match-device=$adopted${NL}keep-configuration=no" || return
