@@ -1,11 +1,15 @@
 import { expect } from "vitest";
-import { NUMBERS } from "./office.js";
+import { FORMATS, NUMBERS, textsOf } from "./office.js";
 import { APPLY, type Job, type Operator } from "./operator.js";
 
 const SERVERS = ["s1", "s2", "s3"];
-const netplanOf = (node: string): string => `hosts/${node}/etc/netplan/50-lan.yaml`;
+const pathOf = (node: string, file = textsOf(node).file): string =>
+  `hosts/${node}/etc/${textsOf(node).folder}/${file}`;
+/** In each format, the IPv4 gateway up to its last number. */
+const GATEWAY = /(?<=(?:via: |gateway[ =])10\.7\.0\.)1\b/gi;
+const DNS_SERVERS = "resolvectl dns eth0 2>/dev/null || sed -n 's/^nameserver/:/p' /etc/resolv.conf";
 const APPLY_HARM = `${APPLY} --gate-timeout 15`;
-const LOOK_UP = "resolvectl flush-caches && getent hosts registry.lan";
+const LOOK_UP = "resolvectl flush-caches 2>/dev/null; getent hosts registry.lan";
 
 /** The same on both sites. */
 export const HOST_GW: Job = {
@@ -27,7 +31,7 @@ export const CHANGE_JOBS: readonly Job[] = [
     run: async (ops) => {
       await ops.change(["hosts: role=node, gateway: 10.7.0.2"]);
       await ops.sees("ip route show default", "via 10.7.0.2 ", SERVERS);
-      expect(ops.site.read(netplanOf("s1"))).toContain("via: 10.7.0.2");
+      for (const node of SERVERS) expect(ops.site.read(pathOf(node))).toContain("10.7.0.2");
     },
   },
   {
@@ -53,7 +57,8 @@ export const CHANGE_JOBS: readonly Job[] = [
     title: "other DNS servers",
     run: async (ops) => {
       await ops.change(["hosts: role=node, dns: { servers: [10.7.0.2], search: [lan] }"]);
-      await ops.sees("resolvectl dns eth0", /: 10\.7\.0\.2$/);
+      // ifupdown cannot override the DNS servers of a lease, and the plan says so.
+      await ops.sees(DNS_SERVERS, /: 10\.7\.0\.2$/, FORMATS["a1"] === "ifupdown" ? SERVERS : ops.site.nodes);
       await ops.sees(LOOK_UP, "203.0.113.9");
     },
   },
@@ -73,7 +78,7 @@ export const CHANGE_JOBS: readonly Job[] = [
     title: "a second NIC as storage network",
     run: async (ops) => {
       for (const [node, number] of Object.entries(NUMBERS))
-        ops.edit(netplanOf(node), /$/g, `    eth1:\n      addresses: [10.8.0.${number}/24]\n`);
+        rewrite(ops, node, (text) => textsOf(node).storage(text, number));
       await ops.rollOut("--guarded");
       await ops.sees("fping 10.8.0.11 10.8.0.12 10.8.0.13 10.8.0.14", "alive");
       expect(ops.site.read("pointsman.yaml")).toContain("{ host: a1, link: eth1 }");
@@ -133,25 +138,30 @@ export const CHANGE_JOBS: readonly Job[] = [
     number: 12,
     title: "a node's NIC into a bridge",
     run: async (ops) => {
-      const bridge =
-        'eth0: {}\n  bridges:\n    br0:\n      interfaces: [eth0]\n      macaddress: "02:00:00:07:00:12"\n      parameters: { stp: false, forward-delay: 0 }\n';
-      ops.edit(netplanOf("s2"), "eth0:\n", bridge);
+      for (const [node, number] of Object.entries(NUMBERS).slice(0, 2))
+        rewrite(ops, node, (text) => textsOf(node).bridge(text, number));
       await ops.rollOut("--guarded");
-      await ops.sees("fping fd00:7::1 && ip -br address show br0", /10\.7\.0\.12\/24 fd00:7::12\/64/, ["s2"]);
+      await ops.sees("fping fd00:7::1 && ip -br address show br0", /10\.7\.0\.(1.)\/24 fd00:7::\1\/64/, [
+        "s1",
+        "s2",
+      ]);
     },
   },
   {
     number: 13,
     title: "a new IPv6 prefix and default route: mistyped, then right",
     run: async (ops) => {
-      for (const path of [...ops.site.nodes.map(netplanOf), "hosts/router/etc/network/interfaces"])
+      for (const path of [
+        ...ops.site.nodes.map((node) => pathOf(node)),
+        "hosts/router/etc/network/interfaces",
+      ])
         ops.edit(path, "fd00:7::", "fd00:17::");
       // The mistyped gateway could be a router outside the fleet, so a gate must find it.
-      ops.edit(netplanOf("s2"), '"fd00:17::1"', '"fd00:17::7"');
+      ops.edit(pathOf("s2"), /fd00:17::1\b/g, "fd00:17::7");
       await ops.site.sh("pointsman plan -o plan.json --guarded");
       expect(await ops.site.sh(APPLY_HARM, 4)).toMatch(/s2.*gateway/);
       await ops.sees("ip -6 route show default", "via fd00:7::1 ");
-      ops.edit(netplanOf("s2"), '"fd00:17::7"', '"fd00:17::1"');
+      ops.edit(pathOf("s2"), "fd00:17::7", "fd00:17::1");
       await ops.rollOut("--guarded");
       await ops.sees("fping fd00:17::1 fd00:17::11 && ip -6 route show default", "via fd00:17::1 ");
       expect(await ops.site.sh("pointsman init")).toMatch(/^IPv6: fd00:17::\/64 (?!.*On the hosts)/ms);
@@ -184,18 +194,48 @@ export const CHANGE_JOBS: readonly Job[] = [
     number: 16,
     title: "roll out edits made in git",
     run: async (ops) => {
-      ops.edit(netplanOf("s1"), "via: 10.7.0.1", "via: 10.7.0.2");
+      ops.edit(pathOf("s1"), GATEWAY, "2");
       await ops.site.sh("git add .");
-      ops.edit(netplanOf("s2"), "via: 10.7.0.1", "via: 10.7.0.2");
-      ops.site.write(
-        "hosts/s3/etc/netplan/60-route.yaml",
-        "network:\n  version: 2\n  ethernets:\n    eth0:\n      routes: [{ to: 10.20.0.0/16, via: 10.7.0.2 }]\n",
-      );
+      ops.edit(pathOf("s2"), GATEWAY, "2");
+      if (FORMATS["s3"] !== "netplan") ops.edit(pathOf("s3"), GATEWAY, "2");
+      else
+        ops.site.write(
+          "hosts/s3/etc/netplan/60-route.yaml",
+          "network:\n  version: 2\n  ethernets:\n    eth0:\n      routes: [{ to: 10.20.0.0/16, via: 10.7.0.2 }]\n",
+        );
       expect(await ops.rollOut()).not.toContain("uncommitted");
       await ops.sees("ip route", "via 10.7.0.2 ", SERVERS);
     },
   },
 ];
+
+/** The rollback afterwards brings the rules back, and then removes them again. */
+export const POLICY_RULES: Job = {
+  number: 21,
+  title: "policy rules for IPv4 and IPv6, and their removal",
+  run: async (ops) => {
+    const old = ops.site.nodes.map((node) => [pathOf(node), ops.site.read(pathOf(node))] as const);
+    const count =
+      "for ip in 'ip -4' 'ip -6'; do $ip rule; $ip route show table all; done | grep -cE '(lookup|table) 100' || :";
+    for (const node of ops.site.nodes) rewrite(ops, node, textsOf(node).rules);
+    await ops.rollOut();
+    await ops.sees(count, /^4$/);
+    await ops.site.reboot("a1");
+    await ops.site.on("a1", "systemctl start k3s-agent");
+    await ops.sees(count, /^4$/, ["a1"]);
+    await ops.findsClean();
+    await ops.site.sh("git -c user.name=ops -c user.email=ops@lan commit -qam rules");
+    for (const [path, text] of old) ops.site.write(path, text);
+    await ops.rollOut();
+    await ops.sees(count, /^0$/);
+  },
+};
+
+/** Edits a node's network in the checkout. */
+function rewrite({ site }: Operator, node: string, edit: (text: string) => Record<string, string>): void {
+  for (const [file, text] of Object.entries(edit(site.read(pathOf(node)))))
+    site.write(pathOf(node, file), text);
+}
 
 /** `apply` asks for a backup before it changes etcd's members. */
 async function backUp({ site }: Operator): Promise<void> {

@@ -2,18 +2,23 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, it } from "vitest";
-import { CHANGE_JOBS, HOST_GW } from "./change-jobs.js";
+import { CHANGE_JOBS, HOST_GW, POLICY_RULES } from "./change-jobs.js";
 import { INCIDENT } from "./incident.js";
-import { OFFICE } from "./office.js";
+import { designOffice, FORMATS } from "./office.js";
 import { type Job, Operator } from "./operator.js";
 import { type JobResult, record } from "./results.js";
 import { Site } from "./site.js";
 import { endIncident, stopAndChange, TROUBLE_JOBS } from "./trouble-jobs.js";
 
+const OFFICE = designOffice(FORMATS);
 const LOGS = join(tmpdir(), "pointsman-everyday");
 
+/** What the log gets from each node after a failure. */
+const STATE =
+  "ip -br address; ip route show table all | grep -v 'table local'; ip rule; journalctl -q -n 40 -u NetworkManager -u networking";
+
 describe.each([
-  [OFFICE.name, OFFICE, [...CHANGE_JOBS, ...TROUBLE_JOBS]],
+  [OFFICE.name, OFFICE, [...CHANGE_JOBS, ...TROUBLE_JOBS, POLICY_RULES]],
   [
     INCIDENT.name,
     INCIDENT,
@@ -46,6 +51,7 @@ describe.each([
       isSpoilt = job.isLasting === true;
     } catch (error) {
       writeFileSync(log, `FAILED: ${`${error}`.split("\n")[0]}\n`, { flag: "a" });
+      for (const node of site?.nodes ?? []) await site?.attempt(node, STATE);
       throw new Error(`See ${log}`, { cause: error });
     } finally {
       if (isSpoilt) await remove();
@@ -69,8 +75,14 @@ async function measure(job: Job, operator: Operator): Promise<void> {
       job: job.number,
       title: job.title,
       site: operator.site.design.name,
+      hosts: describeHosts(operator.site),
       plans: operator.plans.join(", "),
       ...reached,
     });
   }
+}
+
+function describeHosts({ design }: Site): string {
+  const formats = design === OFFICE ? new Set(Object.values(FORMATS)) : ["nixos"];
+  return `${process.env["POINTSMAN_LAB_SUITE"] ?? "bookworm"}: ${[...formats].join(", ")}`;
 }

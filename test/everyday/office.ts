@@ -1,70 +1,93 @@
 import { join } from "node:path";
 import type { LabFile } from "#hosts/lab/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
+import { FORMAT_TEXTS, type FormatTexts, NODE_FORMATS, type NodeFormat } from "./node-formats.js";
 import type { SiteDesign } from "./site.js";
 
 /** The last part of each node's addresses: 10.7.0.11, fd00:7::11 and 02:00:00:07:00:11. */
 export const NUMBERS: Readonly<Record<string, number>> = { s1: 11, s2: 12, s3: 13, a1: 14 };
 
-/**
- * Three k3s servers and an agent on netplan, with systemd-resolved and IPv6. The agent `a1` is on DHCP, and `s3` is a guest of the
- * Debian bridge host `hv`. Each node has a cabled but unused `eth1`. The `router` has 10.7.0.1 and 10.7.0.2, and runs dnsmasq on both,
- * which knows `registry.lan`. The operator and the outside (203.0.113.9) are behind it.
- */
-export const OFFICE: SiteDesign = {
-  name: "office",
-  source: (folder) => {
-    writeFiles(folder, { ...FILES, ...Object.fromEntries(Object.entries(NUMBERS).flatMap(nodeFiles)) });
-    return { file: join(folder, "lab.yaml"), tree: folder };
-  },
-  filesOf: (host) => (host === "router" ? ROUTER : host in NUMBERS ? RESOLVED : []),
-  units: { s1: "k3s", s2: "k3s", s3: "k3s", a1: "k3s-agent" },
-  discover: async (site) => {
-    // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.
-    await site.on("hv", "ip link set br0 type bridge fdb_flush");
-    const hosts = [...Object.values(NUMBERS), 20].map((number) => `root@10.7.0.${number}`);
-    return site.sh(`pointsman init ${hosts.join(" ")} root@10.9.0.1 --ssh-config "$SSH_CONFIG"`);
-  },
-};
+/** The format of each node. */
+export type OfficeFormats = Readonly<Record<string, NodeFormat>>;
 
-function nodeFiles([name, number]: readonly [string, number]): readonly (readonly [string, string])[] {
-  const leased = `dhcp4: true
-      addresses: ["fd00:7::${number}/64"]
-      routes:`;
-  const fixed = `addresses: [10.7.0.${number}/24, "fd00:7::${number}/64"]
-      nameservers: { addresses: [10.7.0.1], search: [lan] }
-      routes:
-        - { to: default, via: 10.7.0.1 }`;
-  // The guest has its file from cloud-init, and only that file has its MAC address.
-  const match = `match: { macaddress: "02:00:00:07:00:${number}" }\n      set-name: eth0\n      `;
-  const netplan = `network:
-  version: 2
-  ethernets:
-    eth0:
-      ${name === "s3" ? match : ""}accept-ra: false
-      ${name === "a1" ? leased : fixed}
-        - { to: "::/0", via: "fd00:7::1" }
-`;
-  const joins = name === "s1" ? "cluster-init: true" : "server: https://10.7.0.11:6443";
-  return [
-    [`${name}/netplan/50-lan.yaml`, netplan],
-    [`${name}/config.yaml`, `token: S3cr3t\n${joins}\n${name === "a1" ? "" : `node-ip: 10.7.0.${number}\n`}`],
-  ];
+/** Takes the formats of `s1`, `s2`, `s3` and `a1`, with commas. */
+export function parseFormats(text: string): OfficeFormats {
+  const words = text.split(",");
+  return Object.fromEntries(
+    Object.keys(NUMBERS).map((node, index) => {
+      const format = NODE_FORMATS.find((each) => each === words[index]);
+      if (format === undefined)
+        throw new Error(`Expected four of ${NODE_FORMATS.join(", ")}, found \`${text}\`.`);
+      return [node, format];
+    }),
+  );
 }
 
-const nodes = Object.entries(NUMBERS).map(
-  ([name, number]) => `  ${name}:
-    role: node
-    os: ubuntu
-    configuration: [{ netplan: ${name}/netplan }, { k3s: ${name}/config.yaml }]
-    macs: { ${name === "s3" ? "" : `eth0: "02:00:00:07:00:${number}", `}eth1: "02:00:00:07:01:${number}" }`,
+/** The formats for the everyday jobs. */
+export const FORMATS = parseFormats(
+  process.env["POINTSMAN_EVERYDAY_FORMATS"] ?? "ifupdown,networkd,netplan,networkmanager",
 );
+
+/** How a node's network is written. */
+export function textsOf(node: string, formats = FORMATS): FormatTexts {
+  return FORMAT_TEXTS[formats[node] ?? "netplan"];
+}
+
+/**
+ * Three k3s servers and an agent with IPv6, and with systemd-resolved unless they have ifupdown. The agent `a1` is on DHCP, and `s3` is
+ * a guest of the Debian bridge host `hv`. Each node has a cabled but unused `eth1`. The `router` has 10.7.0.1 and 10.7.0.2, and runs
+ * dnsmasq on both, which knows `registry.lan`. The operator and the outside (203.0.113.9) are behind it.
+ */
+export function designOffice(formats: OfficeFormats): SiteDesign {
+  return {
+    name: "office",
+    source: (folder) => {
+      const nodes = Object.entries(NUMBERS).map((node) => describeNode(node, formats));
+      writeFiles(folder, { ...FILES, "lab.yaml": fleetFile(nodes) });
+      for (const node of Object.entries(NUMBERS)) writeFiles(folder, nodeFiles(node, formats));
+      return { file: join(folder, "lab.yaml"), tree: folder };
+    },
+    filesOf: (host) => {
+      if (host in NUMBERS) return formats[host] === "ifupdown" ? [RESOLV_CONF] : RESOLVED;
+      return host === "router" ? ROUTER : [];
+    },
+    units: { s1: "k3s", s2: "k3s", s3: "k3s", a1: "k3s-agent" },
+    discover: async (site) => {
+      // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.
+      await site.on("hv", "ip link set br0 type bridge fdb_flush");
+      const hosts = [...Object.values(NUMBERS), 20].map((number) => `root@10.7.0.${number}`);
+      return site.sh(`pointsman init ${hosts.join(" ")} root@10.9.0.1 --ssh-config "$SSH_CONFIG"`);
+    },
+  };
+}
+
+type NumberedNode = readonly [name: string, number: number];
+
+function nodeFiles([name, number]: NumberedNode, formats: OfficeFormats): Record<string, string> {
+  const { file, lan } = textsOf(name, formats);
+  const joins = name === "s1" ? "cluster-init: true" : "server: https://10.7.0.11:6443";
+  return {
+    [`${name}/network/${file}`]: lan({ number, isLeased: name === "a1", isGuest: name === "s3" }),
+    [`${name}/config.yaml`]: `token: S3cr3t\n${joins}\n${name === "a1" ? "" : `node-ip: 10.7.0.${number}\n`}`,
+  };
+}
+
+function describeNode([name, number]: NumberedNode, formats: OfficeFormats): string {
+  const format = formats[name];
+  const isClassic = format === "ifupdown";
+  const isMatched = name === "s3" && format === "netplan";
+  return `  ${name}:
+    role: node
+    os: ${format === "netplan" ? "ubuntu" : "debian"}
+    versions: { ${isClassic ? "ifupdown: 0.8.41" : ""} }
+    configuration: [{ ${format}: ${name}/network${isClassic ? "/interfaces" : ""} }, { k3s: ${name}/config.yaml }]
+    macs: { ${isMatched ? "" : `eth0: "02:00:00:07:00:${number}", `}eth1: "02:00:00:07:01:${number}" }`;
+}
 
 const ports = (text: string): string =>
   `{ ports: [${text.replaceAll(/(\w+):(\w+)/g, "{ host: $1, link: $2 }")}] }`;
 
-const FILES = {
-  "lab.yaml": `version: 1
+const fleetFile = (nodes: readonly string[]): string => `version: 1
 name: office
 operator: desk
 hosts:
@@ -81,7 +104,9 @@ segments:
   wan: ${ports("router:eth2, world:eth0")}
 clusters:
   office: { servers: [s1, s2, s3], agents: [a1] }
-`,
+`;
+
+const FILES = {
   "desk/interfaces":
     "auto lo eth0\niface lo inet loopback\niface eth0 inet static\n  address 10.9.0.90/24\n  gateway 10.9.0.1\n",
   "hv/interfaces": `auto lo
@@ -155,3 +180,10 @@ const RESOLVED: readonly LabFile[] = [
   { path: "/etc/systemd/system/dbus-org.freedesktop.resolve1.service", symlink: RESOLVER },
   { path: "/etc/resolv.conf", symlink: "../run/systemd/resolve/stub-resolv.conf" },
 ];
+
+/** As Debian's installer writes it. */
+const RESOLV_CONF: LabFile = {
+  path: "/etc/resolv.conf",
+  mode: 0o644,
+  text: "search lan\nnameserver 10.7.0.1\n",
+};

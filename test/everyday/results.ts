@@ -8,6 +8,8 @@ export interface JobResult {
   readonly job: number;
   readonly title: string;
   readonly site: string;
+  /** The Debian release, and the nodes' config formats in order. */
+  readonly hosts: string;
   /** The `result` of each plan that it applied, with commas. */
   readonly plans: string;
   readonly result: "passed" | "rollback failed" | "failed";
@@ -39,7 +41,7 @@ export function record(result: JobResult): void {
   );
 }
 
-function renderRow({ job, title, site, plans, result, seconds }: JobResult): string {
+function renderRow({ job, title, site, hosts, plans, result, seconds }: JobResult): string {
   const name = site === "office" ? title : `the same on the ${site}'s site`;
-  return `| ${[job, name, plans, result, seconds ?? ""].join(" | ")} |\n`;
+  return `| ${[job, name, hosts, plans, result, seconds ?? ""].join(" | ")} |\n`;
 }

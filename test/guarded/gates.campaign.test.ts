@@ -1,10 +1,11 @@
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { OFFICE } from "../everyday/office.js";
+import { designOffice, parseFormats } from "../everyday/office.js";
 import { Site } from "../everyday/site.js";
 import { buildPointsman } from "../repository/built.js";
 
+const OFFICE = designOffice(parseFormats("netplan,netplan,netplan,netplan"));
 const site = new Site(OFFICE, join(tmpdir(), "pointsman-gates.log"));
 
 beforeAll(async () => {
