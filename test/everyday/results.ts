@@ -43,5 +43,5 @@ export function record(result: JobResult): void {
 
 function renderRow({ job, title, site, hosts, plans, result, seconds }: JobResult): string {
   const name = site === "office" ? title : `the same on the ${site}'s site`;
-  return `| ${[job, name, hosts, plans, result, seconds ?? ""].join(" | ")} |\n`;
+  return `| ${[job, name, hosts.replace(/\w+, .*/, "mixed"), plans, result, seconds ?? ""].join(" | ")} |\n`;
 }
