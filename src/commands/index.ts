@@ -13,6 +13,7 @@ export type {
   PreflightCheck,
   RunControl,
   RunEvent,
+  RunListing,
   RunOutcome,
   RunPolicy,
   RunProgram,
@@ -151,9 +152,11 @@ export { type Report, type ReportRequest, report } from "./report/report.js";
 export { resume } from "./resume/resume.js";
 export { rollback } from "./rollback/rollback.js";
 export { show } from "./show/show.js";
+export { listRunsOfFleet } from "./status/list-runs.js";
 export { runStatus } from "./status/status.js";
 export type { Trace, TraceRequest } from "./trace/trace.js";
 export { type UninstalledHost, type UninstallRequest, uninstall } from "./uninstall/uninstall.js";
+export { type UnlockedHost, type UnlockRequest, unlock } from "./unlock/unlock.js";
 export { type VerifyRequest, type VerifyResult, verifyNetwork } from "./verify/verify.js";
 export { type Accepted, type AcceptRequest, acceptState } from "./watch/accept.js";
 export {

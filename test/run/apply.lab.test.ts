@@ -8,6 +8,7 @@ import {
   buildLab,
   type Clock,
   type Failure,
+  listRunsOfFleet,
   type OpenJournal,
   openFileJournals,
   type RunEvent,
@@ -18,11 +19,10 @@ import {
   resume,
   rollback,
   runStatus,
+  unlock,
 } from "#commands/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
-import { listRunsOfFleet } from "../../src/commands/status/list-runs.js";
-import { unlock } from "../../src/commands/unlock/unlock.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { buildReworded } from "../reworded/reword.js";

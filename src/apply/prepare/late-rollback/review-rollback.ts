@@ -60,7 +60,7 @@ export async function reviewRollback(
 }
 
 /** A run, and its steps that are in effect. */
-export interface FinishedRun {
+interface FinishedRun {
   readonly read: ReadPlan;
   readonly program: RunProgram;
   readonly steps: readonly KeptStep[];
@@ -70,7 +70,7 @@ export interface FinishedRun {
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-export function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Review {
+function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Review {
   const states = predictRollback(replayPlan(read), steps, asPlanned(live, read));
   const { broken, outdated } = compareFlows(states, program.baseline);
   const all = [
