@@ -12,10 +12,10 @@ import { hostsOfRun, readPlanOfRun } from "./run-hosts.js";
 import { readRun } from "./select-run.js";
 import { renderStartNote, START_NOTE, type StartNote } from "./start-note.js";
 
-const fleetAt = (ssh: string) =>
+const fleetAt = (ssh: string, name = "f") =>
   join(
     scratchWith({
-      f: `version: 1\nname: f\nhosts:\n  a: { ssh: ${ssh} }\n  b: {}\nclusters: { ${ssh}: { servers: [a] } }\n`,
+      f: `version: 1\nname: ${name}\nhosts:\n  a: { ssh: ${ssh} }\n  b: {}\nclusters: { ${ssh.replace(/@.*/, "")}: { servers: [a] } }\n`,
     }),
     "f",
   );
@@ -59,6 +59,14 @@ it("A continued run reaches its hosts as it began, even if its fleet file is gon
       addresses: ["10.0.0.1", "10.0.0.9"],
       detours: { mayPin: false },
     });
+});
+
+it("A host is reached where the fleet file now has it, unless the run itself has moved it there", () => {
+  expect(reach({ fleetPath: fleetAt("root@10.0.0.77", "home") })).toMatchObject({
+    destinations: new Map([["a", "root@10.0.0.77"]]),
+    formerDestinations: NOTED,
+  });
+  expect(reach({ fleetPath: fleetAt("root@10.0.0.9", "home") })).toMatchObject({ destinations: NOTED });
 });
 
 it("Its own fleet file gives the clusters, and one that is named now also the destinations", () => {

@@ -1,4 +1,14 @@
-import { type Cluster, err, type Failure, type Fleet, hostId, ok, type Result } from "#model/index.js";
+import { parseDestination } from "#hosts/discover/index.js";
+import {
+  type Cluster,
+  err,
+  type Failure,
+  type Fleet,
+  type HostId,
+  hostId,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "#plan/file/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { say } from "./messages.js";
@@ -24,14 +34,22 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
   if (!fleet.ok) return fleet;
   const plan = readPlanOfRun(folder);
   const here = note?.thisMachine ?? null;
+  const addressesOf = (host: HostId): readonly string[] =>
+    plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host);
   return ok({
     request: {
       reach,
-      destinations: destinationsOf(given.fleetPath === null ? null : fleet.value, note),
+      destinations:
+        given.fleetPath === null
+          ? followFleet(
+              destinationsOf(null, note),
+              fleet.value?.name === program.fleet ? fleet.value : null,
+              addressesOf,
+            )
+          : destinationsOf(fleet.value, note),
       formerDestinations: destinationsOf(null, note),
       thisMachine: here === null ? null : hostId(here),
-      addressesOf: (host) =>
-        plan === null ? [] : findOtherAddresses(plan.plan, [plan.before, plan.after], host),
+      addressesOf,
       detours: plan === null ? undefined : detoursOf(plan.plan, [plan.before, plan.after], {}),
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
@@ -57,6 +75,23 @@ function readFleet(path: string | null, note: StartNote | null): Result<Fleet | 
 function destinationsOf(fleet: Fleet | null, note: StartNote | null): ReadonlyMap<string, string> {
   if (fleet === null) return new Map(Object.entries(note?.destinations ?? {}));
   return new Map(fleet.hosts.flatMap(({ id, ssh }) => (ssh === null ? [] : [[id, ssh] as const])));
+}
+
+/**
+ * A later run may have given a host an address that this one does not know. The fleet file then has the only way there. Addresses of the
+ * run's own plan are tried anyway, under the host key that the run has used.
+ */
+function followFleet(
+  noted: ReadonlyMap<string, string>,
+  fleet: Fleet | null,
+  addressesOf: (host: HostId) => readonly string[],
+): ReadonlyMap<string, string> {
+  const moved = (fleet?.hosts ?? []).flatMap(({ id, ssh }) =>
+    ssh === null || !noted.has(id) || addressesOf(id).includes(parseDestination(ssh)?.host ?? "")
+      ? []
+      : [[id, ssh] as const],
+  );
+  return new Map([...noted, ...moved]);
 }
 
 /** The end of a run needs its plan several times. */
