@@ -25,7 +25,8 @@ firewall() {
       if (/^-A/) print tool, table, $2, $0
       next
     }
-    /^table / { table = $2 " " $3 }
+    /^table / { table = $2 " " $3; is_locked = /# progname / && $3 != "firewalld" }
+    is_locked { next } # `flags owner`: only that program can write it
     /^(table |})/ { object = "-" }
     /^\t[a-z].*[{]$/ { object = $2 }
     NF && !/^#/ && !((table, object) in taken) { sub(/^[\t ]+/, ""); print ((table, "-") in taken ? "nft-part" : tool), table, object, $0 }
@@ -47,7 +48,10 @@ BEGIN { FS = OFS = "\t" }
   table = $1 FS $2; chain = table FS $3; text = substr($0, length(chain) + 2); anchor = jump = ""
   if (match(text, /(^| )(-[jg]|jump|goto) [^ ]+$/)) { jump = text; sub(/.* /, "", jump) }
   owner = owner_of($3)
-  if ($1 == "nft" &&
+  if ($1 == "nft" && $2 ~ / firewalld(_|$)/) { # its rules follow from its files and its runtime settings
+    owner = $2
+    if (text ~ /^table inet firewalld /) anchor = "the table"
+  } else if ($1 == "nft" &&
     $2 ~ / (kube[-_](proxy|router|vip|network-policies)|flannel-ip|calico|cilium|cni[-_]|kindnet|docker-bridges|netavark|libvirt_|f2b-|crowdsec|proxmox-firewall)/) {
     owner = $2
     if (text ~ /^type .* hook /) hooked[chain]
@@ -127,9 +131,10 @@ iptables_script() {
 }
 nft_table_back() { # TOOL TABLE; in one transaction
   content=$(in_tables 1 "$1$TAB$2" "$wanted" | cut -f 4-)
-  case $1 in
-    nft) say "table $2${NL}delete table $2$NL$content" | nft -f /dev/stdin ;;
-    nft-part) # chains first, because they use the sets
+  case $1:$2 in
+    nft:*' firewalld') firewall-cmd --reload >/dev/null ;; # it would lose track of rules that nft writes
+    nft:*) say "table $2${NL}delete table $2$NL$content" | nft -f /dev/stdin ;;
+    nft-part:*) # chains first, because they use the sets
       objects=$(in_tables 1 "$1$TAB$2" "$rules" | cut -f 4- | sed -n "s/^\([a-z]*\) \([^ ]*\) {\$/delete \1 $2 \2/p" | sort)
       say "$objects${NL}table $2 {$NL$content$NL}" | nft -f /dev/stdin ;;
   esac

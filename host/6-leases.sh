@@ -28,9 +28,15 @@ leased_routes() { ip -4 route show table all dev "$link" proto dhcp | awk '$2 ==
 # Sets client. Only these mark their routes as leased.
 find_dhcp_client() {
   is_own_systemd || return
-  if [ -e "/run/systemd/netif/leases/$(cat "/sys/class/net/$link/ifindex")" ]; then client=networkd
+  if has_networkd_lease; then client=networkd
   elif nmcli -g DHCP4 device show "$link" 2>/dev/null | grep -q ip_address; then client=networkmanager
   else dhcpcd -U "$link" >/dev/null 2>&1 && client=dhcpcd; fi
+}
+# Version 261 writes no lease files, and versions before 250 print no JSON.
+has_networkd_lease() {
+  if [ -e "/run/systemd/netif/leases/$(cat "/sys/class/net/$link/ifindex")" ]; then return 0; fi
+  systemctl is-active -q systemd-networkd || return
+  networkctl --json=short status "$link" 2>/dev/null | grep -q '"ConfigSource":"DHCPv4"'
 }
 ask_for_lease() {
   case $client in

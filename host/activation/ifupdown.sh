@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# ifupdown.sh save|load|confirm|undo: makes the interfaces follow their files, under ifupdown2 or classic ifupdown.
+# ifupdown.sh save [HELPER...]|load|confirm|undo: makes the interfaces follow their files, under either ifupdown.
 #
 # Classic ifupdown cannot reload, and `ifdown` goes by the file that it finds. So $SAVED/loaded keeps the text that is
 # in effect, and each interface gets the difference between what `ifup` would run for the old text and for the new one.
@@ -275,8 +275,28 @@ undo_classic() {
   reload_classic undo
 }
 
+# Fails unless helper $1 (bridge, bond or dhcp) is installed. ifupdown2 itself creates bridges and bonds.
+need_helper() {
+  local package
+  case $FLAVOUR:$1 in
+    classic:bridge) [ -e /etc/network/if-pre-up.d/bridge ] || package=bridge-utils ;;
+    classic:bond) [ -e /etc/network/if-pre-up.d/ifenslave ] || package=ifenslave ;;
+    *:dhcp) command -v dhclient || command -v dhcpcd || command -v udhcpc || package=isc-dhcp-client ;;
+  esac >/dev/null
+  if [ -z "${package:-}" ]; then return 0; fi
+  echo "the new files need the package $package"
+  return 1
+}
+
 OLD=$SAVED/old
 NEW=$SAVED/new
-if [ "$1" = confirm ]; then rm -f "$SAVED/unconfirmed"
-elif [ -e "$SAVED/loaded" ] || ! command -v ifreload >/dev/null; then "$1_classic"
-else "$1_ifupdown2"; fi
+FLAVOUR=ifupdown2
+if [ -e "$SAVED/loaded" ] || ! command -v ifreload >/dev/null; then FLAVOUR=classic; fi
+case $1 in
+  save)
+    shift
+    "save_$FLAVOUR" || exit
+    for helper; do need_helper "$helper" || exit; done ;;
+  load | undo) "$1_$FLAVOUR" ;;
+  confirm) rm -f "$SAVED/unconfirmed" ;;
+esac

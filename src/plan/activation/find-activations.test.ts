@@ -67,9 +67,23 @@ describe("The activations of a host", () => {
     expect([removes("-net.a=1", "+net.a=2"), removes("-net.a=1", "+#net.a=1")]).toEqual([false, true]);
   });
 
+  it("name the packages that a new stanza of ifupdown needs", () => {
+    const old = "iface br0 inet manual\n bridge-ports eth0\n";
+    const line = edited(FILES.ifupdown2, old, `${old}iface bond0 inet dhcp\n bond-slaves eth1\n`)?.save;
+    expect(line).toMatch(/ save bond dhcp$/);
+  });
+
   it("never delete a table that kube-proxy shares", () => {
     const line = edited(FILES.nftables, "table nat {\n}\ntable inet old {\n}\n", "")?.activate;
-    expect(line?.match(/delete [^;]+/g)).toEqual(["delete table inet old"]);
+    expect(line?.match(/delete [^;']+/g)).toEqual(["delete table inet old"]);
+  });
+
+  it("flush the chains that a file has in such a table, but not those that hold rules of others", () => {
+    const old =
+      "table ip filter {\n chain INPUT { }\n chain input { }\n # chain no {\n}\ntable inet a { chain b { } }";
+    expect(edited(FILES.nftables, old, "")?.activate).toContain(
+      "'flush chain ip filter input; delete table inet a'",
+    );
   });
 
   it("delete a removed VLAN, and refuse an option that networkd would ignore", () => {

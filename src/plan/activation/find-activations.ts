@@ -1,7 +1,7 @@
 import type { Activation, OperatingSystem } from "#model/index.js";
 import type { ActivatedFile } from "./activated-file.js";
-import { FIREWALLD, nftables, UFW } from "./firewalls.js";
-import { IFUPDOWN, NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
+import { firewalld, nftables, UFW } from "./firewalls.js";
+import { ifupdown, NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
 import { keepalived, kubernetes, RESOLVER_FILES, resolved, wgQuick } from "./services.js";
 import { busyboxSysctl, findBadLines, SYSCTL_FILES, systemdSysctl } from "./sysctl.js";
@@ -33,17 +33,6 @@ export function findActivations({ os, files }: ChangedHost): FoundActivations {
   };
 }
 
-/**
- * Activates the system `$SYSTEM` without making it the boot default. The undo activates the profile, because after a proved change
- * /run/current-system has an outdated network until the next boot.
- */
-export const NIXOS_ACTIVATION: Activation = {
-  tool: "nixos",
-  save: 'readlink -e /nix/var/nix/profiles/system >"$SAVED/system"',
-  activate: '"$SYSTEM/bin/switch-to-configuration" test',
-  undo: '"$(cat "$SAVED/system")/bin/switch-to-configuration" test',
-};
-
 type Tool = readonly [
   paths: RegExp,
   build: (files: readonly ActivatedFile[]) => Activation | readonly Activation[],
@@ -65,7 +54,7 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
   ],
   [/^\/etc\/NetworkManager\/(NetworkManager|conf\.d\/[^/]+)\.conf$/, () => NETWORKMANAGER_SETTINGS],
   [/^\/etc\/NetworkManager\/system-connections\/[^/]+$/, profiles],
-  [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, () => IFUPDOWN],
+  [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, ifupdown],
   [/^\/etc\/systemd\/resolved\.conf(\.d\/[^/]+\.conf)?$/, resolved],
   [/^\/etc\/(resolv\.conf|hosts)$/, () => RESOLVER_FILES],
   [/^\/etc\/wireguard\/\w[\w.-]{0,14}\.conf$/, (files) => files.map(wgQuick)],
@@ -75,7 +64,7 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
     /^\/etc\/(default\/ufw|ufw\/((ufw|sysctl)\.conf|(before|after|user)6?\.rules|(before|after)\.init))$/,
     () => UFW,
   ],
-  [/^\/etc\/firewalld\/(firewalld\.conf|.+\.xml)$/, () => FIREWALLD],
+  [/^\/etc\/firewalld\/(firewalld\.conf|.+\.xml)$/, firewalld],
   [/^\/etc\/keepalived\/.+$/, keepalived],
   KUBERNETES,
 ];

@@ -1,37 +1,61 @@
 import type { Activation } from "#model/index.js";
-import { shellQuote } from "#model/text/index.js";
-import type { ActivatedFile } from "./activated-file.js";
-import { inTurn, needs, resetFailed, restoreEnabled, saveUnit, WAS_RUNNING } from "./shell-lines.js";
+import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
+import { runScript } from "./scripts.js";
+import {
+  inTurn,
+  needs,
+  needsOthersAccepted,
+  resetFailed,
+  restoreEnabled,
+  saveUnit,
+  unlessRejected,
+  WAS_RUNNING,
+} from "./shell-lines.js";
 
-/** The tables of iptables-nft, in which kube-proxy and the CNI have their chains. */
-const SHARED_TABLE = /^ip6? (filter|nat|mangle|raw|security)$/;
+/** Tables in which other software has chains: those of iptables-nft, and firewalld's. */
+const SHARED_TABLE = /^ip6? (filter|nat|mangle|raw|security)$| firewalld$/;
+/** Chains of such tables in which it has rules. The host removes the files' rules from them one by one. */
+const SHARED_CHAIN = /^(INPUT|OUTPUT|FORWARD|(PRE|POST)ROUTING|DOCKER-USER)$/;
 
 /**
- * Loads the rule set in one transaction. The tables of the changed files are deleted first, or their old rules would stay. The unit is
+ * Loads the unit's main file in one transaction that first removes the old rules, and compares the result with the files. The unit is
  * never stopped or restarted, because that runs `nft flush ruleset`.
  */
 export function nftables(files: readonly ActivatedFile[]): Activation {
-  const main = files.find(({ at }) => /^\/etc\/(sysconfig\/)?nftables\.conf$/.test(at));
-  const isRemoved = main?.after === null;
-  const tables = new Set(files.flatMap(({ before, after }) => [...tablesOf(before), ...tablesOf(after)]));
-  const script = [
-    ...[...tables].flatMap((table) => [`add table ${table}`, `delete table ${table}`]),
-    ...(isRemoved ? [] : [`include "${main?.at ?? "/etc/nftables.conf"}"`]),
-  ];
+  const isRemoved = files.some(
+    ({ at, after }) => /^\/etc\/(sysconfig\/)?nftables\.conf$/.test(at) && after === null,
+  );
+  const clearing = new Set(files.flatMap(({ before, after }) => [...clear(before), ...clear(after)]));
+  const loaded = isRemoved ? [] : writtenPaths(files);
+  const changesIncludes = files.some((file) => changesMatches(file, /^[^#\n]*\binclude\b.*/gm));
   const verb = isRemoved ? "disable" : "enable";
   return {
     tool: "nftables",
-    save: inTurn(needs("nft"), saveUnit("nftables")),
-    activate: `echo ${shellQuote(script.join("; "))} | nft -f -`,
+    save: inTurn(
+      needs("nft"),
+      saveUnit("nftables"),
+      runScript("nftables", "save", ...(changesIncludes ? [] : loaded)),
+    ),
+    activate: runScript("nftables", "load", [...clearing].join("; "), ...loaded),
     undo: restoreEnabled("nftables", verb),
     confirm: `systemctl ${verb} nftables`,
   };
 }
 
-function tablesOf(text: ActivatedFile["before"]): readonly string[] {
-  return [...(text ?? "").matchAll(/^[ \t]*(?:add )?table +(?:(\w+) +)?([\w.-]+) *(?:[{;]|$)/gm)]
-    .map(([, family = "ip", name]) => `${family} ${name}`)
-    .filter((table) => !SHARED_TABLE.test(table));
+const DECLARATION =
+  /(?:^|[{;])[ \t]*(?:(?:add )?table +(?:(\w+) +)?([\w.-]+) *(?=[{;]|$)|chain +([\w.-]+) *(?=\{))/gm;
+
+/** The statements that remove what a file declares: its own tables, and its chains in shared tables. */
+function clear(text: ActivatedFile["before"]): readonly string[] {
+  const statements: string[] = [];
+  let table = "";
+  for (const [, family = "ip", name, chain] of (text ?? "").replace(/#.*/g, "").matchAll(DECLARATION)) {
+    if (chain === undefined) table = `${family} ${name}`;
+    if (!SHARED_TABLE.test(table)) statements.push(...(table === "" ? [] : [`delete table ${table}`]));
+    else if (chain !== undefined && !SHARED_CHAIN.test(chain))
+      statements.push(`flush chain ${table} ${chain}`);
+  }
+  return statements;
 }
 
 const UFW_INIT = "/lib/ufw/ufw-init";
@@ -48,24 +72,23 @@ export const UFW: Activation = {
   confirm: "systemctl enable ufw",
 };
 
-const LOAD_FIREWALLD = "systemctl start firewalld && firewall-cmd --reload";
-
 /** With a broken file, firewalld would start with its stock rules. `systemctl reload` would not wait for the result. */
-export const FIREWALLD: Activation = {
-  tool: "firewalld",
-  save: inTurn(needs("firewall-cmd"), saveUnit("firewalld")),
-  activate: inTurn("firewall-offline-cmd --check-config", keepingIptables(LOAD_FIREWALLD)),
-  undo: inTurn(
-    `${resetFailed("firewalld")}; if ${WAS_RUNNING}; then ${LOAD_FIREWALLD}; else systemctl stop firewalld; fi`,
-    restoreEnabled("firewalld", "enable"),
-  ),
-  confirm: "systemctl enable firewalld",
-};
-
-/** firewalld 1.3 empties iptables, including the rules of kube-proxy, even if its own are in nftables. */
-function keepingIptables(command: string): string {
-  const save = 'for t in iptables ip6tables; do $t-save >"$SAVED/$t" || :; done';
-  const restore =
-    'for t in iptables ip6tables; do $t-save | grep -q ^-A || $t-restore <"$SAVED/$t" || :; done';
-  return inTurn(save, command, restore);
+export function firewalld(files: readonly ActivatedFile[]): Activation {
+  const test = "firewall-offline-cmd --check-config";
+  const undo = unlessRejected(runScript("firewalld", "undo"));
+  return {
+    tool: "firewalld",
+    save: inTurn(
+      needs("firewall-cmd"),
+      saveUnit("firewalld"),
+      needsOthersAccepted(test, files),
+      runScript("firewalld", "save"),
+    ),
+    activate: inTurn(test, runScript("firewalld", "reload")),
+    undo: inTurn(
+      `${resetFailed("firewalld")}; if ${WAS_RUNNING}; then ${undo}; else systemctl stop firewalld; fi`,
+      restoreEnabled("firewalld", "enable"),
+    ),
+    confirm: "systemctl enable firewalld",
+  };
 }

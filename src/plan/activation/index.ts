@@ -6,10 +6,11 @@
  * Law: an activation that is not confirmed changes nothing that the next boot reads.
  */
 
-export { findActivations, NIXOS_ACTIVATION } from "./find-activations.js";
+export { findActivations } from "./find-activations.js";
 export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from "./flannel.js";
 export { copyKubeVip, retireKubeVip } from "./kube-vip.js";
 export { changeObjects, type ObjectChange } from "./kubectl.js";
+export { NIXOS_ACTIVATION } from "./nixos.js";
 export { type ActivationScripts, withScripts } from "./scripts.js";
 export { startKeepalived } from "./services.js";
 export { removesSysctl } from "./sysctl.js";

@@ -1,8 +1,9 @@
 import type { Activation } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
+import { withoutNewWarnings } from "./logged-warnings.js";
 import { runScript } from "./scripts.js";
-import { inTurn, needs, needsRunning, withoutWarnings } from "./shell-lines.js";
+import { inTurn, needs, needsOthersAccepted, needsRunning, unlessRejected } from "./shell-lines.js";
 import { findChangedLinks } from "./virtual-links.js";
 
 const NETWORKD = "systemd-networkd";
@@ -21,9 +22,13 @@ export function netplan(files: readonly ActivatedFile[]): Activation {
     : `if netplan get | grep -q NetworkManager; then netplan apply; else ${links.needsRestart ? RESTART : RELOAD}; fi`;
   return {
     tool: "netplan",
-    save: needs("netplan"),
+    save: inTurn(
+      needs("netplan"),
+      needsOthersAccepted("netplan get", files),
+      `{ grep -rqs NetworkManager /etc/netplan /lib/netplan /run/netplan || ${needsRunning(NETWORKD)}; }`,
+    ),
     activate: inTurn("netplan generate", ...links.removed.map(deleteUnlessStated), reload),
-    undo: inTurn("netplan generate", reload),
+    undo: unlessRejected(inTurn("netplan generate", reload)),
   };
 }
 
@@ -31,16 +36,13 @@ export function netplan(files: readonly ActivatedFile[]): Activation {
 export function networkd(files: readonly ActivatedFile[]): Activation {
   const links = findChangedLinks(files);
   const line = files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART;
-  return {
+  const activation: Activation = {
     tool: "networkd",
     save: needsRunning(NETWORKD),
-    activate: withoutWarnings(
-      inTurn(...links.removed.map((name) => `{ ${deleteLink(name)}; }`), line),
-      NETWORKD,
-      writtenPaths(files),
-    ),
+    activate: inTurn(...links.removed.map((name) => `{ ${deleteLink(name)}; }`), line),
     undo: line,
   };
+  return withoutNewWarnings(activation, { unit: NETWORKD, files });
 }
 
 /** netplan merges its files, so one that does not change may still define the interface. */
@@ -71,23 +73,35 @@ export function profiles(files: readonly ActivatedFile[]): Activation {
     'nmcli device reapply "$(nmcli -g GENERAL.DEVICES connection show filename "$f")" || nmcli connection up filename "$f"';
   const isIdle = `! ${wasActive} && grep -q ^autoconnect=false "$f"`;
   const old = files.filter(({ before }) => before !== null).map(({ at }) => at);
-  const activate = inTurn(reload, forEach(writtenPaths(files), `${isIdle} || ${apply}`));
-  return {
+  const activation: Activation = {
     tool: "networkmanager",
     save: 'nmcli -e no -g FILENAME connection show --active >"$SAVED/active"',
-    activate: withoutWarnings(activate, "NetworkManager", [...writtenPaths(files), "ignoring invalid"]),
+    activate: inTurn(reload, forEach(writtenPaths(files), `${isIdle} || ${apply}`)),
     undo: inTurn(
       reload,
       forEach(old, `if ${wasActive}; then ${apply}; else nmcli connection down filename "$f" || :; fi`),
     ),
   };
+  return withoutNewWarnings(activation, { unit: "NetworkManager", files, text: "ignoring invalid" });
 }
 
-/** The host chooses between ifupdown2 and classic ifupdown by what is installed. */
-export const IFUPDOWN: Activation = {
-  tool: "ifupdown2",
-  save: runScript("ifupdown", "save"),
-  activate: `${runScript("ifupdown", "load")} # ifreload -a; under classic ifupdown, only the changed stanzas`,
-  undo: runScript("ifupdown", "undo"),
-  confirm: runScript("ifupdown", "confirm"),
+/** What ifupdown leaves to other packages, by the lines that need it. */
+const HELPERS = {
+  bridge: /^[ \t]*bridge[-_]ports\b.*/gm,
+  bond: /^[ \t]*(bond[-_])?(slaves|master)\b.*/gm,
+  dhcp: /^[ \t]*iface\b.*\sinet6?\s+dhcp\b/gm,
 };
+
+/** The host chooses between ifupdown2 and classic ifupdown by what is installed. */
+export function ifupdown(files: readonly ActivatedFile[]): Activation {
+  const needed = Object.entries(HELPERS).flatMap(([name, lines]) =>
+    files.some((file) => file.after?.match(lines) && changesMatches(file, lines)) ? name : [],
+  );
+  return {
+    tool: "ifupdown2",
+    save: runScript("ifupdown", "save", ...needed),
+    activate: `${runScript("ifupdown", "load")} # ifreload -a; under classic ifupdown, only the changed stanzas`,
+    undo: runScript("ifupdown", "undo"),
+    confirm: runScript("ifupdown", "confirm"),
+  };
+}

@@ -1,28 +1,31 @@
 import type { Activation } from "#model/index.js";
-import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
+import { type ActivatedFile, changesMatches } from "./activated-file.js";
+import { withoutNewWarnings } from "./logged-warnings.js";
 import {
   fail,
+  hasNoNewWarnings,
   inTurn,
   needs,
   needsRunning,
   resetFailed,
   restoreEnabled,
   saveUnit,
+  saveWarnings,
   WAS_RUNNING,
   withLog,
-  withoutWarnings,
 } from "./shell-lines.js";
 
 /** resolved cannot reload before systemd 256. Its warning about a bad server or domain names no file. */
 export function resolved(files: readonly ActivatedFile[]): Activation {
   const unit = "systemd-resolved";
   const restart = `systemctl restart ${unit}`;
-  return {
+  const activation: Activation = {
     tool: "resolved",
     save: needsRunning(unit),
-    activate: withoutWarnings(restart, unit, [...writtenPaths(files), "Failed to add"]),
+    activate: restart,
     undo: `${resetFailed(unit)}; ${restart}`,
   };
+  return withoutNewWarnings(activation, { unit, files, text: "Failed to add" });
 }
 
 /** /etc/resolv.conf and /etc/hosts. */
@@ -62,15 +65,19 @@ export function wgQuick(file: ActivatedFile): Activation {
   };
 }
 
+/** The test also fails for what keepalived runs with, such as a long password. Line numbers may shift. */
+const KEEPALIVED_WARNINGS = `{ keepalived --config-test 2>&1 || echo the test fails; } | sed 's/Line [0-9]*//'`;
+
 /** A reload keeps the virtual addresses where they are. Removing the main file switches keepalived off. */
 export function keepalived(files: readonly ActivatedFile[]): Activation {
   const isRemoved = files.some(({ at, after }) => at === "/etc/keepalived/keepalived.conf" && after === null);
   const [start, stop] = ["systemctl reload-or-restart keepalived", "systemctl stop keepalived"];
   const verb = isRemoved ? "disable" : "enable";
+  const test = `{ keepalived --config-test 2>/dev/null || ${hasNoNewWarnings(KEEPALIVED_WARNINGS)}; }`;
   return {
     tool: "keepalived",
-    save: inTurn(needs("keepalived"), saveUnit("keepalived")),
-    activate: isRemoved ? stop : inTurn("keepalived --config-test", start),
+    save: inTurn(needs("keepalived"), saveUnit("keepalived"), saveWarnings(KEEPALIVED_WARNINGS)),
+    activate: isRemoved ? stop : `${resetFailed("keepalived")}; ${inTurn(test, start)}`,
     undo: inTurn(
       `${resetFailed("keepalived")}; if ${WAS_RUNNING}; then ${start}; else ${stop}; fi`,
       restoreEnabled("keepalived", verb),

@@ -1,4 +1,5 @@
 import { shellCommand, shellQuote } from "#model/text/index.js";
+import type { ActivatedFile } from "./activated-file.js";
 
 /** Runs commands until one fails. Empty ones are left out. */
 export function inTurn(...commands: readonly string[]): string {
@@ -20,9 +21,13 @@ export function needsRunning(unit: string): string {
   return `systemctl -q is-active ${unit} || ${fail(`${unit} is not running`)}`;
 }
 
-/** Stores whether a unit is running and enabled, for {@link WAS_RUNNING} and {@link restoreEnabled}. */
+/** Stores whether a unit is running and enabled, for {@link WAS_RUNNING} and {@link restoreEnabled}. Fails if it cannot be started. */
 export function saveUnit(unit: string): string {
-  return `systemctl show -p ActiveState,UnitFileState ${unit} >"$SAVED/unit"`;
+  const refusal = fail(`the unit ${unit} is masked, missing or invalid`);
+  return inTurn(
+    `systemctl show -p ActiveState,UnitFileState,LoadState ${unit} >"$SAVED/unit"`,
+    `if grep -qE '^LoadState=(masked|not-found|bad|error)' "$SAVED/unit"; then ${refusal}; fi`,
+  );
 }
 
 /** Tests whether the saved unit was running. */
@@ -40,12 +45,19 @@ export function resetFailed(unit: string): string {
   return `systemctl reset-failed ${unit} 2>/dev/null`;
 }
 
-/** Runs a command, and fails if the unit then logs a warning with one of these texts. Such daemons skip bad lines and report success. */
-export function withoutWarnings(command: string, unit: string, texts: readonly string[]): string {
-  if (texts.length === 0) return command;
-  const patterns = shellCommand(texts.flatMap((text) => ["-e", text]));
-  const log = `journalctl -u ${unit} -p warning -o cat -S "$start"`;
-  return inTurn("start=$(date +@%s.%6N)", command, "journalctl --sync", `! ${log} | grep -F ${patterns}`);
+/** Fails if a tool rejects a file that the change leaves as it is, because it would reject the new files too. */
+export function needsOthersAccepted(test: string, files: readonly ActivatedFile[]): string {
+  const names = shellCommand(files.flatMap(({ at }) => ["-e", at.slice(at.lastIndexOf("/") + 1)]));
+  // The lines after the first may quote a password.
+  const refusal = `{ echo "the present files are invalid: $(grep -m 1 -iE 'error|invalid' ${REJECTED})"; exit 1; }`;
+  return `if ${test} >${REJECTED} 2>&1; then rm ${REJECTED}; else grep -qF ${names} ${REJECTED} || ${refusal}; fi`;
+}
+
+const REJECTED = '"$SAVED/rejected"';
+
+/** An undo cannot load old files that {@link needsOthersAccepted} found invalid. The host still restores the saved state. */
+export function unlessRejected(undo: string): string {
+  return `{ ${undo} || [ -e ${REJECTED} ]; }`;
 }
 
 /** Shows the end of a unit's log if the command fails, because systemctl only says that it did. */
@@ -55,7 +67,7 @@ export function withLog(command: string, unit: string): string {
 
 /** Stores what a tool says about the old files. The first line is there because busybox grep matches everything with an empty list. */
 export function saveWarnings(command: string): string {
-  return `{ echo old; ${command}; } >"$SAVED/warnings"`;
+  return `{ echo old; ${command} || :; } >"$SAVED/warnings"`;
 }
 
 /** Fails if the tool has more to say about the new files. */
