@@ -58,6 +58,7 @@ guardable() {
 
 prepare_file() {
   may_write || return
+  if activates sysctl; then is_read_at_boot || return; fi
   if [ "$was" = any ]; then
     ! grep -qs 'secret-not-copied:[0-9]' "$text" || { trouble="the new \`$target\` takes secrets from a file that was not read"; return 1; }
     was=-
@@ -124,15 +125,16 @@ run_command() {
   [ "$command_kind" = check ] || mkdir -p "$R/saved-$number" 2>/dev/null
   { rm -f "$output" && say '' >"$output"; } 2>/dev/null || output=/dev/null # a full disk must not stop a rollback
   save_routes
+  save_guests
   start_command </dev/null >>"$output" 2>&1 3<&- &
   child=$! how_it_ended=''
   if start_of "$child"; then
     born=$start
     ln -sf "$child:$born:$boot" "$R/running" 2>/dev/null
-    while alive "$child" "$born" && now && [ "$up" -le "$commands_deadline" ]; do pause; routes_back; done
+    while alive "$child" "$born" && now && [ "$up" -le "$commands_deadline" ]; do pause; others_back; done
     ! alive "$child" "$born" || { kill_command "$child"; how_it_ended="was killed at the time limit of $commands_seconds s"; }
   fi
-  [ -z "$routes" ] || for _ in 1 2 3 4 5 6 7 8 9 10; do pause; routes_back; done
+  [ -z "$routes$guests" ] || for _ in 1 2 3 4 5 6 7 8 9 10; do pause; others_back; done
   [ -n "$how_it_ended" ] || { wait "$child" && return; how_it_ended="exited with code $?"; }
   said=$(tail_of "$output")
   last=$(tail -n 200 "$output" | cut -c 1-300) && say "$last" >"$output" # it may have filled the disk
@@ -146,7 +148,10 @@ save_routes() {
   case $command_kind in activate | undo) ;; *) return ;; esac
   case $tool in netplan | networkd | networkmanager) ip route save table all proto boot >"$R/routes" && routes=$R/routes ;; esac 2>/dev/null
 }
-routes_back() { [ -z "$routes" ] || ip route restore <"$routes" >/dev/null 2>&1; }
+others_back() {
+  if [ -n "$routes" ]; then ip route restore <"$routes" >/dev/null 2>&1; fi
+  if [ -n "$guests" ]; then guests_back; fi
+}
 kill_command() { kill_tree "$1"; kill -9 "-$1"; } 2>/dev/null
 kill_leftover() { # the command of a process that was killed
   running=$(readlink "$R/running") && [ "${running#*:*:}" = "$boot" ] && running=${running%:*} || return 0
@@ -175,7 +180,7 @@ activate() {
   trouble='the state directory cannot be written: no space, or read-only'
   each_file note_written
 }
-activate_one() { empty "$R/begun-$number" && to_disk && run_command && others_rules_remain; }
+activate_one() { empty "$R/begun-$number" && to_disk && run_command && others_rules_remain && guests_remain; }
 # Daemons and leases keep changing the kernel after an activation has returned, so the kernel is left to the gate.
 as_activated() { each_file is_as_written && others_rules_remain; }
 # The subcommand. A check that fails is an answer, not an error.

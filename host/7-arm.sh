@@ -38,9 +38,10 @@ checked_line() {
     *) trouble="line $n: expected \`ip\`, \`bridge\`, \`sysctl\`, \`service-stop\` or \`service-start\` with arguments, found \`$*\`"; return 1 ;;
   esac
   command -v "$1" >/dev/null || [ "$1" = sysctl ] || { trouble="line $n: there is no program \`$1\`"; return 1; }
-  case $* in 'ip neigh'*' replace '* | 'ip neigh'*' add '* | 'ip neigh'*' proxy '* | 'ip link '*' fdb_flush' | 'ip addr'*' preferred_lft '*)
-    has_iproute2 || { trouble="line $n: the \`ip\` of busybox cannot run \`$*\`: install iproute2 (on OpenWrt: ip-full)"; return 1; } ;;
-  esac
+  if needs_iproute2 "$*" && ! has_iproute2; then
+    trouble="line $n: the \`ip\` of busybox cannot run \`$*\`: install iproute2 (on OpenWrt: ip-full)"
+    return 1
+  fi
   case $1:$2:${4:-} in ip:link:dev | ip:link:link | ip:link:name | ip:link:type) ;; ip:link:?*) say "$4" >>"$R/links" ;; esac
   case $1:$2:${3:-}:${6:-}:${8:-} in
     ip:link:set:type:fdb_flush) ;;
@@ -59,14 +60,42 @@ checked_line() {
   # Only the kernel knows which link such a gateway is on.
   [ "$first:$has_dev:$has_via" != ip:route::1 ] || ip -o link show | while read -r _ link _; do link=${link%:} && say "${link%%@*}"; done >>"$R/links"
 }
+# Whether command $1 has a word that busybox rejects (networking/libiproute).
+needs_iproute2() {
+  local word words
+  case $1 in
+    'ip neigh'*) words='replace add proxy' ;;
+    'ip link '*) words='fdb_flush vxlan' ;;
+    'ip addr'*) words='preferred_lft metric' ;;
+    'ip route '*) words='nexthop initcwnd initrwnd' ;;
+    'ip rule '*) words='not oif ipproto sport dport uidrange l3mdev' ;;
+    *) return 1 ;;
+  esac
+  for word in $words; do
+    case "$1 " in *" $word "*) return 0 ;; esac
+  done
+  return 1
+}
 is_path() {
   case $target in [!/]* | *\\* | *//* | */../* | */./* | */.. | */. | */) trouble="\`$target\` is not the path of a file"; return 1 ;; esac
   [ "$(plain "$target")" = "$target" ] || { trouble="\`$target\` is not the path of a file"; return 1; }
 }
+# systemd reads /etc/sysctl.conf only through a link in sysctl.d, which Debian 13 no longer has.
+is_read_at_boot() {
+  local conf
+  if [ "$kind:$target" != file:/etc/sysctl.conf ] || ! is_own_systemd; then return 0; fi
+  list '/etc/sysctl.d/*.conf /usr/lib/sysctl.d/*.conf /lib/sysctl.d/*.conf'
+  for conf in $paths; do
+    if [ "$(readlink -f "$conf")" = "$target" ]; then return 0; fi
+  done
+  trouble="this host does not read \`$target\` at boot: use a file in /etc/sysctl.d,"
+  trouble="$trouble or run \`ln -s ../sysctl.conf /etc/sysctl.d/99-sysctl.conf\` there"
+  return 1
+}
 checked_item() {
   case $kind in
     file*)
-      is_path && grants_nothing || return
+      is_path && grants_nothing && is_read_at_boot || return
       case $kind:$was in file:- | file-delete:[0-9a-f]* | file:[0-9a-f]*) ;; *) trouble="persist line $n is not an item"; return 1 ;; esac
       [ "$kind" = file-delete ] || { [ "${text%/*}" = "$R" ] && [ -f "$text" ]; } || { trouble="the new content of \`$target\` was not uploaded"; return 1; }
       with_secrets && is_not_hidden && beside_up ;;
@@ -95,11 +124,28 @@ disarm() { # cleans up after an incomplete `arm`
   rm -rf "$R" "$S/gc/$ID-new" "$S/gc/$ID-old"
 }
 give_up() { rm -rf "$S/staged/$ID"; refuse "$@"; } # final: a retry must upload everything again
-arm() {
+begin_arming() {
+  local other
   lock "$S"
   for other in $(names "$S" arming.); do (disarm "$other"); done
   command -v sha256sum >/dev/null || give_up 'sha256sum is missing: it is needed to detect changed files'
   command -v awk >/dev/null || give_up 'awk is missing: it is needed to save the network state'
+}
+# The subcommand: would `arm` accept what is staged? It prepares the record in the same way, and then discards it.
+armable() {
+  local accepted=yes why
+  begin_arming
+  seconds=1
+  R=$S/arming.$ID
+  mv "$S/staged/$ID" "$R" 2>/dev/null || refuse "nothing was uploaded for $ID"
+  prepare 2>/dev/null || accepted=no
+  why=${trouble#line *: } # the lines of all phases are staged together
+  disarm "$ID"
+  if [ "$accepted" = no ]; then refuse "${why:-the state directory \`$S\` cannot be written: no space, or read-only}"; fi
+  say "armable $ID"
+}
+arm() {
+  begin_arming
   R=$S/records/$ID
   if state_of; then
     settle_boot
@@ -132,6 +178,7 @@ prepare() {
   [ ! -s "$R/persist" ] || services=no
   say "$services" >"$R/services" || return
   trouble=$(new=$R/forward && for other in $(names "$S/records" ''); do rival "$other" "$new"; done)
+  if [ "$verb" = armable ]; then trouble=''; fi # pre-flight names unfinished records by itself
   [ -z "$trouble" ] || return
   ! is_guarded || prepare_guarded || return
   sort -u "$R/links" | while IFS= read -r link; do is_cni "$link" || say "$link"; done >"$R/touched"
@@ -142,6 +189,7 @@ prepare() {
   done <"$R/touched" >"$R/neighbours" || return
   while IFS= read -r link; do ipv6_settings "$link"; done <"$R/touched" >"$R/ipv6" || return
   each_item checked_item || return
+  if [ "$verb" = armable ]; then return 0; fi
   for tries in 1 2 3 4 5; do # the network of a busy host may change while it is read
     trouble='the network changed while it was read'
     view >"$R/before" && [ "$(view)" = "$(cat "$R/before")" ] && trouble='' && break

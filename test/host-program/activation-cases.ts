@@ -50,12 +50,14 @@ export const UFW: ToolCase = {
   broken: [[{ ...ENABLE_UFW, ...allow("many") }, "user.rules"]],
 };
 
+const NETWORK = "/etc/systemd/network/10-main.network";
 const NFT = "/etc/nftables.conf";
 const dropping = (port: string): string =>
   `table inet site {\n chain in { type filter hook input priority 0; tcp dport ${port} drop; }\n}\n`;
 const ZONE = "/etc/firewalld/zones/public.xml";
 const zone = (port: string): string =>
   `<zone><service name="ssh"/><port port="${port}" protocol="tcp"/></zone>\n`;
+const BAN = 'rule family="ipv4" source address="192.0.2.7" port port="22" protocol="tcp" reject';
 const RESOLVED = "/etc/systemd/resolved.conf.d/site.conf";
 const VRRP_FILE = "/etc/keepalived/keepalived.conf";
 const VRRP =
@@ -71,13 +73,74 @@ const K3S_FILE = "/etc/rancher/k3s/config.yaml";
 const AGENT = `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c "grep node-name ${K3S_FILE} >/run/name"\n[Install]\nWantedBy=multi-user.target`;
 const INTERFACES = "/etc/network/interfaces";
 
+const GUEST = `ip link show veth101i0 || { ip link add veth101i0 up type veth peer name veth101p
+ip link set veth101i0 master br7; bridge link set dev veth101i0 isolated on; }`;
+
+/** A changed option of a bridge that has a guest. The guest starts again after a reboot. */
+function guestsBridge(tool: string): ToolCase {
+  const stanza =
+    "auto br7\niface br7 inet manual\n bridge-ports none\n bridge-maxwait 0\n bridge-bridgeprio 7\n";
+  return {
+    name: `${tool}, a bridge with a guest`,
+    setup: `echo '${stanza}' >>${INTERFACES}; ifup br7; ${GUEST}`,
+    survives: "bridge -d link show dev veth101i0 | tr -d '\\n' | grep 'master br7.*isolated on'",
+    afterBoot: GUEST,
+    edits: { [INTERFACES]: swap("bridgeprio 7", "bridgeprio 8") },
+    isActive: "grep -x 8 /sys/class/net/br7/bridge/priority",
+  };
+}
+
+const FOREIGN = {
+  setup: "ip route replace 10.42.7.0/24 via 10.9.0.77; cp /sys/class/net/eth0/carrier_changes /run",
+  survives: "ip route | grep 10.42.7.0 && grep -xf /run/carrier_changes /sys/class/net/eth0/carrier_changes",
+};
+
+const CLASSIC: readonly ToolCase[] = [
+  {
+    ...reroute("ifupdown", INTERFACES, [
+      ["eth0 inet static", "eth0 inet statik", "method"],
+      ["0.8/24", "0.1111/24", "1111"],
+      ["up ip route", "up ip rote", "rote"],
+    ]),
+    ...FOREIGN,
+  },
+  {
+    ...FOREIGN,
+    name: "ifupdown, another address, gateway and MTU",
+    edits: { [INTERFACES]: swap("0.8/24\n\tgateway 10.9.0.4", "0.18/24\n\tgateway 10.9.0.3\n\tmtu 1400") },
+    isActive: `${hasAddress("10.9.0.18")} && ! ${hasAddress("10.9.0.8")} && ip route | grep 'default via 10.9.0.3' && ip route | grep 10.88.0 && grep 1400 /sys/class/net/eth0/mtu`,
+  },
+  {
+    ...FOREIGN,
+    name: "ifupdown, DNS servers and a rule",
+    setup: `${FOREIGN.setup}; printf '#!/bin/sh\\n[ $IFACE != eth0 ] || echo $IF_DNS_NAMESERVERS >/run/dns\\n' >/etc/network/if-up.d/dns; chmod +x /etc/network/if-up.d/dns`,
+    edits: { [INTERFACES]: add("\tdns-nameservers 10.9.0.53\n\tup ip rule add from 10.9.0.8 lookup 7") },
+    isActive: "grep 10.9.0.53 /run/dns && ip rule | grep 'lookup 7'",
+  },
+  {
+    name: "ifupdown, a new interface in an included file",
+    setup: `echo 'source interfaces.d/*' >>${INTERFACES}`,
+    edits: {
+      [`${INTERFACES}.d/br8`]: add(
+        "auto br8\niface br8 inet static\n address 10.7.0.1/24\n bridge-ports none\n bridge-maxwait 0",
+      ),
+    },
+    isActive: hasAddress("10.7.0.1"),
+  },
+  guestsBridge("ifupdown"),
+];
+
 /** The cases of each host of `tool-fleet`, in order: a setup lasts. */
 export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
   net: [
-    reroute("networkd", "/etc/systemd/network/10-main.network", [
+    reroute("networkd", NETWORK, [
       ["Destination=", "Destinaton=", "Destinaton"],
       ["[Route]", "[Route", "Invalid section"],
     ]),
+    {
+      ...reroute("networkd, with an old warning", NETWORK, [["Destination=", "Destinaton=", "Destinaton"]]),
+      setup: `sed -i 's/^IPv6AcceptRA.*/&\\nNoSuchKey=1/' ${NETWORK}; networkctl reload; sleep 2; ip route replace 10.42.7.0/24 via 10.9.0.77`,
+    },
     {
       name: "networkd, a new bridge",
       edits: { "/etc/systemd/network/br7.netdev": add("[NetDev]\nName=br7\nKind=bridge") },
@@ -98,6 +161,14 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
       edits: { [VRRP_FILE]: () => VRRP },
       isActive: hasAddress("10.9.0.50"),
       broken: [[{ [VRRP_FILE]: () => VRRP.replace("interface", "intreface") }, "intreface"]],
+    },
+    {
+      name: "keepalived, with an old warning",
+      setup: `echo '${VRRP.replace("\n", "\n authentication {\n auth_type PASS\n auth_pass longerthaneight\n }\n")}' >${VRRP_FILE}
+! keepalived --config-test; systemctl enable --now keepalived; until ${hasAddress("10.9.0.50")}; do sleep 1; done`,
+      edits: { [VRRP_FILE]: (old) => `\n${old.replace("10.9.0.50", "10.9.0.51")}` },
+      isActive: hasAddress("10.9.0.51"),
+      broken: [[{ [VRRP_FILE]: swap("interface", "intreface") }, "intreface"]],
     },
   ],
   ubu: [
@@ -131,6 +202,13 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
       isActive: hasAddress("10.8.0.1"),
     },
     {
+      name: "ifupdown2, with an old fault",
+      setup: `printf 'auto eth9.5\\niface eth9.5 inet manual\\n' >>${INTERFACES}; ! ifreload -a`,
+      edits: { [INTERFACES]: swap("gateway", "address 10.8.0.1/24\n\tgateway") },
+      isActive: hasAddress("10.8.0.1"),
+    },
+    guestsBridge("ifupdown2"),
+    {
       ...KUBE_PROXY,
       name: "nftables",
       setup: `${KUBE_PROXY.setup}; echo '${dropping("81")}' >${NFT}; nft -f ${NFT}`,
@@ -156,6 +234,7 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
     },
     { name: "wg-quick, switched off", edits: { [WG_FILE]: () => null }, isActive: "! ip link show wg0" },
   ],
+  old: CLASSIC,
   nm: [
     reroute("NetworkManager", `${PROFILES}/eth0.nmconnection`, [
       ["[ipv4]", "[ipv4", "eth0.nmconnection"],
@@ -170,7 +249,11 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
       },
       isActive: hasAddress("10.7.0.1"),
     },
-    SYSCTL,
+    {
+      ...SYSCTL,
+      setup: `${SYSCTL.setup}; rm -f /etc/sysctl.d/99-sysctl.conf`,
+      broken: [...(SYSCTL.broken ?? []), [{ "/etc/sysctl.conf": add("net.ipv4.tcp_sack = 0") }, "at boot"]],
+    },
     {
       ...KUBE_PROXY,
       name: "firewalld, switched on",
@@ -181,7 +264,9 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
     {
       ...KUBE_PROXY,
       name: "firewalld, a port",
-      setup: `systemctl enable --now firewalld; firewall-cmd --reload; ${KUBE_PROXY.setup}`,
+      setup: `systemctl enable --now firewalld; firewall-cmd --reload; ${KUBE_PROXY.setup}
+firewall-cmd --add-port 9999/tcp; firewall-cmd --add-rich-rule '${BAN}'; firewall-cmd --remove-service dhcpv6-client`,
+      survives: `${KUBE_PROXY.survives}; firewall-cmd --query-port 9999/tcp; firewall-cmd --query-rich-rule '${BAN}'`,
       edits: { [ZONE]: () => zone("8082") },
       isActive: "nft list ruleset | grep 'dport 8082'",
       broken: [[{ [ZONE]: () => zone("many") }, "many"]],

@@ -61,6 +61,41 @@ echo 1 >/proc/sys/net/ipv4/conf/e0/arp_ignore; printf '%s\\n' rewritten >>${host
     expect(await host.sh("ip -6 addr")).not.toContain("fd00::7");
   });
 
+  const GUEST = `ip link add br7 type bridge; ip link add tap101i0 up type veth peer name vm
+ip link set tap101i0 master br7`;
+
+  it("puts a guest's port back after an activation and an undo that detach it", async ({ host }) => {
+    await host.sh(GUEST);
+    const detach =
+      "for port in $(ip -o link show | grep 'master br7' | grep -o 'tap[0-9i]*'); do ip link set $port nomaster; done";
+    await applied(host, guarded(detach, detach));
+    expect(await host.sh("ip link show tap101i0")).toContain("master br7");
+    await must(host, "revert run-p1");
+    expect(await host.sh("ip link show tap101i0")).toContain("master br7");
+  });
+
+  it("fails if it leaves a guest without a bridge, and reconnects that guest", async ({ host }) => {
+    await host.sh(GUEST);
+    await armed(host, guarded("ip link del br7", "ip link add br7 type bridge"));
+    expect((await host.run(["switch", "run-p1"])).stdout).toMatch(/port `tap101i0`.*`br7`.*rolled back/);
+    expect(await host.sh("ip link show tap101i0")).toContain("master br7");
+  });
+
+  it("is tried beforehand without leaving a trace", async ({ host }) => {
+    const before = await files(host);
+    const change = (save: string) =>
+      guarded(":", ":", {
+        files: [{ path: `${host.dir}/etc/new/a`, text: "a\n" }],
+        activations: [{ tool: "command", save, activate: "false", undo: "false" }],
+      });
+    await host.stage("run-preflight", change("hash no-such-tool"));
+    expect((await host.run(["armable", "run-preflight"])).stdout).toMatch(/^why .*no-such-tool/);
+    await host.stage("run-preflight", change("hash sh"));
+    await must(host, "armable run-preflight");
+    expect(await files(host)).toBe(before);
+    expect(await host.sh(`find ${host.dir}/state -path '*preflight*'`)).toBe("");
+  });
+
   it.for([
     ["iptables-nft", "nft flush ruleset"],
     ["iptables-legacy", "iptables-legacy -F; iptables-legacy -t nat -F; iptables-legacy -t nat -X"],

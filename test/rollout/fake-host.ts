@@ -174,6 +174,9 @@ export class FakeHost {
       case "flush":
       case "guardable":
         return done();
+      case "armable":
+        this.#staged.delete(first);
+        return done();
       case "stage":
         return this.#stage(first, second, input);
       case "arm":

@@ -24,6 +24,7 @@
 
 export { contradictions } from "./compare-with-hosts.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
+export { tryArming } from "./host-client/subcommands.js";
 export { renderEntry, sealEntry } from "./journal/chain.js";
 export type { HostSubcommand, JournalEntry, JournalNote, NewJournalEntry } from "./journal/entry.js";
 export {

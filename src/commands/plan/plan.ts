@@ -5,6 +5,7 @@ import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
   findGuardedCaveats,
   findIgnoredDns,
+  findKeptGuests,
   findLooseFiles,
   findMovedVips,
   findObjectChanges,
@@ -209,6 +210,7 @@ function planGuarded(
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
+    ...findKeptGuests(steps, before.snapshot),
     ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
   ];
   const result = { ...proved, caveats, checked, unmodelledLines: whole.lines.unmodelled };

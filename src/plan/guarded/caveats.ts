@@ -1,4 +1,14 @@
-import { type Cluster, DISTRIBUTIONS, hostId, roleOf, type Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  DISTRIBUTIONS,
+  type Host,
+  hostId,
+  linkOf,
+  mayHaveRole,
+  roleOf,
+  type Snapshot,
+} from "#model/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { removesSysctl } from "#plan/activation/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
@@ -63,6 +73,29 @@ export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Cave
   const hosts = steps.flatMap(({ host, files }) => (removesSysctl(files) ? host : []));
   const message = `A sysctl that no file sets any more keeps its value on ${fewQuoted(hosts)} until the next boot, so its removal is not tested. To test it, set the default value instead.`;
   return hosts.length === 0 ? [] : [{ kind: "setting", message }];
+}
+
+/** The tools whose reload may take a port that no file lists out of its bridge. */
+const RELOADING: readonly string[] = ["netplan", "networkd", "networkmanager", "ifupdown2", "uci", "nixos"];
+
+/** Names the guests' ports that a host will put back into their bridges after a reload. */
+export function findKeptGuests(steps: readonly GuardedStep[], before: Snapshot): readonly Caveat[] {
+  const ports = steps.flatMap(({ host, activations }) => {
+    const state = before.hosts.get(hostId(host));
+    const reloads = activations.some(({ tool }) => RELOADING.includes(tool));
+    return state !== undefined && reloads ? listGuestPorts(state).map((port) => `${host}:${port}`) : [];
+  });
+  const message = `The reload may take guests' ports out of their bridges: ${fewQuoted(ports)}. \`pointsman apply\` puts each back at once with its VLANs, also after a rollback, and rolls back if it cannot. The guests may lose a few packets.`;
+  return ports.length === 0 ? [] : [{ kind: "setting", message }];
+}
+
+function listGuestPorts(host: Host): readonly string[] {
+  return host.links.flatMap(({ name, master }) => {
+    const bridge = master === null ? null : linkOf(host, master);
+    const isGuest =
+      bridge?.type.kind === "bridge" && !isClusterLink(bridge) && mayHaveRole(name, "guest", "veth");
+    return isGuest && !mayHaveRole(bridge.name, "container-bridge") ? name : [];
+  });
 }
 
 /** Whether the steps update all hard-coded addresses that a caveat names. */

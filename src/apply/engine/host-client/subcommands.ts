@@ -86,6 +86,17 @@ export async function arm(to: Speaking, arming: Arming): Promise<HostReply<Deadl
   return reply.kind === "done" ? deadlineOf(reply.value, arming, to.clock.monotonicMs()) : reply;
 }
 
+/** Asks whether the host would arm a step now. It prepares a record and discards it; the reply is a refusal if it could not. */
+export async function tryArming(
+  client: HostClient,
+  arming: Pick<Arming, "record" | "step">,
+): Promise<HostReply<unknown>> {
+  const staged = await stage({ client }, { ...arming, keep: [] });
+  if (staged.kind !== "done") return staged;
+  const savingMs = (arming.step.guarded?.timeoutSeconds ?? 0) * 1000;
+  return client.tell(["armable", arming.record], "", client.requestTimeoutMs + savingMs);
+}
+
 /** Runs the forward commands; a record that is already applied counts as done. Pass `patienceMs` if they may take longer than a request. */
 export function applyPhase(
   to: Speaking,
@@ -199,7 +210,10 @@ function ask(
   return carryOut(client, { ...how, send, effect, onWork }, clock);
 }
 
-async function stage(to: Speaking, arming: Arming): Promise<HostReply<unknown>> {
+async function stage(
+  to: Pick<Speaking, "client">,
+  arming: Omit<Arming, "seconds">,
+): Promise<HostReply<unknown>> {
   const forward = renderCommands(arming.step.forward);
   if (!forward.ok) return { kind: "refused", why: forward.error };
   const revertText = renderCommands(arming.step.revert);
@@ -225,7 +239,7 @@ async function stage(to: Speaking, arming: Arming): Promise<HostReply<unknown>> 
 
 /** Staging changes nothing and is idempotent, so after a lost answer it is retried once over a fresh session. */
 async function stageOne(
-  to: Speaking,
+  to: Pick<Speaking, "client">,
   place: readonly [record: string, name: string],
   text: string,
 ): Promise<HostReply<string>> {

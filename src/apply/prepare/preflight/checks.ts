@@ -1,4 +1,5 @@
 import { networkManager } from "./checks/active-profiles.js";
+import { commands, guardable } from "./checks/armable.js";
 import { baseline } from "./checks/baseline.js";
 import type { PreflightRule } from "./checks/check.js";
 import { clockSkew } from "./checks/clock-skew.js";
@@ -6,7 +7,6 @@ import { cloudInit } from "./checks/cloud-init.js";
 import { committed } from "./checks/committed.js";
 import { consoleNoted } from "./checks/console.js";
 import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
-import { guardable } from "./checks/guardable.js";
 import { firstHost, newDns } from "./checks/guarded.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
 import { keepalived } from "./checks/keepalived.js";
@@ -29,6 +29,7 @@ export const CHECKS: readonly PreflightRule[] = [
   hostProgram,
   bootIds,
   leftovers,
+  commands,
   guardable,
   clockSkew,
   oldSystem,

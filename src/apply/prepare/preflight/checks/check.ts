@@ -16,7 +16,7 @@ export interface PreflightContext {
   readonly fleet: Fleet | null;
   readonly clusters: readonly Cluster[];
   readonly reach: HostReach;
-  /** Needed only for a run with guarded steps. */
+  /** Needed for a run with steps. */
   readonly hostProgram?: HostProgram;
   readonly sessionOf: SessionOf;
   /** The host program's `status`, after installing it if necessary; the error explains why there is none. */

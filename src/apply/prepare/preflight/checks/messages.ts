@@ -7,8 +7,10 @@ export const say = {
   sessions: (hosts: number): string => `${plural(hosts, "host")} can be reached for probes and for changes.`,
   noProgram: (hosts: readonly string[], why: string): string =>
     `Cannot run the host program on ${quoted(hosts)}: ${clause(why)}.`,
-  guardable: "Each host allows its guarded change, and can undo it at boot.",
-  notGuardableHint: "See docs/reference/host-program.md#guarded-changes.",
+  commands: "Each host accepts the commands and files of all its phases.",
+  commandsHint: "The host would refuse a phase for this reason. Correct it, and run `apply` again.",
+  guardable: "Each host allows its guarded change, has what it needs, and can undo it at boot.",
+  notGuardableHint: "See docs/reference/activation.md and docs/reference/host-program.md#guarded-changes.",
   noProgramHint:
     "It needs a root login or a sudo rule (`pointsman init --sudoers USER`), and a writable state directory.",
   program: (hosts: number): string => `The host program runs on ${plural(hosts, "host")}.`,

@@ -1,0 +1,22 @@
+import { expect, it } from "vitest";
+import type { Activation } from "#model/index.js";
+import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { findKeptGuests } from "./index.js";
+
+it("A plan that reloads a hypervisor's network names its guests' ports, but no pod or NIC", () => {
+  const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
+  const links = {
+    e0: { on: "lan", master: "vmbr0" },
+    vmbr0: bridge,
+    cni0: bridge,
+    tap101i0: { master: "vmbr0" },
+    veth0a1b2c3d: { master: "cni0" },
+  };
+  const caveatsOf = (tool: Activation["tool"]) =>
+    findKeptGuests(
+      [{ host: "pve", files: [], activations: [{ tool, activate: ":", undo: ":" }], checks: [] }],
+      buildSnapshot({ pve: { links } }),
+    );
+  expect(caveatsOf("ifupdown2")).toMatchObject([{ message: expect.stringContaining(": `pve:tap101i0`. ") }]);
+  expect(caveatsOf("sysctl")).toEqual([]);
+});
