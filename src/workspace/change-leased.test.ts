@@ -53,6 +53,14 @@ describe("A change of a leased link, from a snapshot", () => {
     },
   );
 
+  it("keeps the routes of the lease that the new files state with the same metric", () => {
+    const routes = [LEASED, "10.9.0.0/16 via 10.0.0.2 dev e0 proto dhcp src 10.0.0.12 metric 100"];
+    const stated = "{to: default, via: 10.0.0.1, metric: 100}, {to: 10.9.0.0/16, via: 10.0.0.2, metric: 100}";
+    const is = `addresses: [10.0.0.12/24], routes: [${stated}]`;
+    const said = change("dhcp4: true", is, ["10.0.0.12/24"], routes);
+    expect(JSON.parse(said)).toMatchObject({ kind: "unknown" });
+  });
+
   it("removes an address that is only in the old files", () => {
     expect(
       change(

@@ -7,6 +7,7 @@ import {
   familyOfHost,
   type Host,
   isSameValue,
+  isSameWay,
   type Link,
   type LinkName,
   linkOf,
@@ -35,7 +36,7 @@ export function followOwners(host: Host, { was, is }: { readonly was: Host; read
     ...(host.owners === undefined || isTold ? {} : { owners: { ...host.owners, announced } }),
     links,
     addresses: follow(host.addresses, old.addresses, next.addresses, addressText),
-    routes: followRoutes(host.routes, old, next),
+    routes: followRoutes(host.routes, old, next, is),
     rules: follow<Rule>(host.rules, old.rules, next.rules, JSON.stringify),
     neighbours: follow(host.neighbours, old.neighbours, next.neighbours, neighbourKey),
     fdb: follow(host.fdb, old.fdb, next.fdb, entryKey),
@@ -99,9 +100,15 @@ function follow<T>(
   return kept.length === list.length && come.length === 0 ? list : [...kept, ...come];
 }
 
-function followRoutes(routes: readonly Route[], old: OwnedPart, next: OwnedPart): readonly Route[] {
+/** A route that the new files take over from other software, such as the gateway of a lease, stays when that software's copy goes. */
+function followRoutes(routes: readonly Route[], old: OwnedPart, next: OwnedPart, is: Host): readonly Route[] {
   const followed = follow(routes, old.routes, next.routes, sameRouteKey);
-  return followed === routes ? routes : [...followed].sort(compareRoutes);
+  if (followed === routes) return routes;
+  const kept = new Set(followed);
+  const isStated = (route: Route): boolean =>
+    is.routes.some((own) => own.protocol === route.protocol && isSameWay(own, route));
+  const takenOver = routes.filter((route) => !kept.has(route) && isStated(route));
+  return [...followed, ...takenOver].sort(compareRoutes);
 }
 
 /** On a link that stays, only the differences between the two boots are applied. It keeps its live MAC address. */

@@ -8,13 +8,17 @@ import {
   type HostId,
   isPlaceholder,
   type Link,
+  linkOf,
   mapHosts,
   type OverlayTable,
   type Snapshot,
   type StackOperation,
   tryOperation,
 } from "#model/index.js";
-import type { Mac } from "#model/ip/index.js";
+import { type Mac, mac as macOf } from "#model/ip/index.js";
+
+/** A bridge has it while no port's address is known. In a tunnel's forwarding entries it means all stations, so it identifies nothing. */
+const NO_MAC = macOf([0, 0, 0, 0, 0, 0]);
 
 /**
  * Gives a network derived from files the real MAC addresses of its links. Addresses that are in no file were placeholders or guesses,
@@ -41,6 +45,7 @@ export function useLiveMacs(
       else if (found !== null) real.set(mac, found);
     }
   }
+  real.delete(NO_MAC);
   const tables = new Map<OverlayTable, OverlayTable>();
   return mapHosts(derived, (host) => translate(host, live.hosts.get(host.id), { real, stated, tables }));
 }
@@ -74,7 +79,10 @@ function translate(host: Host, live: Host | undefined, { real, stated, tables }:
     return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
   };
   const translated = (table: OverlayTable): OverlayTable => ({ ...table, nodes: table.nodes.map(swap) });
-  const links = host.links.map((link) => (stated.has(link) ? link : swap(link)));
+  const links = host.links.map((link) => {
+    if (link.mac === NO_MAC) return { ...link, mac: (live && linkOf(live, link.name)?.mac) ?? link.mac };
+    return stated.has(link) ? link : swap(link);
+  });
   const shared = withLinkLocalsOf({ ...host, links, fdb: host.fdb.map(swap) }, live);
   return changeViews(shared, (view) => ({
     ...view,
