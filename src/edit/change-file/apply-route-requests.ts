@@ -1,5 +1,5 @@
 import type { NewRoute, Wish } from "#formats/change/index.js";
-import { type EditedRoute, familyOfRoute, formatRoute } from "#formats/editing/index.js";
+import { type EditedRoute, familyOfRoute, formatRoute, statedMetric } from "#formats/editing/index.js";
 import { type LinkName, linkOf, type RouteKey, type Source, vrfOf } from "#model/index.js";
 import {
   type Family,
@@ -150,7 +150,7 @@ export function removeRoute(granting: Granting, aim: HostAim, key: RouteKey, sou
 /** Removes the matching default route; returns false if there is none. */
 function removeDefault(granting: Granting, aim: HostAim, key: RouteKey, source: Source): boolean {
   const links = linksInScope(granting, aim);
-  const found = aim.defaults.filter(
+  const near = aim.defaults.filter(
     ({ link, gateway, family }) =>
       gateway !== null &&
       family === familyOfRoute(key) &&
@@ -158,14 +158,21 @@ function removeDefault(granting: Granting, aim: HostAim, key: RouteKey, source: 
       (key.link ?? link) === link &&
       (links?.has(link) ?? true),
   );
+  const exact = near.filter(({ was, family }) => (was?.route.metric ?? family.defaultMetric) === key.metric);
+  const found = exact.length > 0 || (key.metric ?? 0) > 0 ? exact : near;
   if (found.length > 1)
     granting.issues.push(mistake.severalRoutes(source, aim.host.id, found.map(defaultText)));
-  else aim.defaults = aim.defaults.map((each) => (found.includes(each) ? { ...each, gateway: null } : each));
+  else
+    aim.defaults = aim.defaults.map((each) =>
+      found.includes(each) ? { ...each, gateway: null, isNamed: true } : each,
+    );
   return found.length > 0;
 }
 
-function defaultText({ gateway, link }: AimedDefault): string {
-  return `default via ${gateway === null ? "" : formatIp(gateway)} dev ${link}`;
+function defaultText({ gateway, link, was }: AimedDefault): string {
+  const metric = was === null ? null : statedMetric(was.route);
+  const text = `default via ${gateway === null ? "" : formatIp(gateway)} dev ${link}`;
+  return metric === null ? text : `${text} metric ${metric}`;
 }
 
 function matches(route: EditedRoute, key: RouteKey): boolean {

@@ -38,7 +38,8 @@ function replacesUnread(draft: HostDraft, { scope }: AimedDns): boolean {
   );
 }
 
-function networkEntries({ aim }: HostDraft): readonly ConfigurationFile[] {
+/** The entries that configure interfaces and routes, in a format that Pointsman writes. */
+export function networkEntries({ aim }: HostDraft): readonly ConfigurationFile[] {
   return aim.host.configuration.filter(({ dialect }) => dialect in DNS_WRITERS);
 }
 

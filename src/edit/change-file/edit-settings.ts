@@ -20,6 +20,7 @@ import type { GrantedChange } from "./grant-change.js";
 import type { HostAim } from "./host-aim.js";
 import { type HostDraft, propose } from "./host-draft.js";
 import type { ConfigurationEdit } from "./listed-edits.js";
+import { movePolicyRouting } from "./move-policy-routing.js";
 import { givenUp } from "./renumber.js";
 import { requestWork } from "./request-work.js";
 import { say } from "./setting-messages.js";
@@ -47,11 +48,13 @@ export function editSettings(
       caveats: granted.caveats,
     };
     const refusal = editHost(draft, moved);
+    const hasSettings = changedFiles(draft.tree).length + draft.resolver.size > 0;
+    const policies = refusal === null ? movePolicyRouting(draft, moved) : [];
     const files = changedFiles(draft.tree);
     if (refusal !== null) edited.refusals.push({ host: host.id, ...refusal });
     else if (files.length + draft.resolver.size > 0) {
       texts.set(aim, new Map(files.map(({ path, text }) => [path, text])));
-      listed.set(host, listSettings(aim));
+      listed.set(host, [...(hasSettings ? listSettings(aim) : []), ...policies]);
       requestRest(granted, draft);
     }
   }

@@ -2,15 +2,18 @@ import {
   ADDRESS_FLAGS,
   changedFiles,
   type Edit,
+  type EditedRoute,
+  editedRoute,
   type FlagEdit,
   flagsOf,
   type GatewayEdit,
   namesOfFlag,
+  replaceDefault,
 } from "#formats/editing/index.js";
-import { isSameValue, type LinkName, linkOf, linksBelow, nodeIpsOf } from "#model/index.js";
+import { isSameValue, type LinkName, linkOf, linksBelow, nodeIpsOf, type Route } from "#model/index.js";
 import { type Cidr, formatIp, IPV6, parseIp } from "#model/ip/index.js";
 import type { HostEdits } from "./edit-hosts.js";
-import type { AimedAddress, AimedDefault, HostAim } from "./host-aim.js";
+import { type AimedAddress, type AimedDefault, type HostAim, isDynamic } from "./host-aim.js";
 
 /** The edits that bring a host's files to the desired state; null if they are there. */
 export function findHostEdits(aim: HostAim): HostEdits | null {
@@ -34,10 +37,10 @@ function findEdits(aim: HostAim): readonly Edit[] {
     ),
     ...[...aim.dhcp].map(([link, to]): Edit => ({ subject: "dhcp", link, from: !to, to })),
     // NetworkManager and ifupdown accept a gateway only with an address.
-    ...defaults.filter(isEndOfIpv6).map(gatewayEdit),
+    ...defaults.filter(isEndOfIpv6).flatMap((each) => defaultEdits(aim, each)),
     ...addressEdits(aim),
     ...mtuEdits(aim),
-    ...defaults.filter((each) => !isEndOfIpv6(each)).map(gatewayEdit),
+    ...defaults.filter((each) => !isEndOfIpv6(each)).flatMap((each) => defaultEdits(aim, each)),
     ...routes
       .filter(({ was }) => was === null)
       .map(({ route: to }): Edit => ({ subject: "route", link: to.link, from: null, to })),
@@ -81,8 +84,26 @@ function addressEdits({ addresses, originalAddresses }: HostAim): readonly Edit[
   ];
 }
 
-function gatewayEdit(aimed: AimedDefault): Edit {
-  const value = (one: AimedDefault["was"]): GatewayEdit["to"] =>
+/** "The gateway" of a link means nothing if the link has another default route, in the files or from a lease. The edits then name the route. */
+function defaultEdits(aim: HostAim, aimed: AimedDefault): readonly Edit[] {
+  const edit = gatewayEdit(aimed);
+  const { was, link, family, isNamed } = aimed;
+  if (was === null || isSameValue(edit.from, edit.to)) return [edit];
+  const others = aim.defaults.filter((each) => each !== aimed && each.family === family);
+  const isShared = others.some((each) => each.was?.link === was.link || each.link === link);
+  if (!isShared && !(isNamed && isDynamic(aim, link, family))) return [edit];
+  const isHelperNeeded = others.some(({ gateway }) => gateway === was.gateway);
+  const helper = was.helper === null || isHelperNeeded ? null : movedRoute(was.helper, was.link);
+  return replaceDefault(edit, movedRoute(was.route, was.link), helper);
+}
+
+/** An earlier entry may have moved the route to a VLAN, bond or bridge. */
+function movedRoute(route: Route, link: LinkName): EditedRoute {
+  return { ...editedRoute(route, link), link };
+}
+
+function gatewayEdit(aimed: AimedDefault): GatewayEdit {
+  const value = (one: Omit<AimedDefault, "was"> | null): GatewayEdit["to"] =>
     one === null || one.gateway === null
       ? null
       : { link: one.link, gateway: one.gateway, isOnlink: one.isOnlink };

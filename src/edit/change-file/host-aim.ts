@@ -102,7 +102,16 @@ export interface AimedDefault {
   readonly link: LinkName;
   readonly gateway: Ip | null;
   readonly isOnlink: boolean;
-  readonly was: Omit<AimedDefault, "was"> | null;
+  readonly was: StatedDefault | null;
+  /** A request has named this very route, rather than the gateway of its link. */
+  readonly isNamed?: true;
+}
+
+/** A default route as the files have it. */
+interface StatedDefault extends Pick<AimedDefault, "family" | "link" | "gateway" | "isOnlink"> {
+  readonly route: Route;
+  /** The host route to its gateway. */
+  readonly helper: Route | null;
 }
 
 /** A static route; `was` is null for one that is new. */
@@ -188,14 +197,14 @@ function isHelperOf({ gateway, destination }: Route, user: Route): boolean {
 }
 
 function aimedDefault(route: Route, link: LinkName, all: readonly Route[]): AimedDefault {
-  const hasHelper = all.some((each) => isPlain(each) && isHelperOf(each, route));
-  const was = {
+  const helper = all.find((each) => isPlain(each) && isHelperOf(each, route)) ?? null;
+  const way = {
     family: familyOfRoute(route),
     link,
     gateway: route.gateway,
-    isOnlink: route.isOnlink || hasHelper,
+    isOnlink: route.isOnlink || helper !== null,
   };
-  return { ...was, was };
+  return { ...way, was: { ...way, route, helper } };
 }
 
 /** Writes an address for a message. */

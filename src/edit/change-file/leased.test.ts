@@ -75,7 +75,7 @@ it("refuses a request that no selected host can take", () => {
     [
       "b",
       "Cannot change the prefix length of `e0`: it comes from a lease.",
-      "Change it on the server that issues the lease, or add `dhcp: false`.",
+      "Change it on the server that issues the lease, or first apply `dhcp: false` as a change of its own.",
     ],
   ]);
 });

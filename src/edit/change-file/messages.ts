@@ -218,7 +218,7 @@ export const refusal = {
       message: `Cannot change ${what} of \`${link}\`: it comes from a lease${now}.`,
       hint: address?.includes(":")
         ? "Change it on the advertising router or the DHCPv6 server, or add a static address."
-        : "Change it on the server that issues the lease, or add `dhcp: false`.",
+        : "Change it on the server that issues the lease, or first apply `dhcp: false` as a change of its own.",
       source,
     };
   },

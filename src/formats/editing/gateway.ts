@@ -34,13 +34,14 @@ export function gatewayRoutes(
       "Set the gateway on the server that assigns the address, or give the interface a static address.";
     return err(say.dynamicLink(edit.link, learnt.protocol, learnt.source, hint));
   }
-  if (only === undefined) return ok(editsFrom(edit, null, null));
+  if (only === undefined) return ok(replaceDefault(edit, null, null));
   const from = editedRoute(only, edit.link);
   const helper = routes.find((route) => route.type === "unicast" && isRouteToGateway(route, from));
-  return ok(editsFrom(edit, from, helper === undefined ? null : editedRoute(helper, from.link)));
+  return ok(replaceDefault(edit, from, helper === undefined ? null : editedRoute(helper, from.link)));
 }
 
-function editsFrom(
+/** The route edits by which a gateway replaces the default route `from`, and the host route `helper` that makes its gateway on-link. */
+export function replaceDefault(
   edit: GatewayEdit,
   from: EditedRoute | null,
   helper: EditedRoute | null,
