@@ -85,13 +85,26 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
     const part = searchChange(whole.request, { ...rest.value, before });
     if (isProved(part)) return ok(part);
     if (part.outcome.kind === "impossible") return err({ kind: "refused", part });
-    if (part.outcome.kind === "refused") {
-      const why = `${part.outcome.why} That is before the guarded steps of ${fewQuoted(held)}, which run last. If the rest depends on them, apply them first.`;
-      return err({ kind: "refused", part: { ...part, outcome: { ...part.outcome, why } } });
-    }
+    if (part.outcome.kind === "refused")
+      return err({ kind: "refused", part: { ...part, outcome: blameOrder(part.outcome, held, whole) } });
   }
   const message = "Part of what is unknown is in no file that a guarded step can write.";
   return err({ kind: "unguardable", obstacle: { message, hint: "Change cables and devices separately." } });
+}
+
+type RefusedOutcome = Extract<PlanOutcome, { kind: "refused" }>;
+
+/** The proved part does harm only because the held hosts change after it. If they merely end a lease, that step can go first. */
+function blameOrder(refused: RefusedOutcome, held: readonly HostId[], ends: SearchedChange): RefusedOutcome {
+  const countLeases = ({ configurations }: SearchedChange["before"], host: HostId): number =>
+    configurations.get(host)?.dynamicLinks.filter(({ protocol }) => protocol === "dhcp").length ?? 0;
+  const leaving = held.filter((host) => countLeases(ends.after, host) < countLeases(ends.before, host));
+  if (leaving.length === 0 || leaving.length < held.length) {
+    const why = `${refused.why} That is before the guarded steps of ${fewQuoted(held)}, which run last. If the rest depends on them, apply them first.`;
+    return { ...refused, why };
+  }
+  const why = `This change needs two runs. The end of the DHCP lease on ${fewQuoted(leaving)} is a guarded step, which would run last, but the rest needs a static address there. First apply only \`{ hosts: [${leaving.join(", ")}], dhcp: false }\`, which keeps the present address. Then plan the rest.`;
+  return { kind: "refused", why, findings: [], broken: [] };
 }
 
 /** New rules are judged on the target, whether or not there is a proved way to it. */

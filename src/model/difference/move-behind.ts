@@ -41,7 +41,7 @@ function moveAfter(
   return isMoved ? operations : null;
 }
 
-/** The routes that are deleted with an address and do not return with it. The kernel recreates its own, except with `noprefixroute`. */
+/** The routes that are deleted with an address and do not return with it. The kernel recreates its own, except the connected one with `noprefixroute`. */
 function routesLostWith(host: Host, address: Address): readonly Route[] {
   const bare = applyOperation(host, { kind: "address-last", address, routes: [] });
   if (!bare.ok) return [];
@@ -50,6 +50,8 @@ function routesLostWith(host: Host, address: Address): readonly Route[] {
   return host.routes.filter(
     (route) =>
       !left.has(routeKey(route)) &&
-      (route.protocol !== "kernel" || route.gateway !== null || address.hasNoPrefixRoute),
+      (route.protocol !== "kernel" ||
+        route.gateway !== null ||
+        (address.hasNoPrefixRoute && route.type === "unicast")),
   );
 }

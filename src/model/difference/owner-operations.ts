@@ -201,9 +201,16 @@ function putFirst(
       : [];
   const ahead = onLink.slice(0, Math.max(0, place));
   const secondaries = new Set(desired.filter(({ isSecondary }) => isSecondary).map(addressKey));
+  const staying = new Set(desired.map(addressKey));
+  // The primary is the source of connections to etcd's peers that have not moved yet, and only it is in the certificates.
+  const wouldMisleadEtcd = (address: Address): boolean =>
+    host.etcdPeer !== undefined &&
+    address.isSecondary &&
+    !staying.has(addressKey(address)) &&
+    !host.owners?.virtualAddresses.includes(address.ip);
   const promoted = onLink
     .slice(place + 1)
-    .filter((address) => secondaries.has(addressKey(address)))
+    .filter((address) => secondaries.has(addressKey(address)) || wouldMisleadEtcd(address))
     .filter((address) =>
       ahead.some((other) => contains(networkOf(other), address.ip) && !contains(networkOf(other), ip)),
     );

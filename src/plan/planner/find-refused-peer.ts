@@ -1,6 +1,6 @@
 import { type Cluster, type Host, type HostId, type StagedHost, viewOf } from "#model/index.js";
 import { familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
-import { allowedStages, type ClaimedBatches, findEtcdMembers } from "#plan/search/index.js";
+import { allowedStages, type ClaimedBatches, findEtcdMembers, type HostChange } from "#plan/search/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
 
 /**
@@ -35,16 +35,36 @@ function findInCluster(
     (staging.changes.find(({ host }) => host === from)?.stages ?? [before.hosts.get(from)]).some(
       (stage) => stage?.etcdPeer === source,
     );
+  const passing = new Set(staging.changes.flatMap(listPassingStages));
   for (let phase = 0; phase <= phases.length; phase += 1) {
     // A stopped member makes no connections until its phase is over.
     const running = allowedStages(staging, phases, phase).map(({ id, stages }) => ({
       id,
-      stages: strategy === "live" ? stages : stages.slice(0, 1),
+      stages: strategy === "live" ? lastingStages(stages, passing) : stages.slice(0, 1),
     }));
     const refused = listConnections(running).find((connection) => !isCertified(connection));
     if (refused !== undefined) return describe(refused);
   }
   return null;
+}
+
+/** Each address of a subnet needs such a command of its own. */
+const PER_ADDRESS: ReadonlySet<string> = new Set(["address-last", "address-delete", "route-delete"]);
+
+/**
+ * The stages between two such commands, in which a second address of the subnet is the source for a moment. Open connections keep their
+ * source, and etcd dials again after a refusal.
+ */
+function listPassingStages({ operations, stages }: HostChange): readonly Host[] {
+  return stages.filter((_, index) => {
+    const kind = operations[index]?.kind ?? "";
+    return PER_ADDRESS.has(kind) && operations[index - 1]?.kind === kind;
+  });
+}
+
+/** A host rests in the first and the last stage of a phase. */
+function lastingStages(stages: readonly Host[], passing: ReadonlySet<Host>): readonly Host[] {
+  return stages.filter((stage, index) => index === 0 || index === stages.length - 1 || !passing.has(stage));
 }
 
 interface Connection {

@@ -1,0 +1,149 @@
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { hostId } from "#model/index.js";
+import { changeLive, openNetwork } from "#workspace/index.js";
+import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { planLiveChange } from "../../../test/plan-change-file.js";
+import { type Files, withFiles } from "../../../test/plan-files.js";
+import { need } from "../../../test/saved-fleet.js";
+import { planChange } from "./plan-change.js";
+
+const ROUTER = "{ role: router, configuration: [{ ifupdown: gw }], sysctls: { net.ipv4.ip_forward: 1 } }";
+const RENUMBER = "{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.7.0.0/24 } }";
+
+function stateFiles(hosts: Parameters<typeof buildSnapshot>[0]): Files {
+  const files = [...renderSnapshot(buildSnapshot(hosts))];
+  return Object.fromEntries(files.map(([path, text]) => [`state/${path}`, text]));
+}
+
+function netplan(addresses: string): string {
+  return `network:\n  version: 2\n  ethernets:\n    e0:\n      addresses: [${addresses}]\n      routes: [{ to: default, via: 10.0.0.1 }]\n`;
+}
+
+describe("A server with a second address in its subnet", () => {
+  it.each([
+    ["netplan", "a.yaml", netplan("10.0.0.21/24, 10.0.0.64/24")],
+    [
+      "networkmanager",
+      "a.nmconnection",
+      "[connection]\nid=a\ntype=ethernet\ninterface-name=e0\n[ipv4]\nmethod=manual\naddress1=10.0.0.21/24\naddress2=10.0.0.64/24\ngateway=10.0.0.1\n[ipv6]\nmethod=disabled\n",
+    ],
+  ])(
+    "is renumbered under %s, with its node address as etcd's source and no command for table local",
+    (format, path, text) => {
+      const planned = planLiveChange({
+        "pointsman.yaml": `version: 1
+name: site
+hosts:
+  a: { role: node, configuration: [{ ${format}: ${path} }, { k3s: k3s/a.yaml }] }
+  b: { role: node, configuration: [{ netplan: b.yaml }, { k3s: k3s/b.yaml }] }
+  c: { role: node, configuration: [{ netplan: c.yaml }, { k3s: k3s/c.yaml }] }
+  gw: ${ROUTER}
+segments:
+  lan: { ports: [{ host: a, link: e0 }, { host: b, link: e0 }, { host: c, link: e0 }, { host: gw, link: lan }] }
+clusters: { home: { servers: [a, b, c] } }
+`,
+        [path]: text,
+        "b.yaml": netplan("10.0.0.22/24"),
+        "c.yaml": netplan("10.0.0.23/24"),
+        "k3s/a.yaml": "node-ip: 10.0.0.21\ncluster-init: true\n",
+        "k3s/b.yaml": "node-ip: 10.0.0.22\nserver: https://10.0.0.21:6443\n",
+        "k3s/c.yaml": "node-ip: 10.0.0.23\nserver: https://10.0.0.21:6443\n",
+        gw: "auto lan\niface lan inet static\n  address 10.0.0.1/24\n",
+        "change.yaml": `version: 1\nchanges: [${RENUMBER}]\n`,
+      });
+      if (typeof planned === "string") throw new Error(planned);
+      expect(planned.outcome).toMatchObject({ kind: "proved" });
+      const steps = planned.file?.phases.flatMap((phase) => phase.steps) ?? [];
+      const commands = steps.flatMap(({ operations }) => operations.map(({ command }) => command)).join("\n");
+      expect(commands).toContain("ip addr del 10.0.0.64/24 dev e0 && ip addr add 10.0.0.64/24");
+      expect(commands).not.toMatch(/ip route \w+ (?:local|broadcast)/);
+    },
+  );
+});
+
+describe("A DHCP client under NetworkManager", () => {
+  function outcomeOf(changes: string): unknown {
+    const files = {
+      "pointsman.yaml": `version: 1
+name: site
+hosts:
+  a: { os: debian, configuration: [{ networkmanager: a.nmconnection }] }
+  gw: ${ROUTER}
+segments: { lan: { ports: [{ host: a, link: e0 }, { host: gw, link: lan }] } }
+`,
+      "a.nmconnection":
+        "[connection]\nid=a\ntype=ethernet\ninterface-name=e0\n[ipv4]\nmethod=auto\n[ipv6]\nmethod=disabled\n",
+      gw: "auto lan\niface lan inet static\n  address 10.0.0.1/24\n",
+      "change.yaml": `version: 1\nchanges: [${changes}]\n`,
+      ...stateFiles({
+        a: {
+          links: { e0: { on: "lan", addresses: ["10.0.0.24/24"] } },
+          routes: ["default via 10.0.0.1 dev e0 proto dhcp src 10.0.0.24 metric 100"],
+        },
+        gw: { links: { lan: { on: "lan", addresses: ["10.0.0.1/24"] } }, sysctls: { ip_forward: 1 } },
+      }),
+    };
+    return withFiles(files, (folder) => {
+      const fleet = { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null } as const;
+      const planned = planChange({
+        from: { kind: "live", directory: join(folder, "state"), fleet },
+        change: join(folder, "change.yaml"),
+        names: { from: ".", to: "change.yaml" },
+        strategy: "auto",
+        version: "0",
+        overridesChecks: false,
+      });
+      return need(planned).plan?.outcome;
+    });
+  }
+
+  it("gets its lease as a static address, although the gateway keeps its metric", () => {
+    expect(outcomeOf("{ hosts: a, dhcp: false }")).toMatchObject({ kind: "guarded" });
+  });
+
+  it("needs that as a run of its own before a renumbering, and the refusal gives the entry", () => {
+    expect(outcomeOf(`{ hosts: a, dhcp: false }, ${RENUMBER}`)).toMatchObject({
+      kind: "refused",
+      why: expect.stringContaining("`{ hosts: [a], dhcp: false }`"),
+      broken: [],
+    });
+  });
+});
+
+it("a new peer of a bridged VXLAN gets the entry that floods, not one for the bridge's address", () => {
+  const interfaces = (peers: readonly string[]): string => `auto e0
+iface e0 inet static
+  address 10.0.0.11/24
+auto vx
+iface vx
+  vxlan-id 7
+${peers.map((peer) => `  vxlan_remoteip ${peer}\n`).join("")}auto zone
+iface zone
+  bridge_ports vx
+`;
+  const files = {
+    "pointsman.yaml": `version: 1
+name: site
+hosts: { a: { os: proxmox, configuration: [{ ifupdown: interfaces }] } }
+segments: { lan: { ports: [{ host: a, link: e0 }] } }
+`,
+    "was/interfaces": interfaces(["10.0.0.12"]),
+    "is/interfaces": interfaces(["10.0.0.12", "10.0.0.13"]),
+  };
+  const open = (folder: string, tree: string) =>
+    need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
+  const booted = withFiles(files, (folder) => renderSnapshot(open(folder, "was").snapshot));
+  // A real bridge has the random address of its tunnel.
+  const state = [...booted].map(([path, text]) => [
+    `state/${path}`,
+    path.endsWith("addr.json") ? text.replaceAll("00:00:00:00:00:00", "aa:55:79:31:7e:7a") : text,
+  ]);
+  const { after } = withFiles({ ...files, ...Object.fromEntries(state) }, (folder) =>
+    need(changeLive(join(folder, "state"), { before: open(folder, "was"), after: open(folder, "is") })),
+  );
+  const host = after.snapshot.hosts.get(hostId("a"));
+  expect(host?.links.find(({ name }) => name === "zone")?.mac).toBe("aa:55:79:31:7e:7a");
+  expect(host?.fdb.map(({ mac }) => mac)).toEqual(["00:00:00:00:00:00", "00:00:00:00:00:00"]);
+});
