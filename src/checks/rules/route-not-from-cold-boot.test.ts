@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { linkName } from "#model/index.js";
+import { hostId, isDefaultRoute, linkName } from "#model/index.js";
 import { at, buildSnapshot } from "../../../test/fleet-builder.js";
 import { configure, lines, runRule } from "../../../test/rule-case.js";
 import { routeNotFromColdBoot } from "./route-not-from-cold-boot.js";
@@ -25,6 +25,39 @@ describe("route-not-from-cold-boot", () => {
     expect(lines(findings)).toEqual([
       "warning a: Route `10.11.0.0/16 via 10.10.0.1 dev eth0` on `a` is active, but is not in the config files.",
     ]);
+  });
+
+  it.each(["10.10.0.9", "10.99.0.1"])(
+    "names the line with the unloaded gateway %s, and keeps the working route",
+    (via) => {
+      const stated = host(`default via ${via} dev eth0 onlink`)
+        .hosts.get(hostId("a"))
+        ?.routes.find(isDefaultRoute);
+      if (stated === undefined) throw new Error("the host has no route");
+      const operation = { kind: "route-add", route: { ...stated, isOnlink: false } } as const;
+      const step = { operation, source: at("a.conf", 7), unit: "eth0", onRefusal: "continue" } as const;
+      const findings = runRule(routeNotFromColdBoot, {
+        snapshot: host("default via 10.10.0.1"),
+        booted: host(),
+        configurations: configure({ a: { steps: [step] } }),
+      });
+      expect(findings).toMatchObject([
+        {
+          source: { line: 7 },
+          message: expect.stringContaining(via),
+          wayOut: expect.stringContaining("10.10.0.1"),
+        },
+      ]);
+      expect(findings[0]?.wayOut).not.toContain("delete");
+    },
+  );
+
+  it("never offers to delete the only default route", () => {
+    const findings = runRule(routeNotFromColdBoot, {
+      snapshot: host("default via 10.10.0.1"),
+      booted: host(),
+    });
+    expect(findings).toMatchObject([{ wayOut: expect.not.stringContaining("delete") }]);
   });
 
   it("ignores routes that are restored automatically: DHCP, routing daemons, flannel", () => {

@@ -7,7 +7,7 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
-import { FAMILIES, IPV4, IPV6 } from "#model/ip/index.js";
+import { FAMILIES, formatIp, IPV4, IPV6, samePrefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
@@ -41,7 +41,9 @@ function check(input: CheckInput): readonly Found[] {
           );
     return [
       ...dead.map((route) => cannotReturn(host, route)),
-      ...missing.filter((route) => !dead.includes(route)).map((route) => notConfigured(host, route)),
+      ...missing
+        .filter((route) => !dead.includes(route))
+        .map((route) => notConfigured(host, route, findRival(input, host, route))),
     ];
   });
 }
@@ -73,13 +75,51 @@ function cannotReturn(host: Host, route: Route): Found {
   };
 }
 
-function notConfigured(host: Host, route: Route): Found {
-  return {
+/**
+ * The route that the files state in place of a live one, and that is not active. It is looked for in the files, because a cold boot
+ * lacks a route that the kernel refuses.
+ */
+function findRival(input: CheckInput, host: Host, live: Route): Route | null {
+  const stated = (input.configurations.get(host.id)?.steps ?? []).flatMap(({ operation, source, habitOf }) =>
+    "route" in operation && operation.kind !== "route-delete" && habitOf === undefined
+      ? { ...operation.route, source }
+      : [],
+  );
+  const isSameGoal = ({ table, destination }: Route): boolean =>
+    table === live.table && samePrefix(destination, live.destination);
+  const isActive = ({ gateway, type }: Route): boolean =>
+    host.routes.some((one) => isSameGoal(one) && one.gateway === gateway && one.type === type);
+  const rivals = stated.filter((route) => isSameGoal(route) && !isActive(route));
+  return rivals.find(({ metric }) => metric === live.metric) ?? rivals[0] ?? null;
+}
+
+function notConfigured(host: Host, route: Route, rival: Route | null): Found {
+  const found = {
     severity: "warning",
-    message: `Route \`${describeRoute(route)}\` on \`${host.id}\` is active, but is not in the config files.`,
     host: host.id,
-    source: route.source,
     evidence: [`protocol \`${route.protocol}\``, "it will be missing after a reboot"],
-    wayOut: "Add the route to the config files, or delete it at a time when you can watch for failures.",
+  } as const;
+  const active = `Route \`${describeRoute(route)}\` on \`${host.id}\` is active`;
+  if (rival === null)
+    return {
+      ...found,
+      message: `${active}, but is not in the config files.`,
+      source: route.source,
+      wayOut: isOnlyDefault(host, route)
+        ? "Add the route to the config files. It is the host's only default route."
+        : "Add the route to the config files, or delete it at a time when you can watch for failures.",
+    };
+  const hop =
+    route.gateway === null ? "the active route" : `the active gateway \`${formatIp(route.gateway)}\``;
+  return {
+    ...found,
+    message: `${active}, but the config files have \`${describeRoute(rival)}\` instead, which was never loaded or has been replaced.`,
+    source: rival.source,
+    wayOut: `If the network works as it is, correct this line to ${hop}. Otherwise the next reload or reboot replaces the working route.`,
   };
+}
+
+function isOnlyDefault({ routes }: Host, route: Route): boolean {
+  const defaults = routes.filter((one) => one.table === MAIN_TABLE && one.destination.length === 0);
+  return defaults.length === 1 && defaults[0] === route;
 }
