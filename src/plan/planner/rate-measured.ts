@@ -11,6 +11,7 @@ import {
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
+import { findDeviceReplies } from "./device-replies.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
@@ -56,10 +57,12 @@ function rateIpv4(change: MeasuredChange): RatedChange {
   const rated = rateFamily(change);
   if (![...change.before.hosts.values()].some(isPartlyKnown)) return rated;
   let isLeftAlone: ((flow: Flow) => boolean) | undefined;
+  let isDeviceReply: ((flow: Flow) => boolean) | undefined;
   return leaveOut(rated, (flow) => {
     if (!isUnknown(rated, flow, "before") || rated.invariantOf(flow) !== null) return false;
+    isDeviceReply ??= findDeviceReplies(change);
     isLeftAlone ??= findUnaffectedFlows(change, rated.outside);
-    return isLeftAlone(flow);
+    return isLeftAlone(flow) || isDeviceReply(flow);
   });
 }
 

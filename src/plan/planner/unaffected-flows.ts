@@ -125,7 +125,8 @@ function changesOnlyOwnRoutes(staged: readonly StagedHost[], changed: ReadonlySe
   );
 }
 
-function isRouter(host: Host, nextHops: ReadonlySet<Ip>): boolean {
+/** Whether other hosts may send their packets through a host. */
+export function isRouter(host: Host, nextHops: ReadonlySet<Ip>): boolean {
   const addresses = host.addresses.filter(({ scope }) => scope === "global");
   const links = new Set([...addresses, ...leasesOf(host)].map(({ link }) => link));
   return (
