@@ -27,4 +27,5 @@ export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./
 export { HARMS } from "./findings/rule.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";
+export { vrrpBlocked } from "./rules/vrrp-blocked.js";
 export { RULES, runChecks } from "./run-checks.js";

@@ -41,6 +41,7 @@ export {
 } from "./open-network.js";
 export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
+export { withVrrp } from "./open-vrrp.js";
 export { readPackageVersion } from "./package-version.js";
 export { readMarkedCopies, readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";

@@ -30,7 +30,8 @@ export function openScans({ directory, snapshot, tree, fleet }: Network): Scans 
   return { hosts, tree: { found: [...found], unread } };
 }
 
-function readScans(directory: string, hosts: readonly HostId[]): ReadonlyMap<HostId, Scan> {
+/** The scans in a snapshot directory, for those hosts that have one. */
+export function readScans(directory: string, hosts: readonly HostId[]): ReadonlyMap<HostId, Scan> {
   const damaged: Scan = { found: [], unread: [{ place: PINS_FILE, why: "failed" }] };
   const known = new Map<string, Scan>();
   return new Map(

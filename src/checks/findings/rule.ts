@@ -2,7 +2,7 @@ import type { Fleet, HostConfiguration, HostId, Issue, Operation, Snapshot, Sour
 import { isIpv6Read } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
-import type { Balancers } from "#model/pools/index.js";
+import type { Balancers, VrrpInstance } from "#model/pools/index.js";
 import type { Measurement } from "#model/probes/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 
@@ -75,6 +75,8 @@ export interface CheckInput {
   readonly measurement?: Measurement;
   /** Missing if there are none, or if they were not looked for. */
   readonly balancers?: Balancers | undefined;
+  /** Missing if there are none, or if they were not looked for. */
+  readonly vrrp?: readonly VrrpInstance[] | undefined;
   /** The DNS servers that config files name; missing if they were not looked for. */
   readonly statedDns?: readonly { readonly host: HostId; readonly ip: Ip; readonly source: Source }[];
   /** Whether a firewall is meant to block traffic from a host to an address; missing: never. */

@@ -72,3 +72,4 @@ export { twoFirewallBackEnds } from "./two-firewall-back-ends.js";
 export { unmodelled } from "./unmodelled.js";
 export { unreadableInput } from "./unreadable-input.js";
 export { vipOutsideSubnets } from "./vip-outside-subnets.js";
+export { vrrpBlocked } from "./vrrp-blocked.js";

@@ -3,7 +3,7 @@ import { type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
 import { evaluateNetwork, findStatedServers, withTriedAdvice } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type NetworkSource, openNetwork, withBalancers } from "#workspace/index.js";
+import { type NetworkSource, openNetwork, withBalancers, withVrrp } from "#workspace/index.js";
 
 /** The findings for a network, with locations that can be opened from the working directory. */
 export interface Check extends CheckResult {
@@ -23,7 +23,7 @@ export function checkNetwork(network: Network): Check {
   return {
     hosts: [...network.snapshot.hosts.keys()],
     findings: withTriedAdvice(
-      evaluateNetwork(withBalancers(network), undefined, findStatedServers(network)),
+      evaluateNetwork(withVrrp(withBalancers(network)), undefined, findStatedServers(network)),
       {
         now: network,
         target: network,

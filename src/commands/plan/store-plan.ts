@@ -63,6 +63,7 @@ export function fileOf(
     files,
     guarded,
     guardedGaps,
+    vrrp: target.vrrp,
     unreadFiles: findUnreadFiles(start, target, [
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
       ...files.map(({ path }) => path),

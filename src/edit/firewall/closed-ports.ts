@@ -1,4 +1,4 @@
-import { buildCheckInput, findUnmetNeeds } from "#checks/index.js";
+import { buildCheckInput, type Finding, findUnmetNeeds, vrrpBlocked } from "#checks/index.js";
 import type { HostId, LinkName, ServicePort, Source } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
@@ -43,4 +43,18 @@ export function findClosed(network: Network, only?: HostId): readonly ClosedPort
       },
     ];
   });
+}
+
+/** The same for the advertisements between VRRP peers, as findings. */
+export function findNewlySilenced(before: Network, after: Network): readonly Finding[] {
+  const silenced = findSilenced(after);
+  const known = new Set(silenced.length === 0 ? [] : findSilenced(before).flatMap(({ parts = [] }) => parts));
+  return silenced.filter(({ parts = [] }) => parts.some((part) => !known.has(part)));
+}
+
+function findSilenced({ snapshot, fleet, configurations, vrrp, placeOf }: Network): readonly Finding[] {
+  if (vrrp === undefined) return [];
+  return vrrpBlocked
+    .check(buildCheckInput({ snapshot, fleet, configurations, vrrp, issues: [], booted: null }))
+    .map((finding) => ({ ...finding, source: finding.source && placeOf(finding.source) }));
 }

@@ -5,7 +5,7 @@ import { keepFilters, type PlanOutcome, planIntent } from "#plan/planner/index.j
 import type { Network } from "#simulate/boot/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { byHosts } from "./by-hosts.js";
-import { findNewlyClosed } from "./closed-ports.js";
+import { findNewlyClosed, findNewlySilenced } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { evaluateLogins, type Planned } from "./evaluate-logins.js";
 import { findLostFlows, findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
@@ -84,6 +84,8 @@ function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome 
     withRulesOf(after, configurations, findRuledHosts(before, after));
   const closed = findNewlyClosed(loaded(before), loaded(after));
   if (closed.length > 0) return { kind: "refused", why: say.closesPorts(closed), findings: [], broken: [] };
+  const findings = findNewlySilenced(loaded(before), loaded(after));
+  if (findings.length > 0) return { kind: "refused", why: say.blocksVrrp, findings, broken: [] };
   if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
   const reloaded = load(after, after);
   const [current, { invariants, quorums = [] }] = [load(after, before), planIntent(before, after)];

@@ -59,6 +59,7 @@ export const say = {
     );
     return `Once loaded, the new firewall rules close a port that the cluster needs: ${few(ports)}.`;
   },
+  blocksVrrp: "Once loaded, the new firewall rules block VRRP.",
   noneFirst: "No firewall rules need editing before this change. Other edits are not shown.",
   byHand: (how: string): string =>
     `The new rules drop no ping or cluster traffic that works now. Other ports, including outbound ones, were not checked. Unless a guarded plan loads the rules, load them ${how}.`,

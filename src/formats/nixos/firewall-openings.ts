@@ -116,6 +116,15 @@ function allowServices(reading: RuleReading, allow: Allow): void {
     allowAny(opens, others);
   }
   for (const fact of findPublishers(quiet)) allowAny(fact, NOT_OF_CLUSTER);
+  allowVrrp(quiet, allow);
+}
+
+/** nixos/modules/services/networking/keepalived/default.nix */
+function allowVrrp(root: NixFact, allow: Allow): void {
+  const keepalived = child(root, "services", "keepalived");
+  const opens = child(keepalived, "openFirewall");
+  if (opens !== null && readBoolean(opens) !== false && readBoolean(child(keepalived, "enable")) !== false)
+    allow(opens.source, "-p 112");
 }
 
 /** Containers and Nebula networks each have their own ports. */

@@ -35,3 +35,4 @@ export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
 export { findBalancers, replaceRanges } from "./pools.js";
 export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";
+export { findScannedInstances, parseVrrpInstances } from "./vrrp-instances.js";

@@ -25,3 +25,4 @@ export {
   subtractRanges,
   type UnreadPool,
 } from "./address-pool.js";
+export type { VrrpInstance } from "./vrrp.js";

@@ -1,6 +1,7 @@
 import { z } from "zod";
 import { ACTIVATION_TOOLS } from "#model/index.js";
 import type { Gap } from "./gaps.js";
+import { vrrpSchema } from "./vrrp-schema.js";
 
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 const cidr = z.string().regex(/^(?:[\d.]+\/(?:[12]?\d|3[0-2])|[\da-f]*:[\da-f:.]+\/\d{1,3})$/);
@@ -75,6 +76,8 @@ const guardedStep = z.strictObject({
 /** The part of a plan that is not proved. Each batch is one more phase after the proved ones. */
 export const guardedSchema = z.strictObject({
   batches: z.array(z.array(guardedStep).min(1)).min(1),
+  /** The VRRP instances of the target. A gate fails if a host's rules come to block them. Missing if none is known. */
+  vrrp: z.array(vrrpSchema).readonly().exactOptional(),
 });
 
 /** What one host writes and runs without a proof. */

@@ -14,6 +14,7 @@ import {
   type UnknownFilter,
 } from "#model/index.js";
 import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
+import type { VrrpInstance } from "#model/pools/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import {
   type ExpectedFlow,
@@ -68,6 +69,7 @@ export interface PlanContext {
   /** The steps that follow the proved phases, in any order. */
   readonly guarded?: readonly GuardedStep[];
   readonly guardedGaps?: readonly GuardedGap[];
+  readonly vrrp?: readonly VrrpInstance[] | undefined;
 }
 
 type EncodedPhase = Readonly<Record<string, unknown>> & { readonly steps: readonly StepLines[] };
@@ -132,7 +134,7 @@ function encodeWork(
 }
 
 function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number): object {
-  const { guarded = [], guardedGaps = [], gaps = [], fleet } = context;
+  const { guarded = [], guardedGaps = [], gaps = [], fleet, vrrp } = context;
   if (guarded.length === 0) return {};
   const vips = new Set(fleet?.clusters.map(({ vip }) => vip));
   const holders = [...facts.before.hosts.values()].filter(({ addresses }) =>
@@ -143,7 +145,8 @@ function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number):
     ...gap,
     phase: proved + 1 + batches.findIndex(([step]) => step?.pass === pass),
   }));
-  return { result: "guarded", guarded: { batches }, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
+  const stored = { batches, ...(vrrp && { vrrp }) };
+  return { result: "guarded", guarded: stored, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
 }
 
 function encodeRemarks(context: PlanContext): object {

@@ -23,7 +23,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { type Family, IPV4, type Ip } from "#model/ip/index.js";
-import type { Balancers, SubnetMove } from "#model/pools/index.js";
+import type { Balancers, SubnetMove, VrrpInstance } from "#model/pools/index.js";
 import type { Measurement } from "#model/probes/index.js";
 import type { UnloadedSetting } from "#simulate/live/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
@@ -48,6 +48,8 @@ export interface Network {
   readonly measurement?: Measurement;
   /** Missing if there are none, or if the command does not need them. */
   readonly balancers?: Balancers;
+  /** Missing if there are none, or if the command does not need them. */
+  readonly vrrp?: readonly VrrpInstance[];
   /** For the start of a change: its corosync and Ceph clusters; missing if there are none. */
   readonly quorums?: QuorumReading | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Invariant, mapHosts, type Snapshot } from "#model/index.js";
 import { twoNodes, withRules } from "../../../../test/firewall-builder.js";
+import { ip } from "../../../../test/fleet-builder.js";
 import { cellNamed, lanOf, onLan } from "../../../../test/run/run-parts.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
 import { findFaults, type Lesson } from "./find-faults.js";
@@ -37,6 +38,27 @@ function learn(before: Snapshot, now: Snapshot, invariants: readonly Invariant[]
 const closing = (port: number): string => `-A INPUT -p tcp -m tcp --dport ${port} -j DROP`;
 
 describe("What a run learns from its first host", () => {
+  it("includes rules that block the VRRP peers of the plan", () => {
+    const now = cluster({ n2: ["-A INPUT -p 112 -j DROP"] });
+    const vrrp = [SERVER, AGENT].map((host) => ({
+      host,
+      link: null,
+      addresses: [ip("10.0.0.50")],
+      peers: [],
+      sender: null,
+    }));
+    const lesson = {
+      before: cluster(),
+      now,
+      later: now,
+      failed: [],
+      ahead: [],
+      findStated: readInvariants([], now),
+    };
+    expect(findFaults(lesson)).toEqual([]);
+    expect(findFaults({ ...lesson, vrrp })).toEqual([expect.stringContaining("vrrp-blocked")]);
+  });
+
   it("names a new error by its rule", () => {
     expect(learn(cluster(), cluster({ n2: [closing(10250)] }))).toMatch(
       /`n2`.*cluster-port-closed.*--dport 10250/,

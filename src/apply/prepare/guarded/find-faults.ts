@@ -2,6 +2,7 @@ import { describeReadings } from "#apply/engine/index.js";
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
 import { grouped, type HostId, type Snapshot } from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
+import type { VrrpInstance } from "#model/pools/index.js";
 import { type Cell, readCellTarget } from "#model/probes/index.js";
 import { buildStraightEvaluator, isDelivered, isLost } from "#plan/planner/index.js";
 import { evaluateFlow, type FlowResult, type World } from "#simulate/dataplane/index.js";
@@ -20,15 +21,18 @@ export interface Lesson {
   /** The cells of the gates that follow. */
   readonly ahead: readonly Cell[];
   readonly findStated: FindStated;
+  /** The peers whose advertisements the hosts' rules must pass; missing if none is known. */
+  readonly vrrp?: readonly VrrpInstance[] | undefined;
 }
 
 const MAX_LINES = 3;
 
 /** The faults that a phase has brought, or else those that the following phases would bring. */
-export function findFaults({ before, now, later, failed, ahead, findStated }: Lesson): readonly string[] {
-  const known = new Set(findErrors(before, findStated).map(identityOf));
+export function findFaults(lesson: Lesson): readonly string[] {
+  const { before, now, later, failed, ahead } = lesson;
+  const known = new Set(findErrors(before, lesson).map(identityOf));
   const newIn = (state: Snapshot): readonly Finding[] =>
-    findErrors(state, findStated).filter((error) => !known.has(identityOf(error)));
+    findErrors(state, lesson).filter((error) => !known.has(identityOf(error)));
   const present = newIn(now);
   const coming = later === now ? present : newIn(later);
   // An error that ends when the others follow, such as a differing MTU, is left to the measurements.
@@ -45,10 +49,10 @@ export function findFaults({ before, now, later, failed, ahead, findStated }: Le
   return lost.length === 0 ? [] : [say.forecast(describeReadings(readings, MAX_LINES))];
 }
 
-function findErrors(snapshot: Snapshot, findStated: FindStated): readonly Finding[] {
+function findErrors(snapshot: Snapshot, { findStated, vrrp }: Lesson): readonly Finding[] {
   const isExempt = (from: HostId, to: string): boolean => mayStop(findStated(from, to));
   const given = { snapshot, fleet: null, configurations: new Map(), issues: [], booted: null, isExempt };
-  const input = buildCheckInput(given, buildStraightEvaluator);
+  const input = buildCheckInput({ ...given, vrrp }, buildStraightEvaluator);
 
   return runChecks(input).filter(({ severity }) => severity === "error");
 }

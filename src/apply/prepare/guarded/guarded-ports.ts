@@ -82,6 +82,7 @@ async function learn(run: GuardedRun, phase: RunPhase, hasPassed: boolean): Prom
     failed: hasPassed ? [] : phase.expected,
     ahead: [...new Map(ahead.map((cell) => [nameOfCell(cell), cell])).values()],
     findStated: readInvariants(invariantsOf(run.read.plan), now),
+    vrrp: run.read.plan.guarded?.vrrp,
   });
 }
 

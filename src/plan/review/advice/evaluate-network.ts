@@ -10,10 +10,11 @@ export function evaluateNetwork(
   rules = RULES,
 ): readonly Finding[] {
   const { snapshot, fleet, configurations, issues, placeOf, measurement, balancers, booted = null } = network;
+  const { vrrp } = network;
   const measured = measurement === undefined ? {} : { measurement };
   const current = before === undefined ? {} : { today: before.snapshot };
   const input = buildCheckInput(
-    { snapshot, fleet, configurations, issues, booted, statedDns, balancers, ...measured, ...current },
+    { snapshot, fleet, configurations, issues, booted, statedDns, balancers, vrrp, ...measured, ...current },
     buildStraightEvaluator,
   );
   return runChecks(input, rules).map((finding) => ({

@@ -79,7 +79,9 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldRead
   "ether-type": ({ held }) =>
     held.type === "arp" ? ETHER_TYPE.arp : ETHER_TYPE[isIPv6(held.tuple.source) ? "ip6" : "ip"],
   "hop-limit": (inspection) =>
-    isDiscovery(inspection.held) || inspection.held.type === "redirect"
+    isDiscovery(inspection.held) ||
+    inspection.held.type === "redirect" ||
+    inspection.held.tuple.protocol === PROTOCOL.vrrp
       ? 255
       : unknown(inspection, "the hop limit of this packet is not known"),
   // It is set when a frame is received.

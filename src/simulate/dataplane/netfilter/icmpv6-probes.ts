@@ -63,7 +63,8 @@ export function probeTooBig(world: World, host: number, from: ProbedSide | null,
   });
 }
 
-function findDrop(world: World, passes: (walk: Walk) => boolean): Hop | null {
+/** The rule that ends a walk whatever is chosen on the way; null if the packet may pass. */
+export function findDrop(world: World, passes: (walk: Walk) => boolean): Hop | null {
   const chooser = buildChooser();
   let drop: Hop | undefined;
   do {
@@ -74,7 +75,8 @@ function findDrop(world: World, passes: (walk: Walk) => boolean): Hop | null {
   return drop ?? null;
 }
 
-function linkAt(walk: Walk, host: number, name: LinkName): CompiledLink | null {
+/** A link of a host in a walk. */
+export function linkAt(walk: Walk, host: number, name: LinkName): CompiledLink | null {
   return stateOf(walk, host).linkByName.get(name) ?? null;
 }
 
