@@ -106,6 +106,12 @@ const adding = (words: string): Operation => ({
 it.each<[string, Operation | string, boolean, string[]]>([
   ["loses an unplanned subnet with its link", "link set e0 down", false, ["remove `fd09::2/64` from `e0`"]],
   ["cannot deprecate an address with busybox", adding("deprecated"), true, ["busybox"]],
+  [
+    "cannot invert a rule with busybox",
+    "rule add not from 10.0.0.0/8 priority 5 lookup 7",
+    true,
+    ["busybox"],
+  ],
   ["can with iproute2", adding("deprecated"), false, []],
   ["can add one with busybox", adding(""), true, []],
 ])("A host %s", (_, step, isBusybox, expected) => {

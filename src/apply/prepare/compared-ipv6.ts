@@ -1,6 +1,5 @@
 import { findDisturbedLinks } from "#model/difference/index.js";
 import {
-  bareOperation,
   fixedIpv6,
   type Host,
   isIpv6Read,
@@ -11,6 +10,7 @@ import {
 } from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { provesIpv6 } from "#plan/file/index.js";
+import { findBeyondBusybox } from "#plan/steps/index.js";
 import type { ReadyPlan } from "./program/ready-plan.js";
 
 /**
@@ -67,7 +67,7 @@ function withoutAdvertised(live: Host, wanted: Host): Host {
   };
 }
 
-/** Says why the steps of a host cannot run on its live IPv6: they would lose an address that the plan does not know, or need iproute2. */
+/** Says why the steps of a host cannot run on its live state: they would lose an IPv6 address that the plan does not know, or need iproute2. */
 export function findIpv6Obstacles(live: Host, { changes, states }: ReadyPlan): readonly string[] {
   const { stages = [], operations = [] } = changes.get(live.id) ?? {};
   const disturbed = findDisturbedLinks(stages);
@@ -75,18 +75,16 @@ export function findIpv6Obstacles(live: Host, { changes, states }: ReadyPlan): r
   const lost = fixedIpv6(live).filter(
     ({ ip, length, link }) => disturbed.has(link) && length < IPV6.bits && !known.has(ip),
   );
-  const deprecates = operations
-    .map(bareOperation)
-    .some((each) => "address" in each && each.address.isDeprecated);
+  const command = live.hasGuessedProtocols ? findBeyondBusybox(stages[0] ?? live, operations) : null;
   return [
     ...lost.map(
       ({ ip, length, link }) =>
         `# the change would remove \`${formatIp(ip)}/${length}\` from \`${link}\`, and no command restores it`,
     ),
-    ...(deprecates && live.hasGuessedProtocols
-      ? [
-          "# busybox's `ip` cannot deprecate an address: install iproute2 (`ip-full`), or plan from a snapshot",
-        ]
-      : []),
+    ...(command === null
+      ? []
+      : [
+          `# busybox's \`ip\` cannot run \`${command}\`: install iproute2 (\`ip-full\`), or plan from a snapshot with \`--guarded\``,
+        ]),
   ];
 }

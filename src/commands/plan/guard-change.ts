@@ -12,6 +12,7 @@ import {
 import { type PlanOutcome, planIntent, surveyUnknown } from "#plan/planner/index.js";
 import {
   admitK3sDoubts,
+  findBusyboxHosts,
   findNewWireguard,
   findOtherClients,
   findRestarted,
@@ -133,6 +134,7 @@ function findMisledHosts(change: SearchedChange): readonly HostId[] {
     ...findOtherClients({ before, after }),
     ...findTunedHosts(change),
     ...findStrandedIpv6(change),
+    ...findUnequippedHosts(change),
     ...findChangedFiles(before, after)
       .map(({ host }) => hostId(host))
       .filter((host) => after.requested?.get(host)?.isUnproved),
@@ -144,6 +146,13 @@ export function findStrandedIpv6(change: SearchedChange): readonly HostId[] {
   const { request, outcome, before } = change;
   if (request.guarded !== true || (outcome.kind === "proved" && provesIpv6(outcome))) return [];
   return findRewiredHosts(change).filter((host) => fixedIpv6(before.snapshot.hosts.get(host)).length > 0);
+}
+
+/** If guarding is allowed, a host whose `ip` lacks a proved command has its daemon make the change. */
+export function findUnequippedHosts({ request, after, outcome }: SearchedChange): readonly HostId[] {
+  const mayGuard = request.guarded === true || after.requested !== undefined;
+  if (!mayGuard || outcome.kind !== "proved") return [];
+  return findBusyboxHosts(outcome.change.changes).map(({ host }) => host);
 }
 
 /** The hosts on which an interface joins or leaves a bridge or bond. */

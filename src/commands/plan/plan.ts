@@ -26,8 +26,15 @@ import {
   openWholeNetwork,
   withBalancers,
   withQuorums,
+  withVrrp,
 } from "#workspace/index.js";
-import { findChangedRules, findStrandedIpv6, type Guarding, guardChange } from "./guard-change.js";
+import {
+  findChangedRules,
+  findStrandedIpv6,
+  findUnequippedHosts,
+  type Guarding,
+  guardChange,
+} from "./guard-change.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
@@ -42,7 +49,10 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
   const { before, after } = alignIpv6(cableSpareNics({ before: from.value, after: to.value }));
-  const ends = foreseeObjects({ before: withBalancers(before), after: withBalancers(after) });
+  const ends = foreseeObjects({
+    before: withVrrp(withBalancers(before)),
+    after: withVrrp(withBalancers(after)),
+  });
   const others = findOtherHosts(ends.before, ends.after);
   return ok(others === null ? planSameHosts(request, withQuorums(ends)) : planOtherHosts(request, others));
 }
@@ -118,7 +128,8 @@ function countedFiles({ overridesChecks, guarded }: PlanRequest): "none" | "edit
 /** Whether a change has parts that a proved plan would write without testing them. */
 function isBetterGuarded(whole: SearchedChange): boolean {
   const loadsRules = whole.request.guarded === true && findChangedRules(whole).size > 0;
-  return loadsRules || whole.lines.dns.length + findStrandedIpv6(whole).length > 0;
+  const hosts = [...findStrandedIpv6(whole), ...findUnequippedHosts(whole)];
+  return loadsRules || whole.lines.dns.length + hosts.length > 0;
 }
 
 function explainUnguarded(obstacle: Obstacle | null): readonly Caveat[] {

@@ -1,13 +1,16 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { hostId } from "#model/index.js";
+import { hostId, mapHosts } from "#model/index.js";
 import { changeLive, openNetwork } from "#workspace/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { planLiveChange } from "../../../test/plan-change-file.js";
+import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
 import { type Files, withFiles } from "../../../test/plan-files.js";
+import { uci } from "../../../test/rule-files/fleets.js";
 import { need } from "../../../test/saved-fleet.js";
+import { plan } from "./plan.js";
 import { planChange } from "./plan-change.js";
+import type { PlanResult } from "./plan-request.js";
 
 const ROUTER = "{ role: router, configuration: [{ ifupdown: gw }], sysctls: { net.ipv4.ip_forward: 1 } }";
 const RENUMBER = "{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.7.0.0/24 } }";
@@ -146,4 +149,92 @@ segments: { lan: { ports: [{ host: a, link: e0 }] } }
   const host = after.snapshot.hosts.get(hostId("a"));
   expect(host?.links.find(({ name }) => name === "zone")?.mac).toBe("aa:55:79:31:7e:7a");
   expect(host?.fdb.map(({ mac }) => mac)).toEqual(["00:00:00:00:00:00", "00:00:00:00:00:00"]);
+});
+
+describe("A guest without stated routes", () => {
+  function kindOf(entry: string, guest = "links: { lan: [10.0.0.101/24] }, forwards: false"): unknown {
+    const planned = planChangeFile({
+      "pointsman.yaml": `version: 1
+name: site
+hosts:
+  pve: { os: proxmox, configuration: [{ ifupdown: pve }] }
+  gw: ${ROUTER}
+  desk: { configuration: [{ ifupdown: desk }] }
+  guest: { device: { ${guest} } }
+segments:
+  lan: { ports: [{ host: pve, link: e0 }, { host: gw, link: lan }, { host: guest, link: lan }] }
+  office: { ports: [{ host: gw, link: office }, { host: desk, link: e0 }] }
+`,
+      pve: "auto vmbr0\niface vmbr0 inet static\n  address 10.0.0.2/24\n  gateway 10.0.0.1\n  bridge-ports e0\n",
+      gw: "auto lan\niface lan inet static\n  address 10.0.0.1/24\nauto office\niface office inet static\n  address 10.1.0.1/24\n",
+      desk: "auto e0\niface e0 inet static\n  address 10.1.0.2/24\n  gateway 10.1.0.1\n",
+      "change.yaml": `version: 1\nchanges: [{ ${entry} }]\n`,
+    });
+    return typeof planned === "string" ? planned : planned.outcome.kind;
+  }
+
+  const VLAN_AWARE = "hosts: pve, bridge: { name: vmbr0, vlanAware: true }";
+
+  it("does not keep a bridge from being changed in place", () => {
+    expect(kindOf(VLAN_AWARE)).toBe("proved");
+  });
+
+  it("leaves a change unproved that gives its possible gateway other addresses", () => {
+    expect(kindOf("hosts: gw, link: lan, addresses: { add: [10.0.0.3/24] }")).not.toBe("proved");
+  });
+
+  it("leaves it unproved if it has a second interface to answer by", () => {
+    expect(kindOf(VLAN_AWARE, "links: { lan: [10.0.0.101/24], wan: [] }, forwards: false")).toBe("guarded");
+  });
+});
+
+describe("A router with the `ip` of busybox", () => {
+  const BRIDGE = "device type=bridge name=br-lan ports=lan1";
+  const LAN = "interface lan device=br-lan proto=static ipaddr=10.0.0.1/24";
+
+  function planTo(sections: readonly string[], guarded: boolean): PlanResult {
+    const files = {
+      "pointsman.yaml": `version: 1
+name: site
+hosts: { gw: { role: router, os: openwrt, configuration: [{ uci: gw/etc/config/network }] } }
+segments: { lan: { ports: [{ host: gw, link: lan1 }] } }
+`,
+      "was/gw/etc/config/network": uci(BRIDGE, LAN),
+      "is/gw/etc/config/network": uci(...sections),
+    };
+    return withFiles(files, (folder) => {
+      const open = (tree: string) =>
+        need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
+      const withBusybox = (tree: string) => {
+        const network = open(tree);
+        const snapshot = mapHosts(network.snapshot, (host) => ({ ...host, hasGuessedProtocols: true }));
+        return { kind: "open", network: { ...network, snapshot } } as const;
+      };
+      const choices = { strategy: "auto", guarded, version: "0", overridesChecks: false } as const;
+      return need(
+        plan({
+          from: withBusybox("was"),
+          to: withBusybox("is"),
+          names: { from: "was", to: "is" },
+          ...choices,
+        }),
+      );
+    });
+  }
+
+  it.each([
+    ["a bridge option", [`${BRIDGE} igmp_snooping=1`, LAN]],
+    ["an inverted rule", [BRIDGE, LAN, "rule src=10.0.0.0/24 invert=1 lookup=7 priority=9"]],
+  ])("is told to get iproute2 for %s, or is reloaded if guarding is allowed", (_, sections) => {
+    const plain = planTo(sections, false);
+    expect(plain.outcome.kind).toBe("proved");
+    expect(plain.caveats.map(({ message }) => message).join()).toContain("ip-full");
+    expect(planTo(sections, true).outcome.kind).toBe("guarded");
+  });
+
+  it("keeps its proof for a command that it can run", () => {
+    const planned = planTo([BRIDGE, LAN, "route interface=lan target=10.9.0.0/16 gateway=10.0.0.9"], true);
+    expect(planned.outcome.kind).toBe("proved");
+    expect(planned.caveats.map(({ message }) => message).join()).not.toContain("ip-full");
+  });
 });

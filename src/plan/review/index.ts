@@ -27,6 +27,7 @@ export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js
 export { withTriedAdvice } from "./advice/print-advice.js";
 export type { AdviceTrial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
+export { findBusyboxHosts } from "./caveats/busybox-hosts.js";
 export { isOpen } from "./caveats/caveat.js";
 export { admitEndedLeases, findOtherClients } from "./caveats/dhcp-clients.js";
 export {

@@ -15,7 +15,7 @@ export {
   type NodeStart,
   shellAction,
 } from "./action.js";
-export { forBusybox } from "./busybox.js";
+export { findBeyondBusybox, forBusybox } from "./busybox.js";
 export { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 export { findPodResize, podMtuSetBy } from "./pod-resize.js";
 export { holderFile } from "./render-holder.js";

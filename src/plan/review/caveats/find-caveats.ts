@@ -24,6 +24,7 @@ import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from
 import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
 import { findAdvertisedCaveats } from "./advertised.js";
+import { findBusyboxHosts } from "./busybox-hosts.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
@@ -103,6 +104,7 @@ export function findStepCaveats(
   const [first] = byHand;
   const tried = changes.length === 0 ? [] : findTriedHosts(before);
   return [
+    ...findBusyboxHosts(changes).map(({ host, command }) => caveat.busybox(host, command)),
     ...findPartlyRead(before),
     ...(tried.length === 0 ? [] : [caveat.leases(tried)]),
     ...findDownCaveats({ ...outcome.change, clusters: given.clusters, strategy: outcome.strategy }),

@@ -177,6 +177,10 @@ export const caveat = {
         ? `The plan depends on 1 manual step: ${first}.`
         : `The plan depends on ${count} manual steps. The first: ${first}.`,
   }),
+  busybox: (host: HostId, command: string): Caveat => ({
+    kind: "request",
+    message: `\`${host}\` has the \`ip\` of busybox, which cannot run \`${command}\`. Install iproute2 there (on OpenWrt: \`ip-full\`) and collect again, or plan with \`--guarded\` to reload its network instead.`,
+  }),
   policiesOff: (hosts: readonly HostId[]): Caveat => ({
     kind: "policy-gap",
     message: `Network policies are not enforced on ${fewQuoted(hosts)} between the two restarts of each node.`,
