@@ -68,14 +68,12 @@ function missingRoute(host: Host, wanted: Route): readonly Found[] {
   );
   if (held.some(({ gateway }) => !host.isIpv6View || gateway === wanted.gateway)) return [];
   const has = held.length === 0 ? "no route to that network" : quotedAnd(held.map(describeRoute));
-  return [
-    describe(
-      host,
-      wanted,
-      `the ${host.isIpv6View ? "IPv6 " : ""}route \`${describeRoute(wanted)}\``,
-      `the host has ${has}`,
-    ),
-  ];
+  const what = `the ${host.isIpv6View ? "IPv6 " : ""}route \`${describeRoute(wanted)}\``;
+  const found = describe(host, wanted, what, `the host has ${has}`);
+  if (held.length === 0) return [found];
+  const wayOut =
+    "If the network works as it is, correct this line to match the host. Otherwise the next reload or reboot may replace the working route.";
+  return [{ ...found, wayOut }];
 }
 
 /** Daemons wait for a carrier before they set IPv6. */
