@@ -1,5 +1,5 @@
 # shellcheck shell=dash
-# ifupdown.sh save [HELPER...]|load|confirm|undo: makes the interfaces follow their files, under either ifupdown.
+# ifupdown.sh save [NEED...]|load|confirm|undo: makes the interfaces follow their files, under either ifupdown.
 #
 # Classic ifupdown cannot reload, and `ifdown` goes by the file that it finds. So $SAVED/loaded keeps the text that is
 # in effect, and each interface gets the difference between what `ifup` would run for the old text and for the new one.
@@ -209,7 +209,7 @@ run_hooks() {
 
 # Stops at the first error, unless $1 is `undo`.
 reload_classic() {
-  local old new link restarted='' changed='' stopped=''
+  local old new link restarted='' added='' changed='' stopped=''
   flatten /etc/network/interfaces 0 >"$NEW"
   ifquery --list >/dev/null || return
   cp "$SAVED/loaded" "$OLD"
@@ -219,7 +219,8 @@ reload_classic() {
     if has "$link" "$old" && [ "$(description "$OLD" "$link")" = "$(description "$NEW" "$link")" ]; then continue; fi
     if [ "$1" != undo ]; then is_complete "$link" || return; fi
     if exists "$link" && keeps_running "$link" "$old"; then changed="$changed $link"
-    else restarted=$(printf '%s\n%s' "$restarted" "$link"); fi
+    elif has "$link" "$old"; then restarted=$(printf '%s\n%s' "$restarted" "$link")
+    else added=$(printf '%s\n%s' "$added" "$link"); fi
   done
   if [ -n "$restarted" ]; then restarted=$(with_uppers "$restarted" "$new"); fi
   for link in $old; do
@@ -232,7 +233,8 @@ reload_classic() {
   for link in $changed; do
     if ! has "$link" "$restarted"; then change_in_place "$link" "$old" || [ "$1" = undo ] || return; fi
   done
-  for link in $restarted; do
+  for link in $new; do
+    if ! has "$link" "$restarted" && ! has "$link" "$added"; then continue; fi
     if [ "$1" = undo ]; then ifup --force --ignore-errors "$link" || :; else ifup --force "$link" || return; fi
   done
 }
@@ -275,9 +277,13 @@ undo_classic() {
   reload_classic undo
 }
 
-# Fails unless helper $1 (bridge, bond or dhcp) is installed. ifupdown2 itself creates bridges and bonds.
-need_helper() {
+# Fails unless a helper (bridge, bond or dhcp) is installed, or `restart=INTERFACE` is harmless. ifupdown2 needs less.
+need() {
   local package
+  if [ "$FLAVOUR:${1%%=*}" = classic:restart ]; then
+    cp "$SAVED/loaded" "$OLD" && cp "$OLD" "$NEW" && refuse_dependants "$(with_uppers "${1#*=}" "$(started "$OLD")")"
+    return
+  fi
   case $FLAVOUR:$1 in
     classic:bridge) [ -e /etc/network/if-pre-up.d/bridge ] || package=bridge-utils ;;
     classic:bond) [ -e /etc/network/if-pre-up.d/ifenslave ] || package=ifenslave ;;
@@ -296,7 +302,7 @@ case $1 in
   save)
     shift
     "save_$FLAVOUR" || exit
-    for helper; do need_helper "$helper" || exit; done ;;
+    for needed; do need "$needed" || exit; done ;;
   load | undo) "$1_$FLAVOUR" ;;
   confirm) rm -f "$SAVED/unconfirmed" ;;
 esac

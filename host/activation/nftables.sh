@@ -48,6 +48,18 @@ need_included() {
   done
 }
 
+# A file that does not parse would fail the new rules too, unless it is one of the changed files $@.
+need_others_valid() {
+  local errors file
+  errors=$(cd / && nft -I "${MAIN%/*}" -c -f "$MAIN" 2>&1 | grep -E '^/.*: Error: (syntax error|File not found)')
+  for file; do
+    case $errors in *"$file:"*) return 0 ;; esac
+  done
+  if [ -z "$errors" ]; then return 0; fi
+  echo "the present files are invalid: $(printf '%s\n' "$errors" | head -n 1)"
+  return 1
+}
+
 # Converts a listing to rows of TABLE, KIND, NAME, TEXT and HANDLE. Tables and their objects have a row without text.
 rows() {
   awk -v OFS='\t' '
@@ -68,7 +80,8 @@ declared() {
     # shellcheck disable=SC2016 # the inner shell expands it
     listing=$(ip -o link show | sed 's/^[0-9]*: //; s/[@:].*//' | grep -vE '^(lo$|veth|cali|lxc|tap|fw(br|pr|ln))' |
       sed 's/.*/link add name & type bridge/' |
-      unshare -n sh -c 'ip -force -batch -; nft -f "$1" && nft -s list ruleset' sh "$MAIN" 2>/dev/null) || return
+      unshare -n sh -c 'ip -force -batch -; cd / && nft -I "${1%/*}" -f "$1" && nft -s list ruleset' \
+        sh "$MAIN" 2>/dev/null) || return
   fi
   printf '%s\n' "$listing" | rows >"$1"
 }
@@ -135,6 +148,7 @@ compare() {
 
 save() {
   need_included "$@" || return
+  if [ $# != 0 ]; then need_others_valid "$@" || return; fi
   if grep -qsE "$FLUSH" "$MAIN"; then : >flushed; fi
   declared old || :
 }

@@ -69,6 +69,12 @@ it("A file that the unit does not load is refused before anything changes", asyn
   expect((await host.run(["armable", "run-p1"])).stdout).toContain("main.conf, which does not include");
 });
 
+it("So is a change beside a file that does not parse", async ({ host }) => {
+  await host.stage("run-p1", await prepare(host, "SITE\n", "", filter(chain("input", "accept"))));
+  writeFileSync(`${host.dir}/other.nft`, "tabel inet other\n");
+  expect((await host.run(["armable", "run-p1"])).stdout).toMatch(/invalid: .*other\.nft.*syntax error/);
+});
+
 it("A rollback never writes firewalld's table", async ({ host }) => {
   await host.sh(`nft 'table inet firewalld { ${chain("in", "tcp dport 5401 accept")}; }'`);
   await applied(host, guarded("nft add rule inet firewalld in tcp dport 5402 accept"));

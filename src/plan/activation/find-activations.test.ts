@@ -71,6 +71,8 @@ describe("The activations of a host", () => {
     const old = "iface br0 inet manual\n bridge-ports eth0\n";
     const line = edited(FILES.ifupdown2, old, `${old}iface bond0 inet dhcp\n bond-slaves eth1\n`)?.save;
     expect(line).toMatch(/ save bond dhcp$/);
+    expect(edited(FILES.ifupdown2, old, `${old} bridge-stp on\n`)?.save).toMatch(/ save '?restart=br0'?$/);
+    expect(edited(FILES.ifupdown2, old, `${old} mtu 1400\n`)?.save).toMatch(/ save$/);
   });
 
   it("never delete a table that kube-proxy shares", () => {

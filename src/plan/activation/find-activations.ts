@@ -1,7 +1,8 @@
 import type { Activation, OperatingSystem } from "#model/index.js";
 import type { ActivatedFile } from "./activated-file.js";
 import { firewalld, nftables, UFW } from "./firewalls.js";
-import { ifupdown, NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
+import { ifupdown } from "./ifupdown.js";
+import { NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
 import { keepalived, kubernetes, RESOLVER_FILES, resolved, wgQuick } from "./services.js";
 import { busyboxSysctl, findBadLines, SYSCTL_FILES, systemdSysctl } from "./sysctl.js";

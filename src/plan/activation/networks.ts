@@ -2,7 +2,6 @@ import type { Activation } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
 import { withoutNewWarnings } from "./logged-warnings.js";
-import { runScript } from "./scripts.js";
 import { inTurn, needs, needsOthersAccepted, needsRunning, unlessRejected } from "./shell-lines.js";
 import { findChangedLinks } from "./virtual-links.js";
 
@@ -83,25 +82,4 @@ export function profiles(files: readonly ActivatedFile[]): Activation {
     ),
   };
   return withoutNewWarnings(activation, { unit: "NetworkManager", files, text: "ignoring invalid" });
-}
-
-/** What ifupdown leaves to other packages, by the lines that need it. */
-const HELPERS = {
-  bridge: /^[ \t]*bridge[-_]ports\b.*/gm,
-  bond: /^[ \t]*(bond[-_])?(slaves|master)\b.*/gm,
-  dhcp: /^[ \t]*iface\b.*\sinet6?\s+dhcp\b/gm,
-};
-
-/** The host chooses between ifupdown2 and classic ifupdown by what is installed. */
-export function ifupdown(files: readonly ActivatedFile[]): Activation {
-  const needed = Object.entries(HELPERS).flatMap(([name, lines]) =>
-    files.some((file) => file.after?.match(lines) && changesMatches(file, lines)) ? name : [],
-  );
-  return {
-    tool: "ifupdown2",
-    save: runScript("ifupdown", "save", ...needed),
-    activate: `${runScript("ifupdown", "load")} # ifreload -a; under classic ifupdown, only the changed stanzas`,
-    undo: runScript("ifupdown", "undo"),
-    confirm: runScript("ifupdown", "confirm"),
-  };
 }
