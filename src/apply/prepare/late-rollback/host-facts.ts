@@ -5,6 +5,9 @@ import {
   isCniLink,
   isIpv6Read,
   type Link,
+  LOCAL_TABLE,
+  MAIN_TABLE,
+  networkOf,
   ownedPart,
   type Route,
   type Rule,
@@ -12,7 +15,7 @@ import {
   ruleText,
   viewOf,
 } from "#model/index.js";
-import { type Family, IPV4, IPV6, prefixKey } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, isLinkLocalIp, prefixKey, samePrefix } from "#model/ip/index.js";
 import { parentOf } from "#model/stack/index.js";
 import { isSet } from "#simulate/live/index.js";
 
@@ -60,9 +63,16 @@ function factsIn(view: Host, family: Family): readonly HostFact[] {
     ...owned.rules,
     ...ofPods,
   ]);
-  const addresses = view.addresses.filter((item) => !others.has(item) && item.origin === undefined);
+  const addresses = view.addresses.filter(
+    (item) => !others.has(item) && item.origin === undefined && !isLinkLocalIp(item.ip),
+  );
   const routes = view.routes.filter(
-    (item) => !others.has(item) && isSet(item) && item.protocol !== "dhcp" && item.protocol !== "ra",
+    (item) =>
+      !others.has(item) &&
+      isSet(item) &&
+      item.protocol !== "dhcp" &&
+      item.protocol !== "ra" &&
+      !isImplied(item, view),
   );
   const rules = view.rules.filter((item) => !others.has(item));
   return [
@@ -79,4 +89,14 @@ function factsIn(view: Host, family: Family): readonly HostFact[] {
       return { kind: "rule", item, family, key: `rule ${family.name} ${text}`, text: `the rule \`${text}\`` };
     }),
   ];
+}
+
+/** A route that comes with an address, whatever protocol it shows, or NetworkManager's route to the gateway of another. */
+function isImplied({ table, gateway, link, destination }: Route, { addresses, routes }: Host): boolean {
+  if (table === LOCAL_TABLE) return true;
+  if (gateway !== null || table !== MAIN_TABLE) return false;
+  return (
+    addresses.some((address) => address.link === link && samePrefix(networkOf(address), destination)) ||
+    routes.some((route) => route.link === link && route.gateway === destination.address)
+  );
 }

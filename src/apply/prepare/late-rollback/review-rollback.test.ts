@@ -37,7 +37,12 @@ function review({ before, after, since = "", today, probes = [], guarded }: Case
   if (guarded !== undefined) steps.push({ host: hostId("a"), phase: phases.length + 1, answer: guarded });
   const live = fleet(today ?? `${after}; a: ${since}`);
   const baseline = probes.map((to): Cell => ({ from: hostId("a"), to, expected: "delivered" }));
-  const program = { ...programWith({}), hosts: [...live.hosts.keys()], baseline };
+  const program = {
+    ...programWith({}),
+    hosts: [...live.hosts.keys()],
+    baseline,
+    movingAddresses: ["10.5.0.100"],
+  };
   const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
   return reviewRollback(run, steps.toReversed(), false);
 }
@@ -85,6 +90,15 @@ describe("A late rollback", () => {
       "a daemon has given the run's route a metric",
       { ...GATEWAY, today: GATEWAY.after.replace("via 10.0.0.3", "via 10.0.0.3 metric 100") },
     ],
+    [
+      "a daemon has added a route to the run's gateway",
+      {
+        before: BRIDGE.before,
+        after: `${BRIDGE.after}; route 10.6.0.0/16 via 10.5.0.2`,
+        since: "route 10.5.0.2/32 dev br0",
+      },
+    ],
+    ["a virtual address has moved to its bridge", { ...BRIDGE, since: "br0 10.5.0.100/32" }],
     ["a guarded step has made all that goes", GUARDED],
   ])("meets no objection if %s", async (_, given) => {
     expect(await review(given)).toMatchObject({ objections: [], leftOut: null });

@@ -8,6 +8,7 @@ import {
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { fewQuoted, list, plural } from "#model/text/index.js";
 import { clustersOf, invariantsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import { withoutPods } from "#simulate/live/index.js";
@@ -71,7 +72,7 @@ interface FinishedRun {
  * objection.
  */
 function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Review {
-  const states = predictRollback(replayPlan(read), steps, asPlanned(live, read));
+  const states = predictRollback(replayPlan(read), steps, asPlanned(live, read, program));
   const { broken, outdated } = compareFlows(states, program.baseline);
   const all = [
     ...states.hosts.flatMap(findDependants),
@@ -91,14 +92,20 @@ function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot)
 }
 
 /** The live hosts in the form that the plan has them in: without single pods, and with what other software owns. */
-function asPlanned(live: Snapshot, { plan, after }: ReadPlan): ReadonlyMap<HostId, Host> {
+function asPlanned(
+  live: Snapshot,
+  { plan, after }: ReadPlan,
+  program: RunProgram,
+): ReadonlyMap<HostId, Host> {
   const told = tellOwners(foldOverlays(withoutPods(live)), clustersOf(plan));
-  const withOwners = (host: Host): Host => ({ ...host, ...pickOwners(after.hosts.get(host.id)) });
+  const moving = program.movingAddresses.flatMap((text) => parseIp(text) ?? []);
+  const withOwners = (host: Host): Host => {
+    const owners = after.hosts.get(host.id)?.owners ?? host.owners;
+    return owners
+      ? { ...host, owners: { ...owners, virtualAddresses: [...owners.virtualAddresses, ...moving] } }
+      : host;
+  };
   return new Map([...told.hosts].map(([id, host]) => [id, withOwners(host)]));
-}
-
-function pickOwners(host: Host | undefined): Pick<Host, "owners"> {
-  return host?.owners === undefined ? {} : { owners: host.owners };
 }
 
 function describeFlows(cells: readonly CellEnds[]): string {
