@@ -149,6 +149,11 @@ segments: { lan: { ports: [{ host: a, link: e0 }, { host: gw, link: lan }] } }
     ]);
   });
 
+  it("a new gateway does not inherit the metric of a removed backup", () => {
+    const entry = `hosts: a, routes: { remove: ["default via ${second}"] }, gateway${six}: "${second}3"`;
+    expect(defaultsAfter(entry)).toEqual([`${second}3`]);
+  });
+
   it("no default route is removed if the metric differs", () => {
     const entry = `hosts: a, routes: { remove: ["default via ${second} metric 7"] }`;
     expect(edited(entry).text).toBe(text);

@@ -8,6 +8,7 @@ import {
   flagsOf,
   type GatewayEdit,
   namesOfFlag,
+  type RouteEdit,
   replaceDefault,
 } from "#formats/editing/index.js";
 import { isSameValue, type LinkName, linkOf, linksBelow, nodeIpsOf, type Route } from "#model/index.js";
@@ -94,7 +95,12 @@ function defaultEdits(aim: HostAim, aimed: AimedDefault): readonly Edit[] {
   if (!isShared && !(isNamed && isDynamic(aim, link, family))) return [edit];
   const isHelperNeeded = others.some(({ gateway }) => gateway === was.gateway);
   const helper = was.helper === null || isHelperNeeded ? null : movedRoute(was.helper, was.link);
-  return replaceDefault(edit, movedRoute(was.route, was.link), helper);
+  // A new route without a metric would keep that of any removed default route whose line it takes.
+  const withMetric = (each: RouteEdit): RouteEdit =>
+    each.to?.destination.length === 0 && link === was.link
+      ? { ...each, to: { ...each.to, metric: was.route.metric } }
+      : each;
+  return replaceDefault(edit, movedRoute(was.route, was.link), helper).map(withMetric);
 }
 
 /** An earlier entry may have moved the route to a VLAN, bond or bridge. */
