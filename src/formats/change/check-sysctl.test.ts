@@ -19,9 +19,9 @@ function readKernel(path: string): readonly (readonly [key: string, value: strin
 
 describe("A sysctl of a change file", () => {
   it.each([
-    ["net.core.rmem_max", "16M", "`net.core.rmem_max: 16777216`"],
-    ["vm.max_map_count", "256k", "`vm.max_map_count: 262144`"],
-    ["net.ipv6.conf.all.forwarding", "enabled", "`net.ipv6.conf.all.forwarding: 1`"],
+    ["net.core.rmem_max", "16M", "`16777216` for `net.core.rmem_max`"],
+    ["vm.max_map_count", "256k", "`262144` for `vm.max_map_count`"],
+    ["net.ipv6.conf.all.forwarding", "enabled", "`1` for `net.ipv6.conf.all.forwarding`"],
     ["net.ipv4.tcp_rmem", "4096 87380 16M", "Correct the value"],
     ["net.netfilter.nf_conntrack_max", "1,000,000", "Correct the value"],
     ["net.ipv4.ip_local_port_range", "1024-65535", "Correct the value"],

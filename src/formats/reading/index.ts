@@ -48,6 +48,7 @@ export {
   WHOLE_LINE,
   type WrittenStatement,
 } from "./statements.js";
+export { findSysctlMistake } from "./sysctl-mistake.js";
 export {
   dottedSysctl,
   FOLLOWED_SYSCTLS,

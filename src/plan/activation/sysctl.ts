@@ -1,3 +1,4 @@
+import { dottedSysctl, findSysctlMistake } from "#formats/reading/index.js";
 import type { Activation } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import type { ActivatedFile } from "./activated-file.js";
@@ -86,12 +87,20 @@ function activation(line: string): Activation {
 export function findBadLines(files: readonly ActivatedFile[]): readonly string[] {
   return files.flatMap(({ at, before, after }) => {
     const old = new Set(linesOf(before));
-    return linesOf(after).flatMap((line, index) =>
-      old.has(line) || ASSIGNMENT.test(line) || /^\s*([#;-]|$)/.test(line)
-        ? []
-        : [`Line ${index + 1} of \`${at}\` is not \`KEY = VALUE\`.`],
-    );
+    return linesOf(after).flatMap((line, index) => {
+      const fault = old.has(line) || /^\s*([#;-]|$)/.test(line) ? null : describeFault(line);
+      return fault === null ? [] : [`Line ${index + 1} of \`${at}\` ${fault}`];
+    });
   });
+}
+
+/** The kernel stops reading after the numbers that it needs, so a comment behind them does no harm. */
+function describeFault(line: string): string | null {
+  if (!ASSIGNMENT.test(line)) return "is not `KEY = VALUE`.";
+  const [own] = assignmentsOf(line.replace(/\s[#;].*/, "")).values();
+  const value = own?.isPlain ? own.value.replace(/\s+/g, " ") : "";
+  const mistake = own === undefined || value === "" ? null : findSysctlMistake(dottedSysctl(own.key), value);
+  return mistake && `has \`${mistake.found}\` in place of ${mistake.expected}. ${mistake.hint}`;
 }
 
 /** The files that sysctl.d(5) reads in /etc. */
