@@ -16,6 +16,10 @@ export const appliedSchema = z.object({
   unsynced: z.array(
     z.object({ path: z.string(), run: z.string(), old: z.string().nullable(), text: z.string().nullable() }),
   ),
+  /** The masked `text` that a host kept when a run left it out, while the checkout went on. null: no file. Missing: there is none. */
+  behind: z
+    .array(z.object({ host: z.string(), path: z.string(), run: z.string(), text: z.string().nullable() }))
+    .exactOptional(),
 });
 
 /** What runs have done to the hosts' config files. */
@@ -45,6 +49,8 @@ export function renderAppliedFiles(applied: AppliedFiles): ReadonlyMap<string, s
 export function inheritUnsynced(fleetFile: string): ReadonlyMap<string, string> {
   const { snapshot } = findWorkingState(dirname(fleetFile));
   const unsynced = snapshot === null ? [] : findUnsynced(snapshot.directory, fleetFile);
+  const { behind, digests = {} } = (snapshot && readAppliedFiles(snapshot.directory)) ?? {};
+  if (behind !== undefined) return renderAppliedFiles({ digests, unsynced, behind });
   return unsynced.length === 0 ? new Map() : renderAppliedFiles({ digests: {}, unsynced });
 }
 

@@ -17,11 +17,14 @@ import { renderLine } from "#plan/steps/index.js";
 import {
   assume,
   assumeCables,
+  collectedWithout,
   deriveSeeded,
+  findDownHosts,
   joinLive,
   type Network,
   type SeededNetwork,
   servicesOf,
+  setHostsAside,
   sharePodRoutes,
   withIpv6Habits,
   withoutMovedVips,
@@ -38,6 +41,7 @@ import {
   type UnloadedSetting,
   withoutPods,
 } from "#simulate/live/index.js";
+import { startFromHeldFiles } from "./left-behind.js";
 import { say } from "./messages.js";
 import { openSnapshot } from "./open-network.js";
 
@@ -49,15 +53,23 @@ export interface ChangeEnds {
 
 /**
  * Maps a change of files onto the live hosts: the start is their current state, and the target is their state with the new files
- * applied. Both keep their files. `collected`: the state in that directory, if it is already open.
+ * applied. Both keep their files, and neither has the hosts that are down.
+ * `collected`: the state in that directory, if it is already open.
  */
 export function changeLive(
   directory: string,
-  files: ChangeEnds,
+  whole: ChangeEnds,
   collected = openSnapshot(directory),
 ): Result<ChangeEnds, Failure> {
   if (!collected.ok) return collected;
-  const live = carryChange(directory, files, withoutMovedVips(collected.value, files.after));
+  const held = startFromHeldFiles(
+    directory,
+    setHostsAside(whole, findDownHosts(whole.before, collected.value.snapshot)),
+  );
+  if (!held.ok) return held;
+  const files = held.value;
+  const running = collectedWithout(collected.value, files.before.down?.hosts);
+  const live = carryChange(directory, files, withoutMovedVips(running, files.after));
   const wired = live.ok ? assumeCables(files, live.value) : null;
   return wired === null ? live : changeLive(directory, wired, collected);
 }

@@ -52,7 +52,10 @@ export function holdHosts(
   if (before.liveStart === undefined) return ok(alignIpv6({ before, after: target.value }));
   const booted = boot(before, before.fleet, start, nix);
   if (!booted.ok) return booted;
-  return changeLive(before.liveStart, { before: booted.value, after: target.value });
+  return changeLive(before.liveStart, {
+    before: { ...booted.value, down: before.down },
+    after: target.value,
+  });
 }
 
 function boot(

@@ -23,6 +23,7 @@ export { askGit } from "./git-command.js";
 export { openGitTree } from "./git-tree.js";
 export { readGuardedTexts } from "./guarded-texts.js";
 export { holdHosts } from "./hold-hosts.js";
+export { leaveOut } from "./leave-out.js";
 export { loadFleet } from "./load-fleet.js";
 export { loadLive } from "./load-live.js";
 export { loadPlan } from "./load-plan.js";

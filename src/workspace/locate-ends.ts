@@ -7,7 +7,7 @@ import type { PlannedTree } from "./planned-tree.js";
 import { pathOnDisk } from "./stored-path.js";
 import { findCommit } from "./tree-reference.js";
 
-type NamedEnds = Pick<PlanFile, "from" | "to" | "commits" | "files" | "fleetFile" | "readWith">;
+type NamedEnds = Pick<PlanFile, "from" | "to" | "commits" | "files" | "fleetFile" | "readWith" | "down">;
 
 /**
  * Locates the start and target of a plan on this machine. Their names are relative to the fleet file: the given one, else the author's.
@@ -25,7 +25,14 @@ export function locateEnds(plan: NamedEnds, given: string | null, { isAnywhere =
     const places = [...beside, name].map((place) => pathOnDisk(place)).filter((place) => existsSync(place));
     return places.find((place) => hasFiles(place, plan)) ?? places[0] ?? name;
   };
-  return { fleetFile, from: locate("from"), to: locate("to"), ...(plan.readWith?.noNix && { nix: "never" }) };
+  const leaveOut = (plan.down ?? []).flatMap(({ host, isLeftOut }) => (isLeftOut ? host : []));
+  return {
+    fleetFile,
+    from: locate("from"),
+    to: locate("to"),
+    ...(plan.readWith?.noNix && { nix: "never" }),
+    ...(leaveOut.length > 0 && { leaveOut }),
+  };
 }
 
 /** The path that a name in a plan file means. */

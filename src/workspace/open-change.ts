@@ -3,6 +3,7 @@ import { parseChange } from "#formats/change/index.js";
 import { EDITORS } from "#formats/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
+import { findLeftOut } from "./leave-out.js";
 import { loadFleet } from "./load-fleet.js";
 import { nameTrees } from "./name-trees.js";
 import { readManifestFiles } from "./open-balancers.js";
@@ -25,6 +26,8 @@ export interface EditRequest {
   readonly live?: Snapshot;
   /** Only the firewall rule edits that can be loaded before the change. */
   readonly isRulesOnly?: boolean;
+  /** Hosts that keep their files, whatever the change asks of them. */
+  readonly leaveOut?: readonly string[] | undefined;
 }
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
@@ -52,6 +55,8 @@ export function openEdits(
   if (!sources.ok) return sources;
   const loaded = loadFleet(from.file);
   if (!loaded.ok) return loaded;
+  const leftOut = findLeftOut(loaded.value.fleet, request.leaveOut ?? []);
+  if (!leftOut.ok) return leftOut;
   const tree = openTree(from.file, from.tree);
   if (!tree.ok) return tree;
   const placeInTree = placesInTree(from.file, from.tree);
@@ -67,6 +72,7 @@ export function openEdits(
       tree: readingOnce(tree.value),
       readManifests: () => readManifestFiles(tree.value, loaded.value.fleet),
       live,
+      leftOut: leftOut.value,
     }),
   );
   return edited.ok

@@ -23,6 +23,8 @@ export interface PlannedTree {
   readonly nix?: NixUse;
   /** The hosts as the plan has them at its start. */
   readonly start?: Snapshot | undefined;
+  /** The hosts that the plan leaves out of its change. */
+  readonly leaveOut?: readonly string[];
 }
 
 /** Whether a plan's target is a change file rather than a file tree. */
@@ -33,14 +35,19 @@ export function isChangeFile({ fleetFile, to }: Pick<PlannedTree, "fleetFile" | 
 
 /** The target files of a plan: a file tree, or the recomputed edits of a change file. */
 export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree, Failure> {
-  const { fleetFile, from, to, start, nix = "auto" } = planned;
+  const { fleetFile, from, to, start, leaveOut, nix = "auto" } = planned;
   if (!isChangeFile(planned)) {
     const tree = openTree(fleetFile, to);
     return tree.ok || !/\.ya?ml$/.test(to) ? tree : err(say.noPlannedChange(to));
   }
   const change = placeOfTree(fleetFile, to);
   const live = start === undefined ? {} : { live: start };
-  const edited = openEdits({ from: { kind: "fleet", file: fleetFile, tree: from, nix }, change, ...live });
+  const edited = openEdits({
+    from: { kind: "fleet", file: fleetFile, tree: from, nix },
+    change,
+    leaveOut,
+    ...live,
+  });
   if (!edited.ok) return edited;
   const [refused] = edited.value.refusals;
   if (refused !== undefined) {

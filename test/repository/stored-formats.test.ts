@@ -28,10 +28,10 @@ import { ROOT } from "./root.js";
 /** The formats of each version. Once a version is released, its entry never changes. */
 const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
-    plan: "449ab678850c",
+    plan: "7b7d3976b019",
     run: "323036ec72bb",
     watch: "d9af436dab4e",
-    snapshot: "860cf1ba535d",
+    snapshot: "2e11a4753dca",
     pins: "e71471d767f6",
     fleet: "71c5b25227ed",
     change: "9df8343b9a6e",

@@ -40,6 +40,7 @@ export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
   const edited = openEdits({
     from: { kind: "fleet", file: fleetFile, tree: from, nix },
     change: placeOfTree(fleetFile, to),
+    leaveOut: planned.leaveOut,
     ...(start && { live: start }),
   });
   if (!edited.ok || edited.value.after === null) return null;

@@ -74,10 +74,15 @@ export const matrix = guard(
   ),
 );
 
+const hostNames = z.array(z.string()).optional();
+
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
 export const edit = guard(
   editFiles,
-  withKeys<EditRequest>({ from: fleet, ...change, live: object.optional(), isRulesOnly: flag }, OPTIONS.edit),
+  withKeys<EditRequest>(
+    { from: fleet, ...change, live: object.optional(), isRulesOnly: flag, leaveOut: hostNames },
+    OPTIONS.edit,
+  ),
 );
 
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
@@ -99,7 +104,7 @@ export const plan = guard(
 export const planChange = guard(
   planChangeFile,
   withKeys<PlanChangeRequest>(
-    { from: z.discriminatedUnion("kind", ofFleet), ...change, ...choices },
+    { from: z.discriminatedUnion("kind", ofFleet), ...change, ...choices, leaveOut: hostNames },
     OPTIONS.plan,
   ),
 );

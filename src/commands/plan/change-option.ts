@@ -1,8 +1,9 @@
 import type { EditResult } from "#edit/change-file/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
-import { edit, loadSnapshot, type NixUse } from "#workspace/index.js";
+import { loadSnapshot, type NixUse } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
+import { editRunning } from "./edit-running.js";
 import type { GivenInputs } from "./name-inputs.js";
 
 /** The command-line options for a plan's start and target. */
@@ -16,6 +17,7 @@ export interface ChangeOptions {
   readonly load?: readonly string[];
   readonly snapshot?: string;
   readonly toSnapshot?: string;
+  readonly leaveOut?: readonly string[];
   /** False after `--no-nix`. */
   readonly nix?: boolean;
   readonly json?: true;
@@ -43,9 +45,8 @@ export function readChange(options: ChangeOptions): EditedChange | null {
       "Pass `--fleet FILE`. If you have none, `pointsman init HOST` writes one.",
     );
   const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
-  const result = orFail(
-    edit({ from: { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) }, change, ...live }),
-  );
+  const source = { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) } as const;
+  const result = orFail(editRunning({ from: source, change, leaveOut: options.leaveOut, ...live }));
   const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
   return { result, view: editView(result, { from: from ?? ".", change }), inputs };
 }

@@ -71,14 +71,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
         .choices(["auto", "live", "rolling-stop", "full-stop"])
         .default("auto"),
     )
-    .addOption(
-      new Option(
-        "--helpers <helpers>",
-        "allow temporary addresses, routes or settings if no order is safe without them",
-      )
-        .choices(["auto", "none"])
-        .default("auto"),
-    )
+    .addOption(new Option("--helpers <helpers>", HELPERS).choices(["auto", "none"]).default("auto"))
     .addOption(noNixOption())
     .option("--verbose", "also show the diff, rollback commands, proof details and existing findings")
     .option("--json", "print the plan file, or why there is none, as JSON")
@@ -89,6 +82,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
       "if the change is refused, write a script that reproduces the failure in network namespaces",
     )
     .option("--guarded", "try what cannot be proved on one host first, under the rollback timer")
+    .option("--leave-out <host>", "change the other hosts without one that is down (repeatable)", addName)
     .option("--override-check", "plan even if a check finds an error in the desired network")
     .option(
       "--strict",
@@ -112,6 +106,10 @@ function loadOption(): Option {
     "--load <hosts...>",
     "instead of --to: load the settings that these hosts' config files contain, but that are not active",
   ).conflicts(["change", "from", "to", "toFleet", "ownFleets", "toSnapshot"]);
+}
+
+function addName(name: string, earlier: readonly string[] = []): readonly string[] {
+  return [...earlier, name];
 }
 
 async function runPlan(given: PlanOptions, context: CommandContext): Promise<void> {
@@ -259,6 +257,8 @@ async function writeCounterexampleScript(
   context.note(`No counterexample script was written to \`${file}\`: ${why}.\n`);
 }
 
+const HELPERS = "allow temporary addresses, routes or settings if no order is safe without them";
+
 const DESCRIPTION =
   "Checks the desired network, orders the change in phases, and proves every intermediate state safe. By default, plans your uncommitted edits. Changes nothing on hosts. Exits 3 if the change is refused or no safe order was found.";
 
@@ -266,6 +266,7 @@ const EXAMPLES = `
 Examples:
   pointsman plan -o plan.json
   pointsman plan --change change.yaml -o plan.json
+  pointsman plan --change change.yaml --leave-out node-4 -o plan.json
   pointsman plan --from before --to after
   pointsman plan --from git:HEAD --to . -o plan.json --runbook runbook.md
   pointsman plan --fleet old.yaml --from old --to-fleet new.yaml --to new

@@ -22,6 +22,9 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
     ...(file.caveats ?? []).flatMap(({ kind, message }) => (kind === "cut-off" ? message : [])),
+    ...(file.down ?? []).flatMap(({ host, onReturn }) =>
+      onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
+    ),
     ...nameWarnings(file, result.checked),
     ...findRuleFaults(before, after),
     ...nameStalePins({ ...result, after }, file),

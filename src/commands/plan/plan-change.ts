@@ -1,6 +1,7 @@
 import type { EditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
-import { changeLive, edit, type FleetSource, type LiveSource, openNetwork } from "#workspace/index.js";
+import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
+import { editRunning } from "./edit-running.js";
 import { plan } from "./plan.js";
 import { asSources, type PlanChoices, type PlanResult } from "./plan-request.js";
 
@@ -11,6 +12,8 @@ export interface PlanChangeRequest extends PlanChoices {
   readonly change: string;
   /** Its text, where it is not on disk. */
   readonly text?: string;
+  /** Hosts that are down, and that keep their files whatever the change asks of them. */
+  readonly leaveOut?: readonly string[];
 }
 
 /** The edits of a change with their plan. */
@@ -22,22 +25,25 @@ export interface PlannedChange {
 
 /** Implements `plan --change`: finds the file edits and plans them, starting from the files or from live state. Writes nothing. */
 export function planChange(request: PlanChangeRequest): Result<PlannedChange, Failure> {
-  const { from, change, text, ...choices } = request;
+  const { from, change, text, leaveOut: leftOut, ...choices } = request;
   const fleet = from.kind === "live" ? from.fleet : from;
   const state = from.kind === "live" ? openNetwork({ kind: "snapshot", directory: from.directory }) : null;
   if (state?.ok === false) return state;
-  const edits = edit({
-    ...{ from: fleet, change },
+  const edits = editRunning({
+    from: fleet,
+    change,
+    leaveOut: leftOut,
     ...(text === undefined ? {} : { text }),
     ...(state === null ? {} : { live: state.value.snapshot }),
   });
   if (!edits.ok) return edits;
   const { before, after } = edits.value;
   if (after === null) return ok({ edits: edits.value, plan: null });
+  const files = leaveOut({ before, after }, leftOut);
   const ends =
-    from.kind === "live" && state !== null
-      ? changeLive(from.directory, { before, after }, state)
-      : ok({ before, after });
+    files.ok && from.kind === "live" && state !== null
+      ? changeLive(from.directory, files.value, state)
+      : files;
   if (!ends.ok) return ends;
   const planned = plan({
     inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },

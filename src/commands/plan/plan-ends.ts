@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import { hostId } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import {
   type CommandContext,
   findFleet,
@@ -10,13 +11,16 @@ import {
 } from "#output/terminal/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
+  type ChangeEnds,
   changeLive,
   findSource,
   isAheadOf,
+  leaveOut,
   loadLive,
   type NetworkSource,
   openNetwork,
   openWholeNetwork,
+  readAppliedFiles,
 } from "#workspace/index.js";
 import { type ChangeOptions, type EditedChange, nixOf } from "./change-option.js";
 import { asSources, type PlanRequest } from "./plan-request.js";
@@ -64,22 +68,40 @@ export function readEnds(
 ): PlanEnds {
   const { fleet, snapshot, toSnapshot } = options;
   const files = edited === null ? readNamedEnds(options, context) : endsOf(edited);
-  if (fleet === undefined || snapshot === undefined || toSnapshot !== undefined) return files;
-  const collected = openNetwork({ kind: "snapshot", directory: snapshot });
+  if (toSnapshot !== undefined && options.leaveOut !== undefined)
+    throw usageFailure(
+      "`--leave-out` and `--to-snapshot` cannot be used together.",
+      "Plan from a change file or from config files.",
+    );
+  if (fleet === undefined || toSnapshot !== undefined || (snapshot ?? options.leaveOut) === undefined)
+    return files;
+  const collected =
+    snapshot === undefined ? undefined : openNetwork({ kind: "snapshot", directory: snapshot });
   const open = (end: NetworkSource): Network =>
     orFail(
       openWholeNetwork(
-        end.kind === "fleet" && collected.ok ? { ...end, state: collected.value.snapshot } : end,
+        end.kind === "fleet" && collected?.ok ? { ...end, state: collected.value.snapshot } : end,
       ),
     );
+  const ends = orFail(leaveOut({ before: open(files.from), after: open(files.to) }, options.leaveOut));
+  if (snapshot === undefined) return { ...files, ...asSources(ends) };
   const live = orFail(
     options.load === undefined
-      ? changeLive(snapshot, { before: open(files.from), after: open(files.to) }, collected)
-      : loadLive(snapshot, open(files.from), options.load.map(hostId)),
+      ? changeLive(snapshot, ends, collected)
+      : loadLive(snapshot, ends.before, options.load.map(hostId)),
   );
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
+  noteCatchUp(snapshot, live, context);
   return { ...files, ...asSources(live) };
+}
+
+/** A plan that has steps for a host which the operator has not edited needs to say why. */
+function noteCatchUp(snapshot: string, { before }: ChangeEnds, context: CommandContext): void {
+  const behind = new Set(readAppliedFiles(snapshot)?.behind?.map(({ host }) => host));
+  const hosts = [...before.snapshot.hosts.keys()].filter((host) => behind.has(host));
+  if (hosts.length > 0)
+    context.note(`An earlier run left out ${fewQuoted(hosts)}. This plan includes what was missed.\n`);
 }
 
 /** The plan's start and target: the current files and the edited files. */

@@ -38,6 +38,7 @@ import {
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
+import { settleDownHosts } from "./settle-down-hosts.js";
 import { settleQuorums } from "./settle-quorums.js";
 import { stopAtReloads } from "./stop-at-reloads.js";
 import { fileOf, hasFile, namingOf } from "./store-plan.js";
@@ -188,7 +189,7 @@ function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {
 }
 
 function withFile(request: PlanRequest, reviewed: Omit<PlanResult, "file">): PlanResult {
-  const result = settleQuorums(reviewed);
+  const result = settleQuorums(settleDownHosts(reviewed));
   const { before, after } = result;
   return {
     ...result,
@@ -206,7 +207,7 @@ function planGuarded(
 ): PlanResult {
   const { request, before, after, checked } = whole;
   const { steps } = work;
-  const proved = settleQuorums(reviewChange(part, true), steps, after);
+  const proved = settleQuorums(settleDownHosts(reviewChange(part, true), steps), steps, after);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const outcome = { kind: "guarded", proved: proved.outcome } as const;
   const [files, naming] = [findChangedFiles(before, after), namingOf(request, before)];

@@ -25,6 +25,8 @@ import {
   findUnknownMac,
   findUnlistedGuests,
   findUnmodelledBackend,
+  nameDownMembers,
+  refuseForDownHosts,
   refuseOwnedRoutes,
   refuseUnownedHops,
   withTriedAdvice,
@@ -59,12 +61,15 @@ export function searchChange(request: PlanRequest, opened: ChangeEnds): Searched
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
   const refusal =
+    refuseForDownHosts(given.before, given.after) ??
     (request.overridesChecks ? null : findRefusal(checked, given)) ??
     findUnwritable(given) ??
     findUnlistedGuests(given.before, given.after) ??
     findUnknownMac(given.before, given.after);
   const search = { request, before, after, measured: findMeasuredFlows(before) };
-  const outcome = refusal ?? refuseOwnedRoutes(refuseUnownedHops(findOrder(search), checked), before, after);
+  const outcome =
+    refusal ??
+    refuseOwnedRoutes(refuseUnownedHops(nameDownMembers(findOrder(search), before), checked), before, after);
   return { ...search, opened, given, checked, outcome, lines: accountForLines(before, after, outcome) };
 }
 

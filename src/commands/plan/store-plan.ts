@@ -10,7 +10,7 @@ import {
 } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
-import { findGaps, findUnreadFiles } from "#plan/review/index.js";
+import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
@@ -43,6 +43,7 @@ export function fileOf(
   if (!hasFile(outcome)) return null;
   const ends = describeEnds(before, after);
   const clusters = ends.fleet?.clusters ?? [];
+  const down = foreseeReturn(start, checked.newFindings);
   return buildPlanFile(outcome, {
     ...ends,
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
@@ -53,6 +54,7 @@ export function fileOf(
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),
     caveats,
+    down,
     quorums: before.quorums?.found,
     gaps:
       outcome.kind === "proved" ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [],
@@ -66,7 +68,7 @@ export function fileOf(
     vrrp: target.vrrp,
     unreadFiles: findUnreadFiles(start, target, [
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
-      ...files.map(({ path }) => path),
+      ...[...files, ...down.flatMap((host) => host.files)].map(({ path }) => path),
       ...listCoveredManifests({ before: start, after: target }),
       ...[start, target].flatMap((end) => ownFleets(naming, end)),
     ]),

@@ -66,8 +66,11 @@ function noteOtherStart(snapshot: string, committed: ConfigurationTree, context:
     ...copies.filter(([path]) => path.startsWith("hosts/")),
     ...Object.entries(readAppliedFiles(snapshot)?.digests ?? {}),
   ];
+  // The plan starts from the files that a host kept when it was left out.
+  const behind = new Set(readAppliedFiles(snapshot)?.behind?.map(({ path }) => path));
   const [first, ...others] = known.filter(
-    ([path, digest]) => ![fileDigest(committed, path), maskedDigest(committed, path)].includes(digest),
+    ([path, digest]) =>
+      !behind.has(path) && ![fileDigest(committed, path), maskedDigest(committed, path)].includes(digest),
   );
   if (first === undefined) return;
   const names = `\`${first[0]}\`${others.length === 0 ? "" : ` and ${others.length} more`}`;

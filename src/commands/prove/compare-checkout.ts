@@ -5,6 +5,7 @@ import {
   err,
   type Failure,
   type Fleet,
+  hostId,
   ok,
   type Result,
   type Snapshot,
@@ -25,6 +26,7 @@ import { noteSettings } from "#plan/planner/index.js";
 import {
   alignIpv6,
   findOtherHosts,
+  fleetWithout,
   forgetLeaving,
   type Network,
   noteMoves,
@@ -36,6 +38,7 @@ import {
   edit,
   findCommit,
   isChangeFile,
+  leaveOut,
   loadFleet,
   locateEnds,
   openNetwork,
@@ -107,8 +110,9 @@ function compareInputs(
 ): Omit<FleetFit, "commit"> {
   const { plan } = read;
   const ends = openCompared(plan, planned);
+  const down = new Set(plan.down?.map(({ host }) => hostId(host)));
   const compared = ends.ok ? ALL_PARTS : OF_FLEET_FILE;
-  const again = ends.ok ? storeAgain(plan, ends.value) : storeFleet(read, fleet, planned);
+  const again = ends.ok ? storeAgain(plan, ends.value) : storeFleet(read, fleetWithout(fleet, down), planned);
   const found = ignoresSsh
     ? comparePlanParts(withoutSsh(plan), withoutSsh(again), compared)
     : comparePlanParts(plan, again, compared);
@@ -232,7 +236,8 @@ function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, stri
   if (plan.readWith?.snapshots === true) return err("the plan was made from two snapshots");
   const name = findSnapshotName(plan);
   if (name === null) {
-    const ends = inWords(openFiles(plan, planned, undefined));
+    const whole = openFiles(plan, planned, undefined);
+    const ends = inWords(whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole);
     return ends.ok ? ok(alignIpv6(ends.value)) : ends;
   }
   const directory = placeBeside(planned.fleetFile, name);
@@ -240,7 +245,8 @@ function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, stri
     return err(`the plan starts from the snapshot \`${name}\`, which is not in the checkout`);
   const collected = openNetwork({ kind: "snapshot", directory });
   if (!collected.ok) return inWords(collected);
-  const files = openFiles(plan, planned, collected.value.snapshot);
+  const whole = openFiles(plan, planned, collected.value.snapshot);
+  const files = whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole;
   return inWords(files.ok ? changeLive(directory, files.value, collected) : files);
 }
 
@@ -261,7 +267,12 @@ function openFiles(
     ...(state && { state }),
   } as const;
   if (isChangeFile(planned)) {
-    const edited = edit({ from: { ...source, file, tree: from }, change: to, ...(state && { live: state }) });
+    const edited = edit({
+      from: { ...source, file, tree: from },
+      change: to,
+      leaveOut: planned.leaveOut,
+      ...(state && { live: state }),
+    });
     if (!edited.ok) return edited;
     const { before, after } = edited.value;
     return ok({ before, after: after ?? before });

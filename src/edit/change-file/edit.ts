@@ -89,6 +89,7 @@ interface Opened extends FileTools {
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
   readonly isRulesOnly: boolean;
+  readonly leftOut?: readonly HostId[];
   readonly readManifests: () => ReadonlyMap<string, string>;
 }
 
@@ -104,7 +105,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   if (after === null) return isRulesOnly ? ok({ ...plain.value, files: [] }) : plain;
   if (!isRulesOnly && findRuledHosts(before).length === 0) return plain;
   const { first, all } = editRules(
-    withLive(before, loaded, live),
+    withoutFilesOf(withLive(before, loaded, live), opened.leftOut ?? []),
     withLive(after, loaded, live),
     tree,
     opened.read,
@@ -131,6 +132,19 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
     hosts: markRuleEdits(loaded, whole.value.hosts, files),
     notes: [...whole.value.notes, ...notes, ...nameUnedited(before, target)],
   });
+}
+
+/** Rules are edited in the files that the fleet names. */
+function withoutFilesOf(network: Network, hosts: readonly HostId[]): Network {
+  return {
+    ...network,
+    fleet: network.fleet && {
+      ...network.fleet,
+      hosts: network.fleet.hosts.map((host) =>
+        hosts.includes(host.id) ? { ...host, configuration: [] } : host,
+      ),
+    },
+  };
 }
 
 function markRuleEdits(

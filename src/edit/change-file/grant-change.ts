@@ -6,6 +6,7 @@ import {
   DISTRIBUTIONS,
   type Fleet,
   type Host,
+  type HostId,
   type Snapshot,
   type Source,
   viewOf,
@@ -51,7 +52,9 @@ export function grantChange(
     read,
     live,
     tree,
+    leftOut = [],
   }: Pick<ChangeContext, "sources" | "read"> & {
+    readonly leftOut?: readonly HostId[];
     readonly live: Snapshot | undefined;
     readonly tree: ConfigurationTree;
   },
@@ -68,13 +71,23 @@ export function grantChange(
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources, read, renumbered: [], oldPrefixes: [], withNewVip: new Map() },
+    ...{ fleet, byHost, sources, read, leftOut, renumbered: [], oldPrefixes: [], withNewVip: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
+  // A host also follows entries that do not select it, such as one that moves its server.
+  const untouched = leftOut.flatMap((id) => byHost.get(id) ?? []).map(copyAim);
   for (const entry of change.entries) applyEntry(context, entry);
+  for (const aim of untouched) {
+    byHost.set(aim.host.id, aim);
+    context.work.delete(aim.host.id);
+  }
   const aims = [...byHost.values()];
   context.notes.push(...leftBehind(aims));
   return { ...context, aims };
+}
+
+function copyAim({ host, booted, configuration, live, tree }: HostAim): HostAim {
+  return startAim(host, booted, configuration, { live, tree });
 }
 
 function withBothFamilies(host: Host): Host {
@@ -132,8 +145,8 @@ function grantingOf(
 ): Granting | null {
   const { issues, byHost } = context;
   const before = issues.length;
-  const hosts = selectHosts(context, selectors);
-  if (issues.length > before) return null;
+  const hosts = selectHosts(context, selectors).filter(({ id }) => !context.leftOut.includes(id));
+  if (issues.length > before || hosts.length === 0) return null;
   // `hosts: all` may include hosts about which nothing is known; a request that names a host needs its files.
   const read = hosts.filter(({ configuration, device }) => configuration.length > 0 || device !== undefined);
   if (read.length === 0) issues.push(...hosts.slice(0, 1).map(({ id }) => mistake.unread(source, id)));

@@ -29,6 +29,8 @@ export interface HostRequest extends Partial<Omit<RequestedWork, "files">> {
 export interface ChangeContext {
   readonly fleet: Fleet;
   readonly byHost: ReadonlyMap<HostId, HostAim>;
+  /** Hosts that keep their files. */
+  readonly leftOut: readonly HostId[];
   readonly issues: Issue[];
   readonly notes: string[];
   /** Notes that belong under the verdict of a plan. */

@@ -2,6 +2,7 @@ import { hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
+import { downLines } from "./down-text.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
 import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
@@ -39,17 +40,18 @@ interface Summarised extends Omit<PlanView, "phases" | "ends"> {
 
 /** The verdict in one line. Further lines give the guarantee, its gaps, and the errors that remain. */
 export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): string {
-  if (plan.result === "nothing-to-do") return describeNothingToDo(plan);
+  const down = downLines(plan.down).map(style.yellow);
+  if (plan.result === "nothing-to-do") return [describeNothingToDo(plan), ...down].join("\n");
   const warnings = [
     ...(plan.caveats ?? []).flatMap(({ kind, message }) => (kind === "runbook-only" ? [message] : [])),
     ...gapLines(plan),
     ...describeRemainingErrors(plan.unmended ?? []),
   ];
-  const result =
+  const [verdict, ...promises] =
     plan.result === "guarded"
       ? describeGuarded(plan, style)
       : [describeResult(plan, style), describeStrategy(plan)];
-  return [...result, ...fixLines(plan), ...warnings.map(style.yellow)].join("\n");
+  return [verdict, ...down, ...promises, ...fixLines(plan), ...warnings.map(style.yellow)].join("\n");
 }
 
 function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] {
@@ -58,12 +60,13 @@ function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] 
   return [`${style.yellow("Guarded")}: ${describeGuardedSize(plan)}`, ...means, ...proved];
 }
 
-function describeNothingToDo({ caveats = [], files, unreadFiles }: Summarised): string {
+function describeNothingToDo({ caveats = [], files, unreadFiles, down }: Summarised): string {
   if (hasOtherHosts({ caveats })) return ONLY_OTHER_HOSTS;
   if (caveats.some(({ kind }) => kind !== "dns"))
     return "Nothing to do on the network, but other settings differ.";
   if (unreadFiles !== undefined)
     return "Nothing to do in the files that were read. Other files differ, and were not checked.";
+  if (down !== undefined) return "Nothing to do on the hosts that run.";
   return caveats.length + files.length === 0
     ? "Nothing to do: the current and the desired state are the same."
     : "Nothing to do: the network is already in the desired state.";
@@ -81,6 +84,8 @@ function describeResult(plan: Summarised, style: TextStyle): string {
   const what = count === 0 ? "the cabling changes" : plural(count, "host changes", "hosts change");
   const size = `${what} in ${plural(plan.phases.length, "phase")}`;
   const cost = describeCost(plan);
+  if (plan.down !== undefined)
+    return `${style.yellow("Proved in part")}: ${size}, ${cost ?? "without downtime"}.`;
   if (cost !== null) return `${style.yellow("Proved")}: ${size}, ${cost}.`;
   return `${style.green("Proved safe")}: ${size}, without downtime.`;
 }

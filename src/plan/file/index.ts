@@ -9,6 +9,7 @@
 export { fileDigest, findChangedFiles, listHostFiles, type PlannedText } from "./changed-files.js";
 export { isClusterWide } from "./check-guarded.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
+export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export type { Gap } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
@@ -23,6 +24,7 @@ export {
   parsePlanFile,
   type ReadPlan,
   sshPortsOf,
+  wholeClustersOf,
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
@@ -46,5 +48,6 @@ export {
   type PlanFilePhase,
   planFileSchema,
 } from "./schema.js";
+export { storeCluster } from "./stored-clusters.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
 export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix } from "./write.js";

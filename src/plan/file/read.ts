@@ -110,6 +110,14 @@ export function clustersOf(plan: PlanFile): readonly Cluster[] {
   return plan.clusters.map(restoreCluster);
 }
 
+/** The same with the etcd members that the plan does not cover, since they still count for the quorum. */
+export function wholeClustersOf({ clusters, down = [] }: PlanFile): readonly Cluster[] {
+  return clusters.map((cluster) => {
+    const members = down.flatMap(({ host, etcdOf }) => (etcdOf === cluster.name ? host : []));
+    return restoreCluster({ ...cluster, servers: [...cluster.servers, ...members] });
+  });
+}
+
 /** The invariants of the fleet that the plan was made for. */
 export function invariantsOf(plan: PlanFile): Fleet["invariants"] {
   return plan.invariants.flatMap(({ from, to, expect, why }): readonly Invariant[] => {

@@ -1,5 +1,7 @@
 import { z } from "zod";
 import { TEMPORARY_KINDS } from "#plan/search/index.js";
+import { changedFile } from "./changed-file-schema.js";
+import { downHostSchema } from "./down-hosts.js";
 import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
@@ -160,31 +162,6 @@ const caveat = z.strictObject({
   pins: pinGroup.exactOptional(),
 });
 
-const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
-
-/**
- * A configuration file that differs between the two networks. Only digests are stored, because such files may contain secrets.
- * `at`: its path on the host, or null if unknown; `before` and `after`: SHA-256 in hex, or null if the file does not exist.
- */
-const changedFile = z.strictObject({
-  host: z.string().min(1),
-  dialect: z.enum([
-    "nixos",
-    "ifupdown",
-    "uci",
-    "netplan",
-    "networkd",
-    "networkmanager",
-    "k3s",
-    "sysctl",
-    "netfilter",
-  ]),
-  path: z.string().min(1),
-  at: z.string().min(1).nullable(),
-  before: sha256.nullable(),
-  after: sha256.nullable(),
-});
-
 /** A finding in the target that the current network does not have. */
 const finding = z.strictObject({
   severity: z.string(),
@@ -257,6 +234,8 @@ export const planFileSchema = z.strictObject({
   switchSteps: z.array(switchStepSchema).exactOptional(),
   /** Only if the result is `guarded`. */
   guarded: guardedSchema.exactOptional(),
+  /** The hosts that did not answer or were left out; missing if there are none. */
+  down: z.array(downHostSchema).exactOptional(),
   /** Only in plans from `diagnose`. */
   fix: fixSchema.exactOptional(),
   /** The configuration files to write to the hosts; missing in plans that predate this. */

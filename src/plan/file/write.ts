@@ -25,6 +25,7 @@ import {
   settleEnds,
 } from "#plan/planner/index.js";
 import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
+import type { DownHost } from "./down-hosts.js";
 import { besideMatrices, encodePlan, type WithMatrices } from "./encode-plan.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
@@ -57,6 +58,7 @@ export interface PlanContext {
   readonly caveats?: readonly Caveat[];
   readonly quorums?: readonly Quorum[] | undefined;
   readonly gaps?: readonly Gap[];
+  readonly down?: readonly DownHost[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
@@ -154,6 +156,7 @@ function encodeRemarks(context: PlanContext): object {
   return {
     ...(caveats === undefined ? {} : { caveats }),
     ...(gaps.length === 0 ? {} : { gaps }),
+    ...(context.down?.length ? { down: context.down } : {}),
     ...(context.quorums?.length ? { quorums: context.quorums } : {}),
     ...(findings.length === 0 ? {} : { findings }),
     ...(unmended.length === 0 ? {} : { unmended }),

@@ -33,6 +33,7 @@ export { routeTo } from "./moved-ways.js";
 export { ownAddresses } from "./moving-hosts.js";
 export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
 export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
+export { findOutsideAddresses } from "./outside-addresses.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";

@@ -9,6 +9,7 @@ import { describeAll, describeOtherCni, type PlanTask } from "./find-plan.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
 import { type PlanOutcome, refused } from "./plan-outcome.js";
+import type { ChangeToRate } from "./rate-flows.js";
 import { rateMeasured } from "./rate-measured.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
@@ -23,7 +24,7 @@ export interface Survey {
 }
 
 /** `findPlan` stops at the first thing that it does not know. This looks at the rest, so that an unknown hides no refusal. */
-export function surveyUnknown(task: Omit<PlanTask, "strategies">): Survey {
+export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeToRate, "unlike">): Survey {
   const noted = noteBackends(settleEnds(task), task.clusters);
   const tell = (end: Snapshot): Snapshot => tellOwners(foldOverlays(end), task.clusters);
   const target = tell(noted.after);

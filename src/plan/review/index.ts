@@ -12,6 +12,7 @@
  * - `changed-lines`: compares files statement by statement, and asks the readers which changes the model covers.
  * - `k3s`: the k3s settings that block a plan: unread, changed, or naming a removed address.
  * - `hosts`: checks added and removed hosts, for which there are no steps.
+ * - `down`: whether a change can do without the hosts that are down, and how they fare when they return.
  * - `quorums`: when corosync and Ceph move, and whether Proxmox HA must stop.
  * - `reloads`: the lines of config files that a reload would load although the plan does not state them.
  * - `cilium`: the manual steps from flannel to Cilium, for which there is no plan.
@@ -55,6 +56,15 @@ export { findTunedHosts } from "./changed-lines/stated-sysctls.js";
 export { findUnreadFiles, listUnreadPaths } from "./changed-lines/unread-files.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/guide-steps.js";
+export { findQuorumNeed, findRouteNeed, type Voters } from "./down/find-need.js";
+export { foreseeReturn } from "./down/foresee-return.js";
+export {
+  describeTouched,
+  listWholeVoters,
+  nameDownMembers,
+  refuseForDownHosts,
+  votersOf,
+} from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { evaluateHosts } from "./hosts/evaluate-hosts.js";

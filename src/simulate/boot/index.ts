@@ -10,6 +10,7 @@ export { alignIpv6, withIpv6Habits } from "./align-ipv6.js";
 export { assumeCables, cableSpareNics } from "./assume-cables.js";
 export { assume } from "./assumptions.js";
 export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
+export { collectedWithout, findDownHosts, setHostsAside } from "./down-hosts.js";
 export { tellEtcdMembers } from "./etcd-members.js";
 export { deriveFirewalls } from "./firewalls.js";
 export { forgetLeaving } from "./forget-leaving.js";
@@ -17,6 +18,7 @@ export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
 export {
+  type DownHosts,
   type LoadedFleet,
   type Network,
   networkOf,
@@ -41,5 +43,6 @@ export { servicesOf } from "./services.js";
 export { shareNics } from "./share-nics.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";
 export { findUnstatedExit, findUnstatedFlows } from "./unstated-flows.js";
+export { clusterWithout, fleetWithout, snapshotWithout } from "./without-hosts.js";
 export { withoutMovedVips } from "./without-moved-vips.js";
 export { withoutUnstatedWay } from "./without-unstated-way.js";

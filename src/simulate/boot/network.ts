@@ -81,8 +81,21 @@ export interface Network {
   readonly unloaded?: readonly UnloadedSetting[];
   /** For the target of `plan --load`: the settings that it loads. Their files count as changed, so that daemons read them. */
   readonly loaded?: readonly UnloadedSetting[];
+  /** For the start of a change: the hosts that both ends were reduced by; missing if there are none. */
+  readonly down?: DownHosts | undefined;
   /** The location of a fact of this network, as a path from here. */
   readonly placeOf: PlaceSource;
+}
+
+/** The hosts that take no part in a change, because they did not answer or were left out. */
+export interface DownHosts {
+  readonly hosts: readonly HostId[];
+  /** Those that the operator has named. */
+  readonly leftOut: readonly HostId[];
+  /** Both ends of the change with all hosts, from their files. */
+  readonly whole: Readonly<Record<"before" | "after", Network>>;
+  /** The start with the files that they really have, if an earlier run left them out. */
+  readonly held?: Network;
 }
 
 /** Derives a fleet's network from a config directory. */

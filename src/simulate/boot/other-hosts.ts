@@ -13,6 +13,7 @@ import { FAMILIES } from "#model/ip/index.js";
 import type { Network } from "./network.js";
 import { assignLeases } from "./pod-leases.js";
 import { deriveSnapshot } from "./snapshot.js";
+import { fleetWithout } from "./without-hosts.js";
 
 /** A network derived from files alone. */
 type OfFiles = Network & { readonly fleet: Fleet };
@@ -48,26 +49,19 @@ function onlyIn({ snapshot }: Network, other: Network): ReadonlySet<HostId> {
 }
 
 function without(network: OfFiles, gone: ReadonlySet<HostId>): Network {
-  const stays = ({ host }: { readonly host: HostId }): boolean => !gone.has(host);
-  const { hosts, segments, clusters, operator } = network.fleet;
-  const fleet = {
-    ...network.fleet,
-    hosts: hosts.filter(({ id }) => !gone.has(id)),
-    segments: segments
-      .map((segment) => ({ ...segment, ports: segment.ports.filter(stays) }))
-      .filter(({ ports }) => ports.length > 0),
-    clusters: clusters
-      .map((each) => ({ ...each, servers: each.servers.filter(stays), agents: each.agents.filter(stays) }))
-      .filter(({ servers, agents }) => servers.length + agents.length > 0),
-    operator: operator !== null && gone.has(operator) ? null : operator,
-  };
+  const fleet = fleetWithout(network.fleet, gone);
   const configurations = new Map([...network.configurations].filter(([id]) => !gone.has(id)));
   return { ...network, ...deriveSnapshot(fleet, configurations, network.hasIpv6), fleet };
 }
 
 /** The target with each remaining node keeping its slice of the pod network. Unspecified slices are assigned in member order. */
 export function keepPodSlices({ before, after }: OtherHosts): Snapshot {
-  const told = before.fleet.clusters.map((cluster) => tellNetworks(cluster, before.configurations));
+  return deriveSnapshot(withPodSlices(after.fleet, before), after.configurations, after.hasIpv6).snapshot;
+}
+
+/** A fleet that states the slices which its nodes get in an earlier network. */
+export function withPodSlices(fleet: Fleet, before: Network): Fleet {
+  const told = (before.fleet?.clusters ?? []).map((cluster) => tellNetworks(cluster, before.configurations));
   const leases = FAMILIES.flatMap((family) => clustersIn(told, family)).flatMap(
     (cluster) => assignLeases(cluster, cluster.podCidr).leases,
   );
@@ -83,6 +77,5 @@ export function keepPodSlices({ before, after }: OtherHosts): Snapshot {
     };
     return { ...cluster, servers: cluster.servers.map(keep), agents: cluster.agents.map(keep) };
   };
-  const fleet = { ...after.fleet, clusters: after.fleet.clusters.map(keepIn) };
-  return deriveSnapshot(fleet, after.configurations, after.hasIpv6).snapshot;
+  return { ...fleet, clusters: fleet.clusters.map(keepIn) };
 }

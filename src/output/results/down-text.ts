@@ -1,0 +1,49 @@
+import { grouped } from "#model/index.js";
+import { few, fewQuoted, plural } from "#model/text/index.js";
+import type { DownHost } from "#plan/file/index.js";
+
+/** The hosts that a plan does not cover, and how they will fare when they return. These lines follow its verdict. */
+export function downLines(down: readonly DownHost[] = []): readonly string[] {
+  if (down.length === 0) return [];
+  const names = down.map(({ host, isLeftOut }) => `\`${host}\` (${isLeftOut ? "left out" : "down"})`);
+  const alike = grouped(down, ({ host, onReturn: { result, findings } }) =>
+    result === "broken" || findings.length > 0 ? `host ${host}` : result,
+  );
+  const behind = down.flatMap(({ host, isLeftOut }) => (isLeftOut ? host : []));
+  return [
+    `Not covered: ${few(names)}.`,
+    ...alike.map((same) =>
+      describeReturn(
+        same.map(({ host }) => host),
+        same[0].onReturn,
+      ),
+    ),
+    ...(behind.length === 0
+      ? []
+      : [`To update ${fewQuoted(behind)} then, run \`pointsman collect\` and plan the same change again.`]),
+  ];
+}
+
+function describeReturn(hosts: readonly string[], onReturn: DownHost["onReturn"]): string {
+  const isOne = hosts.length === 1;
+  const when = `When ${fewQuoted(hosts)} ${isOne ? "returns" : "return"} with the old config`;
+  const found = describeHarm(onReturn);
+  switch (onReturn.result) {
+    case "works":
+      return `${when}, the traffic that worked before this change will work again.${found}`;
+    case "unknown":
+      return `${when}, the effect is unknown: the config has DHCP or other settings that only a running host shows.${found}`;
+    case "broken":
+      return `${when}, this change will cause problems.${found}`;
+  }
+}
+
+function describeHarm({ lost, findings }: DownHost["onReturn"]): string {
+  const flows = lost.map(({ from, to }) => `\`${from}\` to ${to}`);
+  const first = findings.find(({ severity }) => severity === "error") ?? findings[0];
+  const more = findings.length > 1 ? ` (${plural(findings.length - 1, "more finding")} in the JSON.)` : "";
+  return [
+    flows.length === 0 ? "" : ` Lost traffic: ${few(flows)}.`,
+    first === undefined ? "" : ` New ${first.severity} (${first.rule}): ${first.message}${more}`,
+  ].join("");
+}

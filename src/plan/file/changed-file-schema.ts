@@ -1,0 +1,26 @@
+import { z } from "zod";
+
+const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
+
+/**
+ * A configuration file that differs between the two networks. Only digests are stored, because such files may contain secrets.
+ * `at`: its path on the host, or null if unknown; `before` and `after`: SHA-256 in hex, or null if the file does not exist.
+ */
+export const changedFile = z.strictObject({
+  host: z.string().min(1),
+  dialect: z.enum([
+    "nixos",
+    "ifupdown",
+    "uci",
+    "netplan",
+    "networkd",
+    "networkmanager",
+    "k3s",
+    "sysctl",
+    "netfilter",
+  ]),
+  path: z.string().min(1),
+  at: z.string().min(1).nullable(),
+  before: sha256.nullable(),
+  after: sha256.nullable(),
+});
