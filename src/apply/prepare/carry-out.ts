@@ -13,6 +13,7 @@ import { healthFor } from "./fix-run.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
 import type { HealthBaseline } from "./health/baseline.js";
 import { watchHealth } from "./health/cluster-health.js";
+import type { AbsentHost } from "./health/down-nodes.js";
 import { askHeartbeats } from "./health/heartbeats.js";
 import { commandHooks, HOOK_SECONDS } from "./hooks/command-hooks.js";
 import { Webhook } from "./hooks/webhook.js";
@@ -35,6 +36,8 @@ export interface ReadyRun {
   readonly clusters: readonly Cluster[];
   /** What was noted of the clusters before anything changed; null: it is lost. */
   readonly baseline: HealthBaseline | null;
+  /** The hosts that the run does without. */
+  readonly down?: readonly AbsentHost[] | undefined;
   readonly journal: Journal;
   readonly checks: readonly PreflightCheck[];
 }
@@ -95,6 +98,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
     sessionOf,
     services,
     hasRestarts,
+    down: run.down,
     baseline: run.baseline,
   });
   const quorums = program.quorums && watchQuorums(program.quorums, sessionOf);

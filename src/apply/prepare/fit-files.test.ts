@@ -161,3 +161,10 @@ describe("A file of a guarded step", () => {
     ).toMatchObject({ error: { more: [expect.stringContaining(text)] } });
   });
 });
+
+it.each([OPEN, CONFIG])(
+  "A file that has its new text already keeps it, with its secrets: $copied",
+  async (file) => {
+    expect(await write({ ...file, own: move(file.copied) })).toBe(move(file.copied));
+  },
+);

@@ -103,6 +103,11 @@ function fitFile(
   if (own.digest === null && item.before !== null) return err("missing");
   // A host that was booted from the copies, as in a rehearsal, has the marks itself.
   if (own.digest === item.before) return isMarked && own.digest === null ? err("unplaced") : ok({});
+  // After a run that left out another host, the same change meets hosts that have its text already.
+  const planned = textOf(item);
+  if (planned !== null && own.digest === sha256Of(planned)) return ok({ before: own.digest });
+  if (planned !== null && isMarked && maskSecrets(item.path, own.text) === planned)
+    return fitCopy({ ...item, before: sha256Of(planned) }, own, planned);
   return fitCopy(item, own, known ?? maskSecrets(item.path, own.text));
 }
 

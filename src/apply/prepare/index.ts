@@ -32,6 +32,8 @@ export {
   readCheckoutNote,
 } from "./checkout-note.js";
 export { withComparedIpv6 } from "./compared-ipv6.js";
+export { continueWithout } from "./continue-without.js";
+export { fitToDownHosts, noteDownHosts } from "./down-hosts.js";
 export { excuseBaseline } from "./excuse-baseline.js";
 export { fitFiles } from "./fit-files.js";
 export { fitTimeLimits } from "./fit-time-limits.js";

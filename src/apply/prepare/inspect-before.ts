@@ -1,9 +1,19 @@
 import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import { readCollected } from "#hosts/collect/index.js";
-import { err, type Failure, isUnread, mapHosts, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  hostId,
+  isUnread,
+  mapHosts,
+  ok,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
+import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
@@ -80,11 +90,13 @@ export async function inspectBefore(
   { ready, now, live, ...known }: InspectionRequest,
   hosts: OpenedHosts,
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
+  const down = new Set(ready.plan.down?.map(({ host }) => hostId(host)));
   const [start] = ready.states;
   const reloaded = { hosts: listReloadedHosts(ready.plan), start, end: ready.states.at(-1) ?? start };
   const checks = await preflight({
     ...known,
     ...(live && { reloads: { ...reloaded, live } }),
+    clusters: known.clusters.map((cluster) => clusterWithout(cluster, down)),
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,
     hostProgram: hosts.hostProgram,

@@ -6,7 +6,7 @@ import {
 } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type Failure, fails, grouped, type HostId } from "#model/index.js";
-import { hostList, plural, quoted } from "#model/text/index.js";
+import { fewQuoted, hostList, plural, quoted } from "#model/text/index.js";
 import type { Misfit } from "./live-fit.js";
 import { list, MAX_LINES, MAX_NAMED, NOTHING_CHANGED } from "./program/messages.js";
 import type { LockAnswer } from "./store/file-lock.js";
@@ -106,8 +106,21 @@ export const say = {
     more: byText(hosts, ({ why }) => why).slice(0, MAX_NAMED),
     topic: "a-host-does-not-answer",
     logins: hosts.flatMap(({ login }) => login ?? []),
-    hint: "Fix the errors above, then try again.",
+    hint: hosts.some(({ outcome, login }) => outcome === "not-reached" && login === undefined)
+      ? "Fix the errors above, then try again. To do without a host that is down, plan again with `--leave-out HOST`."
+      : "Fix the errors above, then try again.",
   })),
+  hostNeeded: fails("unreadable", (why: string) => ({
+    message: `${why} ${NOTHING_CHANGED}`,
+    topic: "a-host-does-not-answer",
+    hint: "Then try again.",
+  })),
+  returnedToHarm: fails("altered", (hosts: readonly { readonly host: string }[]) => ({
+    message: `The plan is out of date: ${fewQuoted(hosts.map(({ host }) => host))} can be reached again, and the change would cause problems there. ${NOTHING_CHANGED}`,
+    hint: "Run `pointsman collect`, then plan again without `--leave-out`.",
+  })),
+  withoutHosts: (hosts: readonly string[]) =>
+    `Continuing without ${fewQuoted(hosts)}, which cannot be reached.`,
   stale: fails("altered", (misfits: readonly Misfit[]) => ({
     message: `The plan is out of date: the network on ${hostsOf(misfits)} has changed since it was made. ${NOTHING_CHANGED}`,
     more: grouped(misfits, ({ lines }) => lines.join("\n")).flatMap((same) => {

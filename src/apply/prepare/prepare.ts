@@ -9,7 +9,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { clustersOf } from "#plan/file/index.js";
+import { wholeClustersOf } from "#plan/file/index.js";
 import {
   findCommit,
   isChangeFile,
@@ -22,6 +22,7 @@ import {
 } from "#workspace/index.js";
 import { checkWindow } from "./check-window.js";
 import { buildCheckoutNote, type CheckoutNote } from "./checkout-note.js";
+import type { AbsentHost } from "./health/down-nodes.js";
 import { say } from "./messages.js";
 import { detoursOf, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
 import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
@@ -46,6 +47,10 @@ export interface PreparedRun {
   /** A local directory with the files to be written; null if there are none or the plan names a commit. */
   readonly configurationFolder: string | null;
   readonly checkout: CheckoutNote | null;
+  /** Makes the program of the same run for fewer hosts. */
+  readonly buildAgain?: (ready: ReadyPlan, fleet: Fleet | null) => Result<RunProgram, Failure>;
+  /** The hosts that the run does without because they do not answer. */
+  readonly down?: readonly AbsentHost[];
 }
 
 /** Reads and proves the plan, builds the NixOS systems that it needs, and makes its program, without asking any host. */
@@ -66,14 +71,8 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   const planned = { ...located, to, start: ready.value.states[0] };
   const systems = await findSystems(request, ready.value, planned);
   if (!systems.ok) return systems;
-  const program = buildRunProgram(ready.value, {
-    runId: newRunId(request.clock.now()),
-    fleet: fleet.value,
-    policy: request.policy,
-    openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
-    systems: systems.value,
-    skipsSnapshot: request.skippedChecks.includes("etcd-snapshot"),
-  });
+  const build = programBuilder(request, planned, systems.value);
+  const program = build(ready.value, fleet.value);
   if (!program.ok) return program;
   const window = checkWindow(request.window, program.value, request.clock.now());
   if (!window.ok) return window;
@@ -83,8 +82,9 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   return ok({
     ready: ready.value,
     fleet: fleet.value,
-    clusters: fleet.value?.clusters ?? clustersOf(plan),
+    clusters: fleet.value?.clusters ?? wholeClustersOf(plan),
     program: program.value,
+    buildAgain: build,
     hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
     markedCopies: writes ? readMarkedCopies(plan, planned) : new Map(),
     checkout: program.value.policy.persist === "never" ? null : buildCheckoutNote(planned),
@@ -93,6 +93,23 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
         ? resolve(placeOfTree(located.fleetFile, to))
         : null,
   });
+}
+
+function programBuilder(
+  request: ApplyRequest,
+  planned: PlannedTree,
+  systems: ReadonlyMap<string, string>,
+): NonNullable<PreparedRun["buildAgain"]> {
+  const runId = newRunId(request.clock.now());
+  return (ready, fleet) =>
+    buildRunProgram(ready, {
+      runId,
+      fleet,
+      policy: request.policy,
+      openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
+      systems,
+      skipsSnapshot: request.skippedChecks.includes("etcd-snapshot"),
+    });
 }
 
 function readFleet(path: string | null): Result<Fleet | null, Failure> {
@@ -144,7 +161,10 @@ function hostsRequest(
   { plan, states }: ReadyPlan,
   { fleet, program }: { readonly fleet: Fleet | null; readonly program: RunProgram },
 ): HostsRequest {
-  const named = fleet === null ? plan.hosts : fleet.hosts.map(({ id, os, ssh }) => ({ name: id, os, ssh }));
+  const named =
+    fleet === null
+      ? [...plan.hosts, ...(plan.down ?? []).map(({ host, ssh }) => ({ name: host, os: "", ssh }))]
+      : fleet.hosts.map(({ id, os, ssh }) => ({ name: id, os, ssh }));
   return {
     reach,
     destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),

@@ -9,7 +9,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { clustersOf, parsePlanFile, type ReadPlan } from "#plan/file/index.js";
+import { parsePlanFile, type ReadPlan, wholeClustersOf } from "#plan/file/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { detoursOf, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
@@ -54,7 +54,7 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
     },
-    clusters: fleet.value?.clusters ?? (plan === null ? [] : clustersOf(plan.plan)),
+    clusters: fleet.value?.clusters ?? (plan === null ? [] : wholeClustersOf(plan.plan)),
   });
 }
 

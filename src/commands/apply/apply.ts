@@ -24,11 +24,13 @@ import {
   fitFiles,
   fitGates,
   fitTimeLimits,
+  fitToDownHosts,
   fitToOutage,
   HEALTH_NOTE,
   inspectBefore,
   keepText,
   type NamedReach,
+  noteDownHosts,
   type OpenedHosts,
   openFileJournals,
   openHosts,
@@ -73,9 +75,13 @@ const FRESH_MS = 60_000;
 
 async function applyOpened(
   request: ApplyRequest,
-  given: PreparedRun,
+  whole: PreparedRun,
   hosts: OpenedHosts,
 ): Promise<Result<RunReport, Failure>> {
+  const running = await fitToDownHosts(whole, hosts);
+  if (!running.ok) return running;
+  const given = running.value;
+  for (const { detail } of noteDownHosts(given)) request.tell?.(detail);
   const placed = withStateFolders(await fitToOutage(given, hosts, request.tell), hosts.hostProgram);
   const program = await fitTimeLimits(placed, request.policy, hosts.sessionOf);
   const prepared = { ...given, program };
@@ -168,7 +174,7 @@ async function begin(
   hosts: OpenedHosts,
 ): Promise<Result<RunReport, Failure>> {
   const { prepared, checks, live } = looked;
-  const { clusters } = prepared;
+  const { clusters, down } = prepared;
   const { sessionOf } = hosts;
   const fitted = await fitGates(prepared, live, hosts, request.skippedChecks);
   if (!fitted.ok) return fitted;
@@ -176,7 +182,7 @@ async function begin(
   const { program, notes } = request.skippedChecks.includes("baseline")
     ? await excuseBaseline(probed, hosts.measure)
     : { program: probed, notes: [] };
-  const health = watchHealth({ clusters, sessionOf, services: program.services, baseline: null });
+  const health = watchHealth({ clusters, down, sessionOf, services: program.services, baseline: null });
   const baseline = await health.takeBaseline();
   const folder = createRunFolder(
     request.stateFolder,
@@ -197,10 +203,12 @@ async function begin(
     program,
     hosts,
     clusters,
+    down,
     baseline,
     checks,
     journal: withNotes(journal, [
       ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
+      ...noteDownHosts(prepared),
       ...noteOfUnwritten(prepared),
       ...fitted.value.notes,
       ...notes,

@@ -2,6 +2,7 @@ import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import {
   describeBlastRadius,
   describeChecks,
+  downLines,
   fixLines,
   gapLines,
   listPlanChanges,
@@ -96,6 +97,7 @@ function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOpt
   if (!shown.ok) return;
   const { caveats = [] } = shown.value.plan;
   for (const line of fixLines(shown.value.plan)) progress.say(line);
+  for (const line of downLines(shown.value.plan.down)) progress.say(line);
   for (const line of gapLines({ gaps: deriveGaps(shown.value) })) progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }

@@ -1,5 +1,5 @@
 import { askMember, type ReadyPlan, say as sayOfRuns } from "#apply/prepare/index.js";
-import { hasStore, type LabPlaces, type LabSpecification, labReach } from "#hosts/lab/index.js";
+import { hasStore, type LabPlaces, type LabSpecification, labKill, labReach } from "#hosts/lab/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import {
   type Cluster,
@@ -92,6 +92,7 @@ export async function replicaOfBootedHosts(
     makeReady: async (signal) => {
       await waitForClusters(fleet.clusters, place, signal);
       const systems = await systemsOf(fleet, treeOf(trees.to), place);
+      await switchOffDownHosts(plan, place);
       return [
         "--fleet",
         fleetFile,
@@ -101,6 +102,14 @@ export async function replicaOfBootedHosts(
       ];
     },
   });
+}
+
+/** They boot first, so that their cluster knows them as the real one does. */
+async function switchOffDownHosts(
+  { down = [] }: ReadyPlan["plan"],
+  { name, places }: ReplicaPlace,
+): Promise<void> {
+  for (const { host } of down) await labKill(name, host, places);
 }
 
 /** How long the nodes of a cluster that boots may take to find each other. */

@@ -12,6 +12,7 @@ import {
   carryOut,
   changeTimeLimits,
   clearRequests,
+  continueWithout,
   cutTornTail,
   hostsOfRun,
   JOURNAL,
@@ -19,6 +20,7 @@ import {
   openHosts,
   type RunFolder,
   readHealthNote,
+  readPlanOfRun,
   readRun,
   reviewHa,
   reviewRollback,
@@ -71,9 +73,12 @@ async function continueLocked(
   if (!limited.ok) return limited;
   const reached = hostsOfRun(run.value, request);
   if (!reached.ok) return reached;
-  return closeAfter(openHosts(reached.value.request), async (hosts) => {
+  return closeAfter(openHosts(reached.value.request), async (opened) => {
     const hasWork = summary.canResume || summary.ended?.kind === "done" || summary.ended?.kind === "kept";
-    const reviewed = hasWork ? await reviewHa(limited.value, hosts.sessionOf) : limited;
+    const { clusters } = reached.value;
+    const begun = { program: limited.value, read: hasWork ? readPlanOfRun(folder) : null, clusters };
+    const { hosts, down, notes, program: running } = await continueWithout(begun, opened);
+    const reviewed = hasWork ? await reviewHa(running, hosts.sessionOf) : ok(running);
     if (!reviewed.ok) return reviewed;
     const program = reviewed.value;
     clearRequests(folder);
@@ -82,13 +87,15 @@ async function continueLocked(
       folder,
       program,
       hosts,
-      clusters: reached.value.clusters,
+      clusters,
+      down,
       baseline: readHealthNote(folder),
       journal,
       checks: [],
     };
     const review: ReviewRollback = (steps) => reviewRollback(ready, steps, request.isForced === true);
-    const report = await carryOut(ready, request, (ports) => work(entries, ports, program, review));
+    const worked = await carryOut(ready, request, (ports) => work(entries, ports, program, review));
+    const report = { ...worked, notes: [...notes, ...worked.notes] };
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);

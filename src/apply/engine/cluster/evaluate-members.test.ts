@@ -101,3 +101,11 @@ it("A dual-stack server may serve etcd in either family", () => {
     }),
   ).toEqual([]);
 });
+
+it("A member need not see one that the run does without", () => {
+  const turn = { ...RESTART_BATCH, servers: RESTART_BATCH.servers.filter(({ host }) => host !== S3) };
+  const evaluateWith = (peers: number) =>
+    evaluateNode(S1, parseNodeReport(MOVED.replace("etcd 1 2", `etcd 1 ${peers}`)), { turn, side: "after" });
+  expect(evaluateWith(1)).toEqual([]);
+  expect(evaluateWith(0)).toHaveLength(1);
+});

@@ -4,7 +4,7 @@ import { say } from "./messages.js";
 import type { NodeReport } from "./node-report.js";
 
 /**
- * Lists the problems of one node before or after a restart batch. A member must have a leader and see every other member: etcd's own
+ * Lists the problems of one node before or after a restart batch. A member must have a leader and see every other member that runs: etcd's own
  * `/health` is also true if two members cannot reach each other but both reach the third.
  */
 export function evaluateNode(
@@ -22,8 +22,11 @@ export function evaluateNode(
   if (members.length !== turn.members.length) return [say.otherCount(members.length, turn.members.length)];
   const peers = turn.peers?.find((each) => each.host === host)?.[side] ?? own.peers;
   const node = turn.restarts.find((each) => each.host === host)?.[side];
+  // A member that the run does without is not among the servers.
+  const others =
+    turn.members.filter((member) => turn.servers.some((server) => server.host === member)).length - 1;
   const checks: readonly (readonly [isWell: boolean, otherwise: string])[] = [
-    [etcd.activePeers >= members.length - 1, say.fewPeers(host, etcd.activePeers, members.length - 1)],
+    [etcd.activePeers >= others, say.fewPeers(host, etcd.activePeers, others)],
     [!own.isLearner, say.learner(host)],
     [String(own.peers.toSorted()) === String(peers.toSorted()), say.otherPeers(host, own.peers, peers)],
     // RKE2's unit is ready before its etcd has restarted.

@@ -57,6 +57,7 @@ type RunNote =
   | "evicted"
   | "evicting"
   | "files-not-written"
+  | "hosts-down"
   | "final-matrix"
   | "forced"
   | "health-before"

@@ -53,7 +53,12 @@ function refusedBy({ host, reply }: HostFailure, say: typeof messages.notClaimed
 export async function takeOver(run: RunContext): Promise<RunOutcome | null> {
   const take = async (host: HostId): Promise<string | null> =>
     holderIn(await claim(speakTo(run, host), run.program.runId), "taken-over");
-  const [first, ...others] = await answering(run, [...claimedHosts(standingOf(run))].sort());
+  const [first, ...others] = await answering(
+    run,
+    claimedHosts(standingOf(run))
+      .filter((host) => run.clients.has(host))
+      .sort(),
+  );
   if (first === undefined) return null;
   const by = (await take(first)) ?? (await Promise.all(others.map(take))).find((each) => each !== null);
   return by === undefined ? null : { kind: "taken-over", by };
@@ -79,7 +84,9 @@ export async function giveBack(run: RunContext, among: readonly HostId[] = run.p
     hosts: claimedHosts(standingOf(run)).filter((host) => among.includes(host)),
     act: (to) => unclaim(to, runId),
   });
-  const kept = failuresOf(replies).map(({ host }) => host);
+  // A controller does without a host that was silent when it took over.
+  const absent = claimedHosts(standingOf(run)).filter((host) => !run.clients.has(host));
+  const kept = [...failuresOf(replies).map(({ host }) => host), ...absent];
   if (kept.length > 0) await note(run, "still-claimed", messages.stillClaimed(kept));
 }
 

@@ -9,6 +9,7 @@ import { probeNewVips } from "../program/new-vip.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import type { ClusterWorkloads } from "../workloads/survey-workloads.js";
 import { probeWorkloads } from "../workloads/workload-cells.js";
+import { probeDownHosts } from "./down-cells.js";
 import { probeFix } from "./fix-cells.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
@@ -36,6 +37,7 @@ export function findGateProbes(
     probeNewVips(ready),
     probeGuarded(ready, program, survey),
     probeWorkloads(ready, program, workloads),
+    probeDownHosts(ready, program),
     probeFix(ready, program),
   ].filter((probe) => probe !== null);
 }

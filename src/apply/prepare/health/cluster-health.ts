@@ -2,6 +2,7 @@ import type { HealthReading, HostServices, MeasureHealth } from "#apply/engine/i
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import type { Cluster, HostId } from "#model/index.js";
 import { type HealthBaseline, noteBaseline } from "./baseline.js";
+import { type AbsentHost, discountNodes } from "./down-nodes.js";
 import { evaluateKubernetes } from "./evaluate-kubernetes.js";
 import { evaluateLogs } from "./evaluate-logs.js";
 import { evaluateUnits } from "./evaluate-units.js";
@@ -20,6 +21,8 @@ export interface HealthRequest {
   readonly services: readonly HostServices[];
   /** Whether nodes restart in the run; their log messages until the cluster is healthy again do not count as distress. */
   readonly hasRestarts?: boolean;
+  /** Hosts that the run does without. Their nodes and pods say nothing about the change. */
+  readonly down?: readonly AbsentHost[] | undefined;
   /** What was noted before anything changed; null: not yet, or it was lost with the controller. */
   readonly baseline: HealthBaseline | null;
 }
@@ -41,7 +44,7 @@ const AT_ONCE = 16;
  * baseline or, if the run stops or restarts services, since `all` last passed. Never throws and always terminates.
  */
 export function watchHealth(request: HealthRequest): ClusterHealth {
-  const { services } = request;
+  const { services, down = [] } = request;
   let { baseline } = request;
   let since: Clocks | null = services.length === 0 ? (baseline?.clocks ?? null) : null;
 
@@ -51,7 +54,7 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
       evaluateQuorum(request.clusters, await askMembers(request), baseline),
       ...[...units].map(([host, seen]) => evaluateUnits({ host, seen, services, baseline })),
       ...(await askKubernetesOf(request)).map(([cluster, view]) =>
-        evaluateKubernetes(cluster, view, baseline),
+        evaluateKubernetes(cluster, discountNodes(view, down, "ready"), baseline),
       ),
     ]);
     const isDisturbed = services.length > 0 || request.hasRestarts;
@@ -76,7 +79,7 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
         askAllUnits(request),
         askKubernetesOf(request),
       ]);
-      const byName = new Map(views.map(([{ name }, view]) => [name, view]));
+      const byName = new Map(views.map(([{ name }, view]) => [name, discountNodes(view, down, "unready")]));
       baseline = noteBaseline({ members, units, views: byName });
       if (services.length === 0) since = baseline.clocks;
       return baseline;
@@ -108,10 +111,12 @@ async function askAllUnits(request: HealthRequest): Promise<ReadonlyMap<HostId, 
   return new Map(answers);
 }
 
-/** All members of the clusters, and hosts with stopped services. */
-function hostsOf({ clusters, services }: HealthRequest): readonly HostId[] {
+/** The members of the clusters that are not down, and hosts with stopped services. */
+function hostsOf({ clusters, services, down = [] }: HealthRequest): readonly HostId[] {
   const members = clusters.flatMap(({ servers, agents }) => [...servers, ...agents].map(({ host }) => host));
-  return [...new Set([...members, ...services.map(({ host }) => host)])];
+  return [...new Set([...members, ...services.map(({ host }) => host)])].filter(
+    (id) => !down.some(({ host }) => host === id),
+  );
 }
 
 function askKubernetesOf({

@@ -8,6 +8,8 @@ export type KubernetesView =
       readonly kind: "seen";
       /** All nodes. */
       readonly nodes: readonly string[];
+      /** The internal addresses of each node. */
+      readonly addresses?: Readonly<Record<string, readonly string[]>>;
       /** Nodes that are not `Ready`. */
       readonly unreadyNodes: readonly string[];
       /** Without those of Jobs, which come, fail and go by themselves. */
@@ -24,6 +26,8 @@ export interface PodHealth {
   readonly controller: string;
   /** Running with all containers ready, or successfully completed. */
   readonly isWell: boolean;
+  /** Missing until it is scheduled. */
+  readonly node?: string;
 }
 
 const OWNER = ".metadata.ownerReferences[?(@.controller==true)]";
@@ -33,8 +37,8 @@ const KUBERNETES_SCRIPT = `
 ${TOOL_PATH}
 ${ASK_KUBECTL}
 can_ask || { echo absent; exit 0; }
-nodes=$(ask get nodes -o 'jsonpath={range .items[*]}node {.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\\n"}{end}' ) || { echo failed; exit 0; }
-pods=$(ask get pods -A -o 'jsonpath={range .items[*]}pod {.metadata.namespace}/{.metadata.name}/{${OWNER}.kind}/{${OWNER}.name}/{.metadata.labels.pod-template-hash} {.status.phase} {.status.containerStatuses[*].ready}{"\\n"}{end}' ) || { echo failed; exit 0; }
+nodes=$(ask get nodes -o 'jsonpath={range .items[*]}node {.metadata.name} {.status.conditions[?(@.type=="Ready")].status}{"\\n"}at {.metadata.name} {.status.addresses[?(@.type=="InternalIP")].address}{"\\n"}{end}' ) || { echo failed; exit 0; }
+pods=$(ask get pods -A -o 'jsonpath={range .items[*]}pod {.metadata.namespace}/{.metadata.name}/{${OWNER}.kind}/{${OWNER}.name}/{.metadata.labels.pod-template-hash}/{.spec.nodeName} {.status.phase} {.status.containerStatuses[*].ready}{"\\n"}{end}' ) || { echo failed; exit 0; }
 printf 'seen\\n%s\\n%s\\n' "$nodes" "$pods"
 `;
 
@@ -54,8 +58,12 @@ export function parseKubernetes(stdout: string): KubernetesView {
   if (head === "absent") return { kind: "absent" };
   if (head !== "seen") return { kind: "not-measured", why: "kubectl got no response from the API server" };
   const words = lines.map((line) => line.trim().split(/\s+/));
+  const addresses = words.flatMap(([kind, name = "", ...own]) =>
+    kind === "at" ? [[name, own] as const] : [],
+  );
   return {
     kind: "seen",
+    ...(addresses.length > 0 && { addresses: Object.fromEntries(addresses) }),
     nodes: words.flatMap(([kind, name = ""]) => (kind === "node" ? [name] : [])),
     unreadyNodes: words.flatMap(([kind, name = "", ready]) =>
       kind === "node" && ready !== "True" ? [name] : [],
@@ -65,13 +73,14 @@ export function parseKubernetes(stdout: string): KubernetesView {
 }
 
 function parsePod([path = "", phase, ...ready]: readonly string[]): PodHealth | null {
-  const [namespace, pod, kind, owner = "", hash] = path.split("/");
+  const [namespace, pod, kind, owner = "", hash, node] = path.split("/");
   if (kind === "Job") return null;
   const name = `${namespace}/${pod}`;
   const isWell = phase === "Succeeded" || (phase === "Running" && ready.every((word) => word === "true"));
-  if (!kind || kind === "Node") return { name, controller: name, isWell };
+  const health = { name, isWell, ...(node && { node }) };
+  if (!kind || kind === "Node") return { ...health, controller: name };
   // Each revision of a Deployment is a ReplicaSet with the Deployment's name and that hash.
-  return { name, controller: `${namespace}/${kind}/${hash ? owner.replace(`-${hash}`, "") : owner}`, isWell };
+  return { ...health, controller: `${namespace}/${kind}/${hash ? owner.replace(`-${hash}`, "") : owner}` };
 }
 
 /** How many healthy pods each controller has. */

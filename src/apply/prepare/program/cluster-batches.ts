@@ -2,6 +2,7 @@ import type { ClusterBatch, NodeRestart } from "#apply/engine/index.js";
 import {
   type Cluster,
   type HostId,
+  hostId,
   isRestart,
   isSameValue,
   needsRestart,
@@ -76,6 +77,7 @@ function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatc
   });
   if (!isTouched || servers.length === 0) return null;
   const members = findEtcdMembers(cluster, states[0]);
+  const down = (ready.plan.down ?? []).filter(({ etcdOf }) => etcdOf === cluster.name);
   const steps = (ready.steps[index] ?? []).filter(({ host }) => nodes.has(host));
   const restarts = findRestarts(steps, isRestart);
   const back = findRestarts(steps, restartsInRollback);
@@ -86,7 +88,9 @@ function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatc
     .filter((host) => changes.get(host)?.operations.some(({ kind }) => kind === "etcd-urls") === true)
     .map((host) => ({ host, before: peersIn(ready, host, index), after: peersIn(ready, host, index + 1) }));
   return {
-    ...{ servers, members, restarts },
+    servers,
+    members: [...members, ...down.map(({ host }) => hostId(host))],
+    restarts,
     ...(back.length === restarts.length ? {} : { restartsBack: back }),
     ...(vip === undefined ? {} : { virtualAddress: vip }),
     ...(peers.length === 0 ? {} : { peers }),

@@ -45,6 +45,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   disconnected: ["progress", asIs],
   evicted: ["progress", (pod) => `Evicted pod ${pod}`],
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
+  "hosts-down": ["warning", asIs],
   "files-not-written": ["warning", (detail) => `These files were not written: ${detail}`],
   "final-matrix": ["audit", (result) => `Final connectivity test: ${result}`],
   forced: ["warning", (harm) => `The rollback went ahead because of \`--force\`. ${harm}`],
