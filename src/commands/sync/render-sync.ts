@@ -3,6 +3,7 @@ import type { FleetChange } from "#hosts/discover/index.js";
 import { plural, shellQuote } from "#model/text/index.js";
 import { type TextStyle, wrap } from "#output/results/index.js";
 import type { MovedLogin } from "./follow-addresses.js";
+import { describeLeftOut } from "./left-behind.js";
 import type { SyncRequest, SyncResult } from "./sync.js";
 import type { DifferingFile } from "./sync-files.js";
 
@@ -30,7 +31,7 @@ export function renderSync(
     ...(keys.length === 0
       ? []
       : ["Next: The hosts keep their SSH keys. Trust them at the new addresses:", ...keys]),
-    ...prose([...describeFiles(request, result), ...describeOwnEdits(request)]),
+    ...prose([...describeFiles(request, result), ...describeOwnEdits(request), ...describeLeftOut(request)]),
     ...(isBehind ? [`Next: Get the same edits in your checkout with \`${command}\`.`] : []),
   ];
   return lines.map((line) => `${line}\n`).join("");

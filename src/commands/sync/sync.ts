@@ -21,6 +21,7 @@ import {
 import { findLastFindings } from "../init/findings.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
 import { findStaleCopies, recordRun } from "./follow-hosts.js";
+import { listBehind } from "./left-behind.js";
 import { refreshSnapshot } from "./refresh-snapshot.js";
 import { compareFiles, type DifferingFile, type RunEnd, writeFiles } from "./sync-files.js";
 
@@ -161,10 +162,12 @@ function findAssumedPorts(fleet: Fleet, { before, after }: ReadPlan): readonly S
 }
 
 function describeApplied(
-  { folder, read, end }: SyncRequest,
+  request: SyncRequest,
   note: CheckoutNote | null,
   last: AppliedFiles | null,
 ): AppliedFiles {
+  const { folder, read, end } = request;
+  const leftOut = listBehind(request, last?.behind);
   const digests = Object.fromEntries(read.plan.files.map((file) => [file.path, file[end]]));
   // Files that are in line by now need no entry.
   const behind = new Set(note && compareFiles(note, end).map(({ path }) => path));
@@ -180,6 +183,7 @@ function describeApplied(
     }));
   return {
     digests: { ...last?.digests, ...digests },
+    ...(leftOut.length > 0 && { behind: leftOut }),
     unsynced: [...(last?.unsynced ?? []).filter(({ path }) => !isOurs(path)), ...unsynced],
   };
 }

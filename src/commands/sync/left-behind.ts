@@ -1,0 +1,51 @@
+import { fewQuoted, shellQuote } from "#model/text/index.js";
+import type { ChangedFile, ReadPlan } from "#plan/file/index.js";
+import { type AppliedFiles, readPlannedTexts } from "#workspace/index.js";
+import type { RunEnd } from "./sync-files.js";
+
+type Behind = NonNullable<AppliedFiles["behind"]>;
+
+/** A run that has left its hosts at one end of its plan. */
+interface EndedRun {
+  readonly folder: { readonly runId: string };
+  readonly read: ReadPlan;
+  readonly end: RunEnd;
+  readonly fleetFile: string;
+}
+
+/** The files that hosts have kept while the checkout went on, after this run. The next plan starts from them. */
+export function listBehind(run: EndedRun, earlier: Behind = []): Behind {
+  const { folder, read, end, fleetFile } = run;
+  if (end === "before") return earlier.filter((file) => file.run !== folder.runId);
+  const { plan } = read;
+  const kept = earlier.filter(({ path }) => !plan.files.some((file) => file.path === path));
+  const files = listOwnFiles(read).filter(({ path }) => !kept.some((file) => file.path === path));
+  const texts = readPlannedTexts({ ...plan, files }, fleetFile, read.before);
+  const added = (texts.ok ? texts.value : []).flatMap(({ file: { host, path, before }, before: text }) =>
+    text === null ? [] : { host, path, run: folder.runId, text: before === null ? null : text },
+  );
+  return [...kept, ...added];
+}
+
+/** One text cannot stand for a file that other hosts have got, and nix reads only files on disk. */
+function listOwnFiles({ plan }: ReadPlan): ChangedFile[] {
+  const isOwn = ({ path, dialect }: ChangedFile): boolean =>
+    dialect !== "nixos" && !plan.files.some((file) => file.path === path);
+  return (plan.down ?? []).flatMap(({ files }) => (files.every(isOwn) ? files : []));
+}
+
+/** Says which hosts lack the change of a run, and how they get it. */
+export function describeLeftOut({ read, end }: Pick<EndedRun, "read" | "end">): readonly string[] {
+  const { plan } = read;
+  const hosts = (plan.down ?? []).filter(({ isLeftOut }) => isLeftOut);
+  if (end === "before" || hosts.length === 0) return [];
+  const names = fewQuoted(hosts.map(({ host }) => host));
+  const back = hosts.length === 1 ? "it is back" : "they are back";
+  const hasOwnEdits = hosts.some(({ files }) => files.length > 0);
+  const again = hasOwnEdits
+    ? `with \`--from ${shellQuote(plan.from)} --to ${shellQuote(plan.to)}\``
+    : "the same change";
+  return [
+    `Next: ${names} did not get this change. Once ${back}, run \`pointsman collect\` and plan ${again} again.`,
+  ];
+}
