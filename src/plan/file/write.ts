@@ -4,14 +4,11 @@ import {
   type Fleet,
   foldOverlays,
   groupBy,
-  type Host,
   hasNoLogin,
   type Invariant,
-  type ReservedLease,
   type Snapshot,
   sha256OfJson,
   tellOwners,
-  type UnknownFilter,
 } from "#model/index.js";
 import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
@@ -43,6 +40,7 @@ import { storeCluster } from "./stored-clusters.js";
 import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
 import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
+import { encodeUnmodelled } from "./stored-unmodelled.js";
 import { storeSwitchSteps, TRIAL_GATE } from "./switch-steps.js";
 import { markOf } from "./temporary-setting-marks.js";
 
@@ -254,36 +252,6 @@ function encodePhase(
 
 function encodeFlow({ from, to, count, during, after }: ExpectedFlow): object {
   return count === 1 ? { from, to, during, after } : { from, to, count, during, after };
-}
-
-function encodeUnmodelled(snapshot: Snapshot): Record<string, readonly object[]> {
-  return Object.fromEntries(
-    [...snapshot.hosts.values()].flatMap((host) => {
-      const ofIpv6 = host.ipv6 ? encodeNotes(host.ipv6).map((note) => ({ ...note, isIpv6: true })) : [];
-      const notes = [...encodeNotes(host), ...ofIpv6];
-      return notes.length === 0 ? [] : [[host.id, notes]];
-    }),
-  );
-}
-
-function encodeNotes({
-  unmodelled,
-  filter,
-  reserved = [],
-}: Pick<Host, "unmodelled" | "filter" | "reserved">): readonly object[] {
-  return [
-    ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
-    ...reserved.map(encodeReserved),
-    ...(filter === undefined ? [] : [encodeFilter(filter)]),
-  ];
-}
-
-function encodeReserved({ link, message }: ReservedLease): object {
-  return { code: "boot/dynamic-address", message, lease: { link, kind: "reserved", routes: [] } };
-}
-
-function encodeFilter({ issue: { code, message }, seesBridged }: UnknownFilter): object {
-  return { code, message, seesBridged };
 }
 
 const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
