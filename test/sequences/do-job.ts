@@ -84,7 +84,6 @@ async function tryJob(
   const reverts = desk.rewrite(task.edits);
   const options = remedies.flatMap((remedy) => (remedy.kind === "plan-option" ? [remedy.option] : []));
   if (task.isGuarded) options.push("--guarded");
-  if (job.ignoresSnapshot === true) options.push("--fleet pointsman.yaml --from git:HEAD --to .");
   const plan = await desk.plan(task, options);
   const applied = plan.code === 0 ? await desk.apply(job, task) : null;
   let result: Attempt["result"] = "failed";

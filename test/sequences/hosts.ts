@@ -64,3 +64,9 @@ export function nextHopOf(host: HostName, family: 4 | 6): string {
 export function userOf(host: HostName, hasSudo: boolean): string {
   return hasSudo && host !== "wrt" ? "ops" : "root";
 }
+
+/** A script that waits for a host's Kubernetes unit. On `a2` that fails until the lease has come. */
+export function awaitUnit(host: HostName): string {
+  const { unit } = HOSTS[host];
+  return unit === undefined ? ":" : `timeout 180 sh -c 'until systemctl start ${unit}; do sleep 2; done'`;
+}

@@ -3,7 +3,7 @@ import { parseDocument } from "yaml";
 import { guestPortFiles, type LabFile } from "#hosts/lab/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import type { Site, SiteDesign } from "../everyday/site.js";
-import { copyOf, HOST_NAMES, HOSTS, userOf } from "./hosts.js";
+import { awaitUnit, copyOf, HOST_NAMES, HOSTS, userOf } from "./hosts.js";
 import { DNSMASQ, FIREWALL, LAB_FILES, NETWORK_FILES } from "./site-files.js";
 
 /**
@@ -19,7 +19,7 @@ export function mixedSite(hasSudo: boolean, checkout: string): SiteDesign {
       return { file: join(folder, "lab.yaml"), tree: folder };
     },
     filesOf: (host) => OTHER_FILES[host] ?? [],
-    units: { s1: "k3s", a1: "k3s-agent", a2: "k3s-agent" },
+    units: {},
     discover: (site) => discover(site, hasSudo, checkout),
   };
 }
@@ -28,6 +28,7 @@ const ADD_USER = `useradd -m -p '*' ops && mv /root/.ssh ~ops/ && chown -R ops: 
 echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`;
 
 async function discover(site: Site, hasSudo: boolean, checkout: string): Promise<void> {
+  await Promise.all(HOST_NAMES.map((host) => site.on(host, awaitUnit(host))));
   const withUser = HOST_NAMES.filter((host) => userOf(host, hasSudo) === "ops");
   await Promise.all(withUser.map((host) => site.on(host, ADD_USER)));
   // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.

@@ -29,8 +29,6 @@ const job = z.strictObject({
   form: z.enum(["change", "git"]).default("change"),
   /** What the operator runs before `plan`. */
   first: z.enum(["nothing", "collect", "init"]).default("nothing"),
-  /** Edits in git are planned from the files alone. The generator never sets this, because untidy hosts differ from their files. */
-  ignoresSnapshot: z.boolean().optional(),
   /** `apply --sync`, or else `sync` afterwards. */
   syncsAtOnce: z.boolean().default(true),
   /** The controller is killed when it has announced this many actions. The operator then runs `recovery`. */

@@ -1,7 +1,7 @@
 import { diffLines } from "diff";
 import { type AddedLine, addLine } from "./add-line.js";
 import type { Consoles } from "./consoles.js";
-import { HOSTS, type HostName, nextHopOf, type SiteFormat } from "./hosts.js";
+import { awaitUnit, HOSTS, type HostName, nextHopOf, type SiteFormat } from "./hosts.js";
 import { differences, type Facts, select } from "./state.js";
 import type { UntidyStep } from "./steps.js";
 
@@ -138,8 +138,7 @@ export class Untidiness {
   async #compareAfter(host: HostName, act: () => Promise<unknown>): Promise<Facts> {
     const before = select(this.#consoles.known, [host]);
     await act();
-    const { unit } = HOSTS[host];
-    if (unit !== undefined) await this.#consoles.site.attempt(host, `timeout 120 systemctl start ${unit}`);
+    await this.#consoles.site.attempt(host, awaitUnit(host));
     const markers = this.byHand.map(({ marker }) => marker);
     return this.#consoles.settle((state) => differences(before, state, markers), [host]);
   }
