@@ -1,0 +1,69 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it } from "vitest";
+import { sha256Of } from "#model/index.js";
+import { loadPlan, renderAppliedFiles } from "#workspace/index.js";
+import { runHere } from "../../../test/cli/in-process.js";
+import { writeFiles } from "../../../test/cli/snapshot-files.js";
+import { downSiteFiles, nodeFile, saveSnapshot } from "../../../test/down-site.js";
+import { need, saveFiles } from "../../../test/saved-fleet.js";
+import { listBehind } from "./left-behind.js";
+
+const ROUTE = "\n[Route]\nDestination=10.50.0.0/24\nGateway=10.10.0.1\n";
+const ON_A1 = { "a1/10-lan.network": nodeFile(21, ROUTE) };
+const ON_A2 = { "a2/10-lan.network": nodeFile(22, ROUTE) };
+
+async function plan(folder: string, snapshot: string, from: string, ...more: readonly string[]) {
+  const ends = ["--fleet", "pointsman.yaml", "--snapshot", snapshot, "--from", from, "--to", "new"];
+  const { code, stderr } = await runHere(folder, ["plan", ...ends, "-o", "plan.json", ...more]);
+  expect(code, stderr).toBe(0);
+  return JSON.parse(readFileSync(join(folder, "plan.json"), "utf8"));
+}
+
+/** The directory after a run that gave a route to `a1` and left `a2` out. `down`: the hosts that its new snapshot lacks. */
+async function afterRun(down: readonly string[]) {
+  const folder = saveFiles(downSiteFiles());
+  writeFiles(join(folder, "new"), { ...downSiteFiles(), ...ON_A1, ...ON_A2 });
+  writeFiles(join(folder, "held"), { ...downSiteFiles(), ...ON_A1 });
+  saveSnapshot(folder, "first", ["a2"]);
+  await plan(folder, "first", ".", "--leave-out", "a2");
+  const read = need(loadPlan(join(folder, "plan.json")));
+  const run = {
+    folder: { runId: "r1" },
+    read,
+    end: "after",
+    fleetFile: join(folder, "pointsman.yaml"),
+  } as const;
+  const behind = listBehind(run);
+  const digests = Object.fromEntries(read.plan.files.map(({ path, after }) => [path, after]));
+  saveSnapshot(folder, "second", down, "held");
+  writeFiles(
+    join(folder, "second"),
+    Object.fromEntries(renderAppliedFiles({ digests, unsynced: [], behind })),
+  );
+  return { folder, run, behind };
+}
+
+describe("A host that was left out of edited files", () => {
+  it("is recorded with its old text until the run is rolled back", async () => {
+    const { run, behind } = await afterRun([]);
+    expect(behind).toEqual([{ host: "a2", path: "a2/10-lan.network", run: "r1", text: nodeFile(22) }]);
+    expect(listBehind({ ...run, end: "before" }, behind)).toEqual([]);
+  });
+
+  it.each([".", "new"])("is all that the next plan from `%s` changes", async (from) => {
+    const { folder } = await afterRun([]);
+    const { files, phases } = await plan(folder, "second", from);
+    expect(files).toMatchObject([{ host: "a2", before: sha256Of(nodeFile(22)) }]);
+    expect(phases).toMatchObject([{ steps: [{ host: "a2" }] }]);
+    expect((await runHere(folder, ["prove", "plan.json", "--fleet", "pointsman.yaml"])).code).toBe(0);
+  });
+
+  it("stops no later plan while it stays down", async () => {
+    const { folder } = await afterRun(["a2"]);
+    expect(await plan(folder, "second", "new")).toMatchObject({
+      result: "nothing-to-do",
+      down: [{ host: "a2" }],
+    });
+  });
+});
