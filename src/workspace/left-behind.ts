@@ -3,14 +3,15 @@ import { type Failure, type FileTexts, ok, overlayTree, type Result, sha256Of } 
 import { fileDigest } from "#plan/file/index.js";
 import { deriveSnapshot, type Network, networkOf } from "#simulate/boot/index.js";
 import { type AppliedFiles, maskedDigest, readAppliedFiles } from "./applied-files.js";
-import type { ChangeEnds } from "./change-live.js";
 import { buildFileReader } from "./read-nixos-file.js";
+
+type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
  * After a run that left hosts out, no config directory or commit says what all hosts have: those hosts have older files than the rest.
  * This starts a change from the files as the snapshot records them, so that it also brings those hosts up to date.
  */
-export function startFromHeldFiles(directory: string, ends: ChangeEnds): Result<ChangeEnds, Failure> {
+export function startFromHeldFiles(directory: string, ends: Ends): Result<Ends, Failure> {
   const applied = readAppliedFiles(directory);
   if (applied?.behind === undefined) return ok(ends);
   const { before, after } = ends;
@@ -23,7 +24,7 @@ export function startFromHeldFiles(directory: string, ends: ChangeEnds): Result<
 }
 
 /** The texts that hosts have, where the start of a change has others. */
-function findHeldTexts({ behind = [], digests }: AppliedFiles, { before, after }: ChangeEnds): FileTexts {
+function findHeldTexts({ behind = [], digests }: AppliedFiles, { before, after }: Ends): FileTexts {
   if (before.tree === null || after.tree === null) return new Map();
   const start = originalTree(before.tree);
   const target = originalTree(after.tree);

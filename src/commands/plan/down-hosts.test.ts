@@ -70,6 +70,11 @@ describe("A host that is down and that the change does not touch", () => {
     expect((await planEntry(folder, ON_NODES)).text).toContain("--leave-out a2");
   });
 
+  it("gets a warning if it joins through an address that the change removes", async () => {
+    const { text } = await planEntry(site(["a2"]), "{ renumber: { s1: 10.10.0.41 } }");
+    expect(text).toContain("a2 joins its cluster through 10.10.0.11, which the change removes.");
+  });
+
   it("is named in the plan if the change cuts it off, which --strict refuses", async () => {
     const entry = "{ hosts: [gw], renumber: { from: 10.20.0.0/24, to: 10.21.0.0/24 } }";
     const { text, plan } = await planEntry(site(["pc"]), entry);

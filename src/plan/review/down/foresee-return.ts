@@ -1,6 +1,6 @@
 import type { Finding } from "#checks/index.js";
 import { configuredAddresses, distinctBy, type Fleet, type Host, type HostId } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { findIps, formatIp, type Ip } from "#model/ip/index.js";
 import { type DownHost, findChangedFiles } from "#plan/file/index.js";
 import { type BrokenFlow, noteSettings, planIntent, surveyUnknown } from "#plan/planner/index.js";
 import {
@@ -12,6 +12,8 @@ import {
 } from "#simulate/boot/index.js";
 import { checkChange } from "../advice/checked-change.js";
 import { listStatedAddresses, listWholeVoters } from "./review-down.js";
+
+type ReturnFinding = DownHost["onReturn"]["findings"][number];
 
 /**
  * Describes the hosts that a plan does not cover, and simulates their return: they start with their old files, and the others have the
@@ -44,7 +46,7 @@ export function foreseeReturn(start: Network, known: readonly Finding[]): readon
       addresses: listStatedAddresses((down.held ?? down.whole.before).snapshot.hosts.get(id)),
       ...(etcdOf !== undefined && { etcdOf }),
       files: files.filter((file) => file.host === id),
-      onReturn: judgeReturn(host, broken, own),
+      onReturn: judgeReturn(host, broken, [...own, ...findLostServer(id, before, after)]),
     };
   });
 }
@@ -82,10 +84,23 @@ function bootReturn(start: Network, { hosts, whole, held = whole.before }: DownH
   });
 }
 
+/** The check names only the first node that joins through an address, and that may be one that runs. */
+function findLostServer(id: HostId, before: Network, after: Network): readonly ReturnFinding[] {
+  const isOwned = ({ snapshot }: Network, ip: Ip): boolean =>
+    [...snapshot.hosts.values()].some((host) => configuredAddresses(host).some((own) => own.ip === ip));
+  return findIps(after.configurations.get(id)?.k3s?.server ?? "")
+    .filter(({ ip }) => isOwned(before, ip) && !isOwned(after, ip))
+    .map(({ ip }) => ({
+      severity: "warning",
+      rule: "join-address-unowned",
+      message: `\`${id}\` joins its cluster through \`${formatIp(ip)}\`, which the change removes.`,
+    }));
+}
+
 function judgeReturn(
   host: Host,
   broken: readonly BrokenFlow[],
-  findings: readonly Finding[],
+  findings: readonly ReturnFinding[],
 ): DownHost["onReturn"] {
   const addresses = new Set(configuredAddresses(host).map(({ ip }) => formatIp(ip)));
   const lost = distinctBy(
