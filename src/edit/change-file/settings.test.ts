@@ -243,3 +243,14 @@ it.each([
 ])("rejects `%s`", (keys, word) => {
   expect(run(SITE, `hosts: a, ${keys}`)).toEqual({ error: expect.stringContaining(word) });
 });
+
+it("turns DHCP on in an ifupdown stanza that is followed by one for IPv6", () => {
+  const ipv6 = "\niface e0 inet6 static\n  address fd00::3/64\n";
+  const site = {
+    ...fleetOf({ a: "ifupdown: a/interfaces" }),
+    "a/interfaces": `auto e0\niface e0 inet static\n  address 10.0.0.3/24\n  gateway 10.0.0.1\n${ipv6}`,
+  };
+  expect(run(site, "hosts: a, dhcp: true")).toEqual({
+    "a/interfaces": `auto e0\niface e0 inet dhcp\n${ipv6}`,
+  });
+});

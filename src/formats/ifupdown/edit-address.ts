@@ -30,6 +30,7 @@ import { withComments } from "./edit-layout.js";
 import {
   addressLines,
   type EditedStanza,
+  isIPv4Stanza,
   isStanzaFor,
   type StanzaLine,
   type Stanzas,
@@ -102,7 +103,9 @@ function drop(old: StanzaLine, { stanzas }: Stanzas): Proposed {
   }
   const lines = entriesOf(section, "address", ...DETAILS);
   const isAllOfIt = lines.length === section.entries.length;
-  const hasOther = stanzas.some(({ name, parsed }) => parsed !== section.parsed && name === section.name);
+  const others = stanzas.filter(({ name, parsed }) => parsed !== section.parsed && name === section.name);
+  // The last IPv4 stanza stays, because DHCP may take the place of its address.
+  const hasOther = isIPv4Stanza(section) ? others.some(isIPv4Stanza) : others.length > 0;
   const emptied = [...lines.flatMap(dropEntry), ...setMethod(section, "manual")];
   return isAllOfIt && hasOther ? [dropSection(section, ["above"]), emptied] : [emptied];
 }
