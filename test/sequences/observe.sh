@@ -20,10 +20,11 @@ label rule ip -4 rule show
 label rule6 ip -6 rule show
 label nft nft -s list ruleset
 
+# The shell reads byte by byte, and would get only the first digit of a sysctl.
 for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward \
   /proc/sys/net/ipv4/tcp_keepalive_time /proc/sys/net/ipv4/conf/all/rp_filter /proc/sys/net/ipv4/conf/all/arp_* \
   /proc/sys/net/ipv4/conf/all/*_redirects /proc/sys/net/ipv6/conf/all/forwarding; do
-  if [ -f "$path" ]; then label "setting ${path##*/}" lines_of "$path"; fi
+  if [ -f "$path" ]; then label "setting ${path##*/}" cat "$path"; fi
 done
 
 if [ -h /etc/resolv.conf ]; then
