@@ -115,6 +115,7 @@ describe("A plan that reloads config files", () => {
     ["[Route]\nDestination=10.8.0.0/24\nType=blackhole\n", "the route `blackhole 10.8.0.0/24"],
     ["[Route]\nDestination=10.8.0.0/24\nGateway=10.0.0.3\nTable=100\n", "table 100"],
     ["[RoutingPolicyRule]\nFrom=10.0.0.1/32\nTable=100\nPriority=100\n", "the rule `from 10.0.0.1/32"],
+    ["[Route]\nGateway=10.0.0.3\nMetric=300\n", "metric 300"],
     ["[Link]\nMTUBytes=1400\n", "MTU 1400 on `e0`"],
   ])("is refused for %j", (lines, named) => {
     expect(findingsOf(planBeside(FORMATS.networkd, lines))).toEqual([expect.stringContaining(named)]);

@@ -9,6 +9,7 @@ import {
   type HostConfiguration,
   type HostId,
   isOneWay,
+  isSameWay,
   isUnread,
   type Link,
   type LinkName,
@@ -49,7 +50,7 @@ export interface BootedFiles {
 type Found = Omit<UnloadedSetting, "host">;
 
 /**
- * Finds what a reload of a host's files would add to its live state, or take down. Leases, route metrics and the parts of other
+ * Finds what a reload of a host's files would add to its live state, or take down. Leases and the parts of other
  * software do not count. Nor does an interface that is missing or has no carrier, because daemons wait for it.
  */
 export function findUnloaded(live: Host, { configuration, booted }: BootedFiles): readonly UnloadedSetting[] {
@@ -169,15 +170,25 @@ function compareAddresses(live: Host, stated: readonly Address[], booted: Host):
     }));
 }
 
-/** A route that no file states is replaced if it has the same destination and metric. */
+/** A route that no file states makes room if it has the same destination and metric, or differs only in its metric. */
 function compareRoutes(live: Host, stated: readonly Route[], booted: Host): readonly FoundInStack[] {
   const held = groupBy(live.routes, ({ destination }) => destination.address);
+  // NetworkManager, which also marks its addresses so, chooses metrics by the order in which its profiles come up.
+  const unsure = new Set(
+    live.addresses.flatMap(({ link, hasNoPrefixRoute }) => (hasNoPrefixRoute ? link : [])),
+  );
   return stated.flatMap((route) => {
     const near = held.get(route.destination.address) ?? [];
-    if (near.some((one) => isOneWay(one, route))) return [];
-    const rival = near.find((one) => routeSlot(one) === routeSlot(route));
-    const isReplaced = rival !== undefined && !booted.routes.some((one) => isOneWay(one, rival));
-    const operations = [{ kind: isReplaced ? "route-replace" : "route-append", route }] as const;
+    const isHeld = route.link !== null && unsure.has(route.link) ? isOneWay : isSameWay;
+    if (near.some((one) => isHeld(one, route))) return [];
+    const unstated = near.filter((one) => !booted.routes.some((own) => isSameWay(own, one)));
+    const isReplaced = unstated.some((one) => routeSlot(one) === routeSlot(route));
+    const operations: readonly StackOperation[] = [
+      { kind: isReplaced ? "route-replace" : "route-append", route },
+      ...unstated
+        .filter((one) => isOneWay(one, route))
+        .map((one) => ({ kind: "route-delete", route: one }) as const),
+    ];
     return [{ setting: `the route \`${routeText(route)}\``, source: route.source, operations }];
   });
 }
