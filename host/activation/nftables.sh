@@ -146,11 +146,28 @@ compare() {
     }' old new live
 }
 
+# Fails if the old files have a rule that is not loaded, because the change would load it too. Files of which no rule is
+# loaded are those of a firewall that is off, which the change switches on.
+need_loaded() {
+  loaded >live
+  awk -F '\t' '
+    $2 != "chain" || $4 == "" { next }
+    { rule = "`" $4 "` in chain " $1 " " $3; is_head = $4 ~ /^type .* hook / }
+    FILENAME == "live" { live[rule]; next }
+    rule in live { if (!is_head) is_on = 1; next }
+    unloaded == "" && !(is_head && $4 ~ /policy accept/) { unloaded = rule }
+    END {
+      if (!is_on || unloaded == "") exit
+      print "the files of nftables have " unloaded ", which is not loaded: remove it, or load it with nft first"
+      exit 1
+    }' live old
+}
+
 save() {
   need_included "$@" || return
   if [ $# != 0 ]; then need_others_valid "$@" || return; fi
   if grep -qsE "$FLUSH" "$MAIN"; then : >flushed; fi
-  declared old || :
+  if declared old; then need_loaded; fi
 }
 
 load() {

@@ -75,6 +75,18 @@ it("So is a change beside a file that does not parse", async ({ host }) => {
   expect((await host.run(["armable", "run-p1"])).stdout).toMatch(/invalid: .*other\.nft.*syntax error/);
 });
 
+it("A rule that is in the files but was never loaded is refused before anything changes", async ({
+  host,
+}) => {
+  const rules = (port: number): string => filter(chain("input", `tcp dport ${port} accept`));
+  const change = await prepare(host, "SITE\n", rules(5432), rules(5433));
+  writeFileSync(`${host.dir}/forgotten.nft`, filter(chain("input", "tcp dport 22 drop")));
+  await host.stage("run-p1", change);
+  expect((await host.run(["armable", "run-p1"])).stdout).toContain(
+    "`tcp dport 22 drop` in chain ip filter input",
+  );
+});
+
 it("A rollback never writes firewalld's table", async ({ host }) => {
   await host.sh(`nft 'table inet firewalld { ${chain("in", "tcp dport 5401 accept")}; }'`);
   await applied(host, guarded("nft add rule inet firewalld in tcp dport 5402 accept"));
