@@ -37,7 +37,7 @@ is_not_hidden() {
 }
 lay_trial() {
   [ "$kind" != nixos-system ] || { lay_system "$target"; return; }
-  [ "$daemon:$target" != "netifd:$NETIFD_FILE" ] || { cover_netifd_file; return; }
+  [ "$target" != "$NETIFD_FILE" ] || { cover_netifd_file; return; }
   trial_of || return 0
   case $place in
     "$PROFILES"/*) ! has_profiles || lay_profile; return ;;

@@ -15,7 +15,9 @@ cover_netifd_file() {
     return 1
   fi
 }
-uncover_netifd_file() { ! grep -qs " $NETIFD_FILE " /proc/mounts || umount -l "$NETIFD_FILE"; }
+uncover_netifd_file() {
+  if grep -qs "/[.]pointsman-[^ ]* $NETIFD_FILE " /proc/self/mountinfo; then umount -l "$NETIFD_FILE"; fi
+}
 # A reload stops each interface that the file no longer has. Its DHCP client and its place in the firewall could not be restored.
 are_interfaces_stated() {
   local name
