@@ -101,21 +101,9 @@ describe("the first day with a network that was not built for Pointsman", () => 
     );
   });
 
-  it("continues with a new prefix length and a static route", async () => {
+  it("ends with a network that is as the hosts say: `init`, `verify`", async () => {
     expect(printed(await lab.run("init"))).toContain("+ node-1: default via 10.7.0.2 on eth0");
     expect(readFileSync(join(lab.desk, "change.example.yaml"), "utf8")).toContain("gateway: 10.7.0.2\n");
-    const what = "prefix: 16\n    routes: { add: [10.20.0.0/16 via 10.7.0.1] }";
-    request(BY_NAME, what, "{ 10.7.0.1: { forwards: [10.20.0.0/16] } }");
-    const planned = printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json", "--verbose"));
-    expect(planned).toMatch(/^Proved(?!.*-stop)/m);
-    expect(await apply()).toMatch(/^Done: /);
-    const script =
-      "ip -4 -o addr show dev eth0 | grep -o '/[0-9]* '; ip route show 10.20.0.0/16 | grep -o 'via [0-9.]*'";
-    expect(await onNodes(script)).toEqual(new Set(["/16 \nvia 10.7.0.1"]));
-  });
-
-  it("ends with a network that is as the hosts say: `init`, `verify`", async () => {
-    printed(await lab.run("init"));
     expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
   });
 

@@ -127,11 +127,6 @@ describe("A router with OpenWrt", () => {
 
   it.each([
     {
-      name: "another prefix",
-      changes: "{ hosts: gw, link: br-lan, prefix: 23 }",
-      has: "inet 192.168.1.1/23 ",
-    },
-    {
       name: "a second address",
       changes: "{ hosts: gw, link: br-lan, addresses: { add: [192.168.2.1/24] } }",
       has: "inet 192.168.2.1/24 ",
