@@ -64,7 +64,7 @@ export function has(facts: Facts | undefined, start: string): boolean {
 }
 
 /** Takes out one fact for each in `others`. */
-export function without(facts: Facts, others: Facts): Facts {
+function without(facts: Facts, others: Facts): Facts {
   const rest = [...facts];
   for (const other of others) {
     const index = rest.indexOf(other);
