@@ -51,9 +51,6 @@ function explain({ name, ssh, login, seenAt }: AbsentHost): {
 } {
   if (login === "unknown-key") return { line: say.staysForKey(name, ssh), next: [say.carryKeys] };
   if (seenAt.includes(parseDestination(ssh)?.host ?? "")) return { line: say.staysFor(name), next: [] };
-  const line = say.stays(name, ssh, seenAt);
-  return {
-    line: seenAt.length === 0 ? `${line} ${say.isDown(name)}` : line,
-    next: [say.updateNames, say.carryKeys],
-  };
+  const ifDown = seenAt.length === 0 ? [say.isDown(name)] : [];
+  return { line: say.stays(name, ssh, seenAt), next: [say.updateNames, say.carryKeys, ...ifDown] };
 }

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Fleet, hostId, type Snapshot } from "#model/index.js";
+import { type Fleet, hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { formatIp, IPV4 } from "#model/ip/index.js";
 import { evaluatePairs, expectPairs, findMissingAddresses } from "#monitor/verify/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -90,5 +90,22 @@ describe("With a snapshot of a broken network, `verify`", () => {
       ],
     };
     expect(verifyFromA(WRONG_GATEWAY, WRONG_GATEWAY, fleet)["10.2.0.2"]).toBe("as-expected");
+  });
+});
+
+describe("With a snapshot whose firewalls were not read, `verify`", () => {
+  const issue = { severity: "unmodelled", code: "unread", message: "", hint: "", source: null } as const;
+  const unread = (snapshot: Snapshot): Snapshot =>
+    mapHosts(snapshot, (host) => ({ ...host, filter: { issue, seesBridged: false } }));
+
+  it("does not show a host as unreachable for an address that no route leads to", () => {
+    expect(verifyFromA(unread(site()), site())).toMatchObject({
+      "10.2.0.2": "nothing-expected",
+      "10.9.0.2": "as-expected",
+    });
+  });
+
+  it("still reports a broken route", () => {
+    expect(verifyFromA(unread(WRONG_GATEWAY), WRONG_GATEWAY)["10.2.0.2"]).toBe("differs");
   });
 });
