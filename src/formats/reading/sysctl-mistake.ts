@@ -30,13 +30,15 @@ const TEXT_KEYS =
 /** proc_get_long in kernel/sysctl.c reads decimal, octal and hexadecimal numbers, and no unit. */
 const NUMBERS = /^(?:-?(?:0x[\da-f]+|\d+)(?: |$))+$/i;
 
+const ONE_LINE = /^[ -~]{1,1000}$/;
+
 function formOf(key: string, value: string): { readonly form: RegExp; readonly expected: string } {
   if (key.endsWith(".rp_filter")) return { form: /^[012]$/, expected: "0 (off), 1 (strict) or 2 (loose)" };
   if (FOLLOWED_SYSCTLS.test(key.replace(/^net\.ipv4\./, "")))
     return { form: /^(?:-1|0|[1-9]\d{0,8})$/, expected: "a whole number" };
-  if (NUMERIC_TREES.test(key) && !TEXT_KEYS.test(key))
+  if (NUMERIC_TREES.test(key) && !TEXT_KEYS.test(key) && ONE_LINE.test(value))
     return { form: NUMBERS, expected: value.includes(" ") ? "whole numbers" : "a whole number" };
-  return { form: /^[ -~]{1,1000}$/, expected: "one line of text" };
+  return { form: ONE_LINE, expected: "one line of text" };
 }
 
 /** The number that a size or a word for a switch stands for; null for any other text. */
