@@ -244,6 +244,7 @@ take_back() {
   [ ! -s "$R/note" ] || first_note=$(cat "$R/note")
   [ "$1" = armed ] || time_rollback
   uncover_netifd_file # a killed `switch` may have left it
+  finish_reloads
   forget_guests
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of

@@ -13,16 +13,17 @@ tell_daemon() {
   find_daemon || return 0
   managed=$touched$NL$(daemon_links)
   links=$(link_names)
-  # An unloaded file may give the daemon a link that it does not manage yet.
-  touched=$managed$NL$(say "$links" | grep -vE -e "$OTHERS_LINKS" -e '^lo$')
+  watch_all_links
   wanted=$(with_dead_ends "$(view)")
+  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
   present=$(with_dead_ends "${at_rest:-$(view)}")
   drop_new_links "$links"
-  if [ "$present" != "$wanted" ] && ! undo_daemon; then return 1; fi
+  if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1; fi
+  rm -f "$R/reloading" 2>/dev/null
   [ "$code" = 0 ] || return "$code"
   if [ -z "$strays" ]; then
     [ "$1" != lay_trial ] || tried=$(netplan_trial)
@@ -35,6 +36,27 @@ tell_daemon() {
       'but they return with the next reload, cable event or boot: correct the config files'
   fi
 }
+# Sets touched. An unloaded file may give the daemon a link that it does not manage yet.
+watch_all_links() { touched=$managed$NL$(say "$links" | grep -vE -e "$OTHERS_LINKS" -e '^lo$'); }
+# Undoes the reloads of this run that were killed, or their settings would pass for those of other software.
+finish_reloads() {
+  local file
+  list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/reloading"
+  for file in $paths; do
+    [ "$rebooted" = yes ] || finish_reload "${file%/*}"
+    rm -f "$file"
+  done 2>/dev/null
+}
+finish_reload() ( # of record $1
+  R=$1 strays=''
+  find_daemon || return
+  managed=$(cat "$R/managed") links=$(cat "$R/old-links") wanted=$(cat "$R/reloading")
+  watch_all_links
+  until_calm
+  drop_new_links "$links"
+  present=$(with_dead_ends "$(view)")
+  undo_daemon
+)
 # Links of guests, pods and VPNs come and go at any time.
 daemon_links() {
   local link
@@ -130,11 +152,14 @@ of_managed() {
     { print }'
 }
 # Prints the facts in $1 that a daemon may have added or removed. Other software keeps changing virtual addresses, and
-# routes and rules without the daemon's protocol. busybox shows no protocols, so all IPv4 routes and rules may be netifd's.
+# routes and rules without the daemon's protocol. netifd gives its rules none, and busybox shows none at all.
 of_daemon() {
-  local of_others
+  local of_others netifd="^4${TAB}pref"
   of_others=$(unnamed "$1" | grep "^[459]$TAB" | grep -v "${TAB}proto${TAB}static")
-  if [ "$daemon" = netifd ] && ! has_iproute2; then of_others=$(say "$of_others" | grep -E "^(9|[45]$TAB-6)$TAB"); fi
+  if [ "$daemon" = netifd ]; then
+    has_iproute2 || netifd="^[45]${TAB}[^-]"
+    of_others=$(say "$of_others" | grep -v "$netifd")
+  fi
   missing "$1" "$(moved "$1")$NL$of_others"
 }
 
@@ -207,17 +232,26 @@ give_ports_back() (
 )
 # The last step of a rollback: daemons have had their say, and the saved state has the last word. Sets problem.
 end_as_saved() {
-  find_daemon || return 0
+  local daemon=''
+  if is_guarded || ! is_own_network || ! run_has_files; then return 0; fi
+  if is_openwrt; then daemon=netifd; fi
   settled && return
   extra=$(of_daemon "$(unlike "$extra" "$before")")
   gone=$(of_daemon "$(unlike "$(missing "$gone" "$stay")" "$present")")
   [ -z "$gone$extra" ] || second_level
 }
+# The files belong to a host's last phase, but their daemon is reloaded when its first phase is rolled back.
+run_has_files() {
+  local file
+  list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/persist"
+  for file in $paths; do [ ! -s "$file" ] || return 0; done
+  return 1
+}
 # A confirmed change has no timer left. If its rollback reloads a daemon, it gets a new one, which finishes the rollback
 # should this process be killed. A rollback never waits for that, and goes on without it.
 time_rollback() {
   local seconds=120
-  [ "$verb" = revert ] && [ -s "$R/persist" ] && [ -z "$unwritable" ] || return 0
+  [ "$verb" = revert ] && [ -z "$unwritable" ] && run_has_files || return 0
   ! timer_lives 2>/dev/null || return 0
   ! is_guarded || seconds=$((seconds + 2 * $(time_limit)))
   [ ! -e "$R/node" ] || seconds=$((seconds + 2 * $(cat "$R/start-timeout" 2>/dev/null || say 180)))

@@ -18,6 +18,7 @@ recall() {
     reason edited
     refuse "$edits"
   fi
+  if [ -e "$R/state.confirmed" ]; then empty "$R/recalled" 2>/dev/null; fi
   say "recalled $ID"
   if is_guarded && [ -e "$R/state.confirmed" ]; then print_effect; fi
 }
@@ -121,7 +122,7 @@ print_effect() {
   missing "$new" "$old" | sed -n "s/^[125]$TAB/removes$TAB&/p"
   missing "$old" "$new" | sed -n "s/^[12]$TAB/restores$TAB&/p"
 }
-# Other runs have followed a recalled record. What it did not change, and others have removed or set since, stays so.
+# Days may have passed since a recalled record. What it did not change, and others have removed or set since, stays so.
 accept_later_changes() {
   local new present outdated settings
   new=$(saved after) || return 0

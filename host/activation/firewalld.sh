@@ -66,11 +66,20 @@ reload() {
       settings >present
       grep -vxFf files present >added
       grep -vxFf present files >removed
+      if [ -e made-permanent ]; then
+        grep -xFf present made-permanent >>added
+        grep -vxFf present made-absent >>removed
+      fi
     fi
     : >pending
   fi
   reload_keeping_iptables || return
   settings >files
+  # What the new files have taken over from the runtime settings must outlast their undo.
+  if [ ! -e made-permanent ]; then
+    grep -vxFf files removed >made-absent
+    grep -xFf files added >made-permanent
+  fi
   grep -xFf files removed >to-remove
   grep -vxFf files added >to-add
   change remove to-remove

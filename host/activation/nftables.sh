@@ -158,7 +158,7 @@ need_loaded() {
     unloaded == "" && !(is_head && $4 ~ /policy accept/) { unloaded = rule }
     END {
       if (!is_on || unloaded == "") exit
-      print "the files of nftables have " unloaded ", which is not loaded: remove it, or load it with nft first"
+      print "the files of nftables have " unloaded ", which is not loaded: remove or load it on the host first"
       exit 1
     }' live old
 }
