@@ -149,6 +149,10 @@ scenes("An objection", reviewed(false), FINISHED, {
       journal: "resume, claim h1, claim h2, unclaim, attempt, end done",
     },
   ],
+  "holds after an attempt that was killed while it claimed the hosts": [
+    { entries: [...FINISHED.entries, { kind: "intent", verb: "claim", record: "r", hosts: [H2] }] },
+    { result: expect.objectContaining({ kind: "refused" }) },
+  ],
   "never delays the rollback of an unfinished run": [{ entries: [] }, { result }],
 });
 

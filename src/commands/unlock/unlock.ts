@@ -92,7 +92,9 @@ async function record({ folder, summary }: RecordedRun, hosts: readonly Unlocked
   });
   const { ended } = summary;
   const outcome = ended === null || ended.kind === "left" ? ({ kind: "left", armed: [] } as const) : ended;
-  if (["left", "unknown", "rollback-incomplete"].includes(outcome.kind))
+  // While a host is out of reach and no record was abandoned, the run can still be finished or rolled back.
+  const isGivenUp = free.length === hosts.length || hosts.some(({ abandoned }) => abandoned.length > 0);
+  if (isGivenUp && ["left", "unknown", "rollback-incomplete"].includes(outcome.kind))
     await journal.append({ kind: "note", what: "unlocked", detail: whoRunsThis() });
   await journal.append({ kind: "end", outcome });
 }

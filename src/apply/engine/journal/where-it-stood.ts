@@ -43,6 +43,8 @@ export interface Standing {
   readonly notes: ReadonlyMap<string, string>;
   /** How it ended, if nothing followed that end. */
   readonly ended: RunOutcome | null;
+  /** It has ended with its changes in effect, and no rollback has begun since. One may have been killed while it was still checking. */
+  readonly isFinished: boolean;
 }
 
 /** Marks that everything must be rolled back, regardless of the policy for confirmed phases. */
@@ -55,6 +57,7 @@ interface Growing {
   readonly claims: Map<HostId, Map<HostSubcommand, Said>>;
   readonly notes: Map<string, string>;
   ended: RunOutcome | null;
+  isFinished: boolean;
 }
 
 /** Derives the state of a run as of the last entry of its verified journal; null if the journal has no beginning. */
@@ -68,6 +71,7 @@ export function whereItStood(entries: readonly JournalEntry[]): Standing | null 
     claims: new Map(),
     notes: new Map(),
     ended: null,
+    isFinished: false,
   };
   for (const entry of entries) take(growing, entry);
   return { ...growing, records: [...growing.records.values()] };
@@ -93,10 +97,12 @@ function take(growing: Growing, entry: JournalEntry): void {
       return;
     case "note":
       growing.notes.set(entry.what, entry.detail);
+      if (entry.what === ROLL_BACK_ALL) growing.isFinished = false;
       beginByHand(growing, entry);
       return;
     case "end":
       growing.ended = entry.outcome;
+      if (entry.outcome.kind === "done" || entry.outcome.kind === "kept") growing.isFinished = true;
   }
 }
 

@@ -43,7 +43,7 @@ export async function clearLateRollback(
   standing: Standing,
   review?: ReviewRollback,
 ): Promise<Result<RunProgram, RunOutcome>> {
-  if (standing.ended?.kind !== "done" && standing.ended?.kind !== "kept") return ok(run.program);
+  if (!standing.isFinished) return ok(run.program);
   const replies = await askEach(run, run.program.hosts, async (to) => ({
     kind: "done",
     value: await recallOn(to, standing),
