@@ -18,7 +18,7 @@ import {
   switchesSystem,
 } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { readActivationScripts } from "../host-program.js";
+import { readActivationScripts } from "./activation-scripts.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { readPlannedText } from "./persist-items.js";
