@@ -150,7 +150,7 @@ scenes("An objection", reviewed(false), FINISHED, {
     },
   ],
   "holds after an attempt that was killed while it claimed the hosts": [
-    { entries: [...FINISHED.entries, { kind: "intent", verb: "claim", record: "r", hosts: [H2] }] },
+    { entries: [...(FINISHED.entries ?? []), { kind: "intent", verb: "claim", record: "r", hosts: [H2] }] },
     { result: expect.objectContaining({ kind: "refused" }) },
   ],
   "never delays the rollback of an unfinished run": [{ entries: [] }, { result }],

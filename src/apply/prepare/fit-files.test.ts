@@ -31,10 +31,18 @@ interface Given {
   /** What it has now; null: no file. */
   readonly own?: string | null;
   readonly sessionOf?: SessionOf;
+  readonly isGuarded?: true;
 }
 
 /** What the host program would write, or why the run does not begin. */
-async function write({ name, copied, edit, own = copied, sessionOf = HERE }: Given): Promise<string> {
+async function write({
+  name,
+  copied,
+  edit,
+  own = copied,
+  sessionOf = HERE,
+  isGuarded,
+}: Given): Promise<string> {
   const scratch = makeScratch();
   onTestFinished(scratch.remove);
   const [path, staged] = [join(scratch.path, name), join(scratch.path, "staged")];
@@ -42,7 +50,10 @@ async function write({ name, copied, edit, own = copied, sessionOf = HERE }: Giv
   const copy = maskSecrets(path, copied);
   const persist = [{ kind: "file", path, before: sha256Of(copy), text: edit(copy) } as const];
   const program = buildProgram({ hosts: 1, phases: 1 });
-  const steps = [{ host: hostId("h1"), forward: [], revert: [], persist }];
+  const files = persist.map(({ kind: _, ...file }) => file);
+  const guarded = { files, activations: [], checks: [], timeoutSeconds: 1 };
+  const work = isGuarded ? { persist: [], guarded } : { persist };
+  const steps = [{ host: hostId("h1"), forward: [], revert: [], ...work }];
   const phases = program.phases.map((phase) => ({ ...phase, steps }));
   const fitted = await fitFiles({ ...program, phases }, sessionOf);
   if (!fitted.ok) return fitted.error.more.join().replace(path, name);
@@ -168,3 +179,7 @@ it.each([OPEN, CONFIG])(
     expect(await write({ ...file, own: move(file.copied) })).toBe(move(file.copied));
   },
 );
+
+it("A guarded step refuses such a file, because its undo would activate the new text", async () => {
+  expect(await write({ ...OPEN, own: move(OPEN.copied), isGuarded: true })).toMatch(/config\.yaml differs/);
+});

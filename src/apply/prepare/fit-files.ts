@@ -103,12 +103,19 @@ function fitFile(
   if (own.digest === null && item.before !== null) return err("missing");
   // A host that was booted from the copies, as in a rehearsal, has the marks itself.
   if (own.digest === item.before) return isMarked && own.digest === null ? err("unplaced") : ok({});
-  // After a run that left out another host, the same change meets hosts that have its text already.
-  const planned = textOf(item);
-  if (planned !== null && own.digest === sha256Of(planned)) return ok({ before: own.digest });
-  if (planned !== null && isMarked && maskSecrets(item.path, own.text) === planned)
-    return fitCopy({ ...item, before: sha256Of(planned) }, own, planned);
-  return fitCopy(item, own, known ?? maskSecrets(item.path, own.text));
+  return fitWritten(item, own) ?? fitCopy(item, own, known ?? maskSecrets(item.path, own.text));
+}
+
+/**
+ * After a run that left out another host, the same change meets hosts that have its text already. A guarded step must not take that for
+ * the old text: it may never have been loaded, and the undo would activate it again.
+ */
+function fitWritten(item: StepFile, own: OwnFile): Result<FilePatch, FileMisfit> | null {
+  const planned = "kind" in item ? textOf(item) : null;
+  if (planned === null) return null;
+  if (own.digest === sha256Of(planned)) return ok({ before: own.digest });
+  if (!hasMarks(item) || maskSecrets(item.path, own.text) !== planned) return null;
+  return fitCopy({ ...item, before: sha256Of(planned) }, own, planned);
 }
 
 function fitCopy(item: StepFile, own: OwnFile, copy: string): Result<FilePatch, FileMisfit> {

@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
-import { guardedStepsOf } from "#plan/file/index.js";
+import { guardedStepsOf, listLoadingHosts } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
@@ -92,7 +92,12 @@ export async function inspectBefore(
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
   const down = new Set(ready.plan.down?.map(({ host }) => hostId(host)));
   const [start] = ready.states;
-  const reloaded = { hosts: listReloadedHosts(ready.plan), start, end: ready.states.at(-1) ?? start };
+  const reloaded = {
+    hosts: listReloadedHosts(ready.plan),
+    loading: listLoadingHosts(ready.plan),
+    start,
+    end: ready.states.at(-1) ?? start,
+  };
   const checks = await preflight({
     ...known,
     ...(live && { reloads: { ...reloaded, live } }),

@@ -36,7 +36,12 @@ const FORMATS = {
   },
 } as const;
 
-type Format = (typeof FORMATS)[keyof typeof FORMATS];
+interface Format {
+  readonly entry: string;
+  readonly path: string;
+  readonly text: string;
+  readonly route: (to: string) => string;
+}
 
 const PLANNED = "10.9.0.0/24";
 const UNLOADED = "10.8.0.0/24";
@@ -178,6 +183,22 @@ describe("`plan --load`", () => {
     expect(file?.files.map(({ path, before, after }) => [path, before === after])).toEqual([
       [format.path, true],
     ]);
+  });
+
+  it("moves the address of a NIC to the bridge that the files put it in", () => {
+    const text = `network:
+  ethernets: { e0: {} }
+  bridges: { br0: { interfaces: [e0], addresses: [10.0.0.1/24], routes: [{ to: default, via: 10.0.0.3 }] } }
+`;
+    const { outcome, after } = planLive(siteOf({ ...FORMATS.netplan, text }, "", ""), { load: "h1" });
+    expect(outcome.kind).toBe("proved");
+    expect(after.snapshot.hosts.get(hostId("h1"))?.addresses.map(({ link }) => link)).toEqual(["lo", "br0"]);
+  });
+
+  it("names an address that stays although the files have another one", () => {
+    const text = FORMATS.networkd.text.replace("10.0.0.1/", "10.0.0.9/");
+    const { caveats } = planLive(siteOf({ ...FORMATS.networkd, text }, "", ""), { load: "h1" });
+    expect(caveats).toContainEqual({ kind: "request", message: expect.stringContaining("10.0.0.1/24") });
   });
 
   it("refuses a line that would break traffic", () => {

@@ -16,6 +16,7 @@ import {
   comparePlanParts,
   findChangedFiles,
   findSnapshotName,
+  listLoadingHosts,
   type PartDifference,
   type PlanFile,
   type PlannedText,
@@ -40,6 +41,7 @@ import {
   isChangeFile,
   leaveOut,
   loadFleet,
+  loadLive,
   locateEnds,
   openNetwork,
   openTree,
@@ -165,7 +167,7 @@ function compareWorkingFiles(plan: PlanFile, planned: PlannedTree): readonly Par
 function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boolean {
   const tree = openTree(fleetFile, from);
   const isNew = ({ path, before, after }: PlanFile["files"][number]): boolean => {
-    const text = tree.ok && before !== null ? tree.value.read(path) : null;
+    const text = tree.ok && before !== null && before !== after ? tree.value.read(path) : null;
     return text !== null && sha256Of(text) === after;
   };
   const found = attempt(() => ok(files.some(isNew)));
@@ -247,7 +249,10 @@ function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, stri
   if (!collected.ok) return inWords(collected);
   const whole = openFiles(plan, planned, collected.value.snapshot);
   const files = whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole;
-  return inWords(files.ok ? changeLive(directory, files.value, collected) : files);
+  if (!files.ok) return inWords(files);
+  const loading = listLoadingHosts(plan);
+  if (loading.length > 0) return inWords(loadLive(directory, files.value.before, loading));
+  return inWords(changeLive(directory, files.value, collected));
 }
 
 function inWords(ends: Result<ChangeEnds, Failure>): Result<ChangeEnds, string> {

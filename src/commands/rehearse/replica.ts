@@ -13,6 +13,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
+import { listLoadingHosts } from "#plan/file/index.js";
 import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
@@ -64,6 +65,8 @@ export async function replicaOfBootedHosts(
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
   if (fleet.name !== plan.fleet) return err(sayOfRuns.otherFleet(plan.fleet, fleet.name, fleetFile));
+  if (listLoadingHosts(plan).length > 0)
+    return err(say.noTwin("hosts that boot from these files have loaded what `plan --load` is to load"));
   const trees = locateEnds(plan, fleetFile, { isAnywhere: true });
   const treeOf = (tree: string): FleetSource => ({
     kind: "fleet",

@@ -4,12 +4,14 @@ import {
   type ConfigurationTree,
   type FleetHost,
   type HostConfiguration,
+  type HostId,
   hostEntries,
+  hostId,
   placeOnHost,
   sha256Of,
 } from "#model/index.js";
 import { findOpenedFiles, type Network, readFormat } from "#simulate/boot/index.js";
-import type { ChangedFile } from "./schema.js";
+import type { ChangedFile, PlanFile } from "./schema.js";
 
 /** A changed file of a plan, with its masked contents from a checkout: empty if there is no file, null if no text matches the digest. */
 export interface PlannedText {
@@ -126,6 +128,11 @@ function listFiles(
     return listHostFiles(host, tree, differs);
   });
   return new Map(files.map((file) => [`${file.host}\0${file.path}`, file]));
+}
+
+/** The hosts that `plan --load` has named: only such a plan writes a file as it is. */
+export function listLoadingHosts({ files }: Pick<PlanFile, "files">): readonly HostId[] {
+  return [...new Set(files.flatMap(({ host, before, after }) => (before === after ? hostId(host) : [])))];
 }
 
 /** The files with the settings that `plan --load` loads. They are written as they are, so that their daemon reads them. */

@@ -6,7 +6,13 @@
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
-export { fileDigest, findChangedFiles, listHostFiles, type PlannedText } from "./changed-files.js";
+export {
+  fileDigest,
+  findChangedFiles,
+  listHostFiles,
+  listLoadingHosts,
+  type PlannedText,
+} from "./changed-files.js";
 export { isClusterWide } from "./check-guarded.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export type { DownHost } from "./down-hosts.js";

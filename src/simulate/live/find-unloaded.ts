@@ -70,7 +70,26 @@ function compareLink({ operation, source }: BootStep, live: Host, booted: Host):
     operation.kind === "link-add"
       ? nameMissingLink(operation.link, live, booted)
       : nameLinkSetting(operation, live, booted);
-  return setting === null ? null : { setting, source, operations: [operation] };
+  if (setting === null) return null;
+  const cleared = operation.kind === "link-master" ? clearPort(operation.link, live, booted) : [];
+  return { setting, source, operations: [...cleared, operation] };
+}
+
+/** The addresses that a new port has beyond its files move to its bridge or bond. */
+function clearPort(name: LinkName, live: Host, booted: Host): readonly Operation[] {
+  return (live.ipv6 ? FAMILIES : [IPV4]).flatMap((family) => {
+    const view = withoutAutomatic(viewOf(live, family));
+    const stated = new Set(viewOf(booted, family).addresses.map(addressText));
+    return view.addresses
+      .filter((address) => address.link === name && !stated.has(addressText(address)))
+      .map(({ link, ip, length, peer }) =>
+        inFamily(view, { kind: "address-delete", link, ip, length, peer }),
+      );
+  });
+}
+
+function inFamily({ isIpv6View }: Host, operation: StackOperation): Operation {
+  return isIpv6View ? { kind: "ipv6", operation } : operation;
 }
 
 const CREATED: readonly Link["type"]["kind"][] = ["bridge", "bond", "vlan", "vxlan", "vrf", "dummy"];
@@ -144,7 +163,7 @@ function compareStack(live: Host, booted: Host, lines: readonly BootStep[]): rea
   ];
   return found.map(({ operations, ...rest }) => ({
     ...rest,
-    operations: operations.map((operation) => (live.isIpv6View ? { kind: "ipv6", operation } : operation)),
+    operations: operations.map((operation) => inFamily(live, operation)),
   }));
 }
 

@@ -1,9 +1,16 @@
 import type { Finding } from "#checks/index.js";
 import { type Activation, type ConfigFormat, type HostId, hostId } from "#model/index.js";
-import { type Caveat, type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import {
+  type Caveat,
+  type GuardedStep,
+  guardedStepsOf,
+  listLoadingHosts,
+  type PlanFile,
+} from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { UnloadedSetting } from "#simulate/live/index.js";
-import { describeUnstated } from "./unstated-settings.js";
+import { findUnstated } from "./unstated-settings.js";
 
 /** What the reloads of a plan would do beyond the plan. */
 export interface ReviewedReloads {
@@ -35,17 +42,41 @@ export function reviewReloads(plan: PlanFile, before: Network, after: Network): 
     caveats: [
       ...atRisk.filter((each) => !remaining.has(keyOf(each))).map(describeRollback),
       ...findRemovals(plan, before),
+      ...findLeftOvers(plan, after),
     ],
   };
 }
 
 /** A proved step has the daemon keep what is in no file. A guarded step cannot, because its files may remove settings. */
-function findRemovals(plan: PlanFile, { snapshot, booted }: Network): readonly Caveat[] {
+function findRemovals(plan: PlanFile, before: Network): readonly Caveat[] {
   const reloading = guardedStepsOf(plan).filter(isReloading);
-  return [...new Set(reloading.map(({ host }) => hostId(host)))].flatMap((id) => {
+  return describeUnstated(
+    new Set(reloading.map(({ host }) => hostId(host))),
+    before,
+    (host, settings) =>
+      `The guarded step reloads the network of \`${host}\`, which may remove what is in no config file: ${settings}. To keep that, add it to the files in the same change.`,
+  );
+}
+
+/** `plan --load` adds what the files have, and removes only what is in its way. */
+function findLeftOvers(plan: PlanFile, after: Network): readonly Caveat[] {
+  return describeUnstated(
+    new Set(listLoadingHosts(plan)),
+    after,
+    (host, settings) => `\`${host}\` keeps what is in no config file, until its next boot: ${settings}.`,
+  );
+}
+
+function describeUnstated(
+  hosts: ReadonlySet<HostId>,
+  { snapshot, booted }: Network,
+  describe: (host: HostId, settings: string) => string,
+): readonly Caveat[] {
+  return [...hosts].flatMap((id) => {
     const live = snapshot.hosts.get(id);
     const files = booted?.hosts.get(id);
-    return live === undefined || files === undefined ? [] : describeUnstated(live, files);
+    const unstated = live === undefined || files === undefined ? [] : findUnstated(live, files);
+    return unstated.length === 0 ? [] : [{ kind: "request", message: describe(id, fewQuoted(unstated)) }];
   });
 }
 

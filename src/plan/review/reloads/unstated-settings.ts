@@ -10,19 +10,14 @@ import {
   withoutAutomatic,
 } from "#model/index.js";
 import { FAMILIES, familyOf, IPV4 } from "#model/ip/index.js";
-import { fewQuoted } from "#model/text/index.js";
-import type { Caveat } from "#plan/file/index.js";
 
 /**
- * Names what a host has beyond its files, because the reload of a guarded step may remove it. Single addresses are virtual ones, which
- * their holder restores, and the host itself restores routes that were added by hand.
+ * Lists what a host has beyond its files, and so may lose when they are loaded. Single addresses are virtual ones, which their holder
+ * restores, and the host itself restores routes that were added by hand.
  */
-export function describeUnstated(live: Host, booted: Host): readonly Caveat[] {
+export function findUnstated(live: Host, booted: Host): readonly string[] {
   const families = live.ipv6 && booted.ipv6 ? FAMILIES : [IPV4];
-  const unstated = families.flatMap((family) => listUnstated(viewOf(live, family), viewOf(booted, family)));
-  if (unstated.length === 0) return [];
-  const message = `The guarded step reloads the network of \`${live.id}\`, which may remove what is in no config file: ${fewQuoted(unstated)}. To keep that, add it to the files in the same change.`;
-  return [{ kind: "request", message }];
+  return families.flatMap((family) => listUnstated(viewOf(live, family), viewOf(booted, family)));
 }
 
 function listUnstated(live: Host, booted: Host): readonly string[] {

@@ -41,6 +41,8 @@ export interface PreflightContext {
 /** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */
 export interface RunReloads {
   readonly hosts: ReadonlySet<string>;
+  /** Those on which the plan is to load what the files contain. */
+  readonly loading: readonly HostId[];
   /** As collected just now. */
   readonly live: Snapshot;
   /** Before and after the plan's proved phases. */

@@ -29,9 +29,15 @@ interface Situation {
   readonly written: string;
   /** The file whose boot gives the state after the plan. */
   readonly planned?: string;
+  readonly isLoading?: true;
 }
 
-async function inspect({ onHost, written, planned = MAIN }: Situation): Promise<readonly string[]> {
+async function inspect({
+  onHost,
+  written,
+  planned = MAIN,
+  isLoading,
+}: Situation): Promise<readonly string[]> {
   const host = hostId("h1");
   const read = parseFleet(FLEET, "pointsman.yaml");
   const stdout = Object.entries(onHost)
@@ -46,7 +52,13 @@ async function inspect({ onHost, written, planned = MAIN }: Situation): Promise<
     program: programWith({ hosts: [host], phases: [{ number: 1, steps, gate, expected: [] }] }),
     fleet: read.ok ? read.value.fleet : null,
     clusters: [],
-    reloads: { hosts: new Set([host]), live: start, start, end: stateOf(planned) },
+    reloads: {
+      hosts: new Set([host]),
+      live: start,
+      start,
+      end: stateOf(planned),
+      loading: isLoading ? [host] : [],
+    },
     sessionOf: async () =>
       ok({ run: async () => ({ kind: "ended", code: 0, stdout, stderr: "" }), close: async () => undefined }),
     reach: { open: unused },
@@ -77,6 +89,11 @@ describe("The pre-flight check for lines that were never loaded", () => {
 
   it("passes a line that the run removes", async () => {
     expect(await inspect({ onHost: { "50.yaml": WITH_ROUTE }, written: MAIN })).toEqual(PASSED);
+  });
+
+  it("passes a line that `plan --load` has read", async () => {
+    const situation = { onHost: { "50.yaml": WITH_ROUTE }, written: WITH_ROUTE, isLoading: true } as const;
+    expect(await inspect(situation)).toEqual(PASSED);
   });
 
   it("passes a line that the plan's commands load", async () => {

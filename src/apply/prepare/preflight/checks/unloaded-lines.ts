@@ -59,24 +59,26 @@ interface Known extends PreflightContext {
   readonly reloads: RunReloads;
 }
 
-/** A line counts if it is in the files now, stays in them, and is not what the plan's commands load. */
+/** A line counts if it is in the files now, stays in them, and is not what the plan loads, by its commands or as `plan --load`. */
 function compareFiles(printed: string, id: HostId, known: Known): readonly PreflightFinding[] {
-  const { live, start, end } = known.reloads;
+  const { live, loading, start, end } = known.reloads;
   const texts = parseFiles(printed);
   const unread = [...texts].find(([, text]) => text === "\u0002");
   if (unread !== undefined) return [passedOver(`\`/${unread[0]}\` cannot be read without root.`)];
   const now = boot(treeOf(texts), id, known);
   const found = findIn(live, id, now);
   if (found.length === 0) return [];
-  const next = boot(overlayTree(treeOf(texts), findNewTexts(id, known)), id, known);
+  const written = findNewTexts(id, known);
+  const next = boot(overlayTree(treeOf(texts), written), id, known);
   const namesIn = (state: Snapshot): ReadonlySet<string> =>
     new Set(findIn(state, id, next).map(({ setting }) => setting));
   const remaining = namesIn(live);
   const atStart = namesIn(start);
   const atEnd = namesIn(end);
-  return found
-    .filter(({ setting }) => remaining.has(setting) && (atEnd.has(setting) || !atStart.has(setting)))
-    .map(describeSetting);
+  const isRequested = ({ setting, source }: UnloadedSetting): boolean =>
+    (atStart.has(setting) && !atEnd.has(setting)) ||
+    (loading.includes(id) && (source === null || written.has(source.file)));
+  return found.filter((each) => remaining.has(each.setting) && !isRequested(each)).map(describeSetting);
 }
 
 function parseFiles(printed: string): ReadonlyMap<string, string> {
