@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { compareCells } from "#hosts/probe/index.js";
 import { hostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { excuseUntilHeard } from "./continue-without.js";
@@ -19,7 +18,10 @@ it("A silent host is excused until it answers once, and no other host is", async
     async (asked) => asked.map((cell) => ({ cell, observed, why: "" })),
     [{ host: "a2", addresses: ["10.0.0.4"] }],
   );
-  const failing = async () => compareCells(await measure(cells)).disagreements.map(({ cell }) => cell.to);
+  const failing = async () =>
+    (await measure(cells)).flatMap(({ cell, observed, isGone }) =>
+      isGone || observed === "delivered" ? [] : cell.to,
+    );
   expect(await failing()).toEqual(["10.0.0.2"]);
   observed = "delivered";
   expect(await failing()).toEqual([]);

@@ -105,11 +105,16 @@ export function excuseUntilHeard(measure: MeasureCells, hosts: readonly AbsentHo
       const host = observed === "delivered" ? targetOf(cell) : undefined;
       if (host !== undefined) unheard.delete(host);
     }
-    return readings.map((reading) =>
-      targetOf(reading.cell) === undefined
-        ? reading
-        : { cell: { ...reading.cell, expected: "any" }, observed: "lost", why: "" },
-    );
+    return readings.map((reading) => {
+      const target = targetOf(reading.cell);
+      if (target === undefined) return reading;
+      return {
+        cell: reading.cell,
+        observed: "not-measured",
+        why: `\`${target.host}\` is down`,
+        isGone: true,
+      };
+    });
   };
 }
 

@@ -32,6 +32,6 @@ export interface CellReading {
   readonly why: string;
   /** Where it was delivered, if its ends were looked up. */
   readonly path?: ProbePath;
-  /** It was not measured because its pods or its Service are gone, which says nothing about the network. */
+  /** It was not measured because its pods, its Service or its host are gone, which says nothing about the network. */
   readonly isGone?: true;
 }
