@@ -141,7 +141,7 @@ export function write(
     [FLEET_FILE, text],
     ...[...copies.written, ...examples].map((copy) => [copy.path, copy.text] as const),
     // An operator who deletes the rule wants to commit snapshots.
-    ...(existsSync(join(folder, SHARED_FINDINGS)) ? [] : ignoreSnapshots(folder)),
+    ...(existsSync(join(folder, SHARED_FINDINGS)) ? [] : ignoreSnapshots(folder, last === null)),
     [SHARED_FINDINGS, renderFindings({ ...findings, states: {} })],
     ...[...renderState(found, text)].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
     [`${snapshot}/found.json`, renderFindings(findings)],

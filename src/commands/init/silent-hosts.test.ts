@@ -1,10 +1,20 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession } from "#model/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { SHARED_FINDINGS } from "./findings.js";
 import { problemsOf } from "./fleet-problems.js";
 import { type InitResult, openFile, write } from "./init.js";
 
@@ -276,6 +286,18 @@ describe("A directory in git", () => {
     writeFileSync(file, "");
     run(hostsIn("10.0.0"));
     expect(readFileSync(file, "utf8")).toBe("");
+  });
+
+  it.each([
+    [".", false],
+    ["hosts", true],
+  ])("of an older version, in which git tracks `%s`, gets the rule: %s", (tracked, isAdded) => {
+    run(hostsIn("10.0.0"));
+    for (const name of [".gitignore", SHARED_FINDINGS]) rmSync(join(folder, name));
+    execFileSync("git", ["init", "-q"], { cwd: folder });
+    execFileSync("git", ["add", tracked], { cwd: folder });
+    run(hostsIn("10.0.0"));
+    expect(existsSync(join(folder, ".gitignore"))).toBe(isAdded);
   });
 
   it("follows the hosts in a checkout without snapshots", () => {
