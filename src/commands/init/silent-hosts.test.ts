@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  renameSync,
   rmSync,
   writeFileSync,
 } from "node:fs";
@@ -14,6 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession } from "#model/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { writeFiles } from "../sync/sync-files.js";
 import { SHARED_FINDINGS } from "./findings.js";
 import { problemsOf } from "./fleet-problems.js";
 import { type InitResult, openFile, write } from "./init.js";
@@ -298,6 +300,19 @@ describe("A directory in git", () => {
     execFileSync("git", ["add", tracked], { cwd: folder });
     run(hostsIn("10.0.0"));
     expect(existsSync(join(folder, ".gitignore"))).toBe(isAdded);
+  });
+
+  it.each(["no", "old"])("keeps an edit that undoes a run, in a checkout with %s snapshots", async (kind) => {
+    run(hostsIn("10.0.0"));
+    const path = `hosts/s1${NETPLAN}`;
+    const old = readFileSync(join(folder, path), "utf8");
+    const snapshots = join(folder, "snapshots");
+    renameSync(snapshots, `${snapshots}.old`);
+    await writeFiles(folder, [{ kind: "behind", path, text: old.replace("10.0.0", "10.1.0") }]);
+    if (kind === "old") renameSync(`${snapshots}.old`, snapshots);
+    writeFileSync(join(folder, path), old);
+    run(hostsIn("10.1.0"));
+    expect(readFileSync(join(folder, path), "utf8")).toBe(old);
   });
 
   it("follows the hosts in a checkout without snapshots", () => {

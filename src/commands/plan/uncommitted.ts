@@ -10,7 +10,7 @@ import {
   openTree,
   readAppliedFiles,
 } from "#workspace/index.js";
-import { findLastFindings } from "../init/findings.js";
+import { findLastFindings, SHARED_FINDINGS } from "../init/findings.js";
 import type { ChangeOptions } from "./change-option.js";
 
 const HEAD = "git:HEAD";
@@ -26,7 +26,8 @@ export function findUncommitted(context: CommandContext): ChangeOptions {
       "Warning: the plan assumes that the hosts match the last commit. To start from live state, run `pointsman collect` first.\n",
     );
   else noteOtherStart(snapshot, committed, context);
-  const status = askGit(".", ["status", "--porcelain", "--untracked-files=normal", "--", ".", ":!snapshots"]);
+  const paths = [".", ":!snapshots", `:!${SHARED_FINDINGS}`];
+  const status = askGit(".", ["status", "--porcelain", "--untracked-files=normal", "--", ...paths]);
   context.note(
     status.output.length === 0
       ? "There are no uncommitted edits. Edit a config file, or pass `--change FILE`. To plan commits, pass `--from git:REVISION --to .`.\n"

@@ -3,10 +3,9 @@ import { join } from "node:path";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { copyOf, describeState, type HostSurvey, withPorts } from "#hosts/discover/index.js";
 import { type HostId, type Snapshot, sha256Of, tryRead } from "#model/index.js";
-import { writeOutputFile } from "#output/terminal/index.js";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
-import { findLastFindings, type InitFindings, renderFindings } from "../init/findings.js";
+import { findKnownFindings, type InitFindings, updateFindings } from "../init/findings.js";
 import type { DifferingFile, RunEnd } from "./sync-files.js";
 
 /** The hosts that a run has changed, as they describe themselves afterwards, and the directory that `init` wrote. */
@@ -22,7 +21,7 @@ const EDITED_ON_HOST = ["/etc/keepalived/keepalived.conf", "/etc/hosts"];
 
 /** The copies in `hosts/` that lack what a run wrote on its hosts besides the plan's own edits. A copy that was edited is left out. */
 export function findStaleCopies({ directory, plan, surveys }: SurveyedRun): readonly DifferingFile[] {
-  const digests = findLastFindings(directory)?.findings.digests;
+  const digests = findKnownFindings(directory)?.digests;
   if (digests === undefined) return [];
   const steps = guardedStepsOf(plan);
   const sources = steps.flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
@@ -45,16 +44,12 @@ export async function recordRun(
   run: SurveyedRun,
   snapshots: Readonly<Record<"old" | "now", string>>,
 ): Promise<void> {
-  const last = findLastFindings(run.directory);
-  if (last === null) return;
+  const findings = findKnownFindings(run.directory);
+  if (findings === null) return;
   const old = loadSnapshot(snapshots.old);
   const now = loadSnapshot(snapshots.now);
-  const { findings } = last;
   const states = old.ok && now.ok ? followStates(run, findings, old.value.snapshot, now.value.snapshot) : {};
-  const digests = { ...findings.digests, ...findDigests(run) };
-  await writeOutputFile(last.file, [
-    renderFindings({ ...findings, digests, states: { ...findings.states, ...states } }),
-  ]);
+  await updateFindings(run.directory, { digests: findDigests(run), states });
 }
 
 /** Only the difference counts: what was changed by hand before the run is still news. */

@@ -3,9 +3,9 @@ import { join } from "node:path";
 import type { CheckoutNote } from "#apply/prepare/index.js";
 import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import { sha256Of } from "#model/index.js";
-import { addOutputFiles, orFail, writeOutputFile } from "#output/terminal/index.js";
+import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import { openFolderTree, pathOnDisk } from "#workspace/index.js";
-import { findLastFindings, renderFindings } from "../init/findings.js";
+import { findKnownFindings, updateFindings } from "../init/findings.js";
 
 /** The end of a plan at which a run has left the hosts. */
 export type RunEnd = "before" | "after";
@@ -45,16 +45,13 @@ function compareFile(
 
 /** Writes the files that are behind. A later `init` must not take these copies for the operator's edits, so it gets their digests. */
 export async function writeFiles(directory: string, files: readonly DifferingFile[]): Promise<void> {
-  const last = findLastFindings(directory);
-  const digests = new Map(Object.entries(last?.findings.digests ?? {}));
+  const known = findKnownFindings(directory)?.digests ?? {};
+  const digests: Record<string, string> = {};
   for (const { path, text } of files.filter((file) => file.kind === "behind")) {
     const stored = pathOnDisk(path, directory);
     if (text === null) rmSync(join(directory, stored));
     else await addOutputFiles(directory, new Map([[stored, text]]));
-    if (text !== null && digests.has(path)) digests.set(path, sha256Of(maskSecrets(path, text)));
+    if (text !== null && path in known) digests[path] = sha256Of(maskSecrets(path, text));
   }
-  if (last !== null)
-    await writeOutputFile(last.file, [
-      renderFindings({ ...last.findings, digests: Object.fromEntries(digests) }),
-    ]);
+  await updateFindings(directory, { digests, states: {} });
 }

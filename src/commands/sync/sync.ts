@@ -18,7 +18,7 @@ import {
   readAppliedFiles,
   realPlace,
 } from "#workspace/index.js";
-import { findLastFindings } from "../init/findings.js";
+import { findKnownFindings } from "../init/findings.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
 import { findStaleCopies, recordRun } from "./follow-hosts.js";
 import { listBehind } from "./left-behind.js";
@@ -70,7 +70,7 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   const placed = (file: DifferingFile): DifferingFile => ({ ...file, path: join(directory, file.path) });
   if (last === null) return { ...result, files: files.map(placed), snapshot: null };
   const applied = describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
-  const isFromInit = isHome && findLastFindings(directory) !== null;
+  const isFromInit = isHome && findKnownFindings(directory) !== null;
   const refreshed = await refreshSnapshot(request, applied, isFromInit);
   const surveyed = { directory, plan: read.plan, end, surveys: refreshed.surveys };
   const stale = findStaleCopies(surveyed).filter(({ path }) => !files.some((file) => file.path === path));
