@@ -28,6 +28,7 @@ import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
 import { findKnownFindings, type InitFindings, renderFindings, SHARED_FINDINGS } from "./findings.js";
 import { ignoreSnapshots } from "./ignore-snapshots.js";
+import { inheritBehind } from "./inherit-behind.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
 import { type FleetFile, type UpdatedFleet, updateFleet } from "./update-fleet.js";
@@ -137,13 +138,17 @@ export function write(
   const states = { ...last?.states, ...seen };
   const findings = { fleet: described, digests: { ...copies.digests, [EXAMPLE]: sha256Of(example) }, states };
   const examples = compareCopies(folder, [{ path: EXAMPLE, text: example }], last?.digests ?? {}).written;
+  const state = [
+    ...renderState(found, text),
+    ...inheritBehind(folder, found.fleet.hosts, last?.digests ?? {}),
+  ];
   const files = new Map([
     [FLEET_FILE, text],
     ...[...copies.written, ...examples].map((copy) => [copy.path, copy.text] as const),
     // An operator who deletes the rule wants to commit snapshots.
     ...(existsSync(join(folder, SHARED_FINDINGS)) ? [] : ignoreSnapshots(folder, last === null)),
     [SHARED_FINDINGS, renderFindings({ ...findings, states: {} })],
-    ...[...renderState(found, text)].map(([path, content]) => [`${snapshot}/${path}`, content] as const),
+    ...state.map(([path, content]) => [`${snapshot}/${path}`, content] as const),
     [`${snapshot}/found.json`, renderFindings(findings)],
   ]);
   const { silent } = found;

@@ -14,6 +14,7 @@ import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession } from "#model/index.js";
+import { readAppliedFiles, renderAppliedFiles } from "#workspace/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
 import { writeFiles } from "../sync/sync-files.js";
 import { SHARED_FINDINGS } from "./findings.js";
@@ -276,6 +277,22 @@ describe("A node that is switched off", () => {
   it("is named on the first run, although it cannot be described", () => {
     for (const name of readdirSync(folder)) rmSync(join(folder, name), { recursive: true });
     expect(run(ALL.slice(0, 2))).toContain("a1: its cluster lists this node, but it does not answer.");
+  });
+});
+
+describe("A host that a run left out", () => {
+  it.each([
+    ["has its old file", "10.0.0", [], true],
+    ["is still down", "10.1.0", ["a1"], true],
+    ["has another file by now", "10.1.0", [], false],
+  ])("is still behind or not if it %s", (_, network, silent, isBehind) => {
+    const first = join(folder, runWith(hostsIn("10.0.0"), {}).snapshot);
+    const path = `hosts/a1${NETPLAN}`;
+    const behind = [{ host: "a1", path, run: "r1", text: readFileSync(join(folder, path), "utf8") }];
+    for (const [name, text] of renderAppliedFiles({ digests: {}, unsynced: [], behind }))
+      writeFileSync(join(first, name), text);
+    const { snapshot } = runWith(hostsIn(network), { silent });
+    expect(readAppliedFiles(join(folder, snapshot))?.behind).toEqual(isBehind ? behind : undefined);
   });
 });
 
