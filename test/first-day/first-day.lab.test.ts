@@ -102,7 +102,9 @@ describe("the first day with a network that was not built for Pointsman", () => 
   });
 
   it("ends with a network that is as the hosts say: `init`, `verify`", async () => {
-    expect(printed(await lab.run("init"))).toContain("+ node-1: default via 10.7.0.2 on eth0");
+    const summary = printed(await lab.run("init"));
+    expect(summary).toContain("+ hosts.gateway-2");
+    expect(summary).not.toContain("On the hosts");
     expect(readFileSync(join(lab.desk, "change.example.yaml"), "utf8")).toContain("gateway: 10.7.0.2\n");
     expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
   });
