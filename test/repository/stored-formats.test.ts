@@ -28,7 +28,7 @@ import { ROOT } from "./root.js";
 /** The formats of each version. Once a version is released, its entry never changes. */
 const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
-    plan: "d3da389f301f",
+    plan: "7d9e615f5634",
     run: "323036ec72bb",
     watch: "d9af436dab4e",
     snapshot: "2e11a4753dca",

@@ -159,6 +159,27 @@ describe("A change that touches a host that is down", () => {
     await expectProved(folder);
   });
 
+  it("counts files that only a guarded step writes, and says how the host gets them", async () => {
+    const pathOf = (host: string) => `${host}/keepalived/keepalived.conf`;
+    const withRouterId = (id: number) => {
+      const text = `vrrp_instance lan {\n  interface eth0\n  virtual_router_id ${id}\n  virtual_ipaddress {\n    10.10.0.9/24\n  }\n}\n`;
+      return Object.fromEntries(["s1", "a1", "a2"].map((host) => [pathOf(host), text]));
+    };
+    const folder = site(["a2"], withRouterId(51));
+    writeFiles(join(folder, "new"), { ...downSiteFiles(), ...withRouterId(52) });
+    const ends = ["--from", ".", "--to", "new", "--guarded"];
+    const refusal = await planIn(folder, ...ends);
+    expect(refusal).toMatchObject({ code: 3, text: expect.stringContaining("--leave-out a2") });
+    const { plan, text } = await planIn(folder, ...ends, "--leave-out", "a2");
+    expect(text).toContain(`Later plans will not include ${pathOf("a2")}`);
+    expect(plan.down).toMatchObject([{ guardedFiles: [pathOf("a2")], onReturn: { result: "unknown" } }]);
+    await expectProved(folder);
+    const back = site([], withRouterId(51));
+    writeFiles(join(back, "new"), { ...downSiteFiles(), ...withRouterId(52) });
+    const again = await planIn(back, ...ends);
+    expect(again.plan.guarded.batches.flat()).toContainEqual(expect.objectContaining({ host: "a2" }));
+  });
+
   it("refuses a name that is no host", async () => {
     const { code, text } = await planEntry(site([]), ON_NODES, "--leave-out", "a3");
     expect(text).toContain("Cannot leave out `a3`: the fleet file has no such host.");

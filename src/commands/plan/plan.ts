@@ -35,6 +35,7 @@ import {
   type Guarding,
   guardChange,
 } from "./guard-change.js";
+import { countedFiles } from "./loose-files.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { reviewChange } from "./review-change.js";
 import { type SearchedChange, searchChange } from "./search-change.js";
@@ -118,12 +119,6 @@ function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): Plan
   if (!isUnknown && (obstacle === null || (!hasWork && outcome.kind === "proved")))
     return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(obstacle)] });
   return withoutPlan(plain, cause, guarding, isAllowed);
-}
-
-/** Which files without a known tool stop a plan. One that only one side has may just be ignored by git, or left out of a copy. */
-function countedFiles({ overridesChecks, guarded }: PlanRequest): "none" | "edited" | "all" {
-  if (overridesChecks === true) return "none";
-  return guarded === true ? "all" : "edited";
 }
 
 /** Whether a change has parts that a proved plan would write without testing them. */

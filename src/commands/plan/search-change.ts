@@ -34,6 +34,7 @@ import {
 import type { Strategy } from "#plan/search/index.js";
 import { forgetLeaving, noteMoves, shareNics } from "#simulate/boot/index.js";
 import type { ChangeEnds } from "#workspace/index.js";
+import { findMissedFiles } from "./loose-files.js";
 import type { PlanRequest } from "./plan-request.js";
 
 const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
@@ -61,7 +62,7 @@ export function searchChange(request: PlanRequest, opened: ChangeEnds): Searched
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
   const refusal =
-    refuseForDownHosts(given.before, given.after) ??
+    refuseForDownHosts(given.before, given.after, [...findMissedFiles(request, given.before).keys()]) ??
     (request.overridesChecks ? null : findRefusal(checked, given)) ??
     findUnwritable(given) ??
     findUnlistedGuests(given.before, given.after) ??

@@ -13,6 +13,7 @@ import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
+import { findMissedFiles } from "./loose-files.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
 import type { PlanRequest, PlanResult } from "./plan-request.js";
 import { nixUseOf } from "./plan-request.js";
@@ -43,7 +44,7 @@ export function fileOf(
   if (!hasFile(outcome)) return null;
   const ends = describeEnds(before, after);
   const clusters = ends.fleet?.clusters ?? [];
-  const down = foreseeReturn(start, checked.newFindings);
+  const down = foreseeReturn(start, checked.newFindings, findMissedFiles(request, start));
   return buildPlanFile(outcome, {
     ...ends,
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
@@ -69,6 +70,7 @@ export function fileOf(
     unreadFiles: findUnreadFiles(start, target, [
       ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
       ...[...files, ...down.flatMap((host) => host.files)].map(({ path }) => path),
+      ...down.flatMap((host) => host.guardedFiles ?? []),
       ...listCoveredManifests({ before: start, after: target }),
       ...[start, target].flatMap((end) => ownFleets(naming, end)),
     ]),

@@ -27,11 +27,13 @@ export function listBehind(run: EndedRun, earlier: Behind = []): Behind {
   return [...kept, ...added];
 }
 
-/** One text cannot stand for a file that other hosts have got, and nix reads only files on disk. */
+/** One text cannot stand for a file that other hosts have got, and nix reads only files on disk. Guarded files are not recorded. */
 function listOwnFiles({ plan }: ReadPlan): ChangedFile[] {
   const isOwn = ({ path, dialect }: ChangedFile): boolean =>
     dialect !== "nixos" && !plan.files.some((file) => file.path === path);
-  return (plan.down ?? []).flatMap(({ files }) => (files.every(isOwn) ? files : []));
+  return (plan.down ?? []).flatMap(({ files, guardedFiles }) =>
+    guardedFiles === undefined && files.every(isOwn) ? files : [],
+  );
 }
 
 /** Says which hosts lack the change of a run, and how they get it. */
@@ -41,9 +43,10 @@ export function describeLeftOut({ read, end }: Pick<EndedRun, "read" | "end">): 
   if (end === "before" || hosts.length === 0) return [];
   const names = fewQuoted(hosts.map(({ host }) => host));
   const back = hosts.length === 1 ? "it is back" : "they are back";
-  const hasOwnEdits = hosts.some(({ files }) => files.length > 0);
+  const isGuarded = hosts.some(({ guardedFiles }) => guardedFiles !== undefined);
+  const hasOwnEdits = isGuarded || hosts.some(({ files }) => files.length > 0);
   const again = hasOwnEdits
-    ? `with \`--from ${shellQuote(plan.from)} --to ${shellQuote(plan.to)}\``
+    ? `with \`--from ${shellQuote(plan.from)} --to ${shellQuote(plan.to)}${isGuarded ? " --guarded" : ""}\``
     : "the same change";
   return [
     `Next: ${names} did not get this change. Once ${back}, run \`pointsman collect\` and plan ${again} again.`,

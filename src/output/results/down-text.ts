@@ -6,25 +6,33 @@ import type { DownHost } from "#plan/file/index.js";
 export function downLines(down: readonly DownHost[] = []): readonly string[] {
   if (down.length === 0) return [];
   const names = down.map(({ host, isLeftOut }) => `\`${host}\` (${isLeftOut ? "left out" : "down"})`);
-  const alike = grouped(down, ({ host, onReturn: { result, findings } }) =>
-    result === "broken" || findings.length > 0 ? `host ${host}` : result,
+  const alike = grouped(down, ({ host, onReturn: { result, findings }, guardedFiles }) =>
+    result === "broken" || findings.length > 0 || guardedFiles !== undefined ? `host ${host}` : result,
   );
-  const behind = down.flatMap(({ host, isLeftOut }) => (isLeftOut ? host : []));
+  const behind = down.flatMap(({ host, isLeftOut, guardedFiles }) =>
+    isLeftOut && guardedFiles === undefined ? host : [],
+  );
+  const missed = down.flatMap(({ guardedFiles = [] }) => guardedFiles);
   return [
     `Not covered: ${few(names)}.`,
     ...alike.map((same) =>
       describeReturn(
         same.map(({ host }) => host),
-        same[0].onReturn,
+        same[0],
       ),
     ),
     ...(behind.length === 0
       ? []
       : [`To update ${fewQuoted(behind)} then, run \`pointsman collect\` and plan the same change again.`]),
+    ...(missed.length === 0
+      ? []
+      : [
+          `Later plans will not include ${fewQuoted(missed)} by themselves. To catch up, run \`pointsman collect\` and plan with \`--guarded\` from the same old files again.`,
+        ]),
   ];
 }
 
-function describeReturn(hosts: readonly string[], onReturn: DownHost["onReturn"]): string {
+function describeReturn(hosts: readonly string[], { onReturn, guardedFiles }: DownHost): string {
   const isOne = hosts.length === 1;
   const when = `When ${fewQuoted(hosts)} ${isOne ? "returns" : "return"} with the old config`;
   const found = describeHarm(onReturn);
@@ -32,6 +40,8 @@ function describeReturn(hosts: readonly string[], onReturn: DownHost["onReturn"]
     case "works":
       return `${when}, the traffic that worked before this change will work again.${found}`;
     case "unknown":
+      if (guardedFiles !== undefined)
+        return `${when}, the effect is unknown: the changes to ${fewQuoted(guardedFiles)} are not modelled.${found}`;
       return `${when}, the effect is unknown: the config has DHCP or other settings that only a running host shows.${found}`;
     case "broken":
       return `${when}, this change will cause problems.${found}`;

@@ -13,6 +13,8 @@ export const downHostSchema = z.strictObject({
   etcdOf: z.string().exactOptional(),
   /** Its files that differ in the target's config directory. The run does not write them. */
   files: z.array(changedFile),
+  /** The paths of its other files that differ, which are not modelled; missing if there are none. */
+  guardedFiles: z.array(z.string().min(1)).exactOptional(),
   /** What the simulator finds if it starts with its old files after the change. `unknown`: nothing, but it is not fully modelled. */
   onReturn: z.strictObject({
     result: z.enum(["works", "broken", "unknown"]),

@@ -17,9 +17,13 @@ type ReturnFinding = DownHost["onReturn"]["findings"][number];
 
 /**
  * Describes the hosts that a plan does not cover, and simulates their return: they start with their old files, and the others have the
- * new ones. `known`: the findings that the change brings without them.
+ * new ones. `known`: the findings that the change brings without them. `missed`: their changed files that no reader reads.
  */
-export function foreseeReturn(start: Network, known: readonly Finding[]): readonly DownHost[] {
+export function foreseeReturn(
+  start: Network,
+  known: readonly Finding[],
+  missed: ReadonlyMap<HostId, readonly string[]>,
+): readonly DownHost[] {
   const { down } = start;
   if (down === undefined) return [];
   const { before, after } = bootReturn(start, down);
@@ -39,6 +43,7 @@ export function foreseeReturn(start: Network, known: readonly Finding[]): readon
     const own = findings.filter(
       (each) => each.host === id || !down.hosts.some((other) => other === each.host),
     );
+    const guardedFiles = missed.get(id);
     return {
       host: id,
       ssh,
@@ -46,7 +51,8 @@ export function foreseeReturn(start: Network, known: readonly Finding[]): readon
       addresses: listStatedAddresses((down.held ?? down.whole.before).snapshot.hosts.get(id)),
       ...(etcdOf !== undefined && { etcdOf }),
       files: files.filter((file) => file.host === id),
-      onReturn: judgeReturn(host, broken, [...own, ...findLostServer(id, before, after)]),
+      ...(guardedFiles !== undefined && { guardedFiles: [...guardedFiles] }),
+      onReturn: judgeReturn(host, broken, [...own, ...findLostServer(id, before, after)], missed.has(id)),
     };
   });
 }
@@ -101,6 +107,7 @@ function judgeReturn(
   host: Host,
   broken: readonly BrokenFlow[],
   findings: readonly ReturnFinding[],
+  missesGuarded: boolean,
 ): DownHost["onReturn"] {
   const addresses = new Set(configuredAddresses(host).map(({ ip }) => formatIp(ip)));
   const lost = distinctBy(
@@ -108,7 +115,7 @@ function judgeReturn(
     ({ from, to }) => `${from} ${to}`,
   );
   const isBroken = lost.length > 0 || findings.some(({ severity }) => severity === "error");
-  const ifWhole = host.unmodelled.length === 0 ? "works" : "unknown";
+  const ifWhole = host.unmodelled.length === 0 && !missesGuarded ? "works" : "unknown";
   return {
     result: isBroken ? "broken" : ifWhole,
     lost: lost.map(({ from, to }) => ({ from, to })),

@@ -17,8 +17,15 @@ import { findEtcdMembers } from "#plan/search/index.js";
 import type { DownHosts, Network } from "#simulate/boot/index.js";
 import { findQuorumNeed, findRouteNeed, type Voters } from "./find-need.js";
 
-/** Refuses a change that touches a host that is down, or whose traffic or cluster cannot do without one. Null otherwise. */
-export function refuseForDownHosts(before: Network, after: Network): PlanOutcome | null {
+/**
+ * Refuses a change that touches a host that is down, or whose traffic or cluster cannot do without one. Null otherwise. `guarded`: the
+ * hosts with changed files that no reader reads.
+ */
+export function refuseForDownHosts(
+  before: Network,
+  after: Network,
+  guarded: readonly HostId[],
+): PlanOutcome | null {
   const { down } = before;
   if (down === undefined) return null;
   const states = [before, after].map(({ snapshot }) => withBootedHosts(snapshot, down));
@@ -26,7 +33,7 @@ export function refuseForDownHosts(before: Network, after: Network): PlanOutcome
     findQuorumNeed(down.hosts, listWholeVoters(down), { strategy: "live", changes: [], guarded: [] }) ??
     findRouteNeed(down.hosts, states, planIntent(before, after));
   if (needed !== null) return refused(needed);
-  const touched = findTouchedHosts(down).filter((host) => !down.leftOut.includes(host));
+  const touched = findTouchedHosts(down, guarded).filter((host) => !down.leftOut.includes(host));
   return touched.length === 0 ? null : refused(describeTouched(touched));
 }
 
@@ -38,8 +45,11 @@ export function describeTouched(hosts: readonly HostId[]): string {
 }
 
 /** Giving a host's address to another one touches it too. A host that leaves the fleet file needs no step. */
-function findTouchedHosts({ hosts, whole: { before, after } }: DownHosts): readonly HostId[] {
-  const edited = new Set(findChangedFiles(before, after).map(({ host }) => host));
+function findTouchedHosts(
+  { hosts, whole: { before, after } }: DownHosts,
+  guarded: readonly HostId[],
+): readonly HostId[] {
+  const edited = new Set([...guarded, ...findChangedFiles(before, after).map(({ host }) => host)]);
   const stepsOf = ({ configurations }: Network, id: HostId) =>
     configurations.get(id)?.steps.map(({ operation }) => operation);
   const sharersOf = ({ snapshot }: Network, id: HostId): number => {
