@@ -3,7 +3,6 @@ import { join } from "node:path";
 import { z } from "zod";
 import type { DescribedFleet, SkippedFile } from "#hosts/discover/index.js";
 import { tryParseJson } from "#model/index.js";
-import { writeOutputFile } from "#output/terminal/index.js";
 
 /** The findings of one run, stored with its snapshot. A later run uses them to tell what has changed and what the operator wrote. */
 export interface InitFindings {
@@ -44,28 +43,10 @@ export function findKnownFindings(folder: string): InitFindings | null {
   return { ...own, fleet: shared.fleet, digests: { ...own.digests, ...shared.digests } };
 }
 
-function findSharedFindings(folder: string): InitFindings | null {
+/** The committed findings; null if they are missing or damaged. */
+export function findSharedFindings(folder: string): InitFindings | null {
   const file = join(folder, SHARED_FINDINGS);
   return existsSync(file) ? parseFindings(readFileSync(file, "utf8")) : null;
-}
-
-/** Adds what a run changed to the findings that exist. The shared ones hold no states. */
-export async function updateFindings(
-  folder: string,
-  { digests, states }: Pick<InitFindings, "digests" | "states">,
-): Promise<void> {
-  const update = async (file: string, old: InitFindings, newStates: InitFindings["states"]) => {
-    const text = renderFindings({
-      ...old,
-      digests: { ...old.digests, ...digests },
-      states: { ...old.states, ...newStates },
-    });
-    if (text !== renderFindings(old)) await writeOutputFile(file, [text]);
-  };
-  const own = findLastFindings(folder);
-  if (own !== null) await update(own.file, own.findings, states);
-  const shared = findSharedFindings(folder);
-  if (shared !== null) await update(join(folder, SHARED_FINDINGS), shared, {});
 }
 
 /** The findings of the newest run whose file exists and is intact; null if earlier findings are unknown. */

@@ -5,8 +5,9 @@ import { copyOf, describeState, type HostSurvey, withPorts } from "#hosts/discov
 import { type HostId, type Snapshot, sha256Of, tryRead } from "#model/index.js";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
-import { findKnownFindings, type InitFindings, updateFindings } from "../init/findings.js";
+import { findKnownFindings, type InitFindings } from "../init/findings.js";
 import type { DifferingFile, RunEnd } from "./sync-files.js";
+import { updateFindings } from "./update-findings.js";
 
 /** The hosts that a run has changed, as they describe themselves afterwards, and the directory that `init` wrote. */
 export interface SurveyedRun {

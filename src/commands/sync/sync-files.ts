@@ -5,7 +5,8 @@ import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import { sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
 import { openFolderTree, pathOnDisk } from "#workspace/index.js";
-import { findKnownFindings, updateFindings } from "../init/findings.js";
+import { findKnownFindings } from "../init/findings.js";
+import { updateFindings } from "./update-findings.js";
 
 /** The end of a plan at which a run has left the hosts. */
 export type RunEnd = "before" | "after";
