@@ -27,9 +27,10 @@ const schema = z.object({
   skipped: z.array(z.looseObject({ path: z.string(), reason: z.string() })).exactOptional(),
 });
 
-/** Writes them as JSON. */
+/** Writes them as JSON. The digests are sorted, so that a run and its rollback leave no difference to commit. */
 export function renderFindings(findings: InitFindings): string {
-  return `${JSON.stringify({ schemaVersion: 1, ...findings }, null, 1)}\n`;
+  const digests = Object.fromEntries(Object.entries(findings.digests).sort(([a], [b]) => (a < b ? -1 : 1)));
+  return `${JSON.stringify({ schemaVersion: 1, ...findings, digests }, null, 1)}\n`;
 }
 
 /** The findings that are committed with the fleet file. They let a checkout without snapshots tell edits from what `init` wrote. */

@@ -13,10 +13,11 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
-import { hostId, type NoSession } from "#model/index.js";
+import { hostId, type NoSession, sha256Of } from "#model/index.js";
 import { readAppliedFiles, renderAppliedFiles } from "#workspace/index.js";
 import { buildHost, ip } from "../../../test/fleet-builder.js";
 import { writeFiles } from "../sync/sync-files.js";
+import { updateFindings } from "../sync/update-findings.js";
 import { SHARED_FINDINGS } from "./findings.js";
 import { problemsOf } from "./fleet-problems.js";
 import { type InitResult, openFile, write } from "./init.js";
@@ -330,6 +331,25 @@ describe("A directory in git", () => {
     writeFileSync(join(folder, path), old);
     run(hostsIn("10.1.0"));
     expect(readFileSync(join(folder, path), "utf8")).toBe(old);
+  });
+
+  it("has its committed findings back after a rollback of added and removed files", async () => {
+    run(hostsIn("10.0.0"));
+    const read = (path: string): string => readFileSync(join(folder, path), "utf8");
+    const committed = read(SHARED_FINDINGS);
+    const old = `hosts/s1${NETPLAN}`;
+    const text = read(old);
+    const move = async (from: string, to: string): Promise<void> => {
+      await writeFiles(folder, [
+        { kind: "behind", path: from, text: null },
+        { kind: "behind", path: to, text },
+      ]);
+      await updateFindings(folder, { digests: { [to]: sha256Of(text) }, states: {} });
+    };
+    await move(old, `${old}.new`);
+    expect(read(SHARED_FINDINGS)).not.toBe(committed);
+    await move(`${old}.new`, old);
+    expect(read(SHARED_FINDINGS)).toBe(committed);
   });
 
   it("follows the hosts in a checkout without snapshots", () => {

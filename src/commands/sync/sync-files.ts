@@ -54,5 +54,6 @@ export async function writeFiles(directory: string, files: readonly DifferingFil
     else await addOutputFiles(directory, new Map([[stored, text]]));
     if (text !== null && path in known) digests[path] = sha256Of(maskSecrets(path, text));
   }
-  await updateFindings(directory, { digests, states: {} });
+  const removed = files.flatMap((file) => (file.kind === "behind" && file.text === null ? file.path : []));
+  await updateFindings(directory, { digests, states: {} }, removed);
 }

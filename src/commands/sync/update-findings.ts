@@ -8,15 +8,17 @@ import {
   SHARED_FINDINGS,
 } from "../init/findings.js";
 
-/** Adds what a run changed to the findings that exist. The shared ones hold no states. */
+/** Adds what a run changed to the findings that exist. The shared ones hold no states. `removed`: deleted copies. */
 export async function updateFindings(
   folder: string,
   { digests, states }: Pick<InitFindings, "digests" | "states">,
+  removed: readonly string[] = [],
 ): Promise<void> {
   const update = async (file: string, old: InitFindings, newStates: InitFindings["states"]) => {
+    const kept = Object.entries(old.digests).filter(([path]) => !removed.includes(path));
     const text = renderFindings({
       ...old,
-      digests: { ...old.digests, ...digests },
+      digests: { ...Object.fromEntries(kept), ...digests },
       states: { ...old.states, ...newStates },
     });
     if (text !== renderFindings(old)) await writeOutputFile(file, [text]);
