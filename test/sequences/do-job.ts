@@ -23,19 +23,40 @@ interface Attempt {
 
 /** Does a job as an operator would, follows the advice of each stop, and checks the hosts after each try. */
 export async function doJob(session: Session, job: JobStep): Promise<StepResult> {
-  const { consoles, untidiness } = session;
+  const { consoles, runs } = session;
   await consoles.observe();
-  const task = buildTask(job, consoles.known);
+  // The last known state of a host that missed a change no longer says what its files in git hold.
+  const hosts = job.hosts.filter((host) => !runs.some(({ missed }) => missed?.host === host));
+  const task = buildTask({ ...job, hosts }, consoles.known);
   if (task === null || task.hosts.every((host) => consoles.off.has(host))) return SKIPPED;
+  return doTask(session, job, task);
+}
+
+/** Brings a host that was left out up to date, as the run advised: `collect`, then the same change file or the edits in git. */
+export async function catchUp(session: Session, host: HostName): Promise<StepResult> {
+  const run = session.runs.find(({ missed }) => missed?.host === host);
+  if (run === undefined || run.missed === null) return SKIPPED;
+  const { kill: _, ...job } = run.missed.job;
+  const { task } = run.missed;
+  run.missed = null;
+  const effects = task.effects.filter((effect) => effect.host === host);
+  const result = await doTask(session, { ...job, first: "collect" }, { ...task, edits: [], effects });
+  const newest = session.runs.at(-1);
+  if (newest !== undefined && (result.ending === "hands-off" || result.ending === "advised")) {
+    const own = run.reverts.filter(({ path }) => path.startsWith(`hosts/${host}/`));
+    run.reverts = run.reverts.filter((revert) => !own.includes(revert));
+    newest.reverts = [...newest.reverts, ...own];
+  }
+  return result;
+}
+
+async function doTask(session: Session, job: JobStep, task: JobTask): Promise<StepResult> {
+  const { consoles, untidiness } = session;
   if (job.first !== "nothing") await session.refresh(`pointsman ${job.first}`);
   const isHarmful = job.what === "harmful-firewall";
   const isInTheWay = (host: HostName): boolean =>
-    untidiness.unloaded.has(host) || untidiness.edited.has(host);
-  const isSafe =
-    !isHarmful &&
-    !session.hasDrifted &&
-    !task.hosts.some((host) => consoles.off.has(host)) &&
-    !scopeOf(session, task).some(isInTheWay);
+    consoles.off.has(host) || untidiness.unloaded.has(host) || untidiness.edited.has(host);
+  const isSafe = !isHarmful && !session.hasDrifted && !task.hosts.some(isInTheWay);
   const remedies: Remedy[] = [];
   const end = (ending: Ending, violations: readonly SequenceViolation[]): StepResult => ({
     ending,
@@ -66,11 +87,6 @@ export async function doJob(session: Session, job: JobStep): Promise<StepResult>
 export function failedRun({ code, text }: Answer): SequenceViolation {
   const report = text.split("\n").filter((line) => !/^(?:\d\d:|Using |$)/.test(line));
   return { condition: "failed-run", details: [`exit code ${code}`, ...report.slice(-20)] };
-}
-
-/** The job's hosts, and those that an earlier plan left out: the next plan brings them up to date. */
-function scopeOf({ runs }: Session, task: JobTask): readonly HostName[] {
-  return [...task.hosts, ...runs.flatMap(({ owed }) => owed.map(({ host }) => host))];
 }
 
 async function tryJob(
@@ -122,9 +138,7 @@ async function checkDone(
 ): Promise<readonly SequenceViolation[]> {
   const { consoles, untidiness, runs } = session;
   const access = await session.checkAccess();
-  const scope = scopeOf(session, task);
-  const owed = runs.flatMap((run) => run.owed).filter(({ host }) => !task.hosts.includes(host));
-  const missing = await consoles.settle((state) => missingEffects([...task.effects, ...owed], state));
+  const missing = await consoles.settle((state) => missingEffects(task.effects, state));
   // A file that starts with `flush ruleset` states that other rules go.
   const flushes = (host: HostName): boolean =>
     job.what === "firewall" && has(before.get(host), "file /etc/nftables.conf flush ruleset");
@@ -133,15 +147,15 @@ async function checkDone(
   );
   const planted = [...untidiness.unloaded.values(), ...byHand];
   const unstated = await consoles.settle((state) =>
-    sideEffects({ before, hosts: scope, planted, plan }, state),
+    sideEffects({ before, hosts: task.hosts, planted, plan }, state),
   );
   const after = await consoles.observe();
   session.noteSnapshot();
-  const hosts = consoles.running.filter((host) => scope.includes(host));
-  for (const run of runs) run.owed = run.owed.filter(({ host }) => consoles.off.has(host));
+  const hosts = consoles.running.filter((host) => task.hosts.includes(host));
   const [, id] = /^Done: run (\S+)/m.exec(answer.text) ?? [];
-  const left = task.effects.filter(({ host }) => consoles.off.has(host));
-  if (id !== undefined) runs.push({ id, hosts, before, after, reverts, owed: left });
+  const host = task.hosts.find((each) => consoles.off.has(each));
+  const missed = host === undefined ? null : { host, job, task };
+  if (id !== undefined) runs.push({ id, hosts, before, after, reverts, missed });
   const violations = [...access, ...violated("effect", missing), ...violated("side-effect", unstated)];
   const rebooted = hosts[job.reboot % hosts.length];
   if (access.length > 0 || rebooted === undefined) return violations;

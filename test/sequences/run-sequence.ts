@@ -1,7 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { Site } from "../everyday/site.js";
 import { violated } from "./conditions.js";
-import { doJob } from "./do-job.js";
+import { catchUp, doJob } from "./do-job.js";
 import { mixedSite } from "./mixed-site.js";
 import { rollBack } from "./roll-back.js";
 import { FATAL, Session, SKIPPED, type StepResult } from "./session.js";
@@ -74,12 +74,17 @@ async function runStep(session: Session, step: SequenceStep): Promise<StepResult
   if (step.kind === "job") return doJob(session, step);
   if (step.kind === "rollback") return rollBack(session, step.age);
   const changes = await session.untidiness.make(step);
-  return { ...SKIPPED, violations: [...violated("reboot", changes), ...(await session.checkAccess())] };
+  const violations = [...violated("reboot", changes), ...(await session.checkAccess())];
+  if (violations.length === 0 && step.what === "switched-on") return catchUp(session, step.host);
+  return { ...SKIPPED, violations };
 }
 
 function renderResult({ step, ending, isSafe, remedies, violations, seconds }: JudgedStep): string {
   const advice = remedies.length === 0 ? "" : ` (${remedies.join("; ")})`;
-  const result = step.kind === "untidy" ? "" : `: ${isSafe ? "safe, " : ""}${ending}${advice}, ${seconds} s`;
+  const result =
+    step.kind === "untidy" && ending === "skipped"
+      ? ""
+      : `: ${isSafe ? "safe, " : ""}${ending}${advice}, ${seconds} s`;
   const lines = violations.flatMap(({ condition, details }) => [
     `\n  VIOLATION ${condition}`,
     ...details.map((detail) => `\n    ${detail}`),

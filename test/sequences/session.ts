@@ -3,8 +3,9 @@ import { type Condition, leftovers, type SequenceViolation, violated } from "./c
 import { Consoles } from "./consoles.js";
 import { Desk } from "./desk.js";
 import type { HostName } from "./hosts.js";
-import type { JobEdit, JobEffect } from "./jobs.js";
+import type { JobEdit, JobTask } from "./jobs.js";
 import { has, type SiteState } from "./state.js";
+import type { JobStep } from "./steps.js";
 import { Untidiness } from "./untidy.js";
 
 /** A run that is done and was not rolled back. */
@@ -14,9 +15,9 @@ export interface StandingRun {
   readonly before: SiteState;
   readonly after: SiteState;
   /** The operator's own edits are not taken out by a rollback. These do it. */
-  readonly reverts: readonly JobEdit[];
-  /** What hosts that were left out have still to get. */
-  owed: readonly JobEffect[];
+  reverts: readonly JobEdit[];
+  /** Set until the host that the run left out has been brought up to date. */
+  missed: { readonly host: HostName; readonly job: JobStep; readonly task: JobTask } | null;
 }
 
 /**
