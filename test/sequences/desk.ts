@@ -39,15 +39,22 @@ export class Desk {
     await this.#site.sh(COMMIT);
   }
 
-  /** Makes edits, and returns those that undo them. Files that do not exist are left out. */
+  /** Commits copies of the files that are to be edited and that `init` has not copied. */
+  async fetch(edits: JobTask["edits"]): Promise<void> {
+    for (const { path, original } of edits) {
+      if (original === undefined || existsSync(join(this.#site.desk, path))) continue;
+      this.#site.write(path, original);
+      await this.commit();
+    }
+  }
+
+  /** Makes edits, and returns those that undo them. */
   rewrite(edits: JobTask["edits"]): JobTask["edits"] {
-    return edits
-      .filter(({ path }) => existsSync(join(this.#site.desk, path)))
-      .map(({ path, rewrite }) => {
-        const old = this.#site.read(path);
-        this.#site.write(path, rewrite(old));
-        return { path, rewrite: () => old };
-      });
+    return edits.map(({ path, rewrite }) => {
+      const old = this.#site.read(path);
+      this.#site.write(path, rewrite(old));
+      return { path, rewrite: () => old };
+    });
   }
 
   /** The task's edits must have been made. */

@@ -97,6 +97,7 @@ async function tryJob(
 ): Promise<Attempt> {
   const { desk, consoles } = session;
   const before = await consoles.observe();
+  await desk.fetch(task.edits);
   const reverts = desk.rewrite(task.edits);
   const options = remedies.flatMap((remedy) => (remedy.kind === "plan-option" ? [remedy.option] : []));
   if (task.isGuarded) options.push("--guarded");

@@ -14,6 +14,8 @@ export interface JobEffect {
 export interface JobEdit {
   readonly path: string;
   readonly rewrite: (text: string) => string;
+  /** The text on the host, for a file that `init` does not copy. */
+  readonly original?: string;
 }
 
 /** What a job asks of one host: an entry of a change file, an edit in git, or a choice of both. */
@@ -189,7 +191,7 @@ function withFirewall({ host, facts }: Target, rewrite: JobEdit["rewrite"]): Hos
   const source = `${host}.nft`;
   return {
     entry: `hosts: ${host}, files: [{ from: ${source}, to: ${NFTABLES} }]`,
-    edit: { path: copyOf(host, NFTABLES), rewrite },
+    edit: { path: copyOf(host, NFTABLES), rewrite, original: textOf(facts, NFTABLES) },
     sources: { [source]: rewrite(textOf(facts, NFTABLES)) },
     gains: [],
     loses: [],
