@@ -77,10 +77,11 @@ export class Desk {
       job.kill === undefined ? `timeout 1200 ${apply}` : killed(apply, job.kill.after),
     );
     if (job.kill === undefined || answer.code !== 137) return { ...answer, wasKilled: false };
-    return {
-      ...(await this.type(`timeout 1200 pointsman ${job.kill.recovery} --yes ${sync}`)),
-      wasKilled: true,
-    };
+    const recovered = await this.type(`timeout 1200 pointsman ${job.kill.recovery} --yes ${sync}`);
+    if (!recovered.text.includes("has already ended (done)")) return { ...recovered, wasKilled: true };
+    // The kill came after the run's end, so only the checkout is behind.
+    await this.type("pointsman sync");
+    return { code: 0, text: recovered.text, wasKilled: true };
   }
 
   rollBack(run: string): Promise<Answer> {

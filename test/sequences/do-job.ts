@@ -153,7 +153,7 @@ async function checkDone(
   const after = await consoles.observe();
   session.noteSnapshot();
   const hosts = consoles.running.filter((host) => task.hosts.includes(host));
-  const [, id] = /^Done: run (\S+)/m.exec(answer.text) ?? [];
+  const [id] = /\b\d{8}T\d{6}Z-\w+/.exec(answer.text) ?? [];
   const host = task.hosts.find((each) => consoles.off.has(each));
   const missed = host === undefined ? null : { host, job, task };
   if (id !== undefined) runs.push({ id, hosts, before, after, reverts, missed });
