@@ -1,4 +1,4 @@
-import { findMeantSysctl } from "./common-sysctls.js";
+import { findMeantSysctl } from "./misspelt-sysctls.js";
 import { FOLLOWED_SYSCTLS } from "./sysctl-names.js";
 
 /** Why any kernel would reject a sysctl. */
