@@ -56,8 +56,12 @@ describe("the cluster health reported by a real API server", () => {
         { type: "Ready", status },
       ],
     });
+    const addresses = [
+      { type: "InternalIP", address: "10.0.0.1" },
+      { type: "Hostname", address: "a" },
+    ];
     await server.write([
-      nodeObject("a", { status: ready("True") }),
+      nodeObject("a", { status: { ...ready("True"), addresses } }),
       nodeObject("b", { status: ready("Unknown") }),
       nodeObject("new", {}),
       podObject("runs", "Running", [true, true]),
@@ -71,6 +75,7 @@ describe("the cluster health reported by a real API server", () => {
     expect(await seen()).toEqual({
       kind: "seen",
       nodes: ["a", "b", "new"],
+      addresses: { a: ["10.0.0.1"], b: [], new: [] },
       unreadyNodes: ["b", "new"],
       pods: [
         ...Object.entries({ done: true, failed: false, half: false, runs: true, waits: false }).map(
