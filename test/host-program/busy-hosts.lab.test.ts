@@ -177,7 +177,8 @@ fi`,
     await must(host, "confirm", "run-p1");
     await must(host, "revert", "run-p1");
     const network = await networkOf(host);
-    for (const fact of [1, 2, 3].flatMap((n) => [`10.9.0.10${n}/32`, `10.42.${n}.0/24`, `50${n}:`]))
+    expect(await host.sh("wc -l </run/starts")).toBe("2\n");
+    for (const fact of [1, 2].flatMap((n) => [`10.9.0.10${n}/32`, `10.42.${n}.0/24`, `50${n}:`]))
       expect(network).toContain(fact);
   });
 
@@ -236,7 +237,9 @@ fi`,
     );
     await switched(host, { ...planned, persist: [gone, ...come] });
     await must(host, "confirm", "run-p1");
-    expect(await host.sh("networkctl status -n 0 eth0")).toContain(path);
+    expect(await host.sh("networkctl status -n 0 eth0")).toContain("20-uplink.0pointsman.network");
+    await host.sh("systemctl restart systemd-networkd");
+    await untilPrints(host, "networkctl status -n 0 eth0", path);
     await must(host, "revert", "run-p1");
     expect(await host.sh("networkctl status -n 0 eth0")).toContain(NET.path);
   });
