@@ -7,6 +7,9 @@ import { buildLab, removeLab } from "#commands/index.js";
 import { labExec, labKill, labStart } from "#hosts/lab/index.js";
 import { runHere } from "../cli/in-process.js";
 import { writeFiles } from "../cli/snapshot-files.js";
+import { buildPointsman } from "../repository/built.js";
+import { ROOT } from "../repository/root.js";
+import { startController } from "../rollout-lab/kill-controller.js";
 import { need } from "../saved-fleet.js";
 import { stanza } from "../switch-sites.js";
 import { makeScratch } from "./incident-plan.js";
@@ -161,5 +164,41 @@ describe("A host that is switched off", () => {
     await succeed(...APPLY);
     expect(await hasRoute("h2", "10.53.0.0/24")).toBe(true);
     expect(await succeed("plan")).toContain("Nothing to do");
+  });
+
+  it("does not stop `resume`, which unlocks it once it is back", async () => {
+    await planRoute("[h1]", "10.54.0.0/24");
+    buildPointsman();
+    const request = {
+      stateFolder,
+      planPath: join(folder, "plan.json"),
+      fleetPath: join(folder, "pointsman.yaml"),
+      reach: { kind: "lab", name: LAB },
+      policy: { logWatchSeconds: 0 },
+      configuration: null,
+      systems: {},
+      skippedChecks: ["ifupdown2", "configuration-committed"],
+      window: null,
+    } as const;
+    const killed = startController({ verb: "apply", request, kill: { entry: "decision", when: "before" } });
+    expect(await killed.end).toEqual({ kind: "killed" });
+    await labKill(LAB, "h3");
+    expect(await succeed("resume", "--sync", ...REACH)).toContain(
+      "h3 did not answer and may still be locked",
+    );
+    expect(await hasRoute("h1", "10.54.0.0/24")).toBe(true);
+    await labStart(LAB, "h3");
+    await succeed("resume", ...REACH);
+  });
+
+  it("is watched by the gates if it has come back", async () => {
+    await planRoute("[h1]", "10.55.0.0/24", "--leave-out", "h3");
+    const cable = (command: string): string =>
+      `${process.execPath} ${join(ROOT, "bin/pointsman")} lab ${command} ${LAB} h3 eth0`;
+    const hooks = ["--hook-before", cable("cut"), "--hook-after", cable("heal")];
+    const { code, text } = await pointsman(...APPLY, "--gate-timeout", "10", ...hooks);
+    expect(text).toContain("10.1.0.3");
+    expect(code).not.toBe(0);
+    expect(await hasRoute("h1", "10.55.0.0/24")).toBe(false);
   });
 });
