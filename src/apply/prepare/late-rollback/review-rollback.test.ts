@@ -20,14 +20,23 @@ interface Case {
   readonly probes?: readonly string[];
   /** The answer of `a` for a guarded step that follows the proved ones. */
   readonly guarded?: string;
+  /** Those of the probes that the last gate has passed too, and that are lost today. */
+  readonly lost?: readonly string[];
 }
 
 function collecting(snapshot: Snapshot, outcome = "whole"): OpenedHosts {
   const hosts = [...snapshot.hosts.keys()].map((host) => ({ host, outcome }));
-  return { collect: async () => ({ files: renderSnapshot(snapshot), hosts }) } as unknown as OpenedHosts;
+  const measure = async (cells: readonly Cell[]) => cells.map((cell) => ({ cell, observed: "lost" }));
+  return {
+    collect: async () => ({ files: renderSnapshot(snapshot), hosts }),
+    measure,
+  } as unknown as OpenedHosts;
 }
 
-function review({ before, after, since = "", today, probes = [], guarded }: Case, outcome?: string) {
+function review(
+  { before, after, since = "", today, probes = [], guarded, lost = [] }: Case,
+  outcome?: string,
+) {
   const text = renderLivePlan({ before: fleet(before), after: fleet(after) }, { to: "after", files: [] });
   const read = parsePlanFile(text, "plan.json");
   const phases = read.ok ? read.value.plan.phases : expect.unreachable();
@@ -41,6 +50,14 @@ function review({ before, after, since = "", today, probes = [], guarded }: Case
     ...programWith({}),
     hosts: [...live.hosts.keys()],
     baseline,
+    phases: [
+      {
+        number: 1,
+        steps: [],
+        gate: { consecutive: 1, settleSeconds: 1, timeoutSeconds: 1 },
+        expected: baseline.filter(({ to }) => lost.includes(to)),
+      },
+    ],
     movingAddresses: ["10.5.0.100"],
   };
   const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
@@ -200,4 +217,12 @@ describe("A late rollback", () => {
       "It cannot be tested: the state of `a` could not be read.",
     ]);
   });
+});
+
+it("A probe that something else has broken since the run does not fail its rollback", async () => {
+  const probes = ["10.0.0.2", "10.0.0.3"];
+  const { objections, program, leftOut } = await review({ ...TABLE, probes, lost: ["10.0.0.2"] });
+  expect(objections).toEqual([]);
+  expect(program.baseline.map(({ to }) => to)).toEqual(["10.0.0.3"]);
+  expect(leftOut).toContain("10.0.0.2");
 });

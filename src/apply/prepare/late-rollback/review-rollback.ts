@@ -9,10 +9,12 @@ import {
   tellOwners,
 } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { fewQuoted, list, plural } from "#model/text/index.js";
 import { clustersOf, invariantsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import type { ReadyRun } from "../carry-out.js";
+import { excuseBaseline } from "../excuse-baseline.js";
 import { type CellEnds, mapGates, nameOfCell } from "../program/gates.js";
 import { readPlanOfRun } from "../run-hosts.js";
 import { compareFlows } from "./compare-flows.js";
@@ -54,14 +56,30 @@ export async function reviewRollback(
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
-    return { ...evaluateRollback({ read, program, steps }, { ...snapshot, hosts: live }), isForced };
+    const failing = await findFailing(program, hosts.measure);
+    return { ...evaluateRollback({ read, program, steps, failing }, { ...snapshot, hosts: live }), isForced };
   } catch (error) {
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
   }
 }
 
-/** A run, and its steps that are in effect. */
+/** The probes that passed before and after the run, and fail now. Something else has broken them, so they cannot test the rollback. */
+async function findFailing(
+  program: RunProgram,
+  measure: ReadyRun["hosts"]["measure"],
+): Promise<readonly Cell[]> {
+  const passed = (cells: readonly Cell[]): readonly Cell[] =>
+    cells.filter(({ expected }) => expected === "delivered");
+  const afterRun = new Set(passed(program.phases.at(-1)?.expected ?? []).map(nameOfCell));
+  const kept = passed(program.baseline).filter((cell) => afterRun.has(nameOfCell(cell)));
+  const excused = await excuseBaseline({ ...program, baseline: kept }, measure);
+  const working = new Set(excused.program.baseline);
+  return kept.filter((cell) => !working.has(cell));
+}
+
+/** A run, its steps that are in effect, and its probes that fail already. */
 interface FinishedRun {
+  readonly failing: readonly Cell[];
   readonly read: ReadPlan;
   readonly program: RunProgram;
   readonly steps: readonly KeptStep[];
@@ -71,9 +89,10 @@ interface FinishedRun {
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Review {
+function evaluateRollback({ read, program, steps, failing }: FinishedRun, live: Snapshot): Review {
   const states = predictRollback(replayPlan(read), steps, asPlanned(live, read, program));
-  const { broken, outdated } = compareFlows(states, program.baseline);
+  const { broken, outdated: predicted } = compareFlows(states, program.baseline);
+  const outdated = [...new Set([...predicted, ...failing])];
   const all = [
     ...states.hosts.flatMap(findDependants),
     ...findHarmedGuests(states, invariantsOf(read.plan)),
