@@ -45,6 +45,7 @@ import { findUncheckedHosts, proveEdits } from "./prove-edits.js";
 import { renumberManifests } from "./renumber.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
+import { withoutFilesOf } from "./without-files.js";
 
 /** One file before and after, with its secrets: it has to be a working file. */
 export interface FileEdit {
@@ -132,19 +133,6 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
     hosts: markRuleEdits(loaded, whole.value.hosts, files),
     notes: [...whole.value.notes, ...notes, ...nameUnedited(before, target)],
   });
-}
-
-/** Rules are edited in the files that the fleet names. */
-function withoutFilesOf(network: Network, hosts: readonly HostId[]): Network {
-  return {
-    ...network,
-    fleet: network.fleet && {
-      ...network.fleet,
-      hosts: network.fleet.hosts.map((host) =>
-        hosts.includes(host.id) ? { ...host, configuration: [] } : host,
-      ),
-    },
-  };
 }
 
 function markRuleEdits(
