@@ -46,6 +46,7 @@ describe("A sysctl of a change file", () => {
     expect(hintsFor(key, value)).toEqual([]);
   });
 
+  // Only Linux has these files.
   it.runIf(existsSync("/proc/sys/net"))("passes with each key and value of the running kernel", () => {
     const settings = ["net/core", "net/ipv4", "net/ipv6", "net/netfilter", "net/bridge", "vm"]
       .map((name) => `/proc/sys/${name}`)
