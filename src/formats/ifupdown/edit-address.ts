@@ -14,6 +14,7 @@ import {
   type Proposed,
   replaceAddress,
   replaceAt,
+  type SectionEntry,
   setEntry,
 } from "#formats/editing/index.js";
 import {
@@ -24,11 +25,14 @@ import {
   formatPrefix,
   IPV4,
   isIPv6,
+  parseIp,
   prefix,
 } from "#model/ip/index.js";
 import { withComments } from "./edit-layout.js";
+import { onlyOperation } from "./edit-route-line.js";
 import {
   addressLines,
+  DOWN,
   type EditedStanza,
   isIPv4Stanza,
   isStanzaFor,
@@ -38,7 +42,7 @@ import {
   stanzasOf,
 } from "./edit-stanza.js";
 
-/** An address is an `address` line plus its detail lines. */
+/** An address is an `address` line plus its detail lines, or an `ip address` command with its teardown lines. */
 export const ADDRESS_WAYS: AddressWays<Stanzas, StanzaLine> = { add, drop, replace };
 
 /** Lines that add details to an address and mean nothing without one. */
@@ -92,9 +96,9 @@ function appendStanza(stanza: EditedStanza, to: Cidr): Proposal {
   });
 }
 
-function drop(old: StanzaLine, { stanzas }: Stanzas): Proposed {
+function drop(old: Old<StanzaLine, Cidr>, files: Stanzas): Proposed {
   const { section, entry } = old;
-  if (entry.key !== "address") return setByCommand(old);
+  if (entry.key !== "address") return editCommands(old, files, dropEntry);
   if (entriesOf(section, "address").length > 1) {
     const isLastBare = FAMILIES.flatMap((family) => bareEntries(section, "address", family)).every(
       (one) => one === entry,
@@ -103,7 +107,9 @@ function drop(old: StanzaLine, { stanzas }: Stanzas): Proposed {
   }
   const lines = entriesOf(section, "address", ...DETAILS);
   const isAllOfIt = lines.length === section.entries.length;
-  const others = stanzas.filter(({ name, parsed }) => parsed !== section.parsed && name === section.name);
+  const others = files.stanzas.filter(
+    ({ name, parsed }) => parsed !== section.parsed && name === section.name,
+  );
   // The last IPv4 stanza stays, because DHCP may take the place of its address.
   const hasOther = isIPv4Stanza(section) ? others.some(isIPv4Stanza) : others.length > 0;
   const emptied = [...lines.flatMap(dropEntry), ...setMethod(section, "manual")];
@@ -118,12 +124,39 @@ export function setMethod({ file, source, parsed: { method } }: EditedStanza, af
 }
 
 /** ifupdown always reads the netmask. The old `network` line is updated with the address if it was correct before. */
-function replace(old: Old<StanzaLine, Cidr>, to: Cidr, { flavour }: Stanzas): Proposed {
-  if (old.entry.key !== "address") return setByCommand(old);
+function replace(old: Old<StanzaLine, Cidr>, to: Cidr, files: Stanzas): Proposed {
+  if (old.entry.key !== "address")
+    return editCommands(old, files, (entry) => rewriteAddress(entry, old.from, to));
   const networkOf = ({ address, length }: Cidr): string => formatIp(prefix(address, length).address);
   const networks = entriesOf(old.section, "network")
     .filter(({ value }) => value === networkOf(old.from) && addressLines(old.section, IPV4).length === 1)
     .flatMap((entry) => setEntry(entry, networkOf(to)));
-  const form = { withLength: formatPrefix(to), isMaskRead: flavour === "ifupdown" };
+  const form = { withLength: formatPrefix(to), isMaskRead: files.flavour === "ifupdown" };
   return [[...replaceAddress(old, to, form), ...networks]];
+}
+
+/** Edits the command that adds an address, and those that delete it. A line that does more than that is left to the operator. */
+function editCommands(
+  old: Old<StanzaLine, Cidr>,
+  files: Stanzas,
+  edit: (entry: SectionEntry) => Proposal,
+): Proposed {
+  const { name } = old.section;
+  if (onlyOperation(old.entry.value, name)?.kind !== "address-add") return setByCommand(old);
+  const teardowns = stanzasOf(files, name)
+    .flatMap((stanza) => entriesOf(stanza, ...DOWN))
+    .filter(({ value }) => {
+      const operation = onlyOperation(value, name);
+      return operation?.kind === "address-delete" && operation.ip === old.from.address;
+    });
+  const edits = [old.entry, ...teardowns].map(edit);
+  return edits.some((each) => each.length === 0) ? setByCommand(old) : [edits.flat()];
+}
+
+/** Nothing if the address is no word of its own, as in `ifconfig` with a netmask, or if other addresses in the line depend on it. */
+function rewriteAddress(entry: SectionEntry, from: Cidr, to: Cidr): Proposal {
+  const ipOf = (word: string) => parseIp(word.replace(/\/.*/, ""));
+  const [own, ...others] = entry.value.split(/\s+/).filter((word) => ipOf(word) !== null);
+  if (own === undefined || others.length > 0 || ipOf(own) !== from.address) return [];
+  return setEntry(entry, entry.value.replace(own, formatPrefix(to)));
 }

@@ -21,6 +21,7 @@ import { newDraft } from "./draft.js";
 import { deletesRoute, onlyOperation, rewriteCommand } from "./edit-route-line.js";
 import {
   addressLines,
+  DOWN,
   type EditedStanza,
   isStanzaFor,
   type StanzaLine,
@@ -33,8 +34,6 @@ import {
 export const ROUTE_WAYS: RouteWays<Stanzas, StanzaLine> = { add, drop, replace };
 
 type OldRoute = Old<StanzaLine, EditedRoute>;
-
-const DOWN = ["down", "pre-down", "post-down"];
 
 function add(files: Stanzas, route: EditedRoute, old?: OldRoute): readonly Proposal[] {
   const stanzas = stanzasOf(files, route.link);

@@ -37,6 +37,9 @@ export interface Stanzas {
 /** A line of a stanza. */
 export type StanzaLine = PlacedEntry<EditedStanza>;
 
+/** The keys of the commands that run when an interface goes down. */
+export const DOWN = ["down", "pre-down", "post-down"];
+
 /** Reads the stanzas again, to edit them. */
 export function openStanzas(tree: ConfigurationTree, path: string): Stanzas {
   const document = joinSources(tree, path);
@@ -130,7 +133,7 @@ export function spellingOf({ section, entry }: StanzaLine): string {
   return section.parsed.options[section.entries.indexOf(entry)]?.name.text ?? entry.key;
 }
 
-/** A value that a command sets is not edited. */
+/** The obstacle for a value whose command cannot be edited. */
 export function setByCommand(line: StanzaLine): EditObstacle {
   return { found: `a command that sets it (\`${spellingOf(line)}\`)`, source: line.entry.source };
 }

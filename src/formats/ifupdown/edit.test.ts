@@ -233,8 +233,25 @@ describe("editIfupdown", () => {
       lines: [],
     },
     {
-      name: "refuses an address that a command gives",
-      text: DEBIAN,
+      name: "changes an address in the commands that add and delete it",
+      text: `${DEBIAN}\tdown ip addr del 10.3.0.1/24 dev $IFACE\n`,
+      edits: [ask.length("eth2", "10.3.0.1/24", 16)],
+      lines: [
+        "-→up ip addr add 10.3.0.1/24 dev eth2",
+        "+→up ip addr add 10.3.0.1/16 dev eth2",
+        "-→down ip addr del 10.3.0.1/24 dev $IFACE",
+        "+→down ip addr del 10.3.0.1/16 dev $IFACE",
+      ],
+    },
+    {
+      name: "removes the commands of an address, and no others",
+      text: `${DEBIAN}\tdown ip addr del 10.3.0.1/24 dev eth2\n\tdown ip addr del 10.3.0.2/24 dev eth2\n`,
+      edits: [ask.remove("eth2", "10.3.0.1/24")],
+      lines: ["-→up ip addr add 10.3.0.1/24 dev eth2", "-→down ip addr del 10.3.0.1/24 dev eth2"],
+    },
+    {
+      name: "refuses an address whose line has a second command",
+      text: DEBIAN.replace("10.3.0.1/24 dev eth2", "$& && ip link set eth2 up"),
       edits: [ask.mtu("eth0", 1400), ask.length("eth2", "10.3.0.1/24", 16)],
       lines: [
         "Cannot edit `10.3.0.1/16 on eth2` automatically: found a command that sets it (`up`).",

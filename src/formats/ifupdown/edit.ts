@@ -26,8 +26,8 @@ import {
 import { readIfupdown } from "./read.js";
 
 /**
- * Edits an interfaces file and the files it sources: `address` and `netmask`, `gateway`, `up ip route` lines with their `down` lines,
- * `mtu`. Edits to values set by a script or DHCP are refused.
+ * Edits an interfaces file and the files it sources: `address` and `netmask`, `gateway`, `up ip route` and `up ip address` lines with
+ * their `down` lines, `mtu`. Edits to values set by a script or DHCP are refused.
  */
 export const editIfupdown: ConfigurationEditor = networkEditor({
   read: readIfupdown,
