@@ -63,8 +63,8 @@ scenes(
     "frees the hosts of a run that had not": [
       { past: "claim", entries: [] },
       {
-        result: { ...result, kind: "refused", hint: messages.nothingChangedHint() },
-        journal: "resume, take-all-back, unclaim, end refused",
+        result: { ...result, why: messages.rollbackOfNothing() },
+        journal: "resume, take-all-back, unclaim, end rolled-back",
       },
     ],
     "leaves the run as it was if a host is locked": [

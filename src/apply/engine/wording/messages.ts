@@ -165,6 +165,7 @@ export const messages = {
   backButIll: (why: string, ill: string, kept: number): string =>
     `${why}. ${kept === 0 ? "The network is restored" : `${plural(kept, "confirmed phase was", "confirmed phases were")} kept (\`--on-failure keep-confirmed\`)`}. ${ill}`,
   leftUndecided: (phase: number): string => `The run was interrupted before phase ${phase} was confirmed`,
+  rollbackOfNothing: (): string => "The operator requested the rollback before any host was changed",
   rollbackAsked: (): string => "The operator requested the rollback",
   heartbeats: (): string => "the next heartbeat of each node and readiness probe of each pod",
   watchingLogs: (): string => "watching the service logs (`--log-watch`)",
