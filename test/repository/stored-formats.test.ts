@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { z } from "zod";
 import { entrySchema } from "#apply/engine/index.js";
-import { checkoutSchema, healthSchema, startSchema } from "#apply/prepare/index.js";
+import { checkoutSchema, healthSchema, rollbackBaselineSchema, startSchema } from "#apply/prepare/index.js";
 import { changeJsonSchema } from "#formats/change/index.js";
 import { fleetJsonSchema } from "#formats/fleet/index.js";
 import {
@@ -30,6 +30,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
     plan: "7d9e615f5634",
     run: "323036ec72bb",
+    rollback: "defae438262f",
     watch: "d9af436dab4e",
     snapshot: "2e11a4753dca",
     pins: "e71471d767f6",
@@ -44,6 +45,7 @@ it("A version names one set of stored formats: to change one, raise the version 
   expect({
     plan: fingerprint(planFileSchema),
     run: fingerprint(entrySchema, startSchema, healthSchema, checkoutSchema),
+    rollback: fingerprint(rollbackBaselineSchema),
     watch: fingerprint(baselineSchema, memorySchema, silenceSchema),
     snapshot: fingerprint(
       ...[wiringSchema, ownersSchema, etcdSchema, etcdHealthSchema, componentsSchema, cniSchema],

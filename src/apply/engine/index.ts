@@ -68,7 +68,7 @@ export type { KeptStep, ReviewRollback, RollbackReview } from "./rollback/late-r
 export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
-export { type RunSummary, statusOf } from "./status-of.js";
+export { isFinished, type RunSummary, statusOf } from "./status-of.js";
 export type { ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
 export { internalIps, isMove } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";

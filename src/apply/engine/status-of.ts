@@ -13,6 +13,11 @@ export interface RunSummary {
   readonly canResume: boolean;
 }
 
+/** Whether the run has ended with phases in effect, and no rollback of it has begun. */
+export function isFinished(entries: readonly JournalEntry[]): boolean {
+  return whereItStood(entries)?.isFinished === true;
+}
+
 /** Summarises a verified journal; null if it has no beginning. Asks no host, so their current state may differ. */
 export function statusOf(entries: readonly JournalEntry[]): RunSummary | null {
   const standing = whereItStood(entries);

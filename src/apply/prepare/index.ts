@@ -22,7 +22,7 @@
 
 export { guardedStepsOf } from "#plan/file/index.js";
 export { attemptRun } from "./attempt-run.js";
-export { carryOut } from "./carry-out.js";
+export { carryOut, type ReadyRun } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";
 export {
   buildCheckoutNote,
@@ -49,6 +49,12 @@ export { Webhook } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
 export { reviewRollback } from "./late-rollback/review-rollback.js";
+export {
+  readRollbackBaseline,
+  rollbackBaselineSchema,
+  takeRollbackBaseline,
+  withRollbackBaseline,
+} from "./late-rollback/rollback-baseline.js";
 export { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 export { say } from "./messages.js";
 export { type HostsRequest, openHosts, reachableAddresses } from "./open-hosts.js";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import {
+  isFinished,
   isGivenUp,
   type ReviewRollback,
   type RunReport,
@@ -18,15 +19,19 @@ import {
   JOURNAL,
   openFileJournals,
   openHosts,
+  type ReadyRun,
   type RunFolder,
   readHealthNote,
   readPlanOfRun,
+  readRollbackBaseline,
   readRun,
   reviewHa,
   reviewRollback,
   say,
   selectRun,
+  takeRollbackBaseline,
   withFleetLock,
+  withRollbackBaseline,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
@@ -61,14 +66,15 @@ export function continueRun(
 async function continueLocked(
   request: ContinueRequest,
   folder: RunFolder,
-  { work, mayHaveEnded }: Continuation,
+  continuation: Continuation,
 ): Promise<Result<RunReport, Failure>> {
   if (request.repairsJournal) cutTornTail(join(folder.path, JOURNAL));
   const run = readRun(folder);
   if (!run.ok) return run;
   const { summary, entries } = run.value;
   if (isGivenUp(entries)) return err(say.givenUp(folder.runId));
-  if (!mayHaveEnded && !summary.canResume) return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
+  if (!continuation.mayHaveEnded && !summary.canResume)
+    return err(say.ended(folder.runId, summary.ended?.kind ?? "done"));
   const limited = changeTimeLimits(run.value.program, request.limits ?? {});
   if (!limited.ok) return limited;
   const reached = hostsOfRun(run.value, request);
@@ -93,11 +99,27 @@ async function continueLocked(
       journal,
       checks: [],
     };
-    const review: ReviewRollback = (steps) => reviewRollback(ready, steps, request.isForced === true);
-    const worked = await carryOut(ready, request, (ports) => work(entries, ports, program, review));
+    const worked = await workOn(ready, request, continuation);
     const report = { ...worked, notes: [...notes, ...worked.notes] };
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
     return ok(isIdle ? { ...report, notes: [...report.notes, say.nothingLeft()] } : report);
   });
+}
+
+/** The rollback of a finished run is compared with the day on which it began, also if a later attempt finishes it. */
+async function workOn(
+  run: ReadyRun,
+  request: ContinueRequest,
+  { work, mayHaveEnded }: Continuation,
+): Promise<RunReport> {
+  const entries = [...run.journal.entries()];
+  const begins = mayHaveEnded && isFinished(entries);
+  const today = begins ? await takeRollbackBaseline(run) : readRollbackBaseline(run.folder);
+  if (today === null) return carryOut(run, request, (ports) => work(entries, ports, run.program));
+  const ready = withRollbackBaseline(run, today);
+  const review: ReviewRollback = (steps) => reviewRollback(ready, steps, today, request.isForced === true);
+  const report = await carryOut(ready, request, (ports) => work(entries, ports, ready.program, review));
+  if (today.faults.length === 0 || report.outcome.kind !== "rolled-back") return report;
+  return { ...report, notes: [...report.notes, say.olderFaults(today.faults)] };
 }

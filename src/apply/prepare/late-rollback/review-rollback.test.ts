@@ -9,6 +9,7 @@ import { scratchRun } from "../../../../test/run/scratch-run.js";
 import { programWith } from "../../../../test/run-examples.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { reviewRollback } from "./review-rollback.js";
+import { readRollbackBaseline } from "./rollback-baseline.js";
 
 interface Case {
   readonly before: string;
@@ -33,7 +34,7 @@ function collecting(snapshot: Snapshot, outcome = "whole"): OpenedHosts {
   } as unknown as OpenedHosts;
 }
 
-function review(
+async function review(
   { before, after, since = "", today, probes = [], guarded, lost = [] }: Case,
   outcome?: string,
 ) {
@@ -61,7 +62,9 @@ function review(
     movingAddresses: ["10.5.0.100"],
   };
   const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
-  return reviewRollback(run, steps.toReversed(), false);
+  const well = { health: { units: {}, kubernetes: {} }, quorums: [], faults: [], leftOut: [] };
+  const reviewed = await reviewRollback(run, steps.toReversed(), well, false);
+  return { ...reviewed, saved: readRollbackBaseline(run.folder) };
 }
 
 const B = "b: e0 on=lan 10.0.0.2/24";
@@ -225,4 +228,13 @@ it("A probe that something else has broken since the run does not fail its rollb
   expect(objections).toEqual([]);
   expect(program.baseline.map(({ to }) => to)).toEqual(["10.0.0.3"]);
   expect(leftOut).toContain("10.0.0.2");
+});
+
+it("Such a probe is saved for a second attempt, also if the rollback cannot be simulated", async () => {
+  const { objections, saved } = await review(
+    { ...TABLE, probes: ["10.0.0.2"], lost: ["10.0.0.2"] },
+    "partly",
+  );
+  expect(objections).toHaveLength(1);
+  expect(saved?.leftOut).toEqual(["a 10.0.0.2"]);
 });

@@ -15,34 +15,59 @@ import { clustersOf, invariantsOf, type ReadPlan, replayPlan } from "#plan/file/
 import { withoutPods } from "#simulate/live/index.js";
 import type { ReadyRun } from "../carry-out.js";
 import { excuseBaseline } from "../excuse-baseline.js";
-import { type CellEnds, mapGates, nameOfCell } from "../program/gates.js";
+import { type CellEnds, nameOfCell } from "../program/gates.js";
 import { readPlanOfRun } from "../run-hosts.js";
 import { compareFlows } from "./compare-flows.js";
 import { findDependants } from "./find-dependants.js";
 import { findHarmedGuests, findNewErrors } from "./find-harm.js";
 import { predictRollback } from "./predict-rollback.js";
+import { type RollbackBaseline, saveRollbackBaseline, withoutProbes } from "./rollback-baseline.js";
 
-type Review = Omit<RollbackReview, "isForced">;
+type ReviewedRun = Pick<ReadyRun, "folder" | "program" | "hosts">;
+
+/** What the simulator says of a rollback. */
+interface Simulated extends Pick<RollbackReview, "objections"> {
+  /** The probes that would no longer give the result of before the run. */
+  readonly outdated: readonly CellEnds[];
+}
 
 const MOST_OBJECTIONS = 10;
 const MOST_FLOWS = 4;
 
 /**
- * Reads the hosts, and tests the rollback of a finished run against what they hold now. Changes nothing. Never throws: a rollback that
- * cannot be tested has that as its objection, which `--force` overrides like any other.
+ * Tests the rollback of a finished run against what the hosts hold now, and saves its baseline. Changes no host. A rollback that cannot
+ * be tested has that as its objection, which `--force` overrides like any other.
  */
 export async function reviewRollback(
-  run: Pick<ReadyRun, "folder" | "program" | "hosts">,
+  run: ReviewedRun,
   steps: readonly KeptStep[],
+  today: RollbackBaseline,
   isForced: boolean,
 ): Promise<RollbackReview> {
-  const { folder, program, hosts } = run;
-  const unchanged = { objections: [], isForced, program, leftOut: null };
-  const untested = (why: string): RollbackReview => ({
-    ...unchanged,
+  const { objections, outdated } = await simulateRollback(run, steps);
+  const probes = [...new Set([...outdated, ...(await findFailing(run))])];
+  const leftOut = probes.map(nameOfCell);
+  saveRollbackBaseline(run.folder, { ...today, leftOut });
+  return {
+    objections,
+    isForced,
+    program: withoutProbes(run.program, leftOut),
+    leftOut:
+      probes.length === 0
+        ? null
+        : `The network has changed since the run, so the tests left out ${plural(probes.length, "probe")}: ${describeFlows(probes)}`,
+  };
+}
+
+async function simulateRollback(
+  { folder, program, hosts }: ReviewedRun,
+  steps: readonly KeptStep[],
+): Promise<Simulated> {
+  const untested = (why: string): Simulated => ({
     objections: [`It cannot be tested: ${why}.`],
+    outdated: [],
   });
-  if (steps.length === 0) return unchanged;
+  if (steps.length === 0) return { objections: [], outdated: [] };
   try {
     const read = readPlanOfRun(folder);
     if (read === null) return untested("the run has lost its copy of the plan");
@@ -56,30 +81,23 @@ export async function reviewRollback(
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
-    const failing = await findFailing(program, hosts.measure);
-    return { ...evaluateRollback({ read, program, steps, failing }, { ...snapshot, hosts: live }), isForced };
+    return evaluateRollback({ read, program, steps }, { ...snapshot, hosts: live });
   } catch (error) {
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
   }
 }
 
-/** The probes that passed before and after the run, and fail now. Something else has broken them, so they cannot test the rollback. */
-async function findFailing(
-  program: RunProgram,
-  measure: ReadyRun["hosts"]["measure"],
-): Promise<readonly Cell[]> {
-  const passed = (cells: readonly Cell[]): readonly Cell[] =>
-    cells.filter(({ expected }) => expected === "delivered");
-  const afterRun = new Set(passed(program.phases.at(-1)?.expected ?? []).map(nameOfCell));
-  const kept = passed(program.baseline).filter((cell) => afterRun.has(nameOfCell(cell)));
-  const excused = await excuseBaseline({ ...program, baseline: kept }, measure);
+/** The probes that had one result before and after the run, and have another now. Something else has changed them, so they cannot test the rollback. */
+async function findFailing({ program, hosts }: ReviewedRun): Promise<readonly Cell[]> {
+  const afterRun = new Map(program.phases.at(-1)?.expected.map((cell) => [nameOfCell(cell), cell.expected]));
+  const kept = program.baseline.filter((cell) => afterRun.get(nameOfCell(cell)) === cell.expected);
+  const excused = await excuseBaseline({ ...program, baseline: kept }, hosts.measure);
   const working = new Set(excused.program.baseline);
   return kept.filter((cell) => !working.has(cell));
 }
 
-/** A run, its steps that are in effect, and its probes that fail already. */
+/** A run, and its steps that are in effect. */
 interface FinishedRun {
-  readonly failing: readonly Cell[];
   readonly read: ReadPlan;
   readonly program: RunProgram;
   readonly steps: readonly KeptStep[];
@@ -89,10 +107,9 @@ interface FinishedRun {
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-function evaluateRollback({ read, program, steps, failing }: FinishedRun, live: Snapshot): Review {
+function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Simulated {
   const states = predictRollback(replayPlan(read), steps, asPlanned(live, read, program));
-  const { broken, outdated: predicted } = compareFlows(states, program.baseline);
-  const outdated = [...new Set([...predicted, ...failing])];
+  const { broken, outdated } = compareFlows(states, program.baseline);
   const all = [
     ...states.hosts.flatMap(findDependants),
     ...findHarmedGuests(states, invariantsOf(read.plan)),
@@ -100,14 +117,7 @@ function evaluateRollback({ read, program, steps, failing }: FinishedRun, live: 
     ...findNewErrors(states),
   ];
   const more = all.length > MOST_OBJECTIONS ? [`And ${all.length - MOST_OBJECTIONS} more.`] : [];
-  const objections = [...all.slice(0, MOST_OBJECTIONS), ...more];
-  if (outdated.length === 0) return { objections, program, leftOut: null };
-  const names = new Set(outdated.map(nameOfCell));
-  return {
-    objections,
-    program: mapGates(program, ({ cells }) => cells.filter((cell) => !names.has(nameOfCell(cell)))),
-    leftOut: `The network has changed since the run, so the tests left out ${plural(outdated.length, "probe")}: ${describeFlows(outdated)}`,
-  };
+  return { objections: [...all.slice(0, MOST_OBJECTIONS), ...more], outdated };
 }
 
 /** The live hosts in the form that the plan has them in: without single pods, and with what other software owns. */
