@@ -15,6 +15,8 @@ export function loadLive(
   if (!same.ok) return same;
   const { before, after } = same.value;
   const loaded = (before.unloaded ?? []).filter(({ host }) => ids.includes(host));
+  const lease = loaded.find(({ operations }) => operations.length === 0);
+  if (lease !== undefined) return err(say.leaseNotLoadable(lease));
   const hosts = new Map(after.snapshot.hosts);
   for (const id of ids) {
     const start = hosts.get(id);

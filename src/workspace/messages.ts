@@ -8,7 +8,7 @@ import {
   type Issue,
   issuesOf,
 } from "#model/index.js";
-import type { Conflict } from "#simulate/live/index.js";
+import { adviseOnUnloaded, type Conflict, type UnloadedSetting } from "#simulate/live/index.js";
 
 const live = issuesOf("live");
 const nixos = issuesOf("nixos");
@@ -152,6 +152,10 @@ export const say = {
       conflicts,
       "Correct the file on the host, then run `pointsman init`.",
     ),
+  leaseNotLoadable: fails("refused", (unloaded: UnloadedSetting) => ({
+    message: `The config files of \`${unloaded.host}\` set ${unloaded.setting}, which \`--load\` cannot prove.`,
+    hint: adviseOnUnloaded(unloaded),
+  })),
   noHostToLoad: fails("usage", (host: HostId) => ({
     message: `\`--load\` names \`${host}\`, but the fleet has no such host.`,
     hint: "Use a name from `hosts` in the fleet file.",

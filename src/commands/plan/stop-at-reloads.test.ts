@@ -171,6 +171,38 @@ describe("A plan that reloads config files", () => {
   });
 });
 
+describe("Files that ask for DHCP", () => {
+  const LEASING = { ...FORMATS.networkd, text: "[Match]\nName=e0\n[Network]\nDHCP=ipv4\n" };
+
+  /** The live default route has this protocol. */
+  function siteWith(format: Format, protocol: string): Files {
+    const site = siteOf(format, "", format.route(PLANNED));
+    const path = "state/hosts/h1/route.json";
+    const routes: readonly { readonly dst: string }[] = JSON.parse(site[path] ?? "");
+    const signed = routes.map((route) => (route.dst === "default" ? { ...route, protocol } : route));
+    return { ...site, [path]: JSON.stringify(signed) };
+  }
+
+  it("are not reloaded while the daemon still has static settings", () => {
+    expect(findingsOf(planLive(siteWith(LEASING, "static")))).toEqual([
+      expect.stringMatching(/^4: .*DHCP on `e0`/),
+    ]);
+    expect(() => planLive(siteWith(LEASING, "static"), { load: "h1" })).toThrow("cannot prove");
+  });
+
+  it.each([
+    ["the host has its lease", LEASING, "dhcp"],
+    ["they set the gateway themselves", { ...LEASING, text: `${LEASING.text}Gateway=10.0.0.3\n` }, "static"],
+    [
+      "netifd has the lease",
+      { ...FORMATS.uci, text: "config interface lan\n option device e0\n option proto dhcp\n" },
+      "static",
+    ],
+  ])("are reloaded if %s", (_, format, protocol) => {
+    expect(planLive(siteWith(format, protocol)).outcome.kind).toBe("proved");
+  });
+});
+
 describe("`plan --load`", () => {
   it.each(Object.values(FORMATS))("plans the route that $path has, and keeps the file's text", (format) => {
     const { file } = planLive(siteOf(format, format.route(PLANNED), ""), { load: "h1" });

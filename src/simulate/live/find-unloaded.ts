@@ -8,6 +8,7 @@ import {
   type Host,
   type HostConfiguration,
   type HostId,
+  isOfIpv4,
   isOneWay,
   isSameWay,
   isUnread,
@@ -37,7 +38,7 @@ export interface UnloadedSetting {
   readonly setting: string;
   /** null if the files say it by leaving something out. */
   readonly source: Source | null;
-  /** What loads it. */
+  /** What loads it; none if only a guarded step can. */
   readonly operations: readonly Operation[];
 }
 
@@ -60,9 +61,18 @@ export function findUnloaded(live: Host, { configuration, booted }: BootedFiles)
   const found = [
     ...lines.flatMap((line) => compareLink(line, live, booted) ?? []),
     ...findStoppedLinks(live, { configuration, booted }),
+    ...findMissingLeases(live, configuration),
     ...families.flatMap((family) => compareStack(viewOf(live, family), viewOf(booted, family), lines)),
   ];
   return [...new Map(found.map((each) => [each.setting, { ...each, host: live.id }])).values()];
+}
+
+/** What the operator can do about such a setting. */
+export function adviseOnUnloaded({ host, operations }: UnloadedSetting): string {
+  const drop = `To drop it, correct the file on \`${host}\`, then run \`pointsman init\`.`;
+  return operations.length === 0
+    ? `${drop} To get a lease, plan \`dhcp: true\` afterwards.`
+    : `${drop} To keep it, run \`pointsman init\`, and load it as a change of its own: \`pointsman plan --load ${host} -o plan.json\`.`;
 }
 
 function compareLink({ operation, source }: BootStep, live: Host, booted: Host): Found | null {
@@ -134,7 +144,7 @@ function isReady(live: Host, booted: Host, name: LinkName | null): boolean {
 /** netifd stops an interface that its file disables or lacks. Other daemons leave it alone, unless a line takes it down. */
 function findStoppedLinks(live: Host, { configuration, booted }: BootedFiles): readonly Found[] {
   const { steps, dynamicLinks } = configuration;
-  const isOfNetifd = steps.some(({ habitOf }) => habitOf === "netifd");
+  const isOfNetifd = runsNetifd(configuration);
   return booted.links.flatMap(({ name: link, isUp }) => {
     const hasAddress = (): boolean =>
       live.addresses.some((one) => one.link === link && one.scope === "global");
@@ -144,6 +154,33 @@ function findStoppedLinks(live: Host, { configuration, booted }: BootedFiles): r
     const setting = `\`${link}\` down${line === undefined ? " (its `interface` section is disabled or missing)" : ""}`;
     const operations = [{ kind: "link-down", link }] as const;
     return isStopped ? [{ setting, source: line?.source ?? null, operations }] : [];
+  });
+}
+
+function runsNetifd({ steps }: HostConfiguration): boolean {
+  return steps.some(({ habitOf }) => habitOf === "netifd");
+}
+
+/**
+ * Finds interfaces whose files were switched to DHCP while the daemon still has the old static settings. The default route shows that:
+ * networkd and NetworkManager give it the protocol `dhcp` if it is leased, and `static` if a file has set it. netifd always uses `static`.
+ */
+function findMissingLeases(live: Host, configuration: HostConfiguration): readonly Found[] {
+  if (live.hasGuessedProtocols || runsNetifd(configuration)) return [];
+  const isStated = (route: Route): boolean =>
+    configuration.steps.some(
+      ({ operation }) =>
+        "route" in operation &&
+        operation.route.gateway === route.gateway &&
+        operation.route.destination.length === 0,
+    );
+  return configuration.dynamicLinks.filter(isOfIpv4).flatMap(({ link, protocol, source }) => {
+    const routes = live.routes.filter((route) => route.link === link);
+    if (protocol !== "dhcp" || routes.some((route) => route.protocol === "dhcp")) return [];
+    const isStatic = routes.some(
+      (route) => route.protocol === "static" && route.destination.length === 0 && !isStated(route),
+    );
+    return isStatic ? [{ setting: `DHCP on \`${link}\``, source, operations: [] }] : [];
   });
 }
 

@@ -14,7 +14,7 @@ export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { isSet } from "./drift.js";
 export { fillUnread } from "./fill-unread.js";
 export { findUnheld, matchesFiles } from "./find-unheld.js";
-export { type BootedFiles, findUnloaded, type UnloadedSetting } from "./find-unloaded.js";
+export { adviseOnUnloaded, type BootedFiles, findUnloaded, type UnloadedSetting } from "./find-unloaded.js";
 export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";

@@ -9,7 +9,7 @@ import {
   type PlanFile,
 } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { UnloadedSetting } from "#simulate/live/index.js";
+import { adviseOnUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
 import { findUnstated } from "./unstated-settings.js";
 
 /** What the reloads of a plan would do beyond the plan. */
@@ -112,7 +112,8 @@ function keyOf({ host, setting }: UnloadedSetting): string {
   return `${host} ${setting}`;
 }
 
-function describeUnloaded({ host, setting, source }: UnloadedSetting, { placeOf }: Network): Finding {
+function describeUnloaded(unloaded: UnloadedSetting, { placeOf }: Network): Finding {
+  const { host, setting, source } = unloaded;
   return {
     rule: "configuration-not-in-force",
     severity: "error",
@@ -120,7 +121,7 @@ function describeUnloaded({ host, setting, source }: UnloadedSetting, { placeOf 
     host,
     source: source && placeOf(source),
     evidence: [],
-    wayOut: `To keep it, load it first as a change of its own: \`pointsman plan --load ${host} -o plan.json\`. To drop it, correct the file on \`${host}\`, then run \`pointsman init\`.`,
+    wayOut: adviseOnUnloaded(unloaded),
   };
 }
 

@@ -10,7 +10,12 @@ import {
   treeOf,
 } from "#model/index.js";
 import { deriveSeeded, readFormat, readHost } from "#simulate/boot/index.js";
-import { type BootedFiles, findUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
+import {
+  adviseOnUnloaded,
+  type BootedFiles,
+  findUnloaded,
+  type UnloadedSetting,
+} from "#simulate/live/index.js";
 import type { PreflightContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
 import { askAll, changedHostsThat, failed, notApplicable, passedOver } from "./finding.js";
 
@@ -127,10 +132,11 @@ function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): rea
   return host === undefined || files === null ? [] : findUnloaded(host, files);
 }
 
-function describeSetting({ host, setting, source }: UnloadedSetting): PreflightFinding {
+function describeSetting(unloaded: UnloadedSetting): PreflightFinding {
+  const { setting, source } = unloaded;
   const place = source === null ? "The config files set" : `\`/${source.file}:${source.line}\` sets`;
   return failed(
     `${place} ${setting}, but that is not active. The run would load it, and the plan does not state it.`,
-    `To drop it, correct the file on \`${host}\`. To keep it, run \`pointsman init\`, and load it as a change of its own: \`pointsman plan --load ${host} -o plan.json\`.`,
+    adviseOnUnloaded(unloaded),
   );
 }
