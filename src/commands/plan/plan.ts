@@ -5,6 +5,7 @@ import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
   findGuardedCaveats,
   findIgnoredDns,
+  findIpv6Pauses,
   findKeptGuests,
   findLooseFiles,
   findMovedVips,
@@ -217,6 +218,7 @@ function planGuarded(
     ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
+    ...findIpv6Pauses(steps, before.snapshot),
     ...findKeptGuests(steps, before.snapshot),
     ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
   ];

@@ -1,7 +1,9 @@
 import { expect, it } from "vitest";
 import type { Activation } from "#model/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { findKeptGuests } from "./index.js";
+import { fleet } from "../../../test/fleet-text.js";
+import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { findIpv6Pauses, findKeptGuests } from "./index.js";
 
 it("A plan that reloads a hypervisor's network names its guests' ports, but no pod or NIC", () => {
   const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
@@ -19,4 +21,22 @@ it("A plan that reloads a hypervisor's network names its guests' ports, but no p
     );
   expect(caveatsOf("ifupdown2")).toMatchObject([{ message: expect.stringContaining(": `pve:tap101i0`. ") }]);
   expect(caveatsOf("sysctl")).toEqual([]);
+});
+
+it("A plan that reapplies profiles of NetworkManager names the hosts whose IPv6 pauses", () => {
+  const hosts = withIpv6(fleet("both: e0; four: e0"), { both: ["addr fd00::1/64 dev e0"] });
+  const caveatsOf = (at: string) =>
+    findIpv6Pauses(
+      ["both", "four"].map((host) => ({
+        host,
+        files: [{ at, source: null, diff: [] }],
+        activations: [],
+        checks: [],
+      })),
+      hosts,
+    );
+  expect(caveatsOf("/etc/NetworkManager/system-connections/e0.nmconnection")).toMatchObject([
+    { message: expect.stringContaining("on `both` while") },
+  ]);
+  expect(caveatsOf("/etc/hosts")).toEqual([]);
 });

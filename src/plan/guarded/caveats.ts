@@ -98,6 +98,16 @@ function listGuestPorts(host: Host): readonly string[] {
   });
 }
 
+/** To reapply a profile, NetworkManager turns IPv6 off and on (nm-device.c, _dev_addrgenmode6_set). */
+export function findIpv6Pauses(steps: readonly GuardedStep[], before: Snapshot): readonly Caveat[] {
+  const hosts = steps
+    .filter(({ files }) => files.some(({ at }) => at.startsWith("/etc/NetworkManager/system-connections/")))
+    .map(({ host }) => hostId(host))
+    .filter((host) => before.hosts.get(host)?.ipv6?.addresses.some(({ scope }) => scope === "global"));
+  const message = `IPv6 may stop for about two seconds on ${fewQuoted([...new Set(hosts)])} while NetworkManager reapplies a profile, and again in a rollback.`;
+  return hosts.length === 0 ? [] : [{ kind: "setting", message }];
+}
+
 /** Whether the steps update all hard-coded addresses that a caveat names. */
 export function isSettledBySteps(caveat: Caveat, steps: readonly GuardedStep[]): boolean {
   return isSettledByDnsSteps(caveat, steps) || isSettledByClusterSteps(caveat, steps);

@@ -9,6 +9,7 @@ export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
 export {
   findGuardedCaveats,
   findIgnoredDns,
+  findIpv6Pauses,
   findKeptGuests,
   findRemovedSysctls,
   isSettledBySteps,
