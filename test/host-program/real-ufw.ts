@@ -3,6 +3,7 @@ import { parseFleet } from "#formats/fleet/index.js";
 import { loadRules } from "#formats/netfilter/index.js";
 import { readUfw } from "#formats/ufw/index.js";
 import { treeOf } from "#model/index.js";
+import { tryBroken, tryUndo } from "./activation-trials.js";
 import type { RemoteHost } from "./platform-hosts.js";
 
 const OWN = ["ufw/ufw.conf", "ufw/user.rules"];
@@ -36,4 +37,30 @@ async function modelled(host: RemoteHost, names: readonly string[]): Promise<rea
 async function listAfter(host: RemoteHost, command: string, input?: string): Promise<readonly string[]> {
   const saved = await host.sh(`unshare -n sh -ec '${command}; iptables-save -t filter'`, input);
   return saved.split("\n").filter((line) => /^[:-]/.test(line));
+}
+
+/** Scripts that make ufw's files differ from its rules, each with a part of the refusal. */
+const DIFFERENCES = [
+  ["sed -i '/^COMMIT/i -A ufw-before-input -p tcp --dport 22 -j DROP' /etc/ufw/before.rules", "22 -j DROP"],
+  ["iptables -P INPUT ACCEPT", "-P INPUT DROP"],
+  ["iptables -I ufw-user-input -s 192.0.2.7 -j ACCEPT", "192.0.2.7"],
+  ["/lib/ufw/ufw-init stop", "would start it"],
+] as const;
+
+/** A change of the rule files works after `ufw` commands, and is refused after each edit that bypasses them. */
+export async function tryUnloadedRules(host: RemoteHost): Promise<void> {
+  const rule = "-A ufw-user-input -p tcp --dport 8081 -j ACCEPT";
+  const change = {
+    name: "a port",
+    setup: `ufw --force reset; ufw allow 22; ufw --force enable; ufw logging medium; ufw limit 2222
+ufw insert 1 deny log from 192.0.2.9; ufw default allow routed; cp /etc/ufw/before.rules /run`,
+    edits: { "/etc/ufw/user.rules": (old: string) => old.replace("COMMIT", `${rule}\nCOMMIT`) },
+    isActive: "iptables -S | grep 8081",
+  };
+  await tryUndo(host, change);
+  for (const [script, reason] of DIFFERENCES) {
+    await host.sh(`cp /run/before.rules /etc/ufw; /lib/ufw/ufw-init force-reload; ${script}`);
+    await tryBroken(host, { ...change, broken: [[change.edits, reason]] });
+  }
+  await host.sh("ufw disable");
 }

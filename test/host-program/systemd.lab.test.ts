@@ -6,7 +6,7 @@ import { SYSCTL, UFW } from "./activation-cases.js";
 import { tryUndo } from "./activation-trials.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 import { fillTable, SKIPS_FULL_TABLE } from "./process-table.js";
-import { compareWithUfw } from "./real-ufw.js";
+import { compareWithUfw, tryUnloadedRules } from "./real-ufw.js";
 import { type Change, sha256, until } from "./test-host.js";
 
 const { places, remove } = testPlaces("hps");
@@ -424,3 +424,6 @@ describe("An activation with the real tool", () => {
 });
 
 it("ufw's files are read as the real tool loads them", () => compareWithUfw(hosts.host("ubu")));
+
+it("ufw is not restarted if its files differ from the loaded rules", () =>
+  tryUnloadedRules(hosts.host("ubu")));

@@ -66,7 +66,7 @@ const STOP_UFW = `if iptables -S ufw-user-input >/dev/null 2>&1; then ${ACCEPT_A
 /** `ufw enable` and `ufw reload` rewrite the rule files. `ufw-init` loads them as they are, like the next boot, and obeys `ENABLED`. */
 export const UFW: Activation = {
   tool: "ufw",
-  save: inTurn(`ls ${UFW_INIT}`, saveUnit("ufw")),
+  save: inTurn(`ls ${UFW_INIT}`, saveUnit("ufw"), runScript("ufw", "save")),
   activate: inTurn(STOP_UFW, `${UFW_INIT} start`),
   undo: inTurn(STOP_UFW, `${UFW_INIT} start`, restoreEnabled("ufw", "enable")),
   confirm: "systemctl enable ufw",

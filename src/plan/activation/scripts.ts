@@ -5,7 +5,10 @@ import { shellCommand } from "#model/text/index.js";
 export type ActivationScripts = ReadonlyMap<string, string>;
 
 /** A line that runs one of those scripts. The activation's `save` must run it too, so that it is installed. */
-export function runScript(name: "ifupdown" | "nftables" | "firewalld", ...words: readonly string[]): string {
+export function runScript(
+  name: "ifupdown" | "nftables" | "firewalld" | "ufw",
+  ...words: readonly string[]
+): string {
   return `sh "$SAVED/${name}.sh" ${shellCommand(words)}`;
 }
 
