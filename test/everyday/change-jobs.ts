@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import { FORMATS, NUMBERS, textsOf } from "./office.js";
 import { APPLY, type Job, type Operator } from "./operator.js";
+import { startUnit } from "./site.js";
 
 const SERVERS = ["s1", "s2", "s3"];
 const pathOf = (node: string, file = textsOf(node).file): string =>
@@ -221,7 +222,7 @@ export const POLICY_RULES: Job = {
     await ops.rollOut();
     await ops.sees(count, /^4$/);
     await ops.site.reboot("a1");
-    await ops.site.on("a1", "systemctl start k3s-agent");
+    await ops.site.on("a1", startUnit("k3s-agent"));
     await ops.sees(count, /^4$/, ["a1"]);
     await ops.findsClean();
     await ops.site.sh("git -c user.name=ops -c user.email=ops@lan commit -qam rules");

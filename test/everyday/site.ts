@@ -33,6 +33,12 @@ export interface SiteDesign {
   readonly discover: (site: Site) => Promise<unknown>;
 }
 
+/** A script that starts a Kubernetes unit. On a node with DHCP, that fails until the lease has come. */
+export function startUnit(unit: string): string {
+  const retry = `timeout 180 sh -c 'until systemctl start ${unit}; do sleep 2; done'`;
+  return `${retry} || { ip address; journalctl --lines 40; exit 1; }`;
+}
+
 /** Booted hosts, and an operator with a shell who reaches them over SSH. */
 export class Site {
   readonly design: SiteDesign;
@@ -74,9 +80,7 @@ export class Site {
       host.kind === "systemd" ? { ...host, files: [...host.files, ...filesOf(host.id)] } : host,
     );
     await labUp({ ...lab.value, hosts }, this.#places);
-    const start = (unit: string): string =>
-      `timeout 90 systemctl start ${unit} || { ip address; journalctl --lines 40; exit 1; }`;
-    await Promise.all(Object.entries(units).map(([node, unit]) => this.on(node, start(unit))));
+    await Promise.all(Object.entries(units).map(([node, unit]) => this.on(node, startUnit(unit))));
   }
 
   /** Empties the operator's directory, runs `init` there, and commits the result. */
