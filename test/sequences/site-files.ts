@@ -74,6 +74,8 @@ iface br0 inet static
 iface br0 inet6 static
   address fd00:7::1/64
   address fd00:7::2/64
+  # A new IPv6 address becomes the source of its host, so the prefixes of the jobs need a way back.
+  up ip -6 route replace fd00:8::/32 dev br0
 `,
   nix: `{ config, lib, pkgs, ... }:
 
