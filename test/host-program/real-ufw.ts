@@ -42,6 +42,8 @@ async function listAfter(host: RemoteHost, command: string, input?: string): Pro
 /** Scripts that make ufw's files differ from its rules, each with a part of the refusal. */
 const DIFFERENCES = [
   ["sed -i '/^COMMIT/i -A ufw-before-input -p tcp --dport 22 -j DROP' /etc/ufw/before.rules", "22 -j DROP"],
+  ["sed -i s/--sport/--spotr/ /etc/ufw/before.rules", "/etc/ufw/before.rules has an error"],
+  ["for verb in -D -A; do iptables $verb ufw-before-input -i lo -j ACCEPT; done", "another order"],
   ["iptables -P INPUT ACCEPT", "-P INPUT DROP"],
   ["iptables -I ufw-user-input -s 192.0.2.7 -j ACCEPT", "192.0.2.7"],
   ["/lib/ufw/ufw-init stop", "would start it"],

@@ -1,6 +1,6 @@
 import type { Activation, OperatingSystem } from "#model/index.js";
 import type { ActivatedFile } from "./activated-file.js";
-import { firewalld, nftables, UFW } from "./firewalls.js";
+import { firewalld, nftables, ufw } from "./firewalls.js";
 import { ifupdown } from "./ifupdown.js";
 import { NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
@@ -63,7 +63,7 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
   [/^\/etc\/((sysconfig\/)?nftables\.conf|nftables(\.d)?\/.+)$/, nftables],
   [
     /^\/etc\/(default\/ufw|ufw\/((ufw|sysctl)\.conf|(before|after|user)6?\.rules|(before|after)\.init))$/,
-    () => UFW,
+    ufw,
   ],
   [/^\/etc\/firewalld\/(firewalld\.conf|.+\.xml)$/, firewalld],
   [/^\/etc\/keepalived\/.+$/, keepalived],

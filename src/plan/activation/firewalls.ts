@@ -64,13 +64,21 @@ const ACCEPT_ALL = "for c in INPUT FORWARD OUTPUT; do iptables -P $c ACCEPT; don
 const STOP_UFW = `if iptables -S ufw-user-input >/dev/null 2>&1; then ${ACCEPT_ALL}; ${UFW_INIT} force-stop; fi`;
 
 /** `ufw enable` and `ufw reload` rewrite the rule files. `ufw-init` loads them as they are, like the next boot, and obeys `ENABLED`. */
-export const UFW: Activation = {
-  tool: "ufw",
-  save: inTurn(`ls ${UFW_INIT}`, saveUnit("ufw"), runScript("ufw", "save")),
-  activate: inTurn(STOP_UFW, `${UFW_INIT} start`),
-  undo: inTurn(STOP_UFW, `${UFW_INIT} start`, restoreEnabled("ufw", "enable")),
-  confirm: "systemctl enable ufw",
-};
+export function ufw(files: readonly ActivatedFile[]): Activation {
+  const restart = inTurn(STOP_UFW, `${UFW_INIT} start`);
+  return {
+    tool: "ufw",
+    save: inTurn(
+      `ls ${UFW_INIT}`,
+      saveUnit("ufw"),
+      needsOthersAccepted(runScript("ufw", "read"), files),
+      runScript("ufw", "compare"),
+    ),
+    activate: restart,
+    undo: inTurn(unlessRejected(restart), restoreEnabled("ufw", "enable")),
+    confirm: "systemctl enable ufw",
+  };
+}
 
 /** With a broken file, firewalld would start with its stock rules. `systemctl reload` would not wait for the result. */
 export function firewalld(files: readonly ActivatedFile[]): Activation {
