@@ -1,6 +1,7 @@
 import { expect } from "vitest";
 import { type Scene, scenes } from "../../../test/rollout/scene.js";
 import {
+  batch,
   CLAIMED,
   confirmed,
   DOWN,
@@ -63,8 +64,12 @@ scenes(
     "frees the hosts of a run that had not": [
       { past: "claim", entries: [] },
       {
-        result: { ...result, why: messages.rollbackOfNothing() },
-        journal: "resume, take-all-back, unclaim, end rolled-back",
+        result: {
+          kind: "refused",
+          why: messages.nothingToRollBack(),
+          hint: messages.nothingToRollBackHint(),
+        },
+        journal: "resume, take-all-back, unclaim, end refused",
       },
     ],
     "leaves the run as it was if a host is locked": [
@@ -152,6 +157,10 @@ scenes("An objection", reviewed(false), FINISHED, {
   "holds after an attempt that was killed while it claimed the hosts": [
     { entries: [...(FINISHED.entries ?? []), { kind: "intent", verb: "claim", record: "r", hosts: [H2] }] },
     { result: expect.objectContaining({ kind: "refused" }) },
+  ],
+  "is raised if nodes must restart while a server is stopped": [
+    { program: { starts: [batch([], ["h1"])] }, answers: { node: ["unit inactive\n"] } },
+    { result: expect.objectContaining({ why: expect.stringContaining("`h1` is inactive") }) },
   ],
   "never delays the rollback of an unfinished run": [{ entries: [] }, { result }],
 });

@@ -45,6 +45,26 @@ export async function inspectMembers(
   return [...new Set(found.flat())];
 }
 
+/** Lists what no restart of the run can repair, and each one waits for: a stopped server, or another number of etcd members. */
+export async function inspectServers(run: RunContext): Promise<readonly string[]> {
+  const { phases, starts = [] } = run.program;
+  const batches = [...phases.flatMap(({ turns = [] }) => turns), ...starts];
+  const servers = new Map(
+    batches.flatMap(({ servers, members }) => servers.map((node) => [node.host, { node, members }] as const)),
+  );
+  const found = await Promise.all(
+    [...servers.values()].map(async ({ node, members }) => {
+      const report = await askNode(run, node);
+      if (!report.ok) return [say.notAsked(node.host, report.error)];
+      if (report.value.state !== "active") return [say.notActive(node.host, report.value.state, [])];
+      const count = report.value.members.length;
+      const isListed = members.includes(node.host) && count > 0;
+      return isListed && count !== members.length ? [say.otherCount(count, members.length)] : [];
+    }),
+  );
+  return [...new Set(found.flat())];
+}
+
 /** Reports a problem unless exactly one server has the virtual address that the run brought up. */
 async function inspectHolders(
   run: RunContext,

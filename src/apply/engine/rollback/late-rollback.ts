@@ -1,4 +1,5 @@
 import { err, type HostId, ok, type Result } from "#model/index.js";
+import { inspectServers } from "../cluster/inspect-batches.js";
 import type { Speaking } from "../host-client/subcommands.js";
 import { recall } from "../host-client/subcommands.js";
 import { isKept, type Standing } from "../journal/where-it-stood.js";
@@ -53,7 +54,9 @@ export async function clearLateRollback(
   const refusal = refuseFor(obstacles, run.program.runId);
   if (refusal !== null) return err(refusal);
   if (review === undefined) return ok(run.program);
-  const { objections, isForced, program, leftOut } = await review(all.flatMap(({ steps }) => steps));
+  const reviewed = await review(all.flatMap(({ steps }) => steps));
+  const { isForced, program, leftOut } = reviewed;
+  const objections = [...reviewed.objections, ...(await inspectServers(run)).map(messages.wouldStopHalfWay)];
   if (objections.length > 0) {
     const why = messages.objections(objections);
     if (!isForced) return err({ kind: "refused", why, hint: messages.objectionsHint(program.runId) });

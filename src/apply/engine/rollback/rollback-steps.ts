@@ -11,7 +11,7 @@ import {
   ROLL_BACK_ALL,
   type Standing,
 } from "../journal/where-it-stood.js";
-import { giveBack, giveBackAndEnd, refuseRun, releaseRecord } from "../rounds/claims.js";
+import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
 import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt } from "../rounds/halt.js";
 import { servicesHeld, startServices, withHaStarted } from "../rounds/services.js";
@@ -41,7 +41,9 @@ export async function rollbackSteps(
   const standing = standingOf(run);
   const numbers = phasesToRollBack(standing);
   if (standing.records.length === 0 && standing.phases.size === 0 && trouble.unread.size === 0)
-    return endUntouched(run, halted);
+    return halted.isAsked
+      ? refuseRun(run, messages.nothingToRollBack(), messages.nothingToRollBackHint())
+      : refuseRun(run, halted.why, messages.nothingChangedHint());
   for (const number of numbers) await decideRollback(run, number, halted.why);
   const back = { why: halted.why, numbers, trouble };
   const blocked = await leavePhases(run, back);
@@ -51,13 +53,6 @@ export async function rollbackSteps(
   const outcome = await withHaStarted(run, evaluated);
   if (outcome.kind === "rolled-back" || outcome.kind === "kept") await putAway(run);
   return endRun(run, outcome);
-}
-
-/** No host was changed. That is all that `rollback` asks for, but a run that stops here has been refused. */
-function endUntouched(run: RunContext, { why, isAsked }: Halt): Promise<RunOutcome> {
-  return isAsked
-    ? giveBackAndEnd(run, { kind: "rolled-back", why: messages.rollbackOfNothing() })
-    : refuseRun(run, why, messages.nothingChangedHint());
 }
 
 /** Returns null if all were rolled back; otherwise why the rest must stay. */

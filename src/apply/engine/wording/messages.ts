@@ -44,8 +44,9 @@ export const messages = {
     `Run \`pointsman rollback ${later}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`,
   objections: (objections: readonly string[]): string =>
     `The network has changed since the run, and the rollback would do harm. ${objections.join(" ")}`,
+  wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
   objectionsHint: (run: string): string =>
-    `Move or remove what depends on the run and try again, or plan the old settings as a new change. To accept the harm, run \`pointsman rollback ${run} --force\`.`,
+    `Repair that, or move what depends on the run, and try again. Or plan the old settings as a new change. To accept the harm, run \`pointsman rollback ${run} --force\`.`,
   edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
   editedHint: (run: string): string =>
     `Do that as root on the host and run \`pointsman rollback ${run}\` again. Then redo the edit from your copy.`,
@@ -165,7 +166,9 @@ export const messages = {
   backButIll: (why: string, ill: string, kept: number): string =>
     `${why}. ${kept === 0 ? "The network is restored" : `${plural(kept, "confirmed phase was", "confirmed phases were")} kept (\`--on-failure keep-confirmed\`)`}. ${ill}`,
   leftUndecided: (phase: number): string => `The run was interrupted before phase ${phase} was confirmed`,
-  rollbackOfNothing: (): string => "The operator requested the rollback before any host was changed",
+  nothingToRollBack: (): string =>
+    "There is nothing to roll back, because the run stopped before its first phase. It has now ended",
+  nothingToRollBackHint: (): string => "To make the change, apply the plan again.",
   rollbackAsked: (): string => "The operator requested the rollback",
   heartbeats: (): string => "the next heartbeat of each node and readiness probe of each pod",
   watchingLogs: (): string => "watching the service logs (`--log-watch`)",
