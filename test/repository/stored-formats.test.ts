@@ -30,7 +30,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
     plan: "7d9e615f5634",
     run: "323036ec72bb",
-    rollback: "defae438262f",
+    rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "2e11a4753dca",
     pins: "e71471d767f6",

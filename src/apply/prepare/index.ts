@@ -50,6 +50,7 @@ export { readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
 export { reviewRollback } from "./late-rollback/review-rollback.js";
 export {
+  findRemainingFaults,
   readRollbackBaseline,
   rollbackBaselineSchema,
   takeRollbackBaseline,

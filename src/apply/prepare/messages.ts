@@ -119,8 +119,8 @@ export const say = {
     message: `The plan is out of date: ${fewQuoted(hosts.map(({ host }) => host))} can be reached again, and the change would cause problems there. ${NOTHING_CHANGED}`,
     hint: "Run `pointsman collect`, then plan again without `--leave-out`.",
   })),
-  olderFaults: (faults: readonly string[]) =>
-    `These faults were there before the rollback, and may remain: ${faults.join("; ")}`,
+  remainingFaults: (faults: readonly string[]) =>
+    `The cluster has faults that the rollback did not wait for: ${faults.join("; ")}`,
   withoutHosts: (hosts: readonly string[]) =>
     `Continuing without ${fewQuoted(hosts)}, which cannot be reached.`,
   stale: fails("altered", (misfits: readonly Misfit[]) => ({

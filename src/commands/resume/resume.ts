@@ -15,6 +15,7 @@ import {
   clearRequests,
   continueWithout,
   cutTornTail,
+  findRemainingFaults,
   hostsOfRun,
   JOURNAL,
   openFileJournals,
@@ -99,7 +100,9 @@ async function continueLocked(
       journal,
       checks: [],
     };
-    const worked = await workOn(ready, request, continuation);
+    const worked = hasWork
+      ? await workOn(ready, request, continuation)
+      : await carryOut(ready, request, (ports) => continuation.work(entries, ports, program));
     const report = { ...worked, notes: [...notes, ...worked.notes] };
     // A refused attempt also leaves the journal unchanged.
     const isIdle = report.entries.length === entries.length && report.outcome.kind === summary.ended?.kind;
@@ -120,6 +123,6 @@ async function workOn(
   const ready = withRollbackBaseline(run, today);
   const review: ReviewRollback = (steps) => reviewRollback(ready, steps, today, request.isForced === true);
   const report = await carryOut(ready, request, (ports) => work(entries, ports, ready.program, review));
-  if (today.faults.length === 0 || report.outcome.kind !== "rolled-back") return report;
-  return { ...report, notes: [...report.notes, say.olderFaults(today.faults)] };
+  const faults = report.outcome.kind === "rolled-back" ? await findRemainingFaults(run, today) : [];
+  return faults.length === 0 ? report : { ...report, notes: [...report.notes, say.remainingFaults(faults)] };
 }

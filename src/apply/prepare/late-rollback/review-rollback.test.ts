@@ -62,7 +62,7 @@ async function review(
     movingAddresses: ["10.5.0.100"],
   };
   const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
-  const well = { health: { units: {}, kubernetes: {} }, quorums: [], faults: [], leftOut: [] };
+  const well = { health: { units: {}, kubernetes: {} }, quorums: [], leftOut: [] };
   const reviewed = await reviewRollback(run, steps.toReversed(), well, false);
   return { ...reviewed, saved: readRollbackBaseline(run.folder) };
 }

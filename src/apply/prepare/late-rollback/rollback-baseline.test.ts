@@ -10,6 +10,7 @@ import { programWith } from "../../../../test/run-examples.js";
 import { watchHealth } from "../health/cluster-health.js";
 import { healthWith, watchQuorums } from "../quorums/watch-quorums.js";
 import {
+  findRemainingFaults,
   readRollbackBaseline,
   saveRollbackBaseline,
   takeRollbackBaseline,
@@ -45,13 +46,17 @@ function answering(answers: Answers) {
   });
 }
 
-/** The health that a second attempt finds, if all was well before the run. */
-async function judge(beforeRollback: Answers, afterRollback: Answers) {
+/** The health that a second attempt finds, and how many faults it names. */
+async function judge(beforeRollback: Answers, afterRollback: Answers, beforeRun: Answers = {}) {
   const watched = { clusters: [fleetCluster(["a"])], services: [] };
   const run = {
     ...watched,
     program: programWith({ quorums: [COROSYNC] }),
-    baseline: await watchHealth({ ...watched, sessionOf: answering({}), baseline: null }).takeBaseline(),
+    baseline: await watchHealth({
+      ...watched,
+      sessionOf: answering(beforeRun),
+      baseline: null,
+    }).takeBaseline(),
     hosts: hostsIn(fleet("a: e0"), { sessionOf: answering(beforeRollback) }),
   };
   const folder = scratchRun({});
@@ -61,7 +66,8 @@ async function judge(beforeRollback: Answers, afterRollback: Answers) {
   const sessionOf = answering(afterRollback);
   const { measure } = watchHealth({ ...watched, sessionOf, baseline });
   const { kind } = await healthWith(watchQuorums(program.quorums ?? [], sessionOf), measure)("all");
-  return { kind, faults: today.faults.length };
+  const faults = await findRemainingFaults({ ...run, hosts: { ...run.hosts, sessionOf } }, today);
+  return { kind, faults: faults.length };
 }
 
 it.each([
@@ -73,7 +79,8 @@ it.each([
   ["A dead link of corosync", { corosync: corosyncAnswer({ votes: 3, links: ["disconnected"] }) }],
 ])("%s fails a late rollback only if it is new, and is named otherwise", async (_, fault) => {
   expect(await judge(fault, fault)).toEqual({ kind: "healthy", faults: 1 });
-  expect(await judge({}, fault)).toEqual({ kind: "unhealthy", faults: 0 });
+  expect(await judge({}, fault)).toEqual({ kind: "unhealthy", faults: 1 });
+  expect(await judge(fault, {})).toEqual({ kind: "healthy", faults: 0 });
 });
 
 it.each([
@@ -81,4 +88,9 @@ it.each([
   ["corosync", { corosync: corosyncAnswer({ votes: 1 }) }],
 ])("A lost quorum of %s is never excused", async (_, fault) => {
   expect((await judge(fault, fault)).kind).toBe("unhealthy");
+});
+
+it("A pod that the run has repaired may break again, and is named", async () => {
+  const fault = { api: WELL.api.replace("Running true", "Running false") };
+  expect(await judge({}, fault, fault)).toEqual({ kind: "healthy", faults: 1 });
 });
