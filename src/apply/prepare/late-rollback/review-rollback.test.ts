@@ -238,3 +238,9 @@ it("Such a probe is saved for a second attempt, also if the rollback cannot be s
   expect(objections).toHaveLength(1);
   expect(saved?.leftOut).toEqual(["a 10.0.0.2"]);
 });
+
+it("No objection says that traffic works now if it was measured as lost", async () => {
+  const today = GATEWAY.after.replace("ip_forward=1", "ip_forward=0");
+  const { objections } = await review({ ...GATEWAY, today, lost: GATEWAY.probes });
+  expect(objections.join()).not.toContain("works now");
+});

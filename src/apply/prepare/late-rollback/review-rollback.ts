@@ -44,8 +44,9 @@ export async function reviewRollback(
   today: RollbackBaseline,
   isForced: boolean,
 ): Promise<RollbackReview> {
-  const { objections, outdated } = await simulateRollback(run, steps);
-  const probes = [...new Set([...outdated, ...(await findFailing(run))])];
+  const failing = await findFailing(run);
+  const { objections, outdated } = await simulateRollback(run, steps, failing);
+  const probes = [...new Set([...outdated, ...failing])];
   const leftOut = probes.map(nameOfCell);
   saveRollbackBaseline(run.folder, { ...today, leftOut });
   return {
@@ -62,6 +63,7 @@ export async function reviewRollback(
 async function simulateRollback(
   { folder, program, hosts }: ReviewedRun,
   steps: readonly KeptStep[],
+  failing: readonly Cell[],
 ): Promise<Simulated> {
   const untested = (why: string): Simulated => ({
     objections: [`It cannot be tested: ${why}.`],
@@ -81,7 +83,7 @@ async function simulateRollback(
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
-    return evaluateRollback({ read, program, steps }, { ...snapshot, hosts: live });
+    return evaluateRollback({ read, program, steps, failing }, { ...snapshot, hosts: live });
   } catch (error) {
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
   }
@@ -96,8 +98,9 @@ async function findFailing({ program, hosts }: ReviewedRun): Promise<readonly Ce
   return kept.filter((cell) => !working.has(cell));
 }
 
-/** A run, and its steps that are in effect. */
+/** A run, its steps that are in effect, and its probes that fail already. */
 interface FinishedRun {
+  readonly failing: readonly Cell[];
   readonly read: ReadPlan;
   readonly program: RunProgram;
   readonly steps: readonly KeptStep[];
@@ -107,9 +110,14 @@ interface FinishedRun {
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-function evaluateRollback({ read, program, steps }: FinishedRun, live: Snapshot): Simulated {
+function evaluateRollback({ read, program, steps, failing }: FinishedRun, live: Snapshot): Simulated {
   const states = predictRollback(replayPlan(read), steps, asPlanned(live, read, program));
-  const { broken, outdated } = compareFlows(states, program.baseline);
+  // What was measured as lost does not work today, whatever the model says.
+  const measured = new Set(failing);
+  const { broken, outdated } = compareFlows(
+    states,
+    program.baseline.filter((cell) => !measured.has(cell)),
+  );
   const all = [
     ...states.hosts.flatMap(findDependants),
     ...findHarmedGuests(states, invariantsOf(read.plan)),
