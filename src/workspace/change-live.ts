@@ -94,7 +94,7 @@ function carryChange(
     before: sharePodRoutes(booted.snapshot, target.snapshot),
     after: sharePodRoutes(target.snapshot, booted.snapshot),
     describe: renderLine,
-    isOverlayLost: lost.length > 0,
+    isOverlayLost: lost.some(({ severity }) => severity === "error"),
     collected: joined.snapshot,
   });
   const advertised = conflicts.filter(({ isAdvertised }) => isAdvertised);

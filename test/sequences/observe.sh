@@ -19,6 +19,7 @@ label route6 ip -6 route show table all
 label rule ip -4 rule show
 label rule6 ip -6 rule show
 label nft nft -s list ruleset
+ip -d link show flannel.1 2>/dev/null | label 'tunnel flannel.1' grep -o 'local [^ ]* dev [^ ]*'
 
 # The shell reads byte by byte, and would get only the first digit of a sysctl.
 for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward \

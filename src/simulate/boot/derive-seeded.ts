@@ -18,7 +18,7 @@ export interface SeededNetwork {
   readonly whole: Snapshot;
   /** What the kernel would refuse at a boot. */
   readonly issues: readonly Issue[];
-  /** Why the pod network software could not set up its network after a boot. */
+  /** Why the pod network software could not set up its network after a boot, or may choose another address. */
   readonly failedOverlay: readonly Issue[];
 }
 
@@ -46,7 +46,8 @@ export function deriveSeeded(
     whole: { ...snapshot, hosts: new Map([...snapshot.hosts].filter(([, host]) => isWhole(host))) },
     issues: derived.issues.filter(({ code }) => code.startsWith("boot/") && code !== DYNAMIC),
     failedOverlay: derived.issues.filter(
-      ({ code, severity }) => code.startsWith("overlay/") && severity === "error",
+      ({ code, severity }) =>
+        code === "overlay/lease-outranked" || (code.startsWith("overlay/") && severity === "error"),
     ),
   };
 }

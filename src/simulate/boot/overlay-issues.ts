@@ -67,6 +67,10 @@ export const overlayIssue = {
     message: `flannel 0.28 and later may announce \`${formatIp(other)}\` for \`${host}\` instead of \`${formatIp(leased)}\`: it prefers a permanent address to a DHCP lease.`,
     hint: "Make the node's address static (`dhcp: false` in a change file) before k3s restarts.",
   })),
+  unroutedAnnounced: error("lease-outranked", (host: HostId, other: Ip) => ({
+    message: `The pods on \`${host}\` may be cut off at its next boot: \`${formatIp(other)}\` comes up before the DHCP lease, so flannel announces it, and no other host has a route to it.`,
+    hint: "First make the node's address static (`dhcp: false` in a change file), or put the second address on another interface.",
+  })),
   refused: error("refused", (host: HostId, what: string, refusal: Refusal) => ({
     message: `The kernel on \`${host}\` rejects flannel's ${what}: \`${refusal.kernelMessage}\`.`,
     hint: "Put all nodes on one segment and subnet, or use a backend that works across routers, such as `vxlan`.",

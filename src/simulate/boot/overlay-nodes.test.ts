@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { openNetwork } from "#workspace/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { changeLive, openNetwork } from "#workspace/index.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
+import { folderOf, open } from "../../../test/rule-files/fleets.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
 
 const scratch = makeScratch();
@@ -33,4 +35,25 @@ it.each([
   const opened = openNetwork({ kind: "fleet", file: join(scratch.path, "pointsman.yaml"), tree: null });
   if (!opened.ok) throw new Error(JSON.stringify(opened.error));
   expect(opened.value.issues.some(({ code }) => code === "overlay/lease-outranked")).toBe(isReported);
+});
+
+it.each([
+  ["10.5.0.2/24", "error"],
+  ["10.0.0.50/24", "warning"],
+  ["203.0.113.7/32", "warning"],
+])("A live node that gets %s beside its lease has a new %s", (address, severity) => {
+  const siteWith = (line: string) =>
+    open({
+      "pointsman.yaml": fleet(", agents: [gw]"),
+      "s1.network": `[Match]\nName=e0\n[Network]\nDHCP=ipv4\n${line}\n`,
+      "gw.network": "[Match]\nName=e0\n[Network]\nAddress=10.0.0.1/24\nGateway=10.0.0.254\n",
+      "dnsmasq.conf": "interface=e0\ndhcp-range=10.0.0.100,10.0.0.200\ndhcp-host=s1,10.0.0.2\n",
+    }).network;
+  const before = siteWith("");
+  const state = folderOf(Object.fromEntries(renderSnapshot(before.snapshot)));
+  const ends = changeLive(state, { before, after: siteWith(`Address=${address}`) });
+  if (!ends.ok) throw new Error(ends.error.message);
+  expect(ends.value.after.issues.filter(({ code }) => code === "overlay/lease-outranked")).toMatchObject([
+    { severity },
+  ]);
 });

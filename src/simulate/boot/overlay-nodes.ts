@@ -22,7 +22,7 @@ import {
   type Source,
   viewOf,
 } from "#model/index.js";
-import { contains, familyOf, IPV4, type Ip, type Prefix } from "#model/ip/index.js";
+import { contains, familyOf, IPV4, type Ip, isPrivateIp, type Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
@@ -86,11 +86,12 @@ type Found =
   | { readonly issues: readonly Issue[] };
 
 function findNode(
-  { cluster, configurations }: OverlayMembers,
+  members: OverlayMembers,
   { host, chooser }: Readonly<Record<"host" | "chooser", Host>>,
   lease: PodLease,
   podCidr: Prefix,
 ): Found {
+  const { cluster, configurations } = members;
   const configuration = configurations.get(host.id);
   const k3s = configuration?.k3s ?? null;
   const source = k3s?.source ?? cluster.source;
@@ -114,10 +115,19 @@ function findNode(
   if (nodeIp !== null && nodeIp !== address)
     return { node, issues: [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)] };
   const other = findPreferred(cluster, host, link.name, isLive(link.name));
-  return {
-    node,
-    issues: other === null ? [] : [overlayIssue.leaseOutranked(source, host.id, address, other)],
-  };
+  if (other === null) return { node, issues: [] };
+  const issue = isOutOfReach(members, host.id, other)
+    ? overlayIssue.unroutedAnnounced(source, host.id, other)
+    : overlayIssue.leaseOutranked(source, host.id, address, other);
+  return { node, issues: [issue] };
+}
+
+/** Whether a node has peers, and only default routes lead to this private address of it. */
+function isOutOfReach({ cluster, hosts }: OverlayMembers, node: HostId, ip: Ip): boolean {
+  if (!isPrivateIp(ip) || ip === cluster.vip || cluster.servers.length + cluster.agents.length < 2)
+    return false;
+  const leadsThere = ({ destination }: Route): boolean => destination.length > 0 && contains(destination, ip);
+  return ![...hosts.values()].some(({ id, routes }) => id !== node && routes.some(leadsThere));
 }
 
 /** `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then. */
