@@ -83,10 +83,12 @@ has_room() {
   done
 }
 # `bridge-ports` fails as soon as a guest has a port. An `iface` line repeats the failures below it, so it counts only if there are none.
+# An address also fails if the link has it without an `address` line, as from an `up` line or keepalived (addons/address.py).
 failing() {
-  ifquery -c -a 2>/dev/null | awk '
-    /^iface / { if (stanza) print stanza; stanza = /\[fail\]/ ? $0 : ""; next }
-    /\[fail\]/ { stanza = ""; if ($1 != "bridge-ports") print }
+  { ip -o address show; ifquery -c -a; } 2>/dev/null | awk '
+    /^[0-9]+: / { held[$2, $4]; next }
+    /^iface / { if (stanza) print stanza; stanza = /\[fail\]/ ? $0 : ""; link = $2; next }
+    /\[fail\]/ { stanza = ""; if ($1 != "bridge-ports" && !($1 == "address" && (link, $2) in held)) print }
     END { if (stanza) print stanza }' | sort -u
 }
 check_files() {
