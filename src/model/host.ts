@@ -9,6 +9,7 @@ import type { Issue, Source } from "./issue.js";
 import type { Link } from "./link.js";
 import type { Overlay } from "./overlay.js";
 import type { Sysctls } from "./sysctl.js";
+import type { Traffic } from "./traffic.js";
 import type { WireguardLink } from "./wireguard.js";
 
 /** Routing table numbers; /etc/iproute2/rt_tables. */
@@ -57,6 +58,8 @@ export interface Host extends FileFacts {
   readonly cni?: { readonly bridge: LinkName; readonly mtu?: number };
   /** The DNS servers that it used when it was read; missing if they were not queried. Plans do not store them. */
   readonly dnsServers?: readonly DnsServer[];
+  /** Missing if it was not read. Plans do not store it. */
+  readonly traffic?: Traffic;
   /** Missing where there are no such links, or their peers were not read. */
   readonly wireguard?: readonly WireguardLink[];
   /** The firewalls that were read; missing if there are none. */

@@ -202,6 +202,7 @@ function restText(
     components: _components,
     cni: _cni,
     dnsServers: _dnsServers,
+    traffic: _traffic,
     ipv6: _ipv6,
     isIpv6View: _isIpv6View,
     resolver: _resolver,

@@ -1,0 +1,29 @@
+import type { Ip } from "#model/ip/index.js";
+import type { ServicePort } from "./firewall.js";
+
+/** What a host's sockets and connection tracking showed when it was read, in both families. */
+export interface Traffic {
+  readonly connections: readonly UsedConnection[];
+  readonly listeners: readonly Listener[];
+  /** How many connections are not listed: those with a public peer, and those past the limit. */
+  readonly unlisted: { readonly public: number; readonly overLimit: number };
+}
+
+/** The answered connections from one address to one port of another. */
+export interface UsedConnection {
+  /** `out`: the host dialled. `in`: it was dialled. `through`: it forwards them, as for a pod or a guest. */
+  readonly direction: "out" | "in" | "through";
+  /** Before any source NAT. */
+  readonly client: Ip;
+  /** After any destination NAT, like `port`. */
+  readonly server: Ip;
+  readonly port: ServicePort;
+  readonly count: number;
+}
+
+/** A socket that waits for other hosts. */
+export interface Listener {
+  /** null: every address of the host. */
+  readonly address: Ip | null;
+  readonly port: ServicePort;
+}
