@@ -1,6 +1,16 @@
 /** What each directory of src/ may import. `.dependency-cruiser.cjs` turns this into rules. */
 
-const PURE = ["model", "formats", "simulate", "checks", "plan", "edit", "monitor", "hosts/discover"];
+const PURE = [
+  "model",
+  "formats",
+  "simulate",
+  "checks",
+  "plan",
+  "edit",
+  "verdict",
+  "monitor",
+  "hosts/discover",
+];
 
 /** Code in formats/ that config formats share: splitting, editing and re-reading text, parsing commands and firewall rules, masking secrets. */
 const SYNTAXES = ["yaml", "systemd", "document", "reading", "editing", "netfilter", "commands", "secrets"];
@@ -15,6 +25,10 @@ const FOLDERS = {
   edit: {
     to: ["model", "formats", "simulate", "checks", "plan"],
     why: "Edits are found before any is written.",
+  },
+  verdict: {
+    to: ["model", "simulate", "checks", "plan", "edit"],
+    why: "A verdict follows from two networks and the options. It gets files as ports.",
   },
   monitor: {
     to: ["model", "formats", "simulate", "checks", "plan"],

@@ -86,6 +86,7 @@ export type {
   Network,
   PlaceSource,
 } from "#simulate/boot/index.js";
+export type { PlanResult } from "#verdict/index.js";
 export {
   type ChangeEnds,
   changeLive,
@@ -142,7 +143,7 @@ export {
 export type { Matrix, MatrixRequest } from "./matrix/matrix.js";
 export { buildRunbook } from "./plan/build-runbook.js";
 export type { PlanChangeRequest, PlannedChange } from "./plan/plan-change.js";
-export type { PlanChoices, PlanRequest, PlanResult } from "./plan/plan-request.js";
+export type { PlanChoices, PlanRequest } from "./plan/plan-request.js";
 export type { ProveResult } from "./prove/prove.js";
 export { describeFault } from "./rehearse/fault.js";
 export { type FlowWatch, type WatchedFlow, type WatchedGaps, watchFlows } from "./rehearse/flow-watch.js";

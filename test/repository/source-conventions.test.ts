@@ -83,7 +83,7 @@ describe("Each shipped file", () => {
 
   it("leaves randomness to its caller in the pure directories", () => {
     const pure = FILES.filter((path) =>
-      /^src\/(?:model|formats|simulate|checks|plan|edit|monitor|hosts\/discover)\//.test(path),
+      /^src\/(?:model|formats|simulate|checks|plan|edit|verdict|monitor|hosts\/discover)\//.test(path),
     );
     const random = /Math\.random|(?<!import \{ createHash \} from )"(?:node:)?crypto"/;
     expect(pure.filter((path) => random.test(readFileSync(join(ROOT, path), "utf8")))).toEqual([]);

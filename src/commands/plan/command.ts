@@ -22,6 +22,7 @@ import {
 import { streamPlanFile, type Ways } from "#plan/file/index.js";
 import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import {
@@ -34,7 +35,7 @@ import {
 import { findDoubts } from "./find-doubts.js";
 import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
-import type { PlanRequest, PlanResult } from "./plan-request.js";
+import type { PlanRequest } from "./plan-request.js";
 import { adviseOnNoPlan, describeNext, printPlan, repeatVerdict } from "./print-plan.js";
 import { viewNoPlan } from "./view-no-plan.js";
 

@@ -4,8 +4,8 @@ import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
 import { describePin, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { openScans } from "#workspace/index.js";
-import type { PlanResult } from "./plan-request.js";
 
 const MAX_DOUBTS = 10;
 

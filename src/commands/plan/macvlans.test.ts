@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { hostId, mapHosts, type Snapshot, withAttributes } from "#model/index.js";
 import { parentOf } from "#model/stack/index.js";
 import { fillAttributes } from "#simulate/live/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { checkFiles, planFiles, withFiles } from "../../../test/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
-import type { PlanResult } from "./plan-request.js";
 
 type Files = Readonly<Record<string, string>>;
 

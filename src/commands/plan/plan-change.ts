@@ -1,9 +1,10 @@
 import type { EditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
 import { editRunning } from "./edit-running.js";
 import { plan } from "./plan.js";
-import { asSources, type PlanChoices, type PlanResult } from "./plan-request.js";
+import { asSources, type PlanChoices } from "./plan-request.js";
 
 /** A change file, and what it is to change. */
 export interface PlanChangeRequest extends PlanChoices {

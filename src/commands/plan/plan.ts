@@ -1,49 +1,19 @@
-import { findPinCaveats } from "#edit/pins/index.js";
+import { findRunbookOnly } from "#apply/prepare/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
-import { fewQuoted } from "#model/text/index.js";
-import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { diffLines } from "#output/results/index.js";
+import { foreseeObjects } from "#plan/guarded/index.js";
+import { alignIpv6, cableSpareNics, type Network } from "#simulate/boot/index.js";
+import { decide, type PlanResult, type VerdictPorts } from "#verdict/index.js";
 import {
-  findGuardedCaveats,
-  findIgnoredDns,
-  findIpv6Pauses,
-  findKeptGuests,
-  findLooseFiles,
-  findMovedVips,
-  findObjectChanges,
-  findRemovedSysctls,
-  foreseeObjects,
-  isResolverFile,
-  isSettledBySteps,
-  type Obstacle,
-  offerCoreDnsRestart,
-  withoutMovedPins,
-} from "#plan/guarded/index.js";
-import { planIntent } from "#plan/planner/index.js";
-import { evaluateHosts } from "#plan/review/index.js";
-import { alignIpv6, cableSpareNics, findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import {
-  type ChangeEnds,
+  holdHosts,
   openScans,
   openWholeNetwork,
   withBalancers,
   withQuorums,
   withVrrp,
 } from "#workspace/index.js";
-import {
-  findChangedRules,
-  findStrandedIpv6,
-  findUnequippedHosts,
-  type Guarding,
-  guardChange,
-} from "./guard-change.js";
-import { countedFiles } from "./loose-files.js";
-import type { PlanRequest, PlanResult } from "./plan-request.js";
-import { reviewChange } from "./review-change.js";
-import { type SearchedChange, searchChange } from "./search-change.js";
-import { settleDownHosts } from "./settle-down-hosts.js";
-import { settleQuorums } from "./settle-quorums.js";
-import { stopAtReloads } from "./stop-at-reloads.js";
-import { fileOf, hasFile, namingOf } from "./store-plan.js";
+import { nixUseOf, type PlanRequest } from "./plan-request.js";
+import { fileOf, namingOf } from "./store-plan.js";
 
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
 export function plan(request: PlanRequest): Result<PlanResult, Failure> {
@@ -56,193 +26,17 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     before: withVrrp(withBalancers(before)),
     after: withVrrp(withBalancers(after)),
   });
-  const others = findOtherHosts(ends.before, ends.after);
-  return ok(others === null ? planSameHosts(request, withQuorums(ends)) : planOtherHosts(request, others));
+  return ok(decide({ ...request, ports: buildPorts(request, before) }, ends));
 }
 
-/** Such a plan has no steps. Its file has the target on both sides: the network after the operator has done the rest. */
-function planOtherHosts(request: PlanRequest, change: OtherHosts): PlanResult {
-  const { before, after } = change;
-  const searched = searchChange(request, change.staying);
-  const staying = reviewChange(searched);
-  const loose = findLooseFiles(searched, countedFiles(request));
-  if (hasFile(staying.outcome) && (searched.lines.dns.length + loose.size > 0 || changesPools(change))) {
-    const why =
-      "The remaining hosts have changes that must be guarded. Plan those apart from adding or removing hosts.";
-    return { ...staying, outcome: { kind: "unknown", why, flows: [], tried: [] }, file: null };
-  }
-  if (staying.outcome.kind === "unknown" && staying.unmodelledLines.length > 0)
-    return { ...staying, file: null };
-  const evaluated = evaluateHosts(change, staying.outcome, request.overridesChecks === true);
-  const caveats = evaluated.caveats.length === 0 ? [] : [...evaluated.caveats, ...staying.caveats];
-  const result = {
-    ...evaluated,
-    caveats,
-    before,
-    after,
-    assumptions: after.assumptions,
-    unmodelledLines: staying.unmodelledLines,
-    wayOut: null,
-    badState: null,
-  };
-  const written = {
-    files: hasFile(staying.outcome) ? findChangedFiles(staying.before, staying.after) : [],
-    naming: namingOf(request, after),
-    start: before,
-  };
-  return { ...result, file: fileOf(request, { ...result, before: after }, written) };
-}
-
-function planSameHosts(request: PlanRequest, opened: ChangeEnds): PlanResult {
-  const whole = searchChange(request, opened);
-  const plain = reviewChange(whole);
-  const { outcome } = plain;
-  if (outcome.kind === "refused" || outcome.kind === "impossible") return { ...plain, file: null };
-  return stopAtReloads(request, opened, coverRest(whole, plain));
-}
-
-/** Guards what the proof leaves, if there is anything and that is allowed. `plain` is the result without guarding. */
-function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): PlanResult {
-  const [{ request }, { outcome }, { requested }] = [whole, plain, whole.after];
-  const loose = findLooseFiles(whole, outcome.kind === "nothing-to-do" ? "all" : countedFiles(request));
-  const looseFiles = [...loose.values()].flat();
-  const unread = [...new Set(looseFiles.flatMap((file) => (isResolverFile(file) ? [] : file.path)))];
-  const cause = nameUnmodelled(unread, whole);
-  const isUnknown = !hasFile(outcome) || cause !== null;
-  const hasWork = isUnknown || looseFiles.length > 0 || requested !== undefined;
-  if (!hasWork && !isBetterGuarded(whole)) return withFile(request, plain);
-  const guarding = guardChange(whole, loose);
-  const isAllowed = !isUnknown || request.guarded === true || isAskedFor(whole, plain);
-  if (isAllowed && guarding.kind === "guarded") return planGuarded(whole, guarding);
-  if (isAllowed && guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
-  const obstacle = guarding.kind === "unguardable" ? guarding.obstacle : null;
-  // DNS settings and rules that cannot be guarded remain a caveat of a proved plan.
-  if (!isUnknown && (obstacle === null || (!hasWork && outcome.kind === "proved")))
-    return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(obstacle)] });
-  return withoutPlan(plain, cause, guarding, isAllowed);
-}
-
-/** Whether a change has parts that a proved plan would write without testing them. */
-function isBetterGuarded(whole: SearchedChange): boolean {
-  const loadsRules = whole.request.guarded === true && findChangedRules(whole).size > 0;
-  const hosts = [...findStrandedIpv6(whole), ...findUnequippedHosts(whole)];
-  return loadsRules || whole.lines.dns.length + hosts.length > 0;
-}
-
-function explainUnguarded(obstacle: Obstacle | null): readonly Caveat[] {
-  if (obstacle === null) return [];
-  const message = `What is not proved cannot be guarded either. ${obstacle.message} ${obstacle.hint}`;
-  return [{ kind: "request", message: message.trimEnd() }];
-}
-
-function changesPools(ends: ChangeEnds): boolean {
-  const changes = findObjectChanges(ends);
-  return !changes.ok || changes.value.length > 0;
-}
-
-/** Whether a change file asks for guarded work, so that no option is needed. */
-function isAskedFor(ends: ChangeEnds, { outcome }: Omit<PlanResult, "file">): boolean {
-  const { requested, renumbered } = ends.after;
-  return (
-    requested !== undefined ||
-    (hasFile(outcome) && (renumbered !== undefined || findMovedVips(ends).length > 0))
-  );
-}
-
-/** `unread`: the changed files of hosts that no reader reads. */
-function nameUnmodelled(unread: readonly string[], ends: ChangeEnds): string | null {
-  if (unread.length > 0) return `The changes to ${fewQuoted(unread)} are not modelled.`;
-  return changesPools(ends) || findMovedVips(ends).length > 0
-    ? "A change to a load balancer or a virtual IP cannot be proved."
-    : null;
-}
-
-/** An unknown result that says whether guarding would help. */
-function withoutPlan(
-  plain: Omit<PlanResult, "file">,
-  cause: string | null,
-  guarding: Guarding,
-  isAllowed: boolean,
-): PlanResult {
-  const { outcome } = plain;
-  const why = cause ?? "Part of the change is not modelled.";
-  const unknown =
-    outcome.kind === "unknown" ? outcome : ({ kind: "unknown", why, flows: [], tried: [] } as const);
-  const advice = adviseOnGuarding(guarding, isAllowed || cause !== null || plain.unmodelledLines.length > 0);
+function buildPorts(request: PlanRequest, before: Network): VerdictPorts {
   return {
-    ...plain,
-    outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
-    isGuardable: guarding.kind === "guarded",
-    file: null,
+    openScans,
+    withQuorums,
+    diffLines,
+    findRunbookOnly,
+    holdHosts: (ends, hosts) => holdHosts(ends, hosts, nixUseOf(request)),
+    place: namingOf(request, before).place,
+    store: (result, parts) => fileOf(request, result, parts),
   };
-}
-
-function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {
-  if (guarding.kind === "guarded")
-    return " Pass `--guarded` to try it on one host first, under the rollback timer.";
-  if (guarding.kind === "refused" || guarding.obstacle === null || !isWanted) return "";
-  return ` It cannot be guarded. ${guarding.obstacle.message} ${guarding.obstacle.hint}`.trimEnd();
-}
-
-function withFile(request: PlanRequest, reviewed: Omit<PlanResult, "file">): PlanResult {
-  const result = settleQuorums(settleDownHosts(reviewed));
-  const { before, after } = result;
-  return {
-    ...result,
-    file: fileOf(request, result, {
-      files: findChangedFiles(before, after),
-      naming: namingOf(request, before),
-    }),
-  };
-}
-
-/** The file stores the networks of the proved part, and the findings and files of the whole change. */
-function planGuarded(
-  whole: SearchedChange,
-  { part, work }: Extract<Guarding, { kind: "guarded" }>,
-): PlanResult {
-  const { request, before, after, checked } = whole;
-  const { steps } = work;
-  const proved = settleQuorums(settleDownHosts(reviewChange(part, true), steps), steps, after);
-  if (!hasFile(proved.outcome)) return { ...proved, file: null };
-  const outcome = { kind: "guarded", proved: proved.outcome } as const;
-  const [files, naming] = [findChangedFiles(before, after), namingOf(request, before)];
-  const placed = { before: naming.place(before), after: naming.place(after), outcome, files };
-  const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
-  const caveats = [
-    ...explainMissingProof(whole),
-    ...work.caveats,
-    ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
-      (caveat) => !isSettledBySteps(caveat, steps),
-    ),
-    ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
-    ...findIgnoredDns(steps, whole.lines, before.snapshot),
-    ...findRemovedSysctls(steps),
-    ...findIpv6Pauses(steps, before.snapshot),
-    ...findKeptGuests(steps, before.snapshot),
-    ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
-  ];
-  const result = { ...proved, caveats, checked, unmodelledLines: whole.lines.unmodelled };
-  const written = { files, naming, guarded: steps, guardedGaps: work.gaps, target: after };
-  return {
-    ...result,
-    outcome,
-    target: after,
-    file: fileOf(request, result, written),
-  };
-}
-
-/** Whoever passes `--guarded` has seen the reason. A change file needs no option, so its plan gives it. */
-function explainMissingProof({ request, outcome }: SearchedChange): readonly Caveat[] {
-  if (request.guarded === true) return [];
-  if (outcome.kind === "gave-up")
-    return [{ kind: "request", message: "There is no proof, because the search for a safe order gave up." }];
-  if (outcome.kind !== "unknown") return [];
-  const [flow] = outcome.flows;
-  const cause = flow?.rule ?? flow?.why;
-  const message =
-    flow && cause
-      ? `There is no proof for traffic such as \`${flow.from}\` to \`${flow.to}\` (${cause}).`
-      : `There is no proof. ${outcome.why}`;
-  return [{ kind: "request", message }];
 }

@@ -1,11 +1,12 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { hostId, type Result } from "#model/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { changeLive, loadLive, openWholeNetwork } from "#workspace/index.js";
 import { snapshotFiles } from "../../../test/cli/snapshot-files.js";
 import { type Files, withFiles } from "../../../test/plan-files.js";
 import { plan } from "./plan.js";
-import { asSources, type PlanChoices, type PlanResult } from "./plan-request.js";
+import { asSources, type PlanChoices } from "./plan-request.js";
 
 /** The files of `h1`, which has 10.0.0.1/24 and a default route via 10.0.0.3, with room for more lines. */
 const FORMATS = {

@@ -1,47 +1,26 @@
 import { basename } from "node:path";
 import type { Finding } from "#checks/index.js";
 import type { Source } from "#model/index.js";
-import {
-  buildPlanFile,
-  type ChangedFile,
-  type GuardedGap,
-  type GuardedStep,
-  type PlanFile,
-} from "#plan/file/index.js";
+import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
-import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import type { PlanResult } from "#verdict/index.js";
+import { findMissedFiles, hasFile, type StoredParts } from "#verdict/index.js";
 import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
-import { findMissedFiles } from "./loose-files.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
-import type { PlanRequest, PlanResult } from "./plan-request.js";
+import type { PlanRequest } from "./plan-request.js";
 import { nixUseOf } from "./plan-request.js";
-
-/** Whether there is a proved plan, with or without steps. */
-export function hasFile(outcome: PlanOutcome): outcome is Parameters<typeof buildPlanFile>[0] {
-  return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
-}
-
-/** What a plan file records about the operator's files. */
-interface Written {
-  readonly files: readonly ChangedFile[];
-  readonly naming: InputNaming;
-  /** The start as it was read, if the plan file has a different one. */
-  readonly start?: Network;
-  /** The same for the target. */
-  readonly target?: Network;
-  readonly guarded?: readonly GuardedStep[];
-  readonly guardedGaps?: readonly GuardedGap[];
-}
 
 /** The plan file of a result; null if there is no plan. */
 export function fileOf(
   request: PlanRequest,
   { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  { files, naming, start = before, target = after, guarded = [], guardedGaps = [] }: Written,
+  { files, start = before, target = after, guarded = [], guardedGaps = [] }: StoredParts,
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
+  const naming = namingOf(request, before);
   const ends = describeEnds(before, after);
   const clusters = ends.fleet?.clusters ?? [];
   const down = foreseeReturn(start, checked.newFindings, findMissedFiles(request, start));

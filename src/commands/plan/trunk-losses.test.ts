@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#verdict/index.js";
 import { planFiles } from "../../../test/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
-import type { PlanResult } from "./plan-request.js";
 
 /** `links` are what the segment lists for the host. */
 function plan(entry: string, links: string, before: string, after: string): PlanResult {

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, mapHosts } from "#model/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { changeLive, openNetwork } from "#workspace/index.js";
 import { buildSnapshot } from "../../../test/fleet-builder.js";
 import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
@@ -10,7 +11,6 @@ import { uci } from "../../../test/rule-files/fleets.js";
 import { need } from "../../../test/saved-fleet.js";
 import { plan } from "./plan.js";
 import { planChange } from "./plan-change.js";
-import type { PlanResult } from "./plan-request.js";
 
 const ROUTER = "{ role: router, configuration: [{ ifupdown: gw }], sysctls: { net.ipv4.ip_forward: 1 } }";
 const RENUMBER = "{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.7.0.0/24 } }";

@@ -1,7 +1,7 @@
 import type { NoPlanView } from "#output/results/index.js";
+import type { PlanResult } from "#verdict/index.js";
+import { hasFile } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
-import type { PlanResult } from "./plan-request.js";
-import { hasFile } from "./store-plan.js";
 
 /** Why there is no plan, as the text and JSON show it. */
 export function viewNoPlan(

@@ -1,4 +1,5 @@
 import type { Finding } from "#checks/index.js";
+import { isSymptom } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
@@ -70,14 +71,6 @@ const EXEMPT =
   "If this traffic is meant to stop, add these invariants to the fleet file. With them, there is a plan:";
 const MAX_CAUSES = 5;
 
-/** These checks report what happens to packets. The others report why. */
-const SYMPTOMS: ReadonlySet<string> = new Set(["black-hole", "loop", "rp-filter-drop", "asymmetric-path"]);
-
-/** Sorts findings so that causes come before their symptoms. */
-export function causesFirst(findings: readonly Finding[]): readonly Finding[] {
-  return findings.toSorted((a, b) => Number(isSymptom(a)) - Number(isSymptom(b)));
-}
-
 function listCauses(
   { findings, flows }: NoPlanView,
   style: TextStyle,
@@ -132,10 +125,6 @@ function findSymptoms(findings: readonly Finding[], hasCause: boolean): readonly
   return findings.filter(
     (each) => isSymptom(each) || (each.code === "overlay/no-node-link" && offLink.has(each.host)),
   );
-}
-
-function isSymptom({ rule }: Finding): boolean {
-  return SYMPTOMS.has(rule);
 }
 
 function isOfGateway({ rule }: Finding): boolean {

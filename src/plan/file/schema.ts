@@ -160,6 +160,8 @@ const caveat = z.strictObject({
   message: z.string().min(1),
   /** For kind `pins`: all locations. The message names only the first. */
   pins: pinGroup.exactOptional(),
+  /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */
+  notCovered: z.string().min(1).exactOptional(),
 });
 
 /** A finding in the target that the current network does not have. */

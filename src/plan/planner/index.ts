@@ -35,7 +35,15 @@ export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
 export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
 export { findOutsideAddresses } from "./outside-addresses.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
-export type { BrokenFlow, ExpectedFlow, PlannedPhase, PlanOutcome, TriedStrategy } from "./plan-outcome.js";
+export type {
+  BrokenFlow,
+  ExpectedFlow,
+  PlannedPhase,
+  PlanOutcome,
+  RefusedOutcome,
+  TriedStrategy,
+  UnknownOutcome,
+} from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";
 export { buildProve, type PlanCounterexample } from "./proof.js";
 export { findIpv6Standing } from "./provable-ipv6.js";

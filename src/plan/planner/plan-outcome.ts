@@ -122,12 +122,18 @@ export type PlanOutcome =
     }
   | { readonly kind: "gave-up"; readonly tried: readonly TriedStrategy[]; readonly advice?: string };
 
+/** A change is known to be wrong. */
+export type RefusedOutcome = Extract<PlanOutcome, { kind: "refused" }>;
+
+/** The effect of a change is not known. */
+export type UnknownOutcome = Extract<PlanOutcome, { kind: "unknown" }>;
+
 /** The outcome of a change that is known to be wrong. */
-export function refused(why: string, broken: readonly BrokenFlow[] = []): PlanOutcome {
+export function refused(why: string, broken: readonly BrokenFlow[] = []): RefusedOutcome {
   return { kind: "refused", why, findings: [], broken };
 }
 
 /** The outcome of a change whose effect is unknown: the operator must decide. */
-export function unproved(why: string, flows: readonly BrokenFlow[] = []): PlanOutcome {
+export function unproved(why: string, flows: readonly BrokenFlow[] = []): UnknownOutcome {
   return { kind: "unknown", why, flows, tried: [] };
 }

@@ -30,7 +30,7 @@ export type { AdviceTrial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { findBusyboxHosts } from "./caveats/busybox-hosts.js";
 export { isOpen } from "./caveats/caveat.js";
-export { admitEndedLeases, findOtherClients } from "./caveats/dhcp-clients.js";
+export { findEndedLeases, findOtherClients } from "./caveats/dhcp-clients.js";
 export {
   compareEnds,
   findReplayedCaveats,
@@ -70,7 +70,7 @@ export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { evaluateHosts } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
-export { admitK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
+export { findK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
 export { aimQuorum } from "./quorums/aim-quorum.js";
 export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
 export { reviewQuorums } from "./quorums/review-quorums.js";

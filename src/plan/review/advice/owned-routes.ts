@@ -9,15 +9,19 @@ import {
   viewOf,
 } from "#model/index.js";
 import { FAMILIES, formatPrefix } from "#model/ip/index.js";
-import { type PlanOutcome, refused } from "#plan/planner/index.js";
+import { type PlanOutcome, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /**
  * Refuses a plan that would leave a changed route in a node's own files to the cluster. By protocol, interface or destination, such a
  * route appears to belong to other software, so no command touches it, yet the node's service does not know about it.
  */
-export function refuseOwnedRoutes(outcome: PlanOutcome, before: Network, after: Network): PlanOutcome {
-  if (outcome.kind !== "proved") return outcome;
+export function refuseOwnedRoutes(
+  outcome: PlanOutcome,
+  before: Network,
+  after: Network,
+): RefusedOutcome | null {
+  if (outcome.kind !== "proved") return null;
   for (const { host, operations, stages } of outcome.change.changes) {
     if (!operations.some((each) => each.kind === "owner-acts" && each.service !== null)) continue;
     const [was, is] = [before, after].map(({ configurations }) =>
@@ -29,7 +33,7 @@ export function refuseOwnedRoutes(outcome: PlanOutcome, before: Network, after: 
     const why = `Cannot change the route \`${routeText(found)}\` on \`${host}\`: it seems to belong to the CNI, a VPN or a routing daemon. Change it manually, and leave it out of this change.`;
     return refused(why);
   }
-  return outcome;
+  return null;
 }
 
 type Routes = ReadonlyMap<string, Route>;

@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { isLost, type PlanOutcome, refused } from "#plan/planner/index.js";
+import { isLost, type PlanOutcome, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { CheckedChange } from "./checked-change.js";
 
 const FIX =
@@ -13,10 +13,10 @@ export function findUnownedHops(outcome: PlanOutcome, checked: CheckedChange): r
 }
 
 /** If a change introduces such a hop and flows are certainly lost afterwards, finding out their current state would not fix it. */
-export function refuseUnownedHops(outcome: PlanOutcome, checked: CheckedChange): PlanOutcome {
-  if (outcome.kind !== "unknown" || findNewHops(checked).length === 0) return outcome;
+export function refuseUnownedHops(outcome: PlanOutcome, checked: CheckedChange): RefusedOutcome | null {
+  if (outcome.kind !== "unknown" || findNewHops(checked).length === 0) return null;
   const broken = outcome.flows.filter(({ after }) => isLost(after));
-  return broken.length === 0 ? outcome : refused(LOST_BY_HOP, broken);
+  return broken.length === 0 ? null : refused(LOST_BY_HOP, broken);
 }
 
 function findNewHops({ newFindings }: CheckedChange): readonly Finding[] {

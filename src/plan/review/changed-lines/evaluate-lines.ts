@@ -1,14 +1,14 @@
 import { grouped } from "#model/index.js";
 import { few, plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { type PlanOutcome, unproved } from "#plan/planner/index.js";
+import { type PlanOutcome, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { AccountedLines } from "./account-for-lines.js";
 import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
 
 /** An unmodelled changed line blocks the plan. An existing refusal is more informative, and is kept. */
-export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): PlanOutcome {
+export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): UnknownOutcome | null {
   const isPlan = outcome.kind === "proved" || outcome.kind === "nothing-to-do";
-  if (!isPlan || unmodelled.length === 0) return outcome;
+  if (!isPlan || unmodelled.length === 0) return null;
   const lines = plural(unmodelled.length, "changed line is", "changed lines are");
   return unproved(`${lines} not modelled, so the effect on the network is unknown.`);
 }

@@ -12,7 +12,7 @@ import {
 import { formatIp } from "#model/ip/index.js";
 import { fewQuoted, shellQuote } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import { type PlanOutcome, planIntent, refused } from "#plan/planner/index.js";
+import { type PlanOutcome, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import type { DownHosts, Network } from "#simulate/boot/index.js";
 import { findQuorumNeed, findRouteNeed, type Voters } from "./find-need.js";
@@ -25,7 +25,7 @@ export function refuseForDownHosts(
   before: Network,
   after: Network,
   guarded: readonly HostId[],
-): PlanOutcome | null {
+): RefusedOutcome | null {
   const { down } = before;
   if (down === undefined) return null;
   const states = [before, after].map(({ snapshot }) => withBootedHosts(snapshot, down));

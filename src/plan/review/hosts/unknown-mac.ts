@@ -1,13 +1,13 @@
 import { type HostId, isPlaceholder, type LinkName, linkOf } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import { type PlanOutcome, unproved } from "#plan/planner/index.js";
+import { type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /**
  * Blocks a change that starts or stops setting a MAC address while the interface's own address is a placeholder: no command could set
  * that address, in the step or in its rollback. null if there is no such change.
  */
-export function findUnknownMac(before: Network, after: Network): PlanOutcome | null {
+export function findUnknownMac(before: Network, after: Network): UnknownOutcome | null {
   for (const [id, host] of before.snapshot.hosts) {
     const [was, is] = [statedMacs(before, id), statedMacs(after, id)];
     const ends = [host, after.snapshot.hosts.get(id) ?? host];

@@ -1,9 +1,9 @@
 import { linkOf } from "#model/index.js";
-import { type PlanOutcome, unproved } from "#plan/planner/index.js";
+import { type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** Files do not list guest ports, so they cannot show what deleting a hypervisor's bridge cuts off. null if no such bridge is deleted. */
-export function findUnlistedGuests(before: Network, after: Network): PlanOutcome | null {
+export function findUnlistedGuests(before: Network, after: Network): UnknownOutcome | null {
   if (before.directory !== undefined) return null;
   const hypervisors = (before.fleet?.hosts ?? []).filter(
     ({ role, os }) => role === "hypervisor" || os === "proxmox",

@@ -1,6 +1,6 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
 import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
-import { type NetworkEnds, type PlanOutcome, unproved } from "#plan/planner/index.js";
+import { type NetworkEnds, type PlanOutcome, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
 import { findFixedNetwork } from "./cluster-networks.js";
@@ -14,15 +14,15 @@ export function findK3sRefusal(ends: NetworkEnds): string | null {
 }
 
 /**
- * Returns the outcome, unless the change depends on unread k3s settings or alters unmodelled ones; then the result is unknown and names
- * them. Overriding the checks turns changed settings into caveats.
+ * Names the unread k3s settings that the change depends on, and the unmodelled ones that it alters; null if there are none.
+ * Overriding the checks turns changed settings into caveats.
  */
-export function admitK3sDoubts(
+export function findK3sDoubts(
   outcome: PlanOutcome,
   ends: NetworkEnds,
   overridesChecks: boolean,
-): PlanOutcome {
-  if (outcome.kind !== "proved" && outcome.kind !== "unknown") return outcome;
+): UnknownOutcome | null {
+  if (outcome.kind !== "proved" && outcome.kind !== "unknown") return null;
   const changes = outcome.kind === "proved" ? outcome.change.changes : [];
   const isAsked = outcome.kind === "proved" && !overridesChecks;
   const changed = isAsked ? findUnprovedSettings(ends, findRestarted(changes)) : [];
@@ -31,7 +31,7 @@ export function admitK3sDoubts(
     ...(isAsked ? findUnstatedIpv6(ends, findRestarted(changes)) : []),
     ...(changed.length === 0 ? [] : [doubt.changed(changed)]),
   ];
-  if (doubts.length === 0) return outcome;
+  if (doubts.length === 0) return null;
   const why = joinDoubts(doubts);
   return outcome.kind === "unknown" ? { ...outcome, why: `${why} ${outcome.why}` } : unproved(why);
 }

@@ -1,7 +1,6 @@
 import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
 import { err, fixedIpv6, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { diffLines } from "#output/results/index.js";
 import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
 import {
   buildGuardedSteps,
@@ -9,37 +8,41 @@ import {
   type Obstacle,
   type PlannedWork,
 } from "#plan/guarded/index.js";
-import { type PlanOutcome, planIntent, surveyUnknown } from "#plan/planner/index.js";
+import { type PlanOutcome, planIntent, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
 import {
-  admitK3sDoubts,
   findBusyboxHosts,
+  findK3sDoubts,
   findNewWireguard,
   findOtherClients,
   findRestarted,
   findTunedHosts,
 } from "#plan/review/index.js";
-import { holdHosts } from "#workspace/index.js";
-import { nixUseOf } from "./plan-request.js";
-import { type SearchedChange, searchChange } from "./search-change.js";
-import { hasFile } from "./store-plan.js";
+import { hasFile } from "./request.js";
+import { searchChange } from "./search-change.js";
+import type { SearchedChange } from "./stages.js";
 
 /** The result of trying to guard what is not proved. */
 export type Guarding =
   | { readonly kind: "guarded"; readonly part: SearchedChange; readonly work: PlannedWork }
   /** The known part of the change is harmful. */
   | { readonly kind: "refused"; readonly part: SearchedChange }
-  /** `obstacle` is null if there is nothing to write or run. */
-  | { readonly kind: "unguardable"; readonly obstacle: Obstacle | null };
+  | { readonly kind: "unguardable"; readonly obstacle: Obstacle }
+  /** There is nothing to write or run. */
+  | { readonly kind: "idle" };
 
 /** Splits a change into a part that is proved, and guarded steps for the rest. */
 export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]): Guarding {
   const { before, after, lines } = whole;
-  if (before.tree === null || after.tree === null) return NOT_GUARDABLE;
+  if (before.tree === null || after.tree === null) return { kind: "idle" };
   const part = findProvedPart(whole);
   if (!part.ok) return part.error;
   const { outcome } = part.value;
   const work = buildGuardedSteps({
-    ...{ before, after, lines, loose, diffLines },
+    before,
+    after,
+    lines,
+    loose,
+    diffLines: whole.request.ports.diffLines,
     proved: part.value.after,
     isLive: outcome.kind === "proved" && outcome.strategy === "live",
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),
@@ -47,7 +50,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   });
   if (!work.ok) return { kind: "unguardable", obstacle: work.error };
   return work.value.steps.length === 0
-    ? NOT_GUARDABLE
+    ? { kind: "idle" }
     : { kind: "guarded", part: part.value, work: work.value };
 }
 
@@ -56,8 +59,6 @@ export function findChangedRules({ before, after }: SearchedChange): GuardedChan
   const differences = findRuleDifferences(before, after).filter(({ isOfFiles }) => isOfFiles);
   return new Map(differences.toReversed().map(({ host, source }) => [host, source.file]));
 }
-
-const NOT_GUARDABLE = { kind: "unguardable", obstacle: null } as const;
 
 function findProvedPart(whole: SearchedChange): Result<SearchedChange, Guarding> {
   const { before, after, measured, outcome } = whole;
@@ -80,7 +81,7 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
     new Set(whole.after.snapshot.hosts.keys()),
   ];
   for (const [...held] of choices.filter(({ size }, index) => size > (choices[index - 1]?.size ?? 0))) {
-    const rest = holdHosts(whole.opened, held, nixUseOf(whole.request));
+    const rest = whole.request.ports.holdHosts(whole.opened, held);
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
     const before = { ...rest.value.before, quorums: whole.before.quorums };
     const part = searchChange(whole.request, { ...rest.value, before });
@@ -92,8 +93,6 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
   const message = "Part of what is unknown is in no file that a guarded step can write.";
   return err({ kind: "unguardable", obstacle: { message, hint: "Change cables and devices separately." } });
 }
-
-type RefusedOutcome = Extract<PlanOutcome, { kind: "refused" }>;
 
 /** The proved part does harm only because the held hosts change after it. If they merely end a lease, that step can go first. */
 function blameOrder(refused: RefusedOutcome, held: readonly HostId[], ends: SearchedChange): RefusedOutcome {
@@ -123,7 +122,10 @@ function refuseRules({ request, before, after }: SearchedChange): PlanOutcome | 
 }
 
 function isProved(change: SearchedChange): boolean {
-  return hasFile(admitK3sDoubts(change.outcome, change.given, true)) && findMisledHosts(change).length === 0;
+  return (
+    hasFile(findK3sDoubts(change.outcome, change.given, true) ?? change.outcome) &&
+    findMisledHosts(change).length === 0
+  );
 }
 
 /** Hosts for which proved commands would be wrong: they would drop or change a setting that is not modelled, or work against a DHCP client. */

@@ -1,0 +1,47 @@
+import { findPinCaveats } from "#edit/pins/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { findRemainingVips } from "#plan/guarded/index.js";
+import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import {
+  findDnsCaveats,
+  findMeasuredCaveats,
+  findStepCaveats,
+  findUnknownRules,
+} from "#plan/review/index.js";
+import { hasFile } from "./request.js";
+import type { ReviewedChange } from "./stages.js";
+
+/** Everything that a verdict says besides its headline, in the order in which it is shown. */
+const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Caveat[]>> = {
+  edits: ({ after }) => (after.caveats ?? []).map((message) => ({ kind: "request", message })),
+  remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
+  differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
+  unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
+  rules: ({ rules }) => rules.caveats,
+  dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
+  pins: ({ request, before, after, placed, outcome }) =>
+    findPinCaveats(
+      { ...placed, outcome, files: hasFile(outcome) ? findChangedFiles(before, after) : [] },
+      request.ports.openScans,
+    ),
+  measured: ({ outcome, measured, before, after }) =>
+    outcome.kind === "proved" ? findMeasuredCaveats(measured, before, planIntent(before, after)) : [],
+  steps: ({ outcome, before, after }) =>
+    outcome.kind === "proved" ? findStepCaveats(outcome, planIntent(before, after)) : [],
+  runbookOnly: ({ outcome, request }) =>
+    outcome.kind === "proved" ? request.ports.findRunbookOnly({ ...outcome, ...outcome.change }) : [],
+};
+
+/** The caveats of a change whose objections have been raised. */
+export function listCaveats(change: ReviewedChange): readonly Caveat[] {
+  return Object.values(CAVEATS).flatMap((find) => find(change));
+}
+
+/** If nothing changes, no cluster is affected either. If there is no plan, only the obstacles matter. */
+function isAbout({ kind }: PlanOutcome): (caveat: Caveat) => boolean {
+  if (kind === "proved") return () => true;
+  return (caveat) =>
+    caveat.kind !== "distribution" &&
+    caveat.kind !== "packet-filter" &&
+    (kind !== "refused" || caveat.kind === "unmodelled");
+}

@@ -1,0 +1,18 @@
+/**
+ * Decides whether a change is proved, guarded, unknown or refused. `objections.ts` lists the reasons against a plan, `caveats.ts` what
+ * a plan says besides, and `choose.ts` what the options make of them.
+ *
+ * For: the order in which objections are raised, and the split into a proved part and guarded steps.
+ * Not for: finding the objections (`plan`, `edit`), opening files or wording the verdict.
+ * Law: no option turns a lost flow into a plan, and `--guarded` passes no refusal.
+ */
+
+export { decide } from "./decide.js";
+export { findMissedFiles } from "./loose-files.js";
+export {
+  hasFile,
+  type PlanResult,
+  type StoredParts,
+  type VerdictOptions,
+  type VerdictPorts,
+} from "./request.js";

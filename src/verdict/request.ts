@@ -1,0 +1,85 @@
+import type { Scans } from "#edit/pins/index.js";
+import type { Failure, HostId, Result } from "#model/index.js";
+import type { Caveat, ChangedFile, GuardedGap, GuardedStep, PlanFile } from "#plan/file/index.js";
+import type { GuardedChange } from "#plan/guarded/index.js";
+import type { BadState, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
+import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
+import type { Strategy, TemporaryKind } from "#plan/search/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** How disruptive and how uncertain a plan may be. */
+export interface VerdictOptions {
+  /** `auto`, the default, picks the least disruptive strategy that can be proved. */
+  readonly strategy?: Strategy | "auto";
+  /** The kinds of temporary settings allowed if no order is safe. Defaults to all. */
+  readonly helpers?: readonly TemporaryKind[];
+  /** Plan although the checks refuse the target; the findings stay in the result. */
+  readonly overridesChecks?: boolean;
+  /** Guard what cannot be proved, instead of answering `unknown`. Never overrides a refusal. */
+  readonly guarded?: boolean;
+  /** An optional callback that receives the search's progress as short, human-readable text. */
+  readonly observe?: (what: string) => void;
+}
+
+type Proved = Extract<PlanOutcome, { kind: "proved" }>;
+
+/** What a verdict needs of the code that opens files and prepares runs. */
+export interface VerdictPorts {
+  readonly openScans: (network: Network) => Scans;
+  readonly withQuorums: (ends: NetworkEnds) => NetworkEnds;
+  /** The same change, but these hosts keep their old files. */
+  readonly holdHosts: (ends: NetworkEnds, hosts: readonly HostId[]) => Result<NetworkEnds, Failure>;
+  readonly diffLines: GuardedChange["diffLines"];
+  readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
+  /** The same network, with locations as a plan file has them. */
+  readonly place: (network: Network) => Network;
+  /** The plan file of a result; null if there is no plan. */
+  readonly store: (result: Omit<PlanResult, "file">, parts: StoredParts) => PlanFile | null;
+}
+
+/** All that a verdict depends on, besides the two networks. */
+export interface VerdictRequest extends VerdictOptions {
+  readonly ports: VerdictPorts;
+}
+
+/** A plan or the reason why there is none, with everything found during planning. */
+export interface PlanResult {
+  readonly outcome: PlanOutcome;
+  /** For `unknown` and `gave-up`: whether the choice `guarded` would give a plan. */
+  readonly isGuardable?: boolean;
+  readonly checked: CheckedChange;
+  readonly assumptions: readonly string[];
+  /** What the outcome does not cover. */
+  readonly caveats: readonly Caveat[];
+  /** The changed lines of the hosts' files that are not modelled; with one of these there is no proved plan. */
+  readonly unmodelledLines: readonly ChangedLine[];
+  /** Lines for the fleet file that would make a plan possible, or null. */
+  readonly wayOut: string | null;
+  readonly before: Network;
+  /** For a guarded plan, the network after its proved phases. */
+  readonly after: Network;
+  /** For a guarded plan, the network after all of its steps. */
+  readonly target?: Network;
+  /** null unless there is a plan. */
+  readonly file: PlanFile | null;
+  /** The counterexample, as a state that a script can build; null if there is none. */
+  readonly badState: BadState | null;
+}
+
+/** What a plan file records about the operator's files. */
+export interface StoredParts {
+  readonly files: readonly ChangedFile[];
+  /** The start as it was read, if the plan file has a different one. */
+  readonly start?: Network;
+  /** The same for the target. */
+  readonly target?: Network;
+  readonly guarded?: readonly GuardedStep[];
+  readonly guardedGaps?: readonly GuardedGap[];
+}
+
+/** Whether there is a proved plan, with or without steps. */
+export function hasFile(
+  outcome: PlanOutcome,
+): outcome is Extract<PlanOutcome, { kind: "proved" | "nothing-to-do" }> {
+  return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
+}

@@ -1,0 +1,77 @@
+import { evaluateRules } from "#edit/firewall/index.js";
+import { findBadState, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import {
+  assumeMeasured,
+  compareEnds,
+  type Freeing,
+  findFreeingInvariants,
+  findUnownedHops,
+} from "#plan/review/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { listCaveats } from "./caveats.js";
+import { raiseAll } from "./objection.js";
+import { TO_REST } from "./objections.js";
+import type { PlanResult } from "./request.js";
+import { findOrder, hasPlan } from "./search-change.js";
+import type { ReviewedChange, SearchedChange } from "./stages.js";
+
+/** Adds the caveats, and what the model does not hold. That makes the outcome unknown, unless guarded steps will cover it. */
+export function reviewChange(change: SearchedChange, isGuarded = false): Omit<PlanResult, "file"> {
+  const { request, checked, before, after, lines } = change;
+  const reviewed = findRest(change, isGuarded);
+  const outcome = raiseAll(TO_REST, reviewed, { ...request, isGuarded });
+  const hops = findUnownedHops(outcome, checked);
+  const freeing =
+    hops.length > 0
+      ? null
+      : freeBroken(outcome, before, after, (invariants) => findOrder(change, invariants));
+  return {
+    outcome:
+      outcome.kind === "refused"
+        ? { ...outcome, findings: [...outcome.findings, ...hops], broken: freeing?.flows ?? outcome.broken }
+        : outcome,
+    checked,
+    before,
+    after,
+    assumptions: [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])],
+    caveats: listCaveats({ ...reviewed, outcome }),
+    badState: findBadState(outcome, after.snapshot),
+    unmodelledLines: lines.unmodelled,
+    wayOut: freeing?.lines ?? null,
+  };
+}
+
+function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
+  const { request, before, after, measured, outcome } = change;
+  const placed = { before: request.ports.place(before), after: request.ports.place(after) };
+  const differences = compareEnds(before, after, outcome).filter(
+    ({ kind }) => !isGuarded || (kind !== "setting" && kind !== "known-setting"),
+  );
+  const rules = evaluateRules({
+    ...placed,
+    outcome,
+    isGuarded,
+    overridesChecks: request.overridesChecks === true,
+    hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
+  });
+  return { ...change, isGuarded, placed, differences, rules };
+}
+
+/**
+ * If the only obstacles are flows that were not explicitly required, returns the invariants that exempt them and so make a plan
+ * possible. The same applies to flows that work for reasons the model cannot explain.
+ */
+function freeBroken(
+  outcome: PlanOutcome,
+  before: Network,
+  after: Network,
+  planAgain: (invariants: PlanIntent["invariants"]) => PlanOutcome,
+): Freeing | null {
+  if (before.snapshot.hosts.size > MAX_ADVISED_HOSTS) return null;
+  const isMeasured = outcome.kind === "unknown" && before.measurement !== undefined;
+  const broken = outcome.kind === "refused" ? outcome.broken : isMeasured ? outcome.flows : [];
+  return findFreeingInvariants(broken, planIntent(before, after), planAgain, before.snapshot);
+}
+
+/** Each try plans the whole change again. */
+const MAX_ADVISED_HOSTS = 64;

@@ -1,0 +1,36 @@
+import type { evaluateRules } from "#edit/firewall/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { DifferingFlow, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
+import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
+import type { VerdictRequest } from "./request.js";
+
+/** The start and target of a change, with the findings of the checks. */
+export interface CheckedEnds extends NetworkEnds {
+  readonly request: VerdictRequest;
+  readonly checked: CheckedChange;
+}
+
+/** The same with the result of the search. */
+export interface OrderedChange extends CheckedEnds {
+  readonly measured: readonly DifferingFlow[];
+  readonly outcome: PlanOutcome;
+}
+
+/** The same with its changed lines. What the model does not hold has not been considered yet. */
+export interface SearchedChange extends OrderedChange {
+  /** As read. */
+  readonly opened: NetworkEnds;
+  /** As checked: without the notes on host settings. */
+  readonly given: NetworkEnds;
+  readonly lines: AccountedLines;
+}
+
+/** The same with what no proved step covers. */
+export interface ReviewedChange extends SearchedChange {
+  /** Guarded steps follow. */
+  readonly isGuarded: boolean;
+  /** Both ends, with locations as a plan file has them. */
+  readonly placed: NetworkEnds;
+  readonly differences: readonly Caveat[];
+  readonly rules: ReturnType<typeof evaluateRules>;
+}
