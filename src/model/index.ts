@@ -82,8 +82,7 @@ export {
   k3sUnitOf,
   serviceOfRole,
 } from "./distribution.js";
-export type { EtcdMove } from "./etcd-state.js";
-export { SET_ETCD_HOST } from "./etcd-state.js";
+export { type EtcdMove, SET_ETCD_HOST } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {
@@ -309,6 +308,7 @@ export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js"
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
+export type { Listener, Traffic, UsedConnection } from "./traffic.js";
 export { hidesOnlyRoutes, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

@@ -421,3 +421,38 @@ describe("A NIC that is down and in no segment", () => {
     ]);
   });
 });
+
+describe("The traffic in a snapshot", () => {
+  const used = {
+    direction: "in",
+    client: "10.0.0.5",
+    server: "10.0.0.11",
+    port: { protocol: "tcp", number: 80 },
+  };
+  const withTraffic = (text: string): string => {
+    const directory = collect((host) => host);
+    writeFiles(directory, { "hosts/n1/traffic.json": text });
+    return directory;
+  };
+
+  it.each([
+    [JSON.stringify({ connections: [used] }), 1],
+    ["", 0],
+  ])("reaches the start of a change, for the hosts that have the file: %s", (text, count) => {
+    const files = need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null }));
+    const { hosts } = need(changeLive(withTraffic(text), { before: files, after: files })).before.snapshot;
+    expect(hosts.get(hostId("n1"))?.traffic?.connections).toHaveLength(count);
+    expect(hosts.get(hostId("n2"))).not.toHaveProperty("traffic");
+  });
+
+  it("leaves a plan as it is that does not touch it", () => {
+    const change = "  - { hosts: role=node, gateway: 10.0.0.2 }\n";
+    const { digest } = planFile(withTraffic(""), change);
+    expect(planFile(withTraffic(JSON.stringify({ connections: [used] })), change).digest).toBe(digest);
+  });
+
+  it.each(["nas", "fd00::5"])("is refused with its place if a client of an IPv4 server is `%s`", (client) => {
+    const loaded = loadSnapshot(withTraffic(JSON.stringify({ connections: [{ ...used, client }] })));
+    expect(loaded.ok || loaded.error.message).toContain("connections.0");
+  });
+});

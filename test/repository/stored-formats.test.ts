@@ -15,6 +15,7 @@ import {
   listeningSchema,
   ownersSchema,
   resolverSchema,
+  trafficSchema,
   wiringSchema,
 } from "#formats/iproute2/index.js";
 import { arpAnswersSchema, measurementSchema } from "#formats/measured/index.js";
@@ -50,6 +51,7 @@ it("A version names one set of stored formats: to change one, raise the version 
     snapshot: fingerprint(
       ...[wiringSchema, ownersSchema, etcdSchema, etcdHealthSchema, componentsSchema, cniSchema],
       ...[dnsSchema, resolverSchema, listeningSchema, measurementSchema, arpAnswersSchema, appliedSchema],
+      trafficSchema,
     ),
     fleet: hashShape(fleetJsonSchema()),
     change: hashShape(changeJsonSchema()),

@@ -1,8 +1,11 @@
+import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import {
+  type CollectedHost,
   type CollectedSnapshot,
   type CollectReach,
   closeAfter,
   collectSnapshot,
+  collectTraffic,
   openReachTo,
   probeSessions,
   readCollected,
@@ -62,6 +65,12 @@ export async function collectFrom(fleet: Fleet, sessionOf: SessionOf): Promise<C
     segments: fleet.segments,
     queriesDns: true,
   });
+  const reading = readCollected(collected, "");
+  const traffic = await collectTraffic(
+    sessionOf,
+    reading.ok ? [...reading.value.snapshot.hosts.values()] : [],
+  );
+  const ofTraffic = [...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text] as const);
   const pins = await scanForPins({
     sessionOf,
     hosts: collected.hosts.filter(({ outcome }) => outcome !== "not-reached").map(({ host }) => host),
@@ -70,16 +79,19 @@ export async function collectFrom(fleet: Fleet, sessionOf: SessionOf): Promise<C
   const scans = [...pins].flatMap(([host, { files }]) =>
     files.map(([name, text]) => [`hosts/${host}/${name}`, text] as const),
   );
-  const reading = readCollected(collected, "");
   return {
-    ...collected,
-    files: new Map([...collected.files, ...scans]),
+    hosts: collected.hosts.map((each) => (traffic.has(each.host) ? each : withoutTraffic(each))),
+    files: new Map([...collected.files, ...ofTraffic, ...scans]),
     partlySearched: [...pins].flatMap(([host, { isWhole }]) => (isWhole ? [] : [host])),
     fleet,
     devices: fleet.hosts.filter(hasNoLogin).map(({ id }) => id),
     unreadable: reading.ok ? null : reading.error,
     issues: reading.ok ? reading.value.issues : [],
   };
+}
+
+function withoutTraffic(host: CollectedHost): CollectedHost {
+  return host.outcome === "not-reached" ? host : { ...host, missing: [...host.missing, TRAFFIC_FILE] };
 }
 
 /** Whether every host was read in full. */

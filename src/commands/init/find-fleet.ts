@@ -23,7 +23,7 @@ import type { HostId, NoSession } from "#model/index.js";
 import { formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import { withOperator } from "./find-operator.js";
 import type { InitLogins } from "./logins.js";
-import { askMachine, inspect, type Machine, withPins } from "./machine.js";
+import { askMachine, inspect, type Machine, withPins, withTraffic } from "./machine.js";
 import { say } from "./messages.js";
 
 /** The input of a search. */
@@ -86,7 +86,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   };
   const strangers = search.strangers().map((one) => ({ ...one, ...reasonOf(one) }));
   return {
-    ...nameAll(request, await withPins(logins, search.machines), strangers),
+    ...nameAll(request, await withPins(logins, await withTraffic(logins, search.machines)), strangers),
     silent: namesOf(seeds, silent),
   };
 }

@@ -1,4 +1,5 @@
-import { collectSnapshot, readCollected, scanForPins } from "#hosts/collect/index.js";
+import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
+import { collectSnapshot, collectTraffic, readCollected, scanForPins } from "#hosts/collect/index.js";
 import {
   type HostSurvey,
   inBothFamilies,
@@ -65,6 +66,21 @@ export async function inspect(
     return state === undefined || inBothFamilies(state).addresses.length === 0
       ? []
       : [{ ...machine, state: withPorts(state, machine.survey), files: new Map(named) }];
+  });
+}
+
+/** Adds their connections and listeners to these hosts' files. */
+export async function withTraffic(
+  { sessionOf }: InitLogins,
+  machines: readonly Machine[],
+): Promise<readonly Machine[]> {
+  const states = machines.map(({ state }) => state);
+  const texts = await collectTraffic(sessionOf, states);
+  return machines.map((machine) => {
+    const text = texts.get(machine.key);
+    return text === undefined
+      ? machine
+      : { ...machine, files: new Map(machine.files).set(TRAFFIC_FILE, text) };
   });
 }
 

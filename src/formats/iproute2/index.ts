@@ -26,3 +26,4 @@ export {
   wiringSchema,
 } from "./schema.js";
 export { hostSettingSchema } from "./settings-schema.js";
+export { renderTraffic, TRAFFIC_FILE, trafficSchema } from "./traffic.js";

@@ -25,6 +25,7 @@ import {
   resolverSchema,
   withoutEmpty,
 } from "./schema.js";
+import { readTraffic } from "./traffic.js";
 
 const LINKS = { kind: "addr", schema: withoutEmpty(linkSchema), parsePlain: parsePlainAddresses };
 const FDB = { kind: "fdb", schema: withoutEmpty(fdbSchema), parsePlain: null };
@@ -47,6 +48,7 @@ export function readHost(reading: FolderReading, name: string, wired: ReadonlySe
     ...readWireguard(reading, folder),
     ...readOwners(reading, folder),
     ...(dns && { dnsServers: dns.servers }),
+    ...readTraffic(reading, folder),
     ...readRouteros(reading, folder, links),
     unmodelled: reading.unmodelled,
   };

@@ -163,7 +163,8 @@ function parsedText<T>(parse: (text: string) => T | null, message: string): z.Zo
   });
 }
 
-const addressText = parsedText(parseIp, "expected an IP address");
+/** An address of either family. */
+export const addressText = parsedText(parseIp, "expected an IP address");
 const networkText = parsedText(parseIpPrefix, "expected a network");
 
 /** etcd.json: facts about an embedded etcd member that iproute2 cannot provide. */

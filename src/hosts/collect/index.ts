@@ -4,6 +4,9 @@
  * For: reaching the hosts of a fleet, and what each of them answered.
  * Not for: the scripts that run there (`hosts/probe`), or writing the snapshot to disk.
  * Law: nothing changes on a host; what could not be read is named with its reason.
+ *
+ * Folders:
+ * - `traffic`: reads connections and listeners, and decides which of them a snapshot may name.
  */
 
 export {
@@ -25,3 +28,4 @@ export {
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected } from "./read-collected.js";
 export { scanForPins } from "./scan-for-pins.js";
+export { collectTraffic } from "./traffic/collect-traffic.js";

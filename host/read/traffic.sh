@@ -1,0 +1,40 @@
+# shellcheck shell=sh
+# Prints a host's sockets and tracked connections, for `collect`. Needs only busybox, and changes nothing.
+# Each table gives at most $1 rows. Ten times as many are counted, in a row `more COUNT`.
+
+most=$1
+
+# The kernel needs seconds to print a table with a million entries. Old versions of busybox have another `timeout`, or none.
+briefly() {
+  if timeout 5 true; then timeout 5 "$@"; else "$@"; fi
+}
+
+limit() {
+  awk -v most="$most" '
+    NR <= most { print }
+    NR >= 10 * most { exit }
+    END { if (NR > most) print "more", NR - most }'
+}
+
+# Ubuntu's kernels lack the file. k3s bundles the tool, which would load the module on a host that tracks nothing.
+tracked() {
+  if [ -r /proc/net/nf_conntrack ]; then
+    briefly cat /proc/net/nf_conntrack
+  elif [ -e /proc/sys/net/netfilter/nf_conntrack_count ]; then
+    PATH=$PATH:/var/lib/rancher/k3s/data/current/bin
+    briefly conntrack -L -f ipv4
+    briefly conntrack -L -f ipv6
+  fi
+}
+
+exec 2>/dev/null
+[ -r /proc/net/tcp ] && command -v awk >/dev/null || exit 1
+
+# Sockets have their addresses in the CPU's byte order, which is the sixth byte of any program: EI_DATA in elf(5).
+echo "order $(head -c 6 /bin/sh | tail -c 1 | tr '\001\002' lb)"
+awk '{ print "ephemeral", $1, $2 }' /proc/sys/net/ipv4/ip_local_port_range
+for table in tcp tcp6 udp udp6; do
+  briefly cat "/proc/net/$table" | awk -v protocol="${table%6}" 'NR > 1 { print "socket", protocol, $2, $3, $4, $7 }' | limit
+done
+tracked | awk '/(^| )(tcp|udp) / && !/UNREPLIED/ { sub(/^ipv. +[0-9]+ /, ""); print "tracked", $0 }' | limit
+echo end

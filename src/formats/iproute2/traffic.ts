@@ -1,0 +1,62 @@
+import { z } from "zod";
+import type { Host, Traffic } from "#model/index.js";
+import { familyOf, formatIp } from "#model/ip/index.js";
+import { type FolderReading, parseJson, readText } from "./reading.js";
+import { addressText } from "./schema.js";
+
+/** The name of the file in a host's directory. */
+export const TRAFFIC_FILE = "traffic.json";
+
+const port = z.object({ protocol: z.enum(["tcp", "udp"]), number: z.int().min(1).max(65_535) });
+
+const connection = z
+  .object({
+    direction: z.enum(["out", "in", "through"]),
+    client: addressText,
+    server: addressText,
+    port,
+    count: z.int().min(1).default(1),
+  })
+  .refine(({ client, server }) => familyOf(client) === familyOf(server), "expected addresses of one family");
+
+/** `traffic.json`. */
+export const trafficSchema = z.object({
+  connections: z.array(connection),
+  listeners: z.array(z.object({ address: addressText.nullable(), port })).default([]),
+  unlisted: z
+    .object({ public: z.int().min(0), overLimit: z.int().min(0) })
+    .default({ public: 0, overLimit: 0 }),
+});
+
+/** Reads a host's `traffic.json`. A missing file was not read, and an empty one holds nothing. */
+export function readTraffic(reading: FolderReading, folder: string): Pick<Host, "traffic"> {
+  const path = `${folder}/${TRAFFIC_FILE}`;
+  const text = readText(reading, path);
+  if (text === "missing" || text === null) return {};
+  if (text.trim() === "") return { traffic: trafficSchema.parse({ connections: [] }) };
+  const traffic = parseJson(reading, path, text, trafficSchema);
+  return traffic === null ? {} : { traffic };
+}
+
+/** Writes `traffic.json`, one entry a line. */
+export function renderTraffic(traffic: Traffic): string {
+  const connections = traffic.connections.map((each) => ({
+    ...each,
+    client: formatIp(each.client),
+    server: formatIp(each.server),
+  }));
+  const listeners = traffic.listeners.map((each) => ({
+    ...each,
+    address: each.address === null ? null : formatIp(each.address),
+  }));
+  return `{
+ "connections": ${renderRows(connections)},
+ "listeners": ${renderRows(listeners)},
+ "unlisted": ${JSON.stringify(traffic.unlisted)}
+}
+`;
+}
+
+function renderRows(rows: readonly object[]): string {
+  return `[${rows.map((row) => `\n  ${JSON.stringify(row)}`).join(",")}\n ]`;
+}

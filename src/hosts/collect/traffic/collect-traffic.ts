@@ -1,0 +1,35 @@
+import { readFileSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { renderTraffic } from "#formats/iproute2/index.js";
+import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
+import type { Host, HostId } from "#model/index.js";
+import { indexAddresses, ownIps } from "./fleet-addresses.js";
+import { parseTables } from "./parse-tables.js";
+import { summarizeTraffic } from "./summarize-traffic.js";
+
+const SCRIPT = fileURLToPath(new URL("../../../../host/read/traffic.sh", import.meta.url));
+/** Of each table: about 4 MB for the largest. */
+const MAX_ROWS = 20_000;
+/** Six tables, with 5 s for each. */
+const TABLES_MS = 40_000;
+const AT_ONCE = 16;
+
+/** The text of `traffic.json` for each of these hosts whose state is known and that answers. */
+export async function collectTraffic(
+  sessionOf: SessionOf,
+  hosts: readonly Host[],
+): Promise<ReadonlyMap<HostId, string>> {
+  const script = `${TOOL_PATH}\n${readFileSync(SCRIPT, "utf8")}`;
+  const fleet = indexAddresses(hosts);
+  const known = hosts.filter((host) => ownIps(host).length > 0);
+  const texts = await inParallel(known, AT_ONCE, async (host) => {
+    const answer = await askHost(sessionOf, host.id, {
+      script,
+      words: [String(MAX_ROWS)],
+      timeoutMs: TABLES_MS,
+    });
+    const tables = answer.ok ? parseTables(answer.value.stdout) : null;
+    return tables === null ? [] : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet))] as const];
+  });
+  return new Map(texts.flat());
+}

@@ -1,0 +1,123 @@
+import { grouped, type Host, type Listener, type Traffic, type UsedConnection } from "#model/index.js";
+import {
+  compareIps,
+  formatIp,
+  type Ip,
+  isLinkLocalIp,
+  isPublicIp,
+  isUnicastIp,
+  isZeroIp,
+} from "#model/ip/index.js";
+import { CLUSTER_PORTS } from "#model/nodes/index.js";
+import { type FleetAddresses, ownIps } from "./fleet-addresses.js";
+import { joinTables } from "./join-tables.js";
+import type { TrackedRow, TrafficTables } from "./parse-tables.js";
+
+/** For connections, and again for listeners. */
+const MAX_LISTED = 500;
+const DNS_PORT = 53;
+/** Pointsman also connects to these at addresses that no host has, such as the old ones after a renumbering. */
+const PROBED_PORTS = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
+const DIRECTIONS: readonly UsedConnection["direction"][] = ["out", "through", "in"];
+
+/** What a snapshot keeps of a host's tables. The order does not depend on the kernel's. */
+export function summarizeTraffic(tables: TrafficTables, host: Host, fleet: FleetAddresses): Traffic {
+  const own = new Set(ownIps(host));
+  const rows = joinTables(tables, own).filter((row) => leavesHost(row, own) && !mayBeProbe(row, fleet));
+  const all = groupRows(rows, own);
+  const named = all.filter((each) => mayBeNamed(each, fleet));
+  const connections = rank(named, fleet).slice(0, MAX_LISTED);
+  return {
+    connections,
+    listeners: findListeners(tables).slice(0, MAX_LISTED),
+    unlisted: {
+      public: total(all) - total(named),
+      overLimit: total(named) - total(connections) + tables.more,
+    },
+  };
+}
+
+function leavesHost({ client, server }: TrackedRow, own: ReadonlySet<Ip>): boolean {
+  const ends = [client.ip, server.ip];
+  return ends.every(isRoutable) && !ends.every((ip) => own.has(ip));
+}
+
+function isRoutable(ip: Ip): boolean {
+  return isUnicastIp(ip) && !isLinkLocalIp(ip);
+}
+
+/** No table says which program connected. Probes close at once and stay within the fleet, or query a host's own DNS servers. */
+function mayBeProbe({ protocol, client, server, isClosed }: TrackedRow, fleet: FleetAddresses): boolean {
+  if (protocol === "tcp")
+    return isClosed && (PROBED_PORTS.has(server.port) || isWithin(fleet, client.ip, server.ip));
+  const queried = fleet.hostOf(client.ip)?.dnsServers ?? [];
+  return server.port === DNS_PORT && queried.some(({ address }) => address === formatIp(server.ip));
+}
+
+function isWithin({ hostOf, isHosted }: FleetAddresses, ...ends: readonly Ip[]): boolean {
+  return ends.every((ip) => hostOf(ip) !== undefined || isHosted(ip));
+}
+
+function groupRows(rows: readonly TrackedRow[], own: ReadonlySet<Ip>): readonly UsedConnection[] {
+  const keyOf = ({ protocol, client, server }: TrackedRow): string =>
+    `${formatIp(client.ip)} ${formatIp(server.ip)} ${protocol} ${server.port}`;
+  return grouped(rows, keyOf).map((same) => {
+    const [{ protocol, client, server }] = same;
+    const inward = own.has(server.ip) ? "in" : "through";
+    return {
+      direction: own.has(client.ip) ? "out" : inward,
+      client: client.ip,
+      server: server.ip,
+      port: { protocol, number: server.port },
+      count: same.length,
+    };
+  });
+}
+
+/** Snapshots get committed. The fleet's own public addresses are in them anyway. */
+function mayBeNamed({ direction, client, server }: UsedConnection, fleet: FleetAddresses): boolean {
+  const ends = [client, server];
+  if (ends.some((ip) => isPublicIp(ip) && !isWithin(fleet, ip))) return false;
+  return direction !== "through" || ends.some(fleet.isHosted);
+}
+
+/** Pods talk to each other most, and plans protect that anyway. So the limit cuts there first, and then at the host's many clients. */
+function rank(connections: readonly UsedConnection[], fleet: FleetAddresses): readonly UsedConnection[] {
+  const inner = new Set(
+    connections.filter(
+      ({ client, server }) => isWithin(fleet, client, server) && [client, server].some(fleet.isHosted),
+    ),
+  );
+  return connections.toSorted(
+    (a, b) =>
+      Number(inner.has(a)) - Number(inner.has(b)) ||
+      DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
+      comparePorts(a, b) ||
+      compareIps(a.server, b.server) ||
+      compareIps(a.client, b.client),
+  );
+}
+
+function comparePorts({ port: a }: Pick<Listener, "port">, { port: b }: Pick<Listener, "port">): number {
+  return Number(a.protocol === "udp") - Number(b.protocol === "udp") || a.number - b.number;
+}
+
+function findListeners({ sockets }: TrafficTables): readonly Listener[] {
+  const listeners = sockets
+    .filter(
+      ({ state, local: { ip, port } }) =>
+        state === "listening" && port > 0 && (isZeroIp(ip) || isRoutable(ip)),
+    )
+    .sort((a, b) => compareIps(a.local.ip, b.local.ip))
+    .map(({ protocol, local: { ip, port } }) => ({
+      address: isZeroIp(ip) ? null : ip,
+      port: { protocol, number: port },
+    }));
+  return grouped(listeners, (listener) => JSON.stringify(listener))
+    .map(([first]) => first)
+    .sort(comparePorts);
+}
+
+function total(connections: readonly UsedConnection[]): number {
+  return connections.reduce((sum, { count }) => sum + count, 0);
+}
