@@ -6,6 +6,7 @@ import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
 import { hostIpv6Schema } from "./ipv6-summary.js";
+import { frameLossSchema, packetLossSchema } from "./losses.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { pinGroup } from "./pins.js";
 import { quorumSchema } from "./quorum-schema.js";
@@ -156,12 +157,16 @@ const caveat = z.strictObject({
     "ha",
     "quorum-moves",
     "cut-off",
+    "loss",
   ]),
   message: z.string().min(1),
   /** For kind `pins`: all locations. The message names only the first. */
   pins: pinGroup.exactOptional(),
   /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */
   notCovered: z.string().min(1).exactOptional(),
+  /** What may be lost; mostly for kind `loss`. */
+  packets: z.array(packetLossSchema).exactOptional(),
+  frames: z.array(frameLossSchema).exactOptional(),
 });
 
 /** A finding in the target that the current network does not have. */
@@ -214,6 +219,8 @@ export const planFileSchema = z.strictObject({
   fleetAssumptions: z.array(z.string()).exactOptional(),
   /** Missing in plans that predate caveats; what those left out is unknown. */
   caveats: z.array(caveat).exactOptional(),
+  /** What the verdict leaves out, from `down` and `caveats`; missing if nothing, and in older plans. */
+  notCovered: z.array(z.string()).exactOptional(),
   /** Missing if the plan has none, and in older plans. */
   gaps: z.array(gapSchema).exactOptional(),
   /** Missing if the change introduces none, and in older plans. */
