@@ -1,12 +1,14 @@
 import { rmSync } from "node:fs";
-import { randomSource } from "../lab/random-source.js";
+import { type RandomSource, randomSource } from "../lab/random-source.js";
 import { type Case, hasBondsOrVlans, hasKnownOrder } from "./case.js";
-import { type Files, openSite, readFiles, type Verdict, writeFiles } from "./evaluate.js";
+import { openSite, readFiles, type Verdict, writeFiles } from "./evaluate.js";
 import { withRoutedIPv6 } from "./ipv6-site.js";
 import type { BenchOf, Jobs } from "./jobs.js";
-import { randomChanges } from "./random-changes.js";
+import { isEdit, randomChanges, randomEdits } from "./random-changes.js";
 import { randomSite } from "./random-site.js";
 import { shrinkCase } from "./shrink.js";
+import type { Files } from "./site-files.js";
+import { randomSurroundedSite } from "./surroundings.js";
 
 /** A case and its outcome. */
 interface Tried extends Verdict {
@@ -47,11 +49,10 @@ export async function runCampaign(
     const number = 2 * sites[kernel]++ + (kernel === "full" ? 1 : 0);
     return async (benchOf: BenchOf): Promise<void> => {
       const random = randomSource(Math.imul(seed, 1_000_003) + number * 7919);
-      const plain = randomSite(random, kernel === "full");
-      const site = isOfIPv6 ? withRoutedIPv6(plain, random) : plain;
+      const { site, changes } = randomCases(number, random, { only, isOfIPv6 });
       const evaluator = evaluateOn(site, benchOf);
       let [place, left] = [0, quota];
-      for (const change of randomChanges(site, random, only, isOfIPv6)) {
+      for (const change of changes) {
         const evaluated = { name: `${seed}-${number}-${place++}`, ...(await evaluator(change)) };
         all.push(evaluated);
         hear(evaluated);
@@ -68,6 +69,25 @@ export async function runCampaign(
   };
   for (let round = 0; round < ROUNDS; round++) await jobs.run([...tasksFor("full"), ...tasksFor("own")]);
   return all.sort((left, right) => left.name.localeCompare(right.name, "en", { numeric: true }));
+}
+
+/** Sites with odd numbers need the full kernel. Of either sort, two in five have surroundings and get edits. */
+function randomCases(
+  number: number,
+  random: RandomSource,
+  { only, isOfIPv6 }: Pick<CampaignSettings, "only" | "isOfIPv6">,
+): { site: Case["before"]; changes: Iterable<Case> } {
+  const isFull = number % 2 === 1;
+  const isTurnOfEdits = [1, 3].includes(Math.floor(number / 2) % 5);
+  const wantsEdits = !isOfIPv6 && (only.length === 0 || only.some(isEdit));
+  const wantsOthers = only.length === 0 || !only.every(isEdit);
+  if (wantsEdits && (isTurnOfEdits || !wantsOthers)) {
+    const site = randomSurroundedSite(random, isFull);
+    return { site, changes: randomEdits(site, random, only) };
+  }
+  const plain = randomSite(random, isFull);
+  const site = isOfIPv6 ? withRoutedIPv6(plain, random) : plain;
+  return { site, changes: randomChanges(site, random, only, isOfIPv6) };
 }
 
 /** Checks one case on its own site. */
@@ -98,8 +118,8 @@ export function saveCase({ change, violations, files }: Tried, folder: string): 
 }
 
 /** A violation, or a safe change without a plan. */
-export function isFinding({ violations, change, answer }: Omit<Tried, "files">): boolean {
-  return violations.length > 0 || (hasKnownOrder(change) && answer !== "proved");
+export function isFinding({ violations, change, isExecuted }: Omit<Tried, "files">): boolean {
+  return violations.length > 0 || (hasKnownOrder(change) && !isExecuted);
 }
 
 export function needsFullKernel({ before, after }: Case): boolean {

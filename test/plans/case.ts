@@ -1,17 +1,30 @@
 import { BlockList } from "node:net";
 import { z } from "zod";
 
-const route = z.strictObject({ to: z.string(), via: z.string(), metric: z.number().exactOptional() });
+const route = z.strictObject({
+  to: z.string(),
+  via: z.string(),
+  metric: z.number().exactOptional(),
+  table: z.number().exactOptional(),
+});
+
+const rule = z.strictObject({
+  from: z.string().exactOptional(),
+  to: z.string().exactOptional(),
+  table: z.number(),
+  priority: z.number(),
+});
 
 const link = z.strictObject({
   name: z.string(),
-  kind: z.enum(["ethernet", "bridge", "bond", "vlan"]),
+  kind: z.enum(["ethernet", "bridge", "bond", "vlan", "vxlan"]),
   /** The ports of a bridge or bond; the link below a VLAN. */
   lower: z.array(z.string()),
   /** The network whose addresses it holds. */
   network: z.string().exactOptional(),
   addresses: z.array(z.string()),
   routes: z.array(route),
+  rules: z.array(rule).exactOptional(),
   mtu: z.number().exactOptional(),
   mac: z.string().exactOptional(),
   vlan: z.number().exactOptional(),
@@ -25,6 +38,12 @@ const host = z.strictObject({
   /** What reads its files; a device has none. */
   tool: z.enum(["ifupdown", "ifupdown2", "networkd", "netplan", "device"]),
   hasBusybox: z.boolean().exactOptional(),
+  /** Routers and nodes always do. */
+  forwards: z.boolean().exactOptional(),
+  /** The text of its nftables.conf. */
+  firewall: z.string().exactOptional(),
+  /** Replacements in the text of its files, each at the first match. */
+  edits: z.array(z.strictObject({ file: z.string(), old: z.string(), new: z.string() })).exactOptional(),
   /** `vlan` makes it an access port. */
   ports: z.array(
     z.strictObject({
@@ -46,12 +65,49 @@ const host = z.strictObject({
   ),
 });
 
+/** A machine that no file lists. Without a segment it is a guest. */
+const outsider = z.strictObject({
+  name: z.string(),
+  segment: z.string().exactOptional(),
+  /** The port of a host's bridge that leads to it. */
+  plug: z.strictObject({ host: z.string(), bridge: z.string(), port: z.string() }).exactOptional(),
+  address: z.string(),
+  gateway: z.string().exactOptional(),
+  /** Makes it a router, with machines at these addresses behind it. */
+  behind: z.array(z.string()).exactOptional(),
+});
+
+const packet = z.strictObject({
+  from: z.string(),
+  /** Missing: the sender's kernel chooses. */
+  source: z.string().exactOptional(),
+  to: z.string(),
+  address: z.string(),
+  /** `icmp`, `tcp/2049` or `udp/53`. */
+  port: z.string(),
+});
+
+const surroundings = z.strictObject({
+  outsiders: z.array(outsider),
+  /** Open while the snapshot is collected, like the connections in `used` that get through. */
+  listeners: z.array(z.strictObject({ host: z.string(), port: z.string() })),
+  used: z.array(packet),
+  /** Of the random packets. */
+  seed: z.number(),
+});
+
 const site = z.strictObject({
   hosts: z.array(host),
+  /** Only a site with these gets random packets. */
+  surroundings: surroundings.exactOptional(),
   operator: z.string().exactOptional(),
   /** Of the hosts with the role `node`; the first is the server. */
   cluster: z
-    .strictObject({ distribution: z.enum(["k3s", "kubeadm"]), backend: z.enum(["vxlan", "host-gw"]) })
+    .strictObject({
+      distribution: z.enum(["k3s", "kubeadm"]),
+      backend: z.enum(["vxlan", "host-gw"]),
+      vip: z.string().exactOptional(),
+    })
     .exactOptional(),
 });
 
@@ -63,13 +119,15 @@ export const caseSchema = z.strictObject({
   /**
    * Known by construction. `safe`: some order keeps every flow, except open connections of a removed address. `cutover`: the same,
    * but for one batch on each host. `disruptive`: the target works, but the change may need a gap. `unsafe`: the target breaks a flow on
-   * most sites. The probes decide, not this label.
+   * most sites. `open`: not known. The probes decide, not this label.
    */
-  safety: z.enum(["safe", "cutover", "disruptive", "unsafe"]),
+  safety: z.enum(["safe", "cutover", "disruptive", "unsafe", "open"]),
   before: site,
   after: site,
   /** The entries of a change file that says the same; without them the files are edited. */
   entries: z.array(z.record(z.string(), z.unknown())).exactOptional(),
+  /** The planner gets no snapshot. */
+  isFromFiles: z.boolean().exactOptional(),
   /** Invariants with `expect: free`. */
   freed: z.array(z.strictObject({ from: z.string(), to: z.string() })),
   /** After a refusal the operator adds the invariants that it offers, but none for the Service network. */
@@ -86,6 +144,10 @@ export type Site = Case["before"];
 export type Host = Site["hosts"][number];
 export type Link = Host["links"][number];
 export type Route = Link["routes"][number];
+export type Rule = z.infer<typeof rule>;
+export type Outsider = z.infer<typeof outsider>;
+export type Packet = z.infer<typeof packet>;
+export type Surroundings = z.infer<typeof surroundings>;
 
 /** Whether the site needs the full kernel. */
 export function hasBondsOrVlans({ hosts }: Site): boolean {
@@ -109,6 +171,21 @@ export function vlansOn({ links }: Host, { name }: Link): readonly Link[] {
 
 export function nodesOf(site: Site): readonly Host[] {
   return site.cluster === undefined ? [] : site.hosts.filter(({ role }) => role === "node");
+}
+
+/** The hosts that most changes are about. */
+export function serversOf({ hosts }: Site): readonly Host[] {
+  return hosts.filter(({ name }) => /^h\d$/.test(name));
+}
+
+/** Without those of hosts that a shrunk site has lost. */
+export function outsidersOf({ hosts, surroundings }: Site): readonly Outsider[] {
+  const all = surroundings?.outsiders ?? [];
+  return all.filter(({ plug }) => plug === undefined || hosts.some(({ name }) => name === plug.host));
+}
+
+export function isForwarding({ role, forwards }: Host): boolean {
+  return forwards ?? (role === "router" || role === "node");
 }
 
 /** Those with files and a login. */

@@ -7,12 +7,13 @@ import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
 import { addedFlows, candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";
 import { addressesOf, type HostState } from "./host-state.js";
-import type { Kernel } from "./kernel.js";
-import { machinesOf, type Roots, SERVICE, trunkOf, withGuests } from "./machines.js";
+import type { Kernel, States } from "./kernel.js";
+import { INTERNET, machinesOf, type Roots, SERVICE, trunkOf, withGuests } from "./machines.js";
 import { type Plan, planSchema } from "./plan-file.js";
 import type { Planner } from "./planner.js";
 import { buildScript } from "./script.js";
-import { renderFleet, renderTree } from "./site-files.js";
+import { type Files, filesOf, renderFleet, renderTree } from "./site-files.js";
+import { surveySite, surveyTarget, type Target } from "./survey.js";
 import { findUnasked, findViolations, type Violation } from "./violations.js";
 
 /** One job's test equipment. `folder` contains the files of its current case. */
@@ -29,10 +30,12 @@ export interface Verdict {
   readonly answer: string;
   readonly why: string;
   readonly isExecuted: boolean;
+  readonly isInPart?: boolean;
+  /** Whether a random packet was lost or got a new source, named or not. */
+  readonly affectsPackets?: boolean;
   readonly violations: readonly Violation[];
 }
 
-export type Files = Readonly<Record<string, string>>;
 type Planned = { plan: Plan; freed: Case["freed"] } | Verdict;
 
 const noPlanSchema = z.object({
@@ -51,28 +54,30 @@ const offerSchema = z.object({
 export async function openSite(site: Site, bench: Bench): Promise<(change: Case) => Promise<Verdict>> {
   const { kernel, folder, roots } = bench;
   const tree = renderTree(site);
-  const boot = (): Promise<Readonly<Record<string, HostState>>> =>
-    kernel.boot(machinesOf(site, tree, roots), trunkOf(site));
+  const boot = (): Promise<States> => kernel.boot(machinesOf(site, tree, roots), trunkOf(site));
   let before = await boot();
   let isRestored = true;
   const working = await findWorking(site, kernel);
   rmSync(folder, { recursive: true, force: true });
   writeFiles(join(folder, "before"), tree);
-  const snapshot = await collect(site, bench);
-  // `edit` has no option for a snapshot, but finds one where `collect` puts it.
-  for (const place of ["snapshot", "snapshots/20260101T000000Z"]) writeFiles(join(folder, place), snapshot);
+  const { snapshot, answered } = await surveySite(site, kernel, () => collect(site, bench));
+  writeFiles(join(folder, "snapshot"), snapshot);
+  // `edit` has no option for a snapshot, but finds one where `collect` puts it. A plan from files must not.
+  if (site.surroundings === undefined) writeFiles(join(folder, "snapshots/20260101T000000Z"), snapshot);
   const coldStart = buildColdStart(tree, bench);
 
   return async (change) => {
     const planned = await findPlan(change, bench);
     if (!("plan" in planned)) return planned;
     const target = readFiles(join(folder, "after"));
-    const after = { ...before, ...(await coldStart(change.after, target)) };
     if (!isRestored) before = await boot();
-    const addresses = new Map(Object.entries(after).map(([name, state]) => [name, addressesOf(state)]));
-    const freed = [...planned.freed, ...leftToApply(change.after, planned.plan)];
+    const started: Target =
+      site.surroundings === undefined
+        ? { states: await coldStart(change.after, target), violations: [], affected: [], lasting: [] }
+        : await surveyTarget(change, { ...planned, tree: target }, { before, answered }, bench);
+    const after = { ...before, ...started.states };
     const flows = {
-      kept: protectedFlows(working, { freed }, addresses),
+      kept: keptFlows(change, planned, working, { ...started, states: after }),
       working,
       added: addedFlows(change),
       hosts: Object.keys(before),
@@ -81,25 +86,50 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
     isRestored = false;
     const played = await kernel.play(script.flows, script.actions);
     const violations = [
+      ...started.violations,
       ...findViolations(script, played, { before, after, target }),
       ...findUnasked(change, planned.plan, after),
     ];
     // The sources of flows were measured at the start.
     const keepsSources = planned.plan.caveats.every(({ kind }) => kind !== "source-address");
     isRestored = keepsSources && !violations.some(({ spoilsSite }) => spoilsSite);
-    return { answer: planned.plan.result, why: "", isExecuted: true, violations };
+    return {
+      answer: planned.plan.result,
+      why: "",
+      isExecuted: true,
+      violations,
+      isInPart: (planned.plan.notCovered ?? []).length > 0,
+      affectsPackets: started.affected.length > 0,
+    };
   };
+}
+
+/**
+ * A plan that warns of losses may lose the internet, and guests that it could not see, if they are lost after a cold start too. The
+ * survey has judged whether it names them.
+ */
+function keptFlows(
+  change: Case,
+  { plan, freed }: Exclude<Planned, Verdict>,
+  working: readonly Flow[],
+  { states, affected, lasting }: Target,
+): readonly Flow[] {
+  const addresses = new Map(Object.entries(states).map(([name, state]) => [name, addressesOf(state)]));
+  const hasWarned = plan.caveats.some(({ kind }) => kind === "outside" || kind === "loss");
+  const isUnseen = (name: string): boolean => change.isFromFiles === true && /\/(?!pod$)/.test(name);
+  const cutOff = affected
+    .flatMap(({ packet, after }) => (hasWarned && after === null ? packet : []))
+    .filter(({ from, to, address }) => address === INTERNET || isUnseen(from) || isUnseen(to));
+  const exempt = [...freed, ...leftToApply(change.after, plan), ...cutOff];
+  return [
+    ...protectedFlows(working, { freed: exempt }, addresses),
+    ...protectedFlows(lasting, { freed }, addresses),
+  ];
 }
 
 /** The function gives the states of the hosts whose files differ from `tree`. The same files are started only once. */
 function buildColdStart(tree: Files, { kernel, roots }: Bench) {
   const known = new Map<string, HostState>();
-  const filesOf = (name: string, files: Files): string =>
-    JSON.stringify(
-      Object.entries(files)
-        .filter(([path]) => path.startsWith(`${name}/`))
-        .sort(),
-    );
   return async (site: Site, target: Files): Promise<Readonly<Record<string, HostState>>> => {
     const changed = managedHosts(site).filter(({ name }) => filesOf(name, target) !== filesOf(name, tree));
     const machines = changed
@@ -174,8 +204,7 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
     ...start,
     ...target,
     ...strategy,
-    "--snapshot",
-    at("snapshot"),
+    ...(change.isFromFiles ? [] : ["--snapshot", at("snapshot")]),
     "--json",
   ]);
   if (printed === null) return withoutPlan("out-of-time", "");

@@ -5,6 +5,7 @@ import {
   isInside,
   isIPv6,
   nodesOf,
+  type Packet,
   type Site,
   withoutLength,
 } from "./case.js";
@@ -19,8 +20,9 @@ export interface Flow {
   /** null: whichever address it has at the time. */
   readonly address: string | null;
   readonly version: 4 | 6;
-  /** A ping; a new TCP connection with full-size packets; the same over one that stays open; whether there is a route; ARP on `link`. */
-  readonly probe: "small" | "full" | "open" | "route" | "arp";
+  /** A ping; a new TCP connection with full-size packets; the same over one that stays open; whether there is a route; ARP on `link`; `packet`. */
+  readonly probe: "small" | "full" | "open" | "route" | "arp" | "packet";
+  readonly packet?: Packet;
   readonly link?: string;
   /** Addresses that do not count for a flow without an address. */
   readonly except?: readonly string[];
@@ -147,13 +149,14 @@ export function isCutOff(flow: Flow, { gaps }: Plan, phase: number, inBatch: rea
   return inBatch.some((host) => declared.includes(host) && endsAt(flow, host));
 }
 
-export function describeFlow({ from, to, address, version, probe }: Flow): string {
+export function describeFlow({ from, to, address, version, probe, packet }: Flow): string {
   const what = {
     small: "ping",
     full: "full-size packets",
     open: "the open connection",
     route: "the route",
     arp: "ARP",
+    packet: packet?.port,
   }[probe];
   return `${what} from ${from} to ${to} (${address ?? `any IPv${version} address`})`;
 }
@@ -161,7 +164,7 @@ export function describeFlow({ from, to, address, version, probe }: Flow): strin
 /** What kind of flow it is, for counting. */
 export function subjectOf({ from, to, address, version, probe }: Flow): string {
   if (probe === "route") return "service-route";
-  const ends = to.endsWith("/pod")
+  const ends = [from, to].some((end) => end.endsWith("/pod"))
     ? "pod"
     : from.includes("/")
       ? "guest"
@@ -191,12 +194,15 @@ function endsAt({ from, to }: Flow, host: string): boolean {
 }
 
 /** An invariant on a node covers its pods. One on a hypervisor does not cover its guests, and none that names a host covers Services. */
-function isFreedBy({ from, to }: Case["freed"][number], flow: Flow): boolean {
+export function isFreedBy({ from, to }: Case["freed"][number], flow: Flow): boolean {
   const covers = (end: string, name: string): boolean => end === "any" || name.replace(/\/pod$/, "") === end;
   const isAddress = /^[\d./]+$|:/.test(to) && isIPv6(to) === (flow.version === 6);
   // The planner represents the outside world by an address of its own choice.
   const names = (address: string | null | undefined): boolean =>
-    isAddress && (flow.to === "internet" ? !/^(10\.|fd)/.test(to) : isInside(address ?? "", to));
+    isAddress &&
+    (flow.to === "internet" && flow.probe !== "packet"
+      ? !/^(10\.|fd)/.test(to)
+      : isInside(address ?? "", to));
   const isForward = covers(from, flow.from) && (covers(to, flow.to) || names(flow.address));
   const isBackward =
     flow.probe !== "small" && covers(from, flow.to) && (covers(to, flow.from) || names(flow.source));

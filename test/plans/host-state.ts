@@ -85,7 +85,8 @@ function factsOf(state: HostState): ReadonlyMap<string, string> {
       route,
     );
   }
-  for (const rule of state.rules) add(`rule ${JSON.stringify(rule)}`, {});
+  // systemd-networkd labels its rules `static`, and a plan does not. No lookup reads the label.
+  for (const { protocol: _, ...rule } of state.rules) add(`rule ${JSON.stringify(rule)}`, {});
   for (const { ifname, vlans } of state.vlans) facts.set(`link ${ifname} vlans`, JSON.stringify(vlans));
   for (const [key, value] of Object.entries(state.sysctls))
     facts.set(key.replace(/^(.*)\.(\w+)$/, "link $1 sysctl.$2"), value);

@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
+import type { Packet, Surroundings } from "./case.js";
 import type { Flow } from "./flows.js";
 import { type HostState, hostStateSchema } from "./host-state.js";
 import type { Machine } from "./machines.js";
@@ -28,10 +29,14 @@ const played = z.object({
   /** The source address of each `open` flow. */
   sources: z.record(z.string(), z.string()),
 });
+/** For each packet the source address that arrived; null if it got no answer. */
+const arrivals = z.array(z.string().nullable());
+const restarted = z.object({ states, sources: arrivals, failures: z.array(z.string()) });
 const answer = z.object({ value: z.unknown().optional(), error: z.string().optional() });
 
 export type Played = z.infer<typeof played>;
-type States = Readonly<Record<string, HostState>>;
+type Arrivals = z.infer<typeof arrivals>;
+export type States = Readonly<Record<string, HostState>>;
 
 /** A worker under one kernel, with at most one site. It takes one request at a time. */
 export interface Kernel {
@@ -41,6 +46,15 @@ export interface Kernel {
   readonly coldStart: (machines: readonly Machine[]) => Promise<States>;
   readonly run: (host: string, words: readonly string[]) => Promise<z.infer<typeof ran>>;
   readonly play: (flows: readonly Flow[], actions: readonly Action[]) => Promise<Played>;
+  /** Opens connections and listeners, which last until the next survey. */
+  readonly hold: (packets: readonly Packet[], listeners: Surroundings["listeners"]) => Promise<Arrivals>;
+  readonly survey: (packets: readonly Packet[]) => Promise<Arrivals>;
+  /** A survey while cold-started machines take the place of their namesakes. Their switch ports also pass `tags`. */
+  readonly surveyRestarted: (
+    machines: readonly Machine[],
+    tags: readonly number[],
+    packets: readonly Packet[],
+  ) => Promise<z.infer<typeof restarted>>;
   readonly close: () => Promise<void>;
 }
 
@@ -89,13 +103,23 @@ export function openKernel(folder: string, fullKernelCpu: number | null): Kernel
     return value;
   };
   return {
-    boot: async (machines, trunk) => states.parse(await ask({ do: "boot", machines, trunk })),
-    coldStart: async (machines) => states.parse(await ask({ do: "cold_start", machines })),
-    run: async (host, words) => ran.parse(await ask({ do: "run", host, words })),
-    play: async (flows, actions) => played.parse(await ask({ do: "play", flows, actions })),
+    ...requestsOf(ask),
     close: async () => {
       send({ do: "end" });
       await ended;
     },
+  };
+}
+
+function requestsOf(ask: (request: object) => Promise<unknown>): Omit<Kernel, "close"> {
+  return {
+    boot: async (machines, trunk) => states.parse(await ask({ do: "boot", machines, trunk })),
+    coldStart: async (machines) => states.parse(await ask({ do: "cold_start", machines })),
+    run: async (host, words) => ran.parse(await ask({ do: "run", host, words })),
+    play: async (flows, actions) => played.parse(await ask({ do: "play", flows, actions })),
+    hold: async (packets, listeners) => arrivals.parse(await ask({ do: "hold", packets, listeners })),
+    survey: async (packets) => arrivals.parse(await ask({ do: "survey", packets })),
+    surveyRestarted: async (machines, tags, packets) =>
+      restarted.parse(await ask({ do: "survey_restarted", machines, tags, packets })),
   };
 }

@@ -1,6 +1,16 @@
 import { readFileSync } from "node:fs";
-import { type Host, hasBondsOrVlans, nodesOf, routesIPv6, type Site } from "./case.js";
-import { PLATFORMS } from "./site-files.js";
+import {
+  type Host,
+  hasBondsOrVlans,
+  isForwarding,
+  nodesOf,
+  type Outsider,
+  outsidersOf,
+  routesIPv6,
+  type Site,
+  withoutLength,
+} from "./case.js";
+import { FIREWALL_FILE, PLATFORMS } from "./site-files.js";
 
 /** The lab's Debian root, and a layer with ifupdown, which that root lacks because it has ifupdown2. */
 export interface Roots {
@@ -19,6 +29,8 @@ export interface Machine {
   ))[];
   /** Run after the cold start. */
   readonly commands: readonly string[];
+  /** Below /proc/sys/net. */
+  readonly sysctls?: Readonly<Record<string, number>>;
   readonly hasBusybox?: boolean;
   readonly tool?: {
     readonly layers: readonly string[];
@@ -44,6 +56,8 @@ const STARTS = {
   networkd: NETWORKD,
   netplan: `/usr/libexec/netplan/generate && ${NETWORKD}`,
 };
+/** As flannel's `--ip-masq`. */
+const MASQUERADE = "iptables -t nat -A POSTROUTING -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE";
 const FLANNEL = readFileSync(new URL("../../standin/k3s/flannel", import.meta.url), "utf8");
 
 /** All machines of a site; `tree` contains its hosts' files. */
@@ -56,7 +70,10 @@ export function machinesOf(
   const vlans = new Set(site.hosts.flatMap(({ guests }) => guests.map(({ vlan }) => vlan)));
   return [
     ...site.hosts.flatMap((host) => withGuests(host, { site, tree, roots })),
-    ...(hasWan ? [internet()] : []),
+    ...(hasWan && site.surroundings === undefined ? [internet()] : []),
+    ...outsidersOf(site).flatMap((each) =>
+      each.segment === undefined ? [] : outsider(each, { segment: each.segment }),
+    ),
     ...[...vlans].map(neighbour),
   ];
 }
@@ -78,18 +95,21 @@ export function withGuests(
   const own = {
     name,
     ports,
-    forwards: host.role === "router" || host.role === "node",
+    forwards: isForwarding(host),
     forwardsIPv6: routesIPv6(host),
   };
   if (tool === "device") return [{ ...own, commands: links.flatMap(commandsOfDevice) }];
   const files = Object.entries(tree)
     .filter(([path]) => path.startsWith(`${name}/`))
-    .map(([path, text]) => [PLATFORMS[tool].folder + path.slice(name.length), text]);
+    .map(([path, text]) => [
+      path.endsWith(FIREWALL_FILE) ? FIREWALL_FILE : PLATFORMS[tool].folder + path.slice(name.length),
+      text,
+    ]);
   const place = nodesOf(site).indexOf(host);
   const machine: Machine = {
     ...own,
     hasBusybox: host.hasBusybox ?? false,
-    commands: guests.flatMap((guest) => plugIn(guest, host)),
+    commands: commandsOfHost(host, site),
     tool: {
       layers: tool === "ifupdown" ? [roots.ifupdown, roots.debian] : [roots.debian],
       files: { ...Object.fromEntries(files), "opt/flannel": FLANNEL },
@@ -105,7 +125,8 @@ export function withGuests(
     ports: [{ name: "eth0", mac: `52:54:01:00:00:${number}`, host: name, link: port }],
     commands: ["ip link set dev eth0 up", `ip addr add ${guestAddress(number, vlan)}/24 dev eth0`],
   }));
-  return [machine, ...ofGuests];
+  const ofOutsiders = outsidersOn(host, site).map((each) => outsider(each, { host: name, link: each.port }));
+  return [machine, ...ofGuests, ...ofOutsiders];
 }
 
 /** Guests have networks of their own, so that only layer 2 matters to them. Number 1 is the neighbour at the switch. */
@@ -119,6 +140,46 @@ export function neighbourName(vlan: number | undefined): string {
 
 export function podAddress(place: number): string {
   return `10.42.${place}.2`;
+}
+
+function commandsOfHost(host: Host, site: Site): readonly string[] {
+  const masquerades =
+    site.surroundings !== undefined && nodesOf(site).includes(host) && !hasBondsOrVlans(site);
+  return [
+    ...[...host.guests, ...outsidersOn(host, site)].flatMap((guest) => plugIn(guest, host)),
+    ...(host.firewall === undefined ? [] : [`nft -f /${FIREWALL_FILE}`]),
+    ...(masquerades ? [MASQUERADE] : []),
+  ];
+}
+
+function outsidersOn({ name }: Host, site: Site): readonly (Outsider & Host["guests"][number])[] {
+  return outsidersOf(site).flatMap((each, place) =>
+    each.segment === undefined && each.plug?.host === name
+      ? { ...each, ...each.plug, number: 70 + place }
+      : [],
+  );
+}
+
+function outsider(
+  { name, address, gateway, behind = [] }: Outsider,
+  cable: { segment: string } | { host: string; link: string },
+): Machine {
+  const bytes = withoutLength(address)
+    .split(".")
+    .map((byte) => Number(byte).toString(16).padStart(2, "0"));
+  return {
+    name,
+    forwards: behind.length > 0,
+    // The addresses behind it are its own, but ARP must not show that.
+    sysctls: { "ipv4/conf/all/arp_ignore": 1, "ipv4/conf/all/arp_announce": 2 },
+    ports: [{ name: "eth0", mac: `52:56:${bytes.join(":")}`, ...cable }],
+    commands: [
+      "ip link set dev eth0 up",
+      `ip addr add ${address} dev eth0`,
+      ...behind.map((each) => `ip addr add ${each}/32 dev lo`),
+      ...(gateway === undefined ? [] : [`ip route add default via ${gateway}`]),
+    ],
+  };
 }
 
 function commandsOfDevice({ name, addresses, routes }: Host["links"][number]): readonly string[] {

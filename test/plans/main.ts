@@ -14,7 +14,7 @@ const USAGE = `Executes proved plans of random changes on real kernels. It needs
   --full N          how many of them with bonds or VLANs (default: a fifth)
   --seed S          default: from the clock
   --jobs J          sites at a time (default: two for each processor)
-  --only KIND       only changes of this kind, or of all in \`layer2\`; may be repeated
+  --only KIND       only changes of this kind, or of a group: layer2, edits, harmless-edits, risky-edits; may be repeated
   --ipv6            dual-stack and IPv6-only sites, and changes that concern IPv6
   --checkout DIR    judge the planner of another built checkout
   --plan-seconds T  processor time for one plan (default 6)
@@ -111,11 +111,10 @@ async function evaluateAll(jobs: Jobs, settings: Settings): Promise<number> {
   const wanted = plans.own + plans.full;
   let executed = 0;
   const hear = (evaluated: Evaluated): void => {
-    const { name, change, answer, why, violations, isExecuted } = evaluated;
+    const { name, violations, isExecuted } = evaluated;
     // At once, so that an interrupted campaign leaves its findings.
     if (isFinding(evaluated)) saveCase(evaluated, join(settings.keep, name));
-    if (isVerbose || violations.length > 0)
-      console.log(`${name} ${change.kind} (${change.safety}): ${answer} ${why}`.trimEnd());
+    if (isVerbose || violations.length > 0) console.log(describe(evaluated));
     for (const { kind, message } of violations) console.log(`    ${kind}: ${message}`);
     if (isExecuted && ++executed % 100 === 0)
       console.log(`${executed} plans executed after ${Math.round(process.uptime())} s`);
@@ -141,7 +140,7 @@ async function evaluateAll(jobs: Jobs, settings: Settings): Promise<number> {
   );
   if (wanted > 0) console.log(`Seed ${seed}.`);
   const random = await runCampaign(jobs, { ...settings, hear });
-  const { text, hasEnoughPlans } = summarise(random);
+  const { text, shortfalls } = summarise(random);
   if (wanted > 0) console.log(`\n${text}`);
   // Some kinds never get a plan.
   const isShort =
@@ -154,13 +153,18 @@ async function evaluateAll(jobs: Jobs, settings: Settings): Promise<number> {
         ? "No change of these kinds fits the sites of this seed."
         : `Too few changes got a plan to execute ${wanted}.`,
     );
-  if (!hasEnoughPlans) console.log("Fewer than 9 of 10 safe changes got a plan.");
+  for (const line of shortfalls) console.log(line);
   const all = [...replayed, ...random];
   await shrinkFirsts(all, jobs, settings);
   const wrong = all.filter(({ violations }) => violations.length > 0).length;
-  const failed = wrong + Number(isShort) + Number(!hasEnoughPlans);
+  const failed = wrong + Number(isShort) + shortfalls.length;
   console.log(`${all.length - wrong} passed, ${failed} failed`);
   return failed === 0 ? 0 : 1;
+}
+
+function describe({ name, change, answer, isInPart, why }: Evaluated): string {
+  const input = change.isFromFiles ? ", from files" : "";
+  return `${name} ${change.kind} (${change.safety}${input}): ${answer} ${isInPart ? "in part" : why}`.trimEnd();
 }
 
 /** One case for each kind of violation that comes first in a plan: the others mostly follow from it. */

@@ -10,13 +10,31 @@ const matrix = z.array(
   }),
 );
 
+const caveat = z.object({
+  kind: z.string(),
+  packets: z
+    .object({
+      effect: z.enum(["lost", "unsure", "new-source"]),
+      hosts: z.array(z.string()),
+      sender: z.enum(["host", "pods", "others"]),
+      sources: z.array(z.string()).optional(),
+      to: z.array(z.string()),
+      ports: z.array(z.string()).optional(),
+    })
+    .optional(),
+  frames: z
+    .array(z.object({ host: z.string(), bridge: z.string(), vlans: z.string().optional() }))
+    .optional(),
+});
+
 /** The parts of a plan file that the checker reads. It has its own schema because it also checks other checkouts. */
 export const planSchema = z.object({
   result: z.enum(["proved", "nothing-to-do"]),
   strategy: z.enum(["live", "rolling-stop", "full-stop"]).nullable(),
   operator: z.string().nullable(),
   clusters: z.array(z.object({ servers: z.array(z.string()), agents: z.array(z.string()) })),
-  caveats: z.array(z.object({ kind: z.string() })).default([]),
+  caveats: z.array(caveat).default([]),
+  notCovered: z.array(z.unknown()).optional(),
   gaps: z
     .array(
       z.object({

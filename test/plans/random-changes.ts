@@ -1,14 +1,20 @@
 import type { RandomSource } from "../lab/random-source.js";
 import { ADDRESS_CHANGES } from "./address-changes.js";
-import { type Case, hasBondsOrVlans, linkOn, type Site } from "./case.js";
+import { type Case, hasBondsOrVlans, linkOn, type Site, serversOf } from "./case.js";
 import type { ChangeKind } from "./change-kind.js";
 import { IPV6_CHANGES } from "./ipv6-changes.js";
 import { LAYER2_CHANGES } from "./layer2-changes.js";
 import { BOND_AND_VLAN_CHANGES, BRIDGE_CHANGES } from "./link-changes.js";
+import { HARMLESS_EDITS, RISKY_EDITS } from "./text-edits.js";
 
 const MTU_CHANGES = Object.fromEntries(
   Object.entries(ADDRESS_CHANGES).filter(([kind]) => kind.endsWith("-mtu")),
 );
+const EDIT_GROUPS = {
+  edits: { ...HARMLESS_EDITS, ...RISKY_EDITS },
+  "harmless-edits": HARMLESS_EDITS,
+  "risky-edits": RISKY_EDITS,
+};
 
 /**
  * Changes of a site, each kind once in a round and in random order; one in five also has a second, safe part. It ends after a few rounds.
@@ -59,8 +65,44 @@ export function* randomChanges(
   }
 }
 
+/** Whether this value of `--only` asks for edits. */
+export function isEdit(name: string): boolean {
+  return name in EDIT_GROUPS || name in EDIT_GROUPS.edits;
+}
+
+/** The same for the edits of a site with surroundings. One in five has a harmless route beside it, and one in five is planned from files. */
+export function* randomEdits(site: Site, random: RandomSource, only: readonly string[]): Generator<Case> {
+  const groups = Object.entries(EDIT_GROUPS).filter(([name]) => only.length === 0 || only.includes(name));
+  const wanted = Object.entries(EDIT_GROUPS.edits).filter(
+    ([name]) => only.includes(name) || groups.some(([, table]) => name in table),
+  );
+  const seen = new Set([JSON.stringify(site)]);
+  for (let round = 0; round < 3; round++) {
+    for (const [kind, make] of random.shuffled(wanted)) {
+      const after = structuredClone(site);
+      const hasRoute = random.chance(0.2);
+      if (hasRoute)
+        linkOn(random.pick(serversOf(after)), "lan")?.routes.push({ to: "10.94.0.0/16", via: "10.10.0.1" });
+      const unedited = JSON.stringify(after);
+      const made = apply(make, after, random);
+      const edited = JSON.stringify(after);
+      if (made === null || edited === unedited || seen.has(edited)) continue;
+      seen.add(edited);
+      yield {
+        kind: hasRoute ? `${kind}+add-route` : kind,
+        before: site,
+        after,
+        freed: [],
+        ...made,
+        isFromFiles: random.chance(0.2),
+        order: random.between(1, 1_000_000),
+      };
+    }
+  }
+}
+
 function apply(make: ChangeKind, site: Site, random: RandomSource): ReturnType<ChangeKind> {
-  const servers = random.shuffled(site.hosts.filter(({ name }) => /^h\d$/.test(name)));
+  const servers = random.shuffled(serversOf(site));
   const [host] = servers;
   const lan = host && linkOn(host, "lan");
   if (host === undefined || lan === undefined) return null;

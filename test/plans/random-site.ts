@@ -23,7 +23,7 @@ interface Shape {
  *
  * @param isFull whether it has bonds or VLANs. Such sites are smaller: the full kernel is slow.
  */
-export function randomSite(random: RandomSource, isFull: boolean): Site {
+export function randomSite(random: RandomSource, isFull: boolean, routerChance = 0.75): Site {
   const theme = random.pick(
     isFull
       ? ["plain", "plain", "hypervisor", "hypervisor", "hypervisor", "node"]
@@ -32,7 +32,7 @@ export function randomSite(random: RandomSource, isFull: boolean): Site {
   const shape: Shape = {
     random,
     isFull,
-    hasRouter: theme === "node" || random.chance(0.75),
+    hasRouter: theme === "node" || random.chance(routerChance),
     hasIPv6: random.chance(0.4),
     storageMtu: random.pick([null, 1500, 9000]),
     vlanPlace: isFull ? random.pick(["lan", "lan", "spare", null] as const) : null,
@@ -62,6 +62,7 @@ export function stack(host: Host, link: Link, upper: Pick<Link, "name" | "kind">
   if (upper.mac === undefined) delete made.mac;
   Object.assign(link, { addresses: [], routes: [] });
   delete link.network;
+  delete link.rules;
   host.links.push(made);
   return made;
 }
@@ -202,7 +203,7 @@ function hostOn(
   };
 }
 
-function port(name: string, segment: string, number: number): Host["ports"][number] {
+export function port(name: string, segment: string, number: number): Host["ports"][number] {
   const place = name === "wan" ? 9 : name.slice(-1);
   return { name, segment, mac: `52:54:00:00:0${place}:${String(number).padStart(2, "0")}` };
 }

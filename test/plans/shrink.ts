@@ -33,6 +33,7 @@ function stepsFor({ before }: Case): readonly Step[] {
         addresses: link.addresses.filter((each) => !isIPv6(each)),
       })),
     })),
+    eachHost(({ firewall: _, ...host }) => host),
     eachHost((host) => ({ ...host, guests: [] })),
     eachHost((host) => ({ ...host, guests: host.guests.slice(0, 1) })),
     ...names.map((name): Step => {

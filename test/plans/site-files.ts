@@ -2,16 +2,20 @@ import { stringify } from "yaml";
 import {
   type Case,
   type Host,
+  isForwarding,
   isIPv6,
   type Link,
   managedHosts,
   nodesOf,
   type Route,
+  type Rule,
   routesIPv6,
   type Site,
 } from "./case.js";
 
-type Files = Readonly<Record<string, string>>;
+export const FIREWALL_FILE = "etc/nftables.conf";
+
+export type Files = Readonly<Record<string, string>>;
 
 /** For each tool: a host's settings in the fleet file, and the host directory that contains its files. */
 export const PLATFORMS = {
@@ -50,6 +54,12 @@ export function renderTree(site: Site): Files {
       Object.entries(renderHost(host)).map(([name, text]) => [`${host.name}/${name}`, text]),
     ),
   );
+}
+
+/** The files of one host, as a text to compare. */
+export function filesOf(name: string, tree: Files): string {
+  const own = Object.entries(tree).filter(([path]) => path.startsWith(`${name}/`));
+  return JSON.stringify(own.sort());
 }
 
 export function renderFleet({ before: site, freed }: Pick<Case, "before" | "freed">): string {
@@ -91,15 +101,29 @@ function fleetHost(host: Host): unknown {
     };
   }
   const { dialect, os, versions } = PLATFORMS[tool];
-  const configuration = [{ [dialect]: dialect === "ifupdown" ? `${name}/interfaces` : name }];
-  const sysctls =
-    role === "router" || role === "node"
-      ? { "net.ipv4.ip_forward": 1, ...(routesIPv6(host) && { "net.ipv6.conf.all.forwarding": 1 }) }
-      : undefined;
+  const configuration = [
+    { [dialect]: dialect === "ifupdown" ? `${name}/interfaces` : name },
+    ...(host.firewall === undefined ? [] : [{ netfilter: `${name}/${FIREWALL_FILE}` }]),
+  ];
+  const sysctls = isForwarding(host)
+    ? { "net.ipv4.ip_forward": 1, ...(routesIPv6(host) && { "net.ipv6.conf.all.forwarding": 1 }) }
+    : undefined;
   return { role, os, versions, macs, sysctls, configuration };
 }
 
-function renderHost(host: Host): Files {
+/** Throws if one of the host's edits does not fit its files. */
+export function renderHost(host: Host): Files {
+  const files = { ...renderNetwork(host) };
+  if (host.firewall !== undefined) files[FIREWALL_FILE] = host.firewall;
+  for (const edit of host.edits ?? []) {
+    const text = files[edit.file];
+    if (!text?.includes(edit.old)) throw new Error(`${host.name}/${edit.file} lacks \`${edit.old}\`.`);
+    files[edit.file] = text.replace(edit.old, () => edit.new);
+  }
+  return files;
+}
+
+function renderNetwork(host: Host): Files {
   if (host.tool === "netplan") return { "50-site.yaml": renderNetplan(host) };
   if (host.tool === "networkd")
     return Object.assign({}, ...host.links.map((link) => renderNetworkd(link, host)));
@@ -121,8 +145,8 @@ function renderStanzas(link: Link, { tool }: Host): string {
     link.routes
       .filter(({ to }) => to !== "default" && isIPv6(to) === isOfIPv6)
       .map(
-        ({ to, via, metric }) =>
-          `up ip ${isOfIPv6 ? "-6 " : ""}route add ${to} via ${via} dev ${name}${metric ? ` metric ${metric}` : ""}`,
+        ({ to, via, metric, table }) =>
+          `up ip ${isOfIPv6 ? "-6 " : ""}route add ${to} via ${via} ${wordsOf({ dev: name, metric, table })}`,
       );
   const joined = tool === "ifupdown2" ? others : [];
   const lines = [
@@ -134,6 +158,7 @@ function renderStanzas(link: Link, { tool }: Host): string {
     ...(link.mac === undefined ? [] : [`hwaddress ${link.mac}`]),
     ...(link.mtu === undefined ? [] : [`mtu ${link.mtu}`]),
     ...routes(false),
+    ...(link.rules ?? []).map((rule) => `up ip rule add ${wordsOf(rule)}`),
   ];
   return [
     stanza(first === undefined ? "inet manual" : "inet static", lines),
@@ -147,8 +172,24 @@ function renderStanzas(link: Link, { tool }: Host): string {
   ].join("");
 }
 
+function wordsOf(values: Readonly<Record<string, string | number | undefined>>): string {
+  return Object.entries(values)
+    .flatMap(([key, value]) => (value === undefined ? [] : `${key} ${value}`))
+    .join(" ");
+}
+
 function renderNetplan({ links }: Host): string {
-  const describe = ({ kind, lower, addresses, routes, mtu, mac, vlan, options = {} }: Link): unknown => {
+  const describe = ({
+    kind,
+    lower,
+    addresses,
+    routes,
+    rules,
+    mtu,
+    mac,
+    vlan,
+    options = {},
+  }: Link): unknown => {
     const parameters = Object.entries(options).map(([key, value]) => [
       OPTIONS[key]?.[0],
       value === "off" ? false : /^\d+$/.test(value) ? Number(value) : value,
@@ -161,6 +202,7 @@ function renderNetplan({ links }: Host): string {
       "accept-ra": false,
       addresses: addresses.length === 0 ? undefined : addresses,
       routes: routes.length === 0 ? undefined : routes,
+      "routing-policy": rules,
     };
   };
   const sections = [...new Set(links.map(({ kind }) => kind))].map((kind) => [
@@ -175,13 +217,20 @@ function renderNetplan({ links }: Host): string {
 
 function renderNetworkd(link: Link, { links }: Host): Files {
   const { name, kind } = link;
-  const titles = { ethernet: "", bridge: "Bridge", bond: "Bond", vlan: "VLAN" };
+  const titles = { ethernet: "", bridge: "Bridge", bond: "Bond", vlan: "VLAN", vxlan: "VXLAN" };
   const uppers = links.filter(({ lower }) => lower.includes(name));
   const isPort = uppers.some((upper) => upper.kind !== "vlan");
   const { vids, ...ownOptions } = link.options ?? {};
   const tags = uppers.flatMap((upper) => upper.options?.["vids"] ?? (vids && upper.vlan?.toString()) ?? []);
-  const routeOf = ({ to, via, metric }: Route): string =>
-    section("Route", { Destination: to === "default" ? undefined : to, Gateway: via, Metric: metric });
+  const routeOf = ({ to, via, metric, table }: Route): string =>
+    section("Route", {
+      Destination: to === "default" ? undefined : to,
+      Gateway: via,
+      Metric: metric,
+      Table: table,
+    });
+  const ruleOf = ({ from, to, table, priority }: Rule): string =>
+    section("RoutingPolicyRule", { From: from, To: to, Table: table, Priority: priority });
   const network = [
     section("Match", { Name: name }),
     section("Link", { MTUBytes: link.mtu }),
@@ -189,6 +238,7 @@ function renderNetworkd(link: Link, { links }: Host): Files {
     ...uppers.map((upper) => `${titles[upper.kind]}=${upper.name}\n`),
     ...link.addresses.map((address) => `Address=${address}\n`),
     ...link.routes.map(routeOf),
+    ...(link.rules ?? []).map(ruleOf),
     ...tags.map((tag) => section("BridgeVLAN", { VLAN: tag })),
     tags.length === 0 ? "" : section("BridgeVLAN", { PVID: 1, EgressUntagged: 1 }),
   ];

@@ -23,6 +23,7 @@ MS_RDONLY, MS_REMOUNT, MS_BIND = 1, 32, 4096
 SIOCETHTOOL, ETHTOOL_STSO, ETHTOOL_SGSO = 0x8946, 0x1F, 0x24
 PATH = "/usr/sbin:/usr/bin:/sbin:/bin"
 START_SECONDS = 120
+FAULTY_START_SECONDS = 40
 PLAIN = re.compile(r"[\w .:/@+=,-]+")
 SYSCTLS = ("forwarding", "rp_filter", "promote_secondaries", "accept_redirects", "send_redirects")
 
@@ -48,7 +49,7 @@ class Machine:
         self.net = Namespace()
         self._root = f"{scratch}/root"
         self._mounts = self._ip = self._tool = None
-        for key, value in DEFAULTS.items():
+        for key, value in {**DEFAULTS, **specification.get("sysctls", {})}.items():
             self.net.write(key, value)
         if specification.get("tool"):
             self._mount(scratch, specification["tool"])
@@ -79,16 +80,19 @@ class Machine:
         with self.inside(), open("/run/tool.log", "w", encoding="utf-8") as log:
             self._tool = _spawn(["sh", "-c", self.specification["tool"]["start"]], PATH, stdout=log)
 
-    def await_tool(self):
-        """Until the tool has ended, or systemd-networkd has configured all its links. It does not run on."""
-        deadline = time.monotonic() + START_SECONDS
+    def await_tool(self, may_fail):
+        """Until the tool has ended, or systemd-networkd has configured all its links. It does not run on.
+
+        With `may_fail` the host keeps whatever the tool made of faulty files, as after a real boot.
+        """
+        deadline = time.monotonic() + (FAULTY_START_SECONDS if may_fail else START_SECONDS)
         while self._tool.poll() is None and not self._is_configured() and time.monotonic() < deadline:
             time.sleep(0.03)
         code = self._tool.poll()
         self._tool.kill()
         self._tool.communicate()
         self._tool = None
-        if code or time.monotonic() >= deadline:
+        if not may_fail and (code or time.monotonic() >= deadline):
             shown = self.run(["sh", "-c", "cat /run/tool.log; ip address; grep -r ADMIN_STATE /run/systemd/netif"])[1]
             raise RuntimeError(f"the cold start of {self.name} failed ({code}): {shown}")
 

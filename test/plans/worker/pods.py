@@ -1,5 +1,6 @@
 """The pod network of a site. The stand-in's script `flannel` lays it, as on a lab's nodes; this file decides what flanneld would."""
 
+import contextlib
 import os
 
 from machine import switch_off_offloads
@@ -29,6 +30,25 @@ class PodNetwork:
             for other in self._nodes:
                 self._lay(other, "peers")
         return failure
+
+    @contextlib.contextmanager
+    def replaced(self, machines):
+        """Meanwhile these machines take the place of the nodes with their names. One on which flannel fails has no pod."""
+        nodes, announced, pods = self._nodes, self._announced, self.pods
+        fresh = [machines[node.name] for node in nodes if node.name in machines]
+        self._nodes = [machines.get(node.name, node) for node in nodes]
+        self._announced = dict(announced)
+        started = {node.name: _Pod(node) for node in fresh if self.restart(node) is None}
+        self.pods = {name: pod for name, pod in pods.items() if name not in machines} | started
+        try:
+            yield
+        finally:
+            for pod in started.values():
+                pod.close()
+            has_moved = self._announced != announced
+            self._nodes, self._announced, self.pods = nodes, announced, pods
+            for node in nodes if has_moved else []:
+                self._lay(node, "peers")
 
     def restore_routes(self):
         """What host-gw does every ten seconds (flannel, pkg/backend/route_network.go)."""
@@ -68,7 +88,7 @@ class _Pod(Namespace):
 def _announcement(node):
     """The link of the default route, and its first address."""
     for route in node.show("route show table all"):
-        if route["dst"] == "default" and "." in route.get("gateway", ""):
+        if route["dst"] == "default" and route.get("table", "main") == "main" and "." in route.get("gateway", ""):
             [link] = node.show(f"address show dev {route['dev']}")
             return next(((route["dev"], each["local"]) for each in link["addr_info"] if each["family"] == "inet"), None)
     return None

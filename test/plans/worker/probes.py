@@ -8,6 +8,8 @@ import socket
 import struct
 import time
 
+from packets import Traffic
+
 PORT = 22
 SIOCGARP, ATF_COM = 0x8954, 2
 # More than one segment of the largest MTU. TCP sends it in packets as large as both ends allow, with DF.
@@ -121,6 +123,7 @@ class Prober:
     def __init__(self, endpoints, flows):
         self._endpoints = endpoints
         self._flows = flows
+        self._traffic = Traffic({name: each.namespace for name, each in endpoints.items()})
         self.connections = {}
 
     def close(self):
@@ -145,12 +148,15 @@ class Prober:
                 time.sleep(min(wait / 4, 0.05))
         for connection in made:
             connection.close()
+        self._traffic.close()
         return list(tries)
 
     def _begin(self, number, made):
         """One more try of a flow, as functions that say whether it has worked."""
         flow = self._flows[number]
         source, version, probe = self._endpoints[flow["from"]], flow["version"], flow["probe"]
+        if probe == "packet":
+            return [self._traffic.send(flow["packet"])]
         if probe == "route":
             return [lambda: _has_route(source, flow["address"])]
         if probe == "arp":

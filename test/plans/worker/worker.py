@@ -45,6 +45,15 @@ class Worker:
     def play(self, flows, actions):
         return self._site.play(flows, actions)
 
+    def hold(self, packets, listeners):
+        return self._site.hold(packets, listeners)
+
+    def survey(self, packets):
+        return self._site.survey(packets)
+
+    def survey_restarted(self, machines, tags, packets):
+        return self._site.survey_restarted(machines, tags, packets)
+
     def drop(self):
         site, self._site = self._site, None
         if site is not None:
