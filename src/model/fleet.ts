@@ -38,6 +38,10 @@ export interface Fleet {
   readonly invariants: readonly Invariant[];
   /** What the operator states and no file says, in free text; shown with each plan. */
   readonly assumptions: readonly string[];
+  /** Its assumptions still say that `init` guessed the segments. */
+  readonly hasGuessedSegments?: true;
+  /** The parts that a plan may leave out under `--strict`; missing if there are none. */
+  readonly accept?: readonly string[];
   /** Nix inputs and modules whose unread parts leave the network alone, as the operator states; missing if there are none. */
   readonly noNetworkSettings?: readonly string[];
 }

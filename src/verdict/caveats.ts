@@ -1,20 +1,23 @@
 import { findPinCaveats } from "#edit/pins/index.js";
+import { describeLosses, findFrameLosses, findGuessedNeighbours } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { findRemainingVips } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import {
   findDnsCaveats,
   findMeasuredCaveats,
+  findRollbackCaveats,
   findStepCaveats,
   findUnknownRules,
 } from "#plan/review/index.js";
 import { hasFile } from "./request.js";
-import type { ReviewedChange } from "./stages.js";
+import type { ReviewedChange, SearchedChange } from "./stages.js";
 
 /** Everything that a verdict says besides its headline, in the order in which it is shown. */
 const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Caveat[]>> = {
   edits: ({ after }) => (after.caveats ?? []).map((message) => ({ kind: "request", message })),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
+  losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
   unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
   rules: ({ rules }) => rules.caveats,
@@ -28,13 +31,32 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
     outcome.kind === "proved" ? findMeasuredCaveats(measured, before, planIntent(before, after)) : [],
   steps: ({ outcome, before, after }) =>
     outcome.kind === "proved" ? findStepCaveats(outcome, planIntent(before, after)) : [],
-  runbookOnly: ({ outcome, request }) =>
-    outcome.kind === "proved" ? request.ports.findRunbookOnly({ ...outcome, ...outcome.change }) : [],
 };
 
 /** The caveats of a change whose objections have been raised. */
 export function listCaveats(change: ReviewedChange): readonly Caveat[] {
   return Object.values(CAVEATS).flatMap((find) => find(change));
+}
+
+/** What the target loses of the packets and frames that pass now. */
+export function listLosses({ before, after, packets }: SearchedChange): readonly Caveat[] {
+  return [
+    ...describeLosses(packets),
+    ...findFrameLosses(
+      { before: before.snapshot, after: after.snapshot },
+      planIntent(before, after).invariants,
+    ),
+    ...findGuessedNeighbours({ before, after }),
+  ];
+}
+
+/** The caveats that depend on how the steps are split into phases. */
+export function listPhaseCaveats({ outcome, before, after, request }: ReviewedChange): readonly Caveat[] {
+  if (outcome.kind !== "proved") return [];
+  return [
+    ...findRollbackCaveats(outcome, planIntent(before, after)),
+    ...request.ports.findRunbookOnly({ ...outcome, ...outcome.change }),
+  ];
 }
 
 /** If nothing changes, no cluster is affected either. If there is no plan, only the obstacles matter. */

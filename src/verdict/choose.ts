@@ -1,5 +1,5 @@
 /** What is known of a change that nothing has refused. */
-export interface Standing {
+export interface UnprovedPart {
   /**
    * What the proof leaves. `optional`: parts that a proved plan can write without testing them. `required`: work that only a guarded
    * step does. `unknown`: the effect of some part is not known.
@@ -12,7 +12,11 @@ export interface Standing {
 }
 
 /** The verdict on a change with a part that is not proved. */
-export function choose({ rest, guarding, mayGuard }: Standing): "proved" | "guarded" | "refused" | "unknown" {
+export function choose({
+  rest,
+  guarding,
+  mayGuard,
+}: UnprovedPart): "proved" | "guarded" | "refused" | "unknown" {
   if (rest === "unknown" && !mayGuard) return "unknown";
   switch (guarding) {
     case "guarded":

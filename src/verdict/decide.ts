@@ -1,5 +1,7 @@
 import { findPinCaveats } from "#edit/pins/index.js";
+import { distinctBy } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
+import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
   findGuardedCaveats,
@@ -19,14 +21,9 @@ import type { NetworkEnds } from "#plan/planner/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import { choose, type Standing } from "./choose.js";
-import {
-  findChangedRules,
-  findStrandedIpv6,
-  findUnequippedHosts,
-  type Guarding,
-  guardChange,
-} from "./guard-change.js";
+import { listLosses } from "./caveats.js";
+import { choose, type UnprovedPart } from "./choose.js";
+import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { countedFiles } from "./loose-files.js";
 import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
@@ -104,7 +101,7 @@ function rateRest(
   whole: SearchedChange,
   { outcome }: Omit<PlanResult, "file">,
   hasLooseFiles: boolean,
-): Standing["rest"] | null {
+): UnprovedPart["rest"] | null {
   if (!hasFile(outcome)) return "unknown";
   if (hasLooseFiles || whole.after.requested !== undefined) return "required";
   if (!isBetterGuarded(whole)) return null;
@@ -113,9 +110,8 @@ function rateRest(
 
 /** Whether a change has parts that a proved plan would write without testing them. */
 function isBetterGuarded(whole: SearchedChange): boolean {
-  const loadsRules = whole.request.guarded === true && findChangedRules(whole).size > 0;
   const hosts = [...findStrandedIpv6(whole), ...findUnequippedHosts(whole)];
-  return loadsRules || whole.lines.dns.length + hosts.length > 0;
+  return whole.lines.dns.length + hosts.length > 0;
 }
 
 function explainUnguarded(guarding: Guarding): readonly Caveat[] {
@@ -131,10 +127,11 @@ function changesPools(ends: NetworkEnds): boolean {
 }
 
 /** Whether a change file asks for guarded work, so that no option is needed. */
-function isAskedFor(ends: NetworkEnds, { outcome }: Omit<PlanResult, "file">): boolean {
+function isAskedFor(ends: SearchedChange, { outcome }: Omit<PlanResult, "file">): boolean {
   const { requested, renumbered } = ends.after;
   return (
     requested !== undefined ||
+    (hasFile(ends.outcome) && ends.after.editsRules === true) ||
     (hasFile(outcome) && (renumbered !== undefined || findMovedVips(ends).length > 0))
   );
 }
@@ -199,6 +196,7 @@ function planGuarded(
   const caveats = [
     ...explainMissingProof(whole),
     ...work.caveats,
+    ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) }),
     ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
       (caveat) => !isSettledBySteps(caveat, steps),
     ),
@@ -209,7 +207,12 @@ function planGuarded(
     ...findKeptGuests(steps, before.snapshot),
     ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
   ];
-  const result = { ...proved, caveats, checked, unmodelledLines: whole.lines.unmodelled };
+  const result = {
+    ...proved,
+    caveats: distinctBy(caveats, ({ message }) => message),
+    checked,
+    unmodelledLines: whole.lines.unmodelled,
+  };
   const written = { files, guarded: steps, guardedGaps: work.gaps, target: after };
   return {
     ...result,

@@ -1,4 +1,5 @@
 import { causesFirst } from "#checks/index.js";
+import { findLostTunnelPeer } from "#plan/differential/index.js";
 import { findStrandedService } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import {
@@ -68,6 +69,7 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
     leadsTo: "unknown",
     find: ({ before, after }) => findUnlistedGuests(before, after),
   },
+  { name: "lost-tunnel-peer", leadsTo: "unknown", find: findLostTunnelPeer },
   { name: "unknown-mac", leadsTo: "unknown", find: ({ before, after }) => findUnknownMac(before, after) },
 ];
 

@@ -1,5 +1,12 @@
 import { evaluateRules } from "#edit/firewall/index.js";
-import { findBadState, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { listNotCovered } from "#plan/file/index.js";
+import {
+  findBadState,
+  type PlanIntent,
+  type PlanOutcome,
+  planIntent,
+  putOneHostFirst,
+} from "#plan/planner/index.js";
 import {
   assumeMeasured,
   compareEnds,
@@ -8,7 +15,7 @@ import {
   findUnownedHops,
 } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { listCaveats } from "./caveats.js";
+import { listCaveats, listPhaseCaveats } from "./caveats.js";
 import { raiseAll } from "./objection.js";
 import { TO_REST } from "./objections.js";
 import type { PlanResult } from "./request.js";
@@ -19,12 +26,15 @@ import type { ReviewedChange, SearchedChange } from "./stages.js";
 export function reviewChange(change: SearchedChange, isGuarded = false): Omit<PlanResult, "file"> {
   const { request, checked, before, after, lines } = change;
   const reviewed = findRest(change, isGuarded);
-  const outcome = raiseAll(TO_REST, reviewed, { ...request, isGuarded });
+  const raised = raiseAll(TO_REST, reviewed, { ...request, isGuarded });
+  const caveats = listCaveats({ ...reviewed, outcome: raised });
+  const isInPart = before.down !== undefined || listNotCovered({ caveats }).length > 0;
+  const outcome = isInPart && !isGuarded ? putOneHostFirst(raised, planIntent(before, after)) : raised;
   const hops = findUnownedHops(outcome, checked);
   const freeing =
     hops.length > 0
       ? null
-      : freeBroken(outcome, before, after, (invariants) => findOrder(change, invariants));
+      : freeBroken(outcome, before, after, (invariants) => findOrder(change, invariants).outcome);
   return {
     outcome:
       outcome.kind === "refused"
@@ -34,7 +44,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
     before,
     after,
     assumptions: [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])],
-    caveats: listCaveats({ ...reviewed, outcome }),
+    caveats: [...caveats, ...listPhaseCaveats({ ...reviewed, outcome })],
     badState: findBadState(outcome, after.snapshot),
     unmodelledLines: lines.unmodelled,
     wayOut: freeing?.lines ?? null,

@@ -1,10 +1,13 @@
+import { comparePackets, findInterruptions, guardPhase, refuseLosses } from "#plan/differential/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import {
   avoidFailedStarts,
   findMeasuredFlows,
   findPlan,
   findUnforwarded,
+  keepFilters,
   noteSettings,
+  type PhaseGuard,
   type PlanIntent,
   type PlanOutcome,
   planIntent,
@@ -19,7 +22,7 @@ import type { OrderedChange, SearchedChange } from "./stages.js";
 
 const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
 
-type Search = Omit<OrderedChange, "checked" | "outcome">;
+type Search = Omit<OrderedChange, "checked" | "outcome" | "packets">;
 
 /** Checks the target, and searches for a proved way to it. */
 export function searchChange(request: VerdictRequest, opened: NetworkEnds): SearchedChange {
@@ -27,10 +30,16 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
   const search = { request, before, after, checked, measured: findMeasuredFlows(before) };
-  const outcome =
-    raiseFirst(TO_TARGET, { ...given, request, checked }, request) ??
-    raiseAll(TO_ORDER, { ...search, outcome: nameDownMembers(findOrder(search), before) }, request);
-  return { ...search, opened, given, outcome, lines: accountForLines(before, after, outcome) };
+  const objection = raiseFirst(TO_TARGET, { ...given, request, checked }, request);
+  const found =
+    objection === null ? findOrder(search) : compareWith(objection, search, planIntent(before, after));
+  const ordered = {
+    ...search,
+    ...found,
+    outcome: objection === null ? nameDownMembers(found.outcome, before) : found.outcome,
+  };
+  const outcome = raiseAll(TO_ORDER, ordered, request);
+  return { ...ordered, opened, given, outcome, lines: accountForLines(before, after, outcome) };
 }
 
 const UNFORWARDED = {
@@ -43,21 +52,57 @@ const UNFORWARDED = {
 export function hasPlan(search: Search): boolean {
   const isAllowed =
     search.request.overridesChecks || checkChange(search.before, search.after).newErrors.length === 0;
-  return isAllowed && findOrder(search).kind === "proved";
+  return isAllowed && findOrder(search).outcome.kind === "proved";
 }
 
-/** Searches without checking the target. */
-export function findOrder(
+type Found = Pick<OrderedChange, "outcome" | "packets">;
+
+/**
+ * Searches without checking the target. The classes of packets beyond the planner's flows are tried on the order that it finds. Only if
+ * one fails in between is the search repeated with them.
+ */
+export function findOrder(search: Search, invariants?: PlanIntent["invariants"]): Found {
+  const stated = planIntent(search.before, search.after);
+  const intent = { ...stated, invariants: invariants ?? stated.invariants };
+  const { outcome, packets } = compareWith(planFlows(search, intent), search, intent);
+  const interrupted = outcome.kind === "proved" ? findInterruptions(outcome, packets.watched, intent) : [];
+  if (outcome.kind !== "proved" || interrupted.length === 0) return { outcome, packets };
+  const request = { ...search.request, strategy: outcome.strategy };
+  const again = planFlows({ ...search, request }, intent, guardPhase(packets.watched));
+  if (again.kind === "proved" && findInterruptions(again, packets.watched, intent).length === 0)
+    return { outcome: again, packets };
+  return {
+    outcome: refuseLosses(interrupted) ?? outcome,
+    packets: { ...packets, losses: [...packets.losses, ...interrupted] },
+  };
+}
+
+/** A certain loss of traffic in use is a refusal, whatever else is unknown. No command changes the firewalls. */
+function compareWith(outcome: PlanOutcome, { before, after }: Search, intent: PlanIntent): Found {
+  if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
+    return { outcome, packets: { losses: [], watched: [], isComplete: true } };
+  const packets = comparePackets(
+    { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
+    intent,
+  );
+  return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
+}
+
+function planFlows(
   { request, before, after, measured }: Search,
-  invariants: PlanIntent["invariants"] = planIntent(before, after).invariants,
+  intent: PlanIntent,
+  guard?: PhaseGuard,
 ): PlanOutcome {
-  const unforwarded = findUnforwarded(before, after, invariants);
+  const unforwarded = findUnforwarded(before, after, intent.invariants);
   if (unforwarded.length > 0) return { ...UNFORWARDED, broken: unforwarded };
   const planBy = (strategies: readonly Strategy[]): PlanOutcome =>
     findPlan({
-      ...planIntent(before, after),
-      ...{ invariants, strategies, measured },
-      ...{ before: before.snapshot, after: after.snapshot },
+      ...intent,
+      strategies,
+      measured,
+      guard,
+      before: before.snapshot,
+      after: after.snapshot,
       ...(request.helpers === undefined ? {} : { helpers: request.helpers }),
       observe: (proofs, walks) =>
         request.observe?.(`Searching for a safe order: ${proofs} phases tried, ${walks} packets simulated`),

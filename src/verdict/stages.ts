@@ -1,4 +1,5 @@
 import type { evaluateRules } from "#edit/firewall/index.js";
+import type { PacketComparison } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { DifferingFlow, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
@@ -14,6 +15,7 @@ export interface CheckedEnds extends NetworkEnds {
 export interface OrderedChange extends CheckedEnds {
   readonly measured: readonly DifferingFlow[];
   readonly outcome: PlanOutcome;
+  readonly packets: PacketComparison;
 }
 
 /** The same with its changed lines. What the model does not hold has not been considered yet. */

@@ -8,6 +8,7 @@ import type { PlanResult } from "#verdict/index.js";
 import { openScans } from "#workspace/index.js";
 
 const MAX_DOUBTS = 10;
+const ALLOW = "An invariant with `expect: free` allows a loss that is intended.";
 
 /** Issues that only advise against an option that works, and whose effect is modelled. */
 const DISCOURAGED: readonly string[] = ["netplan/gateway4-deprecated", "nixos/dhcp-everywhere"];
@@ -16,12 +17,15 @@ const DISCOURAGED: readonly string[] = ["netplan/gateway4-deprecated", "nixos/dh
 export function findDoubts(result: PlanResult, allowsGuarded = false): readonly string[] {
   const { file, before, target: after = result.after } = result;
   if (file === null) return [];
+  const caveats = (file.caveats ?? []).filter(({ isAccepted }) => !isAccepted);
   const doubts = [
-    ...(isClusterEvaluated(file) ? [] : ["the effect on the cluster is unknown."]),
+    ...(isClusterEvaluated({ caveats }) ? [] : ["the effect on the cluster is unknown."]),
     ...(file.result === "guarded" && !allowsGuarded
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
-    ...(file.caveats ?? []).flatMap(({ kind, message }) => (kind === "cut-off" ? message : [])),
+    ...caveats.flatMap(({ kind, message }) =>
+      kind === "cut-off" || kind === "loss" ? `${message} ${ALLOW}` : [],
+    ),
     ...(file.down ?? []).flatMap(({ host, onReturn }) =>
       onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
     ),

@@ -125,6 +125,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   const target = {
     ...whole.value.after,
     placeOf: withOriginalColumns(overlayTree(tree, texts), placesOfEdited(opened.placeOf, texts)),
+    ...(files.texts.size > 0 && { editsRules: true as const }),
     ...(first.files.texts.size > 0 ? { rulesFirst: first.files.configurations } : {}),
   };
   return ok({

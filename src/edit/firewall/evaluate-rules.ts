@@ -1,9 +1,7 @@
-import { applyOperation, type Host, type HostId, isMereDoubt, leasesOf, operation } from "#model/index.js";
-import { ipv4 } from "#model/ip/index.js";
+import { comparePackets, describeLosses, refuseLosses, withoutDoubts } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { keepFilters, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { keepFilters, type PlanOutcome, planIntent, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed, findNewlySilenced } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
@@ -32,8 +30,10 @@ export function evaluateRules(change: PlannedChange): {
 } {
   const { before, after } = change;
   const differences = findRuleDifferences(before, after);
-  const outcome =
-    differences.length === 0 ? change.outcome : reconsider(change, buildLoad(change, differences));
+  const isReached =
+    differences.length > 0 && (change.outcome.kind === "proved" || change.outcome.kind === "nothing-to-do");
+  const load = buildLoad(change, differences);
+  const outcome = isReached ? reconsider(change, load, differences) : change.outcome;
   const logins = evaluateLogins(
     outcome.kind === "refused" ? { ...change, outcome } : change,
     differences.length > 0,
@@ -46,9 +46,17 @@ export function evaluateRules(change: PlannedChange): {
     ),
     ...(differences.length === 0 || logins.refusal !== null ? [] : advise(change, differences)),
   ];
+  const caveats = messages.map((message): Caveat => ({ kind: "rules", message }));
+  if (!isReached || logins.refusal !== null || outcome.kind === "refused")
+    return { outcome: logins.refusal ?? outcome, caveats };
+  const packets = comparePackets(
+    { before: load(before, before), after: load(after, after) },
+    planIntent(before, after),
+  );
+  const refusal = change.overridesChecks ? null : refuseLosses(packets.losses);
   return {
-    outcome: logins.refusal ?? outcome,
-    caveats: messages.map((message) => ({ kind: "rules", message })),
+    outcome: refusal ?? outcome,
+    caveats: refusal === null ? [...caveats, ...describeLosses(withoutDoubts(packets))] : caveats,
   };
 }
 
@@ -69,14 +77,12 @@ export function findRuleFaults(before: Network, after: Network): readonly string
 }
 
 /** The checks of a live target see the current rules, so they miss whatever the new files will block. */
-function reconsider(change: PlannedChange, load: Load): PlanOutcome {
-  const { outcome, overridesChecks } = change;
-  if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return outcome;
+function reconsider(change: PlannedChange, load: Load, differences: readonly RuleDifference[]): PlanOutcome {
+  const { outcome, overridesChecks, isGuarded } = change;
   const refusal = overridesChecks ? null : findRefusal(change, load);
-  if (refusal !== null) return refusal;
-  return outcome.kind === "proved" || change.isGuarded
-    ? outcome
-    : { kind: "unknown", why: say.onlyRules, flows: [], tried: [] };
+  if (refusal !== null || isGuarded) return refusal ?? outcome;
+  if (outcome.kind === "nothing-to-do") return unproved(say.onlyRules);
+  return differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : outcome;
 }
 
 function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome | null {
@@ -142,20 +148,14 @@ function advise(change: PlannedChange, differences: readonly RuleDifference[]): 
   const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")
     return [isSmall ? tryFirst(change, load, how) : say.notInForce];
-  const lost = isSmall ? nameLost(load(after, before), load(after, after)) : [say.notCompared];
+  const lost = isSmall ? say.lost(findLostFlows(load(after, before), load(after, after))) : [say.notCompared];
   const effect = [...lost, ...nameUntranslated(differences)];
-  if (change.isGuarded) return effect;
-  if (outcome.kind === "nothing-to-do") return effect.length > 0 ? effect : [say.byHand(how)];
-  const first = after.rulesFirst === undefined ? [] : [say.betterFirst];
-  return [[say.notInForce, ...(isOfFiles ? [say.written(how)] : []), ...first].join(" "), ...effect];
-}
-
-function nameLost(own: Network, other: Network): readonly string[] {
-  const shutIn = findShutIn(own, other);
-  return [
-    ...say.lost(findLostFlows(own, other)),
-    ...(shutIn.length === 0 ? [] : [say.shutIn(shutIn, OUTSIDE)]),
-  ];
+  if (change.isGuarded)
+    return outcome.kind === "proved" && after.rulesFirst !== undefined
+      ? [say.betterFirst, ...effect]
+      : effect;
+  if (outcome.kind === "proved" && !isOfFiles) return [say.notInForce, ...effect];
+  return effect.length > 0 ? effect : [say.byHand(how)];
 }
 
 function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {
@@ -188,42 +188,4 @@ function describeReload({ fleet }: Network, differences: readonly RuleDifference
   return byHosts(ways, ({ how }) => how)
     .map(([hosts, { how }]) => say.reloadOn(how, hosts))
     .join(" and ");
-}
-
-/** 203.0.113.77, from a documentation range (RFC 5737): it represents the internet. */
-const OUTSIDE = ipv4(0xcb00714d);
-
-/** 198.18.0.1 and its neighbour (RFC 2544) stand for the lease of an uplink. */
-const [ROUTER, LEASED] = [ipv4(0xc6120001), ipv4(0xc6120002)];
-
-/** The hosts whose ping to the outside is dropped by a rule in the other network, but not in their own. */
-function findShutIn(own: Network, other: Network): readonly HostId[] {
-  const [first, second] = [buildWorld(own), buildWorld(other)];
-  return first.hosts.flatMap(({ id }, host) =>
-    isDropped(second, host) && !isDropped(first, host) ? id : [],
-  );
-}
-
-function buildWorld({ snapshot }: Network): World {
-  const hosts = new Map([...snapshot.hosts].map(([id, host]) => [id, withUplink(host)]));
-  return buildSnapshotWorld({ ...snapshot, hosts });
-}
-
-/** Without a route a packet never comes to the rules that forward it. */
-function withUplink(host: Host): Host {
-  const lease = leasesOf(host).find(({ kind }) => kind !== "wired");
-  const way = lease?.routes.find((route) => route.destination.length === 0 && !isMereDoubt(route));
-  if (lease === undefined || way === undefined) return host;
-  const { link } = lease;
-  const address = operation.address({ link, ip: LEASED, length: 30 });
-  const added = applyOperation(host, { kind: "address-add", address });
-  const route = operation.route({ ...way, link, gateway: ROUTER });
-  const routed = added.ok ? applyOperation(added.value, { kind: "route-append", route }) : added;
-  if (!routed.ok) return host;
-  return { ...routed.value, unmodelled: host.unmodelled.filter((issue) => issue.lease?.link !== link) };
-}
-
-function isDropped(world: World, host: number): boolean {
-  const { hops } = evaluateFlow(world, { host, to: OUTSIDE }, true);
-  return hops.some(({ decision, filter }) => decision === "drop" && filter !== undefined);
 }

@@ -1,5 +1,5 @@
 import { grouped, type HostId, type OperatingSystem, type Source } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import type { ClosedPort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
@@ -25,16 +25,12 @@ export const say = {
   differs: (hosts: readonly HostId[], { kind, text, source, count }: RuleDifference): string =>
     `${place(source)}: firewall rules change on ${names(hosts)}: \`${text}\` is ${kind}${count > 1 ? `, and ${count - 1} more differ` : ""}.`,
   notInForce: "The plan does not load the new rules, so the proof uses the current ones.",
-  written: (how: string): string =>
-    `\`pointsman apply\` writes the new rule files (except for the Proxmox VE firewall), but does not test them. They take effect at the next boot, or when you load them ${how}. To have them loaded and tested, try \`--guarded\`.`,
   lost: ({ dropped, unknown }: LostFlows): readonly string[] => [
     ...(dropped.length === 0 ? [] : [`Once loaded, the new rules drop these flows: ${few(dropped)}.`]),
     ...(unknown.length === 0
       ? []
       : [`The effect of the new rules on these flows is unknown: ${few(unknown)}.`]),
   ],
-  shutIn: (hosts: readonly HostId[], ip: Ip): string =>
-    `The new rules block outbound traffic that is allowed now: they drop a ping from ${names(hosts)} to \`${formatIp(ip)}\` (a sample internet address).`,
   untranslated: (
     hosts: readonly HostId[],
     { text, source }: Pick<RuleDifference, "text" | "source">,
@@ -43,8 +39,9 @@ export const say = {
   stale: (hosts: readonly HostId[], { rule, open }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} still uses ${few([...new Set(open)].map(moved))}, which the change removes. Update or remove the rule.`,
   notCompared: "The fleet is too large to check the effect of the new rules.",
-  betterFirst: `Until then, traffic with the new addresses may be blocked. To avoid that, load the rules first (${FIRST}), ${AGAIN}.`,
+  betterFirst: `Until the guarded steps load the new rules, traffic with the new addresses may be blocked. To avoid that, load the rules first (${FIRST}), ${AGAIN}.`,
   onlyRules: "Only firewall rules change, and loading them cannot be proved.",
+  alsoRules: "Firewall rules change too, and loading them cannot be proved.",
   cutsQuorum:
     "The new firewall rules would cut a link of corosync or Ceph. Allow its ports between the members.",
   dropsFlows: "The new firewall rules drop flows that are allowed now, and no invariant exempts them.",
@@ -62,7 +59,7 @@ export const say = {
   blocksVrrp: "Once loaded, the new firewall rules block VRRP.",
   noneFirst: "No firewall rules need editing before this change. Other edits are not shown.",
   byHand: (how: string): string =>
-    `The new rules drop no ping or cluster traffic that works now. Other ports, including outbound ones, were not checked. Unless a guarded plan loads the rules, load them ${how}.`,
+    `The new rules drop no ping or cluster traffic that works now. Unless a guarded plan loads the rules, load them ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `A safe plan exists if you load the new firewall rules first. Deploy them without the rest of the change${isEdited ? ` (${FIRST})` : ""}, load them ${how}, ${AGAIN}.`,
   notEnough: "No plan was found with the new rules loaded first, either.",

@@ -32,6 +32,7 @@ import { DEFAULT_POD_CIDR } from "./defaults.js";
 import { deviceIssues } from "./device-issues.js";
 import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
+import { GUESSED_SEGMENTS } from "./released-guess.js";
 import {
   type ClusterDocument,
   type FleetDocument,
@@ -64,6 +65,8 @@ export function convertFleet(
       return convertInvariant(invariant, known, placeOf, issues) ?? [];
     }),
     assumptions: [...(document.assumptions ?? []), ...assumeHarmless(document)],
+    ...(document.assumptions?.includes(GUESSED_SEGMENTS) && { hasGuessedSegments: true }),
+    ...(document.accept && { accept: document.accept }),
     ...(document.noNetworkSettings && { noNetworkSettings: document.noNetworkSettings }),
   };
   issues.push(

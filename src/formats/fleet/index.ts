@@ -8,4 +8,5 @@
 export { deviceConfiguration } from "./device-configuration.js";
 export { fleetJsonSchema } from "./json-schema.js";
 export { parseFleet } from "./parse.js";
+export { GUESSED_SEGMENTS } from "./released-guess.js";
 export { renderDevice } from "./render-device.js";

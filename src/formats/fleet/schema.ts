@@ -186,6 +186,12 @@ export const fleetSchema = z
       .array(z.string().min(1))
       .optional()
       .describe("Facts that no config file contains. Shown with each plan."),
+    accept: z
+      .array(z.string().min(1))
+      .optional()
+      .describe(
+        "What a plan may leave out under --strict: `pod-network`, or a CNI by the name in the verdict, such as Calico.",
+      ),
     noNetworkSettings: z
       .array(z.string().min(1))
       .optional()

@@ -66,6 +66,7 @@ export {
   hostPrefix,
   hostsDownward,
   lastIpOf,
+  networksBetween,
   overlaps,
   type Prefix,
   parseCidr,

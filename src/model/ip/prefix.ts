@@ -134,3 +134,18 @@ export function* hostsDownward(network: Prefix): Generator<Ip, void> {
   const { from, to } = wideSpanOf(network);
   for (let place = to - from - 1n; place > 0n; place -= 1n) yield offsetIp(network.address, place);
 }
+
+/** The fewest networks that cover a range exactly, including both its ends. */
+export function networksBetween(first: Ip, last: Ip): readonly Prefix[] {
+  const { bits, fromBits } = familyOf(first);
+  const end = wideBitsOf(last);
+  const networks: Prefix[] = [];
+  for (let at = wideBitsOf(first); at <= end; ) {
+    let size = 1n;
+    let length: number = bits;
+    for (; at % (2n * size) === 0n && at + 2n * size - 1n <= end; length -= 1) size *= 2n;
+    networks.push({ address: fromBits(at), length });
+    at += size;
+  }
+  return networks;
+}

@@ -2,10 +2,8 @@ import { grouped } from "#model/index.js";
 import { few, fewQuoted, plural } from "#model/text/index.js";
 import type { DownHost } from "#plan/file/index.js";
 
-/** The hosts that a plan does not cover, and how they will fare when they return. These lines follow its verdict. */
+/** How the hosts that are down will fare when they return. These lines follow its verdict. */
 export function downLines(down: readonly DownHost[] = []): readonly string[] {
-  if (down.length === 0) return [];
-  const names = down.map(({ host, isLeftOut }) => `\`${host}\` (${isLeftOut ? "left out" : "down"})`);
   const alike = grouped(down, ({ host, onReturn: { result, findings }, guardedFiles }) =>
     result === "broken" || findings.length > 0 || guardedFiles !== undefined ? `host ${host}` : result,
   );
@@ -14,7 +12,6 @@ export function downLines(down: readonly DownHost[] = []): readonly string[] {
   );
   const missed = down.flatMap(({ guardedFiles = [] }) => guardedFiles);
   return [
-    `Not covered: ${few(names)}.`,
     ...alike.map((same) =>
       describeReturn(
         same.map(({ host }) => host),

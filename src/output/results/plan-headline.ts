@@ -1,6 +1,6 @@
 import { hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import { type Caveat, listNotCovered } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
 import { downLines } from "./down-text.js";
 import { fixLines } from "./fix-text.js";
@@ -40,8 +40,12 @@ interface Summarised extends Omit<PlanView, "phases" | "ends"> {
 
 /** The verdict in one line. Further lines give the guarantee, its gaps, and the errors that remain. */
 export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): string {
-  const down = downLines(plan.down).map(style.yellow);
-  if (plan.result === "nothing-to-do") return [describeNothingToDo(plan), ...down].join("\n");
+  const parts = listNotCovered(plan);
+  const leftOut = [
+    ...(parts.length > 0 ? [`Not covered: ${parts.join("; ")}.`] : []),
+    ...downLines(plan.down),
+  ].map(style.yellow);
+  if (plan.result === "nothing-to-do") return [describeNothingToDo(plan), ...leftOut].join("\n");
   const warnings = [
     ...(plan.caveats ?? []).flatMap(({ kind, message }) => (kind === "runbook-only" ? [message] : [])),
     ...gapLines(plan),
@@ -51,7 +55,7 @@ export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): s
     plan.result === "guarded"
       ? describeGuarded(plan, style)
       : [describeResult(plan, style), describeStrategy(plan)];
-  return [verdict, ...down, ...promises, ...fixLines(plan), ...warnings.map(style.yellow)].join("\n");
+  return [verdict, ...leftOut, ...promises, ...fixLines(plan), ...warnings.map(style.yellow)].join("\n");
 }
 
 function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] {
@@ -84,7 +88,7 @@ function describeResult(plan: Summarised, style: TextStyle): string {
   const what = count === 0 ? "the cabling changes" : plural(count, "host changes", "hosts change");
   const size = `${what} in ${plural(plan.phases.length, "phase")}`;
   const cost = describeCost(plan);
-  if (plan.down !== undefined)
+  if (listNotCovered(plan).length > 0)
     return `${style.yellow("Proved in part")}: ${size}, ${cost ?? "without downtime"}.`;
   if (cost !== null) return `${style.yellow("Proved")}: ${size}, ${cost}.`;
   return `${style.green("Proved safe")}: ${size}, without downtime.`;
@@ -102,7 +106,8 @@ function describeCost(plan: Summarised): string | null {
   const isClear =
     caveats?.every(({ kind }) => HARMLESS.has(kind)) &&
     findings.every(({ severity }) => severity !== "error");
-  return isClear ? null : "with caveats";
+  if (!isClear) return "with caveats";
+  return findings.some(({ severity }) => severity !== "note") ? "with new warnings" : null;
 }
 
 /** "Proved" is easily read as "fixed". */
@@ -117,7 +122,8 @@ function describeRemainingErrors(rules: readonly string[]): readonly string[] {
 export function describeStrategy(plan: Headed): string {
   const isLive = plan.strategy === "live" || plan.clusters.length === 0;
   const isInside = has(plan, "outside") || has(plan, "cut-off");
-  const traffic = `${isLive ? "" : "other "}${has(plan, "ipv6") ? "IPv4 " : ""}traffic${isInside ? " inside the fleet" : ""}`;
+  const isWhole = isLive && listNotCovered({ caveats: plan.caveats ?? [] }).length === 0;
+  const traffic = `${isWhole ? "" : "other "}${has(plan, "ipv6") ? "IPv4 " : ""}traffic${isInside ? " inside the fleet" : ""}`;
   const flows = `All ${traffic} that works now keeps working in every intermediate state${describeExceptions(plan)}.`;
   if (plan.clusters.length === 0) return flows;
   const cluster = isClusterEvaluated(plan)

@@ -26,7 +26,7 @@ export function findRefusalCauses(
   const change = given && { ...given, after: given.reloaded ?? keepFilters(given.before, given.after) };
   const explained = flows.map((flow) => ({
     flow,
-    cause: (change && traceCause(flow, change)) ?? statedCause(flow),
+    cause: (change && flow.fix === undefined ? traceCause(flow, change) : null) ?? statedCause(flow),
   }));
   return grouped(explained, ({ cause }) => cause.key)
     .map(([first, ...rest]): RefusalCause => {
@@ -109,8 +109,9 @@ function explainLoop({ from, path, back }: FlowResult): DropCause {
 }
 
 /** The reason that the planner gave, for flows that no simulated drop explains. */
-function statedCause({ from, guest, rule, why, before, after }: BrokenFlow): DropCause {
+function statedCause({ from, guest, rule, why, fix, before, after }: BrokenFlow): DropCause {
   const key = `${rule} ${why}`;
+  if (fix !== undefined) return { key, text: sentence(why ?? ""), fix };
   if (guest !== undefined)
     return {
       key,

@@ -166,7 +166,7 @@ function renderEntry(
 /** "At least", because one flow stands for all between identical hosts. */
 function describeFlows(flows: readonly BrokenFlow[]): string | null {
   const example = flows.find(({ outsideLoss }) => outsideLoss === undefined) ?? flows[0];
-  if (example === undefined) return null;
+  if (example === undefined || example.fix !== undefined) return null;
   const remark =
     example.outsideLoss === undefined ? example.after.join(" or ") : "a sample address outside the fleet";
   return `${flows.length === 1 ? "" : `at least ${flows.length} flows, such as `}${nameFlow(example)} (${remark})`;

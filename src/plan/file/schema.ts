@@ -164,6 +164,8 @@ const caveat = z.strictObject({
   pins: pinGroup.exactOptional(),
   /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */
   notCovered: z.string().min(1).exactOptional(),
+  /** The fleet file accepts that, so `--strict` does too. */
+  isAccepted: z.literal(true).exactOptional(),
   /** What may be lost; mostly for kind `loss`. */
   packets: z.array(packetLossSchema).exactOptional(),
   frames: z.array(frameLossSchema).exactOptional(),

@@ -29,6 +29,7 @@ import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
+import { listNotCovered } from "./not-covered.js";
 import {
   type Caveat,
   type ChangedFile,
@@ -171,8 +172,9 @@ function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof ma
   return strategy === "rolling-stop" ? phases : markDifferences(phases);
 }
 
-function seal<T extends WithMatrices>(body: T): PlanFile {
-  const json = encodePlan({ ...body, digest: digestOf({}) });
+function seal<T extends WithMatrices & Parameters<typeof listNotCovered>[0]>(body: T): PlanFile {
+  const notCovered = listNotCovered(body);
+  const json = encodePlan({ ...body, ...(notCovered.length > 0 && { notCovered }), digest: digestOf({}) });
   const stored = besideMatrices(json, (rest) => planFileSchema.parse({ ...rest, digest: digestOf(json) }));
   const phases = completeMatrices(stored.phases);
   if (!phases.ok) throw new RangeError(`cannot store the plan: ${phases.error}`);

@@ -1,7 +1,6 @@
 import { type Cluster, foldOverlays, type HostId, tellOwners } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
-  allowedStages,
   findChanges,
   findOtherCni,
   joinWiring,
@@ -15,14 +14,14 @@ import {
 import { adviseOnMoves } from "./advise-on-moves.js";
 import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
+import { buildProved } from "./build-proved.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { proveDraft } from "./draft-order.js";
-import { expectFlows } from "./expected-flows.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
-import { involveSwitches, type SwitchedOrder } from "./involve-switches.js";
+import { involveSwitches } from "./involve-switches.js";
 import { noteBackends } from "./note-backends.js";
 import {
   type BrokenFlow,
@@ -37,8 +36,10 @@ import {
   buildProve,
   inWholeChange,
   newWalkBudget,
+  type PhaseGuard,
   type PlanCounterexample,
   type ProvedPhaseProof,
+  withGuard,
 } from "./proof.js";
 import type { ChangeToRate, RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
@@ -64,6 +65,7 @@ export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unl
   readonly measured?: readonly MeasuredFlow[];
   /** For programs that change something outside the model. It gets a phase even if nothing else changes. */
   readonly changesBeside?: boolean;
+  readonly guard?: PhaseGuard | undefined;
   /** Called before each proof with the number of proofs and walks so far. */
   readonly observe?: (proofs: number, walks: number) => void;
 }
@@ -139,7 +141,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
     (prove: ReturnType<typeof buildProve>): ReturnType<typeof buildProve> =>
     (question) => {
       task.observe?.(proofs++, all - budget.left);
-      return prove(question);
+      return withGuard(prove, task.guard)(question);
     };
   const problem: PlanProblem<ProvedPhaseProof, PlanCounterexample> = {
     ...task,
@@ -275,25 +277,4 @@ function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrat
   if (search.kind === "proved") return tried;
   const counterexamples = search.kind === "unknown" ? [search.witness] : search.witnesses;
   return { ...tried, witnesses: counterexamples.map(inWholeChange) };
-}
-
-type SearchRecord = Pick<Extract<PlanOutcome, { kind: "proved" }>, "strategy" | "attempts" | "tried">;
-
-function buildProved(
-  ends: NetworkChange,
-  { changes, phases, ...found }: SwitchedOrder & SearchRecord,
-): PlanOutcome {
-  const { hosts, segments } = ends.before;
-  const problem = { hosts: [...hosts.values()], changes };
-  return {
-    ...found,
-    kind: "proved",
-    change: { ...ends, changes },
-    helpers: changes.flatMap((each) => each.helpers ?? []),
-    phases: phases.map((phase, index) => ({
-      ...phase,
-      ...expectFlows(phase.proof, allowedStages(problem, phases, index), segments, ends.measured),
-      effort: phase.proof.effort,
-    })),
-  };
 }

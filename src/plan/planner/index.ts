@@ -26,14 +26,16 @@ export { findPlan, findToldPlan } from "./find-plan.js";
 export { findRefusedPeer } from "./find-refused-peer.js";
 export { findUnforwarded } from "./find-unforwarded.js";
 export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
-export { findInvariant, indexOwners } from "./invariants.js";
+export { findBridgeExits, type WiredHost } from "./guests/guest-reach.js";
+export { findInvariant, indexOwners, namedBy } from "./invariants.js";
 export { keepFilters } from "./keep-filters.js";
 export { findTriedHosts } from "./lease-trials.js";
 export { routeTo } from "./moved-ways.js";
-export { ownAddresses } from "./moving-hosts.js";
+export { type AddressMoves, findAddressMoves, ownAddresses } from "./moving-hosts.js";
 export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
 export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
-export { findOutsideAddresses } from "./outside-addresses.js";
+export { putOneHostFirst } from "./one-host-first.js";
+export { findOutsideAddresses, pickInside } from "./outside-addresses.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type {
   BrokenFlow,
@@ -45,7 +47,7 @@ export type {
   UnknownOutcome,
 } from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";
-export { buildProve, type PlanCounterexample } from "./proof.js";
+export { buildProve, type PhaseGuard, type PlanCounterexample } from "./proof.js";
 export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
 export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";

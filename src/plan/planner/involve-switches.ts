@@ -73,7 +73,8 @@ function addSwitchSteps(
   return phases && { changes: plan.changes, phases, switchSteps };
 }
 
-function provePhases(plan: Asked & TriedChange): ProvedOrder["phases"] | null {
+/** Proves given phases; null if one of them is not safe. */
+export function provePhases(plan: Omit<Asked, "mayTry"> & PhasedChange): ProvedOrder["phases"] | null {
   if (checkBatches(plan) !== null) return null;
   const rated = rateMeasured(plan);
   const staged = stageChange(plan, rated.rate);

@@ -118,7 +118,11 @@ function routesOf(
 }
 
 /** An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room. */
-function pickInside(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
+export function pickInside(
+  prefix: Prefix,
+  owned: ReadonlySet<Ip>,
+  table: LongestPrefixMatch<Prefix>,
+): Ip | null {
   const isAll = isIPv6(prefix.address) && prefix.length === 0;
   const { address: first, length } = isAll ? GLOBAL_UNICAST : prefix;
   const size = 2 ** (familyOf(first).bits - length);

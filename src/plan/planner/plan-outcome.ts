@@ -76,6 +76,8 @@ export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
    * omits.
    */
   readonly why: string | null;
+  /** For traffic that is in use or needed: what to do. `why` then has the whole cause. */
+  readonly fix?: string;
   /** For a flow that leaves the fleet: it loses its route, or a firewall drops it. Not in JSON output. */
   readonly outsideLoss?: "route" | "filter" | "replies";
 }

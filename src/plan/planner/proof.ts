@@ -84,6 +84,36 @@ export function buildProve(
   };
 }
 
+/** Finds a state of a phase that breaks packets which are no flow of the proof; null if there is none. */
+export type PhaseGuard = (
+  question: PhaseQuestion,
+) => Pick<PlanCounterexample, "stages" | "conditions" | "flow" | "verdict" | "path"> | null;
+
+/** A proof that also accepts no phase in which the guard finds something. */
+export function withGuard(
+  prove: ReturnType<typeof buildProve>,
+  guard: PhaseGuard | undefined,
+): ReturnType<typeof buildProve> {
+  return (question) => {
+    const answered = prove(question);
+    const found = answered.kind === "proved" ? guard?.(question) : null;
+    if (!found) return answered;
+    const own: Counterexample = {
+      ...found,
+      demand: "delivered",
+      memories: [],
+      back: [],
+      hops: [],
+      alike: new Map(),
+    };
+    const state = (): CounterexampleState => ({
+      histories: historiesOf(question, own),
+      segments: question.segments,
+    });
+    return { kind: "hazard", witness: { ...own, conditions: found.conditions, state } };
+  };
+}
+
 /** The same for IPv6 alone, given its own rating. */
 export function buildProveIpv6(
   rated: Proving,

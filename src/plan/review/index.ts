@@ -34,6 +34,7 @@ export { findEndedLeases, findOtherClients } from "./caveats/dhcp-clients.js";
 export {
   compareEnds,
   findReplayedCaveats,
+  findRollbackCaveats,
   findStepCaveats,
   findUnknownRules,
 } from "./caveats/find-caveats.js";
@@ -49,6 +50,7 @@ export {
   filesOfEntry,
   findStatedServers,
   listDnsServers,
+  listStatedServers,
   namesServers,
 } from "./changed-lines/dns-servers.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";

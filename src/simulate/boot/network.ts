@@ -62,6 +62,8 @@ export interface Network {
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
   /** For edited files: the old configurations plus the rule edits that can be active before the change; missing if there are none. */
   readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
+  /** For the target of a change file that edits firewall rules, and so allows a guarded plan. */
+  readonly editsRules?: true;
   /** For the target of a change file that allows a guarded plan: what it asks of hosts besides edits. */
   readonly requested?: ReadonlyMap<HostId, RequestedWork>;
   /** For the target of a change file; missing if no subnet moves. */

@@ -1,3 +1,4 @@
+import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
 import { list } from "#model/text/index.js";
 import type { SkippedFile } from "./candidate.js";
 
@@ -27,7 +28,7 @@ export const say = {
     `Guessed without a static address, so they may be elsewhere: ${list(hosts, 8)}.`,
   wholeModules: "NixOS hosts without a flake or hive have only the listed modules and their imports.",
   cluster: "Guessed from the server that each node joins.",
-  assumption: "The segments and gateways are as `pointsman init` guessed them from the addresses.",
+  assumption: GUESSED_SEGMENTS,
   unused: (names: readonly string[]): string =>
     `Skipped for errors or duplicate addresses, and not on this network: ${list(names, 8)}.`,
 } as const;

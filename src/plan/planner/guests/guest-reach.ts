@@ -6,6 +6,7 @@ import {
   linkOf,
   mayHaveRole,
   type Port,
+  type PortVlans,
   portsOfLink,
   type SegmentId,
   vlansOfLink,
@@ -64,6 +65,21 @@ export function findReach(wired: WiredHost, port: LinkName, tag: number): GuestR
   const link = linkOf(wired.host, port);
   if (link !== null) receive(trace, link, { tag, mtu: link.mtu });
   return { isBridged: trace.passed.size > 0, exits: trace.exits, locals: trace.locals };
+}
+
+/** The same for a guest that might be on a bridge, behind a port with these VLANs. */
+export function findBridgeExits(
+  wired: WiredHost,
+  bridge: Link,
+  guest: { readonly port: PortVlans; readonly tag: number },
+): readonly GuestExit[] {
+  const trace: Trace = { ...wired, passed: new Set(), exits: [], locals: [] };
+  forward(
+    trace,
+    { bridge, from: { ...bridge, bridgeVlans: guest.port } },
+    { tag: guest.tag, mtu: bridge.mtu },
+  );
+  return trace.exits;
 }
 
 interface Trace extends WiredHost {

@@ -1,13 +1,5 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import {
-  DISTRIBUTIONS,
-  type HostId,
-  type Ipv6Stack,
-  isIpv6Read,
-  isOwnDoubt,
-  type Snapshot,
-  snapshotIn,
-} from "#model/index.js";
+import { type HostId, isIpv6Read, isOwnDoubt, type Snapshot, snapshotIn } from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
@@ -24,44 +16,35 @@ import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from
 import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
 import { findAdvertisedCaveats } from "./advertised.js";
+import { findBoundCnis } from "./bound-cnis.js";
 import { findBusyboxHosts } from "./busybox-hosts.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
 import { caveat } from "./messages.js";
-import { findMovedAddressCaveats } from "./moved-addresses.js";
 import { findMtuCaveats } from "./mtus.js";
-import { findNarrowedBridges } from "./narrowed-bridges.js";
-import { findOnLinkCaveats } from "./on-link.js";
 import { findOutsideCaveats } from "./outside.js";
+import { findPodNetworkCaveats } from "./pod-networks.js";
 import { findRestarted, findRestartStepCaveats } from "./restarts.js";
 import { findDownCaveats } from "./servers-down.js";
 import { findSourceCaveats } from "./source-order.js";
 import { findUnmodelledCaveats } from "./unmodelled.js";
 import { findIpv6Caveats } from "./unproved-ipv6.js";
-import { findUntaggedBridges } from "./untagged-bridges.js";
 import { findUnusedRoutes } from "./unused-routes.js";
 
 /** Differences between two networks that no step covers: other distributions, restarts, settings, and anything unmodelled. */
 export function compareEnds(before: Network, after: Network, outcome: PlanOutcome): readonly Caveat[] {
   const restarted = findRestarted(outcome.kind === "proved" ? outcome.change.changes : []);
-  const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
   return [
-    ...clusters.flatMap(({ name, distribution }) => {
-      const { hasFlannel, title } = DISTRIBUTIONS[distribution];
-      if (hasFlannel) return [];
-      return distribution === "other" ? caveat.distribution(name) : caveat.podNetwork(name, title);
-    }),
+    ...findPodNetworkCaveats(before, after),
     ...findFilterCaveats(before),
     ...findRestartCaveats(before, after, restarted),
     ...findSettingCaveats(before, after, restarted),
     ...findBackendCaveats(after),
-    ...[findOutsideCaveats, findOnLinkCaveats].flatMap((find) => [
-      ...find(before, after),
-      ...find(inIpv6(before), inIpv6(after)),
-    ]),
+    ...findOutsideCaveats(before, after),
+    ...findOutsideCaveats(inIpv6(before), inIpv6(after)),
     ...findUnusedRoutes(before, after),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
-    ...(outcome.kind === "proved" ? findMovedAddressCaveats(before, after, restarted) : []),
+    ...(outcome.kind === "proved" ? findBoundCnis(before, after, restarted) : []),
     ...findUnmodelledCaveats(before, after),
   ];
 }
@@ -72,16 +55,11 @@ function inIpv6(network: Network): Network {
 }
 
 function findFilterCaveats({ snapshot }: Pick<Network, "snapshot">): readonly Caveat[] {
-  const having = (has: (stack: Ipv6Stack) => unknown): readonly HostId[] =>
-    [...snapshot.hosts.values()].flatMap((host) => {
-      const usesIpv6 = isIpv6Read(host) && host.ipv6?.addresses.some(({ scope }) => scope === "global");
-      return has(host) || (usesIpv6 && host.ipv6 && has(host.ipv6)) ? host.id : [];
-    });
-  const [hosts, ruled] = [having(({ filter }) => filter), having(({ firewall }) => firewall?.tables.length)];
-  return [
-    ...(hosts.length === 0 ? [] : [caveat.packetFilter(hosts)]),
-    ...(ruled.length === 0 ? [] : [caveat.otherPorts(ruled)]),
-  ];
+  const hosts = [...snapshot.hosts.values()].flatMap((host) => {
+    const usesIpv6 = isIpv6Read(host) && host.ipv6?.addresses.some(({ scope }) => scope === "global");
+    return host.filter || (usesIpv6 && host.ipv6?.filter) ? host.id : [];
+  });
+  return hosts.length === 0 ? [] : [caveat.packetFilter(hosts)];
 }
 
 /** Rules that were read but still leave flows undecided; `findings` are those of the target. */
@@ -113,8 +91,6 @@ export function findStepCaveats(
     ...findAdvertisedCaveats(changes),
     ...findSourceCaveats(outcome.change.changes),
     ...findFreedFlows(outcome, given),
-    ...findUntaggedBridges(outcome.change),
-    ...findNarrowedBridges(outcome.change.changes),
     ...(outcome.switchSteps ?? []).flatMap((step) => {
       const ports = listUntestedPorts(step);
       return ports.length === 0
@@ -122,7 +98,6 @@ export function findStepCaveats(
         : caveat.untestedPorts(describeSwitchPorts({ ...step, ports }, 3), step.vlan);
     }),
     ...(first === undefined ? [] : [caveat.byHand(byHand.length, instructionOf(first))]),
-    ...findBackProblems(outcome, given).map((problem) => caveat.wayBack(describeBackProblem(problem))),
   ];
 }
 
@@ -140,8 +115,6 @@ export function findReplayedCaveats(
     ...findFilterCaveats({ snapshot: change.before }),
     ...findDownCaveats({ ...change, clusters, strategy }),
     ...findRestartStepCaveats(change.changes, strategy),
-    ...findUntaggedBridges(change),
-    ...findNarrowedBridges(change.changes),
     ...findIpv6Caveats(change, plan.phases),
     ...findAdvertisedCaveats(change.changes),
     ...findSourceCaveats(change.changes),
@@ -154,12 +127,15 @@ function findPartlyRead({ hosts }: Snapshot): readonly Caveat[] {
   return unsure.length === 0 ? [] : [caveat.partlyRead(unsure)];
 }
 
-function findBackProblems(
+/** What a rollback of these phases would break. */
+export function findRollbackCaveats(
   { change, phases, strategy }: Extract<PlanOutcome, { readonly kind: "proved" }>,
   intent: PlanIntent,
-): ReturnType<typeof evaluateRollback> {
+): readonly Caveat[] {
   const rated = rateMeasured({ ...change, ...intent, pods: podLifeUnder([strategy]) });
-  return evaluateRollback({ ...change, ...intent, phases, strategy, rated });
+  return evaluateRollback({ ...change, ...intent, phases, strategy, rated }).map((problem) =>
+    caveat.wayBack(describeBackProblem(problem)),
+  );
 }
 
 /** What a node-by-node change of the flannel backend relies on, and what it leaves behind. */

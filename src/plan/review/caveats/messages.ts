@@ -9,30 +9,37 @@ export const caveat = {
   distribution: (cluster: string): Caveat => ({
     kind: "distribution",
     message: `The effect on cluster \`${cluster}\` is unknown. It is not k3s, so its restarts, datastore and pod network are not checked.`,
+    notCovered: `the cluster \`${cluster}\``,
   }),
   partlyRead: (hosts: readonly HostId[]): Caveat => ({
     kind: "partly-read",
     message: `The traffic of ${fewQuoted(hosts)} is not proved, because some settings are unknown (see \`pointsman check\`). It is assumed not to pass through the changed hosts.`,
+    notCovered: `the traffic of ${fewQuoted(hosts)}`,
   }),
   unstatedRoutes: (hosts: readonly HostId[]): Caveat => ({
     kind: "partly-read",
     message: `Traffic beyond ${fewQuoted(hosts)} is not proved where it takes a tunnel, or a route that the fleet file does not state.`,
+    notCovered: `traffic beyond ${fewQuoted(hosts)}`,
   }),
-  podNetwork: (cluster: string, distribution: string): Caveat => ({
+  podNetwork: (cluster: string, distribution: string, cni: string | null): Caveat => ({
     kind: "distribution",
     message: `Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,
+    notCovered: `the pod network${cni === null ? "" : ` (${cni})`}`,
   }),
   restart: (cluster: string, moves: readonly string[]): Caveat => ({
     kind: "restart",
     message: `The node IP of ${few(moves)} changes at the next k3s restart. The effect on cluster \`${cluster}\` (certificates, Node objects, tunnels) is not checked.`,
+    notCovered: "the next restart of k3s",
   }),
   setting: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "setting",
     message: `${change} on ${fewQuoted(hosts)}. This needs ${restart}. The effect is ${what}.`,
+    notCovered: `changed settings on ${fewQuoted(hosts)}`,
   }),
   k3sStops: (hosts: readonly HostId[]): Caveat => ({
     kind: "setting",
     message: `k3s is turned off on ${fewQuoted(hosts)}. The effect on the cluster is unknown.`,
+    notCovered: `changed settings on ${fewQuoted(hosts)}`,
   }),
   harmless: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "known-setting",
@@ -41,18 +48,22 @@ export const caveat = {
   unmodelled: (hosts: readonly HostId[], what: string): Caveat => ({
     kind: "unmodelled",
     message: `A change on ${fewQuoted(hosts)} is not modelled, so its effect is unknown: ${what}`,
+    notCovered: `changed settings on ${fewQuoted(hosts)}`,
   }),
   leases: (hosts: readonly HostId[]): Caveat => ({
     kind: "lease",
     message: `Flows that depend on a DHCP lease of ${fewQuoted(hosts)} are not proved, because config files do not contain leases. They passed with sample addresses from each subnet of the segment, and with each router there. Make sure that the change assigns no address that is already leased.`,
+    notCovered: `the DHCP leases of ${fewQuoted(hosts)}`,
   }),
   ipv6: (hosts: readonly HostId[]): Caveat => ({
     kind: "ipv6",
     message: `The proof covers only IPv4: the IPv6 of ${fewQuoted(hosts)} was not read, or depends on router advertisements. \`pointsman apply\` tests the IPv6 addresses, and a rollback restores the static ones.`,
+    notCovered: "IPv6",
   }),
   unknownIpv6: (from: string, to: string): Caveat => ({
     kind: "ipv6",
     message: `IPv6 is proved only where it is known now, which leaves out traffic such as \`${from}\` to \`${to}\`. \`pointsman apply\` tests the IPv6 addresses.`,
+    notCovered: "some IPv6 traffic",
   }),
   expiring: (addresses: readonly string[]): Caveat => ({
     kind: "lease",
@@ -62,61 +73,29 @@ export const caveat = {
     kind: "way-back",
     message: `Turning IPv6 forwarding on drops the advertised routes of ${fewQuoted(hosts)}. After a rollback they are missing until the next advertisement, which can take 30 minutes. To keep them, also set \`accept_ra=2\` on the interface.`,
   }),
-  otherPorts: (hosts: readonly HostId[]): Caveat => ({
-    kind: "packet-filter",
-    message: `Firewall rules on ${fewQuoted(hosts)} were checked only for ping and cluster traffic. Check other ports with \`pointsman matrix --tcp PORT\`.`,
-  }),
   unknownRules: (hosts: readonly HostId[], first: string): Caveat => ({
     kind: "packet-filter",
     message: `Some firewall rules or programs on ${fewQuoted(hosts)} are not modelled. They see the same packets throughout, so traffic that passes now is assumed to keep passing. ${first}`,
+    notCovered: `some firewall rules on ${fewQuoted(hosts)}`,
   }),
   packetFilter: (hosts: readonly HostId[]): Caveat => ({
     kind: "packet-filter",
     message: `Firewall rules on ${fewQuoted(hosts)} are not checked. They see the same packets throughout, so traffic is assumed to keep passing.`,
+    notCovered: `the firewall of ${fewQuoted(hosts)}`,
   }),
   outside: (hosts: readonly HostId[], gateway: string): Caveat => ({
     kind: "outside",
     message: `External traffic from ${fewQuoted(hosts)} will go via \`${gateway}\`. The path beyond it is not checked: make sure that it forwards this traffic and the replies.`,
+    notCovered: `the path beyond \`${gateway}\``,
   }),
   farSide: (flows: readonly string[]): Caveat => ({
     kind: "outside",
     message: `These flows to a router's external side are not protected, and will break unless an outside network carries them: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}. To protect one, add an invariant with \`expect: delivered\`.`,
-  }),
-  onLink: (hosts: readonly HostId[], network: string, by: { owner: HostId; gateway: string }): Caveat => ({
-    kind: "outside",
-    message: `${fewQuoted(hosts)} will treat \`${network}\` as on-link, but \`${by.owner}\` has it on a different segment. Machines there that are not in the fleet become unreachable. To keep them, add \`routes: { add: [${network} via ${by.gateway}] }\`.`,
-  }),
-  leftBehind: (hosts: readonly HostId[], network: string): Caveat => ({
-    kind: "outside",
-    message: `\`${network}\` moves to another VLAN or segment on ${fewQuoted(hosts)}. Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.`,
-  }),
-  cutOff: (hosts: readonly HostId[], network: string): Caveat => ({
-    kind: "cut-off",
-    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`, so the other machines there become unreachable. If that is intended, add the invariant \`{ flow: { from: any, to: ${network} }, expect: free, why: REASON }\`.`,
-  }),
-  cutOffAsAllowed: (hosts: readonly HostId[], network: string): Caveat => ({
-    kind: "outside",
-    message: `No NIC of ${fewQuoted(hosts)} will carry \`${network}\`. An invariant allows this.`,
-  }),
-  otherExit: (hosts: readonly HostId[], network: string): Caveat => ({
-    kind: "outside",
-    message: `\`${network}\` will use another NIC or VLAN tag on ${fewQuoted(hosts)}, and the fleet file does not show where it leads. Check the switch yourself.`,
+    notCovered: "traffic to a router's external side",
   }),
   untestedPorts: (ports: string, vlan: number | undefined): Caveat => ({
     kind: "outside",
     message: `The plan cannot test ${vlan === undefined ? "untagged traffic" : `VLAN ${vlan}`} on ${ports} before it is used. Check the switch yourself.`,
-  }),
-  untaggedGuests: (bridges: readonly string[]): Caveat => ({
-    kind: "outside",
-    message: `Guests without a VLAN tag on ${fewQuoted(bridges)} lose their network for good. Tag them too, or put the VLAN on the NIC and make it the bridge's port.`,
-  }),
-  droppedVlans: (ports: readonly string[], vlans: string): Caveat => ({
-    kind: "outside",
-    message: `${/\D/.test(vlans) ? "VLANs" : "VLAN"} ${vlans.replaceAll(" ", ", ")} will no longer pass ${fewQuoted(ports)}. Check that no guest or machine outside the fleet file needs that.`,
-  }),
-  uncabledBridges: (bridges: readonly string[]): Caveat => ({
-    kind: "outside",
-    message: `No NIC will be left in ${fewQuoted(bridges)}. Check that no guest outside the fleet file needs one.`,
   }),
   boundCni: (hosts: readonly HostId[]): Caveat => ({
     kind: "restart",

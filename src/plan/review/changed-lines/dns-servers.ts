@@ -2,7 +2,14 @@ import type { CheckInput } from "#checks/index.js";
 import { STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
-import { attempt, type ConfigurationFile, type ConfigurationTree, type HostId, ok } from "#model/index.js";
+import {
+  attempt,
+  type ConfigurationFile,
+  type ConfigurationTree,
+  type FleetHost,
+  type HostId,
+  ok,
+} from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
 import type { ChangedStatement } from "./compare-statements.js";
@@ -31,16 +38,22 @@ export function listDnsServers(text: string): readonly string[] {
 }
 
 /** The DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
-export function findStatedServers({ fleet, tree }: Network): NonNullable<CheckInput["statedDns"]> {
-  if (fleet === null || tree === null) return [];
-  return fleet.hosts.flatMap(({ id: host, configuration }) => {
-    const read = attempt(() => ok(configuration.flatMap((entry) => dnsStatements(tree, entry))));
-    return (read.ok ? read.value : []).filter(namesServers).flatMap(({ value, source }) =>
-      listDnsServers(value)
-        .flatMap((text) => parseIp(text) ?? [])
-        .map((ip) => ({ host, ip, source })),
-    );
-  });
+export function findStatedServers(network: Network): NonNullable<CheckInput["statedDns"]> {
+  return network.fleet?.hosts.flatMap((host) => listStatedServers(network, host)) ?? [];
+}
+
+/** The same for one host. */
+export function listStatedServers(
+  { tree }: Network,
+  { id: host, configuration }: FleetHost,
+): NonNullable<CheckInput["statedDns"]> {
+  if (tree === null) return [];
+  const read = attempt(() => ok(configuration.flatMap((entry) => dnsStatements(tree, entry))));
+  return (read.ok ? read.value : []).filter(namesServers).flatMap(({ value, source }) =>
+    listDnsServers(value)
+      .flatMap((text) => parseIp(text) ?? [])
+      .map((ip) => ({ host, ip, source })),
+  );
 }
 
 /** The statements of an entry that concern name resolution. */

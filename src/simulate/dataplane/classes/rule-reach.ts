@@ -8,7 +8,7 @@ import {
   valueOfIp,
 } from "#model/filter/index.js";
 import type { Host } from "#model/index.js";
-import { familyOf, ipv6, parseMac, wideSpanOf } from "#model/ip/index.js";
+import { familyOf, ipv6, networksBetween, parseMac, wideSpanOf } from "#model/ip/index.js";
 import { clusterPortsOn, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { SOLICITED_NODES } from "../netfilter/discovery.js";
 import { fits } from "../netfilter/elements.js";
@@ -115,13 +115,8 @@ export function splitsDiscovery(pattern: FilterPattern): boolean {
 export function namesIn(pattern: FilterPattern, role: Role | undefined): readonly Name[] {
   if (!("from" in pattern)) return role === "mac" ? [parseMac(pattern.name) ?? []].flat() : [];
   if (role !== "address") return [];
-  const names: Name[] = [];
-  const { bits, fromBits } = familyOf(ipOfValue(pattern.from));
-  for (let at = BigInt(pattern.from); at <= pattern.to && at >> BigInt(bits) === 0n; ) {
-    let [size, length] = [1n, Number(bits)];
-    for (; at % (2n * size) === 0n && at + 2n * size - 1n <= pattern.to; length -= 1) size *= 2n;
-    names.push(networkName({ address: fromBits(at), length }));
-    at += size;
-  }
-  return names;
+  const first = ipOfValue(pattern.from);
+  const { bits, fromBits } = familyOf(first);
+  const end = (1n << BigInt(bits)) - 1n;
+  return networksBetween(first, fromBits(pattern.to < end ? BigInt(pattern.to) : end)).map(networkName);
 }

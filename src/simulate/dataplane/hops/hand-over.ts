@@ -26,15 +26,24 @@ export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderla
   const pod =
     nextHop === packet.destination ? podBehind(walk.world, stateOf(walk, host), link, nextHop) : null;
   if (pod !== null && !findsPodNeighbour(walk, host, [null, pod], packet)) return LOST;
-  if (pod !== null)
+  if (pod !== null) {
+    walk.transfers?.push({ host, link, nextHop, packet, receiver: { host, link: link.name } });
     return reachPod(walk, host, pod, {
       packet,
       held,
       sourceMac: link.link.mac,
       passes: podPasses(host, null, pod),
     });
+  }
   const carried = carry(walk, egress, packet, sendUnderlay);
   walk.concurrentFrom = Number.POSITIVE_INFINITY;
+  walk.transfers?.push({
+    host,
+    link,
+    nextHop,
+    packet,
+    receiver: carried.kind === "arrived" ? carried : null,
+  });
   if (carried.kind !== "arrived") return carried;
   askBridges(walk, { from: egress, to: carried, packet });
   if (!walk.world.hasRules) return { kind: "arrived", host: carried.host, link: carried.link, packet };
@@ -56,7 +65,8 @@ export function leavePod(walk: Walk, host: number, pod: Pod, packet: Packet): Ha
     : reachPod(walk, host, other, frame);
 }
 
-function reachHost(
+/** The last part of a hop: through the bridges on the way, up to a host's IP layer. */
+export function reachHost(
   walk: Walk,
   { host, link, mark }: Place & { readonly mark?: number },
   frame: Frame,

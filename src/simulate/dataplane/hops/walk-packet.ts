@@ -11,7 +11,7 @@ import { domainOf, note, type Send, stateOf, type Walk } from "../walk/walk.js";
 import { departPacket } from "./depart.js";
 import type { Egress } from "./egress.js";
 import { doubtFrame, doubtSpread, dropsIsolated, dropsSpread } from "./frame.js";
-import { type HandedOver, handOver, leavePod } from "./hand-over.js";
+import { type HandedOver, handOver, leavePod, reachHost } from "./hand-over.js";
 import { aside, dropsTooLong, fitLink, noteTunnelMtu, sayTooLong, sendingMtu } from "./mtu.js";
 import { podAt } from "./pods.js";
 import { type Received, receivePacket } from "./receive.js";
@@ -30,6 +30,12 @@ export function walkPacket(walk: Walk, sending: Sending): PacketWay {
   return repeatSmaller(walk, egress, () =>
     follow(walk, carryPacket(walk, egress, packet), source, egress.link),
   );
+}
+
+/** The same for a packet that comes from a machine outside the fleet. */
+export function enterPacket(walk: Walk, place: Place, packet: Packet): PacketWay {
+  const frame = { packet, held: null, sourceMac: "unknown", passes: [] } as const;
+  return follow(walk, reachHost(walk, place, frame), packet.source, null);
 }
 
 /** IPv6 routers never fragment. A sender that may do so loses one packet for each smaller MTU that is reported to it; RFC 8201. */

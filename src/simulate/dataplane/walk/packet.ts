@@ -67,3 +67,13 @@ export interface Packet {
   /** Missing for a ping. */
   readonly header?: Header;
 }
+
+/** A packet that a host has handed to its next hop. */
+export interface Transfer {
+  readonly host: number;
+  readonly link: CompiledLink;
+  readonly nextHop: Ip;
+  readonly packet: Packet;
+  /** null if it is not known to reach a host or a pod. */
+  readonly receiver: Place | null;
+}

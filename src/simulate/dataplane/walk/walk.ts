@@ -11,7 +11,7 @@ import type { Carrying, Question, Translation } from "./asked.js";
 import type { Chooser } from "./chooser.js";
 import { asUnstated, type Hop, type SentRedirect } from "./explanation.js";
 import type { TrackedConnection } from "./held.js";
-import type { Packet, PacketWay, Sending } from "./packet.js";
+import type { Packet, PacketWay, Sending, Transfer } from "./packet.js";
 import type { World } from "./world.js";
 
 /** A walk in progress: the stages met so far, what hosts have learnt within the flow, and the explanation. */
@@ -77,6 +77,8 @@ export interface Walk {
   chosen: Map<string, number> | null;
   /** null if no explanation was requested. */
   hops: Hop[] | null;
+  /** Recorded only for an exchange. */
+  transfers?: Transfer[];
   readonly findings: Set<string>;
   readonly redirects: SentRedirect[];
   layer2: Layer2 | null;

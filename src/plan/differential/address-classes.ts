@@ -1,0 +1,183 @@
+import { ipOfValue } from "#model/filter/index.js";
+import { cached, clustersIn, grouped, type Host, leasesOf, type Route } from "#model/index.js";
+import {
+  buildLongestPrefixMatch,
+  contains,
+  defaultPrefix,
+  familyOf,
+  hostPrefix,
+  type Ip,
+  isLinkLocalIp,
+  isLoopbackIp,
+  isUnicastIp,
+  type LongestPrefixMatch,
+  networksBetween,
+  type Prefix,
+  prefixKey,
+} from "#model/ip/index.js";
+import { clusterNetwork, pickInside } from "#plan/planner/index.js";
+import type { AddressClass } from "./packet-class.js";
+import { readRules } from "./rule-terms.js";
+import type { ComparedSides, HostPair } from "./sides.js";
+
+/** The addresses of a family, split by every prefix that either side names. */
+export interface AddressSpace {
+  /** The classes of the addresses that no host, pod or Service has. */
+  readonly outside: readonly AddressClass[];
+  /** Whether the change may matter to packets from or to an address. */
+  readonly isTouched: (address: Ip) => boolean;
+}
+
+/** All that the two sides say about one prefix. */
+interface Mention {
+  readonly prefix: Prefix;
+  /** Its routes, by host and table. */
+  readonly routes: Map<string, Record<"before" | "after", string>>;
+  /** The lists of other settings that hold it, by index. */
+  readonly lists: number[];
+}
+
+/** Splits the addresses by what these hosts and the fleet file name. */
+export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[]): AddressSpace {
+  const mentions = collectMentions(sides, hosts);
+  const table = buildLongestPrefixMatch(mentions.map((value) => ({ prefix: value.prefix, value })));
+  const keys = new Map<string, number>();
+  const keyOf = new Map(mentions.map((each) => [each, cached(keys, describeMention(each), () => keys.size)]));
+  const alike = grouped(pickSamples(sides, mentions), ({ sample }) =>
+    listAround(table, sample)
+      .map((each) => keyOf.get(each))
+      .join(),
+  );
+  const touchesAll = sides.hosts.some(({ change }) => change === "more");
+  const touched = new Map<Ip, boolean>();
+  return {
+    outside: alike.map((same) => ({
+      kind: "others",
+      sample: same[0].sample,
+      networks: same.map(({ prefix }) => prefix),
+    })),
+    isTouched: (address) =>
+      touchesAll || cached(touched, address, () => hasOtherRoute(listAround(table, address))),
+  };
+}
+
+/** The networks of pods and Services. Their addresses are no machines. */
+export function listClusterNetworks({ intent, networks, family }: ComparedSides): readonly Prefix[] {
+  const stated = intent.clusters.map((cluster) => ({
+    ...cluster,
+    podCidr: clusterNetwork(networks.before, cluster, "podCidr"),
+  }));
+  return clustersIn(stated, family).flatMap(({ podCidr, serviceCidr }) => [podCidr, serviceCidr]);
+}
+
+function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): readonly Mention[] {
+  const mentions = new Map<number | string, Mention>();
+  const mentionOf = (prefix: Prefix): Mention =>
+    cached(mentions, prefixKey(prefix), () => ({ prefix, routes: new Map(), lists: [] }));
+  mentionOf(defaultPrefix(sides.family));
+  for (const host of hosts)
+    for (const side of ["before", "after"] as const)
+      for (const route of host[side].routes) {
+        const slot = cached(mentionOf(route.destination).routes, `${host.index} ${route.table}`, () => ({
+          before: "",
+          after: "",
+        }));
+        slot[side] += describeRoute(route);
+      }
+  for (const [index, list] of listNamed(sides, hosts).entries())
+    for (const prefix of list.filter(({ address }) => familyOf(address) === sides.family))
+      mentionOf(prefix).lists.push(index);
+  return [...mentions.values()];
+}
+
+function describeRoute({
+  type,
+  from,
+  gateway,
+  link,
+  metric,
+  preferredSource,
+  nextHops = [],
+  isDead,
+}: Route): string {
+  const others = nextHops.map((hop) => `${hop.gateway} ${hop.link}`);
+  return `${type} ${from && prefixKey(from)} ${gateway} ${link} ${metric} ${preferredSource} ${others} ${isDead};`;
+}
+
+function describeMention({ prefix, routes, lists }: Mention): string {
+  return JSON.stringify([routes.size > 0 && prefix.length, [...routes], lists]);
+}
+
+/** What is named outside of routes. The prefixes of one list are treated alike. */
+function listNamed(sides: ComparedSides, hosts: readonly HostPair[]): readonly (readonly Prefix[])[] {
+  const { intent, networks } = sides;
+  const states = hosts.flatMap(({ before, after }) => [before, after]);
+  const singles = [
+    ...listClusterNetworks(sides),
+    ...intent.invariants.flatMap(({ to }) => (to.kind === "prefix" ? to.prefix : [])),
+    ...states.flatMap(namedByHost),
+  ];
+  const rules = grouped(states.map(readRules), ({ text }) => text).flatMap(([{ addresses }]) => addresses);
+  return [
+    ...singles.map((each) => [each]),
+    ...(networks.before.balancers?.pools ?? []).map(({ ranges }) =>
+      ranges.flatMap(({ first, last }) => networksBetween(first, last)),
+    ),
+    ...rules.map((ranges) =>
+      ranges.flatMap(({ from, to }) => networksBetween(ipOfValue(from), ipOfValue(to))),
+    ),
+  ];
+}
+
+function namedByHost(host: Host): readonly Prefix[] {
+  return [
+    ...host.rules.flatMap(({ from, to }) => [from ?? [], to ?? []].flat()),
+    ...host.routes.flatMap(({ from }) => from ?? []),
+    ...host.neighbours.flatMap(({ ip, isProxy }) => (isProxy ? hostPrefix(ip) : [])),
+    ...(host.wireguard ?? []).flatMap(({ peers }) => peers.flatMap(({ allowed }) => allowed)),
+    ...leasesOf(host).flatMap(({ routes }) => routes.map(({ destination }) => destination)),
+  ];
+}
+
+function pickSamples(
+  sides: ComparedSides,
+  mentions: readonly Mention[],
+): readonly { readonly prefix: Prefix; readonly sample: Ip }[] {
+  const table = buildLongestPrefixMatch(mentions.map(({ prefix }) => ({ prefix, value: prefix })));
+  const taken = new Set(sides.hosts.flatMap(({ before, after }) => [...listOwn(before), ...listOwn(after)]));
+  const ofCluster = listClusterNetworks(sides);
+  const isMachine = (ip: Ip): boolean =>
+    isUnicastIp(ip) && !isLoopbackIp(ip) && !ofCluster.some((network) => contains(network, ip));
+  return mentions.flatMap(({ prefix }) => {
+    const isOfEveryLink = isLinkLocalIp(prefix.address) && prefix.length !== 32;
+    const sample = isOfEveryLink ? null : pickInside(prefix, taken, table);
+    return sample !== null && isMachine(sample) ? { prefix, sample } : [];
+  });
+}
+
+function listOwn({ addresses, routes }: Host): readonly Ip[] {
+  return [
+    ...addresses.map(({ ip }) => ip),
+    ...routes.flatMap(({ type, destination }) => (type === "broadcast" ? destination.address : [])),
+  ];
+}
+
+/** The longest first. */
+function listAround(table: LongestPrefixMatch<Mention>, address: Ip): readonly Mention[] {
+  const around: Mention[] = [];
+  table.search(address, (found) => {
+    around.push(...found);
+    return false;
+  });
+  return around;
+}
+
+/** Whether the longest match differs in some table of some host. */
+function hasOtherRoute(around: readonly Mention[]): boolean {
+  return around.some(({ routes }, at) =>
+    [...routes].some(
+      ([table, { before, after }]) =>
+        before !== after && !around.slice(0, at).some((longer) => longer.routes.has(table)),
+    ),
+  );
+}

@@ -1,0 +1,162 @@
+import type { HostId, Invariant } from "#model/index.js";
+import type { Family, Ip } from "#model/ip/index.js";
+import { clusterPortsOn } from "#model/nodes/index.js";
+import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
+import type { Exchange } from "#simulate/dataplane/index.js";
+import { splitAddresses } from "./address-classes.js";
+import { buildCompare, type ClassResult } from "./compare-class.js";
+import { listClasses } from "./list-classes.js";
+import { listUses } from "./list-uses.js";
+import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
+import { stateIn } from "./send.js";
+import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
+
+/** What a change does to all packets. */
+export interface PacketComparison {
+  readonly losses: readonly PacketLoss[];
+  /** What must also work in between. */
+  readonly watched: readonly WatchedClass[];
+  /** false if there are too many classes to try them all. */
+  readonly isComplete: boolean;
+}
+
+/** Packets to one port that work on both sides. */
+export interface WatchedClass extends Omit<PacketLoss, "harm"> {
+  readonly family: Family;
+  readonly exchange: Exchange;
+  /** The machines outside the fleet that their request or reply is handed to on either side. */
+  readonly nextHops: ReadonlySet<Ip | null>;
+  /** The hosts that they pass, and the addresses that they have, on either side. */
+  readonly path: readonly HostId[];
+  readonly addresses: readonly Ip[];
+}
+
+/** Up to this many hosts, grouping them costs more than it saves. */
+const FEW_HOSTS = 8;
+/** Up to this many hosts, a loss is listed with the addresses of each. */
+const LISTED_HOSTS = 32;
+/** Some ten seconds for each family. */
+const MAX_HOPS = 2_000_000;
+
+/** Sends one packet of each class before and after a change. Both networks must have the same hosts. */
+export function comparePackets(networks: NetworkEnds, intent: PlanIntent): PacketComparison {
+  const found = openSides(networks, intent).map((sides) => {
+    const { length } = sides.hosts;
+    const folded = length > FEW_HOSTS ? compareGroups(sides, groupAlike(sides)) : null;
+    if (folded !== null && (folded.losses.length === 0 || length > LISTED_HOSTS)) return folded;
+    return compareGroups(
+      sides,
+      sides.hosts.map((host) => [host]),
+    );
+  });
+  return {
+    losses: found.flatMap(({ losses }) => losses),
+    watched: found.flatMap(({ watched }) => watched),
+    isComplete: found.every(({ isComplete }) => isComplete),
+  };
+}
+
+/** The first host of each group sends for all of it, to itself and to the second. */
+function compareGroups(sides: ComparedSides, groups: readonly (readonly HostPair[])[]): PacketComparison {
+  const senders = groups.flatMap((group) => group.slice(0, 1));
+  const hosts = groups.flatMap((group) => group.slice(0, 2));
+  const members = new Map(groups.map((group) => [group[0]?.id, group.map(({ id }) => id)]));
+  const compare = buildCompare(sides);
+  const losses: PacketLoss[] = [];
+  const watched: WatchedClass[] = [];
+  const add = (packets: PacketClass, alike: readonly HostId[] = [packets.host]): number => {
+    const result = compare(packets);
+    if (result.harms.length + result.watched.length === 0) return result.hops;
+    const known = { ...packets, hosts: alike, allowedBy: findAllowance(sides, packets) };
+    const harms = isLeftToPlanner(sides, packets, result) ? [] : result.harms;
+    losses.push(
+      ...harms.filter(({ harm }) => matters(sides, packets, harm)).map((each) => ({ ...known, ...each })),
+    );
+    watched.push(...listWatched(sides, known, result));
+    return result.hops;
+  };
+  for (const packets of listUses(sides, senders)) add(packets);
+  let hops = 0;
+  for (const packets of listClasses(sides, splitAddresses(sides, hosts), { senders, hosts })) {
+    if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
+    hops += add(packets, members.get(packets.host));
+  }
+  return { losses, watched, isComplete: true };
+}
+
+/** A lost ping between hosts is refused or named by the planner, which also knows what was measured. */
+function isLeftToPlanner(
+  { before: { world } }: ComparedSides,
+  { from, to, use }: PacketClass,
+  { losesPing }: ClassResult,
+): boolean {
+  const answers = world.owners.get(to.sample)?.every((owner) => !stateIn(world, owner).ignoresEcho) === true;
+  return use === undefined && from === null && losesPing && answers;
+}
+
+/** A server may admit its clients by address. The cluster uses certificates, and the class of a DNS server is named anyway. */
+function matters({ before: { world } }: ComparedSides, { to, use }: PacketClass, { kind }: Harm): boolean {
+  if (kind !== "new-source" && kind !== "taken") return true;
+  if (to.kind === "pods") return false;
+  if (use?.kind !== "connection") return use === undefined;
+  const ports = (world.owners.get(to.sample) ?? []).flatMap((owner) =>
+    clusterPortsOn(stateIn(world, owner).host),
+  );
+  return !ports.some(({ number }) => number === use.port.number);
+}
+
+/** Invariants name no sender outside the fleet, so the one for the opposite direction counts. */
+function findAllowance({ before: { world }, intent }: ComparedSides, packets: PacketClass): Invariant | null {
+  const { host, from, to, exchanges } = packets;
+  const owner = world.hosts[world.owners.get(to.sample)?.[0] ?? -1]?.id;
+  const owners = new Map(owner === undefined ? [] : [[to.sample, owner]]);
+  const flows = [
+    { from: host, to: to.sample },
+    { from: host, to: exchanges.after.to },
+  ];
+  if (from?.kind === "others")
+    flows.push({ from: owner ?? host, to: from.sample }, { from: host, to: from.sample });
+  const ofGuests = intent.invariants.filter(
+    ({ from: guests }) =>
+      guests.kind === "guests" && guests.of === host && guests.link === exchanges.before.incoming,
+  );
+  const found = [
+    ...flows.flatMap((flow) => findInvariant(intent.invariants, flow, owners) ?? []),
+    ...ofGuests,
+  ];
+  return found.find(({ expect }) => expect !== "delivered") ?? null;
+}
+
+/** Only packets that are sent in the same way on both sides have one way to be sent in between. */
+function listWatched(
+  { family, hosts }: ComparedSides,
+  packets: Omit<PacketLoss, "harm" | "ports">,
+  { watched }: ClassResult,
+): readonly WatchedClass[] {
+  const { before, after } = packets.exchanges;
+  const isSentAlike =
+    before.to === after.to && before.host === after.host && before.incoming === after.incoming;
+  if (!isSentAlike || packets.allowedBy !== null || packets.to.kind === "pods") return [];
+  return watched.flatMap(({ ports, trial }) => {
+    const outcomes = [...trial.before, ...trial.after];
+    if (outcomes.some(({ verdict }) => verdict !== "delivered")) return [];
+    const nextHops = new Set(
+      outcomes.flatMap(({ request, reply }) => [request?.nextHop ?? null, reply?.nextHop ?? null]),
+    );
+    const transfers = outcomes.flatMap((outcome) => outcome.transfers);
+    const path = [
+      ...new Set(transfers.flatMap(({ host, receiver }) => [host, receiver?.host ?? host])),
+    ].flatMap((at) => hosts[at]?.id ?? []);
+    const addresses = [...new Set(transfers.flatMap(({ packet }) => [packet.source, packet.destination]))];
+    const isAny = ports.sample !== undefined && ports.ranges.length === 0;
+    return {
+      ...packets,
+      family,
+      nextHops,
+      path,
+      addresses,
+      ports: isAny ? null : [ports],
+      exchange: { ...before, port: ports.sample },
+    };
+  });
+}

@@ -1,0 +1,179 @@
+import { distinctBy, type Group, grouped } from "#model/index.js";
+import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
+import { few, fewQuoted, list } from "#model/text/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import type { PacketComparison } from "./compare-packets.js";
+import { adviseOn, describeUse, explainHarm, HARMS } from "./messages.js";
+import type { PacketLoss, PortClass } from "./packet-class.js";
+
+type StoredLoss = NonNullable<Caveat["packets"]>[number];
+
+/** Refuses a change that affects traffic which is in use or needed, unless an invariant allows it; otherwise null. */
+export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | null {
+  const broken = distinctBy(losses.filter(isRefusal).map(asBrokenFlow), ({ from, to }) => `${from} ${to}`);
+  return broken.length === 0
+    ? null
+    : refused("The change would break traffic that is in use or needed.", broken);
+}
+
+/** What is only configured may not work now either, so it takes a certain loss. What the model does not know refuses nothing. */
+function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
+  const { effect, isDoubt } = HARMS[harm.kind];
+  if (use === undefined || allowedBy !== null || isDoubt) return false;
+  return use.kind === "connection" || effect === "lost";
+}
+
+/** An invariant goes from a host, so a connection from outside is turned around. */
+function asBrokenFlow(loss: PacketLoss): BrokenFlow {
+  const { host, from, to, use, harm } = loss;
+  const peer = from?.kind === "others" ? from.sample : to.sample;
+  const invariant = `{ flow: { from: ${host}, to: ${formatPrefix(hostPrefix(peer))} }, expect: free, why: REASON }`;
+  return {
+    from: host,
+    to: formatIp(peer),
+    ...(use && peer === to.sample && { port: use.port }),
+    ...(from?.kind === "pods" && { pod: formatIp(from.sample) }),
+    before: ["delivered"],
+    after: ["lost"],
+    why: `${describeUse(loss)}. It ${HARMS[harm.kind].words}: ${explainHarm(harm)}`,
+    fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file.`.trimStart(),
+  };
+}
+
+/** A guarded plan says anyway that the model cannot follow it. */
+export function withoutDoubts(packets: PacketComparison): PacketComparison {
+  return { ...packets, losses: packets.losses.filter(({ harm }) => !HARMS[harm.kind].isDoubt) };
+}
+
+const TOO_MANY: Caveat = {
+  kind: "partly-read",
+  message:
+    "This network has too many classes of packets to compare them all. Pings, the cluster's ports and the connections in use were checked.",
+  notCovered: "some of the traffic that is not in use",
+};
+
+/** One caveat for each way in which a change affects packets. */
+export function describeLosses({ losses, isComplete }: Omit<PacketComparison, "watched">): readonly Caveat[] {
+  const keyOf = ({ harm, allowedBy }: PacketLoss): string =>
+    `${harm.kind} ${"router" in harm && harm.router} ${allowedBy?.why}`;
+  return [...grouped(losses, keyOf).map(describeGroup), ...(isComplete ? [] : [TOO_MANY])];
+}
+
+function describeGroup(losses: Group<PacketLoss>): Caveat {
+  const { harm, allowedBy } = losses.find(({ use }) => use === undefined) ?? losses[0];
+  const { words, kind = "loss" } = HARMS[harm.kind];
+  const packets = joinLosses(losses);
+  const ranges = joinLosses(losses.filter(({ use }) => use === undefined));
+  const shown = withoutImplied(ranges.length > 0 ? ranges : packets);
+  const sentences = [
+    `Traffic ${list(grouped(shown, ({ to, ports }) => `${to} ${ports}`).map(describeEnds), 2)} ${words}: ${explainHarm(harm)}.`,
+    allowedBy === null ? adviseOn(harm) : `The invariant "${allowedBy.why}" allows this.`,
+    ...losses
+      .filter(({ use }) => use !== undefined)
+      .slice(0, 1)
+      .map((loss) => `${describeUse(loss)}.`),
+  ];
+  const message = sentences.filter((each) => each !== "").join(" ");
+  if (allowedBy !== null) return { kind: "freed", message, packets: [...packets] };
+  return { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
+}
+
+/** Joins destinations, then senders, then sources, wherever all else is equal. */
+function joinLosses(losses: readonly PacketLoss[]): readonly StoredLoss[] {
+  const rows = losses.map(({ harm, hosts, from, to, ports }) => ({
+    effect: HARMS[harm.kind].effect,
+    sender: from?.kind ?? "host",
+    hosts,
+    sources: from?.kind === "others" ? from.networks : [],
+    to: to.networks,
+    ports: ports && formatPorts(ports),
+  }));
+  type Row = (typeof rows)[number];
+  const join = (
+    some: readonly Row[],
+    key: keyof Row,
+    merge: (same: Group<Row>) => Partial<Row>,
+  ): readonly Row[] =>
+    grouped(some, (row) => JSON.stringify({ ...row, [key]: null })).map((same) => ({
+      ...same[0],
+      ...merge(same),
+    }));
+  const byTarget = join(rows, "to", (same) => ({ to: outermost(same.flatMap(({ to }) => to)) }));
+  const byHost = join(byTarget, "hosts", (same) => ({
+    hosts: [...new Set(same.flatMap(({ hosts }) => hosts))],
+  }));
+  const bySource = join(byHost, "sources", (same) => ({
+    sources: outermost(same.flatMap(({ sources }) => sources)),
+  }));
+  return bySource.map(({ effect, sender, hosts, sources, to, ports }) => ({
+    effect,
+    hosts: [...hosts],
+    sender,
+    ...(sender === "others" && { sources: sources.map(formatPrefix) }),
+    to: to.map(formatPrefix),
+    ...(ports && { ports }),
+  }));
+}
+
+/** A default route stands for the internet, and not for the networks that have a name of their own. */
+function outermost(networks: readonly Prefix[]): readonly Prefix[] {
+  const kept: Prefix[] = [];
+  for (const network of networks.toSorted(comparePrefixes)) {
+    const last = kept.at(-1);
+    if (last === undefined || !covers(last, network) || (last.length === 0 && network.length > 0))
+      kept.push(network);
+  }
+  return kept;
+}
+
+function formatPorts(classes: readonly PortClass[]): string[] {
+  return grouped(classes, ({ sample }) => sample?.protocol).flatMap((same) => {
+    const protocol = same[0].sample?.protocol;
+    if (protocol === undefined) return "icmp";
+    const joined: { from: number; to: number }[] = [];
+    for (const range of same.flatMap(({ ranges }) => ranges).sort((a, b) => a.from - b.from)) {
+      const last = joined.at(-1);
+      if (last?.to === range.from - 1) last.to = range.to;
+      else joined.push({ ...range });
+    }
+    return joined.map(({ from, to }) => `${protocol}/${from === to ? from : `${from}-${to}`}`);
+  });
+}
+
+/** Whoever reads that a host loses a network expects the same of its pods, and of the opposite direction. */
+function withoutImplied(losses: readonly StoredLoss[]): readonly StoredLoss[] {
+  const told = new Set(
+    losses.flatMap(({ sender, ports, to }) => (sender === "host" && ports === undefined ? to : [])),
+  );
+  const isTold = (networks: readonly string[] | undefined): boolean =>
+    networks?.every((each) => told.has(each)) === true;
+  return losses.filter(({ sender, sources, to }) => sender === "host" || !(isTold(to) || isTold(sources)));
+}
+
+/** The losses have the same destinations and ports. */
+function describeEnds(losses: Group<StoredLoss>): string {
+  const [{ to, ports }] = losses;
+  const senders = losses.flatMap(({ sender, hosts, sources = [] }) => {
+    if (sender === "others") return sources.map(nameNetwork);
+    return sender === "pods" ? `the pods of ${fewQuoted(hosts)}` : hosts.map((host) => `\`${host}\``);
+  });
+  return `from ${few([...new Set(senders)])} to ${nameNetworks(to)}${ports === undefined ? "" : ` (${few(ports)})`}`;
+}
+
+function nameTraffic(shown: readonly StoredLoss[]): string {
+  const networks = nameNetworks([...new Set(shown.flatMap(({ to }) => to))]);
+  if (shown[0]?.effect === "new-source") return `the new source address towards ${networks}`;
+  const ports = shown.every((each) => each.ports)
+    ? [...new Set(shown.flatMap((each) => each.ports ?? []))]
+    : [];
+  return `${ports.length > 0 ? few(ports) : "traffic"} to ${networks}`;
+}
+
+function nameNetworks(networks: readonly string[]): string {
+  return few([...new Set(networks.map(nameNetwork))]);
+}
+
+function nameNetwork(network: string): string {
+  return network.endsWith("/0") ? "the internet" : `\`${network.replace(/(?<=\.\d+)\/32$|\/128$/, "")}\``;
+}

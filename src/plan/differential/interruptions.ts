@@ -1,0 +1,126 @@
+import { groupBy, type Host, type HostId, roleOf, type StagedHost, soleRouteChange } from "#model/index.js";
+import { contains } from "#model/ip/index.js";
+import { type PhaseGuard, type PlanIntent, type PlanOutcome, stageIn } from "#plan/planner/index.js";
+import { allowedStages, type PhaseQuestion } from "#plan/search/index.js";
+import { buildWorld, type World } from "#simulate/dataplane/index.js";
+import type { WatchedClass } from "./compare-packets.js";
+import type { PacketLoss } from "./packet-class.js";
+import { sendAll, type Walked } from "./send.js";
+
+type PhaseStates = Pick<PhaseQuestion, "hosts" | "segments">;
+
+/** The classes that work before and after a plan, and are not shown to work in all states between. A stopped node is owed nothing. */
+export function findInterruptions(
+  { change, phases, strategy }: Extract<PlanOutcome, { kind: "proved" }>,
+  watched: readonly WatchedClass[],
+  { clusters }: PlanIntent,
+): readonly PacketLoss[] {
+  const isRunning = (host: HostId): boolean =>
+    strategy === "live" || clusters.every((each) => roleOf(each, host) === null);
+  const owed = watched.filter(({ path }) => path.every(isRunning));
+  const staging = { hosts: [...change.before.hosts.values()], changes: change.changes };
+  const failures = phases.flatMap(({ steps }, index) => {
+    const met = selectMet(owed, new Set(steps.map(({ host }) => host)));
+    return met.length === 0
+      ? []
+      : [
+          ...findFailures(
+            { hosts: allowedStages(staging, phases, index), segments: change.before.segments },
+            met,
+          ),
+        ];
+  });
+  return failures.map(({ packets, failed }) => ({
+    ...packets,
+    harm:
+      failed === null
+        ? { kind: "unmodelled", why: () => "it has too many intermediate states to try" }
+        : { kind: "interrupted" },
+  }));
+}
+
+/** Lets the search avoid the states in which one of these classes fails. */
+export function guardPhase(watched: readonly WatchedClass[]): PhaseGuard {
+  return (question) => {
+    for (const { packets, failed } of findFailures(question, selectMet(watched, question.moving))) {
+      if (failed === null) continue;
+      const { support, stageOf } = failed.walk;
+      const idsOf = (hosts: readonly number[]): readonly HostId[] =>
+        hosts.flatMap((host) => question.hosts[host]?.id ?? []);
+      return {
+        stages: support.flatMap((at) => idsOf([at]).map((host) => ({ host, stage: stageOf[at] ?? 0 }))),
+        conditions: idsOf(
+          [...stageOf.keys()].filter((host) => stageOf[host] !== -1 && !support.includes(host)),
+        ),
+        flow: { from: packets.host, to: packets.exchange.to },
+        verdict: failed.verdict === "delivered" ? "lost" : failed.verdict,
+        path: idsOf(failed.path),
+      };
+    }
+    return null;
+  };
+}
+
+function selectMet(watched: readonly WatchedClass[], moving: ReadonlySet<HostId>): readonly WatchedClass[] {
+  return watched.filter(({ path }) => path.some((host) => moving.has(host)));
+}
+
+/** For one class in one phase. */
+const MAX_STATES = 20_000;
+
+/** `failed` is null for a class with too many states. */
+function* findFailures(
+  { hosts, segments }: PhaseStates,
+  watched: readonly WatchedClass[],
+): Generator<{ readonly packets: WatchedClass; readonly failed: Walked | null }, void> {
+  for (const [family, classes] of groupBy(watched, (each) => each.family)) {
+    const staged = hosts.map(
+      ({ id, stages }): StagedHost => ({ id, stages: stages.map((stage) => stageIn(stage, family)) }),
+    );
+    const world = buildWorld(staged, segments);
+    for (const packets of classes) {
+      const failed = findFailure(narrowTo(world, packets), packets);
+      if (failed !== undefined) yield { packets, failed };
+    }
+  }
+}
+
+/**
+ * Leaves out the stages that need no walk: those of a cutover, which the plan declares as a gap, those that change a route which these
+ * packets do not take, and all but the first of hosts off their path. The planner proves what such hosts do to layer 2.
+ */
+function narrowTo(world: World, { path, addresses }: WatchedClass): World {
+  const isNew = (stage: Host, last: Host | undefined): boolean => {
+    const route =
+      last?.links === stage.links && last.addresses === stage.addresses
+        ? soleRouteChange(last.routes, stage.routes)?.route
+        : undefined;
+    return (
+      last?.isInCutover === true ||
+      (stage !== last && (route === undefined || addresses.some((ip) => contains(route.destination, ip))))
+    );
+  };
+  const hosts = world.hosts.map((host) => {
+    const { id, stages } = host;
+    if (!path.includes(id)) return stages.length === 1 ? host : { ...host, only: [0] };
+    return {
+      ...host,
+      only: stages.flatMap(({ host: stage }, at) =>
+        !stage.isInCutover && isNew(stage, stages[at - 1]?.host) ? at : [],
+      ),
+    };
+  });
+  return { ...world, hosts };
+}
+
+function findFailure(world: World, { exchange, nextHops }: WatchedClass): Walked | null | undefined {
+  let states = 0;
+  for (const outcome of sendAll(world, exchange)) {
+    const { verdict, request, reply } = outcome;
+    const isAstray = [request, reply].some((end) => end?.nextHop != null && !nextHops.has(end.nextHop));
+    if (isAstray || (verdict !== "delivered" && verdict !== "unknown")) return outcome;
+    states += 1;
+    if (states > MAX_STATES) return null;
+  }
+  return undefined;
+}

@@ -1,0 +1,174 @@
+import { distinctBy, isDefaultRoute, isDevice, linkOf } from "#model/index.js";
+import { hostPrefix, type Ip, prefix } from "#model/ip/index.js";
+import { listExits } from "#model/stack/index.js";
+import { ownAddresses, routeTo } from "#plan/planner/index.js";
+import { type Exchange, isFlowTarget, podAt, somePodOf } from "#simulate/dataplane/index.js";
+import type { AddressSpace } from "./address-classes.js";
+import { isSameBorder, isSameWire } from "./borders.js";
+import type { AddressClass, BothSides, PacketClass } from "./packet-class.js";
+import { findArrival, longestRoute, stateIn } from "./send.js";
+import type { ComparedSides, HostPair } from "./sides.js";
+
+/** The start of exchanges. */
+export interface Origin extends BothSides<Omit<Exchange, "to">> {
+  readonly from: AddressClass | null;
+}
+
+/** Every class of packets that the change may matter to: from `senders`, their pods and whatever enters through them, to `hosts` and the rest. */
+export function* listClasses(
+  sides: ComparedSides,
+  space: AddressSpace,
+  { senders, hosts }: Readonly<Record<"senders" | "hosts", readonly HostPair[]>>,
+): Generator<PacketClass, void> {
+  const owned = hosts.flatMap(listAddresses);
+  const all = [...owned, ...hosts.flatMap((host) => findPods(sides, host) ?? []), ...space.outside];
+  const touched = all.filter(({ sample }) => space.isTouched(sample));
+  const targetsOf = (sources: readonly AddressClass[]): readonly AddressClass[] =>
+    sources.some(({ sample }) => space.isTouched(sample)) ? all : touched;
+  for (const host of senders) {
+    const pods = findPods(sides, host);
+    const own = listAddresses(host);
+    const isAsked = ({ kind }: AddressClass): boolean =>
+      kind === "host" || (kind === "pods" ? pods !== null : !isDevice(host.before));
+    yield* sendTo(sides, fromHost(host), targetsOf(own).filter(isAsked));
+    if (pods !== null) yield* sendTo(sides, fromPod(host, pods), targetsOf([pods, ...own]));
+  }
+  for (const host of senders.filter(({ change }) => change !== "none"))
+    for (const others of space.outside) yield* listEntering(sides, host, others, targetsOf([others]));
+}
+
+/** The classes from one origin. An address that its host gives up is followed to the new one, and left out if there is none. */
+export function sendTo(
+  sides: ComparedSides,
+  origin: Origin,
+  targets: readonly AddressClass[],
+): readonly PacketClass[] {
+  const { id } = stateIn(sides.before.world, origin.before.host).host;
+  return targets.flatMap((to) => {
+    const later = followAddress(sides, to.sample);
+    if (later === null) return [];
+    const exchanges = { before: { ...origin.before, to: to.sample }, after: { ...origin.after, to: later } };
+    return { host: id, from: origin.from, to, exchanges };
+  });
+}
+
+/** The host itself, from a given address or from the one that the kernel chooses. */
+export function fromHost({ index: host }: HostPair, source?: Ip): Origin {
+  return { from: null, before: { host, source }, after: { host, source } };
+}
+
+/** One of a host's pods or containers. */
+export function fromPod({ index: host }: HostPair, from: AddressClass): Origin {
+  return { from, before: { host, pod: from.sample }, after: { host, pod: from.sample } };
+}
+
+/**
+ * A machine outside the fleet, whose routes are not known. Its packets for a host are taken to enter the fleet where that host's packets
+ * for it leave now. They go on doing so, unless that place is gone or has moved to another router.
+ */
+export function fromOutside(
+  sides: ComparedSides,
+  pair: HostPair,
+  from: AddressClass,
+  own?: Ip,
+): Origin | null {
+  const asked = { host: pair.index, to: from.sample };
+  const before = findArrival(sides.before.routing, { ...asked, source: own });
+  if (before?.pod !== undefined && before.host === pair.index) return fromPod(pair, from);
+  if (before?.nextHop == null) return null;
+  const next = findArrival(sides.after.routing, {
+    ...asked,
+    source: own && (followAddress(sides, own) ?? undefined),
+  });
+  const wasAddressed = hasAddress(sides.before, before);
+  const stays =
+    hasAddress(sides.after, before) === wasAddressed && isSameWire(sides, { before, after: before });
+  const isRenumbered = own !== undefined && sides.moves.byOldIp.has(own);
+  const keepsWay =
+    next?.nextHop == null || (stays && !isRenumbered && isSameBorder(sides, { before, after: next }));
+  const after = keepsWay ? before : next;
+  return {
+    from,
+    before: { host: before.host, incoming: before.link, source: from.sample },
+    after: { host: after.host, incoming: after.link, source: from.sample },
+  };
+}
+
+/** A single address. */
+export function classOf(kind: AddressClass["kind"], sample: Ip): AddressClass {
+  return { kind, sample, networks: [hostPrefix(sample)] };
+}
+
+/** The pods of a node; null if the model has none. */
+export function findPods({ before, after }: ComparedSides, { index }: HostPair): AddressClass | null {
+  const sample = somePodOf(before.world, stateIn(before.world, index));
+  const link = sample === null ? null : podAt(before.world, stateIn(before.world, index), sample)?.link.name;
+  if (sample === null || !link || linkOf(stateIn(after.world, index).host, link) === null) return null;
+  return { kind: "pods", sample, networks: [prefix(sample, longestRoute(before.world, index, sample))] };
+}
+
+/** The addresses at which others reach a host now. */
+export function listAddresses({ before }: HostPair): readonly AddressClass[] {
+  return distinctBy(ownAddresses(before).filter(isFlowTarget), ({ ip }) => ip).map(({ ip }) =>
+    classOf("host", ip),
+  );
+}
+
+function followAddress({ before, after, moves }: ComparedSides, address: Ip): Ip | null {
+  if (!before.world.owners.has(address)) return address;
+  const successor = moves.byOldIp.get(address)?.successors[0]?.find((each) => !before.world.owners.has(each));
+  return successor ?? (after.world.owners.has(address) ? address : null);
+}
+
+function hasAddress(
+  { world }: ComparedSides["before"],
+  { host, link }: { readonly host: number; readonly link: NonNullable<Exchange["incoming"]> },
+): boolean {
+  return (
+    stateIn(world, host)
+      .linkByName.get(link)
+      ?.addresses.some(({ scope }) => scope === "global") === true
+  );
+}
+
+/** The packets of others to a changed host, and those that it routes for them. */
+function* listEntering(
+  sides: ComparedSides,
+  host: HostPair,
+  others: AddressClass,
+  targets: readonly AddressClass[],
+): Generator<PacketClass, void> {
+  const { ownAddresses: own } = stateIn(sides.before.world, host.index);
+  for (const target of isDevice(host.before) ? [] : targets.filter(({ sample }) => own.has(sample))) {
+    const origin = fromOutside(sides, host, others, target.sample);
+    if (origin !== null) yield* sendTo(sides, origin, [target]);
+  }
+  const origin = targets.length === 0 ? null : fromOutside(sides, host, others);
+  if (origin === null) return;
+  const beyond = targets.filter((to) => to !== others && to.kind !== "pods" && !own.has(to.sample));
+  yield* sendTo(sides, origin, beyond.filter(buildIsRouted(sides, host, origin)));
+}
+
+/**
+ * Whether a host may be the router between others and an address. Nodes forward for their pods and guests, and not between their NICs.
+ * A host routes back into the same wire only if it has no default gateway there itself.
+ */
+function buildIsRouted(
+  sides: ComparedSides,
+  host: HostPair,
+  { from }: Origin,
+): (to: AddressClass) => boolean {
+  const state = stateIn(sides.before.world, host.index);
+  const inward = from && routeTo(state, from.sample);
+  const link = inward?.link;
+  if (!link || !state.linkByName.get(link)?.forwards) return () => false;
+  const isNode = sides.networks.before.fleet?.hosts.find(({ id }) => id === host.id)?.role === "node";
+  const hasNic = (name: typeof link): boolean => listExits(host.before, name).length > 0;
+  const isUplink = host.before.routes.some((route) => isDefaultRoute(route) && route.link === link);
+  return ({ sample }) => {
+    const outward = routeTo(state, sample);
+    if (!outward?.link) return true;
+    if (isNode && hasNic(link) && hasNic(outward.link)) return false;
+    return outward.link !== link || (!isUplink && outward.gateway !== inward.gateway);
+  };
+}

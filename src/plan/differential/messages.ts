@@ -1,0 +1,82 @@
+import { formatIp } from "#model/ip/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { Harm, PacketLoss, Use } from "./packet-class.js";
+
+interface HarmFacts {
+  readonly effect: NonNullable<Caveat["packets"]>[number]["effect"];
+  readonly words: string;
+  /** The model cannot tell, so the gates must. */
+  readonly isDoubt?: true;
+  /** Missing: `loss`. */
+  readonly kind?: Caveat["kind"];
+}
+
+/** How each harm is stored and worded. */
+export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
+  dropped: { effect: "lost", words: "will be lost" },
+  taken: { effect: "lost", words: "will be lost" },
+  "on-link": { effect: "lost", words: "will be lost" },
+  "no-nic": { effect: "lost", words: "will be lost", kind: "cut-off" },
+  "other-segment": { effect: "unsure", words: "may be lost" },
+  "other-router": { effect: "unsure", words: "may be lost" },
+  "other-nic": { effect: "unsure", words: "may be lost", isDoubt: true },
+  unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
+  "new-source": { effect: "new-source", words: "will get another source address" },
+  interrupted: { effect: "interrupted", words: "may be interrupted during the change" },
+};
+
+/** The cause of a harm, as the end of a sentence. */
+export function explainHarm(harm: Harm): string {
+  switch (harm.kind) {
+    case "dropped":
+    case "unmodelled":
+      return harm.why();
+    case "taken":
+      return `it will end at \`${harm.host}\` instead of the machine that has the address now`;
+    case "on-link":
+      return `\`${harm.host}\` will treat the addresses as on-link, but reaches them through a router now`;
+    case "no-nic":
+      return `no NIC of \`${harm.host}\` will carry the network`;
+    case "other-segment":
+      return `the network moves to another VLAN or segment on \`${harm.host}\``;
+    case "other-nic":
+      return `\`${harm.host}\` will use another NIC or VLAN tag, and the fleet file does not show where it leads`;
+    case "other-router":
+      return `it will go to \`${harm.router}\`, which is not known to forward it`;
+    case "new-source":
+      return `new connections will come from \`${formatIp(harm.is)}\` instead of \`${formatIp(harm.was)}\``;
+    case "interrupted":
+      return "no order of the commands was found that keeps it working";
+  }
+}
+
+const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
+  "on-link": "To keep them, add a route to them via that router.",
+  "other-segment":
+    "Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.",
+  "other-nic": "Check the switch yourself.",
+  "other-router":
+    "If it does, list the network under `routers` in the change file, or under the device's `routes` in the fleet file.",
+  "new-source": "Check the servers and firewalls that admit the old one, such as NFS exports.",
+  interrupted: "Split the change into smaller ones.",
+};
+
+/** What avoids a harm; empty if its cause says so. */
+export function adviseOn({ kind }: Harm): string {
+  return ADVICE[kind] ?? "";
+}
+
+const USES: Readonly<Record<Use["kind"], string>> = {
+  connection: "This traffic is in use now",
+  dns: "Name resolution needs this traffic",
+  cluster: "The cluster needs this traffic",
+  tunnel: "A WireGuard tunnel needs this traffic",
+};
+
+/** Why some packets matter, and their ends. */
+export function describeUse({ host, from, to, use }: PacketLoss): string {
+  if (use === undefined) return "";
+  const sender =
+    from?.kind === "others" ? formatIp(from.sample) : `${from === null ? "" : "a pod of "}${host}`;
+  return `${USES[use.kind]}: ${sender} to ${formatIp(to.sample)}, ${use.port.protocol === "udp" ? "UDP " : ""}port ${use.port.number}`;
+}

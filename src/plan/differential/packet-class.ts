@@ -1,0 +1,65 @@
+import type { HostId, Invariant, ServicePort } from "#model/index.js";
+import type { Ip, Prefix } from "#model/ip/index.js";
+import type { Exchange } from "#simulate/dataplane/index.js";
+
+/** One value for the start of a change, and one for its target. */
+export type BothSides<T> = Readonly<Record<"before" | "after", T>>;
+
+/** Addresses that every host treats alike. */
+export interface AddressClass {
+  /** `others`: guests and machines that the fleet file does not list. */
+  readonly kind: "host" | "pods" | "others";
+  readonly sample: Ip;
+  /** Each without the smaller networks in it that belong to other classes. */
+  readonly networks: readonly Prefix[];
+}
+
+/** Ports that every rule on a path treats alike. */
+export interface PortClass {
+  /** Missing for a ping. */
+  readonly sample?: ServicePort | undefined;
+  readonly ranges: readonly { readonly from: number; readonly to: number }[];
+}
+
+/** Why some packets must keep working. */
+export interface Use {
+  readonly kind: "connection" | "dns" | "cluster" | "tunnel";
+  readonly port: ServicePort;
+}
+
+/** The packets from one kind of sender to one class of addresses. */
+export interface PacketClass {
+  /** The sender, the node of the pods, or the host that the packets of others enter first. */
+  readonly host: HostId;
+  readonly from: AddressClass | null;
+  readonly to: AddressClass;
+  /** They differ if the change renumbers the destination, or moves the place where others enter. */
+  readonly exchanges: BothSides<Exchange>;
+  readonly use?: Use;
+}
+
+/** What becomes of packets that work now. */
+export type Harm =
+  /** `why` names the host and its reason. */
+  | { readonly kind: "dropped"; readonly why: () => string }
+  /** A host takes the address of the machine that they are for. */
+  | { readonly kind: "taken"; readonly host: HostId }
+  /** They are routed now, and this host will ask for their destination on its own segment. */
+  | { readonly kind: "on-link"; readonly host: HostId }
+  /** The host's interface to them loses its last NIC, moves to another segment, or moves to a NIC whose segment is not known. */
+  | { readonly kind: "no-nic" | "other-segment" | "other-nic"; readonly host: HostId }
+  /** They go to a router that is not known to forward them. */
+  | { readonly kind: "other-router"; readonly router: string }
+  | { readonly kind: "new-source"; readonly was: Ip; readonly is: Ip }
+  | { readonly kind: "unmodelled"; readonly why: () => string }
+  | { readonly kind: "interrupted" };
+
+/** A class of packets that a change affects. */
+export interface PacketLoss extends PacketClass {
+  readonly harm: Harm;
+  /** null: all that work now. */
+  readonly ports: readonly PortClass[] | null;
+  /** `host`, and those that it stands for. */
+  readonly hosts: readonly HostId[];
+  readonly allowedBy: Invariant | null;
+}

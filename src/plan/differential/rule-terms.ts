@@ -1,0 +1,142 @@
+import type {
+  Element,
+  FilterExpression,
+  FilterRange,
+  FilterRule,
+  Statement,
+  Test,
+} from "#model/filter/index.js";
+import { cached, type Firewall, FOREIGN_RULES, grouped, type Host, type IpSet } from "#model/index.js";
+import type { PortClass } from "./packet-class.js";
+
+/** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
+export interface RuleTerms {
+  /** Equal for equal rules. */
+  readonly text: string;
+  /** The ranges of one list are treated alike by the test that names them. */
+  readonly addresses: readonly (readonly FilterRange[])[];
+  readonly ports: readonly (readonly FilterRange[])[];
+  /** A rule marks packets, so their route may depend on their port. */
+  readonly marks: boolean;
+  /** A rule forwards a port. */
+  readonly redirects: boolean;
+}
+
+const NO_TERMS: RuleTerms = { text: "", addresses: [], ports: [], marks: false, redirects: false };
+const KNOWN = new WeakMap<Firewall, RuleTerms>();
+
+/** The terms of a host's firewall in the family of that view. */
+export function readRules({ firewall }: Pick<Host, "firewall">): RuleTerms {
+  return firewall === undefined ? NO_TERMS : cached(KNOWN, firewall, findTerms);
+}
+
+const LAST_PORT = 65_535;
+
+/** A ping, and the ports of TCP and UDP as these rules split them. */
+export function splitPorts(terms: readonly RuleTerms[]): readonly PortClass[] {
+  const lists = terms.flatMap(({ ports }) => ports);
+  const cuts = new Set([1, ...lists.flat().flatMap(({ from, to }) => [Number(from), Number(to) + 1])]);
+  const starts = [...cuts].filter((port) => port >= 1 && port <= LAST_PORT).sort((a, b) => a - b);
+  const alike = grouped(
+    starts.map((from, at) => ({ from, to: (starts[at + 1] ?? LAST_PORT + 1) - 1 })),
+    ({ from: port }) =>
+      lists.flatMap((list, at) => (list.some(({ from, to }) => from <= port && port <= to) ? at : [])).join(),
+  );
+  const classesOf = (protocol: "tcp" | "udp"): readonly PortClass[] =>
+    alike.map((ranges) => ({ sample: { protocol, number: ranges[0].from }, ranges }));
+  return [{ ranges: [] }, ...classesOf("tcp"), ...classesOf("udp")];
+}
+
+const FOREIGN_CHAIN = new RegExp(`^(?!DOCKER-USER)${FOREIGN_RULES.chains}`);
+const FOREIGN_TABLE = new RegExp(`^${FOREIGN_RULES.tables}$`);
+
+interface Term {
+  readonly of: "address" | "port" | "other";
+  readonly ranges: readonly FilterRange[];
+}
+
+function findTerms({ tables, ipsets }: Firewall): RuleTerms {
+  const own = tables.filter(({ name }) => !FOREIGN_TABLE.test(name));
+  const chains = own.flatMap((table) =>
+    table.chainNames().flatMap((name) => (FOREIGN_CHAIN.test(name) ? [] : (table.chain(name) ?? []))),
+  );
+  const statements = chains.flatMap(({ rules }) => rules.flatMap((rule: FilterRule) => rule.statements));
+  const terms = statements.flatMap((statement) => termsOf(statement, ipsets));
+  const lines = [
+    ...own.flatMap(({ bases }) =>
+      bases.map(({ name, hook, priority, policy }) => `${name} ${hook} ${priority} ${policy}`),
+    ),
+    ...chains.flatMap(({ name, rules }) =>
+      rules.map(({ text }) => `${name} ${text.replace(/ # handle \d+$/, "")}`),
+    ),
+    ...terms.map(({ ranges }) => ranges.map(({ from, to }) => `${from}-${to}`).join()),
+  ];
+  return {
+    text: lines.join("\n"),
+    addresses: terms.filter(({ of }) => of === "address").map(({ ranges }) => ranges),
+    ports: terms.filter(({ of }) => of === "port").map(({ ranges }) => ranges),
+    marks: statements.some((each) => each.kind === "set" && each.field === "mark"),
+    redirects: statements.some((each) => each.kind === "translate" && each.side === "destination"),
+  };
+}
+
+function termsOf(statement: Statement, ipsets: Firewall["ipsets"]): readonly Term[] {
+  if (statement.kind === "test") return termsOfTest(statement.test, ipsets);
+  if (statement.kind === "verdict-map") return termsOfElements(partsOf(statement.key), statement.elements);
+  const value =
+    statement.kind === "translate" ? statement.address : statement.kind === "set" ? statement.value : null;
+  return value !== "own" && value?.kind === "map" ? termsOfElements(partsOf(value.key), value.elements) : [];
+}
+
+function termsOfTest(test: Test, ipsets: Firewall["ipsets"]): readonly Term[] {
+  switch (test.kind) {
+    case "in":
+      return termsOfElements(partsOf(test.key), test.elements);
+    case "not":
+      return termsOfTest(test.test, ipsets);
+    case "ipset": {
+      const set = ipsets?.get(test.name);
+      return (set?.kind === "list" ? set.members.map((name) => ipsets?.get(name)) : [set]).flatMap(
+        termsOfSet,
+      );
+    }
+    default:
+      return test.tests.flatMap((each) => termsOfTest(each, ipsets));
+  }
+}
+
+const DIMENSIONS = {
+  address: ["address"],
+  port: ["other", "port"],
+  "bare-port": ["port"],
+  link: ["other"],
+} as const;
+
+function termsOfSet(set: IpSet | undefined): readonly Term[] {
+  if (set?.kind !== "elements") return [];
+  return termsOfElements(
+    set.dimensions.flatMap((each) => DIMENSIONS[each]),
+    set.elements(),
+  );
+}
+
+/** The port that a request goes to is the source port of its reply, so both count. */
+function partsOf(key: FilterExpression): readonly Term["of"][] {
+  if (key.kind === "concat") return key.parts.flatMap(partsOf);
+  if (key.kind !== "field") return ["other"];
+  if (/(?:source|destination)-port$/.test(key.field)) return ["port"];
+  return [/(?:source|destination)$/.test(key.field) ? "address" : "other"];
+}
+
+/** The elements of a plain set are alike. In a map, or under a key of several parts, each may have its own effect. */
+function termsOfElements(
+  parts: readonly Term["of"][],
+  elements: readonly Element<unknown>[],
+): readonly Term[] {
+  return grouped(elements, (element) => (parts.length === 1 ? element.value : element)).flatMap((alike) =>
+    parts.map((of, at) => ({
+      of,
+      ranges: alike.flatMap(({ key }) => key.slice(at, at + 1).filter((pattern) => "from" in pattern)),
+    })),
+  );
+}

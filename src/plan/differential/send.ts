@@ -1,0 +1,68 @@
+import { isUnstatedWay } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
+import {
+  buildChooser,
+  type CompiledHost,
+  type Exchange,
+  type ExchangeOutcome,
+  HOP_RULE,
+  type PacketEnd,
+  startWalk,
+  type Walk,
+  type World,
+  walkExchange,
+} from "#simulate/dataplane/index.js";
+
+/** An outcome, with the walk that led to it. */
+export interface Walked extends ExchangeOutcome {
+  readonly walk: Walk;
+}
+
+/** All outcomes of an exchange that the kernel may choose, if the rules that are not understood let its packets pass. */
+export function* sendAll(world: World, exchange: Exchange, isTraced = false): Generator<Walked, void> {
+  const chooser = buildChooser();
+  do {
+    const walk = startWalk(world, chooser, isTraced);
+    const outcome = walkExchange(walk, exchange);
+    if (!walk.questions.some(({ answer }) => answer)) yield { ...outcome, walk };
+  } while (chooser.advance());
+}
+
+/** Where the request ends, with the kernel's first choices. */
+export function findArrival(world: World, exchange: Exchange): PacketEnd | null {
+  const [first] = sendAll(world, exchange);
+  return first?.request ?? null;
+}
+
+/** The host and the reason at which an exchange fails or becomes unknown. */
+export function explainEnd(world: World, exchange: Exchange): string {
+  const outcomes = [...sendAll(world, exchange, true)];
+  const failed = outcomes.find(({ verdict }) => verdict !== "delivered") ?? outcomes[0];
+  if (failed?.verdict === "loop") return "the packets loop";
+  const hop = failed?.walk.hops?.findLast(({ decision }) => decision === "drop" || decision === "unknown");
+  const last = failed?.transfers.at(-1);
+  const isMisrouted =
+    failed?.verdict === "lost-reply" && hop?.filter === undefined && last?.receiver === null;
+  if (hop === undefined || isMisrouted) return "the replies are not routed back to the sender";
+  const isOfRule = hop.filter !== undefined && hop.rule !== HOP_RULE.unreadFilter;
+  return `on \`${hop.host}\`, ${isOfRule ? `${hop.rule} drops the packets` : hop.why.replace(/\.$/, "")}`;
+}
+
+/** A host of a world that has one state of each. */
+export function stateIn({ hosts }: World, host: number): CompiledHost {
+  const state = hosts[host]?.stages[0];
+  if (state === undefined) throw new RangeError(`there is no host ${host}`);
+  return state;
+}
+
+/** The length of a host's longest route to an address, in any table; 0 for a default route, and -1 for none. */
+export function longestRoute(world: World, host: number, address: Ip): number {
+  const { tables, linkByName } = stateIn(world, host);
+  const lengths = [...tables.values()]
+    .flatMap((table) => table.lookup(address) ?? [])
+    .map(({ link, destination }) => {
+      const out = link === null ? undefined : linkByName.get(link);
+      return out !== undefined && isUnstatedWay(out.link) ? -1 : destination.length;
+    });
+  return Math.max(-1, ...lengths);
+}

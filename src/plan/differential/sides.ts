@@ -1,0 +1,152 @@
+import {
+  areHostsSame,
+  type Cluster,
+  foldOverlays,
+  groupBy,
+  type Host,
+  type HostId,
+  indexSockets,
+  isIpv6Read,
+  isSameValue,
+  linkOf,
+  linkOfSysctl,
+  mapHosts,
+  roleOf,
+  type Snapshot,
+  type Sockets,
+  tellOwners,
+} from "#model/index.js";
+import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
+import {
+  type AddressMoves,
+  buildWorldIn,
+  findAddressMoves,
+  type NetworkEnds,
+  namedBy,
+  type PlanIntent,
+  settleEnds,
+  stageIn,
+} from "#plan/planner/index.js";
+import { classifyHosts, type World } from "#simulate/dataplane/index.js";
+import type { BothSides } from "./packet-class.js";
+import { readRules } from "./rule-terms.js";
+
+/** The start or the target of a change, in one family. */
+export interface Side {
+  readonly world: World;
+  /** The same without firewalls. */
+  readonly routing: World;
+  readonly sockets: Sockets;
+}
+
+/** A host on both sides. */
+export interface HostPair extends BothSides<Host> {
+  readonly index: number;
+  readonly id: HostId;
+  /** `routes`: it gets other routes or new interfaces, which matter only to the addresses that they lead to. */
+  readonly change: "none" | "routes" | "more";
+}
+
+/** Both sides of a change in one family. Their hosts have the same indices. */
+export interface ComparedSides extends BothSides<Side> {
+  readonly family: Family;
+  readonly networks: NetworkEnds;
+  readonly intent: PlanIntent;
+  readonly hosts: readonly HostPair[];
+  readonly moves: AddressMoves;
+}
+
+/** The sides of each family in which some host changes. */
+export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly ComparedSides[] {
+  const settled = settleEnds({ before: networks.before.snapshot, after: networks.after.snapshot });
+  const before = tellOwners(foldOverlays(settled.before), intent.clusters);
+  const told = tellOwners(foldOverlays(settled.after), intent.clusters);
+  const after = { ...mapHosts(before, (host) => told.hosts.get(host.id) ?? host), segments: told.segments };
+  const families = [...before.hosts.values()].some(isIpv6Read) ? FAMILIES : [IPV4];
+  return families.flatMap((family) => {
+    const hosts = pairHosts({ before, after }, family);
+    if (hosts.every(({ change }) => change === "none")) return [];
+    const moves = findAddressMoves(hosts.map(asStaged));
+    return {
+      family,
+      networks,
+      intent,
+      hosts,
+      moves,
+      before: openSide(before, family),
+      after: openSide(after, family),
+    };
+  });
+}
+
+/** Groups the hosts that can be exchanged on both sides. */
+export function groupAlike({ hosts, networks, intent }: ComparedSides): readonly (readonly HostPair[])[] {
+  const { names } = classifyHosts(hosts.map(asStaged), networks.before.snapshot.segments);
+  const labelOf = (host: HostPair): string =>
+    [
+      names[host.index],
+      host.change,
+      intent.clusters.map((cluster: Cluster) => roleOf(cluster, host.id)),
+      namedBy(intent.invariants, asStaged(host)),
+      readRules(host.before).text,
+      readRules(host.after).text,
+    ].join(" ");
+  return [...groupBy(hosts, labelOf).values()];
+}
+
+function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {
+  return { id, stages: [before, after] };
+}
+
+function pairHosts(ends: BothSides<Snapshot>, family: Family): readonly HostPair[] {
+  const was = indexCables(ends.before);
+  const is = indexCables(ends.after);
+  return [...ends.before.hosts.values()].map((host, index) => {
+    const { id } = host;
+    const before = stageIn(host, family);
+    const after = stageIn(ends.after.hosts.get(id) ?? host, family);
+    return {
+      index,
+      id,
+      before,
+      after,
+      change: isSameValue(was.get(id), is.get(id)) ? rateChange(before, after) : "more",
+    };
+  });
+}
+
+function indexCables({ segments }: Snapshot): ReadonlyMap<HostId, unknown> {
+  return groupBy(
+    segments.flatMap(({ id, ports }) => ports.map((port) => ({ ...port, id }))),
+    ({ host }) => host,
+  );
+}
+
+/** flannel's entries follow the nodes, whose own changes count. */
+function rateChange({ overlay: _, ...before }: Host, { overlay: __, ...after }: Host): HostPair["change"] {
+  if (readRules(before).text !== readRules(after).text) return "more";
+  const isOld = (link: Host["routes"][number]["link"]): boolean =>
+    link === null || linkOf(before, link) !== null;
+  const rest = {
+    ...after,
+    routes: before.routes,
+    links: after.links.filter(({ name }) => isOld(name)),
+    addresses: after.addresses.filter(({ link }) => isOld(link)),
+    sysctls: new Map([...after.sysctls].filter(([key]) => isOld(linkOfSysctl(key)))),
+  };
+  const hasSameOrder = rest.addresses.every(({ ip }, at) => before.addresses[at]?.ip === ip);
+  if (!hasSameOrder || !areHostsSame(before, rest)) return "more";
+  return areHostsSame(before, after) ? "none" : "routes";
+}
+
+function openSide(snapshot: Snapshot, family: Family): Side {
+  const world = buildWorldIn({ ...snapshot, bondPorts: undefined }, family);
+  const unfiltered = (host: Host): Host => {
+    const { firewall: _, filter: __, ...bare } = stageIn(host, family);
+    return bare;
+  };
+  const routing = world.hasRules
+    ? buildWorldIn({ ...mapHosts(snapshot, unfiltered), bondPorts: undefined }, family)
+    : world;
+  return { world, routing, sockets: indexSockets(snapshot.segments) };
+}

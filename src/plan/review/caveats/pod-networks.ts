@@ -1,0 +1,32 @@
+import { type Cluster, DISTRIBUTIONS, roleOfLink } from "#model/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import { backendOf, type Network } from "#simulate/boot/index.js";
+import { caveat } from "./messages.js";
+
+/** The clusters whose pod network is not simulated. The fleet file may accept that, for any pod network or by its name. */
+export function findPodNetworkCaveats(before: Network, after: Network): readonly Caveat[] {
+  const { clusters = [], accept = [] } = after.fleet ?? before.fleet ?? {};
+  return clusters.flatMap((cluster) => {
+    const { name, distribution } = cluster;
+    const { hasFlannel, title } = DISTRIBUTIONS[distribution];
+    if (distribution === "other") return caveat.distribution(name);
+    const backend = backendOf({ cluster, configurations: before.configurations });
+    if (hasFlannel && (backend === "vxlan" || backend === "host-gw")) return [];
+    const cni = findCni(before, cluster) ?? (hasFlannel && backend !== "none" ? "flannel" : null);
+    const runs = hasFlannel ? `${title} with \`flannel-backend: ${backend}\`` : title;
+    const isAccepted = accept.some((part) =>
+      ["pod-network", cni?.toLowerCase()].includes(part.toLowerCase()),
+    );
+    return { ...caveat.podNetwork(name, runs, cni), ...(isAccepted && { isAccepted }) };
+  });
+}
+
+function findCni({ snapshot }: Network, { servers, agents }: Cluster): string | null {
+  const names = [...servers, ...agents].flatMap(
+    ({ host }) => snapshot.hosts.get(host)?.links.flatMap(({ name }) => roleOfLink(name) ?? []) ?? [],
+  );
+  return (
+    names.find(({ role }) => role === "pod-gateway" || role === "pod-tunnel" || role === "cni")?.software ??
+    null
+  );
+}
