@@ -115,7 +115,9 @@ function keptFlows(
   { states, affected, lasting }: Target,
 ): readonly Flow[] {
   const addresses = new Map(Object.entries(states).map(([name, state]) => [name, addressesOf(state)]));
-  const hasWarned = plan.caveats.some(({ kind }) => kind === "outside" || kind === "loss");
+  const hasWarned = plan.caveats.some(
+    ({ kind, packets, frames }) => kind === "outside" || (packets ?? frames) !== undefined,
+  );
   const isUnseen = (name: string): boolean => change.isFromFiles === true && /\/(?!pod$)/.test(name);
   const cutOff = affected
     .flatMap(({ packet, after }) => (hasWarned && after === null ? packet : []))
@@ -220,6 +222,8 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
   }
   // A refusal before the search has a message but no JSON.
   if (printed.code === 3 && printed.stdout === "") return withoutPlan("refused", printed.stderr);
+  // A risky edit may leave a file with a mistake.
+  if (printed.code === 9 && change.safety === "open") return withoutPlan("invalid", printed.stderr);
   if (printed.code !== 3) return failed(`\`plan\` exits with ${printed.code}: ${printed.stderr}`);
   const {
     result = "refused",

@@ -24,7 +24,7 @@ const site: Site = {
 };
 const packet = { from: "a", to: "far", address: "10.50.0.5", port: "tcp/2049" };
 const lost: Compared = { packet, before: "10.0.0.2", after: null, isUsed: false };
-const packets = { effect: "lost", hosts: ["a"], sender: "host", to: ["10.50.0.0/16"] };
+const range = { effect: "lost", hosts: ["a"], sender: "host", to: ["10.50.0.0/16"] };
 
 function judge(compared: Compared, named: object = {}, rest: Partial<Excuses> = {}): readonly string[] {
   const caveats = [{ kind: "loss", ...named }];
@@ -41,7 +41,7 @@ function judge(compared: Compared, named: object = {}, rest: Partial<Excuses> = 
 
 describe("A lost packet", () => {
   it("passes if a caveat names it", () => {
-    expect(judge(lost, { packets: { ...packets, ports: ["tcp/2000-2049"] } })).toEqual([]);
+    expect(judge(lost, { packets: [{ ...range, ports: ["tcp/2000-2049"] }] })).toEqual([]);
   });
 
   it.each([
@@ -51,14 +51,14 @@ describe("A lost packet", () => {
     { to: ["10.50.1.0/24"] },
     { ports: ["icmp", "udp/2049", "tcp/1-2048"] },
   ])("is a violation if the caveat has %j instead", (other) => {
-    expect(judge(lost, { packets: { ...packets, ...other } })).toEqual(["loss not named: from host"]);
+    expect(judge(lost, { packets: [{ ...range, ...other }] })).toEqual(["loss not named: from host"]);
   });
 
   it("passes if a caveat names its reply", () => {
     const inward = { ...packet, from: "far", source: "10.50.0.5", to: "a", address: "10.0.0.2" };
     const compared = { ...lost, packet: inward, before: inward.source };
-    expect(judge(compared, { packets })).toEqual([]);
-    expect(judge(compared, { packets: { ...packets, ports: ["tcp/2049"] } })).toHaveLength(1);
+    expect(judge(compared, { packets: [range] })).toEqual([]);
+    expect(judge(compared, { packets: [{ ...range, ports: ["tcp/2049"] }] })).toHaveLength(1);
   });
 
   it("passes if a caveat names the bridge and the VLAN of its guest", () => {
@@ -69,7 +69,7 @@ describe("A lost packet", () => {
 
   it("needs an invariant if it was in use", () => {
     const used = { ...lost, isUsed: true };
-    expect(judge(used, { packets })).toEqual(["loss in use: from host"]);
+    expect(judge(used, { packets: [range] })).toEqual(["loss in use: from host"]);
     expect(judge(used, {}, { freed: [{ from: "a", to: "10.50.0.0/16" }] })).toEqual([]);
   });
 

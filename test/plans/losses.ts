@@ -22,7 +22,7 @@ export interface Excuses {
   readonly removed: readonly string[];
 }
 
-type NamedPackets = NonNullable<Plan["caveats"][number]["packets"]>;
+type NamedPackets = NonNullable<Plan["caveats"][number]["packets"]>[number];
 /** Replies go to a port like this one. */
 const CLIENT_PORT = 45678;
 
@@ -69,13 +69,13 @@ function isNamed({ packet, before, after }: Compared, site: Site, { caveats }: P
     address: before,
     port: packet.port.replace(/\d+/, `${CLIENT_PORT}`),
   };
-  return caveats.some(({ kind, packets, frames = [] }) => {
-    if (kind !== "loss") return false;
-    if (after !== null) return packets !== undefined && covers(packets, request, from, site);
-    if (frames.some((named) => isOnBridge(from, named) || isOnBridge(to, named))) return true;
-    if (packets === undefined || packets.effect === "new-source") return false;
-    return covers(packets, request, from, site) || covers(packets, reply, to, site);
-  });
+  const packets = caveats.flatMap((caveat) => caveat.packets ?? []);
+  if (after !== null) return packets.some((named) => covers(named, request, from, site));
+  const frames = caveats.flatMap((caveat) => caveat.frames ?? []);
+  if (frames.some((named) => isOnBridge(from, named) || isOnBridge(to, named))) return true;
+  return packets
+    .filter(({ effect }) => effect !== "new-source")
+    .some((named) => covers(named, request, from, site) || covers(named, reply, to, site));
 }
 
 function covers(named: NamedPackets, packet: Required<Packet>, sender: End | undefined, site: Site): boolean {

@@ -21,6 +21,7 @@ const caveat = z.object({
       to: z.array(z.string()),
       ports: z.array(z.string()).optional(),
     })
+    .array()
     .optional(),
   frames: z
     .array(z.object({ host: z.string(), bridge: z.string(), vlans: z.string().optional() }))
