@@ -1,19 +1,46 @@
+import type { ChildProcess } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS } from "../small-home/small-home.js";
 import { GuardedSite } from "./site.js";
+import { STORAGE, useStorage } from "./storage.js";
 import { findChanges } from "./trials.js";
 
 const site = new GuardedSite("guarded");
+const options = ["--yes", "--ssh-config", site.sshConfig, "--state", site.stateFolder];
+let nfs: ChildProcess | undefined;
+let database: ChildProcess | undefined;
 
 beforeAll(async () => {
   buildPointsman();
-  await site.open();
+  await site.open(async () => {
+    nfs = await useStorage(site, 2049);
+    database = await useStorage(site, 5432);
+  });
 });
-afterAll(() => site.remove());
+afterAll(() => {
+  nfs?.kill();
+  database?.kill();
+  return site.remove();
+});
 
 describe("A guarded change on booted hosts", () => {
-  it("reaches the agents before the server, and `rollback` restores all of them", async () => {
+  it("stops at the first host if a rule that the model does not know closes a port in use", async () => {
+    const before = await site.state();
+    const text = await site.plan({
+      source:
+        "table inet site {\n chain out {\n  type filter hook output priority 0;\n  tcp dport 2049 meta cpu < 4096 drop\n }\n}\n",
+      entry: { files: [{ from: "source", to: "/etc/nftables.conf" }] },
+    });
+    expect(text).toContain(`${STORAGE}, ports 2049, 5432, used by n2`);
+    const applied = await site.run("apply", "plan.json", "--gate-timeout", "10", "--json", ...options);
+    expect(applied.code, applied.stdout + applied.stderr).toBe(4);
+    expect(applied.stdout).toContain(`\`n2\` cannot reach \`${STORAGE}:2049\``);
+    expect(site.armedIn(JSON.parse(applied.stdout).run)).toEqual(["n2"]);
+    expect(await findChanges(site, before)).toEqual([]);
+  });
+
+  it("reaches the agents before the server although a peer fails meanwhile, and `rollback` restores all of them", async () => {
     const before = await site.state();
     await site.plan({
       source: "table inet site {\n}\n",
@@ -24,15 +51,28 @@ describe("A guarded change on booted hosts", () => {
         check: "nft list table inet site",
       },
     });
-    const options = ["--yes", "--ssh-config", site.sshConfig, "--state", site.stateFolder];
-    const applied = await site.run("apply", "plan.json", "--log-watch", "0", "--json", ...options);
+    const applying = site.run("apply", "plan.json", "--log-watch", "0", "--json", ...options);
+    await expect
+      .poll(() => site.on("n2", "nft list tables"), { timeout: 120_000, interval: 1000 })
+      .toContain("site");
+    database?.kill();
+    const applied = await applying;
     expect(applied.code, applied.stdout + applied.stderr).toBe(0);
     expect(site.armedIn(JSON.parse(applied.stdout).run)).toEqual(["n2", "n3", "n1"]);
+    expect(site.journalOf(JSON.parse(applied.stdout).run)).toContain(
+      `\`n2\` could not test \`${STORAGE}:5432\``,
+    );
     expect(await findChanges(site, before)).toEqual(
       expect.arrayContaining(
         HOSTS.flatMap((host) => [`+ ${host}: table inet site`, `+ ${host}: /etc/site.nft 600 root:root `]),
       ),
     );
+    const users = await site.atDesk([
+      "sh",
+      "-c",
+      `cd "$(ls -d snapshots/* | tail -n 1)" && grep -lF ${STORAGE} hosts/*/traffic.json`,
+    ]);
+    expect(users.stdout).toBe("hosts/n2/traffic.json\n");
     const back = await site.run("rollback", ...options);
     expect(back.code, back.stdout + back.stderr).toBe(4);
     expect(await findChanges(site, before)).toEqual([]);

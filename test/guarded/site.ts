@@ -77,11 +77,13 @@ export class GuardedSite extends SmallHome {
     super(label, FILES);
   }
 
-  override async open(): Promise<void> {
+  /** @param prepare runs before the snapshot is taken. */
+  override async open(prepare?: () => Promise<void>): Promise<void> {
     await super.open();
     await this.on("n1", "systemctl start k3s && systemd-run -q dnsmasq -k -R --local=/#/");
     await Promise.all(HOSTS.map((host) => this.on(host, SET_UP)));
     await Promise.all(["n2", "n3"].map((host) => this.on(host, "systemctl start k3s-agent")));
+    await prepare?.();
     const collected = await this.run("collect", "--ssh-config", this.sshConfig);
     expect(collected.code, collected.stdout + collected.stderr).toBe(0);
   }
@@ -94,12 +96,13 @@ export class GuardedSite extends SmallHome {
     return (await Promise.all(states)).flat();
   }
 
-  /** Writes `plan.json` for a change of all nodes. */
-  async plan({ entry, source }: Pick<Harm, "entry" | "source">): Promise<void> {
+  /** Writes `plan.json` for a change of all nodes, and returns its text. */
+  async plan({ entry, source }: Pick<Harm, "entry" | "source">): Promise<string> {
     const change = JSON.stringify({ version: 1, changes: [{ hosts: "role=node", ...entry }] });
     writeFiles(this.desk, { source, "change.yaml": change });
     const { code, stdout, stderr } = await this.run("plan", "--change", "change.yaml", "-o", "plan.json");
     expect(code, stdout + stderr).toBe(0);
+    return stdout;
   }
 
   /** Starts a controller at the desk. */
@@ -119,10 +122,13 @@ export class GuardedSite extends SmallHome {
     return startController(order, this.wordsAtDesk(["env"]));
   }
 
+  journalOf(runId: string): string {
+    return readFileSync(join(this.stateFolder, "small", "runs", runId, "journal.ndjson"), "utf8");
+  }
+
   /** The hosts that a run has armed, in order. */
   armedIn(runId: string): readonly string[] {
-    const text = readFileSync(join(this.stateFolder, "small", "runs", runId, "journal.ndjson"), "utf8");
-    const entries = text
+    const entries = this.journalOf(runId)
       .trim()
       .split("\n")
       .map((line): JournalEntry => JSON.parse(line));

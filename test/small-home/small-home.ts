@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { defaultPlaces, labWords } from "#hosts/lab/index.js";
+import { defaultPlaces, labNetworkWords, labWords } from "#hosts/lab/index.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
@@ -101,6 +101,11 @@ export class SmallHome {
   /** The command line that does so. */
   wordsAtDesk(words: Words): Words {
     return labWords(LAB, "operator", words, defaultPlaces(this.#labs));
+  }
+
+  /** The command line that runs a program of this machine in a host's network. */
+  wordsInNetwork(host: string, words: Words): Words {
+    return labNetworkWords(LAB, host, words, defaultPlaces(this.#labs));
   }
 
   /** For `ssh -F`. */

@@ -15,6 +15,7 @@ import { guardedStepsOf, listLoadingHosts } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
+import { listPeersOfRun } from "./gate-probes/peer-cells.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
@@ -109,6 +110,7 @@ export async function inspectBefore(
     measure: hosts.measure,
     gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states),
     guardedSteps: guardedStepsOf(ready.plan),
+    peersInUse: listPeersOfRun(ready.plan, known.program),
     nowMs: () => Date.parse(now()),
   });
   const failed = checks.filter(({ outcome }) => outcome === "failed");

@@ -25,6 +25,7 @@ import {
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, operatorOf, type PlanFile } from "#plan/file/index.js";
+import { excusePeers } from "./gate-probes/excuse-peers.js";
 import { readHostProgram } from "./host-program.js";
 import { comesAndGoes } from "./live-fit.js";
 import { maskAnswers } from "./mask-answers.js";
@@ -70,7 +71,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   return ok({
     reach,
     sessionOf,
-    measure: buildMeasure(sessionOf),
+    measure: excusePeers(buildMeasure(sessionOf)),
     hostProgram,
     statusOf: async (host) => {
       const why = failed.get(`probe ${host}`)?.why;

@@ -7,6 +7,7 @@ import {
   collectSnapshot,
   collectTraffic,
   openReachTo,
+  type ProbedPeer,
   probeSessions,
   readCollected,
   scanForPins,
@@ -58,7 +59,11 @@ export async function collect(request: CollectRequest): Promise<Result<CollectRe
 }
 
 /** The same over sessions that the caller opens and closes. */
-export async function collectFrom(fleet: Fleet, sessionOf: SessionOf): Promise<CollectResult> {
+export async function collectFrom(
+  fleet: Fleet,
+  sessionOf: SessionOf,
+  probed: readonly ProbedPeer[] = [],
+): Promise<CollectResult> {
   const collected = await collectSnapshot({
     sessionOf,
     hosts: loginsOf(fleet),
@@ -69,6 +74,7 @@ export async function collectFrom(fleet: Fleet, sessionOf: SessionOf): Promise<C
   const traffic = await collectTraffic(
     sessionOf,
     reading.ok ? [...reading.value.snapshot.hosts.values()] : [],
+    probed,
   );
   const ofTraffic = [...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text] as const);
   const pins = await scanForPins({

@@ -4,7 +4,7 @@ import type { Source } from "#model/index.js";
 import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
-import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
+import { choosePeersInUse, findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { findMissedFiles, hasFile, type StoredParts } from "#verdict/index.js";
@@ -24,6 +24,10 @@ export function fileOf(
   const ends = describeEnds(before, after);
   const clusters = ends.fleet?.clusters ?? [];
   const down = foreseeReturn(start, checked.newFindings, findMissedFiles(request, start));
+  const isProved = outcome.kind === "proved";
+  const gaps = isProved ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [];
+  const allGaps = [...gaps, ...guardedGaps];
+  const stopsNodes = isProved && outcome.strategy !== "live";
   return buildPlanFile(outcome, {
     ...ends,
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
@@ -36,8 +40,8 @@ export function fileOf(
     caveats,
     down,
     quorums: before.quorums?.found,
-    gaps:
-      outcome.kind === "proved" ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [],
+    gaps,
+    peersInUse: choosePeersInUse({ ...ends, start: before, stopsNodes, guarded, gaps: allGaps, down }),
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, target),
     ),

@@ -29,8 +29,12 @@ export interface Replica {
   readonly makeReady: (signal: AbortSignal) => Promise<readonly string[]>;
 }
 
-/** The `apply` options for any lab. A lab lacks DNS servers, and routers that are in neither the fleet nor the change file. */
-const OF_A_LAB = ["--log-watch", "0", "--skip-check", "new-gateway", "--skip-check", "new-dns"];
+/** The `apply` options for any lab. A lab lacks DNS servers, the peers in use, and routers that are in neither the fleet nor the change file. */
+const OF_A_LAB = [
+  "--log-watch",
+  "0",
+  ...["new-gateway", "new-dns", "peers"].flatMap((name) => ["--skip-check", name]),
+];
 const OF_A_PARTIAL_COPY = ["--skip-check", "baseline", "--skip-check", "virtual-address"];
 
 interface ReplicaPlace {

@@ -36,7 +36,7 @@ export async function refreshSnapshot(
   const startMs = Date.now();
   const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
   const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {
-    const collected = await collectFrom(fleet, sessionOf);
+    const collected = await collectFrom(fleet, sessionOf, read.plan.peersInUse);
     const isUsable = isComplete({
       ...collected,
       hosts: collected.hosts.filter(

@@ -4,7 +4,7 @@ import type { HostId } from "../identifiers.js";
 export interface Cell {
   readonly from: HostId;
   /**
-   * An IPv4 or IPv6 address owned by a host of the fleet. With a port, as in `10.0.0.1:6443`, it is a TCP connection; as in `10.0.0.1
+   * An IPv4 or IPv6 address of a host or of one of its peers. With a port, as in `10.0.0.1:6443`, it is a TCP connection; as in `10.0.0.1
    * with 9000 bytes`, a ping that must not be fragmented. Gates also have the forms of `nameTarget`.
    */
   readonly to: string;
@@ -13,6 +13,8 @@ export interface Cell {
   /** For pods and Services: the servers of their cluster, and the path that worked before the run. */
   readonly servers?: readonly HostId[];
   readonly path?: ProbePath;
+  /** For a peer in use: hosts that reached it before the run, over a path that has not changed by this gate. */
+  readonly controls?: readonly HostId[];
 }
 
 /** The ends that were looked up for a cell of pods or Services. */
@@ -32,6 +34,6 @@ export interface CellReading {
   readonly why: string;
   /** Where it was delivered, if its ends were looked up. */
   readonly path?: ProbePath;
-  /** It was not measured because its pods, its Service or its host are gone, which says nothing about the network. */
+  /** It was not measured because its pods, its Service, its peer or its host are gone, which says nothing about the network. */
   readonly isGone?: true;
 }

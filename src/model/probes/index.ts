@@ -21,4 +21,5 @@ export {
 } from "./measurement.js";
 export { type NamedTarget, nameTarget, OVER, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
+export { isUnforgivingPort } from "./unforgiving-port.js";
 export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";

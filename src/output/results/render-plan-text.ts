@@ -5,6 +5,7 @@ import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
 import { bulletList, countedList, wrap } from "./layout.js";
 import { listManualSteps, listSwitchSteps } from "./manual-steps.js";
+import { listPeersInUse } from "./peers-text.js";
 import { listPlanChanges, renderPlanChanges } from "./plan-changes.js";
 import { renderCommands } from "./plan-commands.js";
 import { type ListedFinding, listNewFindings } from "./plan-findings.js";
@@ -59,6 +60,7 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
     ),
     ...renderDiffs(proved, details, style),
     renderGuardedText(plan, style, isVerbose),
+    ...listPeersInUse(plan, style, isVerbose),
     ...listUnreadFiles(plan, style),
     ...countedList("Assumptions", isVerbose ? plan.assumptions : [], style),
     renderFooter(proved, style, isVerbose),

@@ -8,6 +8,7 @@ import { guardedSchema } from "./guarded-schema.js";
 import { hostIpv6Schema } from "./ipv6-summary.js";
 import { frameLossSchema, packetLossSchema } from "./losses.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
+import { peerInUseSchema } from "./peers-in-use.js";
 import { pinGroup } from "./pins.js";
 import { quorumSchema } from "./quorum-schema.js";
 import { storedClusterSchema } from "./stored-clusters.js";
@@ -247,6 +248,8 @@ export const planFileSchema = z.strictObject({
   guarded: guardedSchema.exactOptional(),
   /** The hosts that did not answer or were left out; missing if there are none. */
   down: z.array(downHostSchema).exactOptional(),
+  /** What the gates connect to besides the fleet's own ports; missing if there is nothing, and in older plans. */
+  peersInUse: z.array(peerInUseSchema).exactOptional(),
   /** Only in plans from `diagnose`. */
   fix: fixSchema.exactOptional(),
   /** The configuration files to write to the hosts; missing in plans that predate this. */

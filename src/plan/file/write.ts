@@ -30,6 +30,7 @@ import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
 import { listNotCovered } from "./not-covered.js";
+import type { PeerInUse } from "./peers-in-use.js";
 import {
   type Caveat,
   type ChangedFile,
@@ -58,6 +59,7 @@ export interface PlanContext {
   readonly quorums?: readonly Quorum[] | undefined;
   readonly gaps?: readonly Gap[];
   readonly down?: readonly DownHost[];
+  readonly peersInUse?: readonly PeerInUse[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
@@ -119,7 +121,13 @@ export function buildPlanFile(
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
   };
-  return seal({ ...body, ...encodeGuarded(context, { plan: body, before }, body.phases.length) });
+  const guarded = encodeGuarded(context, { plan: body, before }, body.phases.length);
+  return seal({ ...body, ...guarded, ...encodePeers(context, isProved) });
+}
+
+/** A plan without steps has no gates. */
+function encodePeers({ peersInUse = [], guarded = [] }: PlanContext, isProved: boolean): object {
+  return peersInUse.length > 0 && (isProved || guarded.length > 0) ? { peersInUse } : {};
 }
 
 function encodeWork(

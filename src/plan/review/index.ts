@@ -9,6 +9,7 @@
  * - `advice`: tests each suggested fix before it is printed.
  * - `caveats`: what the verdict does not cover.
  * - `gaps`: the open connections and traffic that a plan's steps break.
+ * - `gates`: the peers that gates connect to, and the traffic that invariants exempt from them.
  * - `changed-lines`: compares files statement by statement, and asks the readers which changes the model covers.
  * - `k3s`: the k3s settings that block a plan: unread, changed, or naming a removed address.
  * - `hosts`: checks added and removed hosts, for which there are no steps.
@@ -69,6 +70,8 @@ export {
 } from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
+export { choosePeersInUse } from "./gates/choose-peers-in-use.js";
+export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
 export { evaluateHosts } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";

@@ -24,6 +24,7 @@ const cell = z.object({
   expected: z.enum(["delivered", "lost", "any"]),
   servers: z.array(host).exactOptional(),
   path: probePath.exactOptional(),
+  controls: z.array(host).exactOptional(),
 });
 
 const early = { isEarly: z.literal(true).exactOptional() };

@@ -2,7 +2,7 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { invariantsOf } from "#plan/file/index.js";
-import { mayStop, readInvariants } from "../guarded/intent.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
 import type { GateProbe } from "../program/gates.js";
 import { SMALL_FLEET } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";

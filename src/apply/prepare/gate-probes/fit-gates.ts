@@ -28,7 +28,7 @@ export async function fitGates(
   const workloads = skipped.includes(WORKLOADS)
     ? []
     : await surveyWorkloads(hosts.sessionOf, ready.plan, program);
-  const probes = findGateProbes(ready, program, { live, survey: survey.value, workloads });
+  const probes = findGateProbes(ready, program, { live, survey: survey.value, workloads, skipped });
   const cells = probes.flatMap(({ baseline }) => baseline);
   // A fix starts in an outage: silent hosts are expected, and time is short.
   const { readings, notes } = await measureBefore(cells, hosts.measure, program.fix === undefined ? 3 : 1);

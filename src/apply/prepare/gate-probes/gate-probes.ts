@@ -13,21 +13,23 @@ import { probeDownHosts } from "./down-cells.js";
 import { probeFix } from "./fix-cells.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
+import { PEERS, probePeers } from "./peer-cells.js";
 import { probePorts } from "./port-cells.js";
 import { probeSizes } from "./size-cells.js";
 
-/** What was read from the hosts before a run. */
+/** What was read from the hosts before a run, and the checks that the operator has skipped. */
 interface Surveyed {
   readonly live?: Snapshot;
   readonly survey?: FleetSurvey;
   readonly workloads?: readonly ClusterWorkloads[];
+  readonly skipped?: readonly string[];
 }
 
 /** The probes that have something to check in this run. Each sees the cells that the earlier ones expect. */
 export function findGateProbes(
   ready: ReadyPlan,
   program: RunProgram,
-  { live, survey = new Map(), workloads = [] }: Surveyed = {},
+  { live, survey = new Map(), workloads = [], skipped = [] }: Surveyed = {},
 ): readonly GateProbe[] {
   return [
     probeOpenCells(ready.states, program, findKeptFlows(ready)),
@@ -37,6 +39,7 @@ export function findGateProbes(
     probeNewVips(ready),
     probeGuarded(ready, program, survey),
     probeWorkloads(ready, program, workloads),
+    skipped.includes(PEERS) ? null : probePeers(ready, program),
     probeDownHosts(ready, program),
     probeFix(ready, program),
   ].filter((probe) => probe !== null);

@@ -11,7 +11,7 @@ import {
 import { formatIp } from "#model/ip/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
 import { changesIpv6, guardedStepsOf, invariantsOf, provesIpv6 } from "#plan/file/index.js";
-import { mayStop, readInvariants } from "../guarded/intent.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
 import { choosePeers } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";

@@ -5,9 +5,9 @@ import { type Ip, parseIp } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
 import { type Cell, readCellTarget } from "#model/probes/index.js";
 import { buildStraightEvaluator, isDelivered, isLost } from "#plan/planner/index.js";
+import { type FindStated, mayStop } from "#plan/review/index.js";
 import { evaluateFlow, type FlowResult, type World } from "#simulate/dataplane/index.js";
 import { buildWorlds } from "../program/expected-cells.js";
-import { type FindStated, mayStop } from "./intent.js";
 import { say } from "./messages.js";
 
 /** What is known once the hosts of a guarded phase have been read. */

@@ -4,13 +4,13 @@ import { familyOf, formatIp } from "#model/ip/index.js";
 import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import { type Cell, readCellTarget, readNamedTarget } from "#model/probes/index.js";
 import { changesIpv6, clustersOf, type GuardedStep, guardedStepsOf, invariantsOf } from "#plan/file/index.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findFarAddresses } from "#simulate/boot/index.js";
 import { type CellEnds, type GateProbe, nameOfCell } from "../program/gates.js";
 import { choosePeers, SMALL_FLEET } from "../program/peers.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { type Endpoint, followEndpoints } from "./endpoints.js";
-import { mayStop, readInvariants } from "./intent.js";
 import { type GuardedScene, type GuardedTest, listHostTests, listPairTests } from "./list-tests.js";
 import type { FleetSurvey } from "./survey.js";
 

@@ -3,8 +3,8 @@ import { contains, formatIp, parsePrefix } from "#model/ip/index.js";
 import { API_PORT, type ClusterNode, nodeAddressesOf, portsBetween } from "#model/nodes/index.js";
 import { nameTarget, PUBLIC_DOMAIN, sizedCell } from "#model/probes/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
+import { type FindStated, mayStop } from "#plan/review/index.js";
 import type { Endpoint, HostEndpoints } from "./endpoints.js";
-import { type FindStated, mayStop } from "./intent.js";
 import type { FleetSurvey } from "./survey.js";
 
 /** A cell that has to work if another one of its sender worked before the run. Usually both are the same. */

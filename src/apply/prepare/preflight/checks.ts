@@ -14,6 +14,7 @@ import { kernelModules } from "./checks/kernel-modules.js";
 import { leftovers } from "./checks/leftovers.js";
 import { newGateway } from "./checks/new-gateway.js";
 import { oldSystem } from "./checks/old-system.js";
+import { peers } from "./checks/peers.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
 import { sessions } from "./checks/sessions.js";
 import { sshAddress } from "./checks/ssh-address.js";
@@ -49,6 +50,7 @@ export const CHECKS: readonly PreflightRule[] = [
   newGateway,
   newDns,
   workloads,
+  peers,
   firstHost,
   baseline,
 ];

@@ -2,7 +2,7 @@ import { ASK_KUBECTL } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import { familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
-import { OVER } from "#model/probes/index.js";
+import { isUnforgivingPort, OVER } from "#model/probes/index.js";
 
 /** A Service that has a ready endpoint, with the TCP port on which it is probed. */
 export interface ProbedService {
@@ -40,9 +40,6 @@ ask get endpointslices -A -o 'jsonpath={range .items[*]}slice|{.metadata.namespa
 const POLICIES = `
 kinds=$(ask api-resources --verbs=list -o name | grep '^[a-z]*networkpolicies[.]' | tr '\\n' ,)
 [ -n "$kinds" ] && ask get "\${kinds%,}" -A -o 'jsonpath={range .items[*]}policy|{.metadata.namespace}{"\\n"}{end}'`;
-
-/** SSH and MySQL servers lock out a client that keeps connecting without logging in. */
-const UNFORGIVING = /^(?:22|2222|3306|.*(?:ssh|mysql|mariadb).*)$/;
 
 /** Web servers are used to connections that send nothing. */
 const WEB_PORTS = [80, 443, 8080, 8443];
@@ -87,7 +84,7 @@ async function askServers(
 function parseService(fields: readonly string[]): readonly ProbedService[] {
   const [name = "", ports = "", inner = "", outer = "", internal, external, app, type] = fields;
   const [chosen] = [...ports.matchAll(/(\d+):([\w-]*):(\d*)/g)]
-    .filter(([, port = "", target = ""]) => !UNFORGIVING.test(port) && !UNFORGIVING.test(target))
+    .filter(([, port = "", target = ""]) => !isUnforgivingPort(port) && !isUnforgivingPort(target))
     .map(([, port, , nodePort]) => ({ port: Number(port), nodePort: Number(nodePort) || null }))
     .sort(webFirst);
   if (chosen === undefined) return [];

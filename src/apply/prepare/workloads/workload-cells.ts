@@ -3,7 +3,7 @@ import { distinctBy, type HostId, networkOf, type Snapshot, snapshotIn } from "#
 import { contains, familyOf, parseIp } from "#model/ip/index.js";
 import { readWorkloadTarget, type WorkloadTarget } from "#model/probes/index.js";
 import { type Gap, invariantsOf } from "#plan/file/index.js";
-import { mayStop, readInvariants } from "../guarded/intent.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { listWorkloadTests, type WorkloadTest } from "./list-tests.js";

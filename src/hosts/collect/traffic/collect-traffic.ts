@@ -5,7 +5,7 @@ import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/ind
 import type { Host, HostId } from "#model/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
-import { summarizeTraffic } from "./summarize-traffic.js";
+import { type ProbedPeer, summarizeTraffic } from "./summarize-traffic.js";
 
 const SCRIPT = fileURLToPath(new URL("../../../../host/read/traffic.sh", import.meta.url));
 /** Of each table: about 4 MB for the largest. */
@@ -18,6 +18,7 @@ const AT_ONCE = 16;
 export async function collectTraffic(
   sessionOf: SessionOf,
   hosts: readonly Host[],
+  probed: readonly ProbedPeer[] = [],
 ): Promise<ReadonlyMap<HostId, string>> {
   const script = `${TOOL_PATH}\n${readFileSync(SCRIPT, "utf8")}`;
   const fleet = indexAddresses(hosts);
@@ -29,7 +30,9 @@ export async function collectTraffic(
       timeoutMs: TABLES_MS,
     });
     const tables = answer.ok ? parseTables(answer.value.stdout) : null;
-    return tables === null ? [] : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet))] as const];
+    return tables === null
+      ? []
+      : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet, probed))] as const];
   });
   return new Map(texts.flat());
 }

@@ -20,10 +20,24 @@ const DNS_PORT = 53;
 const PROBED_PORTS = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
 const DIRECTIONS: readonly UsedConnection["direction"][] = ["out", "through", "in"];
 
+/** A peer that the gates of a run have just tested for a host that uses it. */
+export interface ProbedPeer {
+  readonly host: string;
+  readonly address: string;
+  readonly port: number;
+}
+
 /** What a snapshot keeps of a host's tables. The order does not depend on the kernel's. */
-export function summarizeTraffic(tables: TrafficTables, host: Host, fleet: FleetAddresses): Traffic {
+export function summarizeTraffic(
+  tables: TrafficTables,
+  host: Host,
+  fleet: FleetAddresses,
+  probed: readonly ProbedPeer[] = [],
+): Traffic {
   const own = new Set(ownIps(host));
-  const rows = joinTables(tables, own).filter((row) => leavesHost(row, own) && !mayBeProbe(row, fleet));
+  const rows = joinTables(tables, own).filter(
+    (row) => leavesHost(row, own) && !mayBeProbe(row, fleet) && !isOfControl(row, host, probed),
+  );
   const all = groupRows(rows, own);
   const named = all.filter((each) => mayBeNamed(each, fleet));
   const connections = rank(named, fleet).slice(0, MAX_LISTED);
@@ -52,6 +66,14 @@ function mayBeProbe({ protocol, client, server, isClosed }: TrackedRow, fleet: F
     return isClosed && (PROBED_PORTS.has(server.port) || isWithin(fleet, client.ip, server.ip));
   const queried = fleet.hostOf(client.ip)?.dnsServers ?? [];
   return server.port === DNS_PORT && queried.some(({ address }) => address === formatIp(server.ip));
+}
+
+/** Gates also connect from hosts that do not use a peer, to compare. That must not make them its users. */
+function isOfControl({ server, isClosed }: TrackedRow, { id }: Host, probed: readonly ProbedPeer[]): boolean {
+  if (!isClosed) return false;
+  const ip = formatIp(server.ip);
+  const users = probed.filter(({ address, port }) => port === server.port && address === ip);
+  return users.length > 0 && users.every(({ host }) => host !== id);
 }
 
 function isWithin({ hostOf, isHosted }: FleetAddresses, ...ends: readonly Ip[]): boolean {

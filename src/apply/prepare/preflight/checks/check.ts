@@ -7,7 +7,7 @@ import type {
 } from "#apply/engine/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
-import type { GuardedStep } from "#plan/file/index.js";
+import type { GuardedStep, PeerInUse } from "#plan/file/index.js";
 
 /** The input of the preflight checks. */
 export interface PreflightContext {
@@ -26,6 +26,8 @@ export interface PreflightContext {
   readonly gatewaySwaps?: readonly GatewaySwap[];
   /** Missing: none. */
   readonly guardedSteps?: readonly GuardedStep[];
+  /** Missing: none. */
+  readonly peersInUse?: readonly PeerInUse[];
   /** Missing: no host reloads its config files. */
   readonly reloads?: RunReloads;
   /** What was found when corosync and Ceph were asked. Missing: nothing. */
