@@ -6,6 +6,7 @@ import { isVlanOption } from "./bridge-vlans.js";
 import type { InterfaceOption, Stanza } from "./document.js";
 import { addressedLinks, addStep, type Flavour, finishDraft, type IfupdownDraft, newDraft } from "./draft.js";
 import { isIgnoredBondLine, isNextGeneration } from "./flavour.js";
+import { startListed } from "./hotplug.js";
 import { rewriteIfupdownNg } from "./ifupdown-ng.js";
 import { type Interface, type Interfaces, joinInterfaces, linkOfName, unitOf } from "./interfaces.js";
 import { planLink } from "./links.js";
@@ -33,12 +34,15 @@ export function convertInterfaces(document: JoinedDocument, flavour: Flavour): H
   const boot = newBoot(interfaces, draft, bringUp);
   const atBoot = interfaces.boot.flatMap(({ text }) => interfaces.byName.get(text) ?? []);
   if (flavour === "ifupdown2") notePorts(boot);
-  for (const iface of atBoot) bringUp(boot, iface);
+  const waiting = startListed(boot, atBoot, stanzas);
   for (const { bridge, vlans } of switches.filter((each) => boot.made.has(each.bridge.link)))
     for (const each of vlans)
       addStep(draft, each, { unit: unitOf(bridge), source: bridge.name.source, isTolerated: true });
   routeInVrfs(boot);
-  for (const iface of interfaces.byName.values()) reportInterface(boot, iface);
+  for (const iface of interfaces.byName.values()) {
+    if (waiting.has(iface)) draft.issues.push(say.neverPlugged(iface.name, listAddresses(iface)));
+    else reportInterface(boot, iface);
+  }
   reportAddressedPorts(boot, draft);
   confineTemplates(boot, document.templates ?? []);
   veilBridges(boot);

@@ -58,6 +58,12 @@ export const say = {
     message: `\`${shorten(name.text)}\` (${facts}) does not come up at boot, because it has no \`auto\` or \`allow-hotplug\` line.`,
     hint: `To bring it up at boot, add \`auto ${shorten(name.text)}\`.`,
   })),
+  neverPlugged: warning.located("not-at-boot", (name: Word, addresses: readonly string[]) => ({
+    about: [name.text, ...addresses],
+    source: name.source,
+    message: `\`${shorten(name.text)}\` does not come up at boot: \`allow-hotplug\` waits for a device of that name, and nothing creates one.`,
+    hint: `Write \`auto ${shorten(name.text)}\` instead.`,
+  })),
   badValue: error.located("bad-value", (option: InterfaceOption, expected: string) => ({
     source: option.value.source,
     message: `Expected ${expected} for \`${shorten(option.name.text)}\`, found \`${shorten(option.value.text)}\`.`,

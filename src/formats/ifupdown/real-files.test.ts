@@ -359,3 +359,36 @@ it.each([
 ])("`%s` is without effect: %s", (line, expected) => {
   expect(isHarmlessLine(line, false)).toBe(expected);
 });
+
+it.each<[string, Platform, string, string, boolean]>([
+  ["a NIC", CLASSIC, "e0", "", true],
+  ["a bridge", CLASSIC, "br0", "bridge_ports e0", false],
+  ["a bridge of ifupdown2", SECOND, "br0", "bridge-ports e0", false],
+  ["a bridge that also has auto", CLASSIC, "br0", "bridge_ports e0\nauto br0", true],
+  ["a bond", CLASSIC, "bond0", "bond-slaves e0", false],
+  [
+    "a bond that its port starts",
+    CLASSIC,
+    "bond0",
+    "bond-slaves none\nbond-mode 1\nallow-hotplug e0\niface e0 inet manual\nbond-master bond0",
+    true,
+  ],
+  ["an alias", CLASSIC, "e0:1", "allow-hotplug e0\niface e0 inet manual", false],
+  ["a VLAN whose parent is in the class", CLASSIC, "e0.5", "allow-hotplug e0\niface e0 inet manual", true],
+  ["a VLAN whose parent has auto", CLASSIC, "e0.5", LAN, false],
+  [
+    "a VLAN that a command creates",
+    CLASSIC,
+    "e0.5",
+    `${LAN}up ip link add link e0 name e0.5 type vlan id 5`,
+    true,
+  ],
+  ["an interface that creates itself", CLASSIC, "d0", "pre-up ip link add d0 type dummy", false],
+])("`allow-hotplug` starts only a device that appears: %s", (_, platform, ...[name, more, isStarted]) => {
+  const lines = boot(
+    platform,
+    `allow-hotplug ${name}\niface ${name} inet static\naddress 10.7.0.1/24\n${more}\n`,
+  );
+  expect(lines.some((line) => line.endsWith(" 10.7.0.1/24"))).toBe(isStarted);
+  expect(lines.some((line) => line.includes("not-at-boot"))).toBe(!isStarted);
+});
