@@ -26,6 +26,8 @@ export interface IfupdownDraft {
   readonly rules: RuleCommand[];
   /** Maps a host path to a file in the config directory. */
   readonly open: (path: string) => RuleFile | null;
+  /** The host paths of the files that may give names to routing tables. */
+  readonly tableFiles: readonly string[];
   /** The lowest priority of a rule so far; the kernel gives the next one a lower one. */
   readonly rulePriority: Record<Family["name"], number>;
   /** The networks that a step has given a route to. */
@@ -41,12 +43,13 @@ export interface IfupdownDraft {
 export function newDraft(
   flavour: Flavour,
   issues: readonly Issue[],
-  { open = () => null, host }: Partial<Pick<IfupdownDraft, "open" | "host">>,
+  { open = () => null, host, tableFiles = [] }: Partial<Pick<IfupdownDraft, "open" | "host" | "tableFiles">>,
 ): IfupdownDraft {
   return {
     flavour,
     host,
     open,
+    tableFiles,
     rules: [],
     steps: [],
     dynamicLinks: [],

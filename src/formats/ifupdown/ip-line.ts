@@ -78,7 +78,7 @@ function withVrfTable(words: readonly string[], draft: IfupdownDraft): readonly 
 const UNUSED_TABLE = "4294967294";
 
 function tableNumber(draft: IfupdownDraft, name: string): string | null {
-  const files = ["/etc/iproute2/rt_tables", `/etc/iproute2/rt_tables.d/${name}.conf`];
+  const files = [...draft.tableFiles, `/etc/iproute2/rt_tables.d/${name}.conf`];
   const lines = files.flatMap((path) => draft.open(path)?.text.split("\n") ?? []);
   const row = lines
     .map((line) => line.trim().split(/\s+/))

@@ -17,6 +17,8 @@ export function readIfupdown(tree: ConfigurationTree, path: string, flavour?: Fl
     if (found !== null) loadedFiles.set(found.file, onHost);
     return found;
   };
+  // These belong to the host even while no line uses a name. Otherwise the first use would add them, and the last remove them.
+  for (const file of document.tableFiles ?? []) open(file);
   const configuration = convertInterfaces({ ...document, open }, flavour ?? detectFlavour(document));
   return loadedFiles.size === 0 ? configuration : { ...configuration, loadedFiles };
 }

@@ -14,6 +14,8 @@ export interface JoinedDocument {
   readonly templates?: readonly Template[];
   /** Maps a host path to a file in the config directory; absent if there is no such directory. */
   readonly open?: (path: string) => RuleFile | null;
+  /** The paths on the host of the files that may give names to routing tables. */
+  readonly tableFiles?: readonly string[];
 }
 
 interface Joiner {
@@ -56,6 +58,7 @@ export function joinSources(tree: ConfigurationTree, path: string): JoinedDocume
     issues: [...joiner.issues, ...checkHooks(tree, folder)],
     templates: joiner.templates,
     open: (wanted) => openFile(joiner, wanted),
+    tableFiles: listTableFiles(joiner),
   };
 }
 
@@ -67,6 +70,13 @@ function openFile(joiner: Joiner, path: string): RuleFile | null {
     if (text !== null) return { file, text };
   }
   return null;
+}
+
+const TABLE_NAMES = "/etc/iproute2/rt_tables";
+
+function listTableFiles(joiner: Joiner): readonly string[] {
+  const parts = filesIn(joiner.tree, placeInTree(joiner, `${TABLE_NAMES}.d`), /\.conf$/);
+  return [TABLE_NAMES, ...parts.map((file) => `${TABLE_NAMES}.d/${baseName(file)}`)];
 }
 
 /** Uses a work list instead of recursion: a long chain of sourced files could overflow the stack. */

@@ -203,3 +203,27 @@ describe.each([1, 201])(
     });
   },
 );
+
+describe.each(["rt_tables", "etc/iproute2/rt_tables", "etc/iproute2/rt_tables.d/site.conf"])(
+  "The names in %s",
+  (path) => {
+    const names = { [path]: "254 main\n7 storage\n" };
+    const used = { ...names, a: stanza(1, "up ip rule add from 10.7.0.0/24 lookup storage") };
+
+    it("are neither added by their first use nor removed with their last", () => {
+      for (const planned of [between(names, used), between(used, names)])
+        expect(planned).toMatchObject({
+          outcome: { kind: "proved" },
+          lines: [],
+          file: { files: [{ path: "a" }] },
+        });
+    });
+
+    it("may be added together with their use", () => {
+      expect(between({ [path]: "254 main\n" }, used)).toMatchObject({
+        outcome: { kind: "proved" },
+        lines: [],
+      });
+    });
+  },
+);
