@@ -4,6 +4,7 @@ import {
   addTo,
   attempt,
   type ConfigurationTree,
+  cached,
   type FleetHost,
   groupBy,
   type HostId,
@@ -80,7 +81,8 @@ export function findLooseFiles(
 export function readPlacedFiles({ fleet, tree }: Network): ReadonlyMap<string, string> {
   if (fleet === null || tree === null) return new Map();
   const placesOf = buildPlacing(fleet.hosts, true);
-  const paths = fleet.hosts.flatMap(homesOf).flatMap((home) => tree.list(home));
+  const copies = [...findCopiesOfEtc(fleet.hosts).keys()].map((folder) => folder.slice(0, -1) || ".");
+  const paths = [...fleet.hosts.flatMap(homesOf), ...copies].flatMap((home) => tree.list(home));
   return new Map(
     paths
       .filter((path) => placesOf(path).length > 0 && isText(originalTree(tree), path))
@@ -93,20 +95,65 @@ function isText(tree: ConfigurationTree, path: string): boolean {
   return text.ok && text.value !== null && !text.value.includes("\0");
 }
 
+interface HostPlace {
+  readonly host: HostId;
+  readonly at: string;
+}
+
 function buildPlacing(
   hosts: readonly FleetHost[],
   includesAll: boolean,
-): (path: string) => readonly { readonly host: HostId; readonly at: string }[] {
+): (path: string) => readonly HostPlace[] {
   const owners = groupBy(
     hosts.flatMap((host) => homesOf(host).map((home) => ({ host, home }))),
     ({ home }) => home,
   );
-  return (path) =>
-    [...(BACKUP.test(path) ? [] : path.matchAll(/\//g))].flatMap(({ index }) =>
+  const copies = findCopiesOfEtc(hosts);
+  const inHomes = (path: string): readonly HostPlace[] =>
+    [...path.matchAll(/\//g)].flatMap(({ index }) =>
       (owners.get(path.slice(0, index)) ?? []).flatMap(({ host }) => {
         const rest = path.slice(index);
         const at = /^\/(?:etc|usr|opt|var)\//.test(rest) ? rest : `/etc${rest}`;
         return (includesAll && at === rest) || hasTool(host, at) ? { host: host.id, at } : [];
       }),
     );
+  const inCopies = (path: string): readonly HostPlace[] =>
+    foldersOf(path).flatMap((folder) => {
+      const host = copies.get(folder);
+      const at = `/etc/${path.slice(folder.length)}`;
+      const mayBeInventory = at === "/etc/hosts" && !`/${path}`.endsWith(at);
+      return host !== undefined && hasTool(host, at) && !mayBeInventory ? { host: host.id, at } : [];
+    });
+  return (path) => {
+    if (BACKUP.test(path)) return [];
+    const places = inHomes(path);
+    return places.length > 0 ? places : inCopies(path);
+  };
+}
+
+/**
+ * The directories that are laid out like the /etc of one host, whatever their names. etckeeper has /etc at the top of its repository.
+ * A directory with the files of several hosts belongs to none.
+ */
+function findCopiesOfEtc(hosts: readonly FleetHost[]): ReadonlyMap<string, FleetHost> {
+  const entries = hosts.flatMap((host) =>
+    host.configuration.map((entry) => ({ host, entry, path: entry.path.replace(/^\.\/|\/$/g, "") })),
+  );
+  const users = new Map<string, Set<HostId>>();
+  for (const { host, path } of entries)
+    for (const folder of foldersOf(path)) cached(users, folder, () => new Set()).add(host.id);
+  const copies = new Map<string, FleetHost>();
+  for (const { host, entry, path } of entries) {
+    const places = [true, false].map((isFolder) => placeOnHost(host, entry, { path, isFolder }));
+    const folder = foldersOf(path).find((each) => places.includes(`/etc/${path.slice(each.length)}`));
+    // Next to `netplan/n1.yaml` are the files of other machines.
+    const isNamed = path.slice(folder?.length).split(/[/.]/).includes(host.id);
+    if (folder !== undefined && !isNamed && users.get(folder)?.size === 1) copies.set(folder, host);
+  }
+  return copies;
+}
+
+/** "", "a/" and "a/b/" for "a/b/c". */
+function foldersOf(path: string): readonly string[] {
+  return ["", ...[...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index + 1))];
 }

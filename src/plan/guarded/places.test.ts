@@ -1,0 +1,39 @@
+import { expect, it } from "vitest";
+import { planFiles } from "../../../test/plan-files.js";
+import { onBothSides } from "../../../test/small-site.js";
+import { findLooseFiles } from "./places.js";
+
+const NETPLAN = "/etc/netplan/lan.yaml";
+
+it.each<[string, string[], string, string[]]>([
+  ["is placed if the repository is /etc", ["systemd/network"], "netplan/lan.yaml", [NETPLAN]],
+  ["is placed if the repository is /", ["etc/systemd/network"], "etc/nftables.conf", ["/etc/nftables.conf"]],
+  [
+    "is placed in a copy of /etc with any name",
+    ["x/systemd/network", "y/systemd/network"],
+    "x/netplan/lan.yaml",
+    [NETPLAN],
+  ],
+  [
+    "has no place in a directory of several hosts",
+    ["systemd/network", "y/systemd/network"],
+    "netplan/lan.yaml",
+    [],
+  ],
+  ["has no place if the layout is not that of /etc", ["units"], "netplan/lan.yaml", []],
+  ["has no place if it may be an inventory", ["systemd/network"], "hosts", []],
+])("A changed file that no reader reads %s", (_, folders, path, places) => {
+  const hosts = folders.map((folder, at) => `h${at}: { configuration: [{ networkd: ${folder} }] }`);
+  const ports = folders.map((_folder, at) => `{ host: h${at}, link: e0 }`);
+  const units = folders.map((folder, at) => [
+    `${folder}/e0.network`,
+    `[Match]\nName=e0\n[Network]\nAddress=10.0.0.${at + 1}/24\n`,
+  ]);
+  const planned = planFiles({
+    "pointsman.yaml": `version: 1\nname: t\nhosts: { ${hosts} }\nsegments: { lan: { ports: [${ports}] } }\n`,
+    ...onBothSides(Object.fromEntries(units)),
+    [`after/${path}`]: "network: {}\n",
+  });
+  expect([...findLooseFiles(planned, "all").values()].flat().map(({ at }) => at)).toEqual(places);
+  expect(planned.outcome.kind).toBe(places.length > 0 ? "unknown" : "nothing-to-do");
+});
