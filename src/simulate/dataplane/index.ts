@@ -75,7 +75,7 @@ export {
 export { describeRoute } from "./routing/describe-route.js";
 export { lookupOwnRoute, routeOutput } from "./routing/output-route.js";
 export { isFlowTarget } from "./routing/owners.js";
-export { lookupRoute } from "./routing/route-lookup.js";
+export { lookupRoute, matchesRule } from "./routing/route-lookup.js";
 export { HOP_RULE } from "./routing/stop.js";
 export { traitsOf } from "./routing/traits.js";
 export { isOpen, type Question } from "./walk/asked.js";

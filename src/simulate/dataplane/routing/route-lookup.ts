@@ -53,10 +53,10 @@ export type Lookup =
 const NONE: Lookup = { kind: "none" };
 
 /** Rules in order of priority, then in each table the longest prefix; net/ipv4/fib_rules.c and fib_trie.c (fib_table_lookup). */
-export function lookupRoute(host: CompiledHost, key: LookupKey): Lookup {
+export function lookupRoute(host: CompiledHost, key: LookupKey, rules = host.rules): Lookup {
   // net/l3mdev/l3mdev.c, l3mdev_update_flow.
   const vrf = key.vrf ?? (key.outgoing ?? key.incoming)?.vrf ?? null;
-  for (const rule of host.rules) {
+  for (const rule of rules) {
     const why = vrf === null ? null : doubtInVrf(host, rule, vrf);
     if (why !== null) return { kind: "unknown", why };
     if (!matchesRule(rule, key) || (vrf === null && isForVrfs(rule))) continue;
@@ -92,7 +92,8 @@ export function routeInLocalTable(host: CompiledHost, address: Ip, link?: Compil
   return found?.kind === "found" ? found.route : null;
 }
 
-function matchesRule(rule: Rule, key: LookupKey): boolean {
+/** Whether the selectors of a policy rule match a packet. */
+export function matchesRule(rule: Rule, key: LookupKey): boolean {
   const isMatch =
     (rule.from === null ||
       (key.source === IPV6.unspecified ? rule.from.length === 0 : contains(rule.from, key.source))) &&
