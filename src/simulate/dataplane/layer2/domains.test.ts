@@ -521,6 +521,17 @@ it("A clash of modes keeps even the active port of balance-tlb apart, and names 
   expect([0, 1, 2].map(layer2.isInFog)).toEqual([true, true, false]);
 });
 
+it.each([
+  ["x active", "x backup", false],
+  ["x backup", "x active", true],
+])(
+  "A bundle between active-backup bonds is in doubt if they use different cables: %s, %s",
+  (first, second, isInFog) => {
+    const site = fleet(bonded(BACKUP, "x active", "x backup"), `b: ${bonded(BACKUP, first, second)}`);
+    expect(buildLayer2(statesOf(site), site.segments).isInFog(0)).toBe(isInFog);
+  },
+);
+
 it("An ignored cable is named in the doubt", () => {
   const site = fleet(
     bonded(RR, "x", "y"),

@@ -88,16 +88,28 @@ function findClash(end: Placed, users: Users): string | null {
   const [one, other, more] = users.get(segment) ?? [];
   if (!segment || !one || !other || more || one.host.id === other.host.id) return null;
   const isBundle = [one, other].every((each) => {
-    const count = countPorts(each, segment);
+    const count = portsOn(each, segment).length;
     return count > 1 && count * 2 === segment.ports.length;
   });
-  if (!isBundle || !areMismatched(one, other)) return null;
-  return `the modes of ${describe(one)} and ${describe(other)} do not match`;
+  if (!isBundle) return null;
+  const both = `${describe(one)} and ${describe(other)}`;
+  if (areMismatched(one, other)) return `the modes of ${both} do not match`;
+  const cables = new Set([one, other].flatMap((each) => findActiveCable(each, segment) ?? []));
+  return cables.size > 1
+    ? `${both} have chosen different cables, unless there is a switch between them`
+    : null;
 }
 
-function countPorts({ host, bond }: Placed, { ports }: Segment): number {
+/** The position of the only port that an `active-backup` bond uses, or null. Both ends are taken to list their cables in one order. */
+function findActiveCable(end: Placed, segment: Segment): number | null {
+  const [active, other] = end.ports;
+  const isChosen = attributeOf(end.bond, "bond.mode") === "active-backup" && other === undefined;
+  return isChosen && active !== undefined ? portsOn(end, segment).indexOf(active.name) : null;
+}
+
+function portsOn({ host, bond }: Placed, { ports }: Segment): readonly Link["name"][] {
   const own = new Set(host.links.flatMap(({ name, master }) => (master === bond.name ? [name] : [])));
-  return ports.filter((port) => port.host === host.id && own.has(port.link)).length;
+  return ports.filter((port) => port.host === host.id && own.has(port.link)).map(({ link }) => link);
 }
 
 function describe({ host, bond }: Placed): string {
