@@ -9,6 +9,8 @@ export const gapSchema = z.strictObject({
   hosts: z.array(z.string().min(1)),
   /** The addresses concerned; empty for all addresses of these hosts. */
   addresses: z.array(z.string().min(1)),
+  /** The networks at the other end of the connections; missing for all. */
+  destinations: z.array(z.string().min(1)).optional(),
   /** Counted from 1; null: when the change is confirmed or rolled back. */
   phase: z.number().int().min(1).nullable(),
   /** The duration; null if the gap does not end by itself. */

@@ -15,13 +15,23 @@ import {
   snapshotIn,
   viewOf,
 } from "#model/index.js";
-import { contains, covers, familyOf, IPV6, type Ip, ipv4, type Prefix, prefixKey } from "#model/ip/index.js";
+import {
+  contains,
+  covers,
+  familyOf,
+  IPV6,
+  type Ip,
+  ipv4,
+  isPrivateIp,
+  type Prefix,
+  prefixKey,
+} from "#model/ip/index.js";
 import { findNodes, isClusterLink } from "#model/nodes/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 import { masquerades } from "./masquerading.js";
-import { gap, type HostAddress } from "./messages.js";
+import { gap, type HostAddress, type MasqueradeLoss } from "./messages.js";
 import { listEnds, listMoves, type PhaseMove, reverseMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
@@ -103,15 +113,17 @@ function findResets(
   const known = new Map<number | string, readonly Ip[]>();
   const inside = (network: Prefix): readonly Ip[] =>
     cached(known, prefixKey(network), () => fleet.filter((ip) => contains(network, ip)));
-  const findReset = (move: PhaseMove): readonly HostAddress[] => {
+  const findReset = (move: PhaseMove): readonly MasqueradeLoss[] => {
     const { host, first, last } = move;
     const isHit = (address: Address): boolean =>
       address.origin !== "kernel" &&
       has(before.hosts.get(host), address.ip) &&
       has(last, address.ip) &&
       masquerades(first, address.link, nodes.has(host));
-    const hit = [...listFlushed(move), ...listRerouted(move, inside)].filter(isHit);
-    return [...new Set(hit.map(({ ip }) => ip))].map((ip) => ({ host, ip }));
+    const flushed = listFlushed(move).map((address) => ({ address, to: null }));
+    return [...flushed, ...listRerouted(move, inside)]
+      .filter(({ address }) => isHit(address))
+      .map(({ address: { ip }, to }) => ({ host, ip, to }));
   };
   const forward = phases.map((moves) => moves.flatMap(findReset));
   const named = new Set<HostId>(forward.flat().map(({ host }) => host));
@@ -142,25 +154,29 @@ function listFlushed({ stages, operations }: PhaseMove): readonly Address[] {
 const INTERNET = { IPv4: ipv4(0xc6336401), IPv6: IPV6.fromBits((0x3fffn << 112n) + 1n) };
 
 /**
- * The addresses of the interfaces that lose a destination to another interface. A new connected network counts only if it currently
- * contains a host.
+ * The addresses of the interfaces that lose a destination to another interface, each with that destination. A new connected network
+ * counts only if it currently contains a host.
  */
 function listRerouted(
   { first, last }: PhaseMove,
   inside: (network: Prefix) => readonly Ip[],
-): readonly Address[] {
+): readonly { readonly address: Address; readonly to: Prefix | null }[] {
   if (first.routes === last.routes) return [];
-  const samples = [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(
-    ({ destination, gateway }) => {
-      if (gateway === null) return inside(destination).find((ip) => !has(first, ip)) ?? [];
-      return destination.length === 0 ? INTERNET[familyOfHost(first).name] : destination.address;
-    },
-  );
-  const left = samples.flatMap((to) => {
-    const [old, next] = [first, last].map((stage) => routeTo(compileHost(stage), to)?.link ?? null);
-    return next !== null && old !== next ? (old ?? []) : [];
+  return [...listOnlyIn(first, last), ...listOnlyIn(last, first)].flatMap(({ destination, gateway }) => {
+    const to = destination.length === 0 ? null : destination;
+    const findHost = (): Ip | undefined => inside(destination).find((ip) => !has(first, ip));
+    const sample = gateway === null ? findHost() : (to?.address ?? INTERNET[familyOfHost(first).name]);
+    if (sample === undefined) return [];
+    const old = routeTo(compileHost(first), sample);
+    const next = routeTo(compileHost(last), sample);
+    if (!old?.link || !next?.link || old.link === next.link) return [];
+    // A provider's default route leads to no private network, so there is no connection to lose.
+    const needsPrivateUplink =
+      old.destination.length === 0 && isPrivateIp(sample) && findHost() === undefined;
+    return addressesOfLink(first, old.link)
+      .filter(({ ip, isSecondary }) => !isSecondary && (!needsPrivateUplink || isPrivateIp(ip)))
+      .map((address) => ({ address, to }));
   });
-  return first.addresses.filter(({ link, isSecondary }) => !isSecondary && left.includes(link));
 }
 
 function listOnlyIn(one: Host, other: Host): readonly Route[] {

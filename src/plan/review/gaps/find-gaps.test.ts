@@ -6,12 +6,13 @@ import { buildSnapshot, type HostSketch, type LinkSketch } from "../../../../tes
 import { KUBEADM, node, site } from "../../../../test/pod-cluster.js";
 import { findGaps } from "./find-gaps.js";
 
-/** Each gap as `cause phase hosts addresses`. */
+/** Each gap as `cause phase hosts addresses destinations`. */
 function gapsOf(before: Snapshot, after: Snapshot, clusters: readonly Cluster[] = []): readonly string[] {
   const outcome = findPlan({ before, after, clusters, invariants: [], strategies: ["live"] });
   if (outcome.kind !== "proved") throw new Error(`no plan: ${JSON.stringify(outcome).slice(0, 300)}`);
   return findGaps({ ...outcome, ...outcome.change, clusters, files: [] }).map(
-    ({ cause, phase, hosts, addresses }) => [cause, String(phase), ...hosts, ...addresses].join(" "),
+    ({ cause, phase, hosts, addresses, destinations = [] }) =>
+      [cause, String(phase), ...hosts, ...addresses, ...destinations].join(" "),
   );
 }
 
@@ -123,6 +124,23 @@ describe("Open connections of an address", () => {
     expect(change({ links }, { links, routes: ["default via 10.1.0.1"] })).toEqual([
       "masquerade-reset 1 n2 10.0.0.12",
     ]);
+  });
+
+  it.each([
+    ["198.51.100", "10.42.0.0/16", []],
+    ["198.51.100", "203.0.113.0/24", ["masquerade-reset 1 r 198.51.100.2 203.0.113.0/24"]],
+    ["192.168.0", "10.42.0.0/16", ["masquerade-reset 1 r 192.168.0.2 10.42.0.0/16"]],
+  ])("over an uplink in %s.0/24 are reset by a route to %s only if they may go there", (wan, to, gaps) => {
+    const links = {
+      lan: { on: "lan", addresses: ["10.0.0.1/24"] },
+      wan: { on: "wan", addresses: [`${wan}.2/24`] },
+    };
+    const router = (...routes: readonly string[]): Snapshot =>
+      withRules(
+        { r: { links, routes: [`default via ${wan}.1`, ...routes] } },
+        { r: ["-t nat -A POSTROUTING -o wan -j MASQUERADE"] },
+      );
+    expect(gapsOf(router(), router(`${to} via 10.0.0.7`))).toEqual(gaps);
   });
 
   it.each([

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 
@@ -37,15 +37,33 @@ export const gap = {
     ...ofAddresses("address-removed", addresses, phase),
     message: `Open connections to and from ${place(addresses)} hang once the address is removed, and must reconnect.`,
   }),
-  masqueradeReset: (addresses: readonly HostAddress[], phase: number): Gap => ({
-    ...ofAddresses("masquerade-reset", addresses, phase),
-    message: `Open connections of pods or guests that are masqueraded as ${place(addresses)} are reset, and again in a rollback. New connections work.`,
+  masqueradeReset: (losses: readonly MasqueradeLoss[], phase: number): Gap => ({
+    ...ofAddresses("masquerade-reset", losses, phase),
+    ...destinationsOf(losses),
+    message: `Open ${describeMasqueraded(losses)} are reset, and again in a rollback. New connections work.`,
   }),
-  masqueradeRolledBack: (addresses: readonly HostAddress[]): Gap => ({
-    ...ofAddresses("masquerade-rolled-back", addresses, null),
-    message: `Only in a rollback: connections of pods or guests that are masqueraded as ${place(addresses)} are reset.`,
+  masqueradeRolledBack: (losses: readonly MasqueradeLoss[]): Gap => ({
+    ...ofAddresses("masquerade-rolled-back", losses, null),
+    ...destinationsOf(losses),
+    message: `Only in a rollback: ${describeMasqueraded(losses)} are reset.`,
   }),
 } as const;
+
+/** An address whose masqueraded connections are reset: those to one network, or with null all of them. */
+export interface MasqueradeLoss extends HostAddress {
+  readonly to: Prefix | null;
+}
+
+function destinationsOf(losses: readonly MasqueradeLoss[]): Pick<Gap, "destinations"> {
+  const networks = losses.flatMap(({ to }) => (to === null ? [] : formatPrefix(to)));
+  return networks.length < losses.length ? {} : { destinations: [...new Set(networks)] };
+}
+
+function describeMasqueraded(losses: readonly MasqueradeLoss[]): string {
+  const { destinations } = destinationsOf(losses);
+  const to = destinations === undefined ? "" : ` to ${few(destinations)}`;
+  return `connections of pods, guests or clients${to} that are masqueraded as ${place(losses)}`;
+}
 
 type Fields = Omit<Gap, "message">;
 
@@ -62,5 +80,5 @@ function ofAddresses(cause: string, addresses: readonly HostAddress[], phase: nu
 }
 
 function place(addresses: readonly HostAddress[]): string {
-  return few(addresses.map(({ host, ip }) => `${formatIp(ip)} (\`${host}\`)`));
+  return few([...new Set(addresses.map(({ host, ip }) => `${formatIp(ip)} (\`${host}\`)`))]);
 }
