@@ -8,6 +8,7 @@ import { evaluateMatrix } from "#simulate/dataplane/index.js";
 import { interfacesOf } from "./link-changes.js";
 import { type Files, planFiles } from "./plan-files.js";
 import { viewOf } from "./plan-view.js";
+import { lanStanzas, smallSite } from "./small-site.js";
 
 const OWN = "address 10.0.1.@/24";
 const BOND = "bond0: bond-slaves e0 e1; bond-miimon 100; bond-mode";
@@ -15,6 +16,7 @@ const NIC = [`e0: ${OWN}`];
 const BRIDGE = [`br0: ${OWN}; bridge-ports e0; bridge-stp off`];
 const BONDED = [`${BOND} active-backup; ${OWN}`];
 const STACKED = [`${BOND} active-backup`, `br0: ${OWN}; bridge-ports bond0; bridge-stp off`];
+const AWARE = "br0: bridge-ports e0; bridge-stp off; bridge-vlan-aware yes; bridge-vids 2-9";
 
 type Stanzas = readonly string[];
 
@@ -60,6 +62,13 @@ it.each<readonly [string, Stanzas, Stanzas]>([
   ["a bond goes below a bridge", BRIDGE, STACKED],
   ["a bridge gets another uplink", BRIDGE, [`br0: ${OWN}; bridge-ports e1; bridge-stp off`]],
   ["the NIC joins a bond with another address", NIC, [`${BOND} active-backup; address 10.0.1.1@/24`]],
+  ["the address moves to the native VLAN", [`${AWARE}; ${OWN}`], [AWARE, `br0.1: ${OWN}`]],
+  ["the address leaves the native VLAN", [AWARE, `br0.1: ${OWN}`], [`${AWARE}; ${OWN}`]],
+  [
+    "the NIC gets a new MAC address",
+    [`${NIC}; hwaddress 02:00:00:00:06:@`],
+    [`${NIC}; hwaddress 02:00:00:00:07:@`],
+  ],
   ["a bond joins a bridge", BONDED, STACKED],
   ["a bond changes its mode", BONDED, [`${BOND} balance-tlb; ${OWN}`]],
   [
@@ -76,6 +85,17 @@ it.each<readonly [string, Stanzas, Stanzas]>([
   const begin = step?.operations.find(({ operation }) => operation.kind === "cutover-begin");
   expect(step?.revert).toContain(begin?.command);
   expectAsReplayed(planned);
+});
+
+const bondOf = (ports: string): string =>
+  lanStanzas(5, `bond-slaves ${ports}`, "bond-mode active-backup").replace(/(auto|iface) e0/g, "$1 bond0");
+
+it.each([
+  ["a bond loses the port whose MAC address it has", bondOf("e0 e1"), bondOf("e2 e1"), [["h"]]],
+  ["a bond swaps its other port", bondOf("e0 e1"), bondOf("e0 e2"), []],
+  ["a NIC is given a MAC address", lanStanzas(5), lanStanzas(5, "hwaddress 02:00:00:00:07:01"), [["h"]]],
+])("A host with both families has a cutover only for a new MAC address: %s.", (_, before, after, turns) => {
+  expect(turnsOf(planFiles(smallSite("ifupdown", before, after)))).toEqual(turns);
 });
 
 /** The planner reuses stages and verdicts. Here each command is run again, and each flow is walked at the end of each phase. */

@@ -4,6 +4,7 @@ import {
   type Host,
   isDevice,
   isOfEtcd,
+  isPlaceholder,
   isSameList,
   type LinkName,
   linkOf,
@@ -11,11 +12,12 @@ import {
   mayHaveRole,
   type Operation,
   ownerOfLink,
+  portsOfLink,
   tryOperation,
   viewOf,
 } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
-import { type StackHop, walkStack } from "#model/stack/index.js";
+import { isTwoWay, type StackHop, walkStack } from "#model/stack/index.js";
 import { holdsTarget } from "./sameness.js";
 
 /** Operations, with the host before the first and after each. */
@@ -94,7 +96,7 @@ function keptStages({ operations, stages }: Way, from: number, batch: readonly O
 
 /**
  * The links that lose their way to the wire in between, although the first and the last stage have one: those with an address that
- * stays or is replaced, and bridges, which may have guests.
+ * stays or is replaced, and bridges, which may have guests. A new MAC address cuts a link off too.
  */
 export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const [first, last] = [stages[0], stages.at(-1)];
@@ -108,16 +110,20 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const addressed = [...old].flatMap((ip) => {
     const holders = (stage: Host): readonly LinkName[] =>
       viewOf(stage, familyOf(ip)).addresses.flatMap((address) => (address.ip === ip ? address.link : []));
-    const works = (stage: Host): boolean =>
-      (holders(stage).length > 0 ? holders(stage) : holders(first)).every((link) => receives(stage, link));
-    if (holders(last).length > 0) return isCut(works) ? [...holders(first), ...holders(last)] : [];
+    const passes =
+      (test: typeof receives) =>
+      (stage: Host): boolean =>
+        (holders(stage).length > 0 ? holders(stage) : holders(first)).every((link) => test(stage, link));
+    const works = passes(receives);
+    if (holders(last).length > 0)
+      return isCut(works) || isCut(passes(hasVlanToWire)) ? [...holders(first), ...holders(last)] : [];
     const endsEarly = works(first) && stages.some((stage) => holders(stage).length > 0 && !works(stage));
     return endsEarly && heirs.length > 0 ? [...holders(first), ...heirs] : [];
   });
   const bridges = first.links.flatMap(({ name, type }) =>
     type.kind === "bridge" && isCut((stage) => receives(stage, name)) ? name : [],
   );
-  return [...new Set([...addressed, ...bridges, ...resized])];
+  return [...new Set([...addressed, ...bridges, ...resized, ...findNewMacs(first, last)])];
 }
 
 function ownAddresses({ addresses, ipv6 }: Host): readonly Address[] {
@@ -131,6 +137,23 @@ function findResized({ ipv6: old }: Host, { ipv6: next }: Host): readonly LinkNa
   return old.addresses.flatMap(({ link, ip, length }) =>
     (lengths.get(`${link} ${ip}`) ?? length) === length ? [] : link,
   );
+}
+
+/** Neighbours send to the old MAC address until the new one is announced. A bridge still takes the frames for its ports' addresses. */
+function findNewMacs(first: Host, last: Host): readonly LinkName[] {
+  const addressed = new Set(ownAddresses(first).map(({ link }) => link));
+  return [...addressed].filter((name) => {
+    const old = linkOf(first, name)?.mac;
+    const link = linkOf(last, name);
+    if (!old || !link?.mac || old === link.mac || isPlaceholder(old) || isPlaceholder(link.mac)) return false;
+    const isKept = link.type.kind === "bridge" && portsOfLink(last, name).some(({ mac }) => mac === old);
+    return !isKept && receives(first, name) && receives(last, name);
+  });
+}
+
+/** Whether the VLAN-aware bridges below a link pass its frames in both directions. */
+function hasVlanToWire(host: Host, name: LinkName): boolean {
+  return walkStack(host, linkOf(host, name), isTwoWay).some(isNic);
 }
 
 /** A bridge or bond takes all frames of its ports. */

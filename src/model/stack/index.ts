@@ -16,6 +16,7 @@ export {
 } from "./native-vlan.js";
 export {
   isNic,
+  isTwoWay,
   isVlanAware,
   listExits,
   parentOf,

@@ -66,6 +66,14 @@ function tagBelow({ link, tag }: StackHop, lower: Link): number | null {
   return vlan === null ? null : tagOnEgress(lower, vlan);
 }
 
+/** Whether a frame gets this far, and its reply would get back to the link above with the tag that the frame had there. */
+export function isTwoWay({ link, tag, above }: StackHop): boolean {
+  if (tag === null) return false;
+  if (above === null || !isVlanAware(above.link) || link.bridgeVlans === undefined) return true;
+  const vlan = vlanOnIngress(link, tag);
+  return vlan !== null && tagOnEgress(above.link, vlan) === above.tag;
+}
+
 /** Whether an interface is a bridge that filters VLANs. */
 export function isVlanAware(link: Link | null): boolean {
   return link?.type.kind === "bridge" && link.type.isVlanAware;
