@@ -48,6 +48,8 @@ export interface BootStep {
   readonly habitOf?: ImplicitDefaultOwner;
   /** What the platform makes of the operation because of other lines; the boot carries this out, and editors see what is written. */
   readonly becomes?: Operation;
+  /** The platform adds such routes or rules in no defined order. With `priority`, that order also gives each rule its priority. */
+  readonly byChance?: "order" | "priority";
 }
 
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */

@@ -5,6 +5,7 @@ import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#pl
 import {
   describeShrunkTunnel,
   describeSplitNodes,
+  findBootRace,
   findEndedLeases,
   findK3sDoubts,
   findK3sRefusal,
@@ -55,11 +56,6 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
   },
   { name: "wireguard-backend", leadsTo: "unknown", find: findWireguardBackend },
   {
-    name: "open-vswitch",
-    leadsTo: "refused",
-    find: ({ before, after }) => refuseIf(findRewiredSwitch(before, after)),
-  },
-  {
     name: "other-backend",
     leadsTo: "refused",
     find: ({ before, after }) => refuseIf(findUnmodelledBackend(before, after)),
@@ -84,6 +80,16 @@ export const TO_ORDER: readonly Objection<OrderedChange>[] = [
     name: "owned-routes",
     leadsTo: "refused",
     find: ({ outcome, before, after }) => refuseOwnedRoutes(outcome, before, after),
+  },
+  {
+    name: "open-vswitch",
+    leadsTo: "unknown",
+    find: ({ before, after }) => doubtIf(findRewiredSwitch(before, after)),
+  },
+  {
+    name: "boot-order",
+    leadsTo: "unknown",
+    find: ({ outcome, before, after }) => (hasFile(outcome) ? doubtIf(findBootRace(before, after)) : null),
   },
 ];
 
@@ -121,6 +127,10 @@ export const TO_REST: readonly Objection<ReviewedChange>[] = [
 
 function refuseIf(why: string | null): RefusedOutcome | null {
   return why === null ? null : refused(why);
+}
+
+function doubtIf(why: string | null): UnknownOutcome | null {
+  return why === null ? null : unproved(why);
 }
 
 function findNewErrors({ checked: { newErrors }, before, after }: CheckedEnds): RefusedOutcome | null {

@@ -18,7 +18,7 @@ import {
   VXLAN_BYTES,
 } from "#model/index.js";
 import { isIPv6 } from "#model/ip/index.js";
-import type { DeclaredHost, DeclaredLink, DeclaredSysctl } from "./declared-link.js";
+import type { DeclaredHost, DeclaredLink, DeclaredRule, DeclaredSysctl } from "./declared-link.js";
 
 type LinksByName = ReadonlyMap<LinkName, DeclaredLink>;
 
@@ -27,13 +27,14 @@ type LinksByName = ReadonlyMap<LinkName, DeclaredLink>;
  * links up, networkd's implicit defaults, addresses, routes, rules. networkd continues after a refusal, and configures a route through
  * a gateway only once the gateway is reachable, so routes without a gateway come first (networkd-route.c, route_is_ready_to_configure).
  * It appends routes, so two default routes with the same metric are both accepted (netlink-message-rtnl.c, sd_rtnl_message_new_route).
+ * It takes routes and rules from hash tables, whose order differs at each start; here they come as they are written.
  */
 export function bootSteps(host: DeclaredHost): readonly BootStep[] {
   const byName = new Map(host.links.map((link) => [link.name, link]));
   const links = lowerFirst(host.links, byName);
   const each = (steps: (link: DeclaredLink) => readonly BootStep[]): readonly BootStep[] =>
     links.flatMap(steps);
-  const routes = each(routeSteps);
+  const routes = each(routeSteps).map((step): BootStep => ({ ...step, byChance: "order" }));
   return [
     ...host.sysctls.map((sysctl) => sysctlStep(sysctl, "systemd-networkd")),
     ...each(hardwareSteps),
@@ -46,10 +47,13 @@ export function bootSteps(host: DeclaredHost): readonly BootStep[] {
     ...each((link) => (link.entries ?? []).map(({ value, source }) => buildStep(value, source, link.unit))),
     ...routes.filter((step) => !hasGateway(step)),
     ...routes.filter(hasGateway),
-    ...host.rules.map(({ value, source, family }) =>
-      buildStep(inFamily({ kind: "rule-add", rule: value }, family), source, "systemd-networkd"),
-    ),
+    ...host.rules.map(ruleStep),
   ];
+}
+
+function ruleStep({ value, source, family, isUnranked }: DeclaredRule): BootStep {
+  const step = buildStep(inFamily({ kind: "rule-add", rule: value }, family), source, "systemd-networkd");
+  return { ...step, byChance: isUnranked ? "priority" : "order" };
 }
 
 function buildStep(operation: Operation, source: Source, unit: string): BootStep {

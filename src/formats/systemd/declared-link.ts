@@ -78,7 +78,11 @@ export interface DeclaredRoute
 }
 
 /** A rule with its family. */
-export type DeclaredRule<Value = Rule> = Placed<Value> & { readonly family: Family };
+export type DeclaredRule<Value = Rule> = Placed<Value> & {
+  readonly family: Family;
+  /** networkd chooses its priority. */
+  readonly isUnranked?: true;
+};
 
 /** A sysctl; without a family it is one of IPv4. */
 export interface DeclaredSysctl extends Placed<{ readonly key: string; readonly value: number }> {

@@ -26,5 +26,6 @@ function rankFamily(rules: readonly DeclaredRule<UnrankedRule>[]): readonly Decl
   return rules.map(({ value, ...rest }) => ({
     value: { ...value, priority: value.priority ?? nextFree() },
     ...rest,
+    ...(value.priority === null && { isUnranked: true as const }),
   }));
 }

@@ -3,7 +3,7 @@ import { shellQuote } from "#model/text/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
 import { withoutNewWarnings } from "./logged-warnings.js";
 import { inTurn, needs, needsOthersAccepted, needsRunning, unlessRejected } from "./shell-lines.js";
-import { findChangedLinks } from "./virtual-links.js";
+import { findChangedLinks, findMovedLinks } from "./virtual-links.js";
 
 const NETWORKD = "systemd-networkd";
 const RELOAD = "networkctl reload";
@@ -34,12 +34,16 @@ export function netplan(files: readonly ActivatedFile[]): Activation {
 /** A reload rereads only `.network` files and new `.netdev` files (networkctl(1)). */
 export function networkd(files: readonly ActivatedFile[]): Activation {
   const links = findChangedLinks(files);
-  const line = files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART;
+  const moved = findMovedLinks(files);
+  const deleteAll = (names: readonly string[]): readonly string[] =>
+    names.map((name) => `{ ${deleteLink(name)}; }`);
+  const line =
+    moved.length === 0 && files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART;
   const activation: Activation = {
     tool: "networkd",
     save: needsRunning(NETWORKD),
-    activate: inTurn(...links.removed.map((name) => `{ ${deleteLink(name)}; }`), line),
-    undo: line,
+    activate: inTurn(...deleteAll([...links.removed, ...moved]), line),
+    undo: inTurn(...deleteAll(moved), line),
   };
   return withoutNewWarnings(activation, { unit: NETWORKD, files });
 }

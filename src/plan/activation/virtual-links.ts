@@ -36,6 +36,26 @@ export function findIgnoredOptions(files: readonly ActivatedFile[]): readonly st
   );
 }
 
+/** The macvlans and ipvlans that get another parent. networkd would keep using the existing ones, so they have to be deleted. */
+export function findMovedLinks(files: readonly ActivatedFile[]): readonly string[] {
+  const parentsIn = (side: "before" | "after"): ReadonlyMap<string, string> =>
+    new Map(files.flatMap((file) => listParents(file[side] ?? "", file.at)));
+  const old = parentsIn("before");
+  return [...parentsIn("after")].flatMap(([name, parent]) =>
+    (old.get(name) ?? parent) === parent ? [] : name,
+  );
+}
+
+/** A parent is known by its `[Match]` section, or in a drop-in by the unit's path. */
+function listParents(text: string, at: string): readonly (readonly [name: string, parent: string])[] {
+  const statements = parseNetworkdStatements(text, at);
+  const match = statements.flatMap(({ key, value }) => (key.startsWith("Match.") ? `${key}=${value}` : []));
+  const parent = match.length > 0 ? match.sort().join("\n") : at.replace(/\.d\/[^/]+$/, "");
+  return statements
+    .filter(({ key }) => /^Network\.(MAC|IP)V(LAN|TAP)$/.test(key))
+    .map(({ value }) => [value, parent]);
+}
+
 type LinkOptions = readonly [name: string, options: string];
 
 /** The name of a VLAN may contain dots, but no key starts with a digit. */

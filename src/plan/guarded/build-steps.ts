@@ -17,7 +17,14 @@ import { chooseActivations } from "./choose-activations.js";
 import { findNewDnsServers } from "./dns-servers.js";
 import { findNodeRestart, refuseClusterChange } from "./nodes.js";
 import { buildPoolWork } from "./pool-steps.js";
-import { type Obstacle, refuseEarlyRestart, refuseFile, refuseHost, refuseUnwritten } from "./refusals.js";
+import {
+  type Obstacle,
+  refuseBootRace,
+  refuseEarlyRestart,
+  refuseFile,
+  refuseHost,
+  refuseUnwritten,
+} from "./refusals.js";
 import { type DiffLines, maskDiff, storeFile } from "./store-file.js";
 import { buildVipWork } from "./vip-steps.js";
 import { buildWireguardWork } from "./wireguard-steps.js";
@@ -43,6 +50,7 @@ export interface GuardedChange extends NetworkEnds {
 export function buildGuardedSteps(change: GuardedChange): FoundWork {
   const encrypted = findNewWireguard(change.before, change.after);
   const obstacle =
+    refuseBootRace(change) ??
     refuseUnwritten(change.lines.unmodelled, [...change.rules.values()]) ??
     (encrypted === null ? refuseClusterChange(change.proved, change.after) : null);
   const steps = obstacle === null ? buildHostSteps(change) : err(obstacle);

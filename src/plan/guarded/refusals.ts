@@ -9,7 +9,7 @@ import {
 } from "#model/index.js";
 import { isClusterWide } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { type ChangedLine, findChangedSettings } from "#plan/review/index.js";
+import { type ChangedLine, findBootRace, findChangedSettings } from "#plan/review/index.js";
 import { hasTool } from "./choose-activations.js";
 
 /** The size of the largest file. A plan holds its diff for each host, and the host program reads it in `sh`. */
@@ -108,6 +108,15 @@ function refuseClusterWide(path: string): Obstacle {
   return {
     message: `\`${path}\` is cluster-wide: files under /etc/pve reach all nodes at once, and are read-only without quorum.`,
     hint: "Change it with Proxmox VE's own tools.",
+  };
+}
+
+/** The gates would test one order, and the next boot may take the other. */
+export function refuseBootRace({ before, after }: NetworkEnds): Obstacle | null {
+  if (findBootRace(before, after) === null) return null;
+  return {
+    message: "Two routes or rules compete at boot, and a test would see only one of them win.",
+    hint: "",
   };
 }
 

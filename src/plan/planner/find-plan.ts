@@ -94,9 +94,10 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
       `The two states must have the same hosts, but ${found.message}. To add or remove hosts, plan between two config directories with \`--own-fleets\` or \`--to-fleet\`.`,
     );
   if (found.kind === "not-found") {
-    const refusal = found.refusal === null ? "" : `. The kernel would answer \`${found.refusal}\``;
-    return refused(
-      `No sequence of commands gets \`${found.host}\` to the desired state. Remaining differences: ${found.remaining.slice(0, 3).join("; ")}${refusal}.`,
+    const [{ host, remaining, refusal }] = found.unreached;
+    const answer = refusal === null ? "" : `. The kernel would answer \`${refusal}\``;
+    return unproved(
+      `The planner has no commands for part of the change on \`${host}\`: ${remaining.slice(0, 3).join("; ")}${answer}.`,
     );
   }
   const touched =

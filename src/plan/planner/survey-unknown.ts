@@ -30,7 +30,7 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
   const target = tell(noted.after);
   const ends = joinWiring(tell(noted.before), target);
   const found = findChanges(ends.before, ends.after);
-  if (!("changes" in found)) return { refusal: null, hosts: [] };
+  if (found.kind === "mismatch") return { refusal: null, hosts: [] };
   const { changes } = found;
   const unprovable = changes.filter(
     (change) =>
@@ -41,7 +41,12 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
   );
   const becoming = [...ends.after.hosts.values()].filter((host) => isUnmodelled(host));
   const leased = findLeaseChanges(ends, changes);
-  const hosts = [...leased, ...unprovable.map(({ host }) => host), ...becoming.map(({ id }) => id)];
+  const unreached = found.kind === "not-found" ? found.unreached : [];
+  const hosts = [
+    ...leased,
+    ...[...unreached, ...unprovable].map(({ host }) => host),
+    ...becoming.map(({ id }) => id),
+  ];
   // A node whose address is unknown has no modelled pod network, although it keeps its CNI.
   const others = findOtherCni(changes).filter((host) => !leased.has(host));
   if (others.length > 0) return { hosts, refusal: refused(describeOtherCni(others)) };

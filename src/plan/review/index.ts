@@ -79,4 +79,5 @@ export { findK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
 export { aimQuorum } from "./quorums/aim-quorum.js";
 export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
 export { reviewQuorums } from "./quorums/review-quorums.js";
+export { findBootRace } from "./reloads/boot-races.js";
 export { listReloadedHosts, reviewReloads } from "./reloads/unloaded-lines.js";

@@ -1,5 +1,13 @@
 import { cutoverOf, findWay, withLifetimes } from "#model/difference/index.js";
-import { type Cluster, groupBy, type HostId, type Snapshot } from "#model/index.js";
+import {
+  type Cluster,
+  type Group,
+  groupBy,
+  type HostId,
+  linkName,
+  type Operation,
+  type Snapshot,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import type { Foresee, HostChange, PhaseCounterexample, Prove, Search, Strategy } from "./phases/plan.js";
@@ -29,27 +37,44 @@ import { describeWiring, haveSameWiring } from "./wiring/wiring.js";
 /** The stages of every host that changes, or what cannot be reached. */
 export type Changes =
   | { readonly kind: "found"; readonly changes: readonly HostChange[] }
+  /** In `changes`, each `unreached` host leaps to its target. That serves to compare the two ends, never for a plan. */
   | {
       readonly kind: "not-found";
-      readonly host: HostId;
-      readonly remaining: readonly string[];
-      readonly refusal: string | null;
+      readonly changes: readonly HostChange[];
+      readonly unreached: Group<UnreachedHost>;
     }
   /** A host stands on one side only, or the segments differ. */
   | { readonly kind: "mismatch"; readonly message: string };
+
+/** A host that no known commands take to its target, with the differences that remain. */
+interface UnreachedHost {
+  readonly host: HostId;
+  readonly remaining: readonly string[];
+  readonly refusal: string | null;
+}
+
+/** Stands for the unknown commands of a leap. It belongs to both families, and makes no host forget anything. */
+const LEAP: Operation = { kind: "link-up", link: linkName("lo") };
 
 /** The difference between two snapshots, as operations and stages per host. They must have the same wiring, which `joinWiring` ensures. */
 export function findChanges(before: Snapshot, after: Snapshot): Changes {
   const mismatch = findMismatch(before, after);
   if (mismatch !== null) return { kind: "mismatch", message: mismatch };
   const changes: HostChange[] = [];
+  const unreached: UnreachedHost[] = [];
   const isNew = findNewAddresses(before, after);
   for (const host of before.hosts.values()) {
-    const difference = withLifetimes(findWay(host, after.hosts.get(host.id) ?? host), isNew);
-    if (difference.kind === "not-found") return { ...difference, host: host.id };
-    if (difference.operations.length > 0) changes.push({ host: host.id, ...difference });
+    const target = after.hosts.get(host.id) ?? host;
+    const difference = withLifetimes(findWay(host, target), isNew);
+    if (difference.kind === "not-found") {
+      unreached.push({ host: host.id, ...difference });
+      changes.push({ host: host.id, operations: [LEAP], stages: [host, target] });
+    } else if (difference.operations.length > 0) changes.push({ host: host.id, ...difference });
   }
-  return { kind: "found", changes };
+  const [first, ...others] = unreached;
+  return first === undefined
+    ? { kind: "found", changes }
+    : { kind: "not-found", changes, unreached: [first, ...others] };
 }
 
 /** The IPv6 addresses that no host has now, and only one interface will have. */

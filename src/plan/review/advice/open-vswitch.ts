@@ -2,7 +2,7 @@ import type { Host, HostId } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /**
- * Why no plan can be made for a host with Open vSwitch, or null. Its bridges are read as Linux bridges, which is right for packets and
+ * Why no plan can be proved for a host with Open vSwitch, or null. Its bridges are read as Linux bridges, which is right for packets and
  * wrong for commands: `ip link` cannot make one, or give it a port.
  */
 export function findRewiredSwitch(before: Network, after: Network): string | null {
@@ -13,7 +13,7 @@ export function findRewiredSwitch(before: Network, after: Network): string | nul
       (hasSwitch(before, id) || hasSwitch(after, id)) &&
       wiringOf(old) !== wiringOf(host)
     )
-      return `The change affects interfaces or VLANs on \`${id}\`, which uses Open vSwitch. Running \`ovs-vsctl\` is not supported. Change them manually, then plan the rest.`;
+      return `The change affects interfaces or VLANs on \`${id}\`, which uses Open vSwitch. The planner has no \`ovs-vsctl\` commands.`;
   }
   return null;
 }

@@ -120,12 +120,19 @@ describe("a proved plan", () => {
   });
 
   it("says that a second route to a network has no effect, unless it replaces the first", () => {
-    const [to, via] = ["[Route]\nDestination=10.9.0.0/16\nGateway=", network("10.0.0.1/24")];
-    const [old, next] = [`${to}10.0.0.252\n`, `${to}10.0.0.253\n`];
-    expect(messages(change({ "n1.network": via + old }, { "n1.network": via + old + next }))).toEqual([
+    const interfaces = (gateways: readonly number[]): string =>
+      `auto eth0\niface eth0 inet static\naddress 10.0.0.1/24\n${gateways.map((last) => `up ip route append 10.9.0.0/16 via 10.0.0.${last}\n`).join("")}`;
+    const via = (...gateways: readonly number[]) =>
+      planFiles({
+        "pointsman.yaml":
+          "version: 1\nname: t\nhosts: { n1: { os: debian, configuration: [{ ifupdown: interfaces }] } }\nsegments: { lan: { ports: [{ host: n1, link: eth0 }] } }\n",
+        "before/interfaces": interfaces([252]),
+        "after/interfaces": interfaces(gateways),
+      });
+    expect(messages(via(252, 253))).toEqual([
       "unused-route: `10.9.0.0/16 via 10.0.0.253 dev eth0` has no effect on `n1`: the existing `10.9.0.0/16 via 10.0.0.252 dev eth0` takes precedence. Remove that route in the same change, or give the preferred one a lower metric.",
     ]);
-    expect(messages(change({ "n1.network": via + old }, { "n1.network": via + next }))).toEqual([]);
+    expect(messages(via(253))).toEqual([]);
   });
 
   it("says that the effect on a cluster of another distribution is unknown", () => {

@@ -9,10 +9,13 @@ import {
 } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { findBootRace } from "../reloads/boot-races.js";
 import { caveat } from "./messages.js";
 
 /** New routes that follow an existing route in the same table slot: the kernel keeps using the first. */
 export function findUnusedRoutes(before: Network, after: Network): readonly Caveat[] {
+  // Which route is the first may be undefined.
+  if (findBootRace(before, after) !== null) return [];
   const found = new Map<string, { readonly hosts: HostId[]; readonly pair: HiddenRoute }>();
   for (const { id, routes } of after.snapshot.hosts.values())
     for (const pair of findHidden(...differingRoutes(before.snapshot.hosts.get(id)?.routes ?? [], routes))) {
