@@ -1,4 +1,5 @@
-import { findPinCaveats } from "#edit/pins/index.js";
+import { findRisks } from "#edit/harm/index.js";
+import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import { describeLosses, findFrameLosses, findGuessedNeighbours } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { findRemainingVips } from "#plan/guarded/index.js";
@@ -11,11 +12,12 @@ import {
   findUnknownRules,
 } from "#plan/review/index.js";
 import { hasFile } from "./request.js";
-import type { ReviewedChange, SearchedChange } from "./stages.js";
+import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
 
 /** Everything that a verdict says besides its headline, in the order in which it is shown. */
 const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Caveat[]>> = {
   edits: ({ after }) => (after.caveats ?? []).map((message) => ({ kind: "request", message })),
+  whole: (change) => (change.isGuarded ? [] : listWholeCaveats(change)),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
   losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
@@ -32,6 +34,20 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   steps: ({ outcome, before, after }) =>
     outcome.kind === "proved" ? findStepCaveats(outcome, planIntent(before, after)) : [],
 };
+
+/** The caveats that follow from the two states of the whole change. The proved part of a guarded plan may lack the hosts in question. */
+const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat[]>> = {
+  remarks: ({ after }) =>
+    (after.remarks ?? []).map((message) => ({ kind: "request", message, isRemark: true })),
+  risks: (ends) => findRisks(ends),
+  interfaces: ({ request: { ports }, before, after }) =>
+    findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),
+};
+
+/** The caveats that are the same whether a change is proved or guarded. */
+export function listWholeCaveats(change: CheckedEnds): readonly Caveat[] {
+  return Object.values(OF_WHOLE).flatMap((find) => find(change));
+}
 
 /** The caveats of a change whose objections have been raised. */
 export function listCaveats(change: ReviewedChange): readonly Caveat[] {

@@ -21,7 +21,7 @@ import type { NetworkEnds } from "#plan/planner/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
-import { listLosses } from "./caveats.js";
+import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { countedFiles } from "./loose-files.js";
@@ -196,6 +196,7 @@ function planGuarded(
   const caveats = [
     ...explainMissingProof(whole),
     ...work.caveats,
+    ...listWholeCaveats(whole),
     ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) }),
     ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
       (caveat) => !isSettledBySteps(caveat, steps),

@@ -1,4 +1,5 @@
 import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
+import { findRewritingHosts } from "#edit/pins/index.js";
 import { err, fixedIpv6, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
@@ -135,6 +136,7 @@ function findMisledHosts(change: SearchedChange): readonly HostId[] {
     ...lines.unmodelled.flatMap(({ change, hosts }) => (change === "affected" ? hosts : [])),
     ...findOtherClients({ before, after }),
     ...findTunedHosts(change),
+    ...findRewritingHosts(change),
     ...findStrandedIpv6(change),
     ...findUnequippedHosts(change),
     ...findChangedFiles(before, after)

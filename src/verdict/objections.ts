@@ -1,4 +1,5 @@
 import { causesFirst } from "#checks/index.js";
+import { refuseHarm } from "#edit/harm/index.js";
 import { findLostTunnelPeer } from "#plan/differential/index.js";
 import { findStrandedService } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
@@ -53,6 +54,12 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
     leadsTo: "refused",
     isCheck: true,
     find: (ends) => refuseIf(findStrandedService(ends)),
+  },
+  {
+    name: "harmed-programs",
+    leadsTo: "refused",
+    isCheck: true,
+    find: (ends) => refuseHarm(ends, ends.request.ports.openScans),
   },
   { name: "wireguard-backend", leadsTo: "unknown", find: findWireguardBackend },
   {

@@ -26,6 +26,8 @@ export interface EditRequest {
   readonly live?: Snapshot;
   /** Only the firewall rule edits that can be loaded before the change. */
   readonly isRulesOnly?: boolean;
+  /** Also make edits that `plan` accepts only with this choice. */
+  readonly overridesChecks?: boolean | undefined;
   /** Hosts that keep their files, whatever the change asks of them. */
   readonly leaveOut?: readonly string[] | undefined;
 }
@@ -63,6 +65,7 @@ export function openEdits(
   const edited = attempt(() =>
     editFleet({
       isRulesOnly,
+      overridesChecks: request.overridesChecks === true,
       change: parsed.value,
       sources: sources.value,
       read: buildFileReader(from.nix),

@@ -21,12 +21,14 @@ export function openScans({ directory, snapshot, tree, fleet }: Network): Scans 
   const hosts = directory === undefined ? new Map() : readScans(directory, [...snapshot.hosts.keys()]);
   if (hosts.size > 0 || tree === null) return { hosts, tree: null };
   const unread: UnreadPlace[] = [];
-  // The scan keeps only addresses and known keys, and an address may be next to a secret.
-  const found = scanInTree(fleet, listFiles(tree, unread), (path) => {
+  // The scan keeps only addresses, interfaces and known keys, and an address may be next to a secret.
+  const read = (path: string): string | null => {
     const text = attempt(() => ok(tree.readOriginal(path)));
     if (!text.ok) unread.push({ place: path, why: "failed" });
     return text.ok ? text.value : null;
-  });
+  };
+  const links = new Set([...snapshot.hosts.values()].flatMap((host) => host.links.map(({ name }) => name)));
+  const found = scanInTree(fleet, listFiles(tree, unread), read, [...links]);
   return { hosts, tree: { found: [...found], unread } };
 }
 

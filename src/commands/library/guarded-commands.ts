@@ -80,7 +80,14 @@ const hostNames = z.array(z.string()).optional();
 export const edit = guard(
   editFiles,
   withKeys<EditRequest>(
-    { from: fleet, ...change, live: object.optional(), isRulesOnly: flag, leaveOut: hostNames },
+    {
+      from: fleet,
+      ...change,
+      live: object.optional(),
+      isRulesOnly: flag,
+      overridesChecks: flag,
+      leaveOut: hostNames,
+    },
     OPTIONS.edit,
   ),
 );

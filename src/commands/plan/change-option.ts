@@ -20,6 +20,7 @@ export interface ChangeOptions {
   readonly leaveOut?: readonly string[];
   /** False after `--no-nix`. */
   readonly nix?: boolean;
+  readonly overrideCheck?: true;
   readonly json?: true;
   readonly verbose?: true;
 }
@@ -46,7 +47,15 @@ export function readChange(options: ChangeOptions): EditedChange | null {
     );
   const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
   const source = { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) } as const;
-  const result = orFail(editRunning({ from: source, change, leaveOut: options.leaveOut, ...live }));
+  const result = orFail(
+    editRunning({
+      from: source,
+      change,
+      leaveOut: options.leaveOut,
+      overridesChecks: options.overrideCheck,
+      ...live,
+    }),
+  );
   const inputs = { kind: "files", fleet, from: from ?? null, to: change } as const;
   return { result, view: editView(result, { from: from ?? ".", change }), inputs };
 }

@@ -179,7 +179,7 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
 }
 
 function detailsOf(
-  { checked }: PlanResult,
+  { checked, caveats }: PlanResult,
   edited: EditedChange | null,
   { verbose }: PlanOptions,
 ): PlanDetails {
@@ -188,7 +188,7 @@ function detailsOf(
     isVerbose: verbose === true,
     notes:
       (verbose ? edited?.view : edited?.result)?.notes.filter(
-        (note) => !edited?.result.after?.caveats?.includes(note),
+        (note) => !caveats.some(({ message }) => message === note),
       ) ?? [],
     existing: checked.findings.filter((each) => !added.has(each)),
     measured: checked.measured,

@@ -30,6 +30,7 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
       onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
     ),
     ...nameWarnings(file, result.checked),
+    ...(file.caveats ?? []).flatMap(({ pins, message }) => (pins?.kind === "interface" ? message : [])),
     ...findRuleFaults(before, after),
     ...nameStalePins({ ...result, after }, file),
   ];

@@ -34,6 +34,7 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
     from: fleet,
     change,
     leaveOut: leftOut,
+    overridesChecks: choices.overridesChecks,
     ...(text === undefined ? {} : { text }),
     ...(state === null ? {} : { live: state.value.snapshot }),
   });

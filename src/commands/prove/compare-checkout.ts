@@ -273,6 +273,7 @@ function openFiles(
   } as const;
   if (isChangeFile(planned)) {
     const edited = edit({
+      overridesChecks: true,
       from: { ...source, file, tree: from },
       change: to,
       leaveOut: planned.leaveOut,

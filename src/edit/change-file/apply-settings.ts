@@ -12,7 +12,6 @@ import {
   MAIN_TABLE,
   parseResolvConf,
   type Route,
-  roleOf,
   type Source,
 } from "#model/index.js";
 import { formatIp, IPV4, IPV6, isIPv6, parseIp, samePrefix } from "#model/ip/index.js";
@@ -114,12 +113,6 @@ function setSysctl(granting: Granting, aim: HostAim, { key, value, source }: Req
   const link = linkOfSysctl(sysctlOperation(key, value)?.key ?? "");
   if (link !== null && (linkOf(aim.live ?? aim.booted, link) ?? linkOf(aim.booted, link)) === null)
     granting.issues.push(mistake.unknownLink(source, id, [link], linkNames(aim)));
-  if (
-    isForwarding &&
-    value === "0" &&
-    granting.fleet.clusters.some((cluster) => roleOf(cluster, id) !== null)
-  )
-    granting.refusals.push({ host: id, ...say.nodeForwards(key, source) });
   aim.sysctls.set(key, value);
 }
 
@@ -177,7 +170,6 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
   const own = servers.filter((server) => !/^127\.|^::1$|%/.test(server) && waysTo(aim, server)[0] === link);
   const dns = { servers: own, search: search.length > 0 ? search : null };
   if (own.length > 0) aim.dns.unshift({ ...dns, scope: "lease", links: [{ ...dns, link, usesLease: null }] });
-  granting.caveats.push(say.keepFree(aim.host.id, formatIp(ip)));
 }
 
 /** Without the host routes that networkd adds for the gateway and for DNS and NTP servers: other routes cover those. */
@@ -225,5 +217,4 @@ function startDhcp(granting: Granting, aim: HostAim, source: Source): void {
   );
   const none = { servers: [], search: [] };
   aim.dns.unshift({ ...none, scope: "lease", links: [{ ...none, link, usesLease: true }] });
-  granting.caveats.push(...old.map(({ ip }) => say.mayMove(aim.host.id, formatIp(ip))));
 }

@@ -1,3 +1,4 @@
+import { findTaggedGuests } from "#edit/harm/index.js";
 import type { MasterRequest } from "#formats/change/index.js";
 import { readMatchedMacs } from "#formats/netplan/index.js";
 import {
@@ -200,16 +201,7 @@ export function isTrunk({ bridgeVlans }: Link): boolean {
 }
 
 function endFiltering({ aim, edits, issues, source }: LinkDraft, { name }: MasterRequest): void {
-  const guests = portsOfLink(aim.live ?? aim.booted, name).filter(
-    (port) => !isTrunk(port) && linkOf(aim.booted, port.name) === null,
-  );
-  if (guests.length > 0)
-    issues.push(
-      linkMistake.taggedGuests(
-        source,
-        aim.host.id,
-        guests.map((port) => port.name),
-      ),
-    );
+  const guests = findTaggedGuests(aim.live ?? aim.booted, aim.booted, name);
+  if (guests.length > 0) issues.push(linkMistake.taggedGuests(source, aim.host.id, guests));
   edits.push({ subject: "vlans", link: name, isVlanAware: false, ports: [], tagged: [], own: [] });
 }

@@ -13,7 +13,7 @@ import {
   sysctlValue,
 } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
-import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
+import { filesOfEntry } from "#plan/review/index.js";
 import { moveDnsServers, writeDns } from "./edit-dns.js";
 import { type EditedTexts, refuseEncoding } from "./edit-hosts.js";
 import type { GrantedChange } from "./grant-change.js";
@@ -45,7 +45,6 @@ export function editSettings(
       aim,
       tree: overlayOf(start, []),
       resolver: new Map(),
-      caveats: granted.caveats,
     };
     const refusal = editHost(draft, moved);
     const hasSettings = changedFiles(draft.tree).length + draft.resolver.size > 0;
@@ -72,12 +71,9 @@ function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {
 }
 
 function editHost(draft: HostDraft, moved: ReadonlyMap<Ip, Ip>): EditRefusal | null {
-  const { host, dns, dhcp } = draft.aim;
+  const { dns } = draft.aim;
   const refusal = dns.reduce((found, each) => found ?? writeDns(draft, each), writeSysctls(draft));
   if (moved.size > 0) moveDnsServers(draft, moved);
-  const hasServers = (): boolean =>
-    host.configuration.some((entry) => dnsStatements(draft.tree, entry).some(namesServers));
-  if (dhcp.size > 0 && dns.length === 0 && !hasServers()) draft.caveats.push(say.unknownDns(host.id));
   return changedFiles(draft.tree).reduce(
     (found, file) => found ?? refuseEncoding(draft.tree.below, file),
     refusal,

@@ -13,7 +13,6 @@ import {
   type Failure,
   type FileTexts,
   type Fleet,
-  type FleetHost,
   failureOfIssues,
   type HostId,
   ok,
@@ -32,55 +31,21 @@ import {
   withOriginalColumns,
 } from "#simulate/boot/index.js";
 import { changeDevices } from "./device-aims.js";
-import { editHosts, type FileTools, type HostEdits, type HostRefusal } from "./edit-hosts.js";
+import { editHosts, type FileTools, type HostEdits } from "./edit-hosts.js";
+import type { EditedHost, EditResult, FileEdit } from "./edit-result.js";
 import { editSettings } from "./edit-settings.js";
 import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
 import type { SourceFiles } from "./granting.js";
-import { findLeftPrefixes } from "./left-prefixes.js";
-import { type ConfigurationEdit, listEdits } from "./listed-edits.js";
+import { listEdits } from "./listed-edits.js";
 import { note } from "./messages.js";
 import { placeWork } from "./place-work.js";
 import { findUncheckedHosts, proveEdits } from "./prove-edits.js";
 import { renumberManifests } from "./renumber.js";
+import { reviewEdits } from "./review-edits.js";
 import { stateRouters } from "./state-routers.js";
 import { withVips } from "./virtual-address.js";
 import { withoutFilesOf } from "./without-files.js";
-
-/** One file before and after, with its secrets: it has to be a working file. */
-export interface FileEdit {
-  /** Relative to the config directory. */
-  readonly path: string;
-  readonly before: string;
-  readonly after: string;
-  /** Missing if the file is only changed. `before` of a created file is empty, and so is `after` of a deleted one. */
-  readonly status?: "created" | "deleted";
-}
-
-/** The edits that one host's files need. */
-interface EditedHost {
-  readonly host: FleetHost;
-  readonly edits: readonly ConfigurationEdit[];
-  /** Rules of its firewall are edited. */
-  readonly hasRuleEdits?: true;
-}
-
-/** The edits that a change needs, proved to mean the change and nothing else. */
-export interface EditResult {
-  readonly before: Network;
-  /** The network of the edited files; null where an edit is refused. */
-  readonly after: Network | null;
-  /** Hosts whose files do not match the request yet, including refused hosts. */
-  readonly hosts: readonly EditedHost[];
-  /** Sorted by path; files of refused hosts are not among them. */
-  readonly files: readonly FileEdit[];
-  /** Hosts that may use an edited file, and are not known well enough to show that they stay as they are. */
-  readonly unchecked: readonly HostId[];
-  readonly refusals: readonly HostRefusal[];
-  readonly notes: readonly string[];
-  /** All files that the fleet reads, with the edits applied: a file tree that can be the target of a plan. */
-  readonly tree: ReadonlyMap<string, string>;
-}
 
 interface Opened extends FileTools {
   readonly change: RequestedChange;
@@ -90,6 +55,7 @@ interface Opened extends FileTools {
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
   readonly isRulesOnly: boolean;
+  readonly overridesChecks?: boolean;
   readonly leftOut?: readonly HostId[];
   readonly readManifests: () => ReadonlyMap<string, string>;
 }
@@ -100,7 +66,7 @@ interface Opened extends FileTools {
  */
 export function editFleet(opened: Opened): Result<EditResult, Failure> {
   const { tree, loaded, live, isRulesOnly } = opened;
-  const plain = editTree(opened);
+  const plain = editAndReview(opened);
   if (!plain.ok) return plain;
   const { before, after } = plain.value;
   if (after === null) return isRulesOnly ? ok({ ...plain.value, files: [] }) : plain;
@@ -115,7 +81,7 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   const change = isRulesOnly ? { ...opened.change, entries: [], routers: [] } : opened.change;
   const whole =
     isRulesOnly || files.texts.size > 0
-      ? editTree({ ...opened, change, tree: overlayTree(tree, files.texts) })
+      ? editAndReview({ ...opened, change, tree: overlayTree(tree, files.texts) })
       : plain;
   if (!whole.ok || whole.value.after === null) return whole;
   const texts = new Map([
@@ -148,6 +114,11 @@ function markRuleEdits(
   });
 }
 
+function editAndReview(opened: Opened): Result<EditResult, Failure> {
+  const edited = editTree(opened);
+  return edited.ok ? ok(reviewEdits(edited.value, opened)) : edited;
+}
+
 function editTree(opened: Opened): Result<EditResult, Failure> {
   const { change, loaded, tree, live, read, placeOf } = opened;
   const boot = (fleet: Fleet): Result<Network, Failure> =>
@@ -170,9 +141,9 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   if (fleets.issues.length > 0 && refused.size === 0) return err(failureOfIssues(fleets.issues, ""));
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited);
-  const left = edited.refusals.length > 0 ? [] : findLeftPrefixes(granted, overlayTree(tree, edited.texts));
   const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });
-  const caveats = [...new Set([...granted.caveats, ...left, ...noteUnchecked(unchecked)])];
+  const caveats = noteUnchecked(unchecked);
+  const remarks = [...new Set(granted.caveats)];
   const requested = placeWork(granted, tree, edited);
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
@@ -180,11 +151,13 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   const renumbered = renumberManifests(granted, opened.readManifests, edited);
   const after = afterOf(opened, target, edited.refusals.length > 0 ? null : edited.texts);
   if (!after.ok) return after;
+  const exported = noteExports(start.value, after.value.network, wanted);
   return ok({
     before: start.value,
     after: after.value.network && {
       ...after.value.network,
       caveats,
+      remarks,
       ...renumbered,
       ...(requested.size > 0 && { requested }),
     },
@@ -195,12 +168,7 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
       ...each,
       source: each.source === null ? null : before.value.placeOf(each.source),
     })),
-    notes: [
-      ...caveats,
-      ...granted.notes,
-      ...devices.notes,
-      ...noteExports(start.value, after.value.network, wanted),
-    ],
+    notes: [...remarks, ...caveats, ...granted.notes, ...devices.notes, ...exported],
     tree: after.value.opened,
   });
 }

@@ -29,15 +29,7 @@ import { applyVip } from "./virtual-address.js";
 export interface GrantedChange
   extends Pick<
     ChangeContext,
-    | "fleet"
-    | "work"
-    | "issues"
-    | "notes"
-    | "caveats"
-    | "refusals"
-    | "renumbered"
-    | "oldPrefixes"
-    | "withNewVip"
+    "fleet" | "work" | "issues" | "notes" | "caveats" | "refusals" | "renumbered" | "withNewVip"
   > {
   readonly aims: readonly HostAim[];
 }
@@ -71,7 +63,7 @@ export function grantChange(
     }),
   );
   const context: ChangeContext = {
-    ...{ fleet, byHost, sources, read, leftOut, renumbered: [], oldPrefixes: [], withNewVip: new Map() },
+    ...{ fleet, byHost, sources, read, leftOut, renumbered: [], withNewVip: new Map() },
     ...{ issues: [], notes: [], caveats: [], refusals: [], settled: new Map(), work: new Map() },
   };
   // A host also follows entries that do not select it, such as one that moves its server.

@@ -9,7 +9,6 @@ import type {
   RequestedWork,
   Source,
 } from "#model/index.js";
-import type { Prefix } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
 import type { FileReader } from "#simulate/boot/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
@@ -40,8 +39,6 @@ export interface ChangeContext {
   readonly work: Map<HostId, HostRequest[]>;
   /** The IPv4 subnets whose pools move with them. */
   readonly renumbered: SubnetMove[];
-  /** The IPv6 prefixes that hosts leave. */
-  readonly oldPrefixes: Prefix[];
   /** The clusters that get a virtual IP or a new one, by name, as they will be. */
   readonly withNewVip: Map<string, Cluster>;
   /** Hosts whose files cannot express the request. */

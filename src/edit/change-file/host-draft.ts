@@ -16,7 +16,6 @@ export interface HostDraft {
   tree: TreeOverlay;
   /** The new texts of the resolver's own files, by their place on the host. */
   readonly resolver: Map<string, string>;
-  readonly caveats: string[];
 }
 
 /** Keeps a proposal if the entry's interfaces, addresses and routes stay as they are. Otherwise returns what else would change. */

@@ -6,7 +6,8 @@
  * Law: edited files are read again, and must mean the change and nothing else.
  */
 
-export { type EditResult, editFleet, type FileEdit } from "./edit.js";
+export { editFleet } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
+export type { EditResult, FileEdit } from "./edit-result.js";
 export type { SourceFiles } from "./granting.js";
 export type { ConfigurationEdit } from "./listed-edits.js";

@@ -1,10 +1,9 @@
-import type { EditRefusal, LinkEditOf } from "#formats/editing/index.js";
+import { harm } from "#edit/harm/index.js";
+import type { EditRefusal } from "#formats/editing/index.js";
 import { type HostId, issuesOf, type Source, wordOf } from "#model/index.js";
 import { fewQuoted, quoted, quotedAnd } from "#model/text/index.js";
 
 const { error } = issuesOf("change");
-
-type Move = LinkEditOf<"move">;
 
 /** Errors found when a request for VLANs, bonds, bridges or a network is compared with a host. */
 export const linkMistake = {
@@ -76,10 +75,7 @@ export const linkMistake = {
     message: `\`${bridge}\` on \`${host}\` is already on a VLAN, so frames would get two tags.`,
     hint: "Set `link` to the NIC or bond below it.",
   })),
-  taggedGuests: error("tagged-guests", (host: HostId, ports: readonly string[]) => ({
-    message: `Without VLAN filtering, ${fewQuoted(ports)} on \`${host}\` would end up in the untagged network.`,
-    hint: "Move or stop the guests that have a VLAN tag first.",
-  })),
+  taggedGuests: error("tagged-guests", harm.taggedGuests),
   notRemovable: error("not-removable", (host: HostId, name: string) => ({
     message: `\`${name}\` on \`${host}\` is not a VLAN, bond or bridge.`,
     hint: "To remove its addresses, use `addresses: { remove: [...] }`.",
@@ -102,8 +98,6 @@ export const linkMistake = {
   })),
 } as const;
 
-const PLAN_AGAIN = "Then run `pointsman init` and plan again.";
-
 /** Why a host's interfaces are left as they are. */
 export const linkRefusal = {
   noLogin: (source: Source): EditRefusal => ({
@@ -121,32 +115,10 @@ export const linkRefusal = {
     hint: "List the NIC that has the cable there instead.",
     source: null,
   }),
-  rule: ({ link, to }: Move, source: Source | null): EditRefusal => ({
-    message: `A firewall rule names \`${link}\`, and would not match traffic on \`${to}\`.`,
-    hint: `Add the same rules for \`${to}\` and load them; they can name an interface that does not exist yet. ${PLAN_AGAIN} Remove the old rules after the change.`,
-    source,
-  }),
-  holder: ({ link, to }: Move, program: string, source: Source): EditRefusal => ({
-    message: `${program} uses \`${link}\`, so its virtual IP would not move to \`${to}\`.`,
-    hint: `Stop ${program} on this host and set its interface to \`${to}\`. ${PLAN_AGAIN} Start it after the change. The IP stays up only if another holder keeps running.`,
-    source,
-  }),
-  unlisted: ({ link, to }: Move, address: string): EditRefusal => ({
-    message: `\`${address}\` on \`${link}\` is in no config file, so it would not move to \`${to}\`.`,
-    hint: `If it is a virtual IP, stop its holder on this host and set that to \`${to}\`. Otherwise add it to the files. ${PLAN_AGAIN}`,
-    source: null,
-  }),
 } as const;
 
-/** What only the operator can check. Hosts with the same caveat share one line. */
+/** What an edit does beyond the request. Hosts with the same caveat share one line. */
 export const linkCaveat = {
-  helper: (name: string): string =>
-    `Hosts with Debian's ifupdown need the package \`${name}\`, or the new interface is missing after a reboot.`,
-  lease: (link: string): string => `DHCP moves to \`${link}\`. The server may give it a different address.`,
-  unknownMac: (port: string, master: string): string =>
-    `The MAC address of \`${port}\` is unknown, so \`${master}\` may get a new one at boot. To keep it, use a snapshot, or list \`macs\` in the fleet file.`,
-  vip: (address: string, { link, to }: Move): string =>
-    `If keepalived or kube-vip holds ${address} on \`${link}\`, set its interface to \`${to}\`.`,
   raised: (link: string, mtu: number): string =>
     `\`${link}\` gets MTU ${mtu} too, because it carries the interface. That also applies to its own addresses.`,
 } as const;

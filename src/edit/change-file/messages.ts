@@ -183,8 +183,6 @@ export const note = {
     `${host}: uses the next hop \`${gateway}\`, which this change removes. Add a \`gateway:\` or \`routes:\` for it.`,
   leftGateway: (host: HostId, gateway: string): string =>
     `${host}: still uses the gateway \`${gateway}\` in its old subnet. Add a \`gateway:\` in the new one.`,
-  leftPrefix: (old: string, places: readonly string[]): string =>
-    `The old prefix \`${old}\` remains in ${listed(places)}. Update these lines yourself.`,
   newFacts: (host: HostId, device: string): string =>
     `${host}: change this device manually, then update the fleet file: \`device: ${device}\`.`,
   deviceMtu: (host: HostId, link: string, mtu: number): string =>

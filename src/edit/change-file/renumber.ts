@@ -47,9 +47,7 @@ export function renumberNetwork(entry: Granting, request: Extract<Wish, { kind: 
   }
   for (const aim of granting.aims) follow(granting, aim, moved);
   followNodes(granting, moved);
-  if (!isIPv6(from.address)) return;
-  granting.oldPrefixes.push(from);
-  followSubnets(granting, request, [...moved.keys()]);
+  if (isIPv6(from.address)) followSubnets(granting, request, [...moved.keys()]);
 }
 
 /** A site's prefix holds several subnets. A route to one follows it once all known addresses there have moved. */

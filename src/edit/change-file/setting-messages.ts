@@ -40,11 +40,6 @@ export const say = {
     hint: "Give it its upstream servers in a separate entry.",
     source,
   }),
-  nodeForwards: (key: string, source: Source): EditRefusal => ({
-    message: `Cannot turn \`${key}\` off on a cluster node: its pods would be cut off.`,
-    hint: "Leave the nodes out of this entry.",
-    source,
-  }),
   unknownLease: (link: string, source: Source): EditRefusal => ({
     message: `Cannot make the lease of \`${link}\` static: its address is unknown.`,
     hint: "Plan from live state (`pointsman collect`), or list a DHCP server with a reservation in the fleet file.",
@@ -67,10 +62,4 @@ export const say = {
   }),
   leftOut: (hosts: readonly HostId[], { message, hint }: EditRefusal): string =>
     `Not changed on ${fewQuoted(hosts)}. ${message} ${hint}`,
-  keepFree: (host: HostId, ip: string): string =>
-    `\`${host}\` stops renewing ${ip}. While it uses that address, the DHCP server must reserve it or leave it out of its range.`,
-  mayMove: (host: HostId, ip: string): string =>
-    `\`${host}\` keeps ${ip} only if the DHCP server reserves it for this host.`,
-  unknownDns: (host: HostId): string =>
-    `\`${host}\` loses the DNS servers of its lease, and none are known. Add \`dns: ADDRESS\`, or plan from a new snapshot.`,
 } as const;

@@ -30,7 +30,7 @@ import type { ChangeContext } from "./granting.js";
 import type { HostAim } from "./host-aim.js";
 import type { LinkDraft } from "./link-draft.js";
 import { linkMistake, linkRefusal } from "./link-messages.js";
-import { findFixedUser, moveUsers } from "./link-users.js";
+import { moveUsers } from "./link-users.js";
 import { refusal } from "./messages.js";
 import { describeDifferences } from "./prove-edits.js";
 
@@ -42,7 +42,7 @@ export function writeLinks(context: ChangeContext, draft: LinkDraft): boolean {
   const issues = draft.issues.length > 0 ? draft.issues : checkNames(draft);
   context.issues.push(...issues);
   if (issues.length > 0 || draft.edits.length === 0) return issues.length === 0;
-  const refused = findFixedUser(context, draft) ?? write(context, draft);
+  const refused = refuseWired(context, draft) ?? write(context, draft);
   if (refused !== null) context.refusals.push({ host: draft.aim.host.id, ...refused });
   return refused === null;
 }
@@ -63,6 +63,17 @@ function checkNames({ aim: { host, booted }, edits, source }: LinkDraft): readon
     const own = type.kind === "vlan" ? [`${type.lower}.${type.id}`, `vlan${type.id}`] : [];
     return /\.|^vlan\d+$/.test(link) && !own.includes(link) ? linkMistake.misleadingName(source, link) : [];
   });
+}
+
+/** The fleet file is not edited, and would be left with a port that does not exist. */
+function refuseWired({ fleet }: ChangeContext, { aim, edits, source }: LinkDraft): EditRefusal | null {
+  for (const edit of edits.filter(({ subject }) => subject === "remove")) {
+    const wired = fleet.segments.find(({ ports }) =>
+      ports.some(({ host, link }) => host === aim.host.id && link === edit.link),
+    );
+    if (wired !== undefined) return { ...linkRefusal.wired(edit.link, wired.id), source };
+  }
+  return null;
 }
 
 function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
@@ -89,7 +100,7 @@ function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
     ? compareLinks(withoutSysctls(aim.configuration), edits, withoutSysctls(configuration))
     : [];
   if (differences.length > 0) return refusal.otherMeaning(aim.host.id, describeDifferences(differences));
-  moveUsers(context, { ...draft, edits }, entry);
+  moveUsers({ ...draft, edits }, entry);
   aim.tree = tree;
   continueAim(aim, configuration, edits);
   return null;

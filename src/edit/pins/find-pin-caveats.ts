@@ -30,7 +30,7 @@ export interface PinnedChange {
 
 /**
  * One caveat for each kind of hard-coded address, and for anything not scanned. `openScans` is called only for a plan that removes an
- * address.
+ * address or narrows a subnet.
  */
 export function findPinCaveats(
   change: PinnedChange,
@@ -39,7 +39,7 @@ export function findPinCaveats(
   const { before, after, outcome, files } = change;
   if (outcome.kind !== "proved" && outcome.kind !== "guarded") return [];
   const losses = findLosses(before, after);
-  if (losses.moves.size === 0) return [];
+  if (losses.moves.size === 0 && !losses.narrows) return [];
   const scans = openScans(before);
   const searched = [
     ...[...scans.hosts].map(([host, scan]) => ({
@@ -59,8 +59,16 @@ export function findPinCaveats(
       .map((pin) => placePin(pin, before));
     if (places.length === 0) return [];
     const { what, when, advice } = ADVICE[kind];
-    return [{ kind: "pins", message: say.pins(kind, places), pins: { kind, what, when, advice, places } }];
+    return [
+      {
+        kind: "pins",
+        message: say.pins(kind, places),
+        pins: { kind, what, when, advice, places },
+        notCovered: "hard-coded addresses",
+      },
+    ];
   });
+  if (losses.moves.size === 0) return ofKinds;
   const unread = searched.flatMap(({ host, unread }) => unread.map((place) => ({ ...place, host })));
   const notes = [
     ...(outcome.kind === "proved" && ofKinds.some((caveat) => caveat.pins?.when === "both-held")

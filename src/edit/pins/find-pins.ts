@@ -22,6 +22,10 @@ export interface Changed {
 /** These answer ARP or need an on-link neighbour: a subnet that remains only behind a router is of no use to them. */
 const ON_LINK: ReadonlySet<PinKind> = new Set(["keepalived", "kube-vip", "metallb", "bgp-peer"]);
 
+/** The keys whose values must stay in a subnet of their host when it shrinks. The checks cover the pools of load balancers. */
+const IN_SUBNET =
+  /^(?:virtual_ipaddress(?:_excluded)?|vip_address|dhcp-range|dhcp-host|range6?|fixed-address6?|neighbor|peerAddress|peerIP)$/;
+
 /** The settings that refer to lost addresses, by kind; a setting that is identical on several hosts is listed once. */
 export function findPins(
   searched: readonly Searched[],
@@ -29,7 +33,7 @@ export function findPins(
 ): ReadonlyMap<PinKind, readonly Pin[]> {
   const pins = new Map<PinKind, Map<string, Pin>>();
   for (const { host, place, named, lost } of findLostLines(searched, changed)) {
-    const { kind, addresses: _, ...at } = named;
+    const { kind, addresses: _, links: _links, ...at } = named;
     const ofKind = cached(pins, kind, () => new Map<string, Pin>());
     const { hosts } = cached(ofKind, `${place} ${at.line} ${at.key} ${lost}`, () => ({
       ...{ hosts: [], place, ...at },
@@ -55,14 +59,26 @@ function* findLostLines(searched: readonly Searched[], changed: Changed): Genera
   for (const { host, place, lines } of places) {
     const isKept = edits(host, place);
     for (const named of lines) {
-      const lost = findLost(named, host, changed.losses).filter((word) => isKept(named.key ?? "", word));
+      const lost = findLost(named, host, place, changed.losses).filter((word) =>
+        isKept(named.key ?? "", word),
+      );
       if (lost.length > 0) yield { host, place, named, lost };
     }
   }
 }
 
-function findLost({ kind, addresses }: NamingLine, host: HostId | null, losses: Losses): readonly string[] {
-  return addresses.filter((word) => (ON_LINK.has(kind) ? losses.isLeft(word, host) : losses.isLost(word)));
+function findLost(
+  { kind, key = "", addresses }: NamingLine,
+  host: HostId | null,
+  place: string,
+  losses: Losses,
+): readonly string[] {
+  const needsSubnet = IN_SUBNET.test(key) || (kind === "kube-vip" && key === "address");
+  return addresses.filter(
+    (word) =>
+      (ON_LINK.has(kind) ? losses.isLeft(word, host) : losses.isLost(word)) ||
+      (needsSubnet && losses.isCutOff(word, host, place)),
+  );
 }
 
 type IsKept = (key: string, word: string) => boolean;

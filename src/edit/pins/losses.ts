@@ -1,8 +1,20 @@
 import { type AddressSpan, findAllMoves, holds, leaves, type MovedAddress } from "#edit/firewall/index.js";
 import { parseAddressRange } from "#formats/netfilter/index.js";
-import { cached, type HostId, snapshotIn } from "#model/index.js";
-import { familyOf, IPV4, IPV6, type Ip, ipv4, prefix, spanOf, wideSpanOf } from "#model/ip/index.js";
+import { cached, configuredAddresses, type HostId, networkOf, snapshotIn } from "#model/index.js";
+import {
+  contains,
+  familyOf,
+  IPV4,
+  IPV6,
+  type Ip,
+  ipv4,
+  type Prefix,
+  prefix,
+  spanOf,
+  wideSpanOf,
+} from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { buildOwnership } from "./own-files.js";
 
 /** A subnet in which some hosts have no address after the change. */
 interface LeftSubnet extends AddressSpan {
@@ -19,6 +31,12 @@ export interface Losses {
   readonly isLost: (word: string) => boolean;
   /** The same for a value that must be in a subnet of its host, such as a virtual address; null means any host. */
   readonly isLeft: (word: string, host: HostId | null) => boolean;
+  /** Whether an address is in a subnet in which no host remains. */
+  readonly isAbandoned: (ip: Ip) => boolean;
+  /** A host keeps an address, in a smaller subnet. */
+  readonly narrows: boolean;
+  /** Whether a value is in the part of a subnet that this cuts off from a host. Without a host, the owner of the place counts, or any. */
+  readonly isCutOff: (word: string, host: HostId | null, place: string) => boolean;
 }
 
 /** Compares the addresses and subnets before and after. */
@@ -43,8 +61,20 @@ export function findLosses(before: Network, after: Network): Losses {
   const loses = (span: AddressSpan | null): boolean =>
     span !== null && (losesMove(span) || around(span).some(({ isEmpty }) => isEmpty));
   const known = new Map<string, boolean>();
+  const narrowed = findNarrowed(before, after);
   return {
     moves,
+    isAbandoned: (ip) => subnets.some((subnet) => subnet.isEmpty && holds(subnet, ip)),
+    narrows: narrowed.length > 0,
+    isCutOff: (word, host, place) => {
+      const span = parseOnLink(word);
+      const isIn = (subnet: Prefix): boolean =>
+        span !== null && contains(subnet, ipOf(span.from)) && contains(subnet, ipOf(span.to));
+      const cut = new Set(
+        narrowed.flatMap(({ id, old, kept }) => (old.some(isIn) && !kept.some(isIn) ? id : [])),
+      );
+      return host === null ? cut.size > 0 && mayBelongTo(place, cut, before) : cut.has(host);
+    },
     isLost: (word) => cached(known, word, () => loses(parseSpan(word))),
     isLeft: (word, host) => {
       const span = parseOnLink(word);
@@ -75,6 +105,33 @@ function findLeftSubnets(
     })).hosts.add(host);
   }
   return [...subnets.values()];
+}
+
+/** A host's subnets that shrink, and all that it has afterwards. */
+interface Narrowed {
+  readonly id: HostId;
+  readonly old: readonly Prefix[];
+  readonly kept: readonly Prefix[];
+}
+
+function findNarrowed(before: Network, after: Network): readonly Narrowed[] {
+  return [...before.snapshot.hosts].flatMap(([id, host]) => {
+    const next = configuredAddresses(after.snapshot.hosts.get(id) ?? host);
+    const lengths = new Map(next.map(({ ip, length }) => [ip, length]));
+    const old = configuredAddresses(host).filter(({ ip, length }) => (lengths.get(ip) ?? 0) > length);
+    if (old.length === 0) return [];
+    // A virtual address is often a subnet of its own.
+    const kept = next.filter(({ ip, length }) => length < familyOf(ip).bits);
+    return { id, old: old.map(networkOf), kept: kept.map(networkOf) };
+  });
+}
+
+function mayBelongTo(place: string, hosts: ReadonlySet<HostId>, { fleet }: Network): boolean {
+  const all = fleet?.hosts ?? [];
+  return (
+    buildOwnership(all)(place) === null ||
+    buildOwnership(all.filter(({ id }) => hosts.has(id)))(place) !== null
+  );
 }
 
 /** `10.0.0.9/24` is one address here, and `10.0.0.16/28` a pool. */

@@ -89,12 +89,28 @@ export const ADVICE: Readonly<Record<PinKind, Advice>> = {
     "Programs bound to one address",
     "make them listen on the new address too, and restart those that do not pick it up.",
   ),
+  guest: bothHeld("Guest networks", "set the new address or gateway, and restart the guest or pod."),
   other: bothHeld("Other settings", "set the new address, and reload the program."),
   time: afterwards("NTP settings", "set the new address, and restart the daemon."),
   "known-hosts": afterwards("SSH known_hosts entries", "list the keys under the new addresses."),
 };
 
+/** The same for settings that name an interface. */
+export const LINK_ADVICE = {
+  rules: before(
+    "Firewall settings",
+    "add the same for the new interface, and load them. Remove the old ones afterwards.",
+  ),
+  moved: afterwards(
+    "Settings",
+    "set the new interface, and restart the program. It may not work until then.",
+  ),
+  removed: before("Settings", "remove them, or set another interface."),
+} as const;
+
 const MAX_PLACES = 3;
+/** The places of an interface are not split by program. */
+const MAX_LINK_PLACES = 8;
 
 const WHY: Readonly<Record<UnreadPlace["why"], string>> = {
   denied: "only root can read",
@@ -110,11 +126,12 @@ const WHAT = "hard-coded old addresses";
 export const say = {
   pins: (kind: PinKind, places: readonly Pin[]): string => {
     const { what, when, advice } = ADVICE[kind];
-    const shown = places.slice(0, MAX_PLACES).map((pin) => describePin(pin, names));
-    const more = places.length - shown.length;
-    const rest = more === 0 ? "" : `; ${more} more in the plan file and the runbook`;
-    return `${what} use addresses that the change removes: ${shown.join("; ")}${rest}. ${PIN_TIMES[when]}: ${advice}`;
+    return `${what} use addresses that the change removes: ${listPlaces(places, MAX_PLACES)}. ${PIN_TIMES[when]}: ${advice}`;
   },
+  links: ({ what, when, advice, places }: PinGroup): string =>
+    `${what} name an interface that is removed or loses its addresses: ${listPlaces(places, MAX_LINK_PLACES)}. ${PIN_TIMES[when]}: ${advice}`,
+  linksNotScanned: (hosts: readonly HostId[]): string =>
+    `Programs on ${names(hosts)} may still name the old interface: their settings were not all scanned. ${AGAIN}.`,
   bothHeld: (added: number, deleted: number): string =>
     `Hosts have both addresses from the end of phase ${added} until phase ${deleted} begins. \`pointsman apply --pause\` waits there for up to ten times the rollback timeout. If you need longer, make two changes: add the new addresses, and remove the old ones later.`,
   neverBoth:
@@ -140,6 +157,12 @@ export const say = {
   devices: (hosts: readonly HostId[]): string =>
     `Check ${names(hosts)} yourself for ${WHAT} (DNS records, DHCP reservations, port forwards, exports).`,
 } as const;
+
+function listPlaces(places: readonly Pin[], most: number): string {
+  const shown = places.slice(0, most).map((pin) => describePin(pin, names));
+  const more = places.length - shown.length;
+  return [...shown, ...(more === 0 ? [] : [`${more} more in the plan file and the runbook`])].join("; ");
+}
 
 function names(all: readonly string[]): string {
   return fewQuoted([...new Set(all)]);

@@ -2,7 +2,16 @@ import { listNixosStatements } from "#formats/nixos/index.js";
 import { type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { attempt, type ConfigurationTree, cached, groupBy, ok, type Source } from "#model/index.js";
+import {
+  attempt,
+  type ConfigurationTree,
+  cached,
+  type FleetHost,
+  groupBy,
+  ok,
+  type Source,
+  tryRead,
+} from "#model/index.js";
 import { namesServers } from "#plan/review/index.js";
 import { type Network, recordingTree } from "#simulate/boot/index.js";
 
@@ -60,6 +69,34 @@ export function scanModules({ fleet, tree: masked }: Network): readonly ScannedP
   }));
 }
 
+/** The options that hand an interface to a program. The others define interfaces, or become firewall rules. */
+const USES_LINKS =
+  /^(?:services\.(?!udev)|systemd\.(?:services|sockets)|virtualisation|containers|networking\.(?:nat|wireguard|wg-quick))\b/;
+
+/** Finds these interfaces in the options of one NixOS host. */
+export function scanModulesForLinks(
+  { configuration }: FleetHost,
+  tree: ConfigurationTree,
+  names: readonly string[],
+): readonly ScannedPlace[] {
+  return configuration
+    .filter(({ dialect }) => dialect === "nixos")
+    .flatMap(({ host, path }) =>
+      withoutDisabled(tryRead(() => listNixosStatements({ ...tree, host }, path)) ?? []),
+    )
+    .filter(({ key, effect }) => effect !== "none" && USES_LINKS.test(key))
+    .flatMap(({ key: option, value, source: { file, line } }) => {
+      const links = scanText(`${option} ${value}`, SYNTAX, names).flatMap((naming) => naming.links);
+      const key = option.split(".", 2).join(".");
+      const named = { kind: kindOfOption(option), key, line, addresses: [], links };
+      return links.length === 0 ? [] : { place: file, lines: [named] };
+    });
+}
+
+function kindOfOption(option: string): PinKind {
+  return KIND_OF_OPTION.find(([pattern]) => pattern.test(option))?.[1] ?? "other";
+}
+
 /** Leaves out the options beside and below an `enable` that is false. */
 function withoutDisabled(statements: readonly FileStatement[]): readonly FileStatement[] {
   const off = new Set(
@@ -80,7 +117,7 @@ interface OptionAddress {
 function scanOption(statement: FileStatement): readonly OptionAddress[] {
   const { key: option, value, source, effect } = statement;
   if (effect === "none" || MODELLED.test(option) || namesServers(statement)) return [];
-  const kind = KIND_OF_OPTION.find(([pattern]) => pattern.test(option))?.[1] ?? "other";
+  const kind = kindOfOption(option);
   // Deeper names are the user's, and may be secret. They may also be addresses, as in `networking.hosts`.
   const key =
     CERTIFICATE_NAME.exec(`${option} ${value}`)?.[1] ?? /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ?? "";

@@ -12,7 +12,7 @@ import {
   type SectionEntry,
   setEntry,
 } from "#formats/editing/index.js";
-import { type ConfigurationTree, type LinkName, linkName } from "#model/index.js";
+import { type ConfigurationTree, type Link, type LinkName, linkName } from "#model/index.js";
 import { keyOfAttribute } from "./attributes.js";
 import { dropStanzas, levelOf, mainStanza, placeStanza, startAtBoot, writeStanza } from "./edit-layout.js";
 import { moveSettings } from "./edit-move.js";
@@ -55,11 +55,12 @@ const HELPERS = {
 export function findMissingHelpers(
   tree: ConfigurationTree,
   path: string,
-  added: readonly LinkEditOf<"add">[],
+  added: readonly Link[],
 ): readonly string[] {
   const { flavour, isNextGeneration, stanzas } = openStanzas(tree, path);
-  return added.flatMap(({ link, type: { kind } }) => {
-    if (flavour !== "ifupdown" || isNextGeneration || kind === "ethernet" || link.includes(".")) return [];
+  if (flavour !== "ifupdown" || isNextGeneration) return [];
+  return added.flatMap(({ name: link, type: { kind } }) => {
+    if ((kind !== "bond" && kind !== "bridge" && kind !== "vlan") || link.includes(".")) return [];
     const [name, key] = HELPERS[kind];
     return stanzas.some((stanza) => entriesOf(stanza, key).length > 0) ? [] : name;
   });

@@ -15,6 +15,7 @@ export interface FileSource extends Syntax {
 const HASH = "(^|[ ;])#";
 const HASH_OR_SEMICOLON = "(^| )#|;";
 const LIKE_C = "(^|[ ;])(#|//|/[*])";
+const XML = "<!--[^>]*>? *$";
 
 /** The paths with `k3s` in the place of `%`, and with `rke2`. */
 function both(...paths: readonly string[]): string {
@@ -27,14 +28,31 @@ function source(kind: PinKind, name: RegExp, paths: string, more: Partial<FileSo
   return { kind, name, paths, comment: HASH, through: "", ...more, kinds, keys: all };
 }
 
-/** All files that are scanned. A file belongs to the first source that matches its name. */
+/** Files whose syntax is not known. In a host's part of the config directory, any file may be one. */
+export const OTHER_FILES: FileSource = source(
+  "other",
+  /(^|\/)(smb\.conf|Caddyfile)$/,
+  [
+    "/etc/default/* /etc/sysconfig/dhcpd /etc/conf.d/* /etc/environment /etc/rc.local",
+    "/etc/systemd/system/*.service /etc/systemd/system/*.socket /etc/systemd/system/*.d/*.conf",
+    "/etc/network/if-up.d/* /etc/networkd-dispatcher/*/* /etc/NetworkManager/dispatcher.d/*",
+    "/etc/wireguard/*.conf /etc/openvpn/*.conf /etc/openvpn/*/*.conf /etc/swanctl/swanctl.conf",
+    "/etc/samba/smb.conf /etc/iscsi/ifaces/* /etc/iscsi/nodes/*/*/default /etc/drbd.d/*.res /etc/pve/datacenter.cfg",
+    "/etc/postgresql/*/*/postgresql.conf /etc/mysql/*.d/*.cnf /etc/redis/*.conf /etc/postfix/main.cf",
+    "/etc/caddy/Caddyfile /etc/apache2/sites-enabled/* /etc/httpd/conf.d/*.conf /etc/traefik/*.y*ml",
+    "/etc/avahi/avahi-daemon.conf /etc/snmp/snmpd.conf /etc/rsyslog.conf /etc/rsyslog.d/*.conf",
+  ].join(" "),
+  { comment: `^ *(;|//)|${HASH}|${XML}`, keys: "interfaces?" },
+);
+
+/** All files that are scanned. A file belongs to the first source that matches its name, or else its path on a host. */
 export const FILE_SOURCES: readonly FileSource[] = [
   source("dns", /dnsmasq(\.conf|\.d\/[^/]+)$/, "/etc/dnsmasq.conf /etc/dnsmasq.d/*", {
     keys: "address|host-record",
     kinds: {
       dhcp: "dhcp-host|dhcp-range|dhcp-option|dhcp-option-force|dhcp-boot|dhcp-relay",
       resolver: "server|rev-server",
-      socket: "listen-address",
+      socket: "listen-address|interface",
     },
   }),
   source("dhcp", /(^|\/)ethers$/, "/etc/ethers"),
@@ -99,7 +117,7 @@ export const FILE_SOURCES: readonly FileSource[] = [
     "/etc/keepalived/*.conf /etc/keepalived/*/*.conf",
     {
       comment: "(^| )[#!]",
-      keys: "virtual_(ipaddress|ipaddress_excluded|routes|server)|real_server|unicast_(src_ip|peer)|mcast_src_ip",
+      keys: "virtual_(ipaddress|ipaddress_excluded|routes|server)|real_server|unicast_(src_ip|peer)|mcast_src_ip|interface|track_interface",
     },
   ),
   source("hosts", /(^|\/)hosts$/, "/etc/hosts", { comment: "#" }),
@@ -133,7 +151,7 @@ export const FILE_SOURCES: readonly FileSource[] = [
     /(k3s|rke2)\/config\.yaml(\.d\/[^/]+)?$|(k3s|rke2)[^/]*\.service(\.env|\.d\/[^/]+)?$|kubeadm-flags\.env$/,
     `${both("/etc/rancher/%/config.yaml", "/etc/rancher/%/config.yaml.d/*.yaml", "/etc/systemd/system/%*.service", "/etc/systemd/system/%*.service.env", "/etc/systemd/system/%*.service.d/*.conf")} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet`,
     {
-      keys: "server|node-ip|node-external-ip|advertise-address|bind-address|tls-san|datastore-endpoint|etcd-s3-endpoint|K3S_URL",
+      keys: "server|node-ip|node-external-ip|advertise-address|bind-address|tls-san|datastore-endpoint|etcd-s3-endpoint|flannel-iface|K3S_URL",
     },
   ),
   source(
@@ -148,7 +166,7 @@ export const FILE_SOURCES: readonly FileSource[] = [
     `${both("/var/lib/rancher/%/server/manifests/*.y*ml")} /etc/kubernetes/manifests/*.y*ml`,
     {
       keys: "host|advertise-address|(listen|advertise|initial-advertise)-(client|peer)-urls|initial-cluster",
-      kinds: { "kube-vip": "address|vip_address", metallb: "addresses" },
+      kinds: { "kube-vip": "address|vip_address|vip_interface", metallb: "addresses|interfaces" },
     },
   ),
   source("bgp-peer", /(^|\/)(frr|bird)\.conf$/, "/etc/frr/frr.conf /etc/bird.conf /etc/bird/bird.conf", {
@@ -158,7 +176,20 @@ export const FILE_SOURCES: readonly FileSource[] = [
   source(
     "firewall",
     /(^|\/)(nftables\.conf|rules\.v[46]|ufw\/\w+\.rules)$/,
-    "/etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v[46] /etc/sysconfig/iptables /etc/sysconfig/ip6tables /etc/ufw/*.rules /etc/firewalld/*/*.xml",
+    "/etc/nftables.conf /etc/sysconfig/nftables.conf /etc/iptables/rules.v[46] /etc/sysconfig/iptables /etc/sysconfig/ip6tables /etc/ufw/*.rules /etc/nftables/*.nft /etc/nftables.d/* /etc/ipset.conf /etc/iptables/ipsets /etc/shorewall/* /etc/ferm/ferm.conf",
+  ),
+  source("firewall", /(^|\/)firewalld\/.*\.xml$/, "/etc/firewalld/*.xml /etc/firewalld/*/*.xml", {
+    comment: XML,
+  }),
+  source(
+    "access",
+    /(^|\/)(pg_hba\.conf|jail\.local|squid\.conf|rsyncd\.conf)$/,
+    "/etc/postgresql/*/*/pg_hba.conf /var/lib/pgsql/data/pg_hba.conf /etc/fail2ban/jail.local /etc/fail2ban/jail.d/* /etc/squid/squid.conf /etc/rsyncd.conf",
+  ),
+  source(
+    "guest",
+    /(^|\/)(qemu-server|lxc)\/\d+\.conf$/,
+    "/etc/pve/qemu-server/*.conf /etc/pve/lxc/*.conf /etc/libvirt/qemu/*.xml /etc/libvirt/qemu/networks/*.xml",
   ),
   source("other", /(^|\/)radvd\.conf$/, "/etc/radvd.conf", { keys: "prefix|route|RDNSS" }),
   source("known-hosts", /known_hosts$/, "/etc/ssh/ssh_known_hosts"),
@@ -168,11 +199,20 @@ export const FILE_SOURCES: readonly FileSource[] = [
     "/etc/haproxy/*.cfg /etc/nginx/nginx.conf /etc/nginx/conf.d/*.conf /etc/nginx/sites-enabled/* /etc/prometheus/*.y*ml /etc/crontab /etc/cron.d/* /var/spool/cron/* /var/spool/cron/crontabs/* /etc/ssh/sshd_config /etc/ssh/sshd_config.d/*.conf",
     { keys: "server|proxy_pass|targets", kinds: { socket: "bind|listen|ListenAddress" } },
   ),
+  OTHER_FILES,
 ];
+
+const BY_PATH = FILE_SOURCES.map((each) => {
+  const globs = each.paths.replaceAll(".", "\\.").replaceAll("[!", "[^").replaceAll("*", "[^/]*");
+  return { source: each, pattern: new RegExp(`(${globs.replaceAll(" ", "|")})$`) };
+});
 
 /** The source that a file of this name belongs to. */
 export function sourceOfPath(path: string): FileSource | undefined {
-  return FILE_SOURCES.find(({ name }) => name.test(path));
+  return (
+    FILE_SOURCES.find(({ name }) => name.test(path)) ??
+    BY_PATH.find(({ pattern }) => pattern.test(`/${path}`))?.source
+  );
 }
 
 /** What a setting of such a file is for. */

@@ -1,10 +1,10 @@
 /**
- * The places outside a host's network configuration that contain addresses, and `pins.json`, which stores the findings.
+ * The places outside a host's network configuration that name addresses or interfaces, and `pins.json`, which stores the findings.
  *
  * For: which files and objects are scanned, how their addresses are found, the pools of load balancers, and the files in a
  * host's snapshot.
  * Not for: the script that scans a host (`hosts/discover`), or which of the addresses a change removes (`edit/pins`).
- * Law: only addresses and keys from a fixed list are kept from a text; no text makes a reader throw.
+ * Law: only addresses, names of interfaces and keys from a fixed list are kept from a text; no text makes a reader throw.
  */
 
 export {
@@ -15,7 +15,7 @@ export {
   POOL_ANNOTATIONS,
   POOLS_FILE,
 } from "./balancer-kinds.js";
-export { FILE_SOURCES, type FileSource, kindOfKey, sourceOfPath } from "./files.js";
+export { FILE_SOURCES, type FileSource, kindOfKey, OTHER_FILES, sourceOfPath } from "./files.js";
 export { applyMergePatch, findMergePatch, hasFields, valueAt } from "./json-values.js";
 export {
   type NamingLine,
@@ -34,5 +34,13 @@ export { type BalancerManifest, readManifest, splitDocuments } from "./manifests
 export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
 export { findBalancers, replaceRanges } from "./pools.js";
-export { type AddressNaming, PATTERNS, type Syntax, scanText } from "./scan.js";
+export {
+  type AddressNaming,
+  LINK_PATTERNS,
+  MAX_CONTEXT,
+  namesLink,
+  PATTERNS,
+  type Syntax,
+  scanText,
+} from "./scan.js";
 export { findScannedInstances, parseVrrpInstances } from "./vrrp-instances.js";

@@ -30,6 +30,7 @@ export const PIN_KINDS = [
   "kubeconfig",
   "manifest",
   "socket",
+  "guest",
   "other",
   "time",
   "known-hosts",
@@ -43,6 +44,7 @@ const line = z.strictObject({
   line: z.int().min(1).exactOptional().describe("Omitted if the place is not a file."),
   key: z.string().min(1).exactOptional().describe("The setting; for a socket, its program."),
   addresses: z.array(z.string().min(1)).describe("Addresses, networks and ranges as they are written."),
+  links: z.array(z.string().min(1)).exactOptional().describe("Interfaces. A final `*` matches any ending."),
 });
 
 const place = z.strictObject({
@@ -61,19 +63,22 @@ const scan = z
     version: z.literal(1),
     found: z.array(place),
     foundIpv6: z.array(place).exactOptional().describe("The same for IPv6. Omitted if that was not scanned."),
+    foundLinks: z.array(place).exactOptional().describe("The same for interfaces."),
     unread: z.array(unread),
   })
   .meta({
     title: "Pointsman pins",
-    description: "Hard-coded addresses on one host (pins.json in its snapshot directory).",
+    description: "Hard-coded addresses and interfaces on one host (pins.json in its snapshot directory).",
   });
 
 /** What was found on one host, and what could not be read there. */
-export type Scan = Omit<z.infer<typeof scan>, "version" | "foundIpv6"> & {
+export type Scan = Omit<z.infer<typeof scan>, "version" | "foundIpv6" | "foundLinks"> & {
   /** An earlier version made this scan, and looked only for IPv4. */
   readonly lacksIpv6?: true;
+  /** An earlier version made this scan, and looked only for addresses. */
+  readonly lacksLinks?: true;
 };
-/** A file, object, mount or socket that names addresses. */
+/** A file, object, mount or socket that names addresses or interfaces. */
 export type ScannedPlace = z.infer<typeof place>;
 /** One setting of such a place. */
 export type NamingLine = z.infer<typeof line>;
@@ -84,24 +89,38 @@ export type UnreadPlace = z.infer<typeof unread>;
 export function parseScan(text: string): Scan | null {
   const { data } = scan.safeParse(tryParseJson(withoutMark(text)));
   if (data === undefined) return null;
-  const { found, foundIpv6, unread } = data;
-  if (foundIpv6 === undefined) return { found, unread, lacksIpv6: true };
-  const places = grouped([...found, ...foundIpv6], (each) => each.place);
-  return { found: places.map((same) => ({ ...same[0], lines: same.flatMap(({ lines }) => lines) })), unread };
+  const { found, foundIpv6, foundLinks, unread } = data;
+  if (foundIpv6 === undefined) return { found, unread, lacksIpv6: true, lacksLinks: true };
+  const places = grouped([...found, ...foundIpv6, ...(foundLinks ?? [])], (each) => each.place);
+  return {
+    found: places.map((same) => ({ ...same[0], lines: same.flatMap(({ lines }) => lines) })),
+    unread,
+    ...(foundLinks === undefined && { lacksLinks: true }),
+  };
 }
 
 /** Writes `pins.json`, one place a line. */
 export function renderScan({ found, unread }: Scan): string {
   const list = (items: readonly object[]): string =>
     `[${items.map((item) => `\n${JSON.stringify(item)}`).join(",")}\n]`;
-  return `{"version": 1, "found": ${list(ofFamily(found, false))}, "foundIpv6": ${list(ofFamily(found, true))}, "unread": ${list(unread)}}\n`;
+  return `{"version": 1, "found": ${list(ofFamily(found, false))}, "foundIpv6": ${list(ofFamily(found, true))}, "foundLinks": ${list(ofLinks(found))}, "unread": ${list(unread)}}\n`;
 }
 
 function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly ScannedPlace[] {
   return found.flatMap((each) => {
     const lines = each.lines
-      .map((one) => ({ ...one, addresses: one.addresses.filter((word) => word.includes(":") === isIpv6) }))
+      .map(({ links: _, ...one }) => ({
+        ...one,
+        addresses: one.addresses.filter((word) => word.includes(":") === isIpv6),
+      }))
       .filter(({ addresses }) => addresses.length > 0);
+    return lines.length === 0 ? [] : { ...each, lines };
+  });
+}
+
+function ofLinks(found: readonly ScannedPlace[]): readonly ScannedPlace[] {
+  return found.flatMap((each) => {
+    const lines = each.lines.flatMap((one) => (one.links === undefined ? [] : { ...one, addresses: [] }));
     return lines.length === 0 ? [] : { ...each, lines };
   });
 }

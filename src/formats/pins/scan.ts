@@ -8,12 +8,14 @@ export interface Syntax {
   readonly through: string;
 }
 
-/** The addresses of one statement. */
+/** The addresses and interfaces of one statement. */
 export interface AddressNaming {
   readonly line: number;
   /** Empty if it is not one of the syntax's keys. */
   readonly key: string;
   readonly addresses: readonly string[];
+  /** A pattern such as `eth+` or `eth.*` is given as `eth*`. */
+  readonly links: readonly string[];
 }
 
 /** mawk does not find the longest match for `[0-9][0-9]?[0-9]?`. */
@@ -41,6 +43,26 @@ export const PATTERNS = {
   nobody: `^(0|127|22[4-9]|2[3-5][0-9])[.]|^[^:]*[0-9][0-9][0-9][0-9][^:]*$|^${HEX}+${`(:${HEX}+)?`.repeat(6)}:?([/-]|$)`,
 } as const;
 
+/** The same for the names of interfaces. */
+export const LINK_PATTERNS = {
+  between: "[^A-Za-z0-9_.*+-]+",
+  wildcard: "[.]?[*+]$",
+  /** These count even if the host has no such interface: it may get one, or another node may have it. */
+  usual: "^(eth|en[ops]|bond|team|br|vmbr|vlan)[0-9]+(([sfduv.]|np)[0-9]+)*$",
+  /** A name without a digit, such as `lan`, may be any word. It counts only beside one of these, in lower case. */
+  context: "interface|iface|ifname|(^|[^a-z])([io]if|dev|devices?|master|parent|bridge)[^a-z]| -[io] ",
+  /** These commands tune a NIC, wherever its addresses are. */
+  tuning: "(^|[^a-z])(ethtool|tc|txqueuelen) ",
+} as const;
+
+/** A longer line holds unrelated statements, as an object in JSON does. */
+export const MAX_CONTEXT = 200;
+
+const BETWEEN = new RegExp(LINK_PATTERNS.between);
+const WILDCARD = new RegExp(LINK_PATTERNS.wildcard);
+const USUAL = new RegExp(LINK_PATTERNS.usual);
+const CONTEXT = new RegExp(LINK_PATTERNS.context);
+const TUNING = new RegExp(LINK_PATTERNS.tuning);
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
 const FIRST_WORD = new RegExp(`${PATTERNS.beforeWord}(${PATTERNS.word})(.*)`);
 const AFTER_KEY = new RegExp(PATTERNS.afterKey);
@@ -51,8 +73,11 @@ const GOES_ON = new RegExp(PATTERNS.goesOn);
 const EXTENT = new RegExp(PATTERNS.extent);
 const NOBODY = new RegExp(PATTERNS.nobody);
 
-/** The addresses, networks and ranges of a text outside its comments, each under its key. The script for hosts does the same in awk. */
-export function scanText(text: string, syntax: Syntax): readonly AddressNaming[] {
+/**
+ * The addresses, networks and ranges of a text outside its comments, each under its key. With `names`, the interfaces that exist, it also
+ * finds interfaces. The script for hosts does the same in awk.
+ */
+export function scanText(text: string, syntax: Syntax, names?: readonly string[]): readonly AddressNaming[] {
   const known = new RegExp(`^(${syntax.keys})$`);
   const through = new RegExp(`^(value|${syntax.through || "value"})$`);
   const found: AddressNaming[] = [];
@@ -60,8 +85,10 @@ export function scanText(text: string, syntax: Syntax): readonly AddressNaming[]
   for (const [index, line] of withoutComments(text, syntax.comment).entries()) {
     for (const statement of line.replace(JSON_KEY, ";$&").split(/[;{]/)) {
       key = keyOf(statement, { known, through }) ?? key;
-      const addresses = SECRET.test(FIRST_WORD.exec(statement)?.[1] ?? "") ? [] : findAddresses(statement);
-      if (addresses.length > 0) found.push({ line: index + 1, key, addresses });
+      if (SECRET.test(FIRST_WORD.exec(statement)?.[1] ?? "")) continue;
+      const addresses = findAddresses(statement);
+      const links = findLinks(statement, `${key} ${line.length > MAX_CONTEXT ? statement : line}`, names);
+      if (addresses.length + links.length > 0) found.push({ line: index + 1, key, addresses, links });
     }
   }
   return found;
@@ -106,4 +133,18 @@ function findAddresses(statement: string): readonly string[] {
     if (!NOBODY.test(address)) addresses.push(address);
   }
   return addresses;
+}
+
+function findLinks(statement: string, around: string, names?: readonly string[]): readonly string[] {
+  if (names === undefined || TUNING.test(statement)) return [];
+  return statement
+    .split(BETWEEN)
+    .map((word) => word.replace(WILDCARD, "*"))
+    .filter((word) => USUAL.test(word) || names.some((name) => namesLink(word, name)))
+    .filter((word) => /\d/.test(word) || CONTEXT.test(around.toLowerCase()));
+}
+
+/** Whether a scanned name or pattern stands for an interface. */
+export function namesLink(word: string, link: string): boolean {
+  return word === link || (word.length > 1 && word.endsWith("*") && link.startsWith(word.slice(0, -1)));
 }

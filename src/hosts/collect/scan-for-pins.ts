@@ -25,7 +25,7 @@ const OBJECTS_MS = 100_000;
 const MAX_SERVERS = 3;
 const AT_ONCE = 16;
 
-/** Scans each host for hard-coded addresses, and each cluster through the first of its servers that responds. Never throws. */
+/** Scans each host for hard-coded addresses and interfaces, and each cluster through its first server that responds. Never throws. */
 export async function scanForPins({
   sessionOf,
   hosts,

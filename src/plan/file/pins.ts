@@ -6,7 +6,7 @@ const pin = z.strictObject({
   place: z.string().min(1),
   line: z.int().min(1).exactOptional(),
   key: z.string().min(1).exactOptional(),
-  /** Addresses, networks and ranges as written there; `new` is set if one address replaces another. */
+  /** Addresses, networks and ranges as written there, or interfaces; `new` is set if one replaces another. */
   names: z.array(z.strictObject({ old: z.string().min(1), new: z.string().min(1).exactOptional() })),
 });
 

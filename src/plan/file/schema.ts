@@ -161,6 +161,8 @@ const caveat = z.strictObject({
     "loss",
   ]),
   message: z.string().min(1),
+  /** It only says how a change file was applied, and has no bearing on the verdict. */
+  isRemark: z.literal(true).exactOptional(),
   /** For kind `pins`: all locations. The message names only the first. */
   pins: pinGroup.exactOptional(),
   /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */

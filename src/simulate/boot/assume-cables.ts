@@ -1,3 +1,4 @@
+import { listNicStanzas } from "#formats/ifupdown/index.js";
 import {
   type FleetSegment,
   groupBy,
@@ -42,12 +43,14 @@ interface Guess extends Segment {
  *
  * @returns `files` with one more such guess in their fleets and a caveat; null if there is none.
  */
-export function assumeCables(files: Ends, live: Ends): Ends | null {
+export function assumeCables(files: Ends, live: Ends, exists = (_: Port) => true): Ends | null {
   const segments = files.after.fleet?.segments ?? [];
   const source = segments[0]?.source;
   const sockets = indexSockets([...(files.before.fleet?.segments ?? []), ...segments]);
   const isSpare = ({ host, link }: Port): boolean =>
-    !sockets.has(`${host} ${link}`) && isSpareNic(live.before.snapshot.hosts.get(host), link);
+    !sockets.has(`${host} ${link}`) &&
+    isSpareNic(live.before.snapshot.hosts.get(host), link) &&
+    exists({ host, link });
   const guess = guessByBond(live, sockets, isSpare) ?? guessByNetwork(live, sockets, isSpare);
   if (guess === null || source === undefined) return null;
   const added = { id: guess.id, ports: guess.ports, mtu: null, source };
@@ -56,12 +59,21 @@ export function assumeCables(files: Ends, live: Ends): Ends | null {
   return { before: withPorts(files.before, added), after: withPorts(after, added) };
 }
 
-/** The same for a change file without a snapshot. Its NICs are known to exist, whereas a new name in edited files may be a typo. */
+/** The same without a snapshot, for the NICs that the current files name. A new name may be a typo. */
 export function cableSpareNics(ends: Ends): Ends {
-  if (ends.before.liveStart !== undefined || ends.after.requested === undefined) return ends;
-  const wired = assumeCables(ends, shareNics(ends));
+  if (ends.before.directory !== undefined) return ends;
+  const wired = assumeCables(ends, shareNics(ends), (port) => isNamed(ends.before, port));
   if (wired === null) return ends;
   return cableSpareNics({ before: bootAgain(wired.before), after: bootAgain(wired.after) });
+}
+
+function isNamed({ snapshot, fleet, tree }: Network, { host, link }: Port): boolean {
+  if (snapshot.hosts.get(host)?.links.some(({ name }) => name === link)) return true;
+  const entries = fleet?.hosts.find(({ id }) => id === host)?.configuration ?? [];
+  return entries.some(
+    ({ dialect, path }) =>
+      tree !== null && dialect === "ifupdown" && listNicStanzas(tree, path).includes(link),
+  );
 }
 
 function guessByBond({ after }: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {

@@ -68,7 +68,9 @@ export interface Network {
   readonly requested?: ReadonlyMap<HostId, RequestedWork>;
   /** For the target of a change file; missing if no subnet moves. */
   readonly renumbered?: readonly SubnetMove[];
-  /** For edited files: where the edits fall short of the change file, and what they rely on. */
+  /** For edited files: how the edits differ from what the change file asks. It has no bearing on the verdict. */
+  readonly remarks?: readonly string[];
+  /** For the target of a change: what was assumed in reading it. */
   readonly caveats?: readonly string[];
   /** The files that it was read from, without their secrets; null for a snapshot directory. */
   readonly tree: MaskedTree | null;

@@ -8,6 +8,7 @@ import {
   type ScannedPlace,
   type UnreadPlace,
 } from "#formats/pins/index.js";
+import { grouped } from "#model/index.js";
 
 /** A place whose lines are being read. */
 interface OpenPlace {
@@ -29,8 +30,14 @@ export function parsePins(stdout: string): Scan | null {
       places.push(head === "file" ? openFile(words) : openObject(words));
     if (head === "at") addLine(places.at(-1), words);
   }
-  const found = places.map(({ place }) => place).filter((place) => place.lines.length > 0);
-  return { found: [...found, ...readSockets(lines)], unread: [...new Set(lines)].flatMap(readUnread) };
+  // A file may match the paths of several sources. The first one knows it best.
+  const found = grouped(places, ({ place }) => place.place)
+    .flatMap((same) => (same[0].isFile ? same[0] : same))
+    .flatMap(({ place }) => (place.lines.length > 0 ? place : []));
+  return {
+    found: [...found, ...readSockets(lines), ...readBoundSockets(lines)],
+    unread: [...new Set(lines)].flatMap(readUnread),
+  };
 }
 
 function openFile([index, ...path]: readonly string[]): OpenPlace {
@@ -49,15 +56,17 @@ function openObject([kind = "", name = ""]: readonly string[]): OpenPlace {
   };
 }
 
-function addLine(open: OpenPlace | undefined, [number, key = "-", ...addresses]: readonly string[]): void {
+function addLine(open: OpenPlace | undefined, [number, key = "-", ...words]: readonly string[]): void {
   const kind = open?.kindOf(key) ?? null;
   const line = Number(number);
   if (open === undefined || kind === null || !Number.isInteger(line) || line < 1) return;
+  const links = words.filter((word) => /^%./.test(word)).map((word) => word.slice(1));
   open.place.lines.push({
     kind,
     ...(open.isFile ? { line } : {}),
     ...(key === "-" ? {} : { key }),
-    addresses,
+    addresses: words.filter((word) => !word.startsWith("%")),
+    ...(links.length > 0 && { links }),
   });
 }
 
@@ -88,4 +97,17 @@ function readSockets(lines: readonly string[]): readonly ScannedPlace[] {
   return [...new Map(sockets)]
     .sort(([a], [b]) => (a < b ? -1 : 1))
     .map(([, place]) => ({ ...place, lines: [...place.lines] }));
+}
+
+/** ss(8) shows SO_BINDTODEVICE after the address. The clients of DHCP and DHCPv6 follow the network files. */
+const BOUND_SOCKET = /^socket (tcp|udp) .*? (?:\*|\[::\]|0\.0\.0\.0)%(?!lo:)([\w.-]+):(?!68 |546 )(\d+) /;
+
+function readBoundSockets(lines: readonly string[]): readonly ScannedPlace[] {
+  return lines.flatMap((line) => {
+    const [, protocol, link, port] = BOUND_SOCKET.exec(line) ?? [];
+    if (link === undefined) return [];
+    const key = PROGRAM.exec(line)?.[1];
+    const named: NamingLine = { kind: "socket", ...(key && { key }), addresses: [], links: [link] };
+    return { place: `${protocol} port ${port}`, lines: [named] };
+  });
 }

@@ -1,4 +1,4 @@
-import { PATTERNS } from "#formats/pins/index.js";
+import { LINK_PATTERNS, MAX_CONTEXT, PATTERNS } from "#formats/pins/index.js";
 
 /** Limits on bytes read and statements printed, per file or kubectl response. */
 const LIMITS = { fileBytes: 4 * 2 ** 20, answerBytes: 64 * 2 ** 20, statements: 10_000 };
@@ -19,11 +19,31 @@ function word(text) {
   if (!match(text, "^" wordPattern)) return ""
   after = substr(text, RLENGTH + 1); return substr(text, 1, RLENGTH)
 }
-function statement(text,  first, second, found, one) {
+function links(text, around,  words, count, at, one, found) {
+  if (text ~ /${LINK_PATTERNS.tuning}/) return ""
+  count = split(text, words, /${LINK_PATTERNS.between}/)
+  for (at = 1; at <= count; at++) {
+    one = words[at]; sub(/${LINK_PATTERNS.wildcard}/, "*", one)
+    if (!(one in own) && one !~ /${LINK_PATTERNS.usual}/) continue
+    if (one ~ /[0-9]/ || tolower(around) ~ /${LINK_PATTERNS.context}/) found = found " %" one
+  }
+  return found
+}
+function readLinks(table,  name, size) {
+  while ((getline name < table) > 0) {
+    if (!sub(/:.*/, "", name)) continue
+    sub(/^ */, "", name)
+    if (name == "lo") continue
+    own[name] = 1
+    for (size = length(name); size > 0; size--) own[substr(name, 1, size) "*"] = 1
+  }
+}
+function statement(text, line,  first, second, found, one) {
   first = word(text)
   if (first != "" && first ~ known) key = first
   else if (first != "" && after ~ afterKey && first !~ through) { second = word(after); key = first ~ lead && second ~ known ? second : "" }
   if (first ~ secret) return
+  found = links(text, key " " (line == "" ? text : line))
   for (text = " " text " "; match(text, address); ) {
     one = substr(text, RSTART + 1, RLENGTH - 1); text = substr(text, RSTART + RLENGTH)
     if (text ~ goesOn) continue
@@ -34,12 +54,14 @@ function statement(text,  first, second, found, one) {
   if (head != "") print head
   head = ""; printed++; print "at " number " " (key == "" ? "-" : key) found
 }
-function take(line,  parts, count, at) {
+function take(line,  parts, count, at, short) {
   number++; bytes += length(line) + 1
-  if (length(line) > 4096 && line !~ address) return
-  gsub(/[\\t\\r]/, " ", line); line = uncommented(line); gsub(jsonKey, ";&", line)
+  if (length(line) > 4096 && line !~ address && line !~ /interface|iface|INTERFACE|IFACE/) return
+  gsub(/[\\t\\r]/, " ", line); line = uncommented(line)
+  short = length(line) > ${MAX_CONTEXT} ? "" : line
+  gsub(jsonKey, ";&", line)
   count = split(line, parts, /[;{]/)
-  for (at = 1; at <= count && printed < ${LIMITS.statements}; at++) statement(parts[at])
+  for (at = 1; at <= count && printed < ${LIMITS.statements}; at++) statement(parts[at], short)
 }
 function over(most) {
   if (bytes <= most && printed < ${LIMITS.statements}) return 0
@@ -50,6 +72,7 @@ ${Object.entries(PATTERNS)
   .map(([name, pattern]) => `  ${name === "word" ? "wordPattern" : name} = ${JSON.stringify(pattern)}`)
   .join("\n")}
   known = "^(" (keys == "" ? " " : keys) ")$"; through = "^(value|" (through == "" ? "value" : through) ")$"
+  readLinks(ENVIRON["root"] "/proc/net/dev")
   for (file = 1; file < ARGC; file++) {
     place = substr(ARGV[file], length(ENVIRON["root"]) + 1); head = "file " source " " place
     key = ""; open = number = bytes = printed = 0
@@ -68,7 +91,8 @@ ${Object.entries(PATTERNS)
 
 /**
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
- * for each statement with addresses; `unread WHY PLACE` for what it did not read to the end. Nothing else of a text is printed.
+ * for each statement with addresses or interfaces, the latter as `%NAME`; `unread WHY PLACE` for what it did not read to the end.
+ * Nothing else of a text is printed.
  */
 export const SCAN = `
 scan() {

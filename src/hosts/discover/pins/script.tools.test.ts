@@ -84,6 +84,23 @@ describe.each([
     });
   });
 
+  it("finds interfaces as a scan of the config directory does, and each file once", () => {
+    const texts: Record<string, string> = {
+      "/etc/nftables.conf":
+        'iifname { "lan", "bond0.30" } # eth9\noifname "enx*"\nchain lan\n-i veth0 eth0x\n',
+      "/etc/default/kubelet": `A=--iface=enx00aa B=${SECRET}\nethtool -K eth0 gro off\ninterfaces=lo\n`,
+    };
+    put({ ...texts, "proc/net/dev": "Inter-| Receive\n    lo: 1 2\n   lan: 1 2\nenx00aa: 1 2\n" });
+    const linksOf = (found: readonly ScannedPlace[]) =>
+      found.flatMap(({ lines }) => lines.map(({ kind, links }) => `${kind} ${links}`)).sort();
+    const named = ["cluster-config enx00aa", "firewall enx*", "firewall lan,bond0.30"];
+    const ss = "ss() { echo 'udp UNCONN 0 0 0.0.0.0%lan:67 *:*'; echo 'udp UNCONN 0 0 0.0.0.0%lan:68 *:*'; }";
+    expect(linksOf(scan(ss).found)).toEqual([...named, "socket lan"]);
+    expect(
+      linksOf(scanInTree(null, Object.keys(texts), (path) => texts[path] ?? null, ["lan", "enx00aa"])),
+    ).toEqual(named);
+  });
+
   it("reports unreadable files and directories, and reads the rest", () => {
     put({ "etc/hosts": "10.0.0.1 n1\n", "etc/exports": "/srv 10.0.0.1\n", "etc/kea/kea-dhcp4.conf": "" });
     chmodSync(join(root, "etc/exports"), 0);

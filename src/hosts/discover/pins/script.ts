@@ -17,7 +17,7 @@ const SCANS = FILE_SOURCES.map((source, index) => {
 });
 
 /**
- * Prints the addresses in a host's files, mounts and listening sockets; `$1` is prepended to each path. Changes nothing and contacts no
+ * Prints the addresses and interfaces in a host's files, mounts and sockets; `$1` is prepended to each path. Changes nothing and contacts no
  * other host. A path that seems missing may be in an inaccessible directory, so its nearest existing ancestor is checked. The mount
  * table is read as a file, since accessing a mount whose server is gone would hang. Some busybox builds lack `netstat -p`.
  */

@@ -14,7 +14,7 @@ export function listPins({ caveats = [] }: Pick<PlanView, "caveats">): readonly 
   });
   return [
     "## Hard-coded addresses",
-    "These places refer to the old addresses. The steps below do not update them, and a rollback does not restore them.",
+    "These places refer to the old addresses or interfaces. The steps below do not update them, and a rollback does not restore them.",
     ...times,
   ];
 }

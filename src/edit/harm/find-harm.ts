@@ -1,0 +1,166 @@
+import { findLinkUses, findLostLinks, type LostLink, type Scans } from "#edit/pins/index.js";
+import type { EditRefusal } from "#formats/editing/index.js";
+import {
+  addressesOfLink,
+  formatSource,
+  grouped,
+  type Host,
+  type HostId,
+  type LinkName,
+  linkOf,
+  portsOfLink,
+  type Snapshot,
+  viewOf,
+} from "#model/index.js";
+import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { isVlanAware } from "#model/stack/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import { type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { harm } from "./messages.js";
+import { leasingLinks, statedIps } from "./stated.js";
+
+type HostHarm = EditRefusal & { readonly host: HostId };
+
+/** What is known of the hosts besides their files. */
+interface Collected {
+  readonly live: Snapshot | undefined;
+  readonly openScans?: (network: Network) => Scans;
+}
+
+const MAX_REASONS = 3;
+
+/** `findHarm` as the outcome of a plan; null if there is none. */
+export function refuseHarm(ends: NetworkEnds, openScans: (network: Network) => Scans): RefusedOutcome | null {
+  const live = ends.before.liveStart === undefined ? undefined : ends.before.snapshot;
+  const reasons = grouped(findHarm(ends, { live, openScans }), ({ message }) => message).map((same) => {
+    const [{ message, hint, source }] = same;
+    const place = source === null ? "" : ` (${formatSource(source)})`;
+    return `On ${fewQuoted(same.map(({ host }) => host))}${place}: ${message} ${hint}`;
+  });
+  return reasons.length === 0 ? null : refused(reasons.slice(0, MAX_REASONS).join(" "));
+}
+
+/** For each host, the first thing that the change is known to break there. Its location is one that the operator can open. */
+export function findHarm(ends: NetworkEnds, collected: Collected): readonly HostHarm[] {
+  const moves = findLostLinks(ends).filter(({ to }) => to !== null);
+  const live = collected.live?.hosts ?? new Map<HostId, Host>();
+  const found = [
+    ...moves.flatMap((move) => findRule(ends, move, live.get(move.host))),
+    ...(moves.length === 0 ? [] : findHolders(ends, moves, collected)),
+    ...moves.flatMap((move) => findUnlisted(ends, move, live.get(move.host))),
+    ...[...live.values()].flatMap((host) => findUntagged(ends, host)),
+    ...findStoppedForwarding(ends),
+  ];
+  return grouped(found, ({ host }) => host).map(([first]) => first);
+}
+
+/** A firewall that also names the new interface has been prepared for the move. */
+function findRule(
+  { before, after }: NetworkEnds,
+  move: LostLink,
+  live: Host | undefined,
+): readonly HostHarm[] {
+  const { host } = move;
+  const findStale = <Rule extends { readonly text: string }>(
+    rules: readonly Rule[] = [],
+  ): Rule | undefined =>
+    rules.some(({ text }) => names(text, move.to))
+      ? undefined
+      : rules.find(({ text }) => names(text, move.link));
+  const old = findStale(before.configurations.get(host)?.rules);
+  const kept = findStale(after.configurations.get(host)?.rules);
+  if (kept !== undefined)
+    return [
+      {
+        host,
+        ...harm.rule(move, old?.text === kept.text ? before.placeOf(old.source) : after.placeOf(kept.source)),
+      },
+    ];
+  // The change itself replaces the loaded rules.
+  if (old !== undefined) return [];
+  const loaded = [...(live?.firewall?.files ?? []), ...(live?.ipv6?.firewall?.files ?? [])].flatMap(
+    ([name, text]) => (/^(?:ip6?tables|nft)/.test(name) ? { text } : []),
+  );
+  return findStale(loaded) === undefined ? [] : [{ host, ...harm.rule(move, null) }];
+}
+
+function names(text: string, link: string | null): boolean {
+  return link !== null && text.includes(link) && text.split(/[^\w.-]+/).includes(link);
+}
+
+function findHolders(
+  ends: NetworkEnds,
+  moves: readonly LostLink[],
+  { live, openScans }: Collected,
+): readonly HostHarm[] {
+  const scans = (live && openScans?.(ends.before)) ?? { hosts: new Map(), tree: null };
+  return findLinkUses(ends, moves, scans).flatMap(({ lost, where, place, named: { kind, line = 1 } }) => {
+    const program = /kube-vip.*\.ya?ml$/.test(place) ? "kube-vip" : kind;
+    if (where === "shared" || (program !== "keepalived" && program !== "kube-vip")) return [];
+    const source = { file: place, line, column: 1 };
+    return {
+      host: lost.host,
+      ...harm.holder(lost, program, where === "copy" ? ends.after.placeOf(source) : source),
+    };
+  });
+}
+
+function findUnlisted(
+  { before, after }: NetworkEnds,
+  move: LostLink,
+  live: Host | undefined,
+): readonly HostHarm[] {
+  const { host, link } = move;
+  if (live === undefined) return [];
+  const stated = [...statedIps(before, host), ...statedIps(after, host)];
+  const unlisted = (family: Family) =>
+    addressesOfLink(viewOf(live, family), link).filter(
+      ({ ip, scope }) => scope === "global" && !stated.includes(ip),
+    );
+  const leases = leasingLinks(before, host).includes(link) ? 1 : 0;
+  // OpenWrt derives static addresses from `ip6assign`, and those move with their interface.
+  const isOpenWrt = before.fleet?.hosts.some(({ id, os }) => id === host && os === "openwrt");
+  const other =
+    unlisted(IPV4)[leases] ?? unlisted(IPV6).find(({ origin }) => origin === undefined && !isOpenWrt);
+  return other === undefined ? [] : [{ host, ...harm.unlisted(move, formatIp(other.ip)) }];
+}
+
+function findUntagged({ before, after }: NetworkEnds, live: Host): readonly HostHarm[] {
+  const old = (before.booted ?? before.snapshot).hosts.get(live.id);
+  const next = (after.booted ?? after.snapshot).hosts.get(live.id);
+  if (old === undefined || next === undefined) return [];
+  const guests = old.links.filter(isVlanAware).flatMap(({ name }) => {
+    const bridge = linkOf(next, name);
+    return bridge === null || isVlanAware(bridge) ? [] : findTaggedGuests(live, old, name);
+  });
+  return guests.length === 0 ? [] : [{ host: live.id, ...harm.taggedGuests(live.id, guests), source: null }];
+}
+
+/** The ports of a bridge that no file lists, and that are limited to one VLAN of their own. */
+export function findTaggedGuests(live: Host, booted: Host, bridge: LinkName): readonly LinkName[] {
+  return portsOfLink(live, bridge)
+    .filter(
+      ({ bridgeVlans }) =>
+        bridgeVlans !== undefined && bridgeVlans.pvid !== 1 && bridgeVlans.tagged.length === 0,
+    )
+    .flatMap(({ name }) => (linkOf(booted, name) === null ? name : []));
+}
+
+/** A node turns forwarding on when it starts, so a simulated boot hides this. Loading the file on a running node turns it off. */
+function findStoppedForwarding({ before, after }: NetworkEnds): readonly HostHarm[] {
+  const nodes = (after.fleet?.clusters ?? []).flatMap(({ servers, agents }) => [...servers, ...agents]);
+  return nodes.flatMap(({ host }) => {
+    const set = findForwarding(after, host);
+    if (set?.value !== 0 || findForwarding(before, host)?.value === 0) return [];
+    return { host, ...harm.nodeForwards(`${IPV4.sysctlPrefix}${set.key}`, after.placeOf(set.source)) };
+  });
+}
+
+function findForwarding({ configurations }: Network, host: HostId) {
+  return (configurations.get(host)?.steps ?? [])
+    .flatMap(({ operation, source, habitOf }) =>
+      operation.kind === "sysctl" && habitOf === undefined ? { ...operation, source } : [],
+    )
+    .findLast(({ key }) => key === "ip_forward" || key === "conf.all.forwarding");
+}
