@@ -14,8 +14,10 @@ async function prepare(checkout) {
   const debian = await (await load(ROOT, "hosts/lab")).ensureRoot();
   // Releases up to 67994ce have a different directory layout.
   const collect = existsSync(join(checkout, "dist", "collect")) ? "collect" : "hosts/collect";
-  const { collectSnapshot } = await load(checkout, collect);
-  return { roots: { debian, ifupdown: ensureLayer("ifupdown", dirname(debian)) }, collect: collectSnapshot };
+  return {
+    roots: { debian, ifupdown: ensureLayer("ifupdown", dirname(debian)) },
+    collect: await load(checkout, collect),
+  };
 }
 
 /**

@@ -2,7 +2,8 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname, join, relative } from "node:path";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import type { collectSnapshot } from "#hosts/collect/index.js";
+import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
+import type * as Collect from "#hosts/collect/index.js";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
 import { addedFlows, candidateFlows, type Flow, leftToApply, protectedFlows } from "./flows.js";
@@ -20,7 +21,8 @@ import { findUnasked, findViolations, type Violation } from "./violations.js";
 export interface Bench {
   readonly kernel: Kernel;
   readonly planner: Planner;
-  readonly collect: typeof collectSnapshot;
+  /** Of the checkout under test. An older one reads no connections. */
+  readonly collect: Pick<typeof Collect, "collectSnapshot" | "readCollected"> & Partial<typeof Collect>;
   readonly roots: Roots;
   readonly folder: string;
 }
@@ -164,7 +166,7 @@ async function findWorking(site: Site, kernel: Kernel): Promise<readonly Flow[]>
 }
 
 /** With the product's script and parser; only SSH is left out. */
-async function collect(site: Site, { collect: collectSnapshot, kernel }: Bench): Promise<Files> {
+async function collect(site: Site, { collect: product, kernel }: Bench): Promise<Files> {
   const ports = site.hosts.flatMap(({ name, ports }) =>
     ports.map((port) => ({ ...port, host: name, link: port.name })),
   );
@@ -183,10 +185,20 @@ async function collect(site: Site, { collect: collectSnapshot, kernel }: Bench):
       },
     }),
   };
-  const { files, hosts } = await Reflect.apply(collectSnapshot, null, [request]);
+  const collected = await Reflect.apply(product.collectSnapshot, null, [request]);
+  const { files, hosts } = collected;
   const partial = hosts.filter(({ outcome }: { outcome: string }) => outcome !== "whole");
   if (partial.length > 0) throw new Error(`The snapshot is not whole: ${JSON.stringify(partial)}`);
-  return Object.fromEntries(files);
+  if (site.surroundings === undefined || product.collectTraffic === undefined)
+    return Object.fromEntries(files);
+  const reading = product.readCollected(collected, "");
+  const read = reading.ok ? [...reading.value.snapshot.hosts.values()] : [];
+  const traffic = await Reflect.apply(product.collectTraffic, null, [request.sessionOf, read]);
+  if (traffic.size < hosts.length) throw new Error("The snapshot lacks the connections of a host.");
+  return Object.fromEntries([
+    ...files,
+    ...[...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text]),
+  ]);
 }
 
 /** Leaves the fleet file, the target's files and the planner's answer in the directory. */

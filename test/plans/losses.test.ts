@@ -46,6 +46,7 @@ describe("A lost packet", () => {
 
   it.each([
     { effect: "new-source" },
+    { effect: "interrupted" },
     { hosts: ["b"] },
     { sender: "pods" },
     { to: ["10.50.1.0/24"] },

@@ -61,6 +61,10 @@ function isNamed({ packet, before, after }: Compared, site: Site, { caveats }: P
   const ends = endsOf(site);
   const from = ends.find(({ name }) => name === packet.from);
   const to = ends.find(({ name }) => name === packet.to);
+  const leavesOutPods = caveats.some(
+    ({ kind, notCovered }) => kind === "distribution" && notCovered !== undefined,
+  );
+  if (leavesOutPods && [from?.kind, to?.kind].includes("pods")) return true;
   const request = { source: before, ...packet };
   const reply = {
     from: packet.to,
@@ -69,7 +73,9 @@ function isNamed({ packet, before, after }: Compared, site: Site, { caveats }: P
     address: before,
     port: packet.port.replace(/\d+/, `${CLIENT_PORT}`),
   };
-  const packets = caveats.flatMap((caveat) => caveat.packets ?? []);
+  const packets = caveats
+    .flatMap((caveat) => caveat.packets ?? [])
+    .filter(({ effect }) => effect !== "interrupted");
   if (after !== null) return packets.some((named) => covers(named, request, from, site));
   const frames = caveats.flatMap((caveat) => caveat.frames ?? []);
   if (frames.some((named) => isOnBridge(from, named) || isOnBridge(to, named))) return true;

@@ -12,9 +12,10 @@ const matrix = z.array(
 
 const caveat = z.object({
   kind: z.string(),
+  notCovered: z.string().optional(),
   packets: z
     .object({
-      effect: z.enum(["lost", "unsure", "new-source"]),
+      effect: z.enum(["lost", "unsure", "new-source", "interrupted"]),
       hosts: z.array(z.string()),
       sender: z.enum(["host", "pods", "others"]),
       sources: z.array(z.string()).optional(),
