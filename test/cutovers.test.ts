@@ -98,6 +98,12 @@ it.each([
   expect(turnsOf(planFiles(smallSite("ifupdown", before, after)))).toEqual(turns);
 });
 
+it("A new MAC address that cannot be announced is unknown, and can be guarded.", () => {
+  const pinned = lanStanzas(5, "up ip neigh add 10.0.0.77 lladdr 02:00:00:00:00:77 dev e0 nud permanent");
+  const planned = planFiles(smallSite("ifupdown", pinned, `${pinned}hwaddress 02:00:00:00:07:01\n`));
+  expect(planned).toMatchObject({ outcome: { kind: "unknown" }, isGuardable: true });
+});
+
 /** The planner reuses stages and verdicts. Here each command is run again, and each flow is walked at the end of each phase. */
 function expectAsReplayed({ outcome }: PlanResult): void {
   const { change, phases } = outcome.kind === "proved" ? outcome : expect.unreachable();

@@ -139,6 +139,13 @@ function findResized({ ipv6: old }: Host, { ipv6: next }: Host): readonly LinkNa
   );
 }
 
+/** A link that gets a new MAC address which no cutover can announce, or null. */
+export function findUnannouncedMac([first, ...later]: readonly Host[]): LinkName | null {
+  const last = later.at(-1);
+  if (first === undefined || last === undefined) return null;
+  return findNewMacs(first, last).find((link) => isDevice(last) || !canAnnounce(last, link)) ?? null;
+}
+
 /** Neighbours send to the old MAC address until the new one is announced. A bridge still takes the frames for its ports' addresses. */
 function findNewMacs(first: Host, last: Host): readonly LinkName[] {
   const addressed = new Set(ownAddresses(first).map(({ link }) => link));

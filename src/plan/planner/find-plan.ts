@@ -1,3 +1,4 @@
+import { findUnannouncedMac } from "#model/difference/index.js";
 import { type Cluster, foldOverlays, type HostId, tellOwners } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
@@ -268,7 +269,19 @@ function conclude(
   }
   return isImpossible(summary)
     ? { kind: "impossible", change, tried: summary }
-    : { kind: "gave-up", tried: summary };
+    : (explainNewMac(change) ?? { kind: "gave-up", tried: summary });
+}
+
+/** No longer search would help: the neighbours keep the old MAC address. */
+function explainNewMac({ changes }: NetworkChange): PlanOutcome | null {
+  for (const { host, stages } of changes) {
+    const link = findUnannouncedMac(stages);
+    if (link !== null)
+      return unproved(
+        `\`${link}\` on \`${host}\` gets a new MAC address. A plan cannot announce that on a device, or on an interface with permanent neighbours.`,
+      );
+  }
+  return null;
 }
 
 function summarise({ strategy, search, refusal, helped }: TriedHere): TriedStrategy {
