@@ -1,5 +1,6 @@
 import type { ChildProcess } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS } from "../small-home/small-home.js";
 import { GuardedSite } from "./site.js";
@@ -22,6 +23,14 @@ afterAll(() => {
   nfs?.kill();
   database?.kill();
   return site.remove();
+});
+
+it("A prefix that swallows a machine in use is refused by name, although no file names that machine", async () => {
+  writeFiles(site.desk, { "change.yaml": "version: 1\nchanges: [{ hosts: role=node, prefix: 23 }]\n" });
+  const { code, stdout, stderr } = await site.run("plan", "--change", "change.yaml");
+  expect(code, stdout + stderr).toBe(3);
+  expect(stdout).toMatch(/^Refused/);
+  expect(stdout.replaceAll(/\s+/g, " ")).toContain(`in use now: n2 to ${STORAGE}, port 2049`);
 });
 
 describe("A guarded change on booted hosts", () => {

@@ -234,6 +234,11 @@ describe("pointsman init on hosts as they are", () => {
     expect(segments.map(({ id, ports }) => [id, ports.length])).toEqual([["lan", 3]]);
   });
 
+  it("records the traffic in use", () => {
+    const text = readHere("snapshots/20260102T030405Z/hosts/node-2/traffic.json");
+    expect(JSON.parse(text)).toHaveProperty("connections");
+  });
+
   it("records other references to addresses, and that no server listed the cluster's objects", () => {
     const looks = Object.keys(FILES).map((host) =>
       readHere(`snapshots/20260102T030405Z/hosts/${host}/pins.json`),
