@@ -241,8 +241,9 @@ ${invariants}
   it("a removed address is reported if a peer still sends to it", () => {
     const free = "invariants: [{ flow: { from: any, to: 10.9.0.0/24 }, expect: free, why: overlay }]";
     const result = change({ "after/b": host(22, 11) }, free);
-    expect(result.caveats.flatMap(({ pins }) => pins?.places ?? [])).toMatchObject([
-      { place: expect.stringMatching(/a$/), line: 9, names: [{ old: "10.0.0.12", new: "10.0.0.22" }] },
-    ]);
+    expect(result.outcome).toMatchObject({
+      kind: "unknown",
+      why: expect.stringContaining("loses its peer `b`"),
+    });
   });
 });

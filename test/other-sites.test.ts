@@ -45,7 +45,11 @@ describe("Unknown flows to another site", () => {
     expect(plan(site)).toMatchObject({
       outcome: { kind: "proved" },
       caveats: expect.arrayContaining([
-        { kind: "partly-read", message: expect.stringContaining("beyond `r1`") },
+        {
+          kind: "partly-read",
+          message: expect.stringContaining("beyond `r1`"),
+          notCovered: "traffic beyond `r1`, `r2`",
+        },
       ]),
     });
   });

@@ -187,7 +187,11 @@ describe("A host with an unread module", () => {
     if (kind === "proved")
       expect(result).toMatchObject({
         caveats: expect.arrayContaining([
-          { kind: "partly-read", message: expect.stringContaining("`b` is not proved") },
+          {
+            kind: "partly-read",
+            message: expect.stringContaining("`b` is not proved"),
+            notCovered: "the traffic of `b`",
+          },
         ]),
       });
   });

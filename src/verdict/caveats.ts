@@ -23,6 +23,10 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
   unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
   rules: ({ rules }) => rules.caveats,
+  closedPorts: ({ outcome, underNewRules }) =>
+    outcome.kind === "unknown"
+      ? describeLosses(underNewRules).map((loss) => ({ ...loss, kind: "rules" }))
+      : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
   pins: ({ request, before, after, placed, outcome }) =>
     findPinCaveats(
@@ -55,13 +59,13 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
 }
 
 /** What the target loses of the packets and frames that pass now. */
-export function listLosses({ before, after, packets }: SearchedChange): readonly Caveat[] {
+export function listLosses({ before, after, packets, underNewRules }: SearchedChange): readonly Caveat[] {
   return [
-    ...describeLosses(packets),
-    ...findFrameLosses(
-      { before: before.snapshot, after: after.snapshot },
-      planIntent(before, after).invariants,
-    ),
+    ...describeLosses({
+      losses: [...packets.losses, ...underNewRules.losses],
+      isComplete: packets.isComplete && underNewRules.isComplete,
+    }),
+    ...findFrameLosses({ before, after }, planIntent(before, after).invariants),
     ...findGuessedNeighbours({ before, after }),
   ];
 }

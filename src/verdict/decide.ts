@@ -1,5 +1,4 @@
 import { findPinCaveats } from "#edit/pins/index.js";
-import { distinctBy } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
@@ -210,7 +209,7 @@ function planGuarded(
   ];
   const result = {
     ...proved,
-    caveats: distinctBy(caveats, ({ message }) => message),
+    caveats,
     checked,
     unmodelledLines: whole.lines.unmodelled,
   };

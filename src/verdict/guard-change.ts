@@ -56,7 +56,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
 }
 
 /** The hosts whose files change their firewall rules, each with the file of the first such rule. */
-export function findChangedRules({ before, after }: SearchedChange): GuardedChange["rules"] {
+function findChangedRules({ before, after }: SearchedChange): GuardedChange["rules"] {
   const differences = findRuleDifferences(before, after).filter(({ isOfFiles }) => isOfFiles);
   return new Map(differences.toReversed().map(({ host, source }) => [host, source.file]));
 }

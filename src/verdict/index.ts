@@ -4,7 +4,7 @@
  *
  * For: the order in which objections are raised, and the split into a proved part and guarded steps.
  * Not for: finding the objections (`plan`, `edit`), opening files or wording the verdict.
- * Law: no option turns a lost flow into a plan, and `--guarded` passes no refusal.
+ * Law: a refusal is final, and `--guarded` never passes one.
  */
 
 export { decide } from "./decide.js";

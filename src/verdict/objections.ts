@@ -1,6 +1,6 @@
 import { causesFirst } from "#checks/index.js";
 import { refuseHarm } from "#edit/harm/index.js";
-import { findLostTunnelPeer } from "#plan/differential/index.js";
+import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
 import { findStrandedService } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import {
@@ -72,7 +72,6 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
     leadsTo: "unknown",
     find: ({ before, after }) => findUnlistedGuests(before, after),
   },
-  { name: "lost-tunnel-peer", leadsTo: "unknown", find: findLostTunnelPeer },
   { name: "unknown-mac", leadsTo: "unknown", find: ({ before, after }) => findUnknownMac(before, after) },
 ];
 
@@ -92,6 +91,11 @@ export const TO_ORDER: readonly Objection<OrderedChange>[] = [
     name: "open-vswitch",
     leadsTo: "unknown",
     find: ({ before, after }) => doubtIf(findRewiredSwitch(before, after)),
+  },
+  {
+    name: "lost-tunnel-peer",
+    leadsTo: "unknown",
+    find: (change) => (hasFile(change.outcome) ? findLostTunnelPeer(change) : null),
   },
   {
     name: "boot-order",
@@ -118,6 +122,12 @@ export const TO_REST: readonly Objection<ReviewedChange>[] = [
     leadsTo: "refused",
     find: ({ outcome, rules }) =>
       hasFile(outcome) && rules.outcome.kind === "refused" ? rules.outcome : null,
+  },
+  {
+    name: "rules-cut-traffic",
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ underNewRules }) => refuseLosses(underNewRules.losses),
   },
   {
     name: "changed-rules",

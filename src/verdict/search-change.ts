@@ -1,4 +1,12 @@
-import { comparePackets, findInterruptions, guardPhase, refuseLosses } from "#plan/differential/index.js";
+import { loadChangedRules } from "#edit/firewall/index.js";
+import {
+  comparePackets,
+  findInterruptions,
+  guardPhase,
+  type PacketComparison,
+  refuseLosses,
+  withoutDoubts,
+} from "#plan/differential/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import {
   avoidFailedStarts,
@@ -22,6 +30,8 @@ import type { OrderedChange, SearchedChange } from "./stages.js";
 
 const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
 
+const NO_PACKETS: PacketComparison = { losses: [], watched: [], isComplete: true };
+
 type Search = Omit<OrderedChange, "checked" | "outcome" | "packets">;
 
 /** Checks the target, and searches for a proved way to it. */
@@ -39,7 +49,17 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
     outcome: objection === null ? nameDownMembers(found.outcome, before) : found.outcome,
   };
   const outcome = raiseAll(TO_ORDER, ordered, request);
-  return { ...ordered, opened, given, outcome, lines: accountForLines(before, after, outcome) };
+  const loaded = outcome.kind === "refused" ? null : loadChangedRules({ before, after });
+  const underNewRules =
+    loaded === null ? NO_PACKETS : withoutDoubts(comparePackets(loaded, planIntent(before, after)));
+  return {
+    ...ordered,
+    opened,
+    given,
+    outcome,
+    underNewRules,
+    lines: accountForLines(before, after, outcome),
+  };
 }
 
 const UNFORWARDED = {
@@ -80,7 +100,7 @@ export function findOrder(search: Search, invariants?: PlanIntent["invariants"])
 /** A certain loss of traffic in use is a refusal, whatever else is unknown. No command changes the firewalls. */
 function compareWith(outcome: PlanOutcome, { before, after }: Search, intent: PlanIntent): Found {
   if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
-    return { outcome, packets: { losses: [], watched: [], isComplete: true } };
+    return { outcome, packets: NO_PACKETS };
   const packets = comparePackets(
     { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
     intent,

@@ -134,16 +134,16 @@ describe("The lack of a spare etcd member", () => {
   });
 });
 
-it("Rules that a run writes without testing are listed beforehand, even with --yes", async () => {
+it("The ports that new rules close are listed beforehand, even with --yes", async () => {
   const target = withIfupdown(["iptables -A INPUT -p udp -j DROP"], {
     a: stanza("eth0", "10.0.0.7", "gateway 10.0.0.1"),
   });
   const ends = { from: open(withIfupdown([])), to: open(target), names: { from: "now", to: "then" } };
-  const made = plan({ ...ends, strategy: "auto", version: "0", overridesChecks: false });
+  const made = plan({ ...ends, strategy: "auto", version: "0", guarded: true });
   if (!made.ok || made.value.file === null) throw new Error("there is no plan to agree to");
   const file = join(folderOf({ "plan.json": renderPlanFile(made.value.file) }), "plan.json");
 
   expect(await mayBegin(true, made.value.file.digest, file)).toBe(true);
   expect(terminal.text()).toMatch(/^a\n +~ address +10\.0\.0\.2\/24 -> 10\.0\.0\.7\/24/m);
-  expect(oneLine(terminal.text())).toContain("take effect at the next boot");
+  expect(oneLine(terminal.text())).toContain("udp/1-65535");
 });

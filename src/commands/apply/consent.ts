@@ -2,10 +2,10 @@ import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import {
   describeBlastRadius,
   describeChecks,
-  downLines,
   fixLines,
   gapLines,
   listPlanChanges,
+  notCoveredLines,
   type PlanView,
   renderGuardedText,
   renderPlanChanges,
@@ -85,6 +85,8 @@ async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promis
 /** Caveats that the approver must know and may not have read in the plan. */
 const TOLD: readonly string[] = [
   "rules",
+  "loss",
+  "cut-off",
   "pins",
   "unsupported",
   "policy-gap",
@@ -97,7 +99,7 @@ function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOpt
   if (!shown.ok) return;
   const { caveats = [] } = shown.value.plan;
   for (const line of fixLines(shown.value.plan)) progress.say(line);
-  for (const line of downLines(shown.value.plan.down)) progress.say(line);
+  for (const line of notCoveredLines(shown.value.plan)) progress.say(line);
   for (const line of gapLines({ gaps: deriveGaps(shown.value) })) progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }

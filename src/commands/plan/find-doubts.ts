@@ -2,13 +2,12 @@ import { findRuleFaults } from "#edit/firewall/index.js";
 import { findStalePins } from "#edit/pins/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
-import { describePin, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { type Caveat, describePin, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openScans } from "#workspace/index.js";
 
 const MAX_DOUBTS = 10;
-const ALLOW = "An invariant with `expect: free` allows a loss that is intended.";
 
 /** Issues that only advise against an option that works, and whose effect is modelled. */
 const DISCOURAGED: readonly string[] = ["netplan/gateway4-deprecated", "nixos/dhcp-everywhere"];
@@ -23,9 +22,7 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
     ...(file.result === "guarded" && !allowsGuarded
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
-    ...caveats.flatMap(({ kind, message }) =>
-      kind === "cut-off" || kind === "loss" ? `${message} ${ALLOW}` : [],
-    ),
+    ...caveats.flatMap(namePossibleLoss),
     ...(file.down ?? []).flatMap(({ host, onReturn }) =>
       onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
     ),
@@ -36,6 +33,12 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
   ];
   const more = doubts.length - MAX_DOUBTS;
   return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more reasons.`] : doubts;
+}
+
+function namePossibleLoss({ kind, message, packets, frames }: Caveat): readonly string[] {
+  if (kind === "freed") return [];
+  if (packets ?? frames) return [`${message} If that is intended, add an invariant with \`expect: free\`.`];
+  return kind === "loss" ? [message] : [];
 }
 
 /** A plan file has the new findings in their order, with paths in the repository but without fixes. */

@@ -8,8 +8,8 @@ import {
   describeGuardedOrder,
   describeProof,
   describeStaleFiles,
-  downLines,
   gapLines,
+  notCoveredLines,
   renderCounterexample,
   renderJson,
   type TextStyle,
@@ -122,7 +122,7 @@ function proofText(
       const phases = reproof.phases.map(
         (proof, index) => `  Phase ${index + 1}: ${describeProof({ ...proof, states: `${proof.states}` })}`,
       );
-      const gaps = [...downLines(result.plan.down), ...gapLines(result)].map((line) => style.yellow(line));
+      const gaps = [...notCoveredLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
       return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(result)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":

@@ -53,7 +53,11 @@ const lostFlows = ({ outcome }: PlanResult): readonly string[] =>
   outcome.kind === "refused" ? outcome.broken.map(({ from, to, why }) => `${from} ${to}: ${why}`) : [];
 
 const STATED = "10.7.0.2: { forwards: default }";
-const OLD_UPLINK = { kind: "outside", message: expect.stringContaining("`n2` to `203.0.113.2` (`gw`)") };
+const OLD_UPLINK = {
+  kind: "outside",
+  notCovered: expect.any(String),
+  message: expect.stringContaining("`n2` to `203.0.113.2` (`gw`)"),
+};
 const ROUTE = ["ip route replace default via 10.7.0.2 dev eth0 proto static"];
 
 describe("a change file that states what a second router forwards", () => {
@@ -63,12 +67,11 @@ describe("a change file that states what a second router forwards", () => {
   ])("has a proved plan with no caveat about it if %s describe the first router", (_, given, caveats) => {
     const result = planned(planChangeFile(home(STATED, given)));
     if (result.file === null) throw new Error(JSON.stringify(result.outcome));
-    const [phase, ...others] = result.file.phases;
-    expect(others).toEqual([]);
-    expect(phase?.steps.map(({ operations }) => operations.map(({ command }) => command))).toEqual([
-      ROUTE,
-      ROUTE,
-    ]);
+    expect(
+      result.file.phases
+        .flatMap(({ steps }) => steps)
+        .map(({ operations }) => operations.map(({ command }) => command)),
+    ).toEqual([ROUTE, ROUTE]);
     expect(result.caveats).toEqual(caveats);
     expect(result.assumptions).toContainEqual(
       expect.stringMatching(/^`10\.7\.0\.2` forwards `default` .* in `.*change\.yaml:4:3`/),

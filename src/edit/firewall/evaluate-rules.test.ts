@@ -110,7 +110,7 @@ describe("Rules that differ", () => {
       withIfupdown([], { [path]: `${withIfupdown(commands)[path]}auto eth2\niface eth2 inet dhcp\n` });
     const shut = withUplink(["iptables -A FORWARD -i eth0 -o eth2 -j DROP"]);
     const { stdout } = await between(withUplink([]), shut, TREES);
-    expect(stdout).toMatch(wrapped("drop a ping from `a`, `b` to `203.0.113.77`"));
+    expect(stdout).toMatch(wrapped("to the internet will be lost"));
     expect(stdout).not.toMatch(wrapped("load them"));
   });
 
@@ -146,15 +146,15 @@ describe("Rules that differ", () => {
       code: 3,
       stdout: expect.stringMatching(wrapped("`s1` to TCP 6443 on `s2`")),
     });
-    expect((await run(folder, `${line} --override-check`)).code).toBe(0);
+    expect((await run(folder, `${line} --override-check --guarded`)).code).toBe(0);
   });
 
   it("are refused for what they will drop, and listed under the plan if that is overridden", async () => {
     const [before, after] = [withIfupdown([]), { ...closing, ...MOVED }];
     expect((await between(before, after, TREES)).code).toBe(3);
-    const { code, stdout } = await between(before, after, `${TREES} --override-check`);
+    const { code, stdout } = await between(before, after, `${TREES} --override-check --guarded`);
     expect(code).toBe(0);
-    expect(stdout).toContain("take effect at the next boot");
+    expect(stdout).toMatch(/^Guarded: /);
     expect(stdout).toMatch(wrapped("drop these flows: `b` to `10.9.0.2`"));
   });
 });
@@ -172,13 +172,21 @@ describe("`--strict`", () => {
     ["pin", exporting("10.0.0.2"), exporting("10.0.0.2", "10.0.0.7"), "new/etc/exports:1` has `10.0.0.2`"],
   ])(
     "refuses a %s that refers to a removed address, until the target fixes it",
-    async (_, old, fixed, place) => {
+    async (kind, old, fixed, place) => {
       const line = `${TREES} --strict`;
       expect(await between(old, { ...old, ...MOVED }, line)).toMatchObject({
         code: 3,
         stderr: expect.stringContaining(place),
       });
-      expect((await between(old, { ...fixed, ...MOVED }, line)).code).toBe(0);
+      expect(
+        (
+          await between(
+            old,
+            { ...fixed, ...MOVED },
+            `${line} ${kind === "rule" ? "--guarded --allow-guarded" : ""}`.trim(),
+          )
+        ).code,
+      ).toBe(0);
     },
   );
 });

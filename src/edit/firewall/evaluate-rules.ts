@@ -1,6 +1,11 @@
-import { comparePackets, describeLosses, refuseLosses, withoutDoubts } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { keepFilters, type PlanOutcome, planIntent, unproved } from "#plan/planner/index.js";
+import {
+  keepFilters,
+  type NetworkEnds,
+  type PlanOutcome,
+  planIntent,
+  unproved,
+} from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findNewlyClosed, findNewlySilenced } from "./closed-ports.js";
@@ -16,6 +21,8 @@ import { findRuledHosts, withRulesOf } from "./with-rules.js";
 interface PlannedChange extends Planned {
   /** Guarded steps will load the new rules. */
   readonly isGuarded: boolean;
+  /** The new rules affect packets besides those that are checked here. */
+  readonly hasLosses?: boolean;
   /** Checks and plans another change. */
   readonly hasPlan: (before: Network, after: Network) => boolean;
 }
@@ -46,18 +53,18 @@ export function evaluateRules(change: PlannedChange): {
     ),
     ...(differences.length === 0 || logins.refusal !== null ? [] : advise(change, differences)),
   ];
-  const caveats = messages.map((message): Caveat => ({ kind: "rules", message }));
-  if (!isReached || logins.refusal !== null || outcome.kind === "refused")
-    return { outcome: logins.refusal ?? outcome, caveats };
-  const packets = comparePackets(
-    { before: load(before, before), after: load(after, after) },
-    planIntent(before, after),
-  );
-  const refusal = change.overridesChecks ? null : refuseLosses(packets.losses);
   return {
-    outcome: refusal ?? outcome,
-    caveats: refusal === null ? [...caveats, ...describeLosses(withoutDoubts(packets))] : caveats,
+    outcome: logins.refusal ?? outcome,
+    caveats: messages.map((message) => ({ kind: "rules", message })),
   };
+}
+
+/** Both ends of a change, each with its own rules loaded; null if the rules do not differ. */
+export function loadChangedRules(ends: NetworkEnds): NetworkEnds | null {
+  const { before, after } = ends;
+  const differences = findRuleDifferences(before, after);
+  const load = buildLoad(ends, differences);
+  return differences.length === 0 ? null : { before: load(before, before), after: load(after, after) };
 }
 
 /** Known faults in the target's rules that no evaluated flow reveals, one sentence each. */
@@ -155,7 +162,7 @@ function advise(change: PlannedChange, differences: readonly RuleDifference[]): 
       ? [say.betterFirst, ...effect]
       : effect;
   if (outcome.kind === "proved" && !isOfFiles) return [say.notInForce, ...effect];
-  return effect.length > 0 ? effect : [say.byHand(how)];
+  return effect.length > 0 || change.hasLosses ? effect : [say.byHand(how)];
 }
 
 function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {

@@ -59,7 +59,7 @@ export const say = {
   blocksVrrp: "Once loaded, the new firewall rules block VRRP.",
   noneFirst: "No firewall rules need editing before this change. Other edits are not shown.",
   byHand: (how: string): string =>
-    `The new rules drop no ping or cluster traffic that works now. Unless a guarded plan loads the rules, load them ${how}.`,
+    `The new rules are not known to drop any traffic that works now. Unless a guarded plan loads the rules, load them ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `A safe plan exists if you load the new firewall rules first. Deploy them without the rest of the change${isEdited ? ` (${FIRST})` : ""}, load them ${how}, ${AGAIN}.`,
   notEnough: "No plan was found with the new rules loaded first, either.",

@@ -12,7 +12,7 @@
  */
 export { type CheckResult, countFindings } from "./check-result.js";
 export { renderWitnessScript } from "./counterexample-script/render-script.js";
-export { downLines } from "./down-text.js";
+export { notCoveredLines } from "./down-text.js";
 export { escapeXml } from "./escape-xml.js";
 export { fixLines } from "./fix-text.js";
 export { gapLines } from "./gap-text.js";

@@ -2,7 +2,7 @@ import { hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { type Caveat, listNotCovered } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
-import { downLines } from "./down-text.js";
+import { notCoveredLines } from "./down-text.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
 import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
@@ -40,11 +40,7 @@ interface Summarised extends Omit<PlanView, "phases" | "ends"> {
 
 /** The verdict in one line. Further lines give the guarantee, its gaps, and the errors that remain. */
 export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): string {
-  const parts = listNotCovered(plan);
-  const leftOut = [
-    ...(parts.length > 0 ? [`Not covered: ${parts.join("; ")}.`] : []),
-    ...downLines(plan.down),
-  ].map(style.yellow);
+  const leftOut = notCoveredLines(plan).map(style.yellow);
   if (plan.result === "nothing-to-do") return [describeNothingToDo(plan), ...leftOut].join("\n");
   const warnings = [
     ...(plan.caveats ?? []).flatMap(({ kind, message }) => (kind === "runbook-only" ? [message] : [])),

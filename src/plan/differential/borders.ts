@@ -1,6 +1,7 @@
 import { cached, isDescribedByFacts, type LinkName, linkOf, networkOf, plugText } from "#model/index.js";
 import { contains, formatIp } from "#model/ip/index.js";
 import { isNic, walkStack } from "#model/stack/index.js";
+import { routeTo } from "#plan/planner/index.js";
 import type { Domain, PacketEnd, Place } from "#simulate/dataplane/index.js";
 import type { BothSides, Harm } from "./packet-class.js";
 import { findArrival, longestRoute, stateIn } from "./send.js";
@@ -17,8 +18,10 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
   if (isSameBorder(sides, ends) || isKnownBorder(sides, ends)) return null;
   if (!isDirect(after)) return { kind: "other-router", router: formatIp(after.nextHop) };
   if (!isOnLink(sides.after, after)) return { kind: "other-router", router: host.id };
-  if (!isOnLink(sides.before, before) || before.host !== after.host)
-    return { kind: "on-link", host: host.id };
+  if (!isOnLink(sides.before, before) || before.host !== after.host) {
+    const old = routeTo(stateIn(sides.before.world, after.host), after.packet.destination);
+    return { kind: "on-link", host: host.id, gateway: old?.gateway ?? null };
+  }
   return { kind: compareWires(sides, ends), host: host.id };
 }
 

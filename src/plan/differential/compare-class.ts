@@ -55,11 +55,12 @@ function hasOwnBridge({ after }: HostPair): boolean {
 /** The hosts whose rules split the ports of a class; none if all rules see the same packets on both sides, and steer none. */
 function findDeciding(
   sides: ComparedSides,
-  { exchanges }: PacketClass,
+  { exchanges, to }: PacketClass,
   bridging: readonly HostPair[],
 ): readonly HostPair[] {
-  const before = [...sendAll(sides.before.routing, exchanges.before)];
-  const after = [...sendAll(sides.after.routing, exchanges.after)];
+  const isMasqueraded = to.kind !== "pods";
+  const before = [...sendAll(sides.before.routing, { ...exchanges.before, isMasqueraded })];
+  const after = [...sendAll(sides.after.routing, { ...exchanges.after, isMasqueraded })];
   const met = [...before, ...after].flatMap(({ transfers }) =>
     transfers.flatMap(({ receiver }) => receiver?.host ?? []),
   );

@@ -18,8 +18,9 @@ import { isClusterLink } from "#model/nodes/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { buildWire, findBridgeExits, type WiredHost } from "#plan/planner/index.js";
+import { buildWire, findBridgeExits, type NetworkEnds, type WiredHost } from "#plan/planner/index.js";
 import type { BothSides } from "./packet-class.js";
+import { isCollected } from "./sides.js";
 
 type FrameLoss = NonNullable<Caveat["frames"]>[number];
 
@@ -27,14 +28,11 @@ type FrameLoss = NonNullable<Caveat["frames"]>[number];
  * Names the ports and VLANs that a bridge joins now and not afterwards. Nothing shows who needs them: config files list no guests, and a
  * snapshot neither stopped guests nor the machines behind a port.
  */
-export function findFrameLosses(
-  ends: BothSides<Snapshot>,
-  invariants: readonly Invariant[],
-): readonly Caveat[] {
-  const wireBefore = buildWire(ends.before.segments);
-  const wireAfter = buildWire(ends.after.segments);
-  const losses = [...ends.before.hosts.values()].flatMap((host) => {
-    const target = ends.after.hosts.get(host.id) ?? host;
+export function findFrameLosses(ends: NetworkEnds, invariants: readonly Invariant[]): readonly Caveat[] {
+  const wireBefore = buildCabled(ends.before.snapshot, isCollected(ends.before));
+  const wireAfter = buildCabled(ends.after.snapshot, isCollected(ends.before));
+  const losses = [...ends.before.snapshot.hosts.values()].flatMap((host) => {
+    const target = ends.after.snapshot.hosts.get(host.id) ?? host;
     const bridges = host.links.filter((link) => link.type.kind === "bridge" && !isClusterLink(link));
     if (bridges.length === 0 || isSameValue(host.links, target.links)) return [];
     return bridges.flatMap((bridge) =>
@@ -55,8 +53,16 @@ export function findFrameLosses(
     if (isAllowed(frames[0]))
       return { kind: "freed", message: `${loss} An invariant allows this.`, frames: [...frames] };
     const message = `${loss} Check that no guest or machine outside the fleet file needs that.`;
-    return { kind: "loss", message, notCovered: `guests and machines on ${bridges}`, frames: [...frames] };
+    return { kind: "outside", message, notCovered: `guests and machines on ${bridges}`, frames: [...frames] };
   });
+}
+
+/** A NIC in a config file is taken to have a cable, even if the fleet file has it on no segment. */
+function buildCabled({ segments }: Snapshot, showsCarriers: boolean): (host: Host) => WiredHost {
+  const wire = buildWire(segments);
+  return showsCarriers
+    ? wire
+    : (host) => wire({ ...host, links: host.links.map((link) => ({ ...link, hasCarrier: link.isUp })) });
 }
 
 /** A guest of some VLANs that the bridge treats alike; an untagged one has none. */

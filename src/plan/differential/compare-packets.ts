@@ -1,14 +1,14 @@
 import type { HostId, Invariant } from "#model/index.js";
-import type { Family, Ip } from "#model/ip/index.js";
+import { contains, type Family, type Ip } from "#model/ip/index.js";
 import { clusterPortsOn } from "#model/nodes/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
-import { splitAddresses } from "./address-classes.js";
+import { listClusterNetworks, splitAddresses } from "./address-classes.js";
 import { buildCompare, type ClassResult } from "./compare-class.js";
 import { listClasses } from "./list-classes.js";
 import { listUses } from "./list-uses.js";
 import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
-import { stateIn } from "./send.js";
+import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
 
 /** What a change does to all packets. */
@@ -24,8 +24,8 @@ export interface PacketComparison {
 export interface WatchedClass extends Omit<PacketLoss, "harm"> {
   readonly family: Family;
   readonly exchange: Exchange;
-  /** The machines outside the fleet that their request or reply is handed to on either side. */
-  readonly nextHops: ReadonlySet<Ip | null>;
+  /** Where their request or reply leaves the fleet on either side. */
+  readonly borders: ReadonlySet<string>;
   /** The hosts that they pass, and the addresses that they have, on either side. */
   readonly path: readonly HostId[];
   readonly addresses: readonly Ip[];
@@ -67,7 +67,8 @@ function compareGroups(sides: ComparedSides, groups: readonly (readonly HostPair
   const add = (packets: PacketClass, alike: readonly HostId[] = [packets.host]): number => {
     const result = compare(packets);
     if (result.harms.length + result.watched.length === 0) return result.hops;
-    const known = { ...packets, hosts: alike, allowedBy: findAllowance(sides, packets) };
+    const owner = sides.hosts[sides.before.world.owners.get(packets.to.sample)?.[0] ?? -1]?.id;
+    const known = { ...packets, hosts: alike, owner, allowedBy: findAllowance(sides.intent, packets, owner) };
     const harms = isLeftToPlanner(sides, packets, result) ? [] : result.harms;
     losses.push(
       ...harms.filter(({ harm }) => matters(sides, packets, harm)).map((each) => ({ ...known, ...each })),
@@ -95,9 +96,15 @@ function isLeftToPlanner(
 }
 
 /** A server may admit its clients by address. The cluster uses certificates, and the class of a DNS server is named anyway. */
-function matters({ before: { world } }: ComparedSides, { to, use }: PacketClass, { kind }: Harm): boolean {
-  if (kind !== "new-source" && kind !== "taken") return true;
-  if (to.kind === "pods") return false;
+function matters(sides: ComparedSides, { to, use }: PacketClass, harm: Harm): boolean {
+  const { world } = sides.before;
+  if (harm.kind !== "new-source" && harm.kind !== "taken") return true;
+  if (to.kind === "pods") {
+    // flannel's backend decides whether a node sends from its address in the pod network.
+    const isOfHost = (ip: Ip): boolean =>
+      !listClusterNetworks(sides).some((network) => contains(network, ip));
+    return use === undefined && harm.kind === "new-source" && isOfHost(harm.was) && isOfHost(harm.is);
+  }
   if (use?.kind !== "connection") return use === undefined;
   const ports = (world.owners.get(to.sample) ?? []).flatMap((owner) =>
     clusterPortsOn(stateIn(world, owner).host),
@@ -106,9 +113,12 @@ function matters({ before: { world } }: ComparedSides, { to, use }: PacketClass,
 }
 
 /** Invariants name no sender outside the fleet, so the one for the opposite direction counts. */
-function findAllowance({ before: { world }, intent }: ComparedSides, packets: PacketClass): Invariant | null {
+function findAllowance(
+  intent: PlanIntent,
+  packets: PacketClass,
+  owner: HostId | undefined,
+): Invariant | null {
   const { host, from, to, exchanges } = packets;
-  const owner = world.hosts[world.owners.get(to.sample)?.[0] ?? -1]?.id;
   const owners = new Map(owner === undefined ? [] : [[to.sample, owner]]);
   const flows = [
     { from: host, to: to.sample },
@@ -140,9 +150,7 @@ function listWatched(
   return watched.flatMap(({ ports, trial }) => {
     const outcomes = [...trial.before, ...trial.after];
     if (outcomes.some(({ verdict }) => verdict !== "delivered")) return [];
-    const nextHops = new Set(
-      outcomes.flatMap(({ request, reply }) => [request?.nextHop ?? null, reply?.nextHop ?? null]),
-    );
+    const borders = new Set(outcomes.flatMap(listBorders));
     const transfers = outcomes.flatMap((outcome) => outcome.transfers);
     const path = [
       ...new Set(transfers.flatMap(({ host, receiver }) => [host, receiver?.host ?? host])),
@@ -152,7 +160,7 @@ function listWatched(
     return {
       ...packets,
       family,
-      nextHops,
+      borders,
       path,
       addresses,
       ports: isAny ? null : [ports],

@@ -26,7 +26,8 @@ function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
 
 /** An invariant goes from a host, so a connection from outside is turned around. */
 function asBrokenFlow(loss: PacketLoss): BrokenFlow {
-  const { host, from, to, use, harm } = loss;
+  const { from, to, use, harm } = loss;
+  const host = (from?.kind === "others" && loss.owner) || loss.host;
   const peer = from?.kind === "others" ? from.sample : to.sample;
   const invariant = `{ flow: { from: ${host}, to: ${formatPrefix(hostPrefix(peer))} }, expect: free, why: REASON }`;
   return {

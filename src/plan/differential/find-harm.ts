@@ -1,4 +1,4 @@
-import { isPublicIp } from "#model/ip/index.js";
+import { familyOf, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder } from "./borders.js";
 import type { AddressClass, BothSides, Harm, PacketClass } from "./packet-class.js";
@@ -15,7 +15,7 @@ export interface Trial extends BothSides<readonly Walked[]> {
 export function tryClass(sides: ComparedSides, packets: PacketClass, port: Exchange["port"]): Trial {
   const exchange = { ...packets.exchanges.after, port };
   const before = [...sendAll(sides.before.world, { ...packets.exchanges.before, port })];
-  const working = before.filter((outcome) => mayWork(sides, packets, outcome));
+  const working = before.filter((outcome) => mayWork(packets, outcome));
   if (working.length === 0) return { before, after: [], result: "idle" };
   const after = [...sendAll(sides.after.world, exchange)];
   const results = after.map((later) => {
@@ -28,20 +28,10 @@ export function tryClass(sides: ComparedSides, packets: PacketClass, port: Excha
   return { before, after, result: isAsBefore ? "idle" : (harm ?? results[0] ?? "idle") };
 }
 
-/** Config files do not show that a CNI masquerades its pods, so only their requests can be followed. */
-function mayWork(
-  { before }: ComparedSides,
-  { exchanges, use }: PacketClass,
-  { verdict, request }: Walked,
-): boolean {
-  if (verdict === "delivered" || verdict === "unknown") return request !== null || use !== undefined;
-  const { host, pod } = exchanges.before;
-  return (
-    pod !== undefined &&
-    request !== null &&
-    request.host !== host &&
-    stateIn(before.world, host).host.firewall === undefined
-  );
+function mayWork({ use, to }: PacketClass, { verdict, request }: Walked): boolean {
+  // If a packet for a pod or a Service leaves the fleet, the model lacks what really carries it.
+  if (to.kind === "pods" && request?.nextHop !== null) return false;
+  return (verdict === "delivered" || verdict === "unknown") && (request !== null || use !== undefined);
 }
 
 interface Compared extends BothSides<Walked> {
@@ -60,7 +50,7 @@ function judge(compared: Compared): Trial["result"] {
 function findFailure({ sides, exchange, before, after }: Compared): Harm | null {
   if (after.verdict === "delivered") return null;
   const getsAsFar = before.request === null || after.request !== null;
-  if (getsAsFar && (before.verdict === after.verdict || before.verdict === "lost-reply")) return null;
+  if (getsAsFar && before.verdict === after.verdict) return null;
   return {
     kind: after.verdict === "unknown" ? "unmodelled" : "dropped",
     why: () => explainEnd(sides.after.world, exchange),
@@ -108,10 +98,31 @@ function isNegligible(harm: Harm, compared: Compared): boolean {
     kind === "others" && hosts.every((host) => longestRoute(sides.before.world, host, sample) <= HALF);
   const unrouted = [packets.from ?? [], packets.to].flat().filter(isUnrouted);
   const isFiltered = harm.kind === "dropped" && after.walk.isDroppedByRule;
+  if (harm.kind === "other-router" && isOverInternet(compared)) return true;
   if (unrouted.length === 0 || isFiltered) return false;
   if (!unrouted.every((end) => isInternet(end, packets))) return packets.use === undefined;
   if (harm.kind === "new-source") return harm.was === before.source || harm.is !== after.source;
-  return harm.kind === "other-router";
+  return harm.kind === "other-router" && ![after.request, after.reply].some((end) => isDeadEnd(sides, end));
+}
+
+/** The public subnet of the old gateway's uplink is on the internet too. */
+function isOverInternet({ sides, packets: { from, to, exchanges }, after }: Compared): boolean {
+  const isInbound = from?.kind === "others" && to.kind === "host";
+  const far = isInbound ? from : to;
+  const near = isInbound ? after.request?.host : exchanges.before.host;
+  if (near === undefined || far.kind !== "others" || !isPublicIp(far.sample)) return false;
+  const isByDefault = [sides.before, sides.after].every(
+    ({ world }) => longestRoute(world, near, far.sample) === 0,
+  );
+  return isByDefault && !isDeadEnd(sides, isInbound ? after.reply : after.request);
+}
+
+/** A device whose routes are stated, and lead elsewhere. */
+function isDeadEnd({ after, networks }: ComparedSides, end: PacketEnd | null): boolean {
+  if (end?.nextHop == null || longestRoute(after.world, end.host, end.packet.destination) >= 0) return false;
+  const { id } = stateIn(after.world, end.host).host;
+  const routes = networks.after.fleet?.hosts.find((host) => host.id === id)?.device?.routes ?? [];
+  return routes.some(({ destination }) => familyOf(destination.address) === after.world.family);
 }
 
 /** VPNs replace the default route by its two halves. */

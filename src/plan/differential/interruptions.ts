@@ -5,7 +5,7 @@ import { allowedStages, type PhaseQuestion } from "#plan/search/index.js";
 import { buildWorld, type World } from "#simulate/dataplane/index.js";
 import type { WatchedClass } from "./compare-packets.js";
 import type { PacketLoss } from "./packet-class.js";
-import { sendAll, type Walked } from "./send.js";
+import { listBorders, sendAll, type Walked } from "./send.js";
 
 type PhaseStates = Pick<PhaseQuestion, "hosts" | "segments">;
 
@@ -113,11 +113,11 @@ function narrowTo(world: World, { path, addresses }: WatchedClass): World {
   return { ...world, hosts };
 }
 
-function findFailure(world: World, { exchange, nextHops }: WatchedClass): Walked | null | undefined {
+function findFailure(world: World, { exchange, borders }: WatchedClass): Walked | null | undefined {
   let states = 0;
   for (const outcome of sendAll(world, exchange)) {
-    const { verdict, request, reply } = outcome;
-    const isAstray = [request, reply].some((end) => end?.nextHop != null && !nextHops.has(end.nextHop));
+    const { verdict } = outcome;
+    const isAstray = listBorders(outcome).some((border) => !borders.has(border));
     if (isAstray || (verdict !== "delivered" && verdict !== "unknown")) return outcome;
     states += 1;
     if (states > MAX_STATES) return null;

@@ -1,5 +1,5 @@
-import { distinctBy, isDefaultRoute, isDevice, linkOf } from "#model/index.js";
-import { hostPrefix, type Ip, prefix } from "#model/ip/index.js";
+import { distinctBy, hasRole, isDefaultRoute, isDevice, networkOf } from "#model/index.js";
+import { contains, hostPrefix, IPV4, type Ip, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
 import { ownAddresses, routeTo } from "#plan/planner/index.js";
 import { type Exchange, isFlowTarget, podAt, somePodOf } from "#simulate/dataplane/index.js";
@@ -7,7 +7,7 @@ import type { AddressSpace } from "./address-classes.js";
 import { isSameBorder, isSameWire } from "./borders.js";
 import type { AddressClass, BothSides, PacketClass } from "./packet-class.js";
 import { findArrival, longestRoute, stateIn } from "./send.js";
-import type { ComparedSides, HostPair } from "./sides.js";
+import { type ComparedSides, type HostPair, isCollected } from "./sides.js";
 
 /** The start of exchanges. */
 export interface Origin extends BothSides<Omit<Exchange, "to">> {
@@ -43,11 +43,17 @@ export function sendTo(
   origin: Origin,
   targets: readonly AddressClass[],
 ): readonly PacketClass[] {
-  const { id } = stateIn(sides.before.world, origin.before.host).host;
+  const { id, firewall, filter } = stateIn(sides.before.world, origin.before.host).host;
+  // Every usual CNI masquerades IPv4. Only a snapshot with the node's rules can show that it does not.
+  const lacksRules = firewall === undefined && (filter !== undefined || !isCollected(sides.networks.before));
   return targets.flatMap((to) => {
     const later = followAddress(sides, to.sample);
     if (later === null) return [];
-    const exchanges = { before: { ...origin.before, to: to.sample }, after: { ...origin.after, to: later } };
+    const isMasqueraded = lacksRules && sides.family === IPV4 && to.kind !== "pods";
+    const exchanges = {
+      before: { ...origin.before, isMasqueraded, to: to.sample },
+      after: { ...origin.after, isMasqueraded, to: later },
+    };
     return { host: id, from: origin.from, to, exchanges };
   });
 }
@@ -99,16 +105,18 @@ export function classOf(kind: AddressClass["kind"], sample: Ip): AddressClass {
   return { kind, sample, networks: [hostPrefix(sample)] };
 }
 
-/** The pods of a node; null if the model has none. */
+/** The pods of a node; null if the model has none, or if the change replaces their network. */
 export function findPods({ before, after }: ComparedSides, { index }: HostPair): AddressClass | null {
   const sample = somePodOf(before.world, stateIn(before.world, index));
-  const link = sample === null ? null : podAt(before.world, stateIn(before.world, index), sample)?.link.name;
-  if (sample === null || !link || linkOf(stateIn(after.world, index).host, link) === null) return null;
+  const stays = stateIn(after.world, index).host.addresses.some(
+    (own) => sample !== null && hasRole(own.link, "pod-bridge") && contains(networkOf(own), sample),
+  );
+  if (sample === null || !(stays || podAt(after.world, stateIn(after.world, index), sample))) return null;
   return { kind: "pods", sample, networks: [prefix(sample, longestRoute(before.world, index, sample))] };
 }
 
 /** The addresses at which others reach a host now. */
-export function listAddresses({ before }: HostPair): readonly AddressClass[] {
+function listAddresses({ before }: HostPair): readonly AddressClass[] {
   return distinctBy(ownAddresses(before).filter(isFlowTarget), ({ ip }) => ip).map(({ ip }) =>
     classOf("host", ip),
   );

@@ -1,7 +1,7 @@
-import { distinctBy, type HostId, roleOf, type ServicePort } from "#model/index.js";
-import { contains, familyOf, type Ip, isLinkLocalIp, parseIp } from "#model/ip/index.js";
+import { distinctBy, roleOf, type ServicePort } from "#model/index.js";
+import { contains, familyOf, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
-import { listStatedServers } from "#plan/review/index.js";
+import { isInRange } from "#model/pools/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
 import { podAt } from "#simulate/dataplane/index.js";
 import { listClusterNetworks } from "./address-classes.js";
@@ -38,9 +38,24 @@ function listConnections(sides: ComparedSides, host: HostPair): readonly PacketC
   const { connections = [] } = sides.networks.before.snapshot.hosts.get(host.id)?.traffic ?? {};
   return connections
     .filter(({ client }) => familyOf(client) === sides.family && !isLinkLocalIp(client))
+    .filter(
+      ({ server, port }) =>
+        !isMovedVip(sides, server) &&
+        !(port.number === DNS.port.number && sides.dnsServersOf(host.id).dropped.includes(server)),
+    )
     .flatMap(({ client, server, port }) =>
       need(sides, findClient(sides, host, client, server), server, { kind: "connection", port }),
     );
+}
+
+/** The steps that move a virtual IP declare what happens to its clients. */
+function isMovedVip({ networks: { before, after } }: ComparedSides, address: Ip): boolean {
+  const isVirtualIn = ({ fleet, vrrp = [], balancers }: typeof before): boolean =>
+    (fleet?.clusters ?? []).some(({ vip }) => vip === address) ||
+    vrrp.some(({ addresses }) => addresses.includes(address)) ||
+    (balancers?.pools ?? []).some(({ ranges }) => ranges.some((range) => isInRange(range, address)));
+  const isRenumbered = after.renumbered?.some(({ from }) => contains(from, address)) === true;
+  return isVirtualIn(before) && (isRenumbered || !isVirtualIn(after));
 }
 
 /** `seenBy` has reported the connection. */
@@ -71,23 +86,11 @@ function listServers(sides: ComparedSides, host: HostPair): readonly PacketClass
     .flatMap(({ peers }) => peers.flatMap(({ endpoint }) => (endpoint === "ipv6" ? [] : (endpoint ?? []))))
     .filter(({ address }) => !sides.before.world.owners.has(address));
   return [
-    ...listKeptDnsServers(sides, host.id).flatMap((server) => need(sides, fromHost(host), server, DNS)),
+    ...sides.dnsServersOf(host.id).kept.flatMap((server) => need(sides, fromHost(host), server, DNS)),
     ...endpoints.flatMap(({ address, port }) =>
       need(sides, fromHost(host), address, { kind: "tunnel", port: { protocol: "udp", number: port } }),
     ),
   ];
-}
-
-function listKeptDnsServers({ networks: { before, after } }: ComparedSides, host: HostId): readonly Ip[] {
-  const statedIn = (network: typeof before): readonly Ip[] => {
-    const entry = network.fleet?.hosts.find(({ id }) => id === host);
-    return entry === undefined ? [] : listStatedServers(network, entry).map(({ ip }) => ip);
-  };
-  const stated = statedIn(before);
-  const later = stated.length === 0 ? [] : statedIn(after);
-  const asked = before.snapshot.hosts.get(host)?.dnsServers;
-  const used = asked?.flatMap(({ address, answers }) => (answers ? (parseIp(address) ?? []) : [])) ?? stated;
-  return used.filter((server) => later.includes(server) || !stated.includes(server));
 }
 
 /** Pods need the API, their own kubelet and each other, and the kubelet probes them. Nodes need the API's virtual IP. */

@@ -15,11 +15,11 @@ interface HarmFacts {
 export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   dropped: { effect: "lost", words: "will be lost" },
   taken: { effect: "lost", words: "will be lost" },
-  "on-link": { effect: "lost", words: "will be lost" },
+  "on-link": { effect: "lost", words: "will be lost", kind: "outside" },
   "no-nic": { effect: "lost", words: "will be lost", kind: "cut-off" },
-  "other-segment": { effect: "unsure", words: "may be lost" },
+  "other-segment": { effect: "unsure", words: "may be lost", kind: "outside" },
   "other-router": { effect: "unsure", words: "may be lost" },
-  "other-nic": { effect: "unsure", words: "may be lost", isDoubt: true },
+  "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
   unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
   "new-source": { effect: "new-source", words: "will get another source address" },
   interrupted: { effect: "interrupted", words: "may be interrupted during the change" },
@@ -51,7 +51,6 @@ export function explainHarm(harm: Harm): string {
 }
 
 const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
-  "on-link": "To keep them, add a route to them via that router.",
   "other-segment":
     "Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.",
   "other-nic": "Check the switch yourself.",
@@ -62,8 +61,10 @@ const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
 };
 
 /** What avoids a harm; empty if its cause says so. */
-export function adviseOn({ kind }: Harm): string {
-  return ADVICE[kind] ?? "";
+export function adviseOn(harm: Harm): string {
+  if (harm.kind === "on-link" && harm.gateway !== null)
+    return `To keep them, add a route to them via \`${formatIp(harm.gateway)}\`.`;
+  return ADVICE[harm.kind] ?? "";
 }
 
 const USES: Readonly<Record<Use["kind"], string>> = {

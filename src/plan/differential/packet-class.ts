@@ -45,7 +45,7 @@ export type Harm =
   /** A host takes the address of the machine that they are for. */
   | { readonly kind: "taken"; readonly host: HostId }
   /** They are routed now, and this host will ask for their destination on its own segment. */
-  | { readonly kind: "on-link"; readonly host: HostId }
+  | { readonly kind: "on-link"; readonly host: HostId; readonly gateway: Ip | null }
   /** The host's interface to them loses its last NIC, moves to another segment, or moves to a NIC whose segment is not known. */
   | { readonly kind: "no-nic" | "other-segment" | "other-nic"; readonly host: HostId }
   /** They go to a router that is not known to forward them. */
@@ -61,5 +61,7 @@ export interface PacketLoss extends PacketClass {
   readonly ports: readonly PortClass[] | null;
   /** `host`, and those that it stands for. */
   readonly hosts: readonly HostId[];
+  /** The host that has the destination address. */
+  readonly owner: HostId | undefined;
   readonly allowedBy: Invariant | null;
 }

@@ -1,5 +1,5 @@
-import { isUnstatedWay } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { isUnstatedWay, networkOf } from "#model/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import {
   buildChooser,
   type CompiledHost,
@@ -32,6 +32,19 @@ export function* sendAll(world: World, exchange: Exchange, isTraced = false): Ge
 export function findArrival(world: World, exchange: Exchange): PacketEnd | null {
   const [first] = sendAll(world, exchange);
   return first?.request ?? null;
+}
+
+/** Where a request and its reply leave the fleet, without the names of links: to a gateway, into a subnet, or through a host's uplink. */
+export function listBorders({ request, reply, transfers }: Walked): readonly string[] {
+  return [request, reply].flatMap((end) => {
+    if (end?.nextHop == null) return [];
+    const { host, nextHop, packet } = end;
+    if (nextHop !== packet.destination) return `via ${nextHop}`;
+    const addresses = transfers.findLast((each) => each.packet === packet)?.link.addresses ?? [];
+    return addresses.some((own) => contains(networkOf(own), nextHop))
+      ? `subnet of ${nextHop}`
+      : `uplink of ${host}`;
+  });
 }
 
 /** The host and the reason at which an exchange fails or becomes unknown. */

@@ -28,6 +28,7 @@ import {
   stageIn,
 } from "#plan/planner/index.js";
 import { classifyHosts, type World } from "#simulate/dataplane/index.js";
+import { type DnsServersOf, indexDnsServers } from "./dns-servers.js";
 import type { BothSides } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 
@@ -54,6 +55,7 @@ export interface ComparedSides extends BothSides<Side> {
   readonly intent: PlanIntent;
   readonly hosts: readonly HostPair[];
   readonly moves: AddressMoves;
+  readonly dnsServersOf: DnsServersOf;
 }
 
 /** The sides of each family in which some host changes. */
@@ -63,6 +65,7 @@ export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly C
   const told = tellOwners(foldOverlays(settled.after), intent.clusters);
   const after = { ...mapHosts(before, (host) => told.hosts.get(host.id) ?? host), segments: told.segments };
   const families = [...before.hosts.values()].some(isIpv6Read) ? FAMILIES : [IPV4];
+  const dnsServersOf = indexDnsServers(networks);
   return families.flatMap((family) => {
     const hosts = pairHosts({ before, after }, family);
     if (hosts.every(({ change }) => change === "none")) return [];
@@ -73,6 +76,7 @@ export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly C
       intent,
       hosts,
       moves,
+      dnsServersOf,
       before: openSide(before, family),
       after: openSide(after, family),
     };
@@ -92,6 +96,11 @@ export function groupAlike({ hosts, networks, intent }: ComparedSides): readonly
       readRules(host.after).text,
     ].join(" ");
   return [...groupBy(hosts, labelOf).values()];
+}
+
+/** Whether a network is the state of running hosts, and not derived from config files. */
+export function isCollected({ directory, liveStart }: NetworkEnds["before"]): boolean {
+  return (directory ?? liveStart) !== undefined;
 }
 
 function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {

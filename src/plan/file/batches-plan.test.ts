@@ -86,7 +86,9 @@ function batchesOf(read: ReadPlan): string {
 function kindsOf({ plan }: ReadPlan): string {
   const kinds = plan.caveats?.map(({ kind }) => kind) ?? [];
   return kinds
-    .filter((kind) => !["pins", "pod-gap", "policy-gap", "by-hand", "outside", "way-back"].includes(kind))
+    .filter(
+      (kind) => !["pins", "pod-gap", "policy-gap", "by-hand", "outside", "loss", "way-back"].includes(kind),
+    )
     .join(" ");
 }
 

@@ -163,6 +163,7 @@ clusters: { c: { distribution: ${distribution}, servers: [${hosts}] } }
     expect(result.caveats).toContainEqual({
       kind: "distribution",
       message: expect.stringContaining("not k3s"),
+      notCovered: expect.stringContaining("the cluster"),
     });
   });
 });

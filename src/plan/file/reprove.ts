@@ -10,6 +10,7 @@ import {
   findUnknownFlows,
   isRollback,
   podLifeUnder,
+  putOneHostFirst,
   type RatedChange,
   rateMeasured,
   tryLeases,
@@ -245,17 +246,21 @@ function findUntrueCommand(step: PlanFilePhase["steps"][number], start: Host | u
 
 /** For a file whose digest does not match, finds where its steps differ from those of a fresh plan for the same networks. */
 function findMovedStep({ plan, before, after }: ReadPlan, replay: Replay): string | null {
-  const fresh = findToldPlan({
-    before,
-    after,
+  const intent = {
     clusters: clustersOf(plan),
     operator: operatorOf(plan),
     sshPorts: sshPortsOf(plan),
     quorums: plan.quorums,
     invariants: invariantsOf(plan),
+  };
+  const searched = findToldPlan({
+    ...intent,
+    before,
+    after,
     measured: measuredOf(plan),
     strategies: [plan.strategy ?? "live"],
   });
+  const fresh = plan.notCovered && plan.result === "proved" ? putOneHostFirst(searched, intent) : searched;
   if (fresh.kind !== "proved") return null;
   const changes = new Map(fresh.change.changes.map((change) => [change.host, change]));
   const [expected, found] = [listLines({ changes, phases: fresh.phases }), listLines(replay)];

@@ -119,11 +119,13 @@ function carryHost(live: Host, change: HostChange): Result<Host, readonly string
   const isForOwner = difference.operations.some((each) => each.kind === "owner-acts" && each.isRestart);
   // Files suggest an etcd member on every server. Only the host shows that etcd is external.
   const hasNoMember = live.etcdPeer === undefined && live.components?.every(({ name }) => name !== "etcd");
+  const endsSecondary = (address: Address): boolean =>
+    is.addresses.some((own) => own.isSecondary && isSameAddress(own, address));
   const own = difference.operations.filter(
-    ({ kind }) =>
-      kind !== "owner-acts" &&
-      !(isForOwner && kind === "address-last") &&
-      !(hasNoMember && kind === "etcd-peer"),
+    (each) =>
+      each.kind !== "owner-acts" &&
+      !(isForOwner && each.kind === "address-last" && !endsSecondary(each.address)) &&
+      !(hasNoMember && each.kind === "etcd-peer"),
   );
   const carried = carryOut(
     live,

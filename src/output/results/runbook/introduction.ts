@@ -1,5 +1,5 @@
 import { plural } from "#model/text/index.js";
-import { downLines } from "../down-text.js";
+import { notCoveredLines } from "../down-text.js";
 import { gapLines } from "../gap-text.js";
 import { describeGuardedSize } from "../guarded-text.js";
 import { escapeMarkdown, markdownItem } from "../markdown.js";
@@ -21,7 +21,7 @@ export function introduction(plan: PlanView): string {
   return [
     ...guarded,
     `Strategy \`${plan.strategy ?? "none"}\`: ${describeStrategy(plan)}`,
-    ...[...downLines(plan.down), ...gapLines(plan)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
+    ...[...notCoveredLines(plan), ...gapLines(plan)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
     ...(caveats.length > 0 ? ["", `${CAVEATS_ARE}:`, ""] : []),
     ...caveats.map(markdownItem),
     ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),

@@ -10,6 +10,7 @@ import {
   type Link,
   type LinkName,
   leasesOf,
+  linkOf,
   type Plug,
   type Segment,
   type SegmentId,
@@ -51,10 +52,21 @@ export function findNewUplinks(before: Snapshot, after: Snapshot, id: HostId): r
   return usersOf(target).flatMap((link) => {
     const used = isAddressed(target, link) ? byHost : byAny;
     const uplinks = uplinksOf(target, link, after.segments);
-    const isKnown = ({ segment, tag }: Uplink): boolean =>
-      uplinks.some((other) => other.segment === segment && other.tag === tag && used.has(keyOf(other)));
+    const kept = uplinks.filter((uplink) => used.has(keyOf(uplink)));
+    // A bridge that keeps its uplink does not depend on a further port. Its neighbours could answer there only through a loop.
+    const isKnown = ({ nic, segment, tag }: Uplink): boolean =>
+      kept.some((other) =>
+        other.segment === segment ? other.tag === tag : !isBondedWith(target, nic, other.nic),
+      );
     return uplinks.flatMap((uplink) => (isKnown(uplink) ? [] : { ...uplink, host: id, link: link.name }));
   });
+}
+
+function isBondedWith(host: Host, nic: LinkName, other: LinkName): boolean {
+  const master = linkOf(host, nic)?.master ?? null;
+  return (
+    master !== null && master === linkOf(host, other)?.master && linkOf(host, master)?.type.kind === "bond"
+  );
 }
 
 /** The interfaces through which a host or its guests use the network. */

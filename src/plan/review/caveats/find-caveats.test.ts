@@ -132,7 +132,7 @@ describe("a proved plan", () => {
     expect(messages(via(252, 253))).toEqual([
       "unused-route: `10.9.0.0/16 via 10.0.0.253 dev eth0` has no effect on `n1`: the existing `10.9.0.0/16 via 10.0.0.252 dev eth0` takes precedence. Remove that route in the same change, or give the preferred one a lower metric.",
     ]);
-    expect(messages(via(253))).toEqual([]);
+    expect(via(253).caveats.map(({ kind }) => kind)).toEqual(["loss"]);
   });
 
   it("says that the effect on a cluster of another distribution is unknown", () => {

@@ -1,4 +1,4 @@
-import { addTo, type Host, type HostId, isDefaultRoute } from "#model/index.js";
+import { addTo, type Host, type HostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -17,8 +17,13 @@ export function findOutsideCaveats(before: Network, after: Network): readonly Ca
   );
 }
 
+/** In any table, and including the two halves by which VPNs replace a default route. */
 function defaultGateways({ routes }: Host): readonly Ip[] {
-  return [...new Set(routes.filter(isDefaultRoute).flatMap(({ gateway }) => gateway ?? []))];
+  return [
+    ...new Set(
+      routes.filter(({ destination }) => destination.length <= 1).flatMap(({ gateway }) => gateway ?? []),
+    ),
+  ];
 }
 
 /** Whether the address belongs to a host whose routes were read or are declared. */

@@ -13,6 +13,8 @@ import type { Asking, Verdict } from "./ping.js";
 export interface Exchange extends Omit<Asking, "port" | "pod"> {
   readonly port?: Asking["port"] | undefined;
   readonly pod?: Ip | undefined;
+  /** The node masquerades its pod, although the model has no rules for that. */
+  readonly isMasqueraded?: boolean;
   /** Missing if the kernel chooses it. */
   readonly source?: Ip | undefined;
   /** With `source`: the request comes from outside, and reaches the host on this link. */
@@ -47,7 +49,7 @@ export interface ExchangeOutcome {
 export function walkExchange(walk: Walk, exchange: Exchange): ExchangeOutcome {
   const { host, to, port, pod, incoming } = exchange;
   const transfers: Transfer[] = [];
-  walk.transfers = transfers;
+  walk.exchange = { transfers, masqueraded: exchange.isMasqueraded ? pod : undefined };
   const header = port === undefined ? ECHO_REQUEST : firstTo(port);
   const sendRequest = (own: Header): Sent => {
     beginPacket(walk, "request");
@@ -71,14 +73,14 @@ interface Sent {
 
 function send(walk: Walk, sending: Sending, incoming: LinkName | undefined): Sent {
   const { host, source, destination, header = ECHO_REQUEST } = sending;
-  const earlier = walk.transfers?.at(-1);
+  const earlier = walk.exchange?.transfers.at(-1);
   const way =
     incoming === undefined || source === null
       ? walkPacket(walk, sending)
       : enterPacket(walk, { host, link: incoming }, { source, destination, header, isError: false });
   const { at, packet, pod } = way;
   if (at !== null && packet !== undefined) return { way, arrival: { ...at, packet, pod, nextHop: null } };
-  const last = walk.transfers?.at(-1);
+  const last = walk.exchange?.transfers.at(-1);
   return { way, arrival: last === undefined || last === earlier ? null : leaveFleet(walk, last) };
 }
 
@@ -87,14 +89,11 @@ function leaveFleet(walk: Walk, { host, link, nextHop, packet, receiver }: Trans
   return isForOutsider && canSend(link) ? { host, link: link.name, packet, nextHop } : null;
 }
 
-/** A bridge gets its carrier from guests, which config files do not show. */
+/** The carrier does not count: config files show neither the guests of a bridge, nor the cable of a NIC that is on no segment. */
 function canSend(out: CompiledLink): boolean {
-  const { type, isUp, hasCarrier, master } = out.link;
-  if (isWayOut(out)) return true;
-  if (!isUp || type.kind === "dummy" || type.kind === "loopback") return false;
-  return (
-    (master === null || out.vrf !== null) && (hasCarrier || type.kind === "bridge" || type.kind === "other")
-  );
+  const { type, isUp, master } = out.link;
+  const isPort = master !== null && out.vrf === null;
+  return isWayOut(out) || (isUp && !isPort && type.kind !== "dummy" && type.kind !== "loopback");
 }
 
 function sendReply(walk: Walk, { host, link, packet, pod, nextHop }: PacketEnd): Sent {

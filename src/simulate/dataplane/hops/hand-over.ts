@@ -27,7 +27,7 @@ export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderla
     nextHop === packet.destination ? podBehind(walk.world, stateOf(walk, host), link, nextHop) : null;
   if (pod !== null && !findsPodNeighbour(walk, host, [null, pod], packet)) return LOST;
   if (pod !== null) {
-    walk.transfers?.push({ host, link, nextHop, packet, receiver: { host, link: link.name } });
+    walk.exchange?.transfers.push({ host, link, nextHop, packet, receiver: { host, link: link.name } });
     return reachPod(walk, host, pod, {
       packet,
       held,
@@ -37,7 +37,7 @@ export function handOver(walk: Walk, egress: Egress, packet: Packet, sendUnderla
   }
   const carried = carry(walk, egress, packet, sendUnderlay);
   walk.concurrentFrom = Number.POSITIVE_INFINITY;
-  walk.transfers?.push({
+  walk.exchange?.transfers.push({
     host,
     link,
     nextHop,

@@ -18,6 +18,8 @@ type Asked = Pick<Question, "hook" | "source" | "destination"> & Partial<Questio
 export function ask(walk: Walk, host: number, asked: Asked): Ip {
   const state = stateOf(walk, host);
   const { filter } = state.host;
+  const isOfPod = asked.source === walk.exchange?.masqueraded;
+  if (isOfPod) return masquerade(walk, host, asked, findMasquerade(state, asked));
   if (filter === undefined) return asked.source;
   const nowhere = { incoming: null, outgoing: null, nextHop: null, ports: [] };
   const offered = offerMasquerade(walk, state, asked);
@@ -35,7 +37,11 @@ export function ask(walk: Walk, host: number, asked: Asked): Ip {
   const link = asked.outgoing ?? asked.incoming;
   const why = `${filter.issue.message} Assuming that the packet passes unchanged`;
   note(walk, host, { link: link?.name ?? null, decision: "unknown", rule: HOP_RULE.unreadFilter, why });
-  if (!isTranslated) return asked.source;
+  return masquerade(walk, host, asked, isTranslated ? offered : null);
+}
+
+function masquerade(walk: Walk, host: number, asked: Asked, offered: Ip | null): Ip {
+  if (offered === null) return asked.source;
   walk.translations.push({
     host,
     source: asked.source,
@@ -45,14 +51,16 @@ export function ask(walk: Walk, host: number, asked: Asked): Ip {
   return offered;
 }
 
-/**
- * If all firewall behaviours are explored, a request may leave with an address of the forwarding host: the outgoing link's first
- * primary address whose subnet contains the next hop; net/netfilter/nf_nat_masquerade.c. Only a flow's first packet is evaluated.
- */
+/** If all firewall behaviours are explored, a request may leave with an address of the forwarding host. Only a flow's first packet is evaluated. */
 function offerMasquerade(walk: Walk, state: CompiledHost, asked: Asked): Ip | null {
-  const { source, outgoing, nextHop } = asked;
   const isNew = walk.followsFilters && walk.carrying === "request" && asked.hook !== "own";
-  if (!isNew || outgoing === undefined || outgoing === null) return null;
+  return isNew ? findMasquerade(state, asked) : null;
+}
+
+/** The outgoing link's first primary address whose subnet contains the next hop; net/netfilter/nf_nat_masquerade.c. */
+function findMasquerade(state: CompiledHost, asked: Asked): Ip | null {
+  const { source, outgoing, nextHop } = asked;
+  if (outgoing === undefined || outgoing === null) return null;
   const own = selectAddress(
     state,
     outgoing,

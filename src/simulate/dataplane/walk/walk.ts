@@ -77,8 +77,8 @@ export interface Walk {
   chosen: Map<string, number> | null;
   /** null if no explanation was requested. */
   hops: Hop[] | null;
-  /** Recorded only for an exchange. */
-  transfers?: Transfer[];
+  /** Only for an exchange: its hops so far, and the pod that its node masquerades without a rule. */
+  exchange?: { readonly transfers: Transfer[]; readonly masqueraded: Ip | undefined };
   readonly findings: Set<string>;
   readonly redirects: SentRedirect[];
   layer2: Layer2 | null;

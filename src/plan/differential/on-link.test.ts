@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
+import { planFiles } from "../../../test/plan-files.js";
 
 const host = (address: string, rest = ""): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=${address}\nGateway=10.0.0.254\n${rest}`;
@@ -29,7 +29,7 @@ describe("a prefix that becomes wider", () => {
     const [message = "", ...others] = widen({});
     expect(others).toEqual([]);
     expect(message).toBe(
-      "`n1` will treat `10.0.20.0/24` as on-link, but `gw` has it on a different segment. Machines there that are not in the fleet become unreachable. To keep them, add `routes: { add: [10.0.20.0/24 via 10.0.0.254] }`.",
+      "Traffic from `n1` to `10.0.20.0/24` will be lost: `n1` will treat the addresses as on-link, but reaches them through a router now. To keep them, add a route to them via `10.0.0.254`.",
     );
     expect(widen({}, "[Route]\nDestination=10.0.20.0/24\nGateway=10.0.0.254\n")).toEqual([]);
   });

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#verdict/index.js";
 import { planFiles } from "../../../test/plan-files.js";
-import { findDoubts } from "./find-doubts.js";
+import { findDoubts } from "../../commands/plan/find-doubts.js";
 
 const ADDRESS = "inet static\n  address 10.30.0.2/24";
 
@@ -43,7 +43,9 @@ ${fleet}
 /** The kinds of the caveats about that subnet. */
 function findKinds({ outcome, caveats }: PlanResult): readonly string[] {
   expect(outcome.kind).toBe("proved");
-  return caveats.flatMap(({ kind, message }) => (message.includes("10.30.0.0/24") ? kind : []));
+  return caveats.flatMap(({ kind, packets }) =>
+    packets?.some(({ sender, to }) => sender === "host" && to.includes("10.30.0.0/24")) ? kind : [],
+  );
 }
 
 describe("A subnet whose other machines are not listed", () => {
@@ -57,11 +59,11 @@ describe("A subnet whose other machines are not listed", () => {
   ])("has the right caveats if %s", (_, before, after, kinds) => {
     const result = plan(before, after);
     expect(findKinds(result)).toEqual(kinds);
-    expect(findDoubts(result)).toHaveLength(kinds.includes("cut-off") ? 1 : 0);
+    expect(findDoubts(result).filter((doubt) => doubt.includes("10.30.0.0/24"))).toHaveLength(kinds.length);
   });
 
   it.each([
-    ["10.30.0.0/24", "outside"],
+    ["10.30.0.0/24", "freed"],
     ["10.30.0.0/25", "cut-off"],
   ])("and is cut off beside an invariant for %s has the caveat `%s`", (network, kind) => {
     const free = `invariants: [{ flow: { from: any, to: ${network} }, expect: free, why: guests only }]`;

@@ -82,27 +82,30 @@ it("A second bridge that names the port of a listed one gets no proved plan", ()
   expect(plan(OPENWRT, "br0", own, own + other).outcome.kind).toBe("unknown");
 });
 
-it("A trunk whose unlisted NIC is replaced has a caveat for the VLANs that it loses", () => {
-  const [before, after] = [
-    ["eth1", "10 20"],
-    ["eth2", "10"],
-  ].map(([port, vids]) => trunk("99", `${port}\n  bridge-vlan-aware yes\n  bridge-vids ${vids}`));
-  const { caveats } = plan(PROXMOX, "eth0", before ?? "", after ?? "");
-  expect(caveats.map(({ message }) => message).join()).toContain("VLAN 20 will no longer pass `a:br1`");
-});
-
 it.each([
-  ["a trunk that drops VLANs", trunk("10 99"), ["VLANs 11-20 will no longer pass `a:eth0`"]],
+  ["a trunk that drops VLANs", trunk("10 99"), [{ bridge: "br0", ports: ["eth0"], vlans: "11-20" }]],
   [
     "a bridge that starts to filter",
-    trunk("10-20 99").replace("eth1", "eth1\n  bridge-vlan-aware yes\n  bridge-vids 2-30"),
-    ["VLANs 31-4094 will no longer pass `a:eth1`"],
+    trunk("10-20 99", "eth1\n  bridge-vlan-aware yes\n  bridge-vids 2-30"),
+    [{ bridge: "br1", ports: ["eth1"], vlans: "31-4094" }],
+  ],
+  [
+    "a bridge that stops filtering",
+    trunk("10").replace(/.*aware.*\n.*\n/, ""),
+    [{ bridge: "br0", ports: ["eth0"], vlans: "10-20 99" }],
   ],
   ["a trunk that gains VLANs", trunk("10-30 99"), []],
-  ["a bridge that loses its NIC", trunk("10-20 99", "none"), ["No NIC will be left in `a:br1`"]],
-  ["a bridge that gets another NIC", trunk("10-20 99", "eth2"), []],
-])("Unlisted guests have the right caveats with %s", (_, after, starts) => {
+  ["a bridge that gains a port", trunk("10-20 99", "eth1 eth2"), []],
+  ["a bridge that loses its NIC", trunk("10-20 99", "none"), [{ bridge: "br1", ports: ["eth1"] }]],
+  [
+    "a bridge that gets a NIC on no known segment instead",
+    trunk("10-20 99", "eth2"),
+    [{ bridge: "br1", ports: ["eth1"] }],
+  ],
+])("Unlisted guests have the right caveats with %s", (_, after, losses) => {
   const { outcome, caveats } = plan(PROXMOX, "eth0", trunk("10-20 99"), after);
-  const outside = caveats.filter(({ kind }) => kind === "outside");
-  expect([outcome.kind, outside.map(({ message }) => message.split(". ")[0])]).toEqual(["proved", starts]);
+  expect(outcome.kind).toBe("proved");
+  expect(caveats.flatMap(({ frames = [] }) => frames)).toEqual(
+    losses.map((loss) => ({ host: "a", ...loss })),
+  );
 });
