@@ -135,12 +135,13 @@ function inSite<T>(change: SiteChange, work: (folder: string) => T): T {
 
 function fleetOf({ format = "netplan", files = {}, hasCluster }: SiteChange): string {
   const rules = "a/etc/nftables.conf" in files ? ", { netfilter: a/etc/nftables.conf }" : "";
+  const os = format === "uci" ? "os: openwrt, " : "";
   const entry = (id: string): string => `{ ${format}: ${id}/${TEXTS[format][0]} }`;
   return `version: 1
 name: site
 hosts:
-  a: { configuration: [${entry("a")}${rules}] }
-  b: { configuration: [${entry("b")}] }
+  a: { ${os}configuration: [${entry("a")}${rules}] }
+  b: { ${os}configuration: [${entry("b")}] }
   gw: { role: router, device: { links: { lan: [10.0.0.1/24], dmz: [10.0.1.1/24], wan: [] }, routes: { default: wan } } }
   vpn: { role: router, device: { links: { lan: [10.0.0.2/24], wan: [] }, routes: { 10.50.0.0/16: wan } } }
 segments:

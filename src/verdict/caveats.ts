@@ -17,7 +17,9 @@ import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
 /** Everything that a verdict says besides its headline, in the order in which it is shown. */
 const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Caveat[]>> = {
   edits: ({ after }) => (after.caveats ?? []).map((message) => ({ kind: "request", message })),
-  whole: (change) => (change.isGuarded ? [] : listWholeCaveats(change)),
+  remarks: ({ after }) =>
+    (after.remarks ?? []).map((message) => ({ kind: "request", message, isRemark: true })),
+  whole: (change) => (hasFile(change.outcome) && !change.isGuarded ? listWholeCaveats(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
   losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
@@ -41,8 +43,6 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
 
 /** The caveats that follow from the two states of the whole change. The proved part of a guarded plan may lack the hosts in question. */
 const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat[]>> = {
-  remarks: ({ after }) =>
-    (after.remarks ?? []).map((message) => ({ kind: "request", message, isRemark: true })),
   risks: (ends) => findRisks(ends),
   interfaces: ({ request: { ports }, before, after }) =>
     findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),

@@ -59,11 +59,11 @@ export function holdHosts(
 }
 
 function boot(
-  { placeOf, requested = new Map(), caveats = [] }: Network,
+  { placeOf, requested = new Map(), caveats = [], remarks = [] }: Network,
   fleet: Fleet,
   tree: ConfigurationTree,
   nix: NixUse,
 ): Result<Network, Failure> {
   const network = networkOf({ fleet, issues: [] }, tree, { read: buildFileReader(nix), placeOf });
-  return network.ok ? ok({ ...network.value, placeOf, requested, caveats }) : network;
+  return network.ok ? ok({ ...network.value, placeOf, requested, caveats, remarks }) : network;
 }

@@ -109,6 +109,15 @@ describe("An interface that loses its addresses", () => {
     expect(placesOf(planAsChange({ ...change, overridesChecks: true })).join()).toContain(file);
   });
 
+  it("is not refused for a rule that follows it", () => {
+    const rules = (link: string) => ({
+      "a/etc/nftables.conf": `table inet f {\n chain i {\n type filter hook input priority 0;\n iifname "${link}" tcp dport 111 drop\n }\n}\n`,
+    });
+    expect(
+      placesOf(planAsDiff({ entries: BOND, files: rules("eth0"), rewritten: rules("bond0"), guarded: true })),
+    ).toEqual([]);
+  });
+
   it("changes in one guarded step with a setting that follows it", () => {
     const result = planAsDiff({
       entries: BOND,
