@@ -43,7 +43,7 @@ function run(change: string, isLive = true) {
   const { files, refusals, after } = result.value;
   return {
     files: files.map(({ path }) => path),
-    ...(after?.remarks?.length ? { caveats: after.caveats } : {}),
+    ...(after?.remarks?.length ? { caveats: after.remarks } : {}),
     refusals: refusals.map(({ host, message, hint }) => [host, message, hint]),
   };
 }
