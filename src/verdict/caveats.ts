@@ -1,6 +1,11 @@
 import { findRisks } from "#edit/harm/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
-import { describeLosses, findFrameLosses, findGuessedNeighbours } from "#plan/differential/index.js";
+import {
+  describeLosses,
+  findFrameLosses,
+  findGuessedNeighbours,
+  withNewRules,
+} from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { findRemainingVips } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
@@ -26,7 +31,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
   rules: ({ rules }) => rules.caveats,
   closedPorts: ({ outcome, underNewRules }) =>
-    outcome.kind === "unknown"
+    outcome.kind === "unknown" && underNewRules
       ? describeLosses(underNewRules).map((loss) => ({ ...loss, kind: "rules" }))
       : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
@@ -61,10 +66,7 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
 /** What the target loses of the packets and frames that pass now. */
 export function listLosses({ before, after, packets, underNewRules }: SearchedChange): readonly Caveat[] {
   return [
-    ...describeLosses({
-      losses: [...packets.losses, ...underNewRules.losses],
-      isComplete: packets.isComplete && underNewRules.isComplete,
-    }),
+    ...describeLosses(underNewRules === null ? packets : withNewRules(packets, underNewRules)),
     ...findFrameLosses({ before, after }, planIntent(before, after).invariants),
     ...findGuessedNeighbours({ before, after }),
   ];

@@ -127,7 +127,7 @@ export const TO_REST: readonly Objection<ReviewedChange>[] = [
     name: "rules-cut-traffic",
     leadsTo: "refused",
     isCheck: true,
-    find: ({ underNewRules }) => refuseLosses(underNewRules.losses),
+    find: ({ underNewRules }) => underNewRules && refuseLosses(underNewRules.losses),
   },
   {
     name: "changed-rules",

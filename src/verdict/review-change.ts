@@ -61,7 +61,7 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
     ...placed,
     outcome,
     isGuarded,
-    hasLosses: change.underNewRules.losses.length > 0,
+    hasLosses: (change.underNewRules?.losses.length ?? 0) > 0,
     overridesChecks: request.overridesChecks === true,
     hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
   });

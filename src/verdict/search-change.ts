@@ -50,8 +50,7 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
   };
   const outcome = raiseAll(TO_ORDER, ordered, request);
   const loaded = outcome.kind === "refused" ? null : loadChangedRules({ before, after });
-  const underNewRules =
-    loaded === null ? NO_PACKETS : withoutDoubts(comparePackets(loaded, planIntent(before, after)));
+  const underNewRules = loaded && withoutDoubts(comparePackets(loaded, planIntent(before, after)));
   return {
     ...ordered,
     opened,

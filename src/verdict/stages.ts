@@ -25,8 +25,8 @@ export interface SearchedChange extends OrderedChange {
   /** As checked: without the notes on host settings. */
   readonly given: NetworkEnds;
   readonly lines: AccountedLines;
-  /** What becomes of packets once the new firewall rules are loaded. Empty if they stay the same. */
-  readonly underNewRules: PacketComparison;
+  /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. */
+  readonly underNewRules: PacketComparison | null;
 }
 
 /** The same with what no proved step covers. */

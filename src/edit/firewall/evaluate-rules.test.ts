@@ -178,15 +178,15 @@ describe("`--strict`", () => {
         code: 3,
         stderr: expect.stringContaining(place),
       });
-      expect(
-        (
-          await between(
-            old,
-            { ...fixed, ...MOVED },
-            `${line} ${kind === "rule" ? "--guarded --allow-guarded" : ""}`.trim(),
-          )
-        ).code,
-      ).toBe(0);
+      const { code, stderr } = await between(
+        old,
+        { ...fixed, ...MOVED },
+        `${line} --guarded --allow-guarded`,
+      );
+      expect(stderr).not.toContain(place);
+      // The forwarded port has no target between the move and the new rule.
+      if (kind === "rule") expect(stderr).toMatch(wrapped("will be interrupted"));
+      else expect(code).toBe(0);
     },
   );
 });

@@ -10,7 +10,6 @@ export {
   findNativeUsers,
   findRetaggedLinks,
   findRetaggedPorts,
-  findSenders,
   isNativeTagged,
   settlePort,
 } from "./native-vlan.js";

@@ -72,7 +72,7 @@ export function findRetaggedLinks(stages: readonly Host[]): readonly LinkName[] 
 }
 
 /** The interfaces whose own frames pass a port with this tag (0: none). */
-export function findSenders(host: Host, port: LinkName, tag: number | undefined): readonly LinkName[] {
+function findSenders(host: Host, port: LinkName, tag: number | undefined): readonly LinkName[] {
   return host.links.flatMap((top) =>
     walkStack(host, top, () => true).some((hop) => hop.link.name === port && hop.tag === tag) ? top.name : [],
   );

@@ -18,8 +18,14 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
   if (isSameBorder(sides, ends) || isKnownBorder(sides, ends)) return null;
   if (!isDirect(after)) return { kind: "other-router", router: formatIp(after.nextHop) };
   if (!isOnLink(sides.after, after)) return { kind: "other-router", router: host.id };
+  const { destination } = after.packet;
+  if (before.nextHop === null)
+    return {
+      kind: "dropped",
+      why: () => `\`${host.id}\` will find no host with \`${formatIp(destination)}\``,
+    };
   if (!isOnLink(sides.before, before) || before.host !== after.host) {
-    const old = routeTo(stateIn(sides.before.world, after.host), after.packet.destination);
+    const old = routeTo(stateIn(sides.before.world, after.host), destination);
     return { kind: "on-link", host: host.id, gateway: old?.gateway ?? null };
   }
   return { kind: compareWires(sides, ends), host: host.id };

@@ -47,6 +47,23 @@ export function withoutDoubts(packets: PacketComparison): PacketComparison {
   return { ...packets, losses: packets.losses.filter(({ harm }) => !HARMS[harm.kind].isDoubt) };
 }
 
+/** The losses of a change that loads its new firewall rules last. What only the old rules lose works again then. */
+export function withNewRules(underOld: PacketComparison, underNew: PacketComparison): PacketComparison {
+  const keyOf = ({ host, from, to, harm }: PacketLoss): string =>
+    `${host} ${from?.sample} ${to.sample} ${harm.kind}`;
+  const lasting = new Set(underNew.losses.map(keyOf));
+  const passing = underOld.losses
+    .filter((loss) => !lasting.has(keyOf(loss)))
+    .map(
+      (loss): PacketLoss => (loss.harm.kind === "dropped" ? { ...loss, harm: { kind: "old-rules" } } : loss),
+    );
+  return {
+    ...underOld,
+    losses: [...underNew.losses, ...passing],
+    isComplete: underOld.isComplete && underNew.isComplete,
+  };
+}
+
 const TOO_MANY: Caveat = {
   kind: "partly-read",
   message:

@@ -145,18 +145,18 @@ describe("A loss of unused packets is named", () => {
       { fleet: CLUSTER },
     ],
     [
-      "a rule that names the old interface",
+      "a rule that matches only the old interface",
       eth0(),
       BRIDGED,
       "lost b > 10.0.0.11/32 udp/5000-5009",
-      { rules: [input('iifname "eth0" udp dport 5000-5009 accept')] },
+      { rules: [input('iifname "eth*" udp dport 5000-5009 accept')] },
     ],
     [
       "such a rule for one machine",
       eth0(),
       BRIDGED,
       "lost 10.20.0.7/32 > 10.0.0.11/32 tcp/873",
-      { rules: [input('iifname "eth0" ip saddr 10.20.0.7 tcp dport 873 accept')] },
+      { rules: [input('iifname "eth*" ip saddr 10.20.0.7 tcp dport 873 accept')] },
     ],
     [
       "a rule that names the old address",

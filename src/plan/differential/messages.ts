@@ -22,6 +22,7 @@ export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
   unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
   "new-source": { effect: "new-source", words: "will get another source address" },
+  "old-rules": { effect: "interrupted", words: "will be interrupted" },
   interrupted: { effect: "interrupted", words: "may be interrupted during the change" },
 };
 
@@ -45,6 +46,8 @@ export function explainHarm(harm: Harm): string {
       return `it will go to \`${harm.router}\`, which is not known to forward it`;
     case "new-source":
       return `new connections will come from \`${formatIp(harm.is)}\` instead of \`${formatIp(harm.was)}\``;
+    case "old-rules":
+      return "it needs the new firewall rules, which are loaded last";
     case "interrupted":
       return "no order of the commands was found that keeps it working";
   }

@@ -52,7 +52,8 @@ export type Harm =
   | { readonly kind: "other-router"; readonly router: string }
   | { readonly kind: "new-source"; readonly was: Ip; readonly is: Ip }
   | { readonly kind: "unmodelled"; readonly why: () => string }
-  | { readonly kind: "interrupted" };
+  /** They are lost in a state between, or until the new firewall rules are loaded. */
+  | { readonly kind: "interrupted" | "old-rules" };
 
 /** A class of packets that a change affects. */
 export interface PacketLoss extends PacketClass {
