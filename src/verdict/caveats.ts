@@ -16,6 +16,7 @@ import {
   findStepCaveats,
   findUnknownRules,
 } from "#plan/review/index.js";
+import { findUnwrittenFiles } from "./loose-files.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
 
@@ -27,6 +28,8 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   whole: (change) => (hasFile(change.outcome) && !change.isGuarded ? listWholeCaveats(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
   losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
+  unwritten: (change) =>
+    change.outcome.kind === "proved" && !change.isGuarded ? findUnwrittenFiles(change) : [],
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
   unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
   rules: ({ rules }) => rules.caveats,

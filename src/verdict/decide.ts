@@ -157,6 +157,7 @@ function withoutPlan(
   const advice = adviseOnGuarding(guarding, isAllowed || cause !== null || plain.unmodelledLines.length > 0);
   return {
     ...plain,
+    caveats: plain.caveats.filter(({ kind, notCovered }) => kind !== "request" || notCovered === undefined),
     outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
     isGuardable: guarding.kind === "guarded",
     file: null,

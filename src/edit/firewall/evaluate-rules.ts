@@ -46,8 +46,6 @@ export function evaluateRules(change: PlannedChange): {
     differences.length > 0,
   );
   const messages = [
-    ...logins.messages,
-    ...namePins(before, after),
     ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
       say.differs(...group),
     ),
@@ -55,7 +53,7 @@ export function evaluateRules(change: PlannedChange): {
   ];
   return {
     outcome: logins.refusal ?? outcome,
-    caveats: messages.map((message) => ({ kind: "rules", message })),
+    caveats: [...logins.messages.map(asCaveat), ...namePins(before, after), ...messages.map(asCaveat)],
   };
 }
 
@@ -113,9 +111,13 @@ function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome 
     : { kind: "refused", why, findings: [], broken, reloaded: reloaded.snapshot };
 }
 
+function asCaveat(message: string): Caveat {
+  return { kind: "rules", message };
+}
+
 const MAX_PINS = 40;
 
-function namePins(before: Network, after: Network): readonly string[] {
+function namePins(before: Network, after: Network): readonly Caveat[] {
   const hosts = [...before.snapshot.hosts.values()].filter(
     ({ firewall, ipv6 }) => (firewall ?? ipv6?.firewall) !== undefined,
   );
@@ -127,9 +129,14 @@ function namePins(before: Network, after: Network): readonly string[] {
   const groups = byHosts(pins, ({ rule, open }) => `${rule.within} ${rule.text} ${open.length}`);
   const followers = findFollowers(hosts, renumbering);
   return [
-    ...groups.slice(0, MAX_PINS).map(([ids, pin]) => say.pin(ids, pin, before.placeOf(pin.rule.source))),
-    ...(groups.length > MAX_PINS ? [say.morePins(groups.length - MAX_PINS)] : []),
-    ...(followers.length > 0 ? [say.followers(followers)] : []),
+    ...groups
+      .slice(0, MAX_PINS)
+      .map(([ids, pin]) => ({
+        ...asCaveat(say.pin(ids, pin, before.placeOf(pin.rule.source))),
+        ...(pin.open.length > 0 && { notCovered: "firewall rules that name a removed address" }),
+      })),
+    ...(groups.length > MAX_PINS ? [asCaveat(say.morePins(groups.length - MAX_PINS))] : []),
+    ...(followers.length > 0 ? [asCaveat(say.followers(followers))] : []),
   ];
 }
 

@@ -4,8 +4,8 @@ import { few, fewQuoted, list } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { PacketComparison } from "./compare-packets.js";
-import { adviseOn, describeUse, explainHarm, HARMS } from "./messages.js";
 import type { PacketLoss, PortClass } from "./packet-class.js";
+import { adviseOn, describeUse, explainHarm, HARMS } from "./word-harms.js";
 
 type StoredLoss = NonNullable<Caveat["packets"]>[number];
 

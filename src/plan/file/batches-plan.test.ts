@@ -124,7 +124,7 @@ describe("The restart batches of a cluster", () => {
       "unsupported api-away",
     ],
     ["twelve agents", cluster(1, 12), "live", 0, "s1 a1+a2+a3 a4+a5+a6 a7+a8+a9 a10+a11 a12", "api-away"],
-    ["links that go below a bridge", bridged(3, 1), "rolling-stop", 3, "s1 s2 s3 a1", "no-spare"],
+    ["links that go below a bridge", bridged(3, 1), "rolling-stop", 3, "s1 s2 s3 a1", "request no-spare"],
     [
       "servers that move over a router",
       overRouter(),

@@ -276,7 +276,7 @@ describe("Without the MAC addresses of its NICs", () => {
 describe("A changed line", () => {
   it.each([
     ["up ip link set e1 arp off", "unknown"],
-    ["broadcast 10.0.30.127", "refused"],
+    ["broadcast 10.0.30.127", "unknown"],
   ])("stops the plan, since no step does `%s`.", (line, kind) => {
     const { outcome } = planFiles(filesOf([`e1: ${ADDRESS}`], [`e1: ${ADDRESS}; ${line}`]));
     expect(outcome.kind).toBe(kind);

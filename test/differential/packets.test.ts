@@ -6,8 +6,8 @@ import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
-import { findDoubts } from "../../commands/plan/find-doubts.js";
+import { findDoubts } from "../../src/commands/plan/find-doubts.js";
+import { type Files, planFiles, withFiles } from "../plan-files.js";
 
 interface Site {
   /** More lines of the fleet file. */
