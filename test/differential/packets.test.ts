@@ -342,3 +342,7 @@ it.each([
   expect(result.file?.notCovered).toEqual(["the pod network"]);
   expect(findDoubts(result)).toHaveLength(count);
 });
+
+it("A bridge that keeps its uplink expects no answer on a further port", () => {
+  expect(planSite(BRIDGED, `${BRIDGED} eth1`).outcome).toMatchObject({ kind: "proved", switchSteps: [] });
+});

@@ -23,6 +23,12 @@ function blamed(files: Files): readonly unknown[] {
 it.each<[string, string, string, Files]>([
   ["a cluster's virtual IP", "10.0.0.50/24", WITH_VIP, {}],
   ["the virtual IP of its own cluster", "10.0.0.50/24", WITH_VIP.replace("[pc]", "[pc, h]"), {}],
+  [
+    "the virtual IP of a cluster whose only server it is",
+    "10.0.0.50/24",
+    WITH_VIP.replace("[pc]", "[h]"),
+    {},
+  ],
   ["an address of keepalived", "10.0.0.50/32", "", keepalived("pc")],
   ["an IPv6 address of keepalived", "fd00::50/64", "", keepalived("pc", "fd00::50")],
   ["the address of a Service", "10.0.0.50/24", CLUSTER, SERVICE],

@@ -107,7 +107,7 @@ function isNextToHolder(
 ): boolean {
   return topologyOf(snapshot)
     .neighboursOf(host, link.name)
-    .some((other) => other.host.id !== host.id && holders.includes(other.host.id));
+    .some((other) => holders.includes(other.host.id));
 }
 
 /** VRRP allows one of its routers to own the address (RFC 5798), and a device in the fleet file may stand for the whole group. */
