@@ -111,6 +111,14 @@ const ipv6 = (more: string): string =>
 const input = (rule: string): string =>
   `chain input {\ntype filter hook input priority 0; policy drop;\nct state established,related accept\niifname "lo" accept\nip protocol icmp accept\ntcp dport 22 accept\n${rule}\n}`;
 const NAT = 'chain post {\ntype nat hook postrouting priority 100;\noifname "eth0" masquerade\n}';
+const uplink = (more: string): string =>
+  eth0(
+    `auto eth1;iface eth1 inet static;address 81.2.3.5/29;up ip route add default via 81.2.3.1 table 100;${more}`,
+  );
+const linkLocal = (link: string): string =>
+  ipv6(
+    `auto eth1;iface eth1 inet6 static;address fd00:1::N/64;up ip -6 route add fd00:50::/48 via fe80::1 dev ${link}`,
+  );
 const CLUSTER = "clusters: { c: { servers: [a], agents: [b] } }";
 
 describe("A loss of unused packets is named", () => {
@@ -172,6 +180,31 @@ describe("A loss of unused packets is named", () => {
       "lost 0.0.0.0/0 > 10.0.0.11/32 tcp/443",
       { rules: [input("tcp dport { 80, 443 } accept"), input("tcp dport 80 accept")] },
     ],
+    [
+      "a prefix that takes in a part of the internet",
+      router(),
+      router().replace("5.1/24", "5.1/8"),
+      "lost a > 192.0.0.0/8",
+    ],
+    [
+      "a public address that loses its source rule",
+      uplink("up ip rule add from 81.2.3.5 lookup 100"),
+      uplink(""),
+      "unsure 0.0.0.0/0 > 81.2.3.5/32",
+    ],
+    [
+      "a link-local next hop on another wire",
+      linkLocal("eth0"),
+      linkLocal("eth1"),
+      "unsure a > fd00:50::/48",
+    ],
+    [
+      "a router that gets another address",
+      router(),
+      router().replace("5.1/", "5.254/"),
+      "unsure 192.168.5.0/24 > 0.0.0.0/0",
+      { rules: [NAT] },
+    ],
     ["the last of many hosts", SITE, eth0(), "unsure n39 > 10.50.0.0/16", { more: 40 }],
   ])("for %s", (_, before, after, ...[loss, site]) => {
     const result = planSite(before, after, site);
@@ -202,6 +235,12 @@ it.each<[string, string, string, Site?]>([
   ],
   ["a route that the default route replaces", route("10.20.0.0/16 via 10.0.0.1"), eth0()],
   ["a prefix that grows into unused addresses", eth0(), eth0("", "10.0.0.N/22")],
+  [
+    "a new subnet behind a firewall",
+    eth0(),
+    router("", 0),
+    { rules: [input('iifname "eth0" tcp dport 80 accept')] },
+  ],
   ["a second address", eth0(), eth0("up ip addr add 10.0.0.99/24 dev eth0")],
   ["a new address", eth0(), eth0("", "10.0.0.21/24"), { connections: ["10.0.0.11 10.20.0.5 2049"] }],
   ["a new subnet", eth0(), eth0("auto eth1;iface eth1 inet static;address 192.168.5.1/24")],
@@ -345,4 +384,18 @@ it.each([
 
 it("A bridge that keeps its uplink expects no answer on a further port", () => {
   expect(planSite(BRIDGED, `${BRIDGED} eth1`).outcome).toMatchObject({ kind: "proved", switchSteps: [] });
+});
+
+it("A port that an unchanged host forwards is lost if its server answers through another router", () => {
+  const forward = `${NAT.replace("eth0", "eth1")}\nchain pre {\ntype nat hook prerouting priority -100;\niifname "eth1" tcp dport 443 dnat to 10.0.0.12\n}`;
+  const server = (gateway: string): string => eth0("", "10.0.0.12/24", gateway).replaceAll(";", "\n");
+  const result = planFiles({
+    ...writeSite(router(), router(), {
+      rules: [forward],
+      fleet: "invariants: [{ flow: { from: b, to: 192.168.5.1/32 }, expect: free, why: x }]",
+    }),
+    "before/b/etc/network/interfaces": server("10.0.0.11"),
+    "after/b/etc/network/interfaces": server("10.0.0.1"),
+  });
+  expect(listLosses(result)).toContain("lost 192.168.5.0/24 > 192.168.5.1/32 tcp/443");
 });

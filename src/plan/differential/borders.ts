@@ -13,7 +13,11 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
   const { host } = stateIn(sides.after.world, after.host);
   if (after.nextHop === null) {
     const wasOutside = before.nextHop !== null && !sides.before.world.owners.has(before.packet.destination);
-    return wasOutside ? { kind: "taken", host: host.id } : null;
+    const isRedirected =
+      before.nextHop === null &&
+      before.host !== after.host &&
+      before.packet.destination !== after.packet.destination;
+    return wasOutside || isRedirected ? { kind: "taken", host: host.id } : null;
   }
   if (isSameBorder(sides, ends) || isKnownBorder(sides, ends)) return null;
   if (!isDirect(after)) return { kind: "other-router", router: formatIp(after.nextHop) };
@@ -34,8 +38,14 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
 /** Whether a packet leaves the fleet towards the same gateway, or on the same wire. */
 export function isSameBorder(sides: BothSides<Side>, { before, after }: BothSides<PacketEnd>): boolean {
   if (before.nextHop === null || after.nextHop === null) return false;
-  if (!isDirect(before) || !isDirect(after)) return before.nextHop === after.nextHop;
-  return isSameWire(sides, { before, after });
+  if (isDirect(before) && isDirect(after)) return isSameWire(sides, { before, after });
+  // If the gateway's whole subnet moves to another wire, that subnet is named, and not all that lies behind it.
+  const isInSubnet = stateIn(sides.after.world, after.host)
+    .linkByName.get(after.link)
+    ?.addresses.some(
+      (own) => own.scope === "global" && after.nextHop !== null && contains(networkOf(own), after.nextHop),
+    );
+  return before.nextHop === after.nextHop && (isInSubnet === true || isSameWire(sides, { before, after }));
 }
 
 /** Whether the machines that one link reaches at layer 2 now can be reached from the other afterwards. */
@@ -68,7 +78,7 @@ function isOnLink({ world }: Side, arrival: PacketEnd): boolean {
 function isKnownBorder(sides: ComparedSides, { before, after }: BothSides<PacketEnd>): boolean {
   const { routing } = sides.before;
   const to = after.packet.destination;
-  if (sides.after.world.owners.has(to)) return false;
+  if (before.nextHop === null || sides.after.world.owners.has(to)) return false;
   const isStated = isDescribedByFacts(stateIn(routing, after.host).host) && !isOnLink(sides.after, after);
   if (isStated) return longestRoute(sides.after.world, after.host, to) > 0;
   const least = Math.max(1, longestRoute(routing, before.host, to));

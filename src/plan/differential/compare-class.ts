@@ -1,4 +1,4 @@
-import { cached, grouped } from "#model/index.js";
+import { grouped } from "#model/index.js";
 import { isClusterLink, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { type Trial, tryClass } from "./find-harm.js";
 import type { Harm, PacketClass, PortClass } from "./packet-class.js";
@@ -26,15 +26,10 @@ export function buildCompare(sides: ComparedSides): (packets: PacketClass) => Cl
   const bridging = sides.hosts.filter(
     (host) => host.change === "more" && hasRulesOfItsOwn(host) && hasOwnBridge(host),
   );
-  const splits = new Map<string, readonly PortClass[]>();
   const portsOf = (packets: PacketClass): readonly PortClass[] => {
     const { port } = packets.use ?? {};
     if (port !== undefined) return [{ sample: port, ranges: [{ from: port.number, to: port.number }] }];
-    const deciding = hasRules ? findDeciding(sides, packets, bridging) : [];
-    if (deciding.length === 0) return [ANY_PORT];
-    return cached(splits, deciding.map(({ index }) => index).join(), () =>
-      splitPorts(deciding.flatMap(({ before, after }) => [readRules(before), readRules(after)])),
-    );
+    return hasRules ? splitOnPath(sides, packets, bridging) : [ANY_PORT];
   };
   return (packets) =>
     summarise(
@@ -52,12 +47,12 @@ function hasOwnBridge({ after }: HostPair): boolean {
   return after.links.some((link) => link.type.kind === "bridge" && !isClusterLink(link));
 }
 
-/** The hosts whose rules split the ports of a class; none if all rules see the same packets on both sides, and steer none. */
-function findDeciding(
+/** The ports of a class, as the rules on its path split them. One stands for all if all rules see the same packets on both sides, and steer none. */
+function splitOnPath(
   sides: ComparedSides,
   { exchanges, to }: PacketClass,
   bridging: readonly HostPair[],
-): readonly HostPair[] {
+): readonly PortClass[] {
   const isMasqueraded = to.kind !== "pods";
   const before = [...sendAll(sides.before.routing, { ...exchanges.before, isMasqueraded })];
   const after = [...sendAll(sides.after.routing, { ...exchanges.after, isMasqueraded })];
@@ -78,7 +73,17 @@ function findDeciding(
     (host.change !== "none" && readRules(host.after).marks);
   const isSamePath =
     exchanges.before.incoming === exchanges.after.incoming && describePaths(before) === describePaths(after);
-  return isSamePath && !isForwarded && !ruled.some(mayDiffer) && !ruled.some(hasOtherPorts) ? [] : ruled;
+  const isSameForAll = isSamePath && !isForwarded && !ruled.some(mayDiffer) && !ruled.some(hasOtherPorts);
+  if (isSameForAll || ruled.length === 0) return [ANY_PORT];
+  const terms = ruled.flatMap((host) => [readRules(host.before), readRules(host.after)]);
+  // A host on the path may masquerade the packet.
+  const addresses = [
+    ...[exchanges.before, exchanges.after].flatMap(({ source, pod, to: destination }) =>
+      [source ?? pod ?? [], destination].flat(),
+    ),
+    ...onPath.flatMap((host) => [...host.before.addresses, ...host.after.addresses].map(({ ip }) => ip)),
+  ];
+  return splitPorts(terms, terms.some(({ redirects }) => redirects) ? null : addresses);
 }
 
 /** Rules may name the ports of a bridge. */
@@ -100,6 +105,11 @@ function describePaths(outcomes: readonly Walked[]): string {
   return outcomes.map((outcome) => `${outcome.verdict} ${hopsOf(outcome)}`).join("\n");
 }
 
+/** If only a few ports were open, their numbers say more than "all". */
+function isMost(ports: PortClass): boolean {
+  return ports === ANY_PORT || ports.ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 2 ** 15;
+}
+
 function summarise(
   { use }: PacketClass,
   tried: readonly { readonly ports: PortClass; readonly trial: Trial }[],
@@ -108,7 +118,7 @@ function summarise(
     typeof result === "string" ? [] : { ports, harm: result },
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
-  const isAll = use === undefined && kept.length === 0;
+  const isAll = use === undefined && kept.length === 0 && harmed.some(({ ports }) => isMost(ports));
   return {
     harms: grouped(harmed, ({ harm }) => harm.kind).map((same) => ({
       harm: same[0].harm,

@@ -44,7 +44,7 @@ function asBrokenFlow(loss: PacketLoss): BrokenFlow {
 
 /** A guarded plan says anyway that the model cannot follow it. */
 export function withoutDoubts(packets: PacketComparison): PacketComparison {
-  return { ...packets, losses: packets.losses.filter(({ harm }) => !HARMS[harm.kind].isDoubt) };
+  return { ...packets, losses: packets.losses.filter(({ harm }) => harm.kind !== "unmodelled") };
 }
 
 /** The losses of a change that loads its new firewall rules last. What only the old rules lose works again then. */
@@ -99,13 +99,13 @@ function describeGroup(losses: Group<PacketLoss>): Caveat {
 
 /** Joins destinations, then senders, then sources, wherever all else is equal. */
 function joinLosses(losses: readonly PacketLoss[]): readonly StoredLoss[] {
-  const rows = losses.map(({ harm, hosts, from, to, ports }) => ({
+  const rows = joinPorts(losses).map(({ harm, hosts, from, to, ports }) => ({
     effect: HARMS[harm.kind].effect,
     sender: from?.kind ?? "host",
     hosts,
     sources: from?.kind === "others" ? from.networks : [],
     to: to.networks,
-    ports: ports && formatPorts(ports),
+    ports,
   }));
   type Row = (typeof rows)[number];
   const join = (
@@ -134,6 +134,22 @@ function joinLosses(losses: readonly PacketLoss[]): readonly StoredLoss[] {
   }));
 }
 
+/** Intermediate states are tried port by port. */
+function joinPorts(
+  losses: readonly PacketLoss[],
+): readonly (Omit<PacketLoss, "ports"> & { readonly ports: string[] | null })[] {
+  return grouped(
+    losses,
+    ({ host, from, to, use }) => `${host} ${from?.sample} ${to.sample} ${use?.kind}`,
+  ).map((same) => {
+    const ports = formatPorts(same.flatMap((loss) => loss.ports ?? []));
+    const isAll =
+      same.some((loss) => loss.ports === null) ||
+      ["icmp", "tcp/1-65535", "udp/1-65535"].every((each) => ports.includes(each));
+    return { ...same[0], ports: isAll ? null : ports };
+  });
+}
+
 /** A default route stands for the internet, and not for the networks that have a name of their own. */
 function outermost(networks: readonly Prefix[]): readonly Prefix[] {
   const kept: Prefix[] = [];
@@ -152,7 +168,7 @@ function formatPorts(classes: readonly PortClass[]): string[] {
     const joined: { from: number; to: number }[] = [];
     for (const range of same.flatMap(({ ranges }) => ranges).sort((a, b) => a.from - b.from)) {
       const last = joined.at(-1);
-      if (last?.to === range.from - 1) last.to = range.to;
+      if (last !== undefined && last.to >= range.from - 1) last.to = Math.max(last.to, range.to);
       else joined.push({ ...range });
     }
     return joined.map(({ from, to }) => `${protocol}/${from === to ? from : `${from}-${to}`}`);

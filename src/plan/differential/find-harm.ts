@@ -1,8 +1,10 @@
-import { familyOf, isPublicIp } from "#model/ip/index.js";
+import { isDefaultRoute, networkOf } from "#model/index.js";
+import { contains } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder } from "./borders.js";
-import type { AddressClass, BothSides, Harm, PacketClass } from "./packet-class.js";
-import { explainEnd, longestRoute, sendAll, stateIn, type Walked } from "./send.js";
+import { type Compared, isNegligible } from "./negligible.js";
+import type { BothSides, Harm, PacketClass } from "./packet-class.js";
+import { explainEnd, sendAll, stateIn, type Walked } from "./send.js";
 import type { ComparedSides } from "./sides.js";
 
 /** One class of packets to one port, on both sides. */
@@ -34,15 +36,13 @@ function mayWork({ use, to }: PacketClass, { verdict, request }: Walked): boolea
   return (verdict === "delivered" || verdict === "unknown") && (request !== null || use !== undefined);
 }
 
-interface Compared extends BothSides<Walked> {
-  readonly sides: ComparedSides;
-  readonly packets: PacketClass;
-  readonly exchange: Exchange;
-}
-
 function judge(compared: Compared): Trial["result"] {
   const harm =
-    findFailure(compared) ?? findDetour(compared) ?? findNewSource(compared) ?? findNewDoubt(compared);
+    findFailure(compared) ??
+    findDetour(compared) ??
+    findNewSource(compared) ??
+    findLostGateway(compared) ??
+    findNewDoubt(compared);
   if (harm === null) return "kept";
   return isNegligible(harm, compared) ? "idle" : harm;
 }
@@ -80,54 +80,22 @@ function findNewSource({
   return isOfRouter && is !== chosen ? null : { kind: "new-source", was, is };
 }
 
+/** Machines outside the fleet do not follow their router to another address. */
+function findLostGateway({ sides, packets: { exchanges }, before }: Compared): Harm | null {
+  const { host, incoming, source } = exchanges.before;
+  if (incoming === undefined || source === undefined || before.request?.nextHop == null) return null;
+  const state = stateIn(sides.before.world, host);
+  const gateway = state.linkByName
+    .get(incoming)
+    ?.addresses.find((own) => contains(networkOf(own), source))?.ip;
+  const isUplink = state.host.routes.some((route) => isDefaultRoute(route) && route.link === incoming);
+  if (gateway === undefined || isUplink || sides.after.world.owners.has(gateway)) return null;
+  return { kind: "no-gateway", gateway };
+}
+
 function findNewDoubt({ before, after }: Compared): Harm | null {
   const known = new Set(before.walk.questions.map(({ reason }) => reason));
   const met = after.walk.questions.find(({ reason }) => !known.has(reason));
   if (met === undefined) return null;
   return { kind: "unmodelled", why: () => `on \`${met.state.host.id}\`, ${met.reason.replace(/\.$/, "")}` };
-}
-
-/**
- * Nothing shows that an unused address exists if only default routes cover it, so a new subnet or route may take it. The internet does
- * exist, but any default route is taken to lead there, from any source that is still translated if it was.
- */
-function isNegligible(harm: Harm, compared: Compared): boolean {
-  const { sides, packets, before, after } = compared;
-  const hosts = [packets.exchanges.before.host, ...before.path];
-  const isUnrouted = ({ kind, sample }: AddressClass): boolean =>
-    kind === "others" && hosts.every((host) => longestRoute(sides.before.world, host, sample) <= HALF);
-  const unrouted = [packets.from ?? [], packets.to].flat().filter(isUnrouted);
-  const isFiltered = harm.kind === "dropped" && after.walk.isDroppedByRule;
-  if (harm.kind === "other-router" && isOverInternet(compared)) return true;
-  if (unrouted.length === 0 || isFiltered) return false;
-  if (!unrouted.every((end) => isInternet(end, packets))) return packets.use === undefined;
-  if (harm.kind === "new-source") return harm.was === before.source || harm.is !== after.source;
-  return harm.kind === "other-router" && ![after.request, after.reply].some((end) => isDeadEnd(sides, end));
-}
-
-/** The public subnet of the old gateway's uplink is on the internet too. */
-function isOverInternet({ sides, packets: { from, to, exchanges }, after }: Compared): boolean {
-  const isInbound = from?.kind === "others" && to.kind === "host";
-  const far = isInbound ? from : to;
-  const near = isInbound ? after.request?.host : exchanges.before.host;
-  if (near === undefined || far.kind !== "others" || !isPublicIp(far.sample)) return false;
-  const isByDefault = [sides.before, sides.after].every(
-    ({ world }) => longestRoute(world, near, far.sample) === 0,
-  );
-  return isByDefault && !isDeadEnd(sides, isInbound ? after.reply : after.request);
-}
-
-/** A device whose routes are stated, and lead elsewhere. */
-function isDeadEnd({ after, networks }: ComparedSides, end: PacketEnd | null): boolean {
-  if (end?.nextHop == null || longestRoute(after.world, end.host, end.packet.destination) >= 0) return false;
-  const { id } = stateIn(after.world, end.host).host;
-  const routes = networks.after.fleet?.hosts.find((host) => host.id === id)?.device?.routes ?? [];
-  return routes.some(({ destination }) => familyOf(destination.address) === after.world.family);
-}
-
-/** VPNs replace the default route by its two halves. */
-const HALF = 1;
-
-function isInternet({ sample, networks }: AddressClass, { use }: PacketClass): boolean {
-  return use === undefined ? networks.some(({ length }) => length <= HALF) : isPublicIp(sample);
 }

@@ -1,12 +1,13 @@
 import { distinctBy, hasRole, isDefaultRoute, isDevice, networkOf } from "#model/index.js";
-import { contains, hostPrefix, IPV4, type Ip, prefix } from "#model/ip/index.js";
+import { contains, hostPrefix, IPV4, type Ip, isPublicIp, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
 import { ownAddresses, routeTo } from "#plan/planner/index.js";
-import { type Exchange, isFlowTarget, podAt, somePodOf } from "#simulate/dataplane/index.js";
+import { type Exchange, isFlowTarget, type PacketEnd, podAt, somePodOf } from "#simulate/dataplane/index.js";
 import type { AddressSpace } from "./address-classes.js";
 import { isSameBorder, isSameWire } from "./borders.js";
 import type { AddressClass, BothSides, PacketClass } from "./packet-class.js";
-import { findArrival, longestRoute, stateIn } from "./send.js";
+import { readRules } from "./rule-terms.js";
+import { longestRoute, sendAll, stateIn, type Walked } from "./send.js";
 import { type ComparedSides, type HostPair, isCollected } from "./sides.js";
 
 /** The start of exchanges. */
@@ -33,7 +34,7 @@ export function* listClasses(
     yield* sendTo(sides, fromHost(host), targetsOf(own).filter(isAsked));
     if (pods !== null) yield* sendTo(sides, fromPod(host, pods), targetsOf([pods, ...own]));
   }
-  for (const host of senders.filter(({ change }) => change !== "none"))
+  for (const host of senders.filter(({ change, before }) => change !== "none" || readRules(before).redirects))
     for (const others of space.outside) yield* listEntering(sides, host, others, targetsOf([others]));
 }
 
@@ -79,25 +80,43 @@ export function fromOutside(
   own?: Ip,
 ): Origin | null {
   const asked = { host: pair.index, to: from.sample };
-  const before = findArrival(sides.before.routing, { ...asked, source: own });
+  const [now] = sendAll(sides.before.routing, { ...asked, source: own });
+  const before = now?.request;
   if (before?.pod !== undefined && before.host === pair.index) return fromPod(pair, from);
-  if (before?.nextHop == null) return null;
-  const next = findArrival(sides.after.routing, {
+  if (now === undefined || before?.nextHop == null) return null;
+  const [later] = sendAll(sides.after.routing, {
     ...asked,
     source: own && (followAddress(sides, own) ?? undefined),
   });
-  const wasAddressed = hasAddress(sides.before, before);
-  const stays =
-    hasAddress(sides.after, before) === wasAddressed && isSameWire(sides, { before, after: before });
-  const isRenumbered = own !== undefined && sides.moves.byOldIp.has(own);
-  const keepsWay =
-    next?.nextHop == null || (stays && !isRenumbered && isSameBorder(sides, { before, after: next }));
-  const after = keepsWay ? before : next;
+  const next = later?.request;
+  const isMoved =
+    later !== undefined &&
+    next?.nextHop != null &&
+    movesEntry(sides, { before, after: next }, { before: now, after: later });
+  const after = isMoved ? next : before;
   return {
     from,
     before: { host: before.host, incoming: before.link, source: from.sample },
     after: { host: after.host, incoming: after.link, source: from.sample },
   };
+}
+
+/** `ways` are those of a host's packets to the machine, and `borders` their ends. */
+function movesEntry(sides: ComparedSides, borders: BothSides<PacketEnd>, ways: BothSides<Walked>): boolean {
+  const { before } = borders;
+  const stays =
+    hasAddress(sides.after, before) === hasAddress(sides.before, before) &&
+    isSameWire(sides, { before, after: before });
+  if (!stays) return true;
+  if (isSameBorder(sides, borders)) return sides.moves.byOldIp.has(ways.before.source);
+  const [first] = ways.before.transfers;
+  if (first === undefined || first.nextHop === first.packet.destination) return false;
+  // The address that the machine sends to is still on the old link, although the replies take another.
+  const { addresses = [] } = stateIn(sides.after.world, first.host).linkByName.get(first.link.name) ?? {};
+  return (
+    ways.after.transfers[0]?.link.name === first.link.name ||
+    !addresses.some(({ ip }) => ip === ways.after.source)
+  );
 }
 
 /** A single address. */
@@ -153,7 +172,12 @@ function* listEntering(
   }
   const origin = targets.length === 0 ? null : fromOutside(sides, host, others);
   if (origin === null) return;
-  const beyond = targets.filter((to) => to !== others && to.kind !== "pods" && !own.has(to.sample));
+  // Only a forwarded port leads from the internet to a private address.
+  const isHidden = ({ sample }: AddressClass): boolean =>
+    readRules(host.before).redirects && isPublicIp(others.sample) && !isPublicIp(sample);
+  const beyond = targets.filter(
+    (to) => to !== others && to.kind !== "pods" && !own.has(to.sample) && !isHidden(to),
+  );
   yield* sendTo(sides, origin, beyond.filter(buildIsRouted(sides, host, origin)));
 }
 

@@ -42,7 +42,7 @@ export interface PacketClass {
 export type Harm =
   /** `why` names the host and its reason. */
   | { readonly kind: "dropped"; readonly why: () => string }
-  /** A host takes the address of the machine that they are for. */
+  /** They end at another host, which takes their address or stops forwarding their port. */
   | { readonly kind: "taken"; readonly host: HostId }
   /** They are routed now, and this host will ask for their destination on its own segment. */
   | { readonly kind: "on-link"; readonly host: HostId; readonly gateway: Ip | null }
@@ -50,6 +50,8 @@ export type Harm =
   | { readonly kind: "no-nic" | "other-segment" | "other-nic"; readonly host: HostId }
   /** They go to a router that is not known to forward them. */
   | { readonly kind: "other-router"; readonly router: string }
+  /** The router through which they enter the fleet gives up its address on their wire. */
+  | { readonly kind: "no-gateway"; readonly gateway: Ip }
   | { readonly kind: "new-source"; readonly was: Ip; readonly is: Ip }
   | { readonly kind: "unmodelled"; readonly why: () => string }
   /** They are lost in a state between, or until the new firewall rules are loaded. */

@@ -6,7 +6,9 @@ import type {
   Statement,
   Test,
 } from "#model/filter/index.js";
+import { valueOfIp } from "#model/filter/index.js";
 import { cached, type Firewall, FOREIGN_RULES, grouped, type Host, type IpSet } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import type { PortClass } from "./packet-class.js";
 
 /** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
@@ -15,14 +17,21 @@ export interface RuleTerms {
   readonly text: string;
   /** The ranges of one list are treated alike by the test that names them. */
   readonly addresses: readonly (readonly FilterRange[])[];
-  readonly ports: readonly (readonly FilterRange[])[];
+  readonly ports: readonly PortTerm[];
+  readonly count: number;
   /** A rule marks packets, so their route may depend on their port. */
   readonly marks: boolean;
   /** A rule forwards a port. */
   readonly redirects: boolean;
 }
 
-const NO_TERMS: RuleTerms = { text: "", addresses: [], ports: [], marks: false, redirects: false };
+/** Ports that a rule names. They matter only to a packet that has an address in each list of `needs`. */
+interface PortTerm {
+  readonly ranges: readonly FilterRange[];
+  readonly needs: readonly (readonly FilterRange[])[];
+}
+
+const NO_TERMS: RuleTerms = { text: "", addresses: [], ports: [], count: 0, marks: false, redirects: false };
 const KNOWN = new WeakMap<Firewall, RuleTerms>();
 
 /** The terms of a host's firewall in the family of that view. */
@@ -32,9 +41,18 @@ export function readRules({ firewall }: Pick<Host, "firewall">): RuleTerms {
 
 const LAST_PORT = 65_535;
 
-/** A ping, and the ports of TCP and UDP as these rules split them. */
-export function splitPorts(terms: readonly RuleTerms[]): readonly PortClass[] {
-  const lists = terms.flatMap(({ ports }) => ports);
+/** A ping, and the ports of TCP and UDP as these rules split them for packets with some of these addresses; null: with any. */
+export function splitPorts(
+  terms: readonly RuleTerms[],
+  addresses: readonly Ip[] | null,
+): readonly PortClass[] {
+  const values = addresses?.map(valueOfIp);
+  const isMet = (ranges: readonly FilterRange[]): boolean =>
+    values?.some((value) => ranges.some(({ from, to }) => from <= value && value <= to)) ?? true;
+  const lists = [...new Set(terms)]
+    .flatMap(({ ports }) => ports)
+    .filter(({ needs }) => needs.every(isMet))
+    .map(({ ranges }) => ranges);
   const cuts = new Set([1, ...lists.flat().flatMap(({ from, to }) => [Number(from), Number(to) + 1])]);
   const starts = [...cuts].filter((port) => port >= 1 && port <= LAST_PORT).sort((a, b) => a - b);
   const alike = grouped(
@@ -60,7 +78,8 @@ function findTerms({ tables, ipsets }: Firewall): RuleTerms {
   const chains = own.flatMap((table) =>
     table.chainNames().flatMap((name) => (FOREIGN_CHAIN.test(name) ? [] : (table.chain(name) ?? []))),
   );
-  const statements = chains.flatMap(({ rules }) => rules.flatMap((rule: FilterRule) => rule.statements));
+  const all = chains.flatMap(({ rules }) => rules);
+  const statements = all.flatMap((rule) => rule.statements);
   const terms = statements.flatMap((statement) => termsOf(statement, ipsets));
   const lines = [
     ...own.flatMap(({ bases }) =>
@@ -74,10 +93,22 @@ function findTerms({ tables, ipsets }: Firewall): RuleTerms {
   return {
     text: lines.join("\n"),
     addresses: terms.filter(({ of }) => of === "address").map(({ ranges }) => ranges),
-    ports: terms.filter(({ of }) => of === "port").map(({ ranges }) => ranges),
+    ports: all.flatMap((rule) => portsOf(rule, ipsets)),
+    count: all.length,
     marks: statements.some((each) => each.kind === "set" && each.field === "mark"),
     redirects: statements.some((each) => each.kind === "translate" && each.side === "destination"),
   };
+}
+
+function portsOf({ statements }: FilterRule, ipsets: Firewall["ipsets"]): readonly PortTerm[] {
+  const needs = statements.flatMap((statement) => {
+    if (statement.kind !== "test" || statement.test.kind !== "in" || statement.test.isNegated) return [];
+    const terms = termsOf(statement, ipsets).filter(({ of }) => of === "address");
+    return terms.length === 0 ? [] : [terms.flatMap(({ ranges }) => ranges)];
+  });
+  return statements
+    .flatMap((statement) => termsOf(statement, ipsets))
+    .flatMap(({ of, ranges }) => (of === "port" ? { ranges, needs } : []));
 }
 
 function termsOf(statement: Statement, ipsets: Firewall["ipsets"]): readonly Term[] {

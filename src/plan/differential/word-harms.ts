@@ -19,6 +19,7 @@ export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   "no-nic": { effect: "lost", words: "will be lost", kind: "cut-off" },
   "other-segment": { effect: "unsure", words: "may be lost", kind: "outside" },
   "other-router": { effect: "unsure", words: "may be lost" },
+  "no-gateway": { effect: "unsure", words: "may be lost", isDoubt: true },
   "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
   unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
   "new-source": { effect: "new-source", words: "will get another source address" },
@@ -33,7 +34,7 @@ export function explainHarm(harm: Harm): string {
     case "unmodelled":
       return harm.why();
     case "taken":
-      return `it will end at \`${harm.host}\` instead of the machine that has the address now`;
+      return `it will end at \`${harm.host}\` instead of the machine that answers now`;
     case "on-link":
       return `\`${harm.host}\` will treat the addresses as on-link, but reaches them through a router now`;
     case "no-nic":
@@ -44,6 +45,8 @@ export function explainHarm(harm: Harm): string {
       return `\`${harm.host}\` will use another NIC or VLAN tag, and the fleet file does not show where it leads`;
     case "other-router":
       return `it will go to \`${harm.router}\`, which is not known to forward it`;
+    case "no-gateway":
+      return `machines that use \`${formatIp(harm.gateway)}\` as their gateway need another one`;
     case "new-source":
       return `new connections will come from \`${formatIp(harm.is)}\` instead of \`${formatIp(harm.was)}\``;
     case "old-rules":

@@ -1,0 +1,90 @@
+import { familyOf, type Ip, isIPv6, isPublicIp } from "#model/ip/index.js";
+import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
+import type { AddressClass, BothSides, Harm, PacketClass } from "./packet-class.js";
+import { longestRoute, stateIn, type Walked } from "./send.js";
+import type { ComparedSides, Side } from "./sides.js";
+
+/** One outcome on each side for the packets of a class. `exchange` is that of the target. */
+export interface Compared extends BothSides<Walked> {
+  readonly sides: ComparedSides;
+  readonly packets: PacketClass;
+  readonly exchange: Exchange;
+}
+
+/** VPNs replace the default route by its two halves. */
+const HALF = 1;
+/** A public network of this size is in use, whether or not a file names it. */
+const PART_OF_INTERNET = 8;
+
+/** Nothing shows that an unused address exists if only default routes cover it, so a new subnet or route may take it. */
+export function isNegligible(harm: Harm, compared: Compared): boolean {
+  const { sides, packets, before, after } = compared;
+  if (harm.kind === "other-router" && isOverInternet(compared)) return true;
+  const hosts = [packets.exchanges.before.host, ...before.path, ...after.path];
+  const isUnroutedIn = ({ world }: Side, { kind, sample }: AddressClass, some: readonly number[]): boolean =>
+    kind === "others" && some.every((host) => longestRoute(world, host, sample) <= HALF);
+  const unrouted = [packets.from ?? [], packets.to]
+    .flat()
+    .filter((end) => isUnroutedIn(sides.before, end, [packets.exchanges.before.host, ...before.path]));
+  const isNewlyFiltered =
+    harm.kind === "dropped" &&
+    after.walk.isDroppedByRule &&
+    unrouted.every((end) => isUnroutedIn(sides.after, end, hosts));
+  if (unrouted.length === 0 || isNewlyFiltered) return false;
+  return unrouted.every((end) => isInternet(end, packets))
+    ? keepsInternet(harm, compared)
+    : packets.use === undefined;
+}
+
+function isInternet({ sample, networks }: AddressClass, { use }: PacketClass): boolean {
+  return (
+    isPublicIp(sample) && (use !== undefined || networks.some(({ length }) => length <= PART_OF_INTERNET))
+  );
+}
+
+/**
+ * Any default route is taken to lead to the internet, from any source that is still translated if it was. But others may know a public
+ * IPv4 address, and a provider carries replies only from its own.
+ */
+function keepsInternet(harm: Harm, { sides, packets: { to }, before, after }: Compared): boolean {
+  const isKnownOutside = (ip: Ip): boolean => isPublicIp(ip) && !isIPv6(ip);
+  if (harm.kind === "new-source")
+    return !isKnownOutside(harm.was) && (harm.was === before.source || harm.is !== after.source);
+  const replyLink = after.transfers.find(({ packet }) => packet.source === to.sample)?.link.name;
+  const repliesElsewhere =
+    to.kind === "host" &&
+    isPublicIp(to.sample) &&
+    replyLink !== undefined &&
+    replyLink !== after.request?.link;
+  return (
+    harm.kind === "other-router" &&
+    !repliesElsewhere &&
+    ![after.request, after.reply].some((end) => isDeadEnd(sides, end))
+  );
+}
+
+/** The public subnet of the old gateway's uplink is on the internet too. */
+function isOverInternet({ sides, packets: { from, to, exchanges }, before, after }: Compared): boolean {
+  const isInbound = from?.kind === "others" && to.kind === "host";
+  const far = isInbound ? from : to;
+  const near = isInbound ? after.request?.host : exchanges.before.host;
+  if (near === undefined || far.kind !== "others" || !isPublicIp(far.sample)) return false;
+  const isByDefault = [sides.before, sides.after].every(
+    ({ world }) => longestRoute(world, near, far.sample) === 0,
+  );
+  const border = isInbound ? before.reply : before.request;
+  return (
+    isByDefault &&
+    border !== null &&
+    longestRoute(sides.before.world, border.host, far.sample) > HALF &&
+    !isDeadEnd(sides, isInbound ? after.reply : after.request)
+  );
+}
+
+/** A device whose routes are stated, and lead elsewhere. */
+function isDeadEnd({ after, networks }: ComparedSides, end: PacketEnd | null): boolean {
+  if (end?.nextHop == null || longestRoute(after.world, end.host, end.packet.destination) >= 0) return false;
+  const { id } = stateIn(after.world, end.host).host;
+  const routes = networks.after.fleet?.hosts.find((host) => host.id === id)?.device?.routes ?? [];
+  return routes.some(({ destination }) => familyOf(destination.address) === after.world.family);
+}
