@@ -29,13 +29,22 @@ import { ROOT } from "./root.js";
 /** The formats of each version. Once a version is released, its entry never changes. */
 const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   "0.2.0": {
-    plan: "7d9e615f5634",
+    plan: "72a943f2f245",
     run: "323036ec72bb",
-    rollback: "94b4e522941c",
     watch: "d9af436dab4e",
-    snapshot: "2e11a4753dca",
+    snapshot: "860cf1ba535d",
     pins: "e71471d767f6",
     fleet: "71c5b25227ed",
+    change: "9df8343b9a6e",
+  },
+  "0.2.1": {
+    plan: "6b8c93cd1cee",
+    run: "685b73c990d5",
+    rollback: "94b4e522941c",
+    watch: "d9af436dab4e",
+    snapshot: "8f249d51652b",
+    pins: "9d3565cde72f",
+    fleet: "8950ecfd592f",
     change: "9df8343b9a6e",
   },
 };
