@@ -129,12 +129,10 @@ function namePins(before: Network, after: Network): readonly Caveat[] {
   const groups = byHosts(pins, ({ rule, open }) => `${rule.within} ${rule.text} ${open.length}`);
   const followers = findFollowers(hosts, renumbering);
   return [
-    ...groups
-      .slice(0, MAX_PINS)
-      .map(([ids, pin]) => ({
-        ...asCaveat(say.pin(ids, pin, before.placeOf(pin.rule.source))),
-        ...(pin.open.length > 0 && { notCovered: "firewall rules that name a removed address" }),
-      })),
+    ...groups.slice(0, MAX_PINS).map(([ids, pin]) => ({
+      ...asCaveat(say.pin(ids, pin, before.placeOf(pin.rule.source))),
+      ...(pin.open.length > 0 && { notCovered: "firewall rules that name a removed address" }),
+    })),
     ...(groups.length > MAX_PINS ? [asCaveat(say.morePins(groups.length - MAX_PINS))] : []),
     ...(followers.length > 0 ? [asCaveat(say.followers(followers))] : []),
   ];

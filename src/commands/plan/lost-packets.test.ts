@@ -1,13 +1,14 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type PlanResult, plan } from "#commands/index.js";
 import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
+import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { findDoubts } from "../../src/commands/plan/find-doubts.js";
-import { type Files, planFiles, withFiles } from "../plan-files.js";
+import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
+import { findDoubts } from "./find-doubts.js";
+import { plan } from "./plan.js";
 
 interface Site {
   /** More lines of the fleet file. */
