@@ -338,6 +338,19 @@ it("The order of hosts keeps a class that only the comparison knows", () => {
   expect(caveats.flatMap(({ packets = [] }) => packets)).toEqual([]);
 });
 
+it("A temporary setting keeps a class that only the comparison knows", () => {
+  const { outcome, file } = planFiles({
+    "pointsman.yaml": `version: 1
+name: alone
+hosts: { a: { os: debian, configuration: [{ ifupdown: a }] } }
+segments: { lan: { ports: [{ host: a, link: eth0 }] } }`,
+    "before/a": "auto eth0\niface eth0 inet static\naddress 10.0.0.2/24\n",
+    "after/a": "auto eth0\niface eth0 inet static\naddress 10.0.0.3/24\n",
+  });
+  expect(outcome).toMatchObject({ kind: "proved", helpers: [{ kind: "kept-secondaries" }] });
+  expect(file?.notCovered).toBeUndefined();
+});
+
 describe("A VXLAN tunnel in a bridge", () => {
   const zone = (own: number, peer: number, id = 7): string =>
     eth0(

@@ -55,6 +55,10 @@ export function guardPhase(watched: readonly WatchedClass[]): PhaseGuard {
         flow: { from: packets.host, to: packets.exchange.to },
         verdict: failed.verdict === "delivered" ? "lost" : failed.verdict,
         path: idsOf(failed.path),
+        failsIn: (state) => {
+          const hosts = state.map((host) => ({ id: host.id, stages: [host] }));
+          return [...findFailures({ hosts, segments: question.segments }, [packets])].length > 0;
+        },
       };
     }
     return null;

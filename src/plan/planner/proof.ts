@@ -10,7 +10,7 @@ import {
   type PhaseProof,
   provePhase,
 } from "#plan/proof/index.js";
-import type { Foresee, PhaseAnswer, PhaseQuestion, Prove } from "#plan/search/index.js";
+import type { Foresee, PhaseAnswer, PhaseQuestion, Prove, WalkedCounterexample } from "#plan/search/index.js";
 import { renderSteps } from "#plan/steps/index.js";
 import { alikeInPhase } from "./alike-hosts.js";
 import { buildRenumber, buildUnjoin, inAllStages, questionIn } from "./family-question.js";
@@ -26,7 +26,7 @@ export interface ProvedPhaseProof extends Extract<PhaseProof, { readonly kind: "
 }
 
 /** A counterexample, with the conditions under which it also holds in other phases of the change. */
-export interface PlanCounterexample extends Counterexample {
+export interface PlanCounterexample extends Counterexample, Pick<WalkedCounterexample, "failsIn"> {
   readonly conditions: readonly HostId[];
   readonly stages: readonly CounterexampleStage[];
   /** A state of the whole fleet in which the counterexample holds. */
@@ -87,7 +87,7 @@ export function buildProve(
 /** Finds a state of a phase that breaks packets which are no flow of the proof; null if there is none. */
 export type PhaseGuard = (
   question: PhaseQuestion,
-) => Pick<PlanCounterexample, "stages" | "conditions" | "flow" | "verdict" | "path"> | null;
+) => Pick<PlanCounterexample, "stages" | "conditions" | "flow" | "verdict" | "path" | "failsIn"> | null;
 
 /** A proof that also accepts no phase in which the guard finds something. */
 export function withGuard(

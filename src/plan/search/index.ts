@@ -61,6 +61,10 @@ export {
   stageChange,
 } from "./strategies/requirements.js";
 export { crossesInIpv6, findCrossing } from "./temporary-settings/cross-subnets.js";
-export type { AskFlow, TemporaryEffort } from "./temporary-settings/temporary-setting-search.js";
+export type {
+  AskFlow,
+  TemporaryEffort,
+  WalkedCounterexample,
+} from "./temporary-settings/temporary-setting-search.js";
 export { isWiringHost, joinWiring, resolveWiring } from "./wiring/wiring.js";
 export { PLUG, placeOfLink, type WiringPart, wiringPartOf } from "./wiring/wiring-hosts.js";

@@ -161,11 +161,9 @@ function walkUnder(
     if (counterpart === null) return null;
     state.set(change.host, counterpart);
   }
-  return askFlow(
-    [...state.values()].filter((host) => host !== undefined),
-    segments,
-    witness,
-  );
+  const hosts = [...state.values()].filter((host) => host !== undefined);
+  if (witness.failsIn === undefined) return askFlow(hosts, segments, witness);
+  return witness.failsIn(hosts) ? witness : null;
 }
 
 /** The stage after the same operation, with all temporary settings added; null if the host no longer runs that operation. */

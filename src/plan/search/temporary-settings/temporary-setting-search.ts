@@ -27,6 +27,8 @@ export interface WalkHop {
 export interface WalkedCounterexample extends PhaseCounterexample, FlowWalk {
   /** Every host's stages, from the first to the current one. */
   readonly state: () => { readonly histories: ReadonlyMap<HostId, readonly Host[]> };
+  /** Tries another state, for packets that `AskFlow` cannot send, such as those to a machine outside the fleet. */
+  readonly failsIn?: (state: readonly Host[]) => boolean;
 }
 
 /** Checks one flow in one fleet state, including its cache entries; null if the requirement is met. */
