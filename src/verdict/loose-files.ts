@@ -1,7 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { findLooseFiles } from "#plan/guarded/index.js";
+import { findLooseFiles, placeLooseFiles } from "#plan/guarded/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { VerdictOptions } from "./request.js";
@@ -26,7 +26,7 @@ export function findMissedFiles(
 
 /** Names the changed files of hosts that do not stop a proved plan, and that it does not write either. */
 export function findUnwrittenFiles(ends: NetworkEnds): readonly Caveat[] {
-  const paths = [...new Set([...findLooseFiles(ends, "all").values()].flat().map(({ path }) => path))];
+  const paths = [...placeLooseFiles(ends, "all").keys()];
   if (paths.length === 0) return [];
   const message = `The plan leaves out the changes to ${fewQuoted(paths)}, which are not modelled. To include them, pass \`--guarded\`.`;
   return [{ kind: "request", message, notCovered: fewQuoted(paths) }];

@@ -88,6 +88,7 @@ describe("Next to a proved change, a file that no known tool activates", () => {
   it("is not read if it is new, however large it is", async () => {
     const next = { ...ROUTE, "nd/usr/local/bin/k3s": "x".repeat(17 * 2 ** 20) };
     expect(await verdictOf({ now, next })).toBe("proved");
+    expect(await verdictOf({ now, next }, "--guarded")).toMatch(/^Error: The file is too large/);
   });
 });
 

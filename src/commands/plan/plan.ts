@@ -1,5 +1,5 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
-import { type Failure, ok, type Result } from "#model/index.js";
+import { attempt, type Failure, ok, type Result } from "#model/index.js";
 import { diffLines } from "#output/results/index.js";
 import { foreseeObjects } from "#plan/guarded/index.js";
 import { alignIpv6, cableSpareNics, type Network } from "#simulate/boot/index.js";
@@ -26,7 +26,7 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     before: withVrrp(withBalancers(before)),
     after: withVrrp(withBalancers(after)),
   });
-  return ok(decide({ ...request, ports: buildPorts(request, before) }, ends));
+  return attempt(() => ok(decide({ ...request, ports: buildPorts(request, before) }, ends)));
 }
 
 function buildPorts(request: PlanRequest, before: Network): VerdictPorts {

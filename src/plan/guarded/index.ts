@@ -19,7 +19,7 @@ export {
 export { isResolverFile } from "./dns-servers.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
-export { findLooseFiles, findPathInTree, readPlacedFiles } from "./places.js";
+export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
 export { findStrandedService } from "./service-moves.js";
 export { findMovedVips, findRemainingVips } from "./vip-steps.js";

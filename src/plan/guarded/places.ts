@@ -57,24 +57,36 @@ export function findLooseFiles(
   others: "none" | "edited" | "all",
 ): ReadonlyMap<HostId, readonly RequestedFile[]> {
   const found = new Map<HostId, RequestedFile[]>();
-  if (before.tree === null || after.tree === null || after.requested !== undefined) return found;
-  const [start, target] = [originalTree(before.tree), originalTree(after.tree)];
-  const hosts = after.fleet?.hosts ?? [];
-  const [ofEdited, ofNewOrGone] = [
-    buildPlacing(hosts, others !== "none"),
-    buildPlacing(hosts, others === "all"),
-  ];
-  const isWanted = (path: string, isInBoth: boolean): boolean =>
-    (isInBoth ? ofEdited : ofNewOrGone)(path).length > 0;
-  for (const path of listUnreadPaths(before, after, isWanted)) {
-    const text = target.read(path);
-    // `edit -o` leaves binary files out of its copy.
-    if (text === null && !isText(start, path)) continue;
-    const old = start.read(path);
-    for (const { host, at } of ofEdited(path))
-      addTo(found, host, { at, path, text, ...(old !== null && { old }) });
+  if (before.tree === null || after.tree === null) return found;
+  for (const [path, places] of placeLooseFiles({ before, after }, others)) {
+    const text = after.tree.readOriginal(path);
+    const old = before.tree.readOriginal(path);
+    for (const { host, at } of places) addTo(found, host, { at, path, text, ...(old !== null && { old }) });
   }
   return found;
+}
+
+/** The paths of the same files, with their places on hosts. These files may be too large to read. */
+export function placeLooseFiles(
+  { before, after }: NetworkEnds,
+  others: "none" | "edited" | "all",
+): ReadonlyMap<string, readonly HostPlace[]> {
+  if (before.tree === null || after.tree === null || after.requested !== undefined) return new Map();
+  const start = originalTree(before.tree);
+  const hosts = after.fleet?.hosts ?? [];
+  const ofEdited = buildPlacing(hosts, others !== "none");
+  const ofNewOrGone = buildPlacing(hosts, others === "all");
+  const isWanted = (path: string, isInBoth: boolean): boolean =>
+    (isInBoth ? ofEdited : ofNewOrGone)(path).length > 0;
+  const paths = listUnreadPaths(before, after, isWanted);
+  const { readOriginal } = after.tree;
+  const isGone = (path: string): boolean => {
+    const read = attempt(() => ok(readOriginal(path)));
+    return read.ok && read.value === null;
+  };
+  // `edit -o` leaves binary files out of its copy.
+  const changed = paths.filter((path) => !isGone(path) || isText(start, path));
+  return new Map(changed.map((path) => [path, ofEdited(path)]));
 }
 
 /** The text files that have a place on a host. A copy of the config directory without them would remove them. */
