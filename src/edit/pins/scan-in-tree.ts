@@ -22,7 +22,7 @@ const SETTINGS =
 
 /** These define the network, or are read with the files that do. */
 const OF_NETWORK =
-  /(?:^|\/)(?:netplan|interfaces|systemd\/network|NetworkManager|network-scripts|sysctl|udev|cloud|config\/(?:network|firewall))\b|\.(?:nix|fw)$/;
+  /(?:^|\/)(?:netplan|interfaces|systemd\/network|NetworkManager|network-scripts|sysctl|udev|cloud|config\/(?:network|firewall))\b|\.(?:network|netdev|link)\.d\/|\.(?:nix|fw)$/;
 
 /** No program reads these. */
 const UNUSED = /(?:~|\.(?:bak|orig|rej|old|sw[op]|md|dpkg-\w+|rpm(?:new|save)))$/;
