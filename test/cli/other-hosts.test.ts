@@ -132,7 +132,7 @@ describe("A change that adds a host", () => {
   it("is refused for a member that has the cluster's virtual address", async () => {
     copy("a1", "a2");
     edit(FLEET, "home: {", "home: { vip: 10.10.0.15,", ["now", "next"]);
-    await expectNoPlan("`a2` uses `10.10.0.15`, the virtual IP");
+    await expectNoPlan("`10.10.0.15` on `a2` is a duplicate address: it is also the virtual IP");
   });
 
   it("is refused if an invariant does not hold for the new host", async () => {

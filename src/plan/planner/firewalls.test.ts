@@ -99,6 +99,7 @@ it("A plan that rests on a rule which is not understood says so under its headli
   expect(file?.caveats).toContainEqual({
     kind: "packet-filter",
     message: expect.stringContaining("`-m geoip` is not modelled"),
+    notCovered: "some firewall rules on `b`",
   });
 });
 
