@@ -34,11 +34,12 @@ const FOLDERS = {
     to: ["model", "formats", "simulate", "checks", "plan"],
     why: "What is wrong follows from states and readings, whoever took them.",
   },
+  disk: { to: ["model"], why: "How a file is written does not depend on what it holds." },
   hosts: { to: ["model", "formats", "simulate/dataplane"], why: "Reaching hosts needs nothing of plans." },
-  workspace: { to: [...PURE, "hosts/process"], why: "Files are opened here; no host is asked." },
-  apply: { to: [...PURE, "hosts", "workspace"], why: "A run shows nothing to people." },
-  output: { to: [...PURE, "hosts/collect", "workspace", "apply"], why: "Wording knows no command." },
-  commands: { to: [...PURE, "hosts", "workspace", "apply", "output"], why: "A command joins all parts." },
+  workspace: { to: [...PURE, "disk", "hosts/process"], why: "Files are opened here; no host is asked." },
+  apply: { to: [...PURE, "disk", "hosts", "workspace"], why: "A run shows nothing to people." },
+  output: { to: [...PURE, "disk", "hosts/collect", "workspace", "apply"], why: "Wording knows no command." },
+  commands: { to: [...PURE, "disk", "hosts", "workspace", "apply", "output"], why: "A command joins all parts." },
 };
 
 /** Subdirectories that may import less than their parent. */

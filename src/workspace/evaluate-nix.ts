@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, mkdtempSync, realpathSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join, posix } from "node:path";
+import { join, posix } from "node:path";
+import { writeFile } from "#disk/index.js";
 import {
   nixInstantiateArguments,
   nixInstantiateEnvironment,
@@ -86,11 +87,8 @@ function withoutPrivateStore(json: string, folder: string): string {
 }
 
 function writeOut(tree: ConfigurationTree, root: string): string {
-  for (const path of tree.list(".").filter((each) => !NO_SOURCES.test(each))) {
-    const file = join(root, path);
-    mkdirSync(dirname(file), { recursive: true });
-    writeFileSync(file, tree.read(path) ?? "");
-  }
+  for (const path of tree.list(".").filter((each) => !NO_SOURCES.test(each)))
+    writeFile(join(root, path), tree.read(path) ?? "", { tree: root, isScratch: true });
   return root;
 }
 

@@ -16,7 +16,7 @@ import {
   topicsOfFailure,
   writeOutputFile,
 } from "#output/terminal/index.js";
-import { readPackageVersion } from "../index.js";
+import { InputError, readPackageVersion } from "../index.js";
 import { buildProgram } from "./program.js";
 
 /** Cannot be opened by name if it is a socket. */
@@ -93,7 +93,7 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
 }
 
 function explain(error: unknown, args: readonly string[], stderr: NodeJS.WriteStream): ExitCode {
-  if (error instanceof CommandFailure) {
+  if (error instanceof CommandFailure || error instanceof InputError) {
     writeNote(
       stderr,
       renderFailure(error.failure) + renderEntries(topicsOfFailure(error.failure)),

@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import type { Command } from "commander";
 import {
   addHostOptions,
@@ -48,7 +49,7 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   if (taken !== null) context.note(`Using \`${fleetPath}\`.\n`);
   const out = options.out ?? newSnapshotFolder(fleetPath, Date.now());
   // Reports an unwritable directory before any host is contacted.
-  await writeOutputTree(out, new Map());
+  await writeOutputTree(out, new Map(), { tree: options.out ?? dirname(fleetPath) });
   const result = orFail(await collect({ fleetPath, reach }));
   await writeOutputTree(out, new Map([...result.files, ...inheritUnsynced(fleetPath)]));
   context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);

@@ -1,5 +1,5 @@
 import { existsSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Command } from "commander";
 import type { Failure, Result } from "#model/index.js";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
@@ -166,7 +166,7 @@ async function ask(
   orFail(loadFleet(fleet.file));
   const directory = options.out ?? newSnapshotFolder(fleet.file, Date.now());
   // Reports an unwritable directory before any host is contacted.
-  await writeOutputTree(directory, inheritUnsynced(fleet.file));
+  await writeOutputTree(directory, inheritUnsynced(fleet.file), { tree: options.out ?? dirname(fleet.file) });
   const source = { kind: "live", directory, fleet } as const;
   context.note(
     `Reading and pinging the hosts in \`${fleet.file}\`. Saving the snapshot to \`${directory}\`.\n`,

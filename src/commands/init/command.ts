@@ -1,7 +1,8 @@
-import { existsSync, mkdirSync, readdirSync, rmdirSync, rmSync } from "node:fs";
+import { existsSync, readdirSync, rmdirSync } from "node:fs";
 import { dirname, relative } from "node:path";
 import type { Command } from "commander";
 import { readHostProgram } from "#apply/prepare/index.js";
+import { removeFile, resolveInside } from "#disk/index.js";
 import { sudoersFor } from "#hosts/transport/index.js";
 import { breakLines } from "#model/text/index.js";
 import {
@@ -99,14 +100,12 @@ async function findFleet(
   const note = (text: string): void => context.note(`${text}\n`);
   const remove = options.remove?.split(",").map((name) => name.trim()) ?? [];
   const result = orFail(await initFleet({ hosts, remove, folder: ".", reach, now: new Date(), note }));
+  checkPlaces(result.files);
   keepSettings(options, context);
   const state = new Map<string, string>();
   for (const [path, text] of result.files) {
     if (path.startsWith(`${result.snapshot}/`)) state.set(relative(result.snapshot, path), text);
-    else {
-      mkdirSync(dirname(path), { recursive: true });
-      await writeOutputFile(path, [text]);
-    }
+    else await writeOutputFile(path, [text], { tree: "." });
   }
   await addOutputFiles(result.snapshot, state);
   for (const path of result.removed) removeCopy(path);
@@ -121,9 +120,14 @@ async function findFleet(
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
 }
 
+/** A link that leads outside stops `init` before its first file, so that the files never disagree. */
+function checkPlaces(files: ReadonlyMap<string, string>): void {
+  for (const path of files.keys()) resolveInside(".", path);
+}
+
 /** Also removes the directories that this leaves empty. */
 function removeCopy(path: string): void {
-  rmSync(path, { force: true });
+  removeFile(path, ".");
   for (
     let folder = dirname(path);
     folder !== "." && readdirSync(folder).length === 0;
@@ -150,8 +154,9 @@ async function searchFiles(
       "Remove it, and run `pointsman verify` afterwards.",
     );
   const result = orFail(initFromFiles("."));
+  checkPlaces(result.files);
   keepSettings(options, context);
-  for (const [path, text] of result.files) await writeOutputFile(path, [text]);
+  for (const [path, text] of result.files) await writeOutputFile(path, [text], { tree: "." });
   await context.print(options.json ? renderInitJson(result) : wrapped(result.summary, context));
 }
 

@@ -1,4 +1,5 @@
 import { existsSync } from "node:fs";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
@@ -48,7 +49,9 @@ export async function refreshSnapshot(
   if (!answers.ok || answers.value === null) return { directory: null, surveys: new Map() };
   const { collected, surveys } = answers.value;
   const directory = newSnapshotFolder(fleetFile, startMs);
-  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(applied)]));
+  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(applied)]), {
+    tree: dirname(fleetFile),
+  });
   await passSecond(startMs);
   return { directory, surveys };
 }

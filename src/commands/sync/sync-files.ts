@@ -1,6 +1,7 @@
-import { existsSync, rmSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { CheckoutNote } from "#apply/prepare/index.js";
+import { removeFile } from "#disk/index.js";
 import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import { sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
@@ -50,7 +51,7 @@ export async function writeFiles(directory: string, files: readonly DifferingFil
   const digests: Record<string, string> = {};
   for (const { path, text } of files.filter((file) => file.kind === "behind")) {
     const stored = pathOnDisk(path, directory);
-    if (text === null) rmSync(join(directory, stored));
+    if (text === null) removeFile(join(directory, stored), directory);
     else await addOutputFiles(directory, new Map([[stored, text]]));
     if (text !== null && path in known) digests[path] = sha256Of(maskSecrets(path, text));
   }

@@ -1,4 +1,4 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import {
   type CheckoutNote,
@@ -6,6 +6,7 @@ import {
   type RunFolder,
   readCheckoutNote,
 } from "#apply/prepare/index.js";
+import { writeFile } from "#disk/index.js";
 import { type FleetChange, openFleetFile } from "#hosts/discover/index.js";
 import { type Fleet, isSpareNic, type Port, type Segment, sha256Of } from "#model/index.js";
 import { addOutputFiles, orFail } from "#output/terminal/index.js";
@@ -86,7 +87,7 @@ async function writeBehind(
   files: readonly DifferingFile[],
 ): Promise<void> {
   if (!files.some(({ kind }) => kind === "behind")) return;
-  writeFileSync(join(folder.path, SYNCED), "");
+  writeFile(join(folder.path, SYNCED), "");
   await writeFiles(directory, files);
 }
 

@@ -21,7 +21,7 @@ export async function updateFindings(
       digests: { ...Object.fromEntries(kept), ...digests },
       states: { ...old.states, ...newStates },
     });
-    if (text !== renderFindings(old)) await writeOutputFile(file, [text]);
+    if (text !== renderFindings(old)) await writeOutputFile(file, [text], { tree: folder });
   };
   const own = findLastFindings(folder);
   if (own !== null) await update(own.file, own.findings, states);

@@ -1,6 +1,7 @@
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
+import { writeFile } from "#disk/index.js";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
 import { type Failure, type HostId, loginsOf, ok, type Result } from "#model/index.js";
 import { type Baseline, buildBaseline, type Shard } from "#monitor/watch/index.js";
@@ -34,10 +35,8 @@ export function wantCollected(
 ): Result<Baseline, Failure> {
   const directory = mkdtempSync(join(tmpdir(), "pointsman-watch-"));
   try {
-    for (const [name, text] of files) {
-      mkdirSync(dirname(join(directory, name)), { recursive: true });
-      writeFileSync(join(directory, name), text);
-    }
+    for (const [name, text] of files)
+      writeFile(join(directory, name), text, { tree: directory, isScratch: true });
     return wantSnapshot(directory, fleet, nowMs, shard);
   } finally {
     rmSync(directory, { recursive: true, force: true });

@@ -1,65 +1,59 @@
-import { randomBytes } from "node:crypto";
-import { existsSync, realpathSync, rmSync, statSync } from "node:fs";
-import { type FileHandle, open, rename } from "node:fs/promises";
-import { basename, dirname, join } from "node:path";
+import { statSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { beginFile, type FilePlace } from "#disk/index.js";
 import { errorCode } from "#model/index.js";
 import { usageFailure } from "./command-failure.js";
 import { EXIT } from "./exit-code.js";
 import { printTo } from "./print.js";
 
-/**
- * Writes a file atomically, by renaming a temporary file next to it. An interrupt removes the partial file. Anything other than a
- * regular file (a pipe, /dev/null) is written directly.
- */
+/** Writes a file of any length. An interrupt leaves no part of it. A pipe, a terminal or /dev/null is written directly. */
 export async function writeOutputFile(
   file: string,
   pieces: Iterable<string>,
-  encoding: BufferEncoding = "utf8",
+  { encoding = "utf8", ...place }: FilePlace & { readonly encoding?: BufferEncoding } = {},
 ): Promise<void> {
-  const writeInto = async (handle: FileHandle): Promise<void> => {
-    try {
-      await printTo((text) => handle.writeFile(text, encoding), pieces);
-      if ((await handle.stat()).isFile()) await handle.sync();
-    } finally {
-      await handle.close();
-    }
-  };
   try {
-    if (isSpecial(file)) return await writeInto(await open(file, "w"));
-    await replaceFile(existsSync(file) ? realpathSync(file) : file, writeInto);
+    if (place.tree === undefined && isStream(file)) return await writeStream(file, pieces);
+    const pending = beginFile(file, place);
+    const onInterrupt = (): void => {
+      pending.close();
+      process.exit(EXIT.interrupted);
+    };
+    process.on("SIGINT", onInterrupt).on("SIGTERM", onInterrupt);
+    try {
+      await printTo(async (text) => pending.add(Buffer.from(text, encoding)), pieces);
+      pending.finish();
+    } finally {
+      process.off("SIGINT", onInterrupt).off("SIGTERM", onInterrupt);
+      pending.close();
+    }
   } catch (error) {
     throw asFailure(error, file);
   }
 }
 
-async function replaceFile(target: string, writeInto: (handle: FileHandle) => Promise<void>): Promise<void> {
-  const fresh = join(dirname(target), `.${basename(target)}.${randomBytes(6).toString("hex")}.part`);
-  const mode = existsSync(target) ? statSync(target).mode & 0o777 : 0o666;
-  const onInterrupt = (): void => {
-    rmSync(fresh, { force: true });
-    process.exit(EXIT.interrupted);
-  };
-  process.on("SIGINT", onInterrupt);
-  process.on("SIGTERM", onInterrupt);
-  try {
-    await writeInto(await open(fresh, "wx", mode));
-    await rename(fresh, target);
-  } finally {
-    rmSync(fresh, { force: true });
-    process.off("SIGINT", onInterrupt);
-    process.off("SIGTERM", onInterrupt);
-  }
+/** A descriptor that the shell has opened is a stream even if it leads to a file. */
+function isStream(file: string): boolean {
+  const stats = statSync(file, { throwIfNoEntry: false });
+  if (stats === undefined) return false;
+  return /^\/dev\/(?:fd\/|std)/.test(file) || !(stats.isFile() || stats.isDirectory());
 }
 
-function isSpecial(file: string): boolean {
-  if (!existsSync(file)) return false;
-  const stats = statSync(file);
-  return !stats.isFile() && !stats.isDirectory();
+async function writeStream(file: string, pieces: Iterable<string>): Promise<void> {
+  if (statSync(file).isBlockDevice())
+    throw usageFailure("Cannot write the output file: it is a disk.", "Choose a file.", file);
+  const handle = await open(file, "w");
+  try {
+    await printTo((text) => handle.writeFile(text), pieces);
+  } finally {
+    await handle.close();
+  }
 }
 
 const PROBLEMS: Readonly<Record<string, string>> = {
   ENOENT: "no such directory",
   ENOTDIR: "part of the path is not a directory",
+  EEXIST: "part of the path is a link to nothing",
   EISDIR: "it is a directory",
   EACCES: "permission denied",
   EPERM: "permission denied",
@@ -75,7 +69,7 @@ function asFailure(error: unknown, file: string): unknown {
   if (problem === undefined) return error;
   return usageFailure(
     `Cannot write the output file: ${problem}.`,
-    "Choose a file in an existing, writable directory. Nothing was written.",
+    "Choose a file in an existing, writable directory.",
     file,
   );
 }

@@ -1,11 +1,24 @@
-import { existsSync, mkdirSync, readdirSync, renameSync } from "node:fs";
-import { dirname, join, posix } from "node:path";
+import { existsSync, readdirSync, renameSync } from "node:fs";
+import { join, posix } from "node:path";
+import { type FilePlace, resolveInside } from "#disk/index.js";
 import { isFromUtf16, tryRead, withOwnMark } from "#model/index.js";
 import { usageFailure } from "./command-failure.js";
 import { writeOutputFile } from "./output-file.js";
 
+/** How the files of a directory are written. */
+interface TreeOptions {
+  /** The directory that the operator chose, if that is one above the files' own. */
+  readonly tree?: string;
+  readonly accessOf?: (path: string, text: string) => Pick<FilePlace, "copyOf" | "isPrivate">;
+}
+
 /** Writes files into a new or empty directory. Existing files are never overwritten. */
-export async function writeOutputTree(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+export async function writeOutputTree(
+  folder: string,
+  files: ReadonlyMap<string, string>,
+  options: TreeOptions = {},
+): Promise<void> {
+  resolveInside(options.tree ?? folder, folder);
   const names = existsSync(folder) ? tryRead(() => readdirSync(folder)) : [];
   if (names === null)
     throw usageFailure(
@@ -19,34 +32,26 @@ export async function writeOutputTree(folder: string, files: ReadonlyMap<string,
       "Choose a new or empty directory. To edit config files in place, pipe `pointsman edit --diff` to `git apply`.",
       folder,
     );
-  await addOutputFiles(folder, files);
+  await addOutputFiles(folder, files, options);
 }
 
 /**
  * Adds more files to such a directory. A new `hosts/` appears last and at once, because other commands take a snapshot that has one for
  * complete.
  */
-export async function addOutputFiles(folder: string, files: ReadonlyMap<string, string>): Promise<void> {
+export async function addOutputFiles(
+  folder: string,
+  files: ReadonlyMap<string, string>,
+  { tree = folder, accessOf }: TreeOptions = {},
+): Promise<void> {
   const hosts = existsSync(join(folder, "hosts")) ? "/hosts/" : UNFINISHED;
   for (const [path, text] of files) {
     const target = join(folder, posix.join("/", path).replace(/^\/hosts\//, hosts));
-    makeFolder(dirname(target), folder);
-    await writeOutputFile(target, [withOwnMark(text)], isFromUtf16(text) ? "utf16le" : "utf8");
+    const encoding = isFromUtf16(text) ? "utf16le" : "utf8";
+    await writeOutputFile(target, [withOwnMark(text)], { tree, encoding, ...accessOf?.(path, text) });
   }
   if (hosts === UNFINISHED && existsSync(join(folder, hosts)))
     renameSync(join(folder, hosts), join(folder, "hosts"));
 }
 
 const UNFINISHED = "/.hosts.part/";
-
-function makeFolder(path: string, folder: string): void {
-  try {
-    mkdirSync(path, { recursive: true });
-  } catch {
-    throw usageFailure(
-      "Cannot create the output directory.",
-      "Choose a path in an existing, writable directory. Not all files were written.",
-      folder,
-    );
-  }
-}

@@ -1,16 +1,6 @@
-import {
-  closeSync,
-  existsSync,
-  fsyncSync,
-  linkSync,
-  mkdirSync,
-  openSync,
-  renameSync,
-  statSync,
-  unlinkSync,
-  writeSync,
-} from "node:fs";
-import { dirname, join } from "node:path";
+import { closeSync, existsSync, fsyncSync, mkdirSync, openSync, statSync } from "node:fs";
+import { dirname } from "node:path";
+import { writeFile } from "#disk/index.js";
 
 /** For root only: configuration files contain secrets. */
 const FOLDER_MODE = 0o700;
@@ -48,43 +38,20 @@ export function withFile<T>(path: string, flags: string, use: (file: number) => 
 
 /** Writes a file atomically, replacing any existing one, and syncs it to disk. */
 export function replaceFile(path: string, text: string): void {
-  const fresh = writeBeside(path, text);
-  renameSync(fresh, path);
+  writeFile(path, text, { isPrivate: true });
   syncFolder(dirname(path));
 }
 
 /** Creates a file atomically; returns false if it exists, and leaves it unchanged. */
 export function createFile(path: string, text: string): boolean {
-  const fresh = writeBeside(path, text);
   try {
-    linkSync(fresh, path);
+    writeFile(path, text, { isPrivate: true, mustBeNew: true });
     syncFolder(dirname(path));
     return true;
   } catch (error) {
     if (isCode(error, "EEXIST")) return false;
     throw error;
-  } finally {
-    unlinkSync(fresh);
   }
-}
-
-let written = 0;
-
-function writeBeside(path: string, text: string): string {
-  written += 1;
-  const fresh = join(dirname(path), `.fresh-${process.pid}-${written}`);
-  const file = openSync(fresh, "w", FILE_MODE);
-  try {
-    const bytes = Buffer.from(text, "utf8");
-    for (let done = 0; done < bytes.length; ) done += writeSync(file, bytes, done);
-    fsyncSync(file);
-  } catch (error) {
-    unlinkSync(fresh);
-    throw error;
-  } finally {
-    closeSync(file);
-  }
-  return fresh;
 }
 
 /** The result of `use`; null if its file or directory does not exist. */

@@ -1,25 +1,22 @@
 import { type ChildProcess, spawn, spawnSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { describeLock } from "../../../../test/contract/lock-contract.js";
+import { buildPointsman } from "../../../../test/repository/built.js";
 import { ROOT } from "../../../../test/repository/root.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
 import { scratchWith } from "../../../../test/run/scratch-run.js";
-import { stripTypes } from "../../../../tools/strip-types.js";
 import { lockHolder, takeLock } from "./file-lock.js";
 import { isRunning, ownIdentity } from "./process-identity.js";
 
-const SOURCES = ["file-lock.ts", "durable-files.ts", "process-identity.ts"];
+const BUILT_LOCK = pathToFileURL(join(ROOT, "dist/apply/prepare/store/file-lock.js"));
 const compiled = makeScratch();
 
-/** The lock as other processes run it: these files need no others of src/. */
-beforeAll(() => {
-  for (const name of SOURCES) {
-    const text = readFileSync(join(ROOT, "src", "apply", "prepare", "store", name), "utf8");
-    writeFileSync(join(compiled.path, `${basename(name, ".ts")}.js`), stripTypes(name, text).code);
-  }
+beforeAll(async () => {
+  await buildPointsman();
   writeFileSync(join(compiled.path, "package.json"), '{"type":"module"}');
   writeFileSync(join(compiled.path, "die.js"), DIE);
   writeFileSync(join(compiled.path, "race.js"), RACE);
@@ -27,7 +24,7 @@ beforeAll(() => {
 afterAll(compiled.remove);
 
 /** Takes the directory's lock and exits without releasing it. */
-const DIE = `import { takeLock } from "./file-lock.js";
+const DIE = `import { takeLock } from "${BUILT_LOCK}";
 const [, , folder, run] = process.argv;
 if (takeLock(folder, run).kind !== "held") process.exit(1);
 process.kill(process.pid, "SIGKILL");
@@ -35,7 +32,7 @@ process.kill(process.pid, "SIGKILL");
 
 /** Reads one directory per line and reports at once whether it got its lock. Holds all its locks until it exits. */
 const RACE = `import { createInterface } from "node:readline";
-import { takeLock } from "./file-lock.js";
+import { takeLock } from "${BUILT_LOCK}";
 const [, , run] = process.argv;
 for await (const folder of createInterface({ input: process.stdin })) {
   const answer = takeLock(folder, run);

@@ -1,6 +1,7 @@
-import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, relative, resolve } from "node:path";
+import { removeFile, writeFile } from "#disk/index.js";
 import { SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
@@ -60,7 +61,7 @@ export function openProject(
       const opened = base.startsWith("git:")
         ? checkOut(dirname(fleetFile), base.slice("git:".length), copy)
         : copyFolder(resolve(placeOfTree(fleetFile, base)), copy);
-      if (isChange) writeEdits(opened, tree.value, files);
+      if (isChange) writeEdits(copy, opened, tree.value, files);
       return ok({ tree: opened, close });
     } catch (error) {
       close();
@@ -101,14 +102,17 @@ function copyFolder(tree: string, copy: string): string {
   return join(copy, relative(root, tree));
 }
 
-function writeEdits(folder: string, tree: ConfigurationTree, files: readonly ChangedFile[]): void {
+/** The copy keeps links as they are, so one may lead back to the operator's own files. */
+function writeEdits(
+  copy: string,
+  folder: string,
+  tree: ConfigurationTree,
+  files: readonly ChangedFile[],
+): void {
   for (const { path } of files) {
     const text = tree.read(path);
     const file = join(folder, pathOnDisk(path, folder));
-    if (text === null) rmSync(file, { force: true });
-    else {
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, text);
-    }
+    if (text === null) removeFile(file, copy);
+    else writeFile(file, text, { tree: copy, isScratch: true });
   }
 }

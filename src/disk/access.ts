@@ -1,0 +1,51 @@
+import { fchmodSync, fchownSync, fstatSync, realpathSync, statSync } from "node:fs";
+import { dirname, sep } from "node:path";
+
+/** Who may use a file. A `uid` of -1 leaves the owner as it is; chown(2). */
+export interface Access {
+  readonly mode: number;
+  readonly uid: number;
+  readonly gid: number;
+}
+
+const GROUP = 0o070;
+const OTHERS = 0o007;
+const SEARCH = 0o111;
+
+/**
+ * The access for a copy. It belongs to whoever makes it, who may also edit it. A closed directory protects the source too, so its limits
+ * go to the copy, unless the copy is in that directory as well.
+ */
+export function accessOfCopy(source: string, copy: string): Access {
+  const real = realpathSync(source);
+  const { mode, gid } = statSync(real);
+  let allowed = mode | 0o600;
+  for (
+    let folder = dirname(real);
+    folder !== sep && !copy.startsWith(folder + sep);
+    folder = dirname(folder)
+  ) {
+    const stats = statSync(folder);
+    if ((stats.mode & SEARCH & OTHERS) !== 0) continue;
+    const admitsGroup = (stats.mode & SEARCH & GROUP) !== 0 && stats.gid === gid;
+    allowed &= admitsGroup ? ~OTHERS : ~(GROUP | OTHERS);
+  }
+  return { mode: allowed, uid: -1, gid };
+}
+
+/** Only root can give a file away. If its group cannot be kept either, the new group gets no more than everybody had. */
+export function grantAccess(file: number, { mode, uid, gid }: Access): void {
+  if (!succeeds(() => fchownSync(file, uid, gid))) succeeds(() => fchownSync(file, -1, gid));
+  const ofGroup = fstatSync(file).gid === gid ? mode & GROUP : mode & ((mode & OTHERS) << 3);
+  // Some file systems have no modes. The file was created private, so a failure opens it to nobody.
+  succeeds(() => fchmodSync(file, (mode & 0o707) | ofGroup));
+}
+
+function succeeds(change: () => void): boolean {
+  try {
+    change();
+    return true;
+  } catch {
+    return false;
+  }
+}

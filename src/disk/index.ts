@@ -1,0 +1,9 @@
+/**
+ * Writes and removes files on the operator's machine.
+ *
+ * For: outputs, checkouts, snapshots, and the state of runs and watches.
+ * Not for: logs that only grow, or the insides of a lab.
+ * Law: a file is whole or absent, stays inside its tree, and never becomes more readable.
+ */
+export { resolveInside } from "./resolve-inside.js";
+export { beginFile, type FilePlace, removeFile, writeFile } from "./write-file.js";
