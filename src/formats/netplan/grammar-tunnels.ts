@@ -22,9 +22,9 @@ import {
   word,
 } from "./shapes.js";
 
-/** 32 bytes in base64. */
+/** 32 bytes in base64. A masked key counts, because its real text is checked in a reading of its own. */
 export function isWireguardKey(text: string): boolean {
-  return /^[A-Za-z0-9+/]{43}=$/.test(text);
+  return text === SECRET_MARK || /^[A-Za-z0-9+/]{43}=$/.test(text);
 }
 
 const KEY_MAP = mapOf({
@@ -44,10 +44,7 @@ const PEER = mapOf({
   keys: secret(
     mapOf({
       public: scalar("a WireGuard key", isWireguardKey),
-      shared: scalar(
-        "a WireGuard key or a path",
-        (text) => isWireguardKey(text) || text.startsWith("/") || text === SECRET_MARK,
-      ),
+      shared: scalar("a WireGuard key or a path", (text) => isWireguardKey(text) || text.startsWith("/")),
     }),
   ),
   keepalive: upTo(65535),

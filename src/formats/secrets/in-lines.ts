@@ -3,7 +3,7 @@ import { findByName, findInSetting } from "./by-name.js";
 import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { holdsSecrets } from "./names.js";
-import { findWithin, matchAt, matchesOf, type Span } from "./spans.js";
+import { type Finder, findWithin, matchAt, matchesOf, type Span } from "./spans.js";
 
 const COMMENT = /^[^\S\r\n]*[#;][^\r\n]*/gm;
 /** Where lines need no `=`: before any section, and in those of Proxmox VE's firewall. */
@@ -16,8 +16,11 @@ const COMMAND =
 /** In environment files and in UCI, a quoted value may go on in the next lines. */
 const OPEN_QUOTE = /^\s*(?:(?:export )?[A-Z_\d]+=|(?:option|list)[ \t]+\S+[ \t]+)(?:(')[^']*|(")[^"]*)$/;
 
-/** Finds the secrets of a file with one setting on each line: ifupdown, UCI, systemd, NetworkManager, dnsmasq, RouterOS, firewall rules. */
-export function findInLines(text: string): readonly Span[] {
+/**
+ * Finds the secrets of a file with one setting on each line: ifupdown, UCI, systemd, NetworkManager, dnsmasq, RouterOS, firewall rules.
+ * Another kind of file brings its own rule for a line.
+ */
+export function findInLines(text: string, findInOwnLine?: Finder): readonly Span[] {
   let group = "";
   const comments = matchesOf(COMMENT, text).flatMap(({ 0: comment, index }) =>
     findWithin(text, [index + comment.search(/\S/), index + comment.length], findInComment),
@@ -26,6 +29,7 @@ export function findInLines(text: string): readonly Span[] {
   const found = splitLines(code).flatMap((span) =>
     findWithin(code, span, (line) => {
       group = /^\s*\[([^\]]*)\]\s*$/.exec(line)?.[1] ?? group;
+      if (findInOwnLine !== undefined && !holdsSecrets(group)) return findInOwnLine(line);
       if (!FREE_GROUP.test(group) && /^\s*[^\s[][^=]*$/.test(line)) return findInStrayLine(line);
       return holdsSecrets(group) ? findInSecretGroup(line) : findInLine(line);
     }),
@@ -90,7 +94,12 @@ function splitLines(text: string): readonly Span[] {
   return lines;
 }
 
+/** Their values are interfaces, which may be called `pass`. */
+const LISTS_LINKS =
+  /^\s*(?:auto|allow-hotplug|iface|bridge[-_]ports|(?:bond[-_])?slaves)[ \t][\w.: \t-]*\r?$/;
+
 function findInLine(line: string): readonly Span[] {
+  if (LISTS_LINKS.test(line)) return [];
   return [
     ...findInStatement(line),
     ...(COMMAND.test(line) ? [] : [...findByName(line), ...findInRemark(line)]),

@@ -1,7 +1,7 @@
 import { findKnown } from "./by-form.js";
 import { findInComment } from "./in-comments.js";
 import { evaluateName, holdsSecrets, isPlain, isSecretSetting, type NameEvaluation } from "./names.js";
-import { findWithin, matchAt, type Span } from "./spans.js";
+import { findWithin, matchAt, matchesOf, type Span, without } from "./spans.js";
 
 /** A comment, a quoted scalar with a key's colon, a flow indicator, or a word. */
 const TOKEN =
@@ -9,6 +9,9 @@ const TOKEN =
 const ALIAS = /(?<![\w-])([\w-]+)["']?:[ \t]+\*([^\s,\]}]+)/g;
 /** Netplan's keys of WireGuard, and the short name of the token of k3s. */
 const SECRET_KEY = /^(?:private|shared|t)$/;
+
+/** Netplan's numbers for each port of a bridge. Their keys are interfaces, which may be called `private`. */
+const BY_PORT = /\b(?:path-cost|port-priority):(?:[\s{,]{1,99}[\w.-]{1,15}: {1,9}\d{1,5}(?![^\s,}])){1,999}/g;
 
 /** A key whose values are secrets. */
 interface Scope {
@@ -72,7 +75,8 @@ export function findInYaml(text: string): readonly Span[] {
     [tokens.lastIndex, last] = [end, word];
   }
   endValue(scan);
-  return [...scan.found, ...findKnown(text)];
+  const ofPorts = matchesOf(BY_PORT, text).map(({ 0: map, index }): Span => [index, index + map.length]);
+  return without([...scan.found, ...findKnown(text)], ofPorts);
 }
 
 function evaluateKey(key: string): NameEvaluation {

@@ -24,6 +24,8 @@ export type NameEvaluation = "secret" | "pointer" | "plain";
 export function evaluateName(name: string): NameEvaluation {
   if (name.length > MAX_NAME || !NAME_HINT.test(name)) return "plain";
   const words = name
+    // The interface in a sysctl may be called anything.
+    .replace(/^net\.ipv[46]\.(?:conf|neigh)\..*\./, "")
     .replaceAll(/([a-z0-9])([A-Z])/g, "$1 $2")
     .toLowerCase()
     .split(/[^a-z0-9]+/)
