@@ -127,7 +127,7 @@ one_item() {
   "$act"
 }
 each_file() { act=$1 && each_line "$R/guarded" one_file; } # like each_item
-one_file() { # file|file-delete NUMBER PATH SHA256|-|any MODE|- OWNER|- [file-N]
+one_file() { # file|file-delete NUMBER PATH SHA256|-|any MODE|private|- OWNER|- [file-N]
   case $1 in file*) ;; *) return 0 ;; esac
   kind=$1 item=g$2 target=$3 was=$4 mode=$5 owner=$6 text=$R/${7:-none} early=''
   new=${target%/*}/.pointsman-$ID-$item.new old=${target%/*}/.pointsman-$ID-$item.old

@@ -1,7 +1,7 @@
 # --- files
 
 # Stores the old and new content next to the file in advance. Only a rename remains, which needs no space.
-beside_up() { # [MODE]
+beside_up() { # [MODE|private]
   case $kind in file*) ;; *) return 0 ;; esac
   [ ! -h "$target" ] && { [ -f "$target" ] || [ ! -e "$target" ]; } || { trouble="\`$target\` is not a regular file"; return 1; }
   sum_of "$target"
@@ -11,11 +11,19 @@ beside_up() { # [MODE]
     case $target in */config.yaml.d/*) make_directory "${target%/*}" ;; esac # the installer of k3s creates none
     if [ "$was" != - ]; then ln "$target" "$old" && cp -p "$target" "$R/old-$item"; fi &&
       if [ "$kind" = file ]; then
-        if [ "$was" != - ]; then cp -p "$target" "$new"; else empty "$new" && chmod 644 "$new"; fi && # non-root daemons read it
-        case $target:$was in /etc/netplan/*:- | /etc/wireguard/*:- | /etc/rancher/*:- | */NetworkManager/system-connections/*:-) chmod 600 "$new" ;; esac &&
-        { [ -z "${1:-}" ] || chmod -- "$1" "$new"; } && cat "$text" >"$new" && { sync "$new" "${target%/*}" 2>/dev/null || sync; }
+        if [ "$was" != - ]; then cp -p "$target" "$new"; else create_file "${1:-}"; fi &&
+        case ${1:-} in '' | private) ;; *) chmod -- "$1" "$new" ;; esac && cat "$text" >"$new" && { sync "$new" "${target%/*}" 2>/dev/null || sync; }
       fi
   } 2>&1) && { [ "$kind" = file-delete ] || same_text "$text" "$new"; } || { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
+}
+# Many daemons do not read their files as root. networkd is one, and skips what it cannot read.
+create_file() { # [private]
+  empty "$new" || return
+  case $1:$target in
+    private:/etc/systemd/network/*) chown -- :systemd-network "$new" && chmod 640 "$new" ;;
+    private:* | *:/etc/netplan/* | *:/etc/wireguard/* | *:/etc/rancher/* | */NetworkManager/system-connections/*) chmod 600 "$new" ;;
+    *) chmod 644 "$new" ;;
+  esac
 }
 # Secrets are not sent: `secret-not-copied:OFFSET:LENGTH:` in a new text stands for those bytes of the file that it replaces.
 with_secrets() {

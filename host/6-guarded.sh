@@ -67,7 +67,7 @@ prepare_file() {
   fi
   [ "$kind" = file ] || { beside_up; return; }
   trouble=$(make_directory "${target%/*}" 2>&1) && with_secrets && beside_up "${mode#-}" || return
-  trouble=$({ { [ "$owner" = - ] || chown -- "$owner" "$new"; } && { [ "$mode" = - ] || chmod -- "$mode" "$new"; }; } 2>&1) ||
+  trouble=$({ { [ "$owner" = - ] || chown -- "$owner" "$new"; } && case $mode in - | private) ;; *) chmod -- "$mode" "$new" ;; esac; } 2>&1) ||
     { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
 }
 make_directory() { [ -d "$1/" ] || { make_directory "${1%/*}" && say "$1" >>"$R/directories" && mkdir -m 755 "$1"; }; }

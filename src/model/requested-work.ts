@@ -12,6 +12,8 @@ export interface RequestedFile {
   readonly old?: string;
   readonly mode?: string;
   readonly owner?: string;
+  /** Not everybody may read its source. */
+  readonly isPrivate?: true;
   /** The operator's own command activates it. */
   readonly hasCommand?: boolean;
 }

@@ -43,7 +43,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
     after,
     lines,
     loose,
-    diffLines: whole.request.ports.diffLines,
+    display: whole.request.ports.display,
     proved: part.value.after,
     isLive: outcome.kind === "proved" && outcome.strategy === "live",
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),

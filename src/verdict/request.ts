@@ -29,7 +29,7 @@ export interface VerdictPorts {
   readonly withQuorums: (ends: NetworkEnds) => NetworkEnds;
   /** The same change, but these hosts keep their old files. */
   readonly holdHosts: (ends: NetworkEnds, hosts: readonly HostId[]) => Result<NetworkEnds, Failure>;
-  readonly diffLines: GuardedChange["diffLines"];
+  readonly display: GuardedChange["display"];
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */
   readonly place: (network: Network) => Network;

@@ -1,4 +1,4 @@
-import { isSecretFile, maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
+import { maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import { attempt, ok, type Snapshot, sha256Of } from "#model/index.js";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
@@ -22,8 +22,7 @@ export function readGuardedTexts(plan: PlanFile, fleetFile: string, start: Snaps
     const read = attempt(() => (tree.ok ? ok(tree.value.read(source.path)) : tree));
     const text = read.ok ? read.value : null;
     if (text === null || sha256Of(text) !== source.sha256) stale.add(source.path);
-    else if (!isSecretFile(at, text) && !maskSecrets(at, text).includes(SECRET_MARK))
-      texts.set(source.path, text);
+    else if (maskForReview(at, text)?.includes(SECRET_MARK) === false) texts.set(source.path, text);
   }
   return { texts, stale: [...stale] };
 }

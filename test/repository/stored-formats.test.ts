@@ -38,7 +38,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.2.1": {
-    plan: "6b8c93cd1cee",
+    plan: "252932b76447",
     run: "685b73c990d5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",

@@ -1,5 +1,6 @@
 import { Command } from "commander";
 import type { CommandContext } from "#output/terminal/index.js";
+import { protectInputs } from "#output/terminal/index.js";
 import { registerAbort } from "../abort/command.js";
 import { registerApply } from "../apply/command.js";
 import { registerCheck } from "../check/command.js";
@@ -48,6 +49,7 @@ export function buildProgram(
     .helpCommand("help [command]", "print the help of a command")
     .configureHelp({ subcommandTerm: (command) => command.name() })
     .exitOverride()
+    .hook("preAction", (_, command) => protectInputs(command))
     .addHelpText("after", HELP_FOOTER);
   registerInit(program, context);
   registerCollect(program, context);

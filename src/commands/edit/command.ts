@@ -14,11 +14,10 @@ import {
   orFail,
   seeEntries,
   usageFailure,
-  writeOutputTree,
 } from "#output/terminal/index.js";
-import { readPlacedFiles } from "#plan/guarded/index.js";
-import { edit, loadSnapshot, readBalancerFiles } from "#workspace/index.js";
+import { edit, loadSnapshot } from "#workspace/index.js";
 import { editView, patchView } from "./edit-view.js";
+import { writeEditedCopy } from "./write-copy.js";
 
 interface EditOptions {
   readonly fleet?: string;
@@ -73,11 +72,7 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
     }),
   );
   const isRefused = result.refusals.length > 0;
-  if (output !== undefined && result.after !== null)
-    await writeOutputTree(
-      output,
-      new Map([...readBalancerFiles(result.before), ...readPlacedFiles(result.after), ...result.tree]),
-    );
+  if (output !== undefined) await writeEditedCopy(output, result, { fleetFile: file, from });
   const isPatch = options.diff === true || options.json === true;
   const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
   await printEdits(view, options, context);

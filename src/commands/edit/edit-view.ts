@@ -1,5 +1,5 @@
 import type { EditResult } from "#edit/change-file/index.js";
-import { isSecretFile, maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
+import { maskAsConfig, maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import type { RequestedWork } from "#model/index.js";
 import { type EditView, renderDiff } from "#output/results/index.js";
 
@@ -8,8 +8,12 @@ type Names = Pick<EditView, "from" | "change">;
 /** The edits for display: secrets are masked, with a note if that makes the diff unusable as a patch. */
 export function editView(result: EditResult, names: Names): EditView {
   const patch = patchView(result, names);
-  const mask = (path: string, text: string): string =>
-    isSecretFile(path, text) ? `${SECRET_MARK}\n` : maskSecrets(path, text);
+  const copied = [...(result.after?.requested?.values() ?? [])].flatMap(({ files }) => files);
+  const places = new Map(copied.map(({ path, at }) => [path.normalize(), at]));
+  const mask = (path: string, text: string): string => {
+    const at = places.get(path.normalize());
+    return (at === undefined ? maskAsConfig(path, text) : maskForReview(at, text)) ?? `${SECRET_MARK}\n`;
+  };
   const files = patch.files.map((file) => ({
     ...file,
     before: mask(file.path, file.before),

@@ -1,4 +1,5 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
+import { maskForReview } from "#formats/secrets/index.js";
 import { attempt, type Failure, ok, type Result } from "#model/index.js";
 import { diffLines } from "#output/results/index.js";
 import { foreseeObjects } from "#plan/guarded/index.js";
@@ -16,7 +17,7 @@ import { nixUseOf, type PlanRequest } from "./plan-request.js";
 import { fileOf, namingOf } from "./store-plan.js";
 
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
-export function plan(request: PlanRequest): Result<PlanResult, Failure> {
+export function plan(request: PlanRequest, mask = maskForReview): Result<PlanResult, Failure> {
   const from = openWholeNetwork(request.from);
   if (!from.ok) return from;
   const to = openWholeNetwork(request.to);
@@ -26,14 +27,14 @@ export function plan(request: PlanRequest): Result<PlanResult, Failure> {
     before: withVrrp(withBalancers(before)),
     after: withVrrp(withBalancers(after)),
   });
-  return attempt(() => ok(decide({ ...request, ports: buildPorts(request, before) }, ends)));
+  return attempt(() => ok(decide({ ...request, ports: buildPorts(request, before, mask) }, ends)));
 }
 
-function buildPorts(request: PlanRequest, before: Network): VerdictPorts {
+function buildPorts(request: PlanRequest, before: Network, mask: typeof maskForReview): VerdictPorts {
   return {
     openScans,
     withQuorums,
-    diffLines,
+    display: { diffLines, mask },
     findRunbookOnly,
     holdHosts: (ends, hosts) => holdHosts(ends, hosts, nixUseOf(request)),
     place: namingOf(request, before).place,

@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname } from "node:path";
+import { maskAsConfig, maskForReview } from "#formats/secrets/index.js";
 import {
   attempt,
   err,
@@ -185,16 +186,21 @@ function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
 }
 
 /** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function makeAgain({ guarded, strategy, readWith }: PlanFile, ends: ChangeEnds): PlanFile {
+function makeAgain({ guarded, strategy, readWith, tool }: PlanFile, ends: ChangeEnds): PlanFile {
   if (guarded === undefined) return storeEnds(ends);
+  // The diffs are compared too, and these releases masked every file like a config file.
+  const mask = ["0.1.0", "0.2.0"].includes(tool.version) ? maskAsConfig : maskForReview;
   for (const overridesChecks of [false, true]) {
-    const again = planAgain({
-      ...asSources(ends),
-      nix: readWith?.noNix && "never",
-      guarded: true,
-      strategy: strategy ?? "auto",
-      overridesChecks,
-    });
+    const again = planAgain(
+      {
+        ...asSources(ends),
+        nix: readWith?.noNix && "never",
+        guarded: true,
+        strategy: strategy ?? "auto",
+        overridesChecks,
+      },
+      mask,
+    );
     if (again.ok && again.value.file !== null) return again.value.file;
   }
   return storeEnds(ends);

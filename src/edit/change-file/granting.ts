@@ -15,8 +15,13 @@ import type { HostRefusal } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
 
-/** The files that `files:` entries copy, by their `from`. `path` is relative to the fleet file. */
-export type SourceFiles = ReadonlyMap<string, { readonly path: string; readonly text: string }>;
+/** A file that a `files:` entry copies. `path` is relative to the fleet file. */
+export interface SourceFile extends Pick<RequestedFile, "path" | "isPrivate"> {
+  readonly text: string;
+}
+
+/** Those files by their `from`. */
+export type SourceFiles = ReadonlyMap<string, SourceFile>;
 
 /** One request for guarded work on a host. A generated file has no `path`. */
 export interface HostRequest extends Partial<Omit<RequestedWork, "files">> {

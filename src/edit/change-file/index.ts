@@ -9,5 +9,5 @@
 export { editFleet } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
 export type { EditResult, FileEdit } from "./edit-result.js";
-export type { SourceFiles } from "./granting.js";
+export type { SourceFile, SourceFiles } from "./granting.js";
 export type { ConfigurationEdit } from "./listed-edits.js";

@@ -1,5 +1,5 @@
 import type { PathStep } from "#formats/document/index.js";
-import { hasSecret } from "#formats/secrets/index.js";
+import { findSecretInCommand } from "#formats/secrets/index.js";
 import { type Issue, isPlainPath, type Source } from "#model/index.js";
 import type { ChangeEntry, FileRequest, WorkRequest } from "./change.js";
 import { say } from "./messages.js";
@@ -52,8 +52,9 @@ function convertLine(
 ): string | undefined {
   const line = document[key]?.trim();
   if (line === undefined) return undefined;
+  const secret = findSecretInCommand(line);
   if (line === "" || /[\p{Cc}\p{Cf}\p{Zl}\p{Zp}]/u.test(line)) issues.push(say.notOneLine(valueAt(key), key));
-  else if (hasSecret(line)) issues.push(say.secretInCommand(valueAt(key), key));
+  else if (secret !== null) issues.push(say.secretInCommand(valueAt(key), key, secret.before));
   return line;
 }
 

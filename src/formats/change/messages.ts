@@ -141,8 +141,8 @@ export const say = {
     message: `\`${key}\` must be one command, but YAML reads it as a list or a tagged value.`,
     hint: "Quote a command that starts with `!` or `[`. Join several commands with `&&`.",
   })),
-  secretInCommand: error("wrong-value", (key: string) => ({
-    message: `\`${key}\` seems to contain a secret, and plans show each command in full.`,
+  secretInCommand: error("wrong-value", (key: string, before: string) => ({
+    message: `\`${key}\` seems to contain a secret${before === "" ? "" : ` after \`${before.trimEnd().split(" ").slice(-2).join(" ")}\``}, and plans show each command in full.`,
     hint: "Have the command read the secret from a file on the host, or copy a script with `files` and run that.",
   })),
   secretSysctl: error("wrong-value", (key: string) => ({

@@ -5,7 +5,8 @@
  * Not for: renderers. What they get is masked already.
  * Law: masking keeps every line, changes no fact of the network, changes nothing the second time, and takes linear time.
  */
-export { hasSecret, isSecretFile, maskOptions, maskOutput, maskSecrets, maskState } from "./mask.js";
+export { findSecretInCommand, holdsSecret, maskForReview } from "./for-review.js";
+export { maskAsConfig, maskOptions, maskOutput, maskSecrets, maskState } from "./mask.js";
 export { type MaskedTree, maskTree, originalColumn, originalTree } from "./masked-tree.js";
 export { type MatchedCopy, matchCopy, placeSecrets } from "./place-secrets.js";
 export { SECRET_MARK } from "./spans.js";

@@ -5,11 +5,16 @@ import { findInLines, findInOutput } from "./in-lines.js";
 import { findInNix, findInOption, nameAfter } from "./in-nix.js";
 import { findInYaml } from "./in-yaml.js";
 import { evaluateName } from "./names.js";
-import { type Finder, findWithin, type Span, withMarks } from "./spans.js";
+import { findWithin, type Span, withMarks } from "./spans.js";
 
 /** A configuration file with `SECRET_MARK` in the place of each secret. */
 export function maskSecrets(path: string, text: string): string {
   return withMarks(text, findSecrets(path, text));
+}
+
+/** The same, but null if the whole file may be a secret. */
+export function maskAsConfig(path: string, text: string): string | null {
+  return isSecretFile(path, text) ? null : maskSecrets(path, text);
 }
 
 /** Whether a file may be a secret as a whole, with no setting's name to find it by: its own name says so, or it is one long word. */
@@ -27,34 +32,25 @@ export function isSecretFile(path: string, text: string): boolean {
   return isNamed || /^[\w+/:-]{16,}={0,2}$/.test(text.trim());
 }
 
-/**
- * Whether a line of shell holds a secret with a telling name or a known form. Unlike in a config file, other arguments are not
- * suspected: the line was written to be shown. A value that the shell looks up is not in the line, and `-t` is a token only to k3s.
- */
-export function hasSecret(command: string): boolean {
-  const line = /\b(?:k3s|rke2) (?:server|agent)\b/.test(command) ? command : command.replaceAll(" -t ", " ");
-  return findKnown(line).some(
-    (span) => !/^(?:\$[({A-Za-z_]|`|(?:Bearer|Basic) \$)/.test(line.slice(...span)),
-  );
-}
-
 /** Where the secrets of a configuration file are. */
 export function findSecrets(path: string, text: string): readonly Span[] {
   return findInFile(text, path);
 }
 
-const findInFile = rememberParses((text, path) => chooseFinder(path, text)(text));
+const FINDERS = { nix: findInNix, yaml: findInYaml, shell: findInCommands, lines: findInLines };
+
+const findInFile = rememberParses((text, path) => FINDERS[syntaxOf(path, text)](text));
 
 const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
 const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;
 
 /** A file may have any name in a checkout, so its first statement counts too. */
-function chooseFinder(path: string, text: string): Finder {
-  if (path.endsWith(".nix")) return findInNix;
-  if (/\.(?:ya?ml|json)$/.test(path)) return findInYaml;
-  if (SCRIPT_PATH.test(path) || /^#![^\n]{0,40}sh\b/.test(text)) return findInCommands;
+export function syntaxOf(path: string, text: string): keyof typeof FINDERS {
+  if (path.endsWith(".nix")) return "nix";
+  if (/\.(?:ya?ml|json)$/.test(path)) return "yaml";
+  if (SCRIPT_PATH.test(path) || /^#![^\n]{0,40}sh\b/.test(text)) return "shell";
   const first = FIRST_STATEMENT.exec(text)?.[1] ?? "";
-  return /^\ufffe?(?:---|\{|["']?[\w+-]+["']?:(?:\s|$))/.test(first) ? findInYaml : findInLines;
+  return /^\ufffe?(?:---|\{|["']?[\w+-]+["']?:(?:\s|$))/.test(first) ? "yaml" : "lines";
 }
 
 /** The same for the JSON of NixOS options that nix has evaluated from the files on disk. */

@@ -1,6 +1,7 @@
 import { grouped, inUndoOrder } from "#model/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
+import { newFileMode } from "#plan/file/index.js";
 import { wrap } from "./layout.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -103,7 +104,7 @@ function namesOf(steps: readonly { readonly host: string }[]): string {
   return hostList(steps.map(({ host }) => host));
 }
 
-function describeFile({ at, source, before, mode, owner }: GuardedStep["files"][number]): string {
+function describeFile({ at, source, before, mode, owner, isPrivate }: GuardedStep["files"][number]): string {
   const written =
     before === undefined
       ? "new, or replaced in full"
@@ -112,9 +113,11 @@ function describeFile({ at, source, before, mode, owner }: GuardedStep["files"][
         : before === source?.sha256
           ? "same text"
           : "";
+  const mayBeNew = source !== null && typeof before !== "string";
+  const ifNew = `mode ${newFileMode(at, isPrivate).mode}${before === null ? "" : " if new"}`;
   const remarks = [
     source === null ? "removed" : written,
-    mode && `mode ${mode}`,
+    mode === undefined ? mayBeNew && ifNew : `mode ${mode}`,
     owner && `owner ${owner}`,
   ].flatMap((each) => each || []);
   return remarks.length === 0 ? at : `${at} (${list(remarks)})`;

@@ -1,6 +1,12 @@
 import { type Failure, grouped, type Result } from "#model/index.js";
 import { hostList, list, plural, withCommas } from "#model/text/index.js";
-import { type ChangedFile, flowsOfPhase, type PlannedText, provedFilesOf } from "#plan/file/index.js";
+import {
+  type ChangedFile,
+  flowsOfPhase,
+  newFileMode,
+  type PlannedText,
+  provedFilesOf,
+} from "#plan/file/index.js";
 import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
 import { bulletList, countedList, wrap } from "./layout.js";
@@ -220,8 +226,11 @@ function renderFooter(plan: PlanView, style: TextStyle, isVerbose: boolean): str
 
 /** Files whose paths differ only in the name of their host are one entry. */
 function listFiles(files: readonly ChangedFile[], isVerbose: boolean): readonly string[] {
-  const status = ({ before, after }: ChangedFile): string =>
-    after === null ? " (removed)" : before === null ? " (new)" : "";
+  const status = ({ at, before, after }: ChangedFile): string => {
+    if (after === null) return " (removed)";
+    if (before !== null) return "";
+    return at === null ? " (new)" : ` (new, mode ${newFileMode(at).mode})`;
+  };
   if (isVerbose)
     return files.map(
       (file) =>

@@ -21,6 +21,7 @@ export { writeOutputFile } from "./output-file.js";
 export { addOutputFiles, writeOutputTree } from "./output-tree.js";
 export { printTo, type Sink, streamSink } from "./print.js";
 export { withProgress } from "./progress.js";
+export { protectInputs } from "./protect-inputs.js";
 export { say as sayOfRun } from "./run/messages.js";
 export { openProgress } from "./run/progress.js";
 export { TerminalRequests } from "./run/requests.js";

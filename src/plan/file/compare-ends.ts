@@ -159,7 +159,13 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
     case "files":
       return [
         ...plan.files.map((file): Fact => [file.path, file]),
-        ...guardedStepsOf(plan).map((step): Fact => [step.host, step]),
+        // git does not store who may read a file, so another checkout may not know that it is private.
+        ...guardedStepsOf(plan).map(
+          (step): Fact => [
+            step.host,
+            { ...step, files: step.files.map(({ isPrivate: _, ...file }) => file) },
+          ],
+        ),
       ];
   }
 }

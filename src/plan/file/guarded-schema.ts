@@ -19,6 +19,8 @@ const guardedFile = z.strictObject({
     .string()
     .regex(/^[0-7]{3,4}$/)
     .exactOptional(),
+  /** Without `mode`: if the file is new, others must not be able to read it. */
+  isPrivate: z.literal(true).exactOptional(),
   /** `user` or `user:group`. */
   owner: z.string().min(1).exactOptional(),
   /** The lines of a unified diff, with secrets masked. */

@@ -25,7 +25,7 @@ import {
   refuseHost,
   refuseUnwritten,
 } from "./refusals.js";
-import { type DiffLines, maskDiff, storeFile } from "./store-file.js";
+import { type FileDisplay, maskDiff, storeFile } from "./store-file.js";
 import { buildVipWork } from "./vip-steps.js";
 import { buildWireguardWork } from "./wireguard-steps.js";
 import { type FoundWork, joinWork } from "./work.js";
@@ -43,7 +43,7 @@ export interface GuardedChange extends NetworkEnds {
   readonly rules: ReadonlyMap<HostId, string>;
   /** Changed files that no reader reads. */
   readonly loose: ReadonlyMap<HostId, readonly RequestedFile[]>;
-  readonly diffLines: DiffLines;
+  readonly display: FileDisplay;
 }
 
 /** The steps of hosts, then those of clusters; or the first thing that no step can do. */
@@ -111,7 +111,7 @@ function buildStep(
   pending: readonly ChangedFile[],
   change: GuardedChange,
 ): Result<GuardedStep, Obstacle> {
-  const { before, proved, after, diffLines } = change;
+  const { before, proved, after, display } = change;
   const asked = after.requested?.get(host.id);
   const modules = pending.filter(({ dialect }) => dialect === "nixos").map((file) => readFile(file, change));
   const own = [...(asked?.files ?? []), ...(change.loose.get(host.id) ?? [])];
@@ -140,10 +140,10 @@ function buildStep(
     host: host.id,
     files: files.map((file) => ({
       ...(created.has(file.path) && { before: null }),
-      ...storeFile(file, diffLines),
+      ...storeFile(file, display),
     })),
     ...(modules.length > 0 && {
-      modules: modules.map((file) => ({ path: file.path, diff: maskDiff(file, diffLines) })),
+      modules: modules.map((file) => ({ path: file.path, diff: maskDiff(file, display) })),
     }),
     activations: activations.value,
     checks: [...(asked?.checks ?? [])],

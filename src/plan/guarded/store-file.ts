@@ -1,30 +1,38 @@
-import { isSecretFile, maskSecrets } from "#formats/secrets/index.js";
+import { holdsSecret } from "#formats/secrets/index.js";
 import { type RequestedFile, sha256Of } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 
-/** The lines of a unified diff, without its header. */
-export type DiffLines = (before: string, after: string) => readonly string[];
+/** How a plan shows the change to a file. */
+export interface FileDisplay {
+  /** The lines of a unified diff, without its header. */
+  readonly diffLines: (before: string, after: string) => readonly string[];
+  /** null hides the whole file. */
+  readonly mask: (at: string, text: string) => string | null;
+}
 
 /** A file as a plan stores it: digests, and the diff without secrets. */
-export function storeFile(file: RequestedFile, diffLines: DiffLines): GuardedStep["files"][number] {
+export function storeFile(file: RequestedFile, display: FileDisplay): GuardedStep["files"][number] {
   const { at, path, text, old, mode, owner } = file;
+  const needsMode = text !== null && old === undefined && mode === undefined;
   return {
     at,
     source: text === null ? null : { path, sha256: sha256Of(text) },
     ...(old !== undefined && { before: sha256Of(old) }),
     ...(mode !== undefined && { mode }),
+    ...(needsMode && (file.isPrivate || holdsSecret(at, text)) && { isPrivate: true }),
     ...(owner !== undefined && { owner }),
-    diff: maskDiff(file, diffLines),
+    diff: maskDiff(file, display),
   };
 }
 
 /** The diff of a file without its secrets. As in diff(1), a remark starts with a backslash. */
-export function maskDiff({ at, old = "", text }: RequestedFile, diffLines: DiffLines): string[] {
+export function maskDiff({ at, old = "", text }: RequestedFile, { diffLines, mask }: FileDisplay): string[] {
   const young = text ?? "";
   if (old === young) return [];
-  if (isSecretFile(at, old) || isSecretFile(at, young))
-    return ["\\ The whole file may be a secret, and is not shown"];
-  const [before, after] = [maskSecrets(at, old), maskSecrets(at, young)];
+  // No text has no secret, whatever the file is called.
+  const before = old === "" ? "" : mask(at, old);
+  const after = young === "" ? "" : mask(at, young);
+  if (before === null || after === null) return ["\\ The whole file may be a secret, and is not shown"];
   const hidden = (real: string, masked: string): string => {
     const shown = new Set(masked.split("\n"));
     return real

@@ -38,6 +38,7 @@ export interface GuardedFile {
   readonly before?: string | null;
   /** null removes the file. */
   readonly text: string | null;
+  /** Octal, or `private`: the old file's mode, and otherwise one that keeps others from reading. */
   readonly mode?: string;
   readonly owner?: string;
 }

@@ -85,10 +85,10 @@ function buildStep(
   if (system === undefined) return err(say.systemsMissing([host]));
   const scripts = readActivationScripts();
   const files: GuardedFile[] = [];
-  for (const { at, source, diff: _, ...attributes } of planned.files) {
+  for (const { at, source, diff: _, isPrivate, ...attributes } of planned.files) {
     const text = source === null || tree === null ? ok(null) : readPlannedText(tree, { host, ...source });
     if (!text.ok) return text;
-    files.push({ path: at, text: text.value, ...attributes });
+    files.push({ path: at, text: text.value, ...(isPrivate && { mode: "private" }), ...attributes });
   }
   return ok({
     host,

@@ -1,5 +1,6 @@
 import { structuredPatch } from "diff";
 import type { ChangedFile } from "#plan/file/index.js";
+import { newFileMode } from "#plan/file/index.js";
 import { codeBlock } from "../markdown.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { NewText } from "./facts.js";
@@ -21,7 +22,9 @@ export function writeFiles({ plan, facts, logins }: RunbookPage, host: HostView)
     if (file.after === null) return block([...keep, logins.runAsRoot(host, `rm ${at}`)]);
     // An existing file keeps its owner and mode.
     const make =
-      file.before === null ? [logins.runAsRoot(host, `install -m ${modeOf(file)} /dev/null ${at}`)] : [];
+      file.before === null
+        ? [logins.runAsRoot(host, `install -m ${newFileMode(file.at).mode} /dev/null ${at}`)]
+        : [];
     if (found.kind === "secret") return `${toCopy(plan, file, found)}\n\n${block([...keep, ...make])}`;
     const lines = found.text.replace(/\n$/, "").split("\n");
     return block([...keep, ...make, ...feedLines(logins.feedAsRoot(host, `tee ${at} >/dev/null`), lines)]);
@@ -127,11 +130,6 @@ const READ_AGAIN: readonly string[] = [
 
 function filesOf({ files = [] }: PlanView, { name }: HostView): readonly ChangedFile[] {
   return files.filter(({ host }) => host === name);
-}
-
-/** Some files may contain passwords. networkd reads its files as a non-root user. */
-function modeOf({ dialect }: ChangedFile): string {
-  return dialect === "netplan" || dialect === "networkmanager" || dialect === "k3s" ? "0600" : "0644";
 }
 
 /** Outside the platforms' config directories, where the backup would be loaded. */

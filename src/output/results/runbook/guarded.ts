@@ -1,7 +1,7 @@
 import { FOREIGN_RULES, inUndoOrder } from "#model/index.js";
 import { hostList, shellQuote } from "#model/text/index.js";
 import { withScripts } from "#plan/activation/index.js";
-import { type GuardedStep, switchesSystem } from "#plan/file/index.js";
+import { type GuardedStep, newFileMode, switchesSystem } from "#plan/file/index.js";
 import { listGuardedEntries } from "../guarded-text.js";
 import { codeBlock, escapeMarkdown } from "../markdown.js";
 import type { RunbookPage } from "./logins.js";
@@ -128,16 +128,17 @@ function activate(step: GuardedStep, home: string): readonly string[] {
     at: shellQuote(file.at),
     old: `old/${index}`,
     staged: `new-${index}`,
+    create: createNext(file),
   }));
   const kept = keepKernelState(step);
   const restore = files.map(
     ({ at, old }) => `rm -f ${at}; if [ -e ${old} ] || [ -L ${old} ]; then cp -a ${old} ${at}; fi`,
   );
-  const write = files.flatMap(({ at, source, staged, mode, owner }) =>
+  const write = files.flatMap(({ at, source, staged, create, mode, owner }) =>
     source === null
       ? `rm -f ${at}`
       : [
-          `rm -f next; if [ -e ${at} ]; then cp -pL ${at} next; else : > next; chmod ${defaultMode(at)} next; fi; cat ${staged} > next`,
+          `rm -f next; if [ -e ${at} ]; then cp -pL ${at} next; else ${create}; fi; cat ${staged} > next`,
           ...(owner === undefined ? [] : [`chown ${shellQuote(owner)} next`]),
           ...(mode === undefined ? [] : [`chmod ${mode} next`]),
           `mkdir -p "$(dirname ${at})"; rm -f ${at}; cp -p next ${at}`,
@@ -167,9 +168,9 @@ function activate(step: GuardedStep, home: string): readonly string[] {
   ];
 }
 
-/** These files may hold keys, and NetworkManager ignores a profile that others can read. */
-function defaultMode(at: string): string {
-  return /\/etc\/(?:netplan|NetworkManager\/system-connections|wireguard|rancher)\//.test(at) ? "600" : "644";
+function createNext({ at, isPrivate }: GuardedStep["files"][number]): string {
+  const { mode, group } = newFileMode(at, isPrivate);
+  return `: > next; chmod ${mode} next${group === undefined ? "" : `; chown :${group} next`}`;
 }
 
 function linesOf(

@@ -1,0 +1,75 @@
+import { wordSet } from "#formats/reading/index.js";
+import { evaluateName, isPlain } from "./names.js";
+import { findWithin, matchesOf, SECRET_MARK, type Span } from "./spans.js";
+
+/** Keywords of daemons whose spelling hides what they take, such as `requirepass` of Redis and `rocommunity` of snmpd. */
+const TAKES_SECRET =
+  /^(?:[a-z]*(?<!by|com)(?:pass|pwd?)|masterauth|(?:ro|rw|trap|auth)community6?|com2sec6?|createuser|(?:trap2?|inform)sink|trapsess|(?:incoming|outgoing)user|auth-?str(?:ing)?)$/i;
+
+/** Keywords that only sound like one. BGP communities and the cookies of a load balancer are routing policy. */
+const TAKES_NONE =
+  /^(?:(?:proxy|fastcgi|uwsgi|scgi|grpc|memcached)_pass\w*|NOPASSWD|cookie|(?:large-)?community(?:-list)?|bgp_\w*community|(?:net|kernel)\..+)$/;
+
+/** Secrets that only their place tells. Each is the first group. */
+const PLACES = [
+  // SNMP, as switches and YAML write it. A BGP community starts with a digit or a bracket, or follows a verb.
+  /(?:^[ \t]{0,40}|snmp[\w-]{0,9} )community[ \t=:]{1,9}["']?([^\s"'(]+)/dgim,
+  // upsmon.conf(5), a user of Redis, a login of Docker or Squid, and a data source name of Go.
+  /^MONITOR(?:[ \t]+\S+){3}[ \t]+(\S+)/dgm,
+  /(?<=^user [^\n]{1,200} >)(\S+)/dgm,
+  /\b(?:auth["']?[ \t]?[:=][ \t]?["']?|login=[^\s:]{1,99}:)([^\s"',]+)/dg,
+  /:([^\s:@]{1,200})@(?:tcp|unix)\(/dg,
+  // RIP and NHRP in FRR.
+  /\b(?:authentication string|nhrp authentication) (\S+)/dg,
+  // An environment variable of a pod.
+  /\bname["']?: ?["']?[\w-]{0,60}(?:pass|secret|token|key)[\w-]{0,20}["']?,?\s{1,99}["']?value["']?: ?["']?([^\r\n"'}]+)/dgi,
+];
+
+/** Words between a keyword and its secret. */
+const MANNERS = wordSet(
+  "md5 sha sha1 sha256 sha512 hmac-sha-256 aes des clear plain encrypted ascii hex chain value",
+);
+
+/** A closing tag, or a word without its quotes. */
+const WORD = /<\/[\w:-]{1,99}>|[^\s"'<>=:,;(){}[\]]+/g;
+
+/**
+ * Finds the secrets of lines whose grammar is unknown, such as `isis password md5 X`. Any word after a keyword may be the secret, so all
+ * are masked that could be one.
+ */
+export function findInDirectives(text: string): readonly Span[] {
+  const placed = PLACES.flatMap((place) => matchesOf(place, text))
+    .filter(({ 1: value = "" }) => !isPlain(value) && !/^[{[]/.test(value))
+    .map(({ indices }): Span => indices?.[1] ?? [0, 0]);
+  const lines = matchesOf(/[^\r\n]+/g, text);
+  return [
+    ...placed,
+    ...lines.flatMap(({ 0: line, index }) => findWithin(text, [index, index + line.length], findInLine)),
+  ];
+}
+
+function findInLine(line: string): readonly Span[] {
+  const words = matchesOf(WORD, line);
+  const at = words.findIndex(({ 0: word, index }) => isKeyword(word) && !isInList(line, index, word));
+  if (at === -1) return [];
+  const values = words.slice(at + 1).filter(({ 0: word }) => !/^<\/|^[/|\\]$/.test(word));
+  // The last word is never a manner or a key's number: `password 123`.
+  const first = values.findIndex(
+    ({ 0: word }, index) =>
+      index === values.length - 1 || !(MANNERS.has(word.toLowerCase()) || /^\d{1,3}$/.test(word)),
+  );
+  const secrets = values.slice(first).filter(({ 0: word }) => !isPlain(word));
+  const last = secrets.at(-1);
+  return last === undefined ? [] : [[secrets[0]?.index ?? 0, last.index + last[0].length]];
+}
+
+function isKeyword(word: string): boolean {
+  if (/^-|\//.test(word) || word.includes(SECRET_MARK) || TAKES_NONE.test(word)) return false;
+  return evaluateName(word) === "secret" || TAKES_SECRET.test(word);
+}
+
+/** In `user=a,password=b,uid=7`, the value has a clear end, and is found by its name. */
+function isInList(line: string, index: number, word: string): boolean {
+  const isAssigned = /^=[^\s>]/.test(line.slice(index + word.length, index + word.length + 2));
+  return isAssigned && line.search(/\S/) < index && evaluateName(word) === "secret";
+}

@@ -1,0 +1,16 @@
+/** The permissions of a file that a host did not have. */
+interface NewFileMode {
+  readonly mode: string;
+  /** Missing for root's own group. */
+  readonly group?: string;
+}
+
+/** Files here may hold keys, and NetworkManager ignores a profile that others can read. */
+const ALWAYS_PRIVATE = /^\/etc\/(?:netplan|wireguard|rancher)\/|\/NetworkManager\/system-connections\//;
+
+/** What a new file gets if no mode was asked for. `create_file` in the host program does the same. */
+export function newFileMode(at: string, isPrivate = false): NewFileMode {
+  // networkd does not run as root, and skips a file that it cannot read.
+  if (isPrivate && at.startsWith("/etc/systemd/network/")) return { mode: "0640", group: "systemd-network" };
+  return { mode: isPrivate || ALWAYS_PRIVATE.test(at) ? "0600" : "0644" };
+}
