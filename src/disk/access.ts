@@ -1,4 +1,4 @@
-import { fchmodSync, fchownSync, fstatSync, realpathSync, statSync } from "node:fs";
+import { constants, fchmodSync, fchownSync, fstatSync, realpathSync, statSync } from "node:fs";
 import { dirname, sep } from "node:path";
 
 /** Who may use a file. A `uid` of -1 leaves the owner as it is; chown(2). */
@@ -31,6 +31,11 @@ export function accessOfCopy(source: string, copy: string): Access {
     allowed &= admitsGroup ? ~OTHERS : ~(GROUP | OTHERS);
   }
   return { mode: allowed, uid: -1, gid };
+}
+
+/** Whether some who can enter `home` cannot read a file. */
+export function isPrivateSource(path: string, home: string): boolean {
+  return (accessOfCopy(path, realpathSync(home) + sep).mode & constants.S_IROTH) === 0;
 }
 
 /** Only root can give a file away. If its group cannot be kept either, the new group gets no more than everybody had. */

@@ -5,5 +5,6 @@
  * Not for: logs that only grow, or the insides of a lab.
  * Law: a file is whole or absent, stays inside its tree, and never becomes more readable.
  */
-export { resolveInside } from "./resolve-inside.js";
+export { isPrivateSource } from "./access.js";
+export { resolveExisting, resolveInside } from "./resolve-inside.js";
 export { beginFile, type FilePlace, removeFile, writeFile } from "./write-file.js";

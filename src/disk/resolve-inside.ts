@@ -18,6 +18,6 @@ export function resolveInside(tree: string, path: string): string {
 }
 
 /** A link to nothing counts as missing, so it is replaced and never followed. */
-function resolveExisting(path: string): string {
+export function resolveExisting(path: string): string {
   return existsSync(path) ? realpathSync(path) : join(resolveExisting(dirname(path)), basename(path));
 }

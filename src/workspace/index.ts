@@ -24,7 +24,7 @@ export { openGitTree } from "./git-tree.js";
 export { readGuardedTexts } from "./guarded-texts.js";
 export { holdHosts } from "./hold-hosts.js";
 export { leaveOut } from "./leave-out.js";
-export { listConfigFiles, listSnapshotFiles, listSourceFiles } from "./list-inputs.js";
+export { findChangeOfPlan, listConfigFiles, listSnapshotFiles, listSourceFiles } from "./list-inputs.js";
 export { loadFleet } from "./load-fleet.js";
 export { loadLive } from "./load-live.js";
 export { loadPlan } from "./load-plan.js";

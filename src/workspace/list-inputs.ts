@@ -4,10 +4,12 @@ import { attempt, hostEntries, ok } from "#model/index.js";
 import { findOpenedFiles } from "#simulate/boot/index.js";
 import { isFolderTree, openFolderTree, readNamedFile } from "./folder-tree.js";
 import { loadFleet } from "./load-fleet.js";
+import { loadPlan } from "./load-plan.js";
+import { locateEnds } from "./locate-ends.js";
 import { ARP_FILE } from "./read-arp-answers.js";
 import { MEASURED_FILE } from "./read-measured.js";
 import { placeOfSource } from "./read-sources.js";
-import { openTree } from "./tree-reference.js";
+import { openTree, placeOfTree } from "./tree-reference.js";
 
 // Input that cannot be read lists nothing here. The command reports it when it needs it.
 
@@ -39,4 +41,10 @@ export function listSnapshotFiles(directory: string): readonly string[] {
   const ofHosts = tree.ok ? attempt(() => ok(tree.value.list("hosts"))) : tree;
   const shared = ["wiring.json", "found.json", ARP_FILE, MEASURED_FILE];
   return [...shared, ...(ofHosts.ok ? ofHosts.value : [])].map((path) => join(directory, path));
+}
+
+/** The path of a saved plan's target, which is read with the plan; null if the file is no plan. */
+export function findChangeOfPlan(planFile: string, fleetFile: string): string | null {
+  const read = loadPlan(planFile);
+  return read.ok ? placeOfTree(fleetFile, locateEnds(read.value.plan, fleetFile).to) : null;
 }

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
-import { constants, statSync } from "node:fs";
 import { dirname, isAbsolute, join } from "node:path";
+import { isPrivateSource } from "#disk/index.js";
 import type { SourceFile, SourceFiles } from "#edit/change-file/index.js";
 import type { RequestedChange } from "#formats/change/index.js";
 import { err, type Failure, failure, formatSource, ok, type Result } from "#model/index.js";
@@ -24,7 +24,7 @@ export function readSources({ entries }: RequestedChange, fleetFile: string): Re
     sources.set(from, {
       path: namePlace(dirname(fleetFile), place),
       text: bytes.value.toString(),
-      ...((statSync(place).mode & constants.S_IROTH) === 0 && { isPrivate: true }),
+      ...(isPrivateSource(place, dirname(source.file)) && { isPrivate: true }),
     });
   }
   return ok(sources);

@@ -62,6 +62,13 @@ it.each([
   expect([readFileSync(at("../notes"), "utf8"), readdirSync(at("."))]).toEqual(["mine\n", names]);
 });
 
+it("An output follows no linked directory outside, and spares the change file of a saved plan", async () => {
+  symlinkSync("..", at("reports"));
+  expect((await run(`${PLAN} -o reports/notes`)).stderr).toContain("Remove the symbolic link");
+  await run(`${PLAN} -o plan.json`);
+  expect((await run("report --plan plan.json -o change.yaml")).stderr).toContain("would overwrite an input");
+});
+
 it("`edit -o` keeps a private file private", async () => {
   chmodSync(at("a/etc/network/interfaces"), 0o600);
   await run("edit --change change.yaml -o after");

@@ -1,8 +1,15 @@
 import { existsSync, statSync } from "node:fs";
-import { resolve } from "node:path";
+import { isAbsolute, normalize, resolve } from "node:path";
 import type { Command } from "commander";
+import { resolveExisting, resolveInside } from "#disk/index.js";
 import { tryRead } from "#model/index.js";
-import { findWorkingState, listConfigFiles, listSnapshotFiles, listSourceFiles } from "#workspace/index.js";
+import {
+  findChangeOfPlan,
+  findWorkingState,
+  listConfigFiles,
+  listSnapshotFiles,
+  listSourceFiles,
+} from "#workspace/index.js";
 import { usageFailure } from "./command-failure.js";
 
 /** The options that name a file to write. Every other `<file>` is read. */
@@ -19,6 +26,8 @@ export function protectInputs(command: Command): void {
   const outputs = named.filter(({ option }) => OUTPUTS.includes(option));
   const others = named.filter(({ option }) => !OUTPUTS.includes(option));
   for (const { option, path } of outputs) {
+    // A path that seems to stay in the working directory must do so.
+    if (!isAbsolute(path) && !normalize(path).startsWith("..")) resolveInside(".", path);
     const identity = identify(path);
     if (identity === null) continue;
     const twin = outputs.find((other) => other.option !== option && identify(other.path) === identity);
@@ -56,12 +65,17 @@ function listInputs(args: readonly string[], named: readonly NamedPath[]): reado
   const fleets = [...new Set([...pathsOf("--fleet", "--to-fleet"), working.fleet ?? []].flat())];
   const trees = [null, ...pathsOf("--tree", "--from", "--to", "--configuration")];
   const snapshots = [...pathsOf("--snapshot", "--to-snapshot"), working.snapshot?.directory ?? []].flat();
+  const ofPlans = [...args, ...pathsOf("--plan")].flatMap((plan) =>
+    fleets.flatMap((fleet) => findChangeOfPlan(plan, fleet) ?? []),
+  );
+  const changes = [...pathsOf("--change"), ...ofPlans];
   return [
     ...args,
     ...named.map(({ path }) => path),
     ...fleets,
     ...fleets.flatMap((fleet) => trees.flatMap((tree) => listConfigFiles(fleet, tree))),
-    ...pathsOf("--change").flatMap(listSourceFiles),
+    ...changes,
+    ...changes.flatMap(listSourceFiles),
     ...snapshots.flatMap(listSnapshotFiles),
   ];
 }
@@ -69,6 +83,6 @@ function listInputs(args: readonly string[], named: readonly NamedPath[]): reado
 /** The same for all names of one file. null for what is not replaced by writing, such as /dev/null. */
 function identify(path: string): string | null {
   const stats = tryRead(() => statSync(path, { bigint: true }));
-  if (stats === null) return resolve(path);
+  if (stats === null) return resolveExisting(resolve(path));
   return stats.isFile() && !/^\/dev\/(?:fd\/|std)/.test(path) ? `${stats.dev}:${stats.ino}` : null;
 }
