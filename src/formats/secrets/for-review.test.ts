@@ -40,6 +40,11 @@ describe("In a data file", () => {
     ["pod.yaml", "env:\n  - name: DB_PASSWORD\n    value: §\ndata:\n  redis.conf: |\n    requirepass §"],
     ["a.service", "[Service]\nEnvironment=PGPASSWORD=§\nExecStart=/bin/redis-cli -a § ping"],
     ["cron.d/a", "0 3 * * * root mysqldump -u a -p§ db"],
+    ["fstab", "//nas/a /a cifs user=a,password=$§ 0 0"],
+    [
+      "a.conf",
+      "ssh-user = a\nproxy_password §\noption community '§'\nldap_default_authtok = §\npassword =\n  §",
+    ],
     ["ppp/chap-secrets", "me * § *"],
     ["userlist.txt", '"ops" "§"'],
   ])("%s hides the secrets of %j", (name, text) => expectHidden(`/etc/${name}`, text));
@@ -55,6 +60,11 @@ describe("In a data file", () => {
     ["a.service", "[Service]\nExecStart=/usr/sbin/ufw allow in on enp3s0f1np1 to any port 6443"],
     ["site.nft", 'iifname "vlan1000" meta mark 0x00004000 accept'],
     ["sysctl.d/a.conf", "kernel.keys.maxkeys = 2000\nnet.ipv4.tcp_syncookies = 1"],
+    ["bird.conf", "bgp_community.add((65000,1)); accept;"],
+    ["sudoers.d/a", "ops ALL=(ALL) NOPASSWD: ALL"],
+    ["postfix/main.cf", "smtp_sasl_password_maps = hash:/etc/postfix/sasl"],
+    ["pam.d/common-password", "password requisite pam_deny.so"],
+    ["a.py", '#!/usr/bin/python3\nfor key in d: os.system("reboot")'],
     ["nsswitch.conf", "passwd: files systemd\nhosts: files dns"],
     ["hosts", "10.0.0.5 keys.lan keys\n10.0.0.6 pass.lan pass"],
     ["ca.crt", "-----BEGIN CERTIFICATE-----\nMIIBmadeUp0123\n-----END CERTIFICATE-----"],
@@ -62,6 +72,13 @@ describe("In a data file", () => {
     expect(maskForReview(`/etc/${name}`, text)).toBe(text);
     expect(holdsSecret(`/etc/${name}`, text)).toBe(false);
   });
+
+  it.each(["allow-transfer { key xfer; };", "token: 3000", "// update your keys. See below"])(
+    "%j does not make it private",
+    (text) => {
+      expect(holdsSecret("/etc/a.conf", text)).toBe(false);
+    },
+  );
 
   it("a word that looks like a password is hidden, but does not make the file private", () => {
     const text = "# the key is elsewhere\nlogin ops hT7xq2Lm\n";
@@ -71,6 +88,23 @@ describe("In a data file", () => {
 });
 
 describe("In a script or a command", () => {
+  it.each([
+    "$IPMI -P §",
+    "ipmitool -P§",
+    "ss-server -k §",
+    "mysqladmin password §",
+    "keytool -storepass §",
+    "# ucarp -p §",
+  ])("the likely secret of %j is masked, but not refused", (written) => {
+    const line = written.replace("§", "bluewalrus");
+    expect(maskForReview("/opt/a.sh", line)).toBe(written.replace("§", "secret-not-copied"));
+    expect(findSecretInCommand(line)).toBeNull();
+  });
+
+  it("a command inside a secret stays visible", () => {
+    expect(maskForReview("/opt/a.sh", 'TOKEN="hush$(reboot)"')).toBe('TOKEN="secret-not-copied$(reboot)"');
+  });
+
   it.each([
     "curl -fsS -u admin:§ https://a.lan",
     "docker run curlimages/curl -u admin:§ https://a.lan",
@@ -88,6 +122,9 @@ describe("In a script or a command", () => {
     "vtysh -c 'neighbor 10.0.0.1 password §'",
     `mysql -e "create user a identified by '§'"`,
     "kubectl create secret generic db --from-literal=url=§",
+    `PASSWORD=\${1:-§}; : "\${DB_PASSWORD:=§}"`,
+    "(echo §; echo §) | smbpasswd -s a",
+    "PASSWORDS=(§ §)",
     "agent --password '$§'",
   ])("the secret of %j is found", (line) => {
     expectHidden("/opt/a.sh", line);
@@ -105,6 +142,10 @@ describe("In a script or a command", () => {
     "sh -c 'agent --token $TOKEN'",
     'echo "$PASS" | docker login --password-stdin r.lan',
     "grep -q 'PasswordAuthentication no' /etc/ssh/sshd_config",
+    'echo PING | redis-cli -a "$REDIS_PASS"',
+    "ssh -p 2222 -o StrictHostKeyChecking=accept-new login.example.com true",
+    "ssh -i /root/deploy.key auth-1 <<END\ncd $(pwd); ip link del br0\nEND",
+    "systemctl --no-ask-password restart nginx; TOKEN= ./Migrate2024.sh",
     "sort --key=2 /etc/hosts",
     "echo 1 > /proc/sys/net/ipv4/ip_forward # as with sysctl -w a=1",
   ])("%j is shown and allowed", (line) => {

@@ -85,6 +85,20 @@ function findInCommand(text: string, command: Command, next: Command | undefined
   ];
 }
 
+/** The name of a command's program, and its arguments. */
+export function splitProgram({ words }: Command): {
+  readonly name: string;
+  readonly args: readonly CommandWord[];
+} {
+  const at = findProgram(words);
+  return { name: nameOf(words[at]), args: words.slice(at + 1) };
+}
+
+/** Whether a program takes secrets only as named arguments. */
+export function isKnownProgram(name: string): boolean {
+  return UNDERSTOOD.has(name) || FIREWALL_TOOL.test(name);
+}
+
 /** The index of the word that names the program. */
 function findProgram(words: readonly CommandWord[]): number {
   let at = 0;
@@ -107,7 +121,7 @@ function nameOf(word: CommandWord | undefined): string {
 function isUnderstood({ words, target, isPiped }: Command, next: Command | undefined): boolean {
   const name = nameOf(words[findProgram(words)]);
   if (name === "ip") return !words.some(({ text }) => IP_WITH_KEYS.has(text));
-  if (name !== "echo" && name !== "printf") return UNDERSTOOD.has(name) || FIREWALL_TOOL.test(name);
+  if (name !== "echo" && name !== "printf") return isKnownProgram(name);
   const reader = isPiped && next !== undefined ? nameOf(next.words[findProgram(next.words)]) : "";
   const file = reader === "tee" ? (next?.words.at(-1)?.text ?? "") : target;
   return (

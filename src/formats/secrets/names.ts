@@ -39,6 +39,18 @@ export function evaluateName(name: string): NameEvaluation {
   return POINTER_WORD.test(last) ? "pointer" : "secret";
 }
 
+/** Routing, switches without a value, and settings about secrets. No config file has these, but other files do. */
+const SOUNDS_SECRET = [
+  /^(?:(?:proxy|fastcgi|uwsgi|scgi|grpc|memcached)_(?:pass(?:_\w+)?|cache_key)|bgp_\w*community.*|NOPASSWD|gpgkey)$/,
+  /^--(?:no|ask)-|-stdin$|^kernel\.keys\./,
+  /(?:pass|key|token).*(?:checking|algorithms|size|days|_age|_len|length|maps|timeout|ttl|lifetime)$/i,
+];
+
+/** Whether a name has a telling word, and yet its value is never a secret. */
+export function onlySoundsSecret(name: string): boolean {
+  return name.length <= MAX_NAME && SOUNDS_SECRET.some((form) => form.test(name));
+}
+
 /** Whether all values below a name are secrets, whatever their own names. */
 export function holdsSecrets(name: string): boolean {
   return /^(?:vpn-)?(?:secrets|credentials|passwords|tokens)$/i.test(name);
