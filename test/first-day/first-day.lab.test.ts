@@ -75,7 +75,11 @@ describe("the first day with a network that was not built for Pointsman", () => 
     request("role=node", "gateway: 10.7.0.2", "{ 10.7.0.2: { forwards: [default] } }");
     const plan: PlanFile = JSON.parse(printed(await lab.run("plan", "--change", "change.yaml", "--json")));
     expect([plan.result, plan.files.map(({ host }) => host)]).toEqual(["proved", STATIC]);
-    expect(plan.caveats).toContainEqual({ kind: "request", message: expect.stringContaining(LEASED.name) });
+    expect(plan.caveats).toContainEqual({
+      kind: "request",
+      isRemark: true,
+      message: expect.stringContaining(LEASED.name),
+    });
   });
 
   it("proves a new gateway: `plan`, and tries it on a replica: `rehearse`", async () => {
