@@ -1,6 +1,6 @@
 import { findKnown } from "./by-form.js";
 import { evaluateName, isPlain, onlySoundsSecret } from "./names.js";
-import { findWithin, matchesOf, type Span } from "./spans.js";
+import { findGroups, findWithin, type Span } from "./spans.js";
 
 /** The options, or the places, in which programs take a secret without saying so. Both are patterns. */
 const ARGUMENTS: readonly (readonly [program: string, before: string])[] = [
@@ -39,13 +39,6 @@ export function findInArguments(line: string): readonly Span[] {
   });
   return [...findKnown(line), ...placed, ...findGroups(DEFAULT_VALUE, line)].filter(
     (span) => !isOtherValue(line, span),
-  );
-}
-
-/** Of each match, the group that took part. */
-export function findGroups(pattern: RegExp, text: string): readonly Span[] {
-  return matchesOf(pattern, text).map(
-    ({ indices }): Span => indices?.[1] ?? indices?.[2] ?? indices?.[3] ?? [0, 0],
   );
 }
 

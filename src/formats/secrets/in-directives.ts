@@ -1,6 +1,6 @@
 import { wordSet } from "#formats/reading/index.js";
 import { evaluateName, isPlain, onlySoundsSecret } from "./names.js";
-import { findWithin, matchesOf, SECRET_MARK, type Span } from "./spans.js";
+import { findGroups, findWithin, matchesOf, SECRET_MARK, type Span } from "./spans.js";
 
 /** Keywords of daemons whose spelling hides what they take, such as `requirepass` of Redis and `rocommunity` of snmpd. */
 const TAKES_SECRET =
@@ -50,9 +50,8 @@ export function findInDirectives(text: string): readonly Span[] {
 
 /** Those of them that no keyword on their line announces. */
 export function findByPlace(text: string): readonly Span[] {
-  return PLACES.flatMap((place) => matchesOf(place, text))
-    .filter(({ 1: value = "" }) => !isPlain(value) && !/^[{[]/.test(value))
-    .map(({ indices }): Span => indices?.[1] ?? [0, 0]);
+  const isSecret = (value: string): boolean => !isPlain(value) && !/^[{[]/.test(value);
+  return PLACES.flatMap((place) => findGroups(place, text)).filter((span) => isSecret(text.slice(...span)));
 }
 
 /** In a command, only the next word that could be a secret. */

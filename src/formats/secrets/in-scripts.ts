@@ -1,10 +1,10 @@
 import { wordSet } from "#formats/reading/index.js";
 import { findByLook } from "./by-look.js";
-import { findGroups, findInArguments, isOtherValue } from "./in-arguments.js";
+import { findInArguments, isOtherValue } from "./in-arguments.js";
 import { findInCommands, isKnownProgram, splitProgram } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { findAfterKeywords, findInDirectives } from "./in-directives.js";
-import { findWithin, type Span, without } from "./spans.js";
+import { findGroups, findWithin, type Span, without } from "./spans.js";
 import { type Command, type CommandWord, splitCommands } from "./split-commands.js";
 
 /** A wrong guess costs a reader one word. So guesses are masked, but refuse no command and make no file private. */

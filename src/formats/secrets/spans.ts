@@ -23,6 +23,13 @@ export function matchesOf(pattern: RegExp, text: string): readonly RegExpExecArr
   return text.search(pattern) < 0 ? [] : [...text.matchAll(pattern)];
 }
 
+/** Of each match, the group that took part. */
+export function findGroups(pattern: RegExp, text: string): readonly Span[] {
+  return matchesOf(pattern, text).map(
+    ({ indices }): Span => indices?.[1] ?? indices?.[2] ?? indices?.[3] ?? [0, 0],
+  );
+}
+
 /** Sorts spans, and joins those that touch. */
 function merge(spans: readonly Span[]): readonly Span[] {
   const merged: [number, number][] = [];

@@ -33,7 +33,7 @@ export async function writeOutputFile(
 }
 
 /** A descriptor that the shell has opened is a stream even if it leads to a file. */
-function isStream(file: string): boolean {
+export function isStream(file: string): boolean {
   const stats = statSync(file, { throwIfNoEntry: false });
   if (stats === undefined) return false;
   return /^\/dev\/(?:fd\/|std)/.test(file) || !(stats.isFile() || stats.isDirectory());

@@ -11,6 +11,7 @@ import {
   listSourceFiles,
 } from "#workspace/index.js";
 import { usageFailure } from "./command-failure.js";
+import { isStream } from "./output-file.js";
 
 /** The options that name a file to write. Every other `<file>` is read. */
 const OUTPUTS = ["--output", "--runbook", "--witness-script", "--fix-out", "--way-out", "--events"];
@@ -84,5 +85,5 @@ function listInputs(args: readonly string[], named: readonly NamedPath[]): reado
 function identify(path: string): string | null {
   const stats = tryRead(() => statSync(path, { bigint: true }));
   if (stats === null) return resolveExisting(resolve(path));
-  return stats.isFile() && !/^\/dev\/(?:fd\/|std)/.test(path) ? `${stats.dev}:${stats.ino}` : null;
+  return stats.isFile() && !isStream(path) ? `${stats.dev}:${stats.ino}` : null;
 }
