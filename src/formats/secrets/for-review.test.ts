@@ -124,6 +124,8 @@ describe("In a script or a command", () => {
     "kubectl create secret generic db --from-literal=url=§",
     `PASSWORD=\${1:-§}; : "\${DB_PASSWORD:=§}"`,
     "(echo §; echo §) | smbpasswd -s a",
+    "curl https://a.lan/?key=§",
+    "agent -p §§ --token §",
     "PASSWORDS=(§ §)",
     "agent --password '$§'",
   ])("the secret of %j is found", (line) => {

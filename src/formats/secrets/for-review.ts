@@ -34,21 +34,23 @@ export function holdsSecret(path: string, text: string): boolean {
   return findInFile(path, code, "certain").some((span) => !mayBeName(code, span));
 }
 
-/** The first secret in a line of shell, as the text before it; null if it has none. */
+/** The first secret in a line of shell, as the masked text before it; null if it has none. */
 export function findSecretInCommand(command: string): { readonly before: string } | null {
   const [first] = findInScript(command, "certain")
     .filter((span) => !mayBeName(command, span))
     .toSorted(([a], [b]) => a - b);
-  return first === undefined ? null : { before: command.slice(0, first[0]) };
+  return first === undefined
+    ? null
+    : { before: maskForReview("command.sh", command.slice(0, first[0])) ?? "" };
 }
 
-/** After `key` alone, a word is more often the name of a key. After `token`, a small number is a time. */
+/** After `key` without `=`, a word is more often the name of a key. After `token`, a small number is a time. */
 function mayBeName(text: string, [start, end]: Span): boolean {
   const before = text.slice(Math.max(0, start - 40), start);
   const value = text.slice(start, end);
   if (/\btoken\w*\W+$/.test(before)) return /^\d{1,5}$/.test(value);
   return (
-    /(?<![\w.-]|option )keys?\W+(?:\d+ )?$/.test(before) &&
+    /(?<![\w.-]|option )keys?[^\w=]+(?:\d+ )?$/.test(before) &&
     /^[a-z\d ./-]+$/.test(value) &&
     findByLook(value).length === 0
   );
