@@ -28,7 +28,7 @@ export async function writeOutputFile(
       pending.close();
     }
   } catch (error) {
-    throw asFailure(error, file);
+    throw asFailure(error, file, place);
   }
 }
 
@@ -64,12 +64,12 @@ const PROBLEMS: Readonly<Record<string, string>> = {
   ENOSPC: "no space left on the disk",
 };
 
-function asFailure(error: unknown, file: string): unknown {
+function asFailure(error: unknown, file: string, { tree }: FilePlace): unknown {
   const problem = PROBLEMS[errorCode(error) ?? ""];
   if (problem === undefined) return error;
   return usageFailure(
     `Cannot write the output file: ${problem}.`,
-    "Choose a file in an existing, writable directory.",
+    `Choose a file in an existing, writable directory. ${tree === undefined ? "Nothing was" : "Not all files were"} written.`,
     file,
   );
 }
