@@ -39,7 +39,10 @@ const FOLDERS = {
   workspace: { to: [...PURE, "disk", "hosts/process"], why: "Files are opened here; no host is asked." },
   apply: { to: [...PURE, "disk", "hosts", "workspace"], why: "A run shows nothing to people." },
   output: { to: [...PURE, "disk", "hosts/collect", "workspace", "apply"], why: "Wording knows no command." },
-  commands: { to: [...PURE, "disk", "hosts", "workspace", "apply", "output"], why: "A command joins all parts." },
+  commands: {
+    to: [...PURE, "disk", "hosts", "workspace", "apply", "output"],
+    why: "A command joins all parts.",
+  },
 };
 
 /** Subdirectories that may import less than their parent. */
