@@ -4,7 +4,7 @@ import { linkName, type Snapshot } from "#model/index.js";
 import { findChanges, joinWiring, resolveWiring } from "#plan/search/index.js";
 import { renderSteps } from "#plan/steps/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
-import { buildSnapshot } from "./fleet-builder.js";
+import { buildSnapshot } from "./builders/fleet-builder.js";
 
 /** Two hosts with VLANs 20 and 30 on one switch, which has this VLAN untagged on the port of `b`. */
 function site(vlan?: number): Snapshot {

@@ -5,10 +5,10 @@ import { renderRunbook } from "#output/results/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { type ClaimedBatches, checkBatches, statesOf } from "#plan/search/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
-import { interfacesOf } from "./link-changes.js";
-import { type Files, planFiles } from "./plan-files.js";
-import { viewOf } from "./plan-view.js";
-import { lanStanzas, smallSite } from "./small-site.js";
+import { interfacesOf } from "./builders/link-changes.js";
+import { type Files, planFiles } from "./builders/plan-files.js";
+import { viewOf } from "./builders/plan-view.js";
+import { lanStanzas, smallSite } from "./builders/small-site.js";
 
 const OWN = "address 10.0.1.@/24";
 const BOND = "bond0: bond-slaves e0 e1; bond-miimon 100; bond-mode";

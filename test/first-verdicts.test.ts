@@ -2,8 +2,8 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { edit } from "#commands/index.js";
 import { findRuleDifferences } from "#edit/firewall/index.js";
-import { planChangeFile } from "./plan-change-file.js";
-import { checkFiles, type Files, planFiles, withFiles } from "./plan-files.js";
+import { planChangeFile } from "./builders/plan-change-file.js";
+import { checkFiles, type Files, planFiles, withFiles } from "./builders/plan-files.js";
 import { evaluate } from "./rule-files/fleets.js";
 
 /** Hosts `a` and `b` of one flake, whose shared module gets each one's address as `ip`. */

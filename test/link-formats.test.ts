@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import { interfacesOf } from "./builders/link-changes.js";
+import { planChangeFile } from "./builders/plan-change-file.js";
 import { LINK_HOSTS } from "./contract/link-hosts.js";
 import type { HostFiles } from "./contract/link-steps.js";
-import { interfacesOf } from "./link-changes.js";
-import { planChangeFile } from "./plan-change-file.js";
 
 /** Two such hosts on one segment, without IPv6 addresses under NetworkManager. */
 function planFor({ format, path, files }: HostFiles, change: string): unknown {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile } from "./plan-change-file.js";
-import { checkFiles, planFiles } from "./plan-files.js";
+import { planChangeFile } from "./builders/plan-change-file.js";
+import { checkFiles, planFiles } from "./builders/plan-files.js";
 import { evaluate, type Files, open } from "./rule-files/fleets.js";
 
 const FLEET = `version: 1

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile, planLiveChange } from "./plan-change-file.js";
+import { planChangeFile, planLiveChange } from "./builders/plan-change-file.js";
 
 const netplan = (network: string) =>
   `network: { version: 2, ethernets: { eth0: { addresses: [${network}.5/24], routes: [{ to: default, via: ${network}.1 }] } } }\n`;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { planChangeFile } from "./plan-change-file.js";
-import { checkFiles, planFiles } from "./plan-files.js";
+import { planChangeFile } from "./builders/plan-change-file.js";
+import { checkFiles, planFiles } from "./builders/plan-files.js";
 import { ENABLED, evaluate, type Files, open, stanza, uci, withProxmox } from "./rule-files/fleets.js";
 
 const SYSTEMS = { nixos: "nixos", uci: "openwrt", ifupdown: "proxmox" } as Files;

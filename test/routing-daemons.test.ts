@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile, planLiveChange } from "./plan-change-file.js";
-import { checkFiles, type Files, planFiles } from "./plan-files.js";
+import { planChangeFile, planLiveChange } from "./builders/plan-change-file.js";
+import { checkFiles, type Files, planFiles } from "./builders/plan-files.js";
 import { evaluate, stanza } from "./rule-files/fleets.js";
 
 const BGP = "router bgp 65000\n neighbor 10.0.0.2 remote-as 65001\n";

@@ -4,11 +4,11 @@ import { check, planChange, prove } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
+import { planChangeFile } from "./builders/plan-change-file.js";
+import { checkFiles, withFiles } from "./builders/plan-files.js";
+import { need } from "./builders/saved-fleet.js";
 import { writeFiles } from "./cli/snapshot-files.js";
-import { planChangeFile } from "./plan-change-file.js";
-import { checkFiles, withFiles } from "./plan-files.js";
 import { evaluate, type Files, open } from "./rule-files/fleets.js";
-import { need } from "./saved-fleet.js";
 
 /** Hosts `a` (10.0.0.1) and `b` (10.0.0.2), which both import a module with these options. */
 function site(options: string, declaration = ""): Files {

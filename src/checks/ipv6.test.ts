@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, mapHosts, type Snapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildSnapshot, ip } from "../../test/fleet-builder.js";
-import { withIpv6 } from "../../test/ipv6-builder.js";
-import { buildCase } from "../../test/rule-case.js";
+import { buildSnapshot, ip } from "../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../test/builders/ipv6-builder.js";
+import { buildCase } from "../../test/builders/rule-case.js";
 import { runChecks } from "./index.js";
 
 const WIRED = buildSnapshot({

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { at } from "../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../test/incident-fleet.js";
-import { buildCase, configure, refusal, routeStep } from "../../test/rule-case.js";
+import { at } from "../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../test/builders/incident-fleet.js";
+import { buildCase, configure, refusal, routeStep } from "../../test/builders/rule-case.js";
 import { RULES, runChecks } from "./index.js";
 
 function rulesBySeverity(

@@ -16,9 +16,9 @@ import {
   topicsOfRehearsal,
   topicsOfRun,
 } from "#output/terminal/index.js";
+import { buildSnapshot } from "../../test/builders/fleet-builder.js";
+import { renderLivePlan } from "../../test/builders/proved-plan.js";
 import { runHere } from "../../test/cli/in-process.js";
-import { buildSnapshot } from "../../test/fleet-builder.js";
-import { renderLivePlan } from "../../test/proved-plan.js";
 import { anchors, fences } from "../../test/repository/markdown.js";
 import { ROOT } from "../../test/repository/root.js";
 import {

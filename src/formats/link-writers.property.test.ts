@@ -2,11 +2,11 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bootLinks, type Edit } from "#formats/editing/index.js";
 import { bootHost, hostId, routeText } from "#model/index.js";
+import { runs } from "../../test/builders/property-runs.js";
 import { ask } from "../../test/contract/edits.js";
 import { withEdits } from "../../test/contract/files.js";
 import { LINK_HOSTS, layersOf } from "../../test/contract/link-hosts.js";
 import { afterSteps, type HostFiles, step, treeOfHost } from "../../test/contract/link-steps.js";
-import { runs } from "../../test/property-runs.js";
 import { CONFIG_FORMATS, EDITORS } from "./index.js";
 
 const ID = fc.integer({ min: 6, max: 12 });

@@ -2,10 +2,10 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { PLAIN, renderPlanText } from "#output/results/index.js";
-import type { Files } from "../../test/plan-files.js";
-import { viewOf } from "../../test/plan-view.js";
-import { runs } from "../../test/property-runs.js";
-import { planAsChange, planAsDiff, SITE_FORMATS, type SiteChange } from "../../test/two-states.js";
+import type { Files } from "../../test/builders/plan-files.js";
+import { viewOf } from "../../test/builders/plan-view.js";
+import { runs } from "../../test/builders/property-runs.js";
+import { planAsChange, planAsDiff, SITE_FORMATS, type SiteChange } from "../../test/builders/two-states.js";
 
 /** From the worst to the best. */
 const VERDICTS = [

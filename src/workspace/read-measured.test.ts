@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { buildSnapshot } from "../../test/fleet-builder.js";
+import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { readMeasured } from "./read-measured.js";
 
 const SNAPSHOT = buildSnapshot({

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type Host, linkName, operation } from "#model/index.js";
-import { buildHost } from "../../test/fleet-builder.js";
-import { withFiles } from "../../test/plan-files.js";
+import { buildHost } from "../../test/builders/fleet-builder.js";
+import { withFiles } from "../../test/builders/plan-files.js";
 import { loadSnapshot } from "./load-snapshot.js";
 
 const NAMES = { major: 6, links: [["iot_things", "iot things"]], tables: [["7", "vpn"]] } as const;

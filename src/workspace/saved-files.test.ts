@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { plan } from "#commands/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
-import { need, saveFiles } from "../../test/saved-fleet.js";
+import { need, saveFiles } from "../../test/builders/saved-fleet.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";
 import { loadSnapshot } from "./load-snapshot.js";

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readSnapshot, renderSnapshot } from "#formats/iproute2/index.js";
-import { need, saveFiles } from "../../test/saved-fleet.js";
+import { need, saveFiles } from "../../test/builders/saved-fleet.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { edit } from "./open-change.js";

@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { digestOf } from "#plan/file/index.js";
+import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
-import { wrapped } from "../wrapped.js";
 import { type Answer, runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 

@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { z } from "zod";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { renumberedCluster } from "../renumbered-cluster.js";
+import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
 import { runHere } from "./in-process.js";

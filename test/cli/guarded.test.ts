@@ -5,7 +5,7 @@ import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { digestOf, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { openNetwork, openPlannedTree } from "#workspace/index.js";
-import { need, saveFiles } from "../saved-fleet.js";
+import { need, saveFiles } from "../builders/saved-fleet.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 

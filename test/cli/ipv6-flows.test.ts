@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { buildSnapshot } from "../fleet-builder.js";
-import { withIpv6 } from "../ipv6-builder.js";
+import { buildSnapshot } from "../builders/fleet-builder.js";
+import { withIpv6 } from "../builders/ipv6-builder.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { wrapped } from "../wrapped.js";
+import { wrapped } from "../builders/wrapped.js";
 import { type Answer, runHere } from "./in-process.js";
 
 const root = mkdtempSync(join(tmpdir(), "pointsman-leases-"));

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { wrapped } from "../wrapped.js";
+import { wrapped } from "../builders/wrapped.js";
 import { runHere } from "./in-process.js";
 import { snapshotFiles, writeFiles } from "./snapshot-files.js";
 

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { need, saveFiles } from "../saved-fleet.js";
+import { need, saveFiles } from "../builders/saved-fleet.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 

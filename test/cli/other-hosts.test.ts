@@ -6,8 +6,8 @@ import { hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
+import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
-import { wrapped } from "../wrapped.js";
 import { type Answer, runHere } from "./in-process.js";
 
 const FLEET = "pointsman.yaml";

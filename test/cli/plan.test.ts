@@ -2,8 +2,8 @@ import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, truncateSync, wr
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
-import { wrapped } from "../wrapped.js";
 import { type Answer, runHere } from "./in-process.js";
 
 interface PlanJson {

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Finding } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
+import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
-import { wrapped } from "../wrapped.js";
 import { type Answer, runHere } from "./in-process.js";
 
 let folder: string;

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { openNetwork } from "#workspace/index.js";
-import type { Files } from "../plan-files.js";
-import { need, saveFiles } from "../saved-fleet.js";
+import type { Files } from "../builders/plan-files.js";
+import { need, saveFiles } from "../builders/saved-fleet.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 

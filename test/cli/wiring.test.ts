@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { wrapped } from "../wrapped.js";
+import { wrapped } from "../builders/wrapped.js";
 import { runHere } from "./in-process.js";
 
 let folder: string;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { buildCheckInput } from "#checks/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
-import { type Files, planFiles } from "../plan-files.js";
-import { renumberedCluster } from "../renumbered-cluster.js";
+import { type Files, planFiles } from "../builders/plan-files.js";
+import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { editFiles, provedOf } from "./networks.js";
 
 /** Counts that do not depend on machine load. */

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { openNetwork, type PlanOutcome, type PlanResult } from "#commands/index.js";
 import type { Host, Snapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { type Files, withFiles } from "../plan-files.js";
+import { type Files, withFiles } from "../builders/plan-files.js";
 
 /** A config directory as its hosts would report it: every entry explicit, MAC addresses that no file contains, and no owners. */
 export function collected(files: Files, tree = "before"): Snapshot {

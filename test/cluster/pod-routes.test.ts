@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile, planLiveChange } from "../plan-change-file.js";
-import type { Files } from "../plan-files.js";
+import { planChangeFile, planLiveChange } from "../builders/plan-change-file.js";
+import type { Files } from "../builders/plan-files.js";
 
 type Routes = readonly (readonly [to: string, via: string])[];
 

@@ -4,12 +4,12 @@ import type { Host, StagedHost } from "#model/index.js";
 import { type Ip, ipv4 } from "#model/ip/index.js";
 import { provePhase } from "#plan/proof/index.js";
 import { allowedStages, type Phase, wholeStages } from "#plan/search/index.js";
-import { buildEvaluator } from "../brute-force.js";
-import { withEntries } from "../flannel-entries.js";
+import { buildEvaluator } from "../builders/brute-force.js";
+import { withEntries } from "../builders/flannel-entries.js";
+import { planFiles } from "../builders/plan-files.js";
+import { runs } from "../builders/property-runs.js";
+import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { type RandomSource, randomSource } from "../lab/random-source.js";
-import { planFiles } from "../plan-files.js";
-import { runs } from "../property-runs.js";
-import { renumberedCluster } from "../renumbered-cluster.js";
 import { outsideOf } from "../scenarios/outside.js";
 import { collected, editFiles, mapHosts, provedOf } from "./networks.js";
 

@@ -4,8 +4,8 @@ import { describeDifference } from "#model/difference/index.js";
 import { foldOverlays, type Host, hostId, linkName, type Snapshot, writeOutSnapshot } from "#model/index.js";
 import { ipv4, offsetIp } from "#model/ip/index.js";
 import { classifyHosts, evaluateMatrix } from "#simulate/dataplane/index.js";
-import { runs } from "../property-runs.js";
-import { renumberedCluster } from "../renumbered-cluster.js";
+import { runs } from "../builders/property-runs.js";
+import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { collected, mapHosts } from "./networks.js";
 
 const NODES = ["s1", "s2", "s3", "a1", "a2"];

@@ -7,7 +7,7 @@ import {
   type Edit,
 } from "#formats/editing/index.js";
 import { type ConfigurationTree, type HostConfiguration, linkName } from "#model/index.js";
-import { runs } from "../property-runs.js";
+import { runs } from "../builders/property-runs.js";
 import { ask } from "./edits.js";
 import { damage, type Files, treeOf, withCarriageReturns, withEdits } from "./files.js";
 import { editOf, editSeed } from "./random-edit.js";

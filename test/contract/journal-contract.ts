@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Journal, type NewJournalEntry, renderEntry, verifyJournal } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { programWith, RUN } from "../run-examples.js";
+import { programWith, RUN } from "../builders/run-examples.js";
 
 /** A journal under test, and the same journal reopened by a later controller. */
 export interface JournalUnderTest {

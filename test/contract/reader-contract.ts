@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ConfigurationTree, HostConfiguration, Source } from "#model/index.js";
-import { runs } from "../property-runs.js";
+import { runs } from "../builders/property-runs.js";
 
 /** A reader and texts in its config format. */
 export interface ReaderCase {

@@ -4,8 +4,8 @@ import { describe, expect, it } from "vitest";
 import { type BadState, renderWitnessScript } from "#commands/index.js";
 import { applyOperation, hostId, linkName } from "#model/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
-import { buildSnapshot, ip, type SnapshotSketch } from "../fleet-builder.js";
-import { withIpv6 } from "../ipv6-builder.js";
+import { buildSnapshot, ip, type SnapshotSketch } from "../builders/fleet-builder.js";
+import { withIpv6 } from "../builders/ipv6-builder.js";
 
 /** A state with what the simulator says of one of its flows. */
 function badState(

@@ -14,10 +14,10 @@ import {
   type ProxyMode,
 } from "#hosts/lab/index.js";
 import type { CommandWords } from "#model/index.js";
+import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 
 /** What a site is built from. The operator sees none of it. */
 export interface SiteDesign {

@@ -2,10 +2,10 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { defaultPlaces, labWords } from "#hosts/lab/index.js";
+import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 import { startApiServers } from "./api-servers.js";
 import { configurationFiles, fleetText } from "./fleet.js";
 import { LEASED, leaseServer } from "./lease.js";

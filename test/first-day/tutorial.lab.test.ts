@@ -2,11 +2,11 @@ import { mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { runProgram } from "../builders/run-program.js";
 import { buildPointsman } from "../repository/built.js";
 import { commands, missingLine } from "../repository/console-blocks.js";
 import { fences } from "../repository/markdown.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 
 const PAGE = "docs/tutorial.md";
 const cwd = mkdtempSync(join(tmpdir(), "tutorial-"));

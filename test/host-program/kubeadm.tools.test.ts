@@ -4,7 +4,7 @@ import { readFileSync, rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EMPTY_PART } from "#model/index.js";
 import { instructionOf } from "#plan/steps/index.js";
-import { buildHost, ip } from "../fleet-builder.js";
+import { buildHost, ip } from "../builders/fleet-builder.js";
 import { StandInHost } from "./stand-in-host.js";
 
 const FLAGS = "var/lib/kubelet/kubeadm-flags.env";

@@ -5,10 +5,10 @@ import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { parse } from "yaml";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
+import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 
 const folder = mkdtempSync(join(tmpdir(), "pointsman-only-"));
 const work = join(folder, "work");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../plan-files.js";
+import { planFiles } from "../builders/plan-files.js";
 
 const nixos = (gateway: string, more: string): string => `{ config, ... }: { ${more}
   networking.useDHCP = false; networking.defaultGateway6 = "${gateway}";

@@ -1,4 +1,4 @@
-import { SECRET } from "../pinning-files.js";
+import { SECRET } from "../builders/pinning-files.js";
 import { nodeObject } from "./objects.js";
 
 function object(apiVersion: string, kind: string, path: string, rest: object): object {

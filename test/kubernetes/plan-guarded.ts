@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { changeLive, openNetwork, type PlanResult, plan, planChange } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { orFail } from "#output/terminal/index.js";
+import { controlPlane, onServers } from "../builders/control-plane.js";
+import { type Files, withFiles } from "../builders/plan-files.js";
 import { writeFiles } from "../cli/snapshot-files.js";
-import { controlPlane, onServers } from "../control-plane.js";
-import { type Files, withFiles } from "../plan-files.js";
 
 /** A cluster whose two config directories differ in one manifest. */
 export function withManifests(before: string, after: string): Files {

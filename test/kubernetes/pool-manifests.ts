@@ -1,4 +1,4 @@
-import { SECRET } from "../pinning-files.js";
+import { SECRET } from "../builders/pinning-files.js";
 
 /** One YAML document for the object `NAMESPACE/NAME`. */
 export function manifest(type: `${string} ${string}`, path: string, rest: string): string {

@@ -13,7 +13,7 @@ import {
   type Operation,
   operation,
 } from "#model/index.js";
-import { runs } from "../property-runs.js";
+import { runs } from "../builders/property-runs.js";
 import { type Random, randomOf, randomOperation } from "./random-operations.js";
 
 const HARDWARE = ["e0", "e1", "e2"].map((name) =>

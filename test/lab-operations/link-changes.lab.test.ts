@@ -17,7 +17,7 @@ import {
 } from "#model/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { loadSnapshot } from "#workspace/index.js";
-import { CARDS, LINK_CHANGES, planLinkChange } from "../link-changes.js";
+import { CARDS, LINK_CHANGES, planLinkChange } from "../builders/link-changes.js";
 import { makeScratch, writePlan } from "../run/incident-plan.js";
 
 const NODE = hostId("node");

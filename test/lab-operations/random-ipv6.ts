@@ -1,7 +1,7 @@
 import { deleteRoute } from "#model/difference/index.js";
 import { type Host, inFamily, linkName, type Operation, viewOf } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import { ipv6Operation } from "../ipv6-builder.js";
+import { ipv6Operation } from "../builders/ipv6-builder.js";
 import { one, type Random } from "./random-operations.js";
 
 const LINKS = ["e0", "e0", "e0", "e1", "e1", "e2"];

@@ -5,7 +5,7 @@ import type { Snapshot } from "#model/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { findGaps } from "#plan/review/index.js";
 import { renderSteps } from "#plan/steps/index.js";
-import { withRules } from "../firewall-builder.js";
+import { withRules } from "../builders/firewall-builder.js";
 import { canBuildNamespaces } from "./laboratory.js";
 
 const SCRIPT = fileURLToPath(new URL("open_connections.py", import.meta.url));

@@ -8,7 +8,7 @@ import { readSnapshot } from "#formats/iproute2/index.js";
 import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
 import { hostId, mapHosts, type Snapshot, treeOf } from "#model/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { ip } from "../fleet-builder.js";
+import { ip } from "../builders/fleet-builder.js";
 import { ROOT } from "../repository/root.js";
 import type { Sites } from "./random-sites.js";
 

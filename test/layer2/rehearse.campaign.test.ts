@@ -1,9 +1,9 @@
 import { cpSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { runProgram } from "../builders/run-program.js";
 import { ROOT } from "../repository/root.js";
 import { makeScratch } from "../run/incident-plan.js";
-import { runProgram } from "../run-program.js";
 
 /** Plans one entry of a change file for a variant of the site, and returns the runs of its rehearsal under the full kernel. */
 async function rehearseOnSite(variant: string, entry: string): Promise<unknown> {

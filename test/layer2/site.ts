@@ -12,9 +12,9 @@ import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ensureRoot } from "#hosts/lab/index.js";
+import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 
 /** Each job in the guest can run a command `on` a host, or `at` its network alone. The numbers follow the fleet file. */
 const PRELUDE = `pve=1 ubu=2 vm=3 gw=4

@@ -1,9 +1,9 @@
 import { cpSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { runProgram } from "../builders/run-program.js";
 import { ROOT } from "../repository/root.js";
 import { makeScratch } from "../run/incident-plan.js";
-import { runProgram } from "../run-program.js";
 
 const PROGRAM = join(ROOT, "bin/pointsman");
 const { path: cwd, remove } = makeScratch();

@@ -16,7 +16,7 @@ import {
   type World,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { ip } from "../fleet-builder.js";
+import { ip } from "../builders/fleet-builder.js";
 import { PORTS, type Row, type RowFlow } from "./row.js";
 import { toIpv6 } from "./to-ipv6.js";
 

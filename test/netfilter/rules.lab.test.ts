@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { familyOf } from "#model/ip/index.js";
-import { ip } from "../fleet-builder.js";
+import { ip } from "../builders/fleet-builder.js";
 import { canBuildNamespaces } from "../lab/laboratory.js";
 import { compareRow } from "./compare.js";
 import { randomDualRow, randomRow } from "./random-row.js";

@@ -4,7 +4,7 @@ import { collectSnapshot, PREFLIGHT_CHECKS, preflight, readCollected, watchHealt
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, hostId } from "#model/index.js";
 import { formatIp, parseIPv4, prefix } from "#model/ip/index.js";
-import { programWith } from "../run-examples.js";
+import { programWith } from "../builders/run-examples.js";
 import { type EtcdMembers, openEtcdMembers } from "./etcd-members.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 

@@ -5,8 +5,8 @@ import { trafficSchema } from "#formats/iproute2/index.js";
 import { collectSnapshot, collectTraffic, readCollected } from "#hosts/collect/index.js";
 import { measureCells, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, type Traffic } from "#model/index.js";
-import { need } from "../saved-fleet.js";
-import { listConnections } from "../traffic.js";
+import { need } from "../builders/saved-fleet.js";
+import { listConnections } from "../builders/traffic.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
 const SERVE = `

@@ -5,8 +5,8 @@ import { readSnapshot } from "#formats/iproute2/index.js";
 import { hostId, LOCAL_TABLE, type Route } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import type { Gap } from "#plan/file/index.js";
-import { planChangeFile } from "../plan-change-file.js";
-import { type Files, planFiles } from "../plan-files.js";
+import { planChangeFile } from "../builders/plan-change-file.js";
+import { type Files, planFiles } from "../builders/plan-files.js";
 
 function textOf(path: string): string {
   return readFileSync(join(import.meta.dirname, path), "utf8");

@@ -3,9 +3,9 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { defaultPlaces, labWords } from "#hosts/lab/index.js";
+import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { ROOT } from "../repository/root.js";
-import { runProgram } from "../run-program.js";
 
 type Words = readonly [string, ...string[]];
 

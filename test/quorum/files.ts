@@ -1,5 +1,5 @@
 import type { PlanResult } from "#commands/index.js";
-import { type Files, planFiles } from "../plan-files.js";
+import { type Files, planFiles } from "../builders/plan-files.js";
 
 export const NODES = ["n1", "n2", "n3"] as const;
 

@@ -3,8 +3,8 @@ import type { PlanResult } from "#commands/index.js";
 import { renderRunbook, viewPlan } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, replayPlan, reprovePlan } from "#plan/file/index.js";
 import { renderQuorumSteps } from "#plan/steps/index.js";
-import type { Files } from "../plan-files.js";
-import { need } from "../saved-fleet.js";
+import type { Files } from "../builders/plan-files.js";
+import { need } from "../builders/saved-fleet.js";
 import { corosyncConf, FLEET, NODES, networkFiles, planSite, stanza } from "./files.js";
 
 const HA = { "pve/ha/resources.cfg": "vm: 100\n\tstate started\n" };

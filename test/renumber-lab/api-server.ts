@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { type LabFile, type LabPlaces, labWords } from "#hosts/lab/index.js";
+import { runProgram } from "../builders/run-program.js";
 import { apiServerArguments, apiServerFiles, placeOf, TOKEN } from "../kubernetes/options.js";
-import { runProgram } from "../run-program.js";
 import type { LabNode, RenumberCase } from "./fleet.js";
 
 /** What this needs of a `RenumberLab`. */

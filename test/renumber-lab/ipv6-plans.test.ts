@@ -3,10 +3,10 @@ import { openNetwork, type PlanResult } from "#commands/index.js";
 import { hostId, mapHosts } from "#model/index.js";
 import { guardedStepsOf, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { type Network, noteMoves } from "#simulate/boot/index.js";
-import { storedPlan } from "../control-plane.js";
+import { storedPlan } from "../builders/control-plane.js";
+import { planChangeFile, planLiveChange } from "../builders/plan-change-file.js";
+import { checkFiles, withFiles } from "../builders/plan-files.js";
 import { POOLS } from "../kubernetes/pool-manifests.js";
-import { planChangeFile, planLiveChange } from "../plan-change-file.js";
-import { checkFiles, withFiles } from "../plan-files.js";
 import { type Ipv6Case, ipv6Files, NEW_PREFIX } from "./ipv6-fleet.js";
 
 const PREFIX = `hosts: all, ${NEW_PREFIX}`;

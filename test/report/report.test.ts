@@ -5,8 +5,8 @@ import { openNetwork, type ReportRequest } from "#commands/index.js";
 import { hostId } from "#model/index.js";
 import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { writeCluster } from "../../bench/fleets/cluster.js";
+import { buildSnapshot } from "../builders/fleet-builder.js";
 import { runHere } from "../cli/in-process.js";
-import { buildSnapshot } from "../fleet-builder.js";
 import {
   INCIDENT,
   INCIDENT_FLEET,

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { withFiles } from "../plan-files.js";
+import { withFiles } from "../builders/plan-files.js";
 import { reportOn } from "./subjects.js";
 
 function reportWith(network: string): string {

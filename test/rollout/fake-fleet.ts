@@ -20,7 +20,7 @@ import {
   hostId,
 } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
-import { programWith, TEST_POLICY } from "../run-examples.js";
+import { programWith, TEST_POLICY } from "../builders/run-examples.js";
 import { type FakeAnswer, FakeHost, sha256 } from "./fake-host.js";
 import { VirtualClock } from "./virtual-clock.js";
 

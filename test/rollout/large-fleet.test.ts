@@ -6,8 +6,8 @@ import { hostId, ok } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { renderRunJson, renderRunText } from "#output/results/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { buildSnapshot } from "../fleet-builder.js";
-import { runs } from "../property-runs.js";
+import { buildSnapshot } from "../builders/fleet-builder.js";
+import { runs } from "../builders/property-runs.js";
 import { clusterOf, programOf, readyBetween } from "../run/sketched-run.js";
 import { buildProgram, Controller, FakeFleet } from "./fake-fleet.js";
 

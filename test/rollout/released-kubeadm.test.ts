@@ -12,7 +12,7 @@ import {
 } from "#apply/engine/index.js";
 import { buildRunProgram, readReadyPlan } from "#apply/prepare/index.js";
 import { need, ok } from "#model/index.js";
-import { renumberedCluster } from "../renumbered-cluster.js";
+import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { Controller, FakeFleet } from "./fake-fleet.js";
 
 /**

@@ -11,7 +11,7 @@ import {
   verifyJournal,
 } from "#apply/engine/index.js";
 import type { HostId } from "#model/index.js";
-import { runs } from "../property-runs.js";
+import { runs } from "../builders/property-runs.js";
 import { buildProgram, Controller, FakeFleet, type RequestFault } from "./fake-fleet.js";
 
 /** How often a run is tried; the seed is printed where one fails. */

@@ -15,7 +15,7 @@ import {
 } from "#apply/engine/index.js";
 import { err, type HostAnswer, type HostCommand, type HostReach, ok } from "#model/index.js";
 import type { CellReading } from "#model/probes/index.js";
-import { programWith, TEST_POLICY } from "../run-examples.js";
+import { programWith, TEST_POLICY } from "../builders/run-examples.js";
 import { cell, exit, gate, H1, H2, record, status, step, WELL } from "./scene-parts.js";
 import { parseShort, renderShort } from "./short-journal.js";
 import { VirtualClock } from "./virtual-clock.js";

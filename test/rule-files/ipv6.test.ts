@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
 import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
-import { ask, saved } from "../firewall-builder.js";
-import { withIpv6 } from "../ipv6-builder.js";
+import { ask, saved } from "../builders/firewall-builder.js";
+import { withIpv6 } from "../builders/ipv6-builder.js";
 import {
   ENABLED,
   type Files,

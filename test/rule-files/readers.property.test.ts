@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { loadRules, newRuleCache, readFirewall } from "#formats/netfilter/index.js";
 import type { ConfigFormat } from "#model/index.js";
-import { runs } from "../property-runs.js";
+import { runs } from "../builders/property-runs.js";
 import {
   ENABLED,
   type Files,

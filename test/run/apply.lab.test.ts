@@ -23,11 +23,11 @@ import {
 } from "#commands/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import { stanza } from "../builders/switch-sites.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { buildReworded } from "../reworded/reword.js";
 import { startController } from "../rollout-lab/kill-controller.js";
-import { stanza } from "../switch-sites.js";
 import { makeScratch, planIncident, planSnapshots, planTrees, writePlan } from "./incident-plan.js";
 
 /** A label and a directory that no other lab on this machine uses. */

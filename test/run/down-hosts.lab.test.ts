@@ -5,13 +5,13 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildLab, removeLab } from "#commands/index.js";
 import { labExec, labKill, labStart } from "#hosts/lab/index.js";
+import { need } from "../builders/saved-fleet.js";
+import { stanza } from "../builders/switch-sites.js";
 import { runHere } from "../cli/in-process.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
 import { startController } from "../rollout-lab/kill-controller.js";
-import { need } from "../saved-fleet.js";
-import { stanza } from "../switch-sites.js";
 import { makeScratch } from "./incident-plan.js";
 
 const LAB = "down";

@@ -1,6 +1,6 @@
 import type { HostStep } from "#apply/engine/index.js";
 import type { PreflightContext } from "#apply/prepare/index.js";
-import { programWith } from "../run-examples.js";
+import { programWith } from "../builders/run-examples.js";
 import { lanOf, runPhases } from "./run-parts.js";
 import { hostsIn } from "./scripted-sessions.js";
 

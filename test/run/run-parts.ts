@@ -25,7 +25,7 @@ import {
   type RunStep,
 } from "#plan/file/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { buildSnapshot, type HostSketch, ip } from "../fleet-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../builders/fleet-builder.js";
 
 /** A plan without any work, but for what is given. It is not proved. */
 export function planWith(given: Partial<PlanFile> = {}): PlanFile {

@@ -4,8 +4,8 @@ import { join } from "node:path";
 import { onTestFinished, vi } from "vitest";
 import type { RunFolder, RunSurroundings } from "#apply/prepare/index.js";
 import { digestOf, type PlanFile } from "#plan/file/index.js";
+import { renderLivePlan } from "../builders/proved-plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
-import { renderLivePlan } from "../proved-plan.js";
 import { makeScratch } from "./incident-plan.js";
 import { lanOf } from "./run-parts.js";
 

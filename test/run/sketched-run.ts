@@ -3,8 +3,8 @@ import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
 import { buildRunProgram, type ReadyPlan, readReadyPlan } from "#apply/prepare/index.js";
 import type { Snapshot } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { withFiles } from "../plan-files.js";
-import { renderLivePlan } from "../proved-plan.js";
+import { withFiles } from "../builders/plan-files.js";
+import { renderLivePlan } from "../builders/proved-plan.js";
 
 /** The proved plan between two networks. `stated` is added after the proof. */
 export function readyBetween(before: Snapshot, after: Snapshot, stated: Partial<PlanFile> = {}): ReadyPlan {

@@ -1,6 +1,6 @@
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
 import type { Fleet, FleetHost, Snapshot } from "#model/index.js";
-import { at } from "../fleet-builder.js";
+import { at } from "../builders/fleet-builder.js";
 import type { Scenario } from "./scenario.js";
 
 const HERE = at("scenario.yaml", 1);

@@ -3,9 +3,9 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { wrapped } from "../builders/wrapped.js";
 import { type Answer, runHere } from "../cli/in-process.js";
 import { ROOT } from "../repository/root.js";
-import { wrapped } from "../wrapped.js";
 
 let folder: string;
 

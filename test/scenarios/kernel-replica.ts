@@ -3,7 +3,7 @@ import { applyOperation, type Host, type Link, type Segment, type Snapshot } fro
 import { formatIp } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { renderLine } from "#plan/steps/index.js";
-import { withEntries } from "../flannel-entries.js";
+import { withEntries } from "../builders/flannel-entries.js";
 import { bareHost, type FleetSpecification, type HostSpecification } from "../lab/fleet-specification.js";
 
 /** A change renamed so that the kernel accepts its link names, and the laboratory its host and segment names. */

@@ -1,6 +1,6 @@
 import type { Host } from "#model/index.js";
 import { contains, type Ip, ipv4, offsetIp, type Prefix } from "#model/ip/index.js";
-import { withEntries } from "../flannel-entries.js";
+import { withEntries } from "../builders/flannel-entries.js";
 
 /**
  * For each network that one of these host states routes via a gateway: an unowned address in it that no more specific route covers, if

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { readSnapshot } from "#formats/iproute2/index.js";
 import { describeDifference } from "#model/difference/index.js";
 import type { Host, HostId } from "#model/index.js";
-import { withEntries } from "../flannel-entries.js";
+import { withEntries } from "../builders/flannel-entries.js";
 import type { FleetSpecification, FlowQuestion } from "../lab/fleet-specification.js";
 import type { KernelFlow, Laboratory } from "../lab/laboratory.js";
 import {

@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { hostPrefix, parseIPv4 } from "#model/ip/index.js";
-import { at, buildSnapshot, ip, net } from "../fleet-builder.js";
+import { at, buildSnapshot, ip, net } from "../builders/fleet-builder.js";
 import { type FlannelSketch, withFlannel } from "./flannel.js";
 import { type ScenarioDocument, scenarioDocument } from "./format.js";
 import { changedHosts, sketchOf } from "./sketch.js";

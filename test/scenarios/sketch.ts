@@ -1,7 +1,7 @@
 import { parseIpCommand } from "#formats/commands/index.js";
 import { DEFAULT_RULES, type FdbEntry, type LinkType, linkName, type Rule } from "#model/index.js";
 import { parseIPv4, parseMac } from "#model/ip/index.js";
-import { type HostSketch, ip, type LinkSketch, type SnapshotSketch } from "../fleet-builder.js";
+import { type HostSketch, ip, type LinkSketch, type SnapshotSketch } from "../builders/fleet-builder.js";
 import type { HostChangeDocument, HostDocument, LinkDocument } from "./format.js";
 
 /** The hosts of `before` as `buildSnapshot` takes them. */

@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
+import { runProgram } from "../builders/run-program.js";
 import type { Site } from "../everyday/site.js";
-import { runProgram } from "../run-program.js";
 import { HOST_NAMES, type HostName, userOf } from "./hosts.js";
 import { lanAddress } from "./jobs.js";
 import { type Facts, parseFacts, type SiteState } from "./state.js";

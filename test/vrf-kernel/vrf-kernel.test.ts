@@ -4,7 +4,7 @@ import { parseIpCommand } from "#formats/commands/index.js";
 import { applyOperation, type Host, LOCAL_TABLE, MAIN_TABLE } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { buildSnapshot, ip } from "../fleet-builder.js";
+import { buildSnapshot, ip } from "../builders/fleet-builder.js";
 
 /** What a kernel made of one host; README.md has the form. */
 interface Recorded extends Readonly<Record<"echo" | "noEcho" | "tcp" | "noTcp", string>> {

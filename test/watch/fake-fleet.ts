@@ -14,7 +14,7 @@ import {
   type Sight,
 } from "#monitor/watch/index.js";
 import { loadFleet } from "#workspace/index.js";
-import { buildHost, buildSnapshot, type HostSketch } from "../fleet-builder.js";
+import { buildHost, buildSnapshot, type HostSketch } from "../builders/fleet-builder.js";
 import { VirtualClock } from "../rollout/virtual-clock.js";
 
 export const VIP = "10.0.0.100";

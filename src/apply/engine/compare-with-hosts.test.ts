@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { journal, programWith } from "../../../test/builders/run-examples.js";
 import { H1, H2, record, status } from "../../../test/rollout/scene-parts.js";
 import { parseShort } from "../../../test/rollout/short-journal.js";
-import { journal, programWith } from "../../../test/run-examples.js";
 import { contradictions } from "./compare-with-hosts.js";
 import { parseStatus } from "./protocol/parse-answers.js";
 import { messages } from "./wording/messages.js";

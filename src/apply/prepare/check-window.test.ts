@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { RunPhase, RunProgram } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
+import { programWith, TEST_POLICY } from "../../../test/builders/run-examples.js";
 import { BEGIN } from "../../../test/contract/journal-contract.js";
 import { runPhases } from "../../../test/run/run-parts.js";
-import { programWith, TEST_POLICY } from "../../../test/run-examples.js";
 import { checkWindow, longestSeconds } from "./check-window.js";
 import { newRunId } from "./run-id.js";
 

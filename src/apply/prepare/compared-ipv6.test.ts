@@ -11,8 +11,8 @@ import {
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { operationsToReach } from "#simulate/boot/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { ipv6Operation, withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { ipv6Operation, withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import {
   changeBy,
   hostIn,

@@ -6,12 +6,12 @@ import type { GuardedFile } from "#apply/engine/index.js";
 import { maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { err, hostId, ok, sha256Of } from "#model/index.js";
+import { programWith } from "../../../test/builders/run-examples.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
 import { runPhases, runStep } from "../../../test/run/run-parts.js";
 import { sessionsAnswering } from "../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../test/run-examples.js";
 import { fitFiles } from "./fit-files.js";
 
 const HERE: SessionOf = async () =>

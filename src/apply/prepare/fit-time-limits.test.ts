@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { err, hostId } from "#model/index.js";
+import { programWith, TEST_POLICY } from "../../../test/builders/run-examples.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
 import { runPhases, runStep } from "../../../test/run/run-parts.js";
 import { sessionsAnswering, sessionsPrinting } from "../../../test/run/scripted-sessions.js";
-import { programWith, TEST_POLICY } from "../../../test/run-examples.js";
 import { fitTimeLimits } from "./fit-time-limits.js";
 import { deadlineBudget } from "./program/deadline.js";
 

@@ -1,8 +1,8 @@
 import { expect, it, vi } from "vitest";
 import { err, hostId } from "#model/index.js";
+import { programWith } from "../../../test/builders/run-examples.js";
 import { fleetCluster, lanOf, PLAN_FIX, planWith, runPhases, runStep } from "../../../test/run/run-parts.js";
 import { hostsIn, sessionsAnswering } from "../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../test/run-examples.js";
 import { checkStops, fitToOutage, healthFor } from "./fix-run.js";
 import type { PreparedRun } from "./prepare.js";
 import type { ApplyRequest } from "./request.js";

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, ok } from "#model/index.js";
+import { programWith } from "../../../test/builders/run-examples.js";
 import { lanOf, onLan, readyWith } from "../../../test/run/run-parts.js";
 import { hostsIn } from "../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../test/run-examples.js";
 import { checkLiveState } from "./inspect-before.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 

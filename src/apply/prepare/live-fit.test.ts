@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, type Snapshot, viewOf, withView } from "#model/index.js";
 import { IPV6, type Ip, mac, parseIPv4 } from "#model/ip/index.js";
-import { buildHost, flannelType, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../test/ipv6-builder.js";
+import { buildHost, flannelType, type HostSketch, ip, net } from "../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { changeBy, lanOf, onLan, runBy } from "../../../test/run/run-parts.js";
 import { findMisfits, findUnplannedRouteOptions } from "./live-fit.js";
 

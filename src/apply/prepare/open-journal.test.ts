@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { begun, did } from "../../../test/builders/run-examples.js";
 import { scratchWith, UNATTENDED } from "../../../test/run/scratch-run.js";
-import { begun, did } from "../../../test/run-examples.js";
 import { JOURNAL, openFileJournals, withNotes } from "./open-journal.js";
 
 it("Notes follow the first entry of a journal, once", async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { Clock, RunControl, RunPhase } from "#apply/engine/index.js";
+import { begun, journal } from "../../../test/builders/run-examples.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
-import { begun, journal } from "../../../test/run-examples.js";
 import { receiveRequests } from "./received-control.js";
 import { leaveRequest } from "./store/requests.js";
 import { createRunFolder, type RunFolder } from "./store/run-folder.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildHost, type LinkSketch } from "../../../test/fleet-builder.js";
+import { buildHost, type LinkSketch } from "../../../test/builders/fleet-builder.js";
 import { findUnplannedLinks, withTouchedAttributes } from "./touched-attributes.js";
 
 const PLANNED = {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { findWorkLeft } from "./work-left.js";
 
 const withPods = (mtu: number): Snapshot => buildSnapshot({ n1: { links: { cni0: { mtu } } } });

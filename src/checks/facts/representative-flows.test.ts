@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { buildCase } from "../../../test/rule-case.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { buildCase } from "../../../test/builders/rule-case.js";
 import { RULES } from "../run-checks.js";
 import { representativeFlows } from "./representative-flows.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { addressIsBroadcast } from "./address-is-broadcast.js";
 
 function findingsOf(address: string): readonly string[] {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { at, type LinkSketch } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at, type LinkSketch } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { blackHole } from "./black-hole.js";
 
 describe("black-hole", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import type { HostSketch, LinkSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
-import { runRule } from "../../../test/rule-case.js";
+import type { HostSketch, LinkSketch, SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { runRule } from "../../../test/builders/rule-case.js";
 import { bondCablesDiffer } from "./bond-cables-differ.js";
 
 function vlan(lower: string, number: number): LinkSketch {

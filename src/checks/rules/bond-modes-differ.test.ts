@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { HostSketch, LinkSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
-import { runRule } from "../../../test/rule-case.js";
+import type { HostSketch, LinkSketch, SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { runRule } from "../../../test/builders/rule-case.js";
 import { bondModesDiffer } from "./bond-modes-differ.js";
 
 function bonded(mode: string, second = "s", more: LinkSketch = {}): HostSketch {

@@ -5,8 +5,8 @@ import {
   type HostSketch,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../test/fleet-builder.js";
-import { runRule } from "../../../test/rule-case.js";
+} from "../../../test/builders/fleet-builder.js";
+import { runRule } from "../../../test/builders/rule-case.js";
 import { bridgeLoop } from "./bridge-loop.js";
 
 const BRIDGE: LinkSketch = { type: { kind: "bridge", isVlanAware: false } };

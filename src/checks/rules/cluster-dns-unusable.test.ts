@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { checkFiles } from "../../../test/plan-files.js";
-import { lanStanzas } from "../../../test/small-site.js";
+import { checkFiles } from "../../../test/builders/plan-files.js";
+import { lanStanzas } from "../../../test/builders/small-site.js";
 
 const DUAL = "cluster-cidr: 10.42.0.0/16,fd42::/56\nservice-cidr: 10.43.0.0/16,fd43::/112";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { twoNodes, withRules } from "../../../test/firewall-builder.js";
-import { flannelType } from "../../../test/fleet-builder.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { twoNodes, withRules } from "../../../test/builders/firewall-builder.js";
+import { flannelType } from "../../../test/builders/fleet-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { clusterPortClosed } from "./cluster-port-closed.js";
 
 /** They route to each other's pods directly, so their tunnel is left over. */

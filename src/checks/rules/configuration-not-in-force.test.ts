@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { EMPTY_IPV6, IPV6_NOT_READ, mapHosts, type Snapshot } from "#model/index.js";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { buildCheckInput } from "../check-input.js";
 import { configurationNotInForce } from "./configuration-not-in-force.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { withRules } from "../../../test/firewall-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { withRules } from "../../../test/builders/firewall-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { conntrackNearLimit } from "./conntrack-near-limit.js";
 
 function found(count: number, limit: number): readonly string[] {

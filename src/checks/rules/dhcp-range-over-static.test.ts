@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type DhcpRange, linkName } from "#model/index.js";
-import { at, buildSnapshot, ip } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { configure, lines, runRule } from "../../../test/rule-case.js";
+import { at, buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { configure, lines, runRule } from "../../../test/builders/rule-case.js";
 import { dhcpRangeOverStatic } from "./dhcp-range-over-static.js";
 
 function range(first: string, last: string, link: string | null = "br-lan"): DhcpRange {

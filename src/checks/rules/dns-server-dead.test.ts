@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { mapHosts } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { runRule } from "../../../test/rule-case.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { runRule } from "../../../test/builders/rule-case.js";
 import { dnsServerDead } from "./dns-server-dead.js";
 
 const UNREAD = buildSnapshot({ n1: { links: { e0: { on: "lan", addresses: ["10.0.0.9/24"] } } } });

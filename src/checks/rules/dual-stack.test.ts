@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readK3sFlags } from "#formats/commands/index.js";
-import { at } from "../../../test/fleet-builder.js";
-import { configure, lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { configure, lines, runRule } from "../../../test/builders/rule-case.js";
 import { dualStack } from "./dual-stack.js";
 
 const [PODS, SERVICES] = [

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { duplicateAddress } from "./duplicate-address.js";
 
 function fleet(second: string, segment = "main") {

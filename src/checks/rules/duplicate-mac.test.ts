@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { duplicateMac } from "./duplicate-mac.js";
 
 const MAC = "52:54:00:aa:bb:cc";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { flannelLinkAmbiguous } from "./flannel-link-ambiguous.js";
 
 const TWO = {

@@ -7,9 +7,9 @@ import {
   ip,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+} from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { flannelLinkMissing } from "./flannel-link-missing.js";
 
 const NODES = [1, 2, 3] as const;

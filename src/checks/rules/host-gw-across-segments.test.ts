@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { hostGwAcrossSegments } from "./host-gw-across-segments.js";
 
 const FAR = { "nl-k8s-03": { links: { enp1s0: { on: "second", addresses: ["10.10.0.5/16"] } } } };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { ip } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { joinAddressUnowned } from "./join-address-unowned.js";
 
 function joining(address: string): readonly string[] {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { loop } from "./loop.js";
 
 /** Kernel-facts M12: r1 sends everything to r2, r2 sends 10/8 back. */

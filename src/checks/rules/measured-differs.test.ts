@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { MeasuredPair, Probe } from "#model/probes/index.js";
-import { ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { ip, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { measuredDiffers } from "./measured-differs.js";
 
 const node = (number: number, on = "main"): SnapshotSketch[string] => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { memberNotRunning } from "./member-not-running.js";
 
 const RUNS = { listening: [2380, 6443] };

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { bootHost, emptyConfiguration, hostId, linkName, type Operation } from "#model/index.js";
-import { ipv6Operation } from "../../../test/ipv6-builder.js";
-import { buildCase, lines } from "../../../test/rule-case.js";
+import { ipv6Operation } from "../../../test/builders/ipv6-builder.js";
+import { buildCase, lines } from "../../../test/builders/rule-case.js";
 import { runChecks } from "../run-checks.js";
 
 function check(mtu: number, ...commands: readonly string[]): readonly string[] {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type LinkType, linkName } from "#model/index.js";
-import { flannelType } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { flannelType } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { mtuTooSmallForOverlay } from "./mtu-too-small-for-overlay.js";
 
 function node(inner: number, outer: number, type: LinkType = flannelType("10.10.0.2", "eth0")) {

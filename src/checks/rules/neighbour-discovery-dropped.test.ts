@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { routedIpv6 } from "../../../test/firewall-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { routedIpv6 } from "../../../test/builders/firewall-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { neighbourDiscoveryDropped } from "./neighbour-discovery-dropped.js";
 
 function found(host: string, rules: readonly string[]): readonly string[] {

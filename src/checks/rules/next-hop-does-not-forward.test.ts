@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Issue } from "#model/index.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { nextHopDoesNotForward } from "./next-hop-does-not-forward.js";
 
 function fleet(sysctls: Readonly<Record<string, number>>, route = "default via 10.0.0.1") {

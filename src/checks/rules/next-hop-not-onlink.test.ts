@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { bootHost, emptyConfiguration, hostId, linkName, operation } from "#model/index.js";
-import { at, buildHost, buildSnapshot, ip } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { configure, lines, refusal, routeStep, runRule } from "../../../test/rule-case.js";
+import { at, buildHost, buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { configure, lines, refusal, routeStep, runRule } from "../../../test/builders/rule-case.js";
 import { bootRefused } from "./boot-refused.js";
 import { nextHopNotOnlink } from "./next-hop-not-onlink.js";
 import { twoDefaultRoutes } from "./two-default-routes.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import type { HostSketch } from "../../../test/fleet-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import type { HostSketch } from "../../../test/builders/fleet-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { nicsSwapped } from "./nics-swapped.js";
 
 /** A host's links, given its addresses in the first and the second network. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { at, ip } from "../../../test/fleet-builder.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { at, ip } from "../../../test/builders/fleet-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
 
 const TWO = {

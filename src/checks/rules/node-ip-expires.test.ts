@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
-import { buildCase, configure, k3s, lines } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
+import { buildCase, configure, k3s, lines } from "../../../test/builders/rule-case.js";
 import { nodeIpExpires } from "./node-ip-expires.js";
 
 it.each([

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { at, ip } from "../../../test/fleet-builder.js";
-import { configure, k3s, runRule } from "../../../test/rule-case.js";
+import { at, ip } from "../../../test/builders/fleet-builder.js";
+import { configure, k3s, runRule } from "../../../test/builders/rule-case.js";
 import { nodeIpLeased } from "./node-ip-leased.js";
 
 describe("node-ip-leased", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { oneMacManyAddresses } from "./one-mac-many-addresses.js";
 
 /** The link of nl-pve-01, the second host of the sketch. */

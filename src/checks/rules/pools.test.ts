@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type ControlPlane, controlPlane, onServers } from "../../../test/control-plane.js";
+import { type ControlPlane, controlPlane, onServers } from "../../../test/builders/control-plane.js";
+import { checkFiles, type Files } from "../../../test/builders/plan-files.js";
 import { kubeVip, manifest, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
-import { checkFiles, type Files } from "../../../test/plan-files.js";
 
 const [FREE, FAR] = ["10.0.0.240-10.0.0.250", "10.9.0.1-10.9.0.9"];
 const L2 = ofMetalLb("L2Advertisement");

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { at, flannelType, net } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { at, flannelType, net } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { prefixCoversPodCidr } from "./prefix-covers-pod-cidr.js";
 
 const NODES = ["nl-k8s-01", "nl-k8s-02", "nl-k8s-03", "nl-k8s-04"];

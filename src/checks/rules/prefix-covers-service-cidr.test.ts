@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { prefixCoversServiceCidr } from "./prefix-covers-service-cidr.js";
 
 describe("prefix-covers-service-cidr", () => {

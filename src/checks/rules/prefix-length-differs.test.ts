@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { prefixLengthDiffers } from "./prefix-length-differs.js";
 
 const ODD = { file: "nl-k8s-01.conf", links: { enp1s0: { on: "main", addresses: ["10.10.0.2/8"] } } };

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { proxyArpSharedPrefix } from "./proxy-arp-shared-prefix.js";
 
 /** Kernel-facts I8: a hypervisor between two segments under one /8, its second leg's route first. */

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { redirectsExpected } from "./redirects-expected.js";
 
 /** Kernel-facts M1: a router on a stick. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES } from "#model/index.js";
-import { runRule } from "../../../test/rule-case.js";
+import { runRule } from "../../../test/builders/rule-case.js";
 import { routeCapturesHost } from "./route-captures-host.js";
 
 /** Tailscale's rule comes right before that of `main`. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, isDefaultRoute, linkName } from "#model/index.js";
-import { at, buildSnapshot } from "../../../test/fleet-builder.js";
-import { configure, lines, runRule } from "../../../test/rule-case.js";
+import { at, buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { configure, lines, runRule } from "../../../test/builders/rule-case.js";
 import { routeNotFromColdBoot } from "./route-not-from-cold-boot.js";
 
 function host(...routes: readonly string[]) {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import { configure, lines, runRule } from "../../../test/rule-case.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { configure, lines, runRule } from "../../../test/builders/rule-case.js";
 import { routeRefusesHost } from "./route-refuses-host.js";
 
 function network(routes: readonly string[]): SnapshotSketch {

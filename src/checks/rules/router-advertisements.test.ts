@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { emptyConfiguration, hostId, linkName, mapHosts } from "#model/index.js";
-import { type AdvertisedSite, advertisedSite } from "../../../test/advertised-site.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { runIpv6, withIpv6 } from "../../../test/ipv6-builder.js";
-import { checkFiles } from "../../../test/plan-files.js";
-import { buildCase, lines, runRule } from "../../../test/rule-case.js";
+import { type AdvertisedSite, advertisedSite } from "../../../test/builders/advertised-site.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { runIpv6, withIpv6 } from "../../../test/builders/ipv6-builder.js";
+import { checkFiles } from "../../../test/builders/plan-files.js";
+import { buildCase, lines, runRule } from "../../../test/builders/rule-case.js";
 import type { CheckRule } from "../findings/rule.js";
 import { forwardingIgnoresRouters } from "./forwarding-ignores-routers.js";
 import { secondAdvertisingRouter } from "./second-advertising-router.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { planFiles } from "../../../test/plan-files.js";
-import { lanStanzas, smallSite } from "../../../test/small-site.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
+import { lanStanzas, smallSite } from "../../../test/builders/small-site.js";
 
 const DEFAULT = "route add default via 10.0.0.2 table 1";
 const TO_PODS = "rule add to 10.244.0.0/16 lookup 1";

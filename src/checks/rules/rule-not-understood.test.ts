@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { twoNodes, withRules } from "../../../test/firewall-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { twoNodes, withRules } from "../../../test/builders/firewall-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { ruleNotUnderstood } from "./rule-not-understood.js";
 
 const found = (port: number) =>

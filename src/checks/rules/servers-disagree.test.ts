@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Finding } from "#checks/index.js";
 import { readK3s } from "#formats/k3s/index.js";
 import { type Cluster, formatSource } from "#model/index.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { serversDisagree } from "./servers-disagree.js";
 
 /** The rule's findings for three servers with these `config.yaml` contents; null means that no file is listed. */

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type HostConfiguration, linkName } from "#model/index.js";
-import { at } from "../../../test/fleet-builder.js";
-import { ipv6Steps } from "../../../test/ipv6-builder.js";
-import { configure, k3s, lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { ipv6Steps } from "../../../test/builders/ipv6-builder.js";
+import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
 import { statedAddressMissing } from "./stated-address-missing.js";
 
 const [link, source] = [linkName("eth0"), at("s1.yaml", 1)];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { at } from "../../../test/fleet-builder.js";
-import { configure, lines, refusal, routeStep, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { configure, lines, refusal, routeStep, runRule } from "../../../test/builders/rule-case.js";
 import { twoDefaultRoutes } from "./two-default-routes.js";
 
 function host(...routes: readonly string[]) {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type DhcpRange, linkName } from "#model/index.js";
-import { at, ip } from "../../../test/fleet-builder.js";
-import { buildIncident } from "../../../test/incident-fleet.js";
-import { configure, lines, runRule } from "../../../test/rule-case.js";
+import { at, ip } from "../../../test/builders/fleet-builder.js";
+import { buildIncident } from "../../../test/builders/incident-fleet.js";
+import { configure, lines, runRule } from "../../../test/builders/rule-case.js";
 import { twoDhcpServers } from "./two-dhcp-servers.js";
 
 function range(link: string, first: string, last: string): DhcpRange {

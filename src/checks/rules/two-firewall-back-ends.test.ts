@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { saved, withRules } from "../../../test/firewall-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { saved, withRules } from "../../../test/builders/firewall-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { twoFirewallBackEnds } from "./two-firewall-back-ends.js";
 
 function found(older: string): readonly string[] {

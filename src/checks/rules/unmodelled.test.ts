@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Issue } from "#model/index.js";
-import { at } from "../../../test/fleet-builder.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { unmodelled } from "./unmodelled.js";
 
 function issue(message: string, source: Issue["source"] = null): Issue {

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { readIfupdown } from "#formats/ifupdown/index.js";
 import type { Issue } from "#model/index.js";
-import { at } from "../../../test/fleet-builder.js";
-import { configure, lines, refusal, routeStep, runRule } from "../../../test/rule-case.js";
+import { at } from "../../../test/builders/fleet-builder.js";
+import { configure, lines, refusal, routeStep, runRule } from "../../../test/builders/rule-case.js";
 import { unreadableInput } from "./unreadable-input.js";
 
 function issue(severity: Issue["severity"]): Issue {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { type Files, planFiles } from "../../../test/plan-files.js";
-import { lanStanzas, onBothSides, smallSite } from "../../../test/small-site.js";
+import { type Files, planFiles } from "../../../test/builders/plan-files.js";
+import { lanStanzas, onBothSides, smallSite } from "../../../test/builders/small-site.js";
 
 const CLUSTER = "clusters: { c: { distribution: kubeadm, servers: [pc] } }";
 const WITH_VIP = CLUSTER.replace("[pc]", "[pc], vip: 10.0.0.50");

@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { findScannedInstances, parseVrrpInstances } from "#formats/pins/index.js";
 import { hostId } from "#model/index.js";
-import { saved, twoNodes, withRules } from "../../../test/firewall-builder.js";
-import { planChangeFile } from "../../../test/plan-change-file.js";
-import { checkFiles, type Files, planFiles } from "../../../test/plan-files.js";
-import { lines, runRule } from "../../../test/rule-case.js";
+import { saved, twoNodes, withRules } from "../../../test/builders/firewall-builder.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { checkFiles, type Files, planFiles } from "../../../test/builders/plan-files.js";
+import { lines, runRule } from "../../../test/builders/rule-case.js";
 import { vrrpBlocked } from "./vrrp-blocked.js";
 
 const HOSTS = ["a", "b"] as const;

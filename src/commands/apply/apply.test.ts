@@ -23,8 +23,8 @@ import type { Cell } from "#model/probes/index.js";
 import { renderRunText } from "#output/results/index.js";
 import { type ChangedFile, type PlanFix, renderPlanFile, withFix } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { renderLivePlan } from "../../../test/proved-plan.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { renderLivePlan } from "../../../test/builders/proved-plan.js";
 import {
   buildProgram,
   Controller,

@@ -7,10 +7,10 @@ import { oneLine } from "#model/text/index.js";
 import { PLAIN } from "#output/results/index.js";
 import { openProgress, TerminalRequests } from "#output/terminal/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
+import { exampleProgram } from "../../../test/builders/run-examples.js";
 import { snapshotFiles, writeFiles } from "../../../test/cli/snapshot-files.js";
 import { TestTerminal } from "../../../test/cli/test-terminal.js";
 import { folderOf, open, stanza, withIfupdown } from "../../../test/rule-files/fleets.js";
-import { exampleProgram } from "../../../test/run-examples.js";
 import { plan } from "../plan/plan.js";
 import { consent } from "./consent.js";
 

@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { renderPlanFile } from "#plan/file/index.js";
-import { planFiles, withFiles } from "../../../test/plan-files.js";
+import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { findFleetOfPlan } from "./fleet-of-plan.js";
 
 const fleet = (name: string): string =>

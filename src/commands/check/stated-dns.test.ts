@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
-import { checkFiles, withFiles } from "../../../test/plan-files.js";
+import { checkFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { check } from "./check.js";
 
 it.each([

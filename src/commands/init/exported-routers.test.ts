@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { openFleetFile } from "#hosts/discover/index.js";
 import { ipv4, mac } from "#model/ip/index.js";
-import { withFiles } from "../../../test/plan-files.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
 import { buildIsExported } from "./exported-routers.js";
 
 describe("A router whose export the fleet file refers to", () => {

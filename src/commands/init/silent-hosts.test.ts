@@ -15,7 +15,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type FoundDevice, type FoundHost, parseSurvey, realMacs } from "#hosts/discover/index.js";
 import { hostId, type NoSession, sha256Of } from "#model/index.js";
 import { readAppliedFiles, renderAppliedFiles } from "#workspace/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
 import { writeFiles } from "../sync/sync-files.js";
 import { updateFindings } from "../sync/update-findings.js";
 import { SHARED_FINDINGS } from "./findings.js";

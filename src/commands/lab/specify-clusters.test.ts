@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile } from "../../../test/plan-change-file.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { type FleetNetwork, fleetNetworkOf } from "./fleet-network.js";
 import { specifyCluster, withClusters } from "./specify-clusters.js";
 

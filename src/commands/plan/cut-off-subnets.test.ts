@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#verdict/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";
 
 const ADDRESS = "inet static\n  address 10.30.0.2/24";

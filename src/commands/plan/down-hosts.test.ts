@@ -1,10 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { downSiteFiles, nodeFile, saveSnapshot } from "../../../test/builders/down-site.js";
+import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { runHere } from "../../../test/cli/in-process.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { downSiteFiles, nodeFile, saveSnapshot } from "../../../test/down-site.js";
-import { saveFiles } from "../../../test/saved-fleet.js";
 
 const ROUTE = "routes: { add: [{ to: 10.50.0.0/24, via: 10.10.0.1 }] }";
 const ON_A1 = `{ hosts: [a1], ${ROUTE} }`;

@@ -6,7 +6,7 @@ import { parseIp } from "#model/ip/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
+import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";
 import { plan } from "./plan.js";
 

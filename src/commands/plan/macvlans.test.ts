@@ -4,7 +4,7 @@ import { parentOf } from "#model/stack/index.js";
 import { fillAttributes } from "#simulate/live/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { checkFiles, planFiles, withFiles } from "../../../test/plan-files.js";
+import { checkFiles, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
 
 type Files = Readonly<Record<string, string>>;

@@ -3,9 +3,9 @@ import { findStalePins } from "#edit/pins/index.js";
 import { hostId } from "#model/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { POOLS } from "../../../test/kubernetes/pool-manifests.js";
-import { planFiles } from "../../../test/plan-files.js";
 
 const POOL = "10.5.0.240-10.5.0.250";
 

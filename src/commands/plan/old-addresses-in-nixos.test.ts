@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";
 
 const FLEET = `version: 1

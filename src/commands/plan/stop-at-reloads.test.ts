@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { hostId, type Result } from "#model/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { changeLive, loadLive, openWholeNetwork } from "#workspace/index.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 import { snapshotFiles } from "../../../test/cli/snapshot-files.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
 import { plan } from "./plan.js";
 import { asSources, type PlanChoices } from "./plan-request.js";
 

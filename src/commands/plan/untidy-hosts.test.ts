@@ -4,11 +4,11 @@ import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, mapHosts } from "#model/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { changeLive, openNetwork } from "#workspace/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
+import { need } from "../../../test/builders/saved-fleet.js";
 import { uci } from "../../../test/rule-files/fleets.js";
-import { need } from "../../../test/saved-fleet.js";
 import { plan } from "./plan.js";
 import { planChange } from "./plan-change.js";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { LabHost } from "#hosts/lab/index.js";
 import { hostId, mapHosts, type Snapshot } from "#model/index.js";
-import { withChange } from "../../../test/control-plane.js";
-import { planChangeFile } from "../../../test/plan-change-file.js";
+import { withChange } from "../../../test/builders/control-plane.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { fleetNetworkOf } from "../lab/fleet-network.js";
 import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile } from "../../../test/plan-change-file.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { specifyNamespaces } from "../lab/specify.js";
 import { withStatedRouters } from "./stated-routers.js";
 

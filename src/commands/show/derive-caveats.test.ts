@@ -2,10 +2,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { gapLines, renderPlanVerdict, renderRunbook } from "#output/results/index.js";
 import { digestOf, type Gap, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { withFiles } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
-import { planBetween } from "../../../test/proved-plan.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
+import { planBetween } from "../../../test/builders/proved-plan.js";
 import { prove } from "../prove/prove.js";
 import { completeCaveats } from "./derive-caveats.js";
 

@@ -3,10 +3,10 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { sha256Of } from "#model/index.js";
 import { loadPlan, renderAppliedFiles } from "#workspace/index.js";
+import { downSiteFiles, nodeFile, saveSnapshot } from "../../../test/builders/down-site.js";
+import { need, saveFiles } from "../../../test/builders/saved-fleet.js";
 import { runHere } from "../../../test/cli/in-process.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { downSiteFiles, nodeFile, saveSnapshot } from "../../../test/down-site.js";
-import { need, saveFiles } from "../../../test/saved-fleet.js";
 import { listBehind } from "./left-behind.js";
 
 const ROUTE = "\n[Route]\nDestination=10.50.0.0/24\nGateway=10.10.0.1\n";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { controlPlane, onServers } from "../../../test/control-plane.js";
+import { controlPlane, onServers } from "../../../test/builders/control-plane.js";
 import { evaluate } from "../../../test/rule-files/fleets.js";
 
 describe("Without a snapshot", () => {

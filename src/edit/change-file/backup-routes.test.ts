@@ -3,10 +3,10 @@ import { describe, expect, it } from "vitest";
 import { edit } from "#commands/index.js";
 import { configurationFacts } from "#formats/editing/index.js";
 import { bareOperation, hostId, routeText, ruleText } from "#model/index.js";
-import { planLiveChange } from "../../../test/plan-change-file.js";
-import type { Files } from "../../../test/plan-files.js";
+import { planLiveChange } from "../../../test/builders/plan-change-file.js";
+import type { Files } from "../../../test/builders/plan-files.js";
+import { need, saveFiles } from "../../../test/builders/saved-fleet.js";
 import { uci } from "../../../test/rule-files/fleets.js";
-import { need, saveFiles } from "../../../test/saved-fleet.js";
 
 /** The host has `own` in `subnet`, and the router has `first` and `second`. */
 const IPV4 = {

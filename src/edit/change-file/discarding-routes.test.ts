@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { edit } from "#commands/index.js";
-import { need, saveFiles } from "../../../test/saved-fleet.js";
+import { need, saveFiles } from "../../../test/builders/saved-fleet.js";
 
 /** The config format, its file, the text before the route, and the route. */
 const FILES = [

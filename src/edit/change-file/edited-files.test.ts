@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planChangeFile } from "../../../test/plan-change-file.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 
 /** The plan for one entry of a change file, on a fleet of one host. */
 function planOn(host: string, files: Readonly<Record<string, string>>, entry: string) {

@@ -4,7 +4,7 @@ import { configurationFacts } from "#formats/editing/index.js";
 import { destinationText, hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { edit } from "#workspace/index.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 
 /** A host in one style. The text between `4<` or `6<` and `>` belongs to that family. */
 const STYLES = {

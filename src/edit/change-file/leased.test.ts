@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { edit } from "#workspace/index.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
 
 let folder: string;
 beforeEach(() => {

@@ -6,8 +6,8 @@ import { type Host, hostId, linkName, linkOf, mapHosts, operation } from "#model
 import { formatIp, ipv4, parseMac } from "#model/ip/index.js";
 import { carryOver } from "#simulate/live/index.js";
 import { edit, openNetwork } from "#workspace/index.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 
 const STYLES: Readonly<Record<string, { os: string; text: string; jobs: readonly string[] }>> = parse(
   readFileSync(new URL("fixtures/link-jobs.yaml", import.meta.url), "utf8"),

@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { edit } from "#workspace/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 
 const netplan = (body: string): string => `network:\n  version: 2\n  ethernets:\n    e0:${body}\n`;
 const nixos = (body: string): string => `{ lib, ... }: {\n  ${body}\n}\n`;

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import type { Files } from "../../../test/plan-files.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import type { Files } from "../../../test/builders/plan-files.js";
 
 const UPLINK = "config interface 'wan'\n option device 'eth0'\n option proto 'static'\n";
 const ROUTER = `config interface 'lan'\n option device 'eth1'\n option proto 'static'\n option ipaddr '10.7.0.1/16'

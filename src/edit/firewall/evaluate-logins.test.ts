@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { prove } from "#commands/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
-import { planFiles, withFiles } from "../../../test/plan-files.js";
+import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
 
 const stanza = (address: string, gateway: string): string =>
   `auto eth0\niface eth0 inet static\n  address ${address}/24\n  gateway ${gateway}\n`;

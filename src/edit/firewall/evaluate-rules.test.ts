@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { wrapped } from "../../../test/builders/wrapped.js";
 import { type Answer, runHere } from "../../../test/cli/in-process.js";
 import { snapshotFiles, writeFiles } from "../../../test/cli/snapshot-files.js";
 import {
@@ -14,7 +15,6 @@ import {
   withOpenwrt,
   ZONES,
 } from "../../../test/rule-files/fleets.js";
-import { wrapped } from "../../../test/wrapped.js";
 
 function run(folder: string, line: string): Promise<Answer> {
   return runHere(folder, line.split(" "));

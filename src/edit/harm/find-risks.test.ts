@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { planAsDiff, type SiteChange } from "../../../test/two-states.js";
+import { planAsDiff, type SiteChange } from "../../../test/builders/two-states.js";
 import { risk } from "./messages.js";
 
 const BOND = ["hosts: a, bond: { name: bond0, ports: [eth0, eth1] }"];

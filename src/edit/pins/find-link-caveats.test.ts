@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { type PinKind, renderScan, type ScannedPlace } from "#formats/pins/index.js";
-import { planAsChange, planAsDiff } from "../../../test/two-states.js";
+import { planAsChange, planAsDiff } from "../../../test/builders/two-states.js";
 
 const BOND = ["hosts: a, bond: { name: bond0, ports: [eth0, eth1] }"];
 const ZONE = "a/etc/firewalld/zones/trusted.xml";

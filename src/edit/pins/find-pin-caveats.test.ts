@@ -3,9 +3,9 @@ import type { PlanResult } from "#commands/index.js";
 import { type PinKind, renderScan, type Scan } from "#formats/pins/index.js";
 import { renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import type { Files } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import type { Files } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
 
 const link = (name: string, address: string): string =>
   `auto ${name}\niface ${name} inet static\n\taddress ${address}\n`;

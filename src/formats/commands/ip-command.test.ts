@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { whyOfCommand } from "./ip/network.js";
 import { parseIpCommand } from "./ip-command.js";
 

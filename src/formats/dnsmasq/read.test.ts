@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type HostConfiguration, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { editDnsmasq, readDnsmasq } from "./index.js";
 
 const RANGE = "dhcp-range=set:lan,10.0.0.100,10.0.0.199,12h\n";

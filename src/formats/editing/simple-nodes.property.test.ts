@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { isCollection, isPair, isScalar, parseDocument } from "yaml";
 import { parseSimpleYaml } from "#formats/yaml/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { endOf, openYaml, startOf } from "./edit-yaml.js";
 
 const SAMPLE = `---

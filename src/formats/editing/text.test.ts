@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { applySplices, insertLines, lineAt, offsetOf, removeLines, replaceAt } from "./text.js";
 
 const PATH = "f";

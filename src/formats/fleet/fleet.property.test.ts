@@ -12,7 +12,7 @@ import {
   segmentId,
 } from "#model/index.js";
 import { formatIp, ipv4, mac, prefix } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { renderFleet } from "../../../test/writers/fleet.js";
 import { findContradictions } from "./contradictions.js";
 import { parseFleet } from "./index.js";

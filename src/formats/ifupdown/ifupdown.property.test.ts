@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { matchesGlob } from "#formats/reading/index.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { describeReader } from "../../../test/contract/reader-contract.js";
-import { runs } from "../../../test/property-runs.js";
 import { renderInterfaces } from "../../../test/writers/ifupdown.js";
 import { parseInterfaces, readIfupdown, type Stanza } from "./index.js";
 

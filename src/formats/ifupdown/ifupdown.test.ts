@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { BootStep, ConfigurationTree, HostConfiguration, Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
+import { statedIpv6Commands } from "../../../test/builders/ipv6-builder.js";
 import { renderInterfaces } from "../../../test/writers/ifupdown.js";
 import { type Flavour, parseInterfaces, readIfupdown } from "./index.js";
 

@@ -14,7 +14,7 @@ import {
   segmentId,
 } from "#model/index.js";
 import { broadcastOf, type Ip, ipv4, mac, prefix } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { readSnapshot, renderSnapshot } from "./index.js";
 import { scanJson } from "./json-position.js";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { jsonBatches } from "./json-batches.js";
 
 function elementsOf(texts: Iterable<string>): unknown {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, type Host, hostId, type Issue, type Link, linkName } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { readSnapshot, renderSnapshot } from "./index.js";
 
 const AWARE = { type: { kind: "bridge", isVlanAware: true } } as const;

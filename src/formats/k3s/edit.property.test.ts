@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { compareEdited, type Edit } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
 import { formatIp, ipv4 } from "#model/ip/index.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { withEdits } from "../../../test/contract/files.js";
-import { runs } from "../../../test/property-runs.js";
 import { editK3s, readK3s } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
 import type { MeasuredPair, Probe } from "#model/probes/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { parseMeasurement } from "./parse.js";
 import { renderMeasurement } from "./render.js";
 

@@ -8,7 +8,7 @@ import {
   saved,
   twoRouters,
   withRules,
-} from "../../../test/firewall-builder.js";
+} from "../../../test/builders/firewall-builder.js";
 import { newRuleCache, parseIptablesSave } from "./iptables-save.js";
 
 const HOST = { id: hostId("b"), links: [] };

@@ -10,7 +10,7 @@ import {
   type Operation,
 } from "#model/index.js";
 import { formatIp, formatPrefix, parseMac } from "#model/ip/index.js";
-import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
+import { statedIpv6Commands } from "../../../test/builders/ipv6-builder.js";
 import { readNetplan } from "./index.js";
 
 function read(

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type BootStep, formatSource, type HostConfiguration, type Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { statedIpv6Commands } from "../../../test/ipv6-builder.js";
+import { statedIpv6Commands } from "../../../test/builders/ipv6-builder.js";
 import { readNetworkd } from "./index.js";
 
 const FOLDER = "etc/systemd/network";

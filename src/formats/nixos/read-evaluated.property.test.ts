@@ -5,7 +5,7 @@ import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ConfigurationTree } from "#model/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import {
   NIXOS_SHIM,
   nixInstantiateArguments,

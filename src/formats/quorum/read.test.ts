@@ -1,9 +1,9 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { formatIp } from "#model/ip/index.js";
-import type { Files } from "../../../test/plan-files.js";
+import type { Files } from "../../../test/builders/plan-files.js";
+import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { corosyncConf, planSite } from "../../../test/quorum/files.js";
-import { saveFiles } from "../../../test/saved-fleet.js";
 import { QUORUM_SCRIPT, readQuorums } from "./index.js";
 
 const { snapshot } = planSite({}, {}).before;

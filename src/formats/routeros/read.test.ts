@@ -10,7 +10,7 @@ import {
   routeText,
 } from "#model/index.js";
 import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { readRouteros } from "./index.js";
 
 const LAN = "/ip address\nadd address=10.0.0.1/24 interface=ether2 network=10.0.0.0\n";

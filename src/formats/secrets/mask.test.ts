@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { maskOutput, maskSecrets, maskState } from "./mask.js";
 import { originalColumn } from "./masked-tree.js";
 import { SECRET_MARK } from "./spans.js";

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { runs } from "../../../test/builders/property-runs.js";
 import { describeReader } from "../../../test/contract/reader-contract.js";
-import { runs } from "../../../test/property-runs.js";
 import { renderUci } from "../../../test/writers/uci.js";
 import { parseUci, readUci, type UciDocument } from "./index.js";
 

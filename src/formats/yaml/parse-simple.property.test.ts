@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { parseSimpleYaml } from "./parse-simple.js";
 import { parseAnyYaml } from "./parse-yaml.js";
 

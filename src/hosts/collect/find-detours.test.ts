@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, mapHosts } from "#model/index.js";
 import { parseMac } from "#model/ip/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { findDetours } from "./find-detours.js";
 
 const MAC = "54:e1:ad:a5:1d:0f";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { ip } from "../../../test/fleet-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import { describeDevice } from "./describe-device.js";
 import { readKnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundDevice } from "./found.js";

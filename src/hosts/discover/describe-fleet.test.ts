@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { describeFleet } from "./describe-fleet.js";
 import { readKnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundHost } from "./found.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { describeState } from "./describe-state.js";
 import { parseSurvey } from "./survey/parse-survey.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ip } from "../../../test/fleet-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import { chooseNames } from "./choose-name.js";
 import { destinationLike, parseDestination } from "./destination.js";
 import { readKnownFleet } from "./fleet-file/known-fleet.js";

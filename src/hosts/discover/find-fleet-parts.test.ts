@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, hostId, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, mac, parseMac } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../test/ipv6-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { realMacs } from "./cables.js";
 import { describeFleet } from "./describe-fleet.js";
 import { findClusters } from "./find-clusters.js";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { formatPrefix } from "#model/ip/index.js";
-import { net } from "../../../test/fleet-builder.js";
+import { net } from "../../../test/builders/fleet-builder.js";
 import { findRanges } from "./find-ranges.js";
 import { installerOf } from "./installers.js";
 

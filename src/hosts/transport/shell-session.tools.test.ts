@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { openLocalReach } from "./open-local-reach.js";
 
 const ALPHA = hostId("alpha");

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import type { Host } from "../host.js";
 import { describeHostDifference } from "./describe-difference.js";
 import { areHostsSame, diffHosts } from "./diff-hosts.js";

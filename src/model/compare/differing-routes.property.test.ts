@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { ipv4, prefix } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import type { Route } from "../host.js";
 import { linkName } from "../identifiers.js";
 import { operation } from "../operation.js";

@@ -10,8 +10,8 @@ import {
   operation,
 } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
-import { runs } from "../../../test/property-runs.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { findDifference } from "./difference.js";
 import { describeDifference } from "./sameness.js";
 

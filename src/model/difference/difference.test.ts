@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import { compareRoutes, type Host } from "#model/index.js";
-import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
 const BASE: HostSketch = {

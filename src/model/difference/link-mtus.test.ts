@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Host, Operation } from "#model/index.js";
-import { buildHost, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
 const VLAN = { kind: "vlan", id: 5, lower: "br0" as Host["links"][number]["name"] } as const;

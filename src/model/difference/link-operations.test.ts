@@ -3,9 +3,9 @@ import type { PlanResult } from "#commands/index.js";
 import { isOfCutover } from "#model/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { renderAction } from "#plan/steps/index.js";
-import { filesOf, planLinkChange } from "../../../test/link-changes.js";
-import { planFiles } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
+import { filesOf, planLinkChange } from "../../../test/builders/link-changes.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
 
 function commandsOf({ file, outcome }: PlanResult, way: "forward" | "back" = "forward"): readonly string[] {
   if (file === null) return ["why" in outcome ? `${outcome.kind}: ${outcome.why}` : outcome.kind];

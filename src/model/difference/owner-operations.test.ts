@@ -10,7 +10,7 @@ import {
 } from "#model/index.js";
 import { type Mac, mac as macOf } from "#model/ip/index.js";
 import { renderLine } from "#plan/steps/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
 function told(sketch: HostSketch): Host {

@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import type { Host, PortVlans } from "#model/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
 const DEFAULT: PortVlans = { pvid: 1, untagged: [1], tagged: [] };

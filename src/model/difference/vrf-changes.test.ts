@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { Host } from "#model/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { findDifference } from "./difference.js";
 
 function host(table: number, e0: { readonly master?: string; readonly mtu?: number }): Host {

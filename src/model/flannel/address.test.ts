@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { tellOwners } from "../owners/tell-owners.js";
 import { foldOverlays } from "./fold.js";
 

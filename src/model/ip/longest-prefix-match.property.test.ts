@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { ipv4 } from "./ipv4.js";
 import { buildLongestPrefixMatch } from "./longest-prefix-match.js";
 import { contains, covers, formatPrefix, overlaps, type Prefix, parsePrefix, prefix } from "./prefix.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { applyOperation, type Host, linkName, linkOf, type PortVlans } from "../index.js";
 import type { Operation } from "../operation.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { mac } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip, net } from "../../../test/builders/fleet-builder.js";
 import type { Cluster } from "../fleet.js";
 import type { Host, Rule } from "../host.js";
 import { linkName } from "../identifiers.js";

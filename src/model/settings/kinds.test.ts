@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type HostSetting, ownedPart, settingKind } from "#model/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 
 const part = ownedPart(buildHost("a", { links: {} }));
 const endpoint = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId } from "#model/index.js";
 import type { MeasuredPair, Probe } from "#model/probes/index.js";
-import { ip } from "../../../test/fleet-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import { evaluatePairs } from "./evaluate-pairs.js";
 import type { Expectation, ExpectedPair } from "./expect-pairs.js";
 import { groupPairs } from "./group-pairs.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { EMPTY_IPV6, hostId, IPV6_NOT_READ, mapHosts } from "#model/index.js";
-import { buildIpv6, buildSnapshot, type LinkSketch } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildIpv6, buildSnapshot, type LinkSketch } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { expectIpv6, type Ipv6Scope, withDuplicatesLost } from "./expect-ipv6.js";
 
 const link = (number: number, ...ipv6: readonly string[]): LinkSketch => ({

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Snapshot } from "#model/index.js";
 import { formatIp, parsePrefix, prefix } from "#model/ip/index.js";
-import { at, buildSnapshot, ip } from "../../../test/fleet-builder.js";
+import { at, buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
 import { expectPairs } from "./expect-pairs.js";
 import type { VerifyScope } from "./verify-scope.js";
 

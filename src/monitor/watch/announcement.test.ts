@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { findAnnounced, isAnnounced } from "./announcement.js";
 import type { WatchFinding } from "./finding.js";
 

@@ -7,7 +7,7 @@ import {
   ip,
   type LinkSketch,
   net,
-} from "../../../test/fleet-builder.js";
+} from "../../../test/builders/fleet-builder.js";
 import { factsOf, findDifferences } from "./facts.js";
 import { say } from "./messages.js";
 

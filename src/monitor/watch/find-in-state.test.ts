@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildIncidentFleet } from "../../../test/incident-fleet.js";
+import { buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { findInState } from "./find-in-state.js";
 import type { NetworkSight, Sight } from "./sight.js";
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { factsOf, findDifferences } from "./facts.js";
 import { parseBaseline } from "./stored.js";
 

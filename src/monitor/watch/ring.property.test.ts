@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { runs } from "../../../test/property-runs.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { type BaselinePair, pairId } from "./baseline.js";
 import { buildRing, choosePairs } from "./ring.js";
 

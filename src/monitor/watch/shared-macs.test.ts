@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { buildBaseline } from "./baseline.js";
 import { findSharedMacs } from "./shared-macs.js";
 import { networkSightOf } from "./sight.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
-import { buildSnapshot, ip } from "../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
 import { renderCounterexample, renderNoPlanText, renderTraceText } from "./index.js";
 
 const fleet = buildSnapshot({

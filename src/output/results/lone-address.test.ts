@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
 import { findLoneAddress } from "./lone-address.js";
 
 function site(ofA: readonly string[], ofB: string) {

@@ -1,7 +1,7 @@
 import { applyPatch } from "diff";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { textOfLines } from "../../../test/text-of-lines.js";
+import { textOfLines } from "../../../test/builders/text-of-lines.js";
 import { renderDiff } from "./render-diff.js";
 
 describe("renderDiff", () => {

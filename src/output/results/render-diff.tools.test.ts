@@ -4,8 +4,8 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { runs } from "../../../test/property-runs.js";
-import { textOfLines } from "../../../test/text-of-lines.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { textOfLines } from "../../../test/builders/text-of-lines.js";
 import { renderDiff } from "./render-diff.js";
 
 describe("A diff", () => {

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type HostId, hostId } from "#model/index.js";
 import type { MeasuredPair } from "#model/probes/index.js";
 import { type ExpectedPair, evaluatePairs } from "#monitor/verify/index.js";
-import { ip } from "../../../test/fleet-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import { renderVerifyJUnit } from "./render-verify-junit.js";
 import { renderVerifyText } from "./render-verify-text.js";
 import type { VerifyView } from "./verify-view.js";

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { ipv4, ipv6 } from "#model/ip/index.js";
 import type { ServiceMoves } from "#model/pools/index.js";
-import { withFiles } from "../../../test/plan-files.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
 import { type KubectlLines, steerServices } from "./service-addresses.js";
 
 const at = (number: number) => ipv4(0xc0a80000 + number);

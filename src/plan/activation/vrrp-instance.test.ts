@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { Activation } from "#model/index.js";
-import { withFiles } from "../../../test/plan-files.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
 import { copyVrrpInstance, removeVrrpInstance, testVrrpInstance } from "./vrrp-instance.js";
 
 const PAIRS = [

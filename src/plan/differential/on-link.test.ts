@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 
 const host = (address: string, rest = ""): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=${address}\nGateway=10.0.0.254\n${rest}`;

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#verdict/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
 
 /** `links` are what the segment lists for the host. */

@@ -11,11 +11,11 @@ import {
   reordered,
   storedPlan,
   withChange,
-} from "../../../test/control-plane.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { planFiles, withFiles } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
-import { planBetween } from "../../../test/proved-plan.js";
+} from "../../../test/builders/control-plane.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
+import { planBetween } from "../../../test/builders/proved-plan.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveRollback } from "./reprove-rollback.js";
 

@@ -10,10 +10,10 @@ import {
   reordered,
   storedPlan,
   withChange,
-} from "../../../test/control-plane.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { checkFiles, planFiles } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
+} from "../../../test/builders/control-plane.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { checkFiles, planFiles } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveRollback } from "./reprove-rollback.js";
 

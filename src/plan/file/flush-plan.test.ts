@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
-import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import { viewOf } from "../../../test/plan-view.js";
+import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";

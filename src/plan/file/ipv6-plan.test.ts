@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { need } from "#model/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";

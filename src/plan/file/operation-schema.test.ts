@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Operation } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
 import { operationSchema } from "./operation-schema.js";
 
 const br0 = buildHost("h", { links: { br0: { type: { kind: "bridge", isVlanAware: true } } } }).links[1];

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import { buildPlanFile, digestOf } from "./write.js";

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { fixedIpv6, hostId, need } from "#model/index.js";
 import { renderAction } from "#plan/steps/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { comparePlanParts } from "./compare-ends.js";
 import { parsePlanFile, type ReadPlan } from "./read.js";
 import { replayPlan } from "./replay.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planBetween } from "../../../test/proved-plan.js";
+import { planBetween } from "../../../test/builders/proved-plan.js";
 import { readScenario } from "../../../test/scenarios/scenario.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";

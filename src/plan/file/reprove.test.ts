@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { plan } from "#commands/index.js";
 import { findPlan } from "#plan/planner/index.js";
-import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { guardedStepsOf } from "#plan/file/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 
 const KEYFILE =
   "[connection]\nid=a\ntype=ethernet\ninterface-name=eth0\n[ipv4]\nmethod=manual\naddress1=10.0.0.2/24\ndns=10.0.0.1;@;\n";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import type { Activation } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { fleet } from "../../../test/fleet-text.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { fleet } from "../../../test/builders/fleet-text.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { findIpv6Pauses, findKeptGuests } from "./index.js";
 
 it("A plan that reloads a hypervisor's network names its guests' ports, but no pod or NIC", () => {

@@ -8,11 +8,11 @@ import {
   outline,
   storedPlan,
   withChange,
-} from "../../../test/control-plane.js";
+} from "../../../test/builders/control-plane.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { type Files, planFiles } from "../../../test/builders/plan-files.js";
 import { planGuarded, withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { balancedService, kubeVip, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
-import { planChangeFile } from "../../../test/plan-change-file.js";
-import { type Files, planFiles } from "../../../test/plan-files.js";
 
 const [FROM, TO] = ["10.0.0.240-10.0.0.250", "10.0.0.200-10.0.0.220"];
 const [OLD, NEW] = [POOLS.metallb(FROM), POOLS.metallb(TO)];

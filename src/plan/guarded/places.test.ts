@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { planFiles } from "../../../test/plan-files.js";
-import { onBothSides } from "../../../test/small-site.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
+import { onBothSides } from "../../../test/builders/small-site.js";
 import { findLooseFiles } from "./places.js";
 
 const NETPLAN = "/etc/netplan/lan.yaml";

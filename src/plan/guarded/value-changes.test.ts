@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { moveManifests } from "#formats/pins/index.js";
 import { ipv4, prefix } from "#model/ip/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
-import { controlPlane, onServers, storedPlan } from "../../../test/control-plane.js";
+import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
+import { checkFiles, type Files } from "../../../test/builders/plan-files.js";
 import { planGuarded, withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { manifest, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
-import { checkFiles, type Files } from "../../../test/plan-files.js";
 
 const [FROM, TO, FAR] = ["10.0.0.240-10.0.0.250", "10.0.0.200-10.0.0.220", "10.9.0.1-10.9.0.9"];
 const variable = (name: string): string => `\${${name}}`;

@@ -3,9 +3,9 @@ import { expect, it } from "vitest";
 import type { Operation, StagedHost } from "#model/index.js";
 import { type PhaseProblem, provePhase } from "#plan/proof/index.js";
 import { classifyHosts, findBystanders, narrow } from "#simulate/dataplane/index.js";
-import { type HostSketch, ip } from "../../../test/fleet-builder.js";
-import { runs } from "../../../test/property-runs.js";
-import { buildStaged, type StagedNetwork } from "../../../test/random-network.js";
+import { type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { buildStaged, type StagedNetwork } from "../../../test/builders/random-network.js";
 import { type AlikeHosts, alikeInPhase, buildAlikeHosts } from "./alike-hosts.js";
 
 const NOTHING: Operation = { kind: "sysctl", key: "conf.all.log_martians", value: 0 };

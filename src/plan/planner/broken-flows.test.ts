@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 

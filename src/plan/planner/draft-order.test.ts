@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { plan } from "#commands/index.js";
 import { type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { writeLinkChange } from "../../../bench/fleets/link-changes.js";
-import { withFiles } from "../../../test/plan-files.js";
-import { on, planSite, stanza } from "../../../test/switch-sites.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
+import { on, planSite, stanza } from "../../../test/builders/switch-sites.js";
 
 function expectProvedTrial(file: PlanFile | null): void {
   const read = file && parsePlanFile(renderPlanFile(file), "plan.json");

@@ -13,12 +13,12 @@ import {
 import { FAMILIES, familyOf, formatIp, IPV6 } from "#model/ip/index.js";
 import { askPhases, findChanges, type PhaseQuestion, stageChange } from "#plan/search/index.js";
 import { evaluateOne, ownedAddresses } from "#simulate/dataplane/index.js";
-import { filtersOf } from "../../../test/firewall-builder.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { runIpv6, withIpv6 } from "../../../test/ipv6-builder.js";
+import { filtersOf } from "../../../test/builders/firewall-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { runIpv6, withIpv6 } from "../../../test/builders/ipv6-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { randomSource } from "../../../test/lab/random-source.js";
 import { fill, some } from "../../../test/netfilter/phrases.js";
-import { runs } from "../../../test/property-runs.js";
 import { buildProve } from "./proof.js";
 import { rateMeasured } from "./rate-measured.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Files, planFiles } from "../../../test/plan-files.js";
+import { type Files, planFiles } from "../../../test/builders/plan-files.js";
 
 /** Nodes that are renumbered into a new network, with k3s flags on both sides. */
 function renumbered(flags: string, members: string): Files {

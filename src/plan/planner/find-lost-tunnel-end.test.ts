@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { linkName, type Snapshot } from "#model/index.js";
-import { buildSnapshot, ip } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { findPlan } from "./find-plan.js";
 
 /** A host with these host numbers, and a tunnel from `local` that carries only the other family. */

@@ -2,9 +2,14 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { StagedHost } from "#model/index.js";
 import { allowedStages } from "#plan/search/index.js";
-import { allStates, buildEvaluator, type Evaluator, hasSafeOrder } from "../../../test/brute-force.js";
-import { runs } from "../../../test/property-runs.js";
-import { type RandomChange, randomChange, ringChange } from "../../../test/random-change.js";
+import {
+  allStates,
+  buildEvaluator,
+  type Evaluator,
+  hasSafeOrder,
+} from "../../../test/builders/brute-force.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type RandomChange, randomChange, ringChange } from "../../../test/builders/random-change.js";
 import { findPlan } from "./find-plan.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { PlanOutcome } from "./plan-outcome.js";

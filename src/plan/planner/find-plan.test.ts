@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Invariant, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { Strategy } from "#plan/search/index.js";
-import { at, buildSnapshot, net, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { at, buildSnapshot, net, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
 import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 

@@ -3,10 +3,10 @@ import { plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { buildPlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
-import { type RulesSketch, twoRouters, withRules } from "../../../test/firewall-builder.js";
-import type { HostSketch, SnapshotSketch } from "../../../test/fleet-builder.js";
-import { withFiles } from "../../../test/plan-files.js";
-import { planBetween } from "../../../test/proved-plan.js";
+import { type RulesSketch, twoRouters, withRules } from "../../../test/builders/firewall-builder.js";
+import type { HostSketch, SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
+import { planBetween } from "../../../test/builders/proved-plan.js";
 import { findPlan } from "./find-plan.js";
 
 /** Both endpoints are nodes, and move from router `r` to `s`. */

@@ -11,7 +11,7 @@ import {
   reprovePlan,
 } from "#plan/file/index.js";
 import { buildSnapshotWorld, evaluateFlow, ownedAddresses } from "#simulate/dataplane/index.js";
-import { on, planSite, type SwitchSite, stanza } from "../../../test/switch-sites.js";
+import { on, planSite, type SwitchSite, stanza } from "../../../test/builders/switch-sites.js";
 import { revertOperations } from "./undo-step.js";
 
 const bridge = (ports: string): readonly string[] => [

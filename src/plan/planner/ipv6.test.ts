@@ -9,8 +9,8 @@ import {
   mapHosts,
   type Snapshot,
 } from "#model/index.js";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 import { rateMeasured } from "./rate-measured.js";

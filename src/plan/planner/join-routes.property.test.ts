@@ -12,11 +12,11 @@ import {
   startWalk,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { allStates, buildEvaluator } from "../../../test/brute-force.js";
-import { filtersOf } from "../../../test/firewall-builder.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
-import { runs } from "../../../test/property-runs.js";
+import { allStates, buildEvaluator } from "../../../test/builders/brute-force.js";
+import { filtersOf } from "../../../test/builders/firewall-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { findPlan } from "./find-plan.js";
 import { joinRoutes, numberJoined } from "./join-routes.js";
 import { stagedIn } from "./one-family.js";

@@ -4,8 +4,13 @@ import { hostPrefix } from "#model/ip/index.js";
 import { findSshPorts } from "#model/nodes/index.js";
 import { allowedStages } from "#plan/search/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
-import { withRules } from "../../../test/firewall-builder.js";
-import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { withRules } from "../../../test/builders/firewall-builder.js";
+import {
+  buildSnapshot,
+  type HostSketch,
+  ip,
+  type SnapshotSketch,
+} from "../../../test/builders/fleet-builder.js";
 import { findPlan, type PlanTask } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Snapshot } from "#model/index.js";
-import { at, buildSnapshot, type HostSketch, net } from "../../../test/fleet-builder.js";
+import { at, buildSnapshot, type HostSketch, net } from "../../../test/builders/fleet-builder.js";
 import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { StagedHost } from "#model/index.js";
 import { bitsOf, contains, formatIp, type Ip, type Prefix, parsePrefix } from "#model/ip/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 
 const fleet = buildSnapshot({

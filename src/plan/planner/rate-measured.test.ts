@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Invariant, type Snapshot } from "#model/index.js";
-import { at, buildSnapshot, ip, net, type SnapshotSketch } from "../../../test/fleet-builder.js";
+import { at, buildSnapshot, ip, net, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
 import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 import type { MeasuredFlow } from "./rate-measured.js";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { chain } from "../../../bench/fleets/chain.js";
 import { fatTree } from "../../../bench/fleets/fat-tree.js";
 import { timePlanAndBack } from "../../../bench/parts/plan.js";
-import { type Row, rowOfRouters } from "../../../test/row-of-routers.js";
+import { type Row, rowOfRouters } from "../../../test/builders/row-of-routers.js";
 import { findPlan } from "./find-plan.js";
 
 const LIVE = { clusters: [], invariants: [], strategies: ["live"] } as const;

@@ -2,10 +2,10 @@ import { describe, expect, it } from "vitest";
 import { linkName, mapHosts, type Snapshot, tellOwners } from "#model/index.js";
 import { reprovePlan } from "#plan/file/index.js";
 import { notePodMtus, withoutPods } from "#simulate/live/index.js";
-import { controlPlane, onServers, storedPlan } from "../../../test/control-plane.js";
-import type { HostSketch } from "../../../test/fleet-builder.js";
-import { planFiles } from "../../../test/plan-files.js";
-import { KUBEADM, node, planCluster, site } from "../../../test/pod-cluster.js";
+import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
+import type { HostSketch } from "../../../test/builders/fleet-builder.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
+import { KUBEADM, node, planCluster, site } from "../../../test/builders/pod-cluster.js";
 import { noteResizedPods } from "./note-pod-mtus.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
 import { findOtherTreatment } from "./same-treatment.js";
 
 const link = (...addresses: string[]): NonNullable<HostSketch["links"]> => ({

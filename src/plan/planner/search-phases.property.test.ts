@@ -8,9 +8,9 @@ import {
   type Prove,
   planChange,
 } from "#plan/search/index.js";
-import { buildEvaluator, followHosts, hasSafeOrder } from "../../../test/brute-force.js";
-import { runs } from "../../../test/property-runs.js";
-import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
+import { buildEvaluator, followHosts, hasSafeOrder } from "../../../test/builders/brute-force.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type StagedNetwork, stagedNetwork } from "../../../test/builders/random-network.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import { buildProve } from "./proof.js";
 import { rateFlows } from "./rate-flows.js";

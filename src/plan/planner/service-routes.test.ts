@@ -1,10 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, hostId, type Invariant, type Rule } from "#model/index.js";
 import { reprovePlan } from "#plan/file/index.js";
-import { controlPlane, onServers, storedPlan } from "../../../test/control-plane.js";
-import { at, type HostSketch, net } from "../../../test/fleet-builder.js";
-import { planChangeFile } from "../../../test/plan-change-file.js";
-import { node, planCluster, site } from "../../../test/pod-cluster.js";
+import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
+import { at, type HostSketch, net } from "../../../test/builders/fleet-builder.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { node, planCluster, site } from "../../../test/builders/pod-cluster.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 
 const DEFAULT = "default via 10.0.0.1";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { guardedStepsOf } from "#plan/file/index.js";
-import { type Files, planFiles } from "../../../test/plan-files.js";
-import { lanStanzas, onBothSides, smallSite } from "../../../test/small-site.js";
+import { type Files, planFiles } from "../../../test/builders/plan-files.js";
+import { lanStanzas, onBothSides, smallSite } from "../../../test/builders/small-site.js";
 
 const LAN = "[Match]\nName=e0\n[Network]\nAddress=10.0.0.5/24\nAddress=fd00::5/64\nGateway=10.0.0.1\n";
 const SECOND = "[Match]\nName=e1\n[Network]\nLinkLocalAddressing=no\n";

@@ -7,8 +7,8 @@ import { type Host, hostId, mapHosts, treeOf } from "#model/index.js";
 import { checkChange, evaluateNetwork } from "#plan/review/index.js";
 import { type Network, networkOf, readFormat } from "#simulate/boot/index.js";
 import { classifyHosts, foldFlows, indexHosts } from "#simulate/dataplane/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { need } from "../../../test/saved-fleet.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { need } from "../../../test/builders/saved-fleet.js";
 import { findNewUplinks } from "./switch/uplinks.js";
 
 const FLEET = parseFleet(

@@ -1,9 +1,13 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findChanges, type HostChange, isWiringHost, joinWiring, resolveWiring } from "#plan/search/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { type WiringChange, wiringChange } from "../../../test/random-wiring.js";
-import { buildWiringEvaluator, hasSafeWiringOrder, wiringStates } from "../../../test/wiring-brute-force.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type WiringChange, wiringChange } from "../../../test/builders/random-wiring.js";
+import {
+  buildWiringEvaluator,
+  hasSafeWiringOrder,
+  wiringStates,
+} from "../../../test/builders/wiring-brute-force.js";
 import { findPlan } from "./find-plan.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { PlanOutcome } from "./plan-outcome.js";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { narrow } from "#simulate/dataplane/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, usualStages, vary } from "../../../test/routed-variants.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, usualStages, vary } from "../../../test/builders/routed-variants.js";
 import { type CounterexampleInChange, findConditions } from "./conditions.js";
 
 type Witness = CounterexampleInChange["witness"];

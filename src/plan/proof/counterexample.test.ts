@@ -2,9 +2,9 @@ import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, type Recollection } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { buildHost, type HostSketch, ip, net } from "../../../test/fleet-builder.js";
-import { buildStaged } from "../../../test/random-network.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { buildHost, type HostSketch, ip, net } from "../../../test/builders/fleet-builder.js";
+import { buildStaged } from "../../../test/builders/random-network.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { isAlwaysBad, type RawCounterexample, reduceCounterexample } from "./counterexample.js";
 
 function plain(last: number): readonly HostSketch[] {

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { hostId, type Requirement } from "#model/index.js";
 import { buildChooser, startWalk, type Verdict, type World } from "#simulate/dataplane/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { isInGap, viewAroundGaps } from "./cutovers.js";
 
 it.each<[Verdict, string, boolean]>([

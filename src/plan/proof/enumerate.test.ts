@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { enumerateFlow } from "./enumerate.js";
 
 it.each([

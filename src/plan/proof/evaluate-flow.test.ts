@@ -10,9 +10,16 @@ import {
   type Verdict,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { routedIpv6 } from "../../../test/firewall-builder.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, inStage, namesOf, present, usualStages, vary } from "../../../test/routed-variants.js";
+import { routedIpv6 } from "../../../test/builders/firewall-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import {
+  A_TO_B,
+  inStage,
+  namesOf,
+  present,
+  usualStages,
+  vary,
+} from "../../../test/builders/routed-variants.js";
 import { evaluateFlowOverStates, isGoodOverApproximation, type Related } from "./evaluate-flow.js";
 import { openBounds } from "./graph/bounds.js";
 import { buildRelation } from "./relation.js";

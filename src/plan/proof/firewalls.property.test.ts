@@ -11,13 +11,13 @@ import {
   sortVerdicts,
   type Verdict,
 } from "#simulate/dataplane/index.js";
-import { allStates } from "../../../test/brute-force.js";
-import { filtersOf } from "../../../test/firewall-builder.js";
+import { allStates } from "../../../test/builders/brute-force.js";
+import { filtersOf } from "../../../test/builders/firewall-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type StagedNetwork, stagedNetwork } from "../../../test/builders/random-network.js";
+import { symmetricNetwork } from "../../../test/builders/symmetric-network.js";
 import { randomSource } from "../../../test/lab/random-source.js";
 import { fill, some } from "../../../test/netfilter/phrases.js";
-import { runs } from "../../../test/property-runs.js";
-import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
-import { symmetricNetwork } from "../../../test/symmetric-network.js";
 import { provePhase } from "./index.js";
 
 const PORT = { protocol: "tcp", number: 6443 } as const;

@@ -10,10 +10,10 @@ import {
   type Verdict,
 } from "#simulate/dataplane/index.js";
 
-import { allStates } from "../../../test/brute-force.js";
-import { runs } from "../../../test/property-runs.js";
-import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
-import { symmetricNetwork } from "../../../test/symmetric-network.js";
+import { allStates } from "../../../test/builders/brute-force.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type StagedNetwork, stagedNetwork } from "../../../test/builders/random-network.js";
+import { symmetricNetwork } from "../../../test/builders/symmetric-network.js";
 import { type PhaseProof, provePhase } from "./index.js";
 
 const RUNS = runs(150);

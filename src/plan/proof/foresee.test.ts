@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { type Flow, hostId, type Requirement } from "#model/index.js";
 import type { FlowKey } from "#simulate/dataplane/index.js";
-import { type HostSketch, ip } from "../../../test/fleet-builder.js";
-import { buildStaged } from "../../../test/random-network.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { buildStaged } from "../../../test/builders/random-network.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { foreseeHazards } from "./foresee.js";
 
 /** For each host in a row and each of its stages, where it sends packets for the host beyond the row. */

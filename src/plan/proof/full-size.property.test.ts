@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Flow, hostId, type StagedHost } from "#model/index.js";
 import { buildWorld, evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
-import { buildSnapshot, type SnapshotSketch } from "../../../test/fleet-builder.js";
-import { runs } from "../../../test/property-runs.js";
-import type { StagedNetwork } from "../../../test/random-network.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import type { StagedNetwork } from "../../../test/builders/random-network.js";
 import { provePhase } from "./index.js";
 
 const RUNS = runs(100);

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { FlowOutcome } from "#simulate/dataplane/index.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { buildGrade, gradeVerdict } from "./grade.js";
 
 it.each<[string, Partial<FlowOutcome>, string]>([

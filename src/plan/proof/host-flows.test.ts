@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type Flow, hostId, type Requirement } from "#model/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, present, vary } from "../../../test/routed-variants.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, present, vary } from "../../../test/builders/routed-variants.js";
 import { foldHostFlows, isShown } from "./host-flows.js";
 
 const VIEW = vary("b: - | addresses e3 10.0.3.7/24 10.0.3.8/24; x: addresses e9 10.0.3.8/32");

@@ -9,8 +9,8 @@ import {
   lookupRoute,
   type Verdict,
 } from "#simulate/dataplane/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { type RememberingNetwork, rememberingNetwork } from "../../../test/remembering-network.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type RememberingNetwork, rememberingNetwork } from "../../../test/builders/remembering-network.js";
 import { provePhase } from "./index.js";
 
 const RUNS = runs(100);

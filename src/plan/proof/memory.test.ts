@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Operation, type Requirement, type StagedHost, type StagedWay } from "#model/index.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
 import { type PhaseProof, provePhase } from "./index.js";
 
 const NOTHING: Operation = { kind: "sysctl", key: "conf.all.log_martians", value: 0 };

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type Flow, hostId } from "#model/index.js";
 import { classifyHosts } from "#simulate/dataplane/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import type { PhaseProblem } from "./phase.js";
 import { foldPhase } from "./phase-flows.js";
 

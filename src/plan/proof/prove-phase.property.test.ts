@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import type { Flow, HostId } from "#model/index.js";
 import { ipv4, isLoopbackIp } from "#model/ip/index.js";
 import { buildWorld, evaluateFlow, type Verdict } from "#simulate/dataplane/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { type StagedNetwork, stagedNetwork } from "../../../test/builders/random-network.js";
 import { provePhase } from "./index.js";
 
 const RUNS = runs(150);

@@ -8,8 +8,8 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import { classifyHosts, narrow } from "#simulate/dataplane/index.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { findConditions } from "./conditions.js";
 import type { PhaseProblem } from "./index.js";
 import { type PhaseProof, provePhase } from "./index.js";

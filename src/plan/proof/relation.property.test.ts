@@ -12,8 +12,8 @@ import {
   type World,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { allStates } from "../../../test/brute-force.js";
-import { routedNetwork, type StagedNetwork, stagedNetwork } from "../../../test/random-network.js";
+import { allStates } from "../../../test/builders/brute-force.js";
+import { routedNetwork, type StagedNetwork, stagedNetwork } from "../../../test/builders/random-network.js";
 import { provePhase } from "./index.js";
 
 const RUNS = Number(process.env["PROVE_RUNS"] ?? 20);

@@ -13,8 +13,8 @@ import {
   type HostSketch,
   ip,
   type SnapshotSketch,
-} from "../../../test/fleet-builder.js";
-import { A_TO_B, inStage, namesOf, present, vary } from "../../../test/routed-variants.js";
+} from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, inStage, namesOf, present, vary } from "../../../test/builders/routed-variants.js";
 import { provePhase } from "./index.js";
 import { buildRelation } from "./relation.js";
 

@@ -10,8 +10,8 @@ import {
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { OUTSIDE, type Rerouted, reroutedNetwork } from "../../../test/rerouted-network.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { OUTSIDE, type Rerouted, reroutedNetwork } from "../../../test/builders/rerouted-network.js";
 import { foreseeHazards, provePhase } from "./index.js";
 
 /** A flow with its outcome in each state of the fleet, each as a separate world. */

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { hostId, type Requirement } from "#model/index.js";
 import { buildWorld, classifyHosts } from "#simulate/dataplane/index.js";
-import { ip } from "../../../test/fleet-builder.js";
-import { buildStaged } from "../../../test/random-network.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { buildStaged } from "../../../test/builders/random-network.js";
 import type { Crowd, PhaseProblem } from "./phase.js";
 import { foldPhase } from "./phase-flows.js";
 import { provePhase } from "./prove-phase.js";

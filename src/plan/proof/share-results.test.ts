@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { classifyHosts } from "#simulate/dataplane/index.js";
-import { A_TO_B, present, vary } from "../../../test/routed-variants.js";
+import { A_TO_B, present, vary } from "../../../test/builders/routed-variants.js";
 import { openBounds } from "./graph/bounds.js";
 import type { Crowd } from "./phase.js";
 import { shareResults } from "./share-results.js";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Requirement } from "#model/index.js";
 import { buildWorld, classifyHosts, type FlowKey } from "#simulate/dataplane/index.js";
-import { buildSnapshot, ip } from "../../../test/fleet-builder.js";
-import { A_TO_B, vary } from "../../../test/routed-variants.js";
+import { buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, vary } from "../../../test/builders/routed-variants.js";
 import { findConditions } from "./conditions.js";
 import { shareResults } from "./share-results.js";
 import { buildSituations, type CrowdedPhase, endsOf } from "./situation.js";

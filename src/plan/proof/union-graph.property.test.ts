@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { buildWorld, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
-import { runs } from "../../../test/property-runs.js";
-import { stagedNetwork } from "../../../test/random-network.js";
+import { runs } from "../../../test/builders/property-runs.js";
+import { stagedNetwork } from "../../../test/builders/random-network.js";
 import { enumerateFlow } from "./enumerate.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 

@@ -2,15 +2,15 @@ import { describe, expect, it } from "vitest";
 import { type FdbEntry, linkName, viewOf } from "#model/index.js";
 import { IPV6, mac } from "#model/ip/index.js";
 import { buildSnapshotWorld, buildWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { routedIpv6 } from "../../../test/firewall-builder.js";
+import { routedIpv6 } from "../../../test/builders/firewall-builder.js";
 import {
   buildSnapshot,
   flannelType,
   type HostSketch,
   ip,
   type SnapshotSketch,
-} from "../../../test/fleet-builder.js";
-import { A_TO_B, inStage, vary } from "../../../test/routed-variants.js";
+} from "../../../test/builders/fleet-builder.js";
+import { A_TO_B, inStage, vary } from "../../../test/builders/routed-variants.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
 const B_MAC = "02:00:00:00:00:0b" as FdbEntry["mac"];

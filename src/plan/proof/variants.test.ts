@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Requirement } from "#model/index.js";
 import { evaluateFlow, type FlowKey, type FlowResult, sortVerdicts } from "#simulate/dataplane/index.js";
-import { A_TO_B, namesOf, vary } from "../../../test/routed-variants.js";
+import { A_TO_B, namesOf, vary } from "../../../test/builders/routed-variants.js";
 import { evaluateFlowOverStates } from "./evaluate-flow.js";
 import { findBadWays } from "./graph/bad-ways.js";
 import { openBounds } from "./graph/bounds.js";

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { hostId, type NodeMove } from "#model/index.js";
-import { ip } from "../../../test/fleet-builder.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import type { NodeOperation } from "./action.js";
 import { describeKubeadmStep } from "./render-kubeadm.js";
 

@@ -6,8 +6,8 @@ import { check, type PlanResult, plan } from "#commands/index.js";
 import { renderPlanText, renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { edit, type FleetSource } from "#workspace/index.js";
-import { viewOf } from "../../../test/plan-view.js";
-import { wrapped } from "../../../test/wrapped.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
+import { wrapped } from "../../../test/builders/wrapped.js";
 
 /** A cluster on a home network. Its two routers and its NAS allow no login, and only the address of the first router is known. */
 const FLEET = `version: 1

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { EMPTY_IPV6, hostId, mapHosts, snapshotIn } from "#model/index.js";
 import { formatIp, IPV6, type Ip, ipv6, wideBitsOf } from "#model/ip/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { forgetLeaving } from "./forget-leaving.js";
 import type { Network } from "./network.js";
 

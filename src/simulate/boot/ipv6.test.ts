@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId, leasesOf } from "#model/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { type AdvertisedSite, advertisedSite } from "../../../test/advertised-site.js";
-import { type Files, planFiles, withFiles } from "../../../test/plan-files.js";
+import { type AdvertisedSite, advertisedSite } from "../../../test/builders/advertised-site.js";
+import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 
 const STATIC = {
   a: "Address=fd77::2/64|Gateway=fd77::1",

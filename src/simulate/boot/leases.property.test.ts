@@ -2,7 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bootHost, emptyConfiguration, type Host, linkName, type Snapshot } from "#model/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { at, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { at, buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
 import { buildWires, placeLeases } from "./leases.js";
 
 /** Segment 0 and 1 have the networks 10.0.0.0/24 and 10.0.1.0/24; 2 is no segment. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { type Files, withFiles } from "../../../test/plan-files.js";
+import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 
 /** The attributes of each link after a boot of these files. */
 function attributesOf(configFormat: string, files: Files, path = Object.keys(files)[0]): object {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatIp } from "#model/ip/index.js";
-import { planFiles } from "../../../test/plan-files.js";
+import { planFiles } from "../../../test/builders/plan-files.js";
 import { findFarAddresses } from "./outside-addresses.js";
 
 const ROUTER =

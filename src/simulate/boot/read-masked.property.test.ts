@@ -2,8 +2,8 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import type { ConfigFormat, HostConfiguration } from "#model/index.js";
+import { runs } from "../../../test/builders/property-runs.js";
 import { treeOf } from "../../../test/contract/files.js";
-import { runs } from "../../../test/property-runs.js";
 import { readMasked } from "./read-masked.js";
 
 const NETPLAN = "network:\n  version: 2\n";

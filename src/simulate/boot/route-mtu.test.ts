@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { matrix } from "#commands/index.js";
-import { planFiles, withFiles } from "../../../test/plan-files.js";
+import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
 
 const FLEET = (configFormat: string): string => `version: 1
 name: t

@@ -4,9 +4,9 @@ import { describe, expect, it } from "vitest";
 import { check, edit, type FleetSource, type PlanResult, plan, trace } from "#commands/index.js";
 import { renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
-import { planChangeFile, planLiveChange } from "../../../test/plan-change-file.js";
-import { withFiles } from "../../../test/plan-files.js";
-import { viewOf } from "../../../test/plan-view.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
+import { viewOf } from "../../../test/builders/plan-view.js";
 
 const EXPORT = readFileSync(new URL("../../formats/routeros/fixtures/home.rsc", import.meta.url), "utf8");
 

@@ -11,8 +11,8 @@ import {
   routeText,
   type Snapshot,
 } from "#model/index.js";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../test/ipv6-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
 import { carryOver, fillIpv6, isSet } from "./index.js";
 
 const PLAIN = { links: { e0: { on: "lan", addresses: ["10.0.0.5/24"] } } };

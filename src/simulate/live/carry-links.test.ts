@@ -5,9 +5,9 @@ import { hostId, type Snapshot } from "#model/index.js";
 import { findPlan, revertCommands } from "#plan/planner/index.js";
 import { findChanges } from "#plan/search/index.js";
 import { changeLive, loadSnapshot, openNetwork } from "#workspace/index.js";
+import { filesOf } from "../../../test/builders/link-changes.js";
+import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { filesOf } from "../../../test/link-changes.js";
-import { planFiles, withFiles } from "../../../test/plan-files.js";
 
 // biome-ignore lint/suspicious/noExplicitAny: what `ip -j` prints
 type Printed = Record<string, any>;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, mapHosts } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
 import { carryOver } from "./carry-over.js";
 
 /** A host with one uplink, and extra state that is not in its files. */

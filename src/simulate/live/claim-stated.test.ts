@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, isDefaultRoute, type Snapshot } from "#model/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { claimStated } from "./claim-stated.js";
 
 function fleetWith(protocol: string, more: Partial<Host> = {}): Snapshot {

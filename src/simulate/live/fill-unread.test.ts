@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId, isPlaceholder, linkName, makeUpMac, type Snapshot } from "#model/index.js";
 import { ipv4, type Mac, parseMac } from "#model/ip/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { fillUnread } from "./fill-unread.js";
 import { joinState } from "./join-state.js";
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, type HostSketch } from "../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { findUnheld } from "./find-unheld.js";
 
 function unheld(live: HostSketch, files: HostSketch): readonly string[] {

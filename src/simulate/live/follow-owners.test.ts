@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, tellOwners } from "#model/index.js";
 import { mac as macOf } from "#model/ip/index.js";
-import { buildHost, ip } from "../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
 import { followOwners } from "./follow-owners.js";
 
 /** A node whose pod network goes through a tunnel to one peer. */

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { joinState } from "./join-state.js";
 
 const node = { links: { enp1s0: { on: "lan", addresses: ["10.10.0.2/16"] } } };

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { changeLive, check, edit, openNetwork, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type Result, writeOutSnapshot } from "#model/index.js";
+import { withFiles } from "../../../test/builders/plan-files.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { withFiles } from "../../../test/plan-files.js";
 
 const node = (number: number): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=10.1.0.${number}/24\nGateway=10.1.0.254\n`;

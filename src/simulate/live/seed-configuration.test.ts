@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { bootHost, emptyConfiguration, hostId, linkName } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
-import { buildHost } from "../../../test/fleet-builder.js";
+import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { seedConfigurations } from "./seed-configuration.js";
 
 it.each([

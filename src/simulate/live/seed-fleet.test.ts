@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { formatPrefix } from "#model/ip/index.js";
-import { flannelType } from "../../../test/fleet-builder.js";
-import { buildIncident, buildIncidentFleet } from "../../../test/incident-fleet.js";
+import { flannelType } from "../../../test/builders/fleet-builder.js";
+import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { seedFleet } from "./seed-fleet.js";
 
 describe("seedFleet", () => {

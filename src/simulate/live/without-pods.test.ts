@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildSnapshot } from "../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { withoutPods } from "./without-pods.js";
 
 describe("withoutPods", () => {

@@ -1,3 +1,4 @@
+import { TEST_POLICY } from "../../../../test/builders/run-examples.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import {
   BLIND,
@@ -10,7 +11,6 @@ import {
   stay,
   step,
 } from "../../../../test/rollout/scene-parts.js";
-import { TEST_POLICY } from "../../../../test/run-examples.js";
 import type { NodeRestart } from "../terms/cluster-batch.js";
 import {
   clearForPhase,

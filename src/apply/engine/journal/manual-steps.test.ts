@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { journal } from "../../../../test/builders/run-examples.js";
 import { parseShort } from "../../../../test/rollout/short-journal.js";
-import { journal } from "../../../../test/run-examples.js";
 import { asksIfReady, isManualStepsDone, readCue, readQuestion } from "./manual-steps.js";
 
 it.each(["there", "back"])(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { begun, did, journal, RUN } from "../../../../test/builders/run-examples.js";
 import { parseShort } from "../../../../test/rollout/short-journal.js";
-import { begun, did, journal, RUN } from "../../../../test/run-examples.js";
 import type { NewJournalEntry } from "./entry.js";
 import { openPause, openQuestion } from "./open-question.js";
 

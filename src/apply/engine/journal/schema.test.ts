@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
+import { announced, answered, begun, journal } from "../../../../test/builders/run-examples.js";
 import { cell, gate, step } from "../../../../test/rollout/scene-parts.js";
 import { parseShort } from "../../../../test/rollout/short-journal.js";
-import { announced, answered, begun, journal } from "../../../../test/run-examples.js";
 import { type NewJournalEntry, renderEntry, verifyJournal } from "../index.js";
 import type { PersistItem } from "../terms/run-program.js";
 import type { NoteData } from "./note-fields.js";
@@ -36,7 +36,7 @@ it.each([{ order: "one-by-one" }, { persist: "never" }, { drains: true }, { allP
   (policy) => expectReadBack(begun(policy)),
 );
 
-import { programWith } from "../../../../test/run-examples.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 
 it.each(["live", "rolling-stop", "full-stop"] as const)(
   "A `%s` run with every flag and choice can be read back",

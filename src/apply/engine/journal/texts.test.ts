@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { GUARDED, gate, step } from "../../../../test/rollout/scene-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { filesOf, patchFiles } from "../terms/step-files.js";
 import { withoutTexts, withTexts } from "./texts.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { did, journal, programWith } from "../../../../test/run-examples.js";
+import { did, journal, programWith } from "../../../../test/builders/run-examples.js";
 import { hashOf, renderEntry } from "./chain.js";
 import type { NewJournalEntry } from "./entry.js";
 import { type JournalProblem, verifyJournal } from "./verify.js";

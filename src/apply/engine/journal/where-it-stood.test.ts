@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { announced, answered, journal, programWith } from "../../../../test/builders/run-examples.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import { parseShort } from "../../../../test/rollout/short-journal.js";
-import { announced, answered, journal, programWith } from "../../../../test/run-examples.js";
 import { contradiction } from "../compare-with-hosts.js";
 import { standingOf } from "../rounds/context.js";
 import type { HostRecord, HostStatus } from "../terms/host-record.js";

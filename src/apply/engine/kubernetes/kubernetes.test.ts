@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { exampleProgram, programWith } from "../../../../test/builders/run-examples.js";
 import { FakeCluster, type FakeNode } from "../../../../test/kubernetes/fake-cluster.js";
 import { Controller, type ControllerOptions, FakeFleet } from "../../../../test/rollout/fake-fleet.js";
-import { exampleProgram, programWith } from "../../../../test/run-examples.js";
 import { renewAfterPhase } from "../cluster/around-phase.js";
 import { renderEntry, sealEntry } from "../journal/chain.js";
 import { verifyJournal } from "../journal/verify.js";

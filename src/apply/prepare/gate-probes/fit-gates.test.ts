@@ -1,10 +1,10 @@
 import { describe, expect, it, vi } from "vitest";
 import { hostId, need } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { asNames, cellNamed, lanOf, readyWith, runPhases } from "../../../../test/run/run-parts.js";
 import { hostsIn, measuring } from "../../../../test/run/scripted-sessions.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { fitGates, measureBefore } from "./fit-gates.js";
 
 const CELLS = ["10.0.0.1", "10.0.0.2"].map((to): Cell => ({ from: hostId("n1"), to, expected: "any" }));

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { asNames, cellNamed, lanOf, PLAN_FIX, readyWith, runPhases } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { probeFix } from "./fix-cells.js";
 
 const LAN = lanOf({});

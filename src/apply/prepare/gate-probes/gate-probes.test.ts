@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { cellNamed, runPhases } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import type { GateProbe } from "../program/gates.js";
 import { expectProbed } from "./gate-probes.js";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { buildHost } from "../../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import {
   changeBy,
   DEVICE_LINK,

@@ -4,9 +4,10 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, need, ok, type Snapshot } from "#model/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../../test/ipv6-builder.js";
-import { planFiles } from "../../../../test/plan-files.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
+import { programWith, TEST_POLICY } from "../../../../test/builders/run-examples.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
 import {
   asNames,
@@ -19,7 +20,6 @@ import {
   readyWith,
 } from "../../../../test/run/run-parts.js";
 import { readyBetween } from "../../../../test/run/sketched-run.js";
-import { programWith, TEST_POLICY } from "../../../../test/run-examples.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { buildRunProgram } from "../program/build-run-program.js";
 import type { CellEnds, GateProbe } from "../program/gates.js";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { cellNamed, lanOf, withFields } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { expectProbed } from "./gate-probes.js";
 import { probeOpenCells } from "./kept-cells.js";
 

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import type { PeerInUse } from "#plan/file/index.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   changeBy,
   guardedStep,
@@ -12,7 +13,6 @@ import {
   readyFrom,
   readyWith,
 } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import type { GateProbe } from "../program/gates.js";
 import { excusePeers } from "./excuse-peers.js";
 import { findGateProbes } from "./gate-probes.js";

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
-import { withRules } from "../../../../test/firewall-builder.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { withRules } from "../../../../test/builders/firewall-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { asNames, cellNamed, lanOf, onLan, quorumOf, readyWith } from "../../../../test/run/run-parts.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { probePorts } from "./port-cells.js";
 
 const SKETCH = { a: onLan("10.0.0.1/24"), b: onLan("10.0.0.2/24") };

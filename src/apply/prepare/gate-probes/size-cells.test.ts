@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
-import { vary } from "../../../../test/routed-variants.js";
+import { vary } from "../../../../test/builders/routed-variants.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { asNames, cellNamed, lanOf, readyWith, runPhases } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { probeSizes } from "./size-cells.js";
 

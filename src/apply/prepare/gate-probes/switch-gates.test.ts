@@ -4,9 +4,9 @@ import { nameNeighbour } from "#hosts/probe/index.js";
 import { hostId } from "#model/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
 import type { SwitchStep } from "#plan/steps/index.js";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { nameSwitchPorts, withSwitchSteps } from "./switch-gates.js";
 
 const cell = (to: string, expected: Cell["expected"] = "delivered", from = "a"): Cell => ({

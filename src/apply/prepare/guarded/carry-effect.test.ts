@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Host } from "#model/index.js";
-import { type RulesSketch, saved, withRules } from "../../../../test/firewall-builder.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { type RulesSketch, saved, withRules } from "../../../../test/builders/firewall-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import { hostIn } from "../../../../test/run/run-parts.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
 

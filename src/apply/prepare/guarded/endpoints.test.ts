@@ -6,7 +6,7 @@ import {
   buildSnapshot,
   type HostSketch,
   type LinkSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { guardedStep, lanOf, onLan, withFields } from "../../../../test/run/run-parts.js";
 import { followEndpoints } from "./endpoints.js";
 

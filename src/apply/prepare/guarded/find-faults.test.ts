@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Invariant, mapHosts, type Snapshot } from "#model/index.js";
 import { readInvariants } from "#plan/review/index.js";
-import { twoNodes, withRules } from "../../../../test/firewall-builder.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { twoNodes, withRules } from "../../../../test/builders/firewall-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import { cellNamed, lanOf, onLan } from "../../../../test/run/run-parts.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
 import { findFaults, type Lesson } from "./find-faults.js";

@@ -3,8 +3,9 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
-import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
+import { programWith, TEST_POLICY } from "../../../../test/builders/run-examples.js";
 import {
   activationBy,
   asNames,
@@ -16,7 +17,6 @@ import {
   readyWith,
 } from "../../../../test/run/run-parts.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
-import { programWith, TEST_POLICY } from "../../../../test/run-examples.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";

@@ -6,8 +6,9 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type HostId, hostId } from "#model/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
-import { saved } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { saved } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   activationBy,
   cellNamed,
@@ -24,7 +25,6 @@ import {
   sessionsPrinting,
 } from "../../../../test/run/scripted-sessions.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
-import { programWith } from "../../../../test/run-examples.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { buildGuardedPorts, FIRST_HOST, type GuardedRun } from "./guarded-ports.js";
 import { say } from "./messages.js";

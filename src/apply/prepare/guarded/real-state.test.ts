@@ -1,6 +1,7 @@
 import { expect, it, onTestFinished } from "vitest";
 import { err } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
 import {
   hostIn,
@@ -12,7 +13,6 @@ import {
   withFields,
 } from "../../../../test/run/run-parts.js";
 import { hostsIn, sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../../test/run-examples.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { readAround, saveState } from "./real-state.js";
 

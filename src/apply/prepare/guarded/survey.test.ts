@@ -2,10 +2,10 @@ import { expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { type HostAnswer, hostId, ok } from "#model/index.js";
+import { exampleProgram, programWith } from "../../../../test/builders/run-examples.js";
 import { snapshotFiles } from "../../../../test/cli/snapshot-files.js";
 import { lanOf, runPhases } from "../../../../test/run/run-parts.js";
 import { hostsIn } from "../../../../test/run/scripted-sessions.js";
-import { exampleProgram, programWith } from "../../../../test/run-examples.js";
 import { surveyFleet } from "./survey.js";
 
 const H1 = hostId("h1");

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NewJournalEntry } from "#apply/engine/index.js";
-import { begun, journal } from "../../../../test/run-examples.js";
+import { begun, journal } from "../../../../test/builders/run-examples.js";
 import { noticeOfEnd } from "./run-notices.js";
 
 const RESUME: NewJournalEntry = { kind: "resume", by: "me" };

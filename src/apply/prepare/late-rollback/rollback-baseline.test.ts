@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
 import type { WatchedQuorum } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { fleet } from "../../../../test/fleet-text.js";
+import { fleet } from "../../../../test/builders/fleet-text.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { corosyncAnswer } from "../../../../test/run/quorum-answers.js";
 import { fleetCluster } from "../../../../test/run/run-parts.js";
 import { scratchRun } from "../../../../test/run/scratch-run.js";
 import { hostsIn, sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { watchHealth } from "../health/cluster-health.js";
 import { healthWith, watchQuorums } from "../quorums/watch-quorums.js";
 import {

@@ -8,7 +8,7 @@ import { parseFleet } from "#formats/fleet/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
-import { programWith } from "../../../../test/run-examples.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import type { PreflightContext } from "./checks/check.js";
 import { failed, fine, notApplicable, warning } from "./checks/finding.js";
 import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";

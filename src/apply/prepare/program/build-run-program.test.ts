@@ -17,7 +17,8 @@ import {
 import { renderRunbook, viewPlan } from "#output/results/index.js";
 import type { PlanFile, RunStep } from "#plan/file/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   INCIDENT,
   INCIDENT_FLEET,
@@ -46,7 +47,6 @@ import {
   withFields,
 } from "../../../../test/run/run-parts.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { type BuildRequest, buildRunProgram } from "./build-run-program.js";
 import { say } from "./messages.js";
 import { DEFAULT_POLICY } from "./policy.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId, type Operation } from "#model/index.js";
 import type { Strategy } from "#plan/search/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
 import {
   changeBy,
   hostIn,

@@ -5,12 +5,12 @@ import { type Failure, hostId, linkName, type Operation, type Result } from "#mo
 import type { Strategy } from "#plan/search/index.js";
 import type { Action } from "#plan/steps/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
+import { need } from "../../../../test/builders/saved-fleet.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import { asLines, changeBy, onLan, partOf, RESTART, runBy, runStep } from "../../../../test/run/run-parts.js";
-import { need } from "../../../../test/saved-fleet.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { readReadyPlan } from "./ready-plan.js";

@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import {
   asNames,
   DEVICE_LINK,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { cellNamed, runPhases } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { mapGates } from "./gates.js";
 
 it("Each gate of a run is visited with its kind, its phase and its own cells", () => {

@@ -3,7 +3,7 @@ import type { PersistItem } from "#apply/engine/index.js";
 import { err, hostId, need } from "#model/index.js";
 import type { PlanFile, RunStep } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import {
   asLines,
   changeBy,

@@ -4,9 +4,9 @@ import type { RunProgram } from "#apply/engine/index.js";
 import type { NodeMoves } from "#model/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import { openFolderTree } from "#workspace/index.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
+import { type RenumberedCluster, renumberedCluster } from "../../../../test/builders/renumbered-cluster.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
-import { type RenumberedCluster, renumberedCluster } from "../../../../test/renumbered-cluster.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import {
   asLines,

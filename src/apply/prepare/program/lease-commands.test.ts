@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildHost, buildSnapshot } from "../../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { asLines } from "../../../../test/run/run-parts.js";
 import { findGatewayCheck, leaseCommands } from "./lease-commands.js";
 

@@ -7,8 +7,9 @@ import {
   verifyJournal,
 } from "#apply/engine/index.js";
 import type { Operation } from "#model/index.js";
-import { buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   changeBy,
   hostIn,
@@ -19,7 +20,6 @@ import {
   USUAL_GATE,
 } from "../../../../test/run/run-parts.js";
 import { clusterOf, programOf, readyBetween } from "../../../../test/run/sketched-run.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { shortenIfLight } from "./light-change.js";
 
 const link = (on: string, ...addresses: string[]) => ({ on, addresses });

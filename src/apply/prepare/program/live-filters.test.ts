@@ -4,8 +4,14 @@ import { need, type Result, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { buildPlanFile, renderPlanFile } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
-import { type RulesSketch, routedIpv6, twoRouters, withRules } from "../../../../test/firewall-builder.js";
-import { withFiles } from "../../../../test/plan-files.js";
+import {
+  type RulesSketch,
+  routedIpv6,
+  twoRouters,
+  withRules,
+} from "../../../../test/builders/firewall-builder.js";
+import { withFiles } from "../../../../test/builders/plan-files.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   cellNamed,
   changeBy,
@@ -19,7 +25,6 @@ import {
   runPhases,
   withFields,
 } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
 import { probePorts } from "../gate-probes/port-cells.js";
 import { buildRunProgram } from "./build-run-program.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { SwitchStep } from "#plan/steps/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import {
   cellNamed,
   changeBy,

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   asNames,
   cellNamed,
@@ -8,7 +9,6 @@ import {
   partOf,
   readyFrom,
 } from "../../../../test/run/run-parts.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { findKeptFlows, openMeasured } from "./measured-cells.js";
 
 const LAN = lanOf({ a: "10.0.0.1/24 fd00::1/64", b: "10.0.0.2/24 fd00::2/64", c: "10.0.0.3/24" });

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
 import type { Strategy } from "#plan/search/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
 import { changeBy, onLan, partOf, RESTART, runBy } from "../../../../test/run/run-parts.js";
 import { findMixedManualSteps } from "./mixed-manual-steps.js";
 

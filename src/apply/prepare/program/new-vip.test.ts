@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { HostStep } from "#apply/engine/index.js";
 import { type CommandWords, hostId } from "#model/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import {
   asLines,
   cellNamed,

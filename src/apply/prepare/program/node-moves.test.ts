@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
 import { changeBy, memberMove, onLan, runBy } from "../../../../test/run/run-parts.js";
 import { movesOf, nodeAddressesAt, peersAt } from "./node-moves.js";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { type HostSketch, net } from "../../../../test/fleet-builder.js";
+import { type HostSketch, net } from "../../../../test/builders/fleet-builder.js";
 import {
   DEVICE_LINK,
   invariantOf,

@@ -5,9 +5,13 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { parseIpCommand } from "#formats/commands/index.js";
 import { describeDifference } from "#model/difference/index.js";
 import { applyOperation, type CommandWords, type Host, type Operation } from "#model/index.js";
-import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
-import { runs } from "../../../../test/property-runs.js";
-import { planBetween } from "../../../../test/proved-plan.js";
+import {
+  buildSnapshot,
+  type HostSketch,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
+import { runs } from "../../../../test/builders/property-runs.js";
+import { planBetween } from "../../../../test/builders/proved-plan.js";
 import { makeScratch, writePlan } from "../../../../test/run/incident-plan.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { type ReadyPlan, readReadyPlan } from "./ready-plan.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
-import { buildHost, type HostSketch } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { changeBy, DEVICE_LINK, onLan, partOf, RESTART, runBy } from "../../../../test/run/run-parts.js";
 import { findRunbookOnly } from "./runbook-only.js";
 

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { RunPolicy } from "#apply/engine/index.js";
 import { type Activation, err, hostId, need } from "#model/index.js";
+import { programWith, TEST_POLICY } from "../../../../test/builders/run-examples.js";
 import { activationBy, runPhases, runStep } from "../../../../test/run/run-parts.js";
-import { programWith, TEST_POLICY } from "../../../../test/run-examples.js";
 import { say } from "./messages.js";
 import { changeTimeLimits, findStarted, type TimeLimits, withTimeLimits } from "./time-limits.js";
 

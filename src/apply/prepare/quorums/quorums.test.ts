@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { RunProgram, WatchedQuorum } from "#apply/engine/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { cached, hostId, ok } from "#model/index.js";
-import type { Files } from "../../../../test/plan-files.js";
+import type { Files } from "../../../../test/builders/plan-files.js";
 import { corosyncConf, NODES, networkFiles, planSite, stanza } from "../../../../test/quorum/files.js";
 import { DEFAULT_POLICY } from "../program/policy.js";
 import { say } from "./messages.js";

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import type { WatchedQuorum } from "#apply/engine/index.js";
 import { type HostId, hostId, ok } from "#model/index.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
 import { corosyncAnswer } from "../../../../test/run/quorum-answers.js";
 import { sessionsPrinting } from "../../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../../test/run-examples.js";
 import { findStoppable, reviewHa } from "./review-ha.js";
 
 const [A, B] = [hostId("a"), hostId("b")];

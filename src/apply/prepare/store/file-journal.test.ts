@@ -3,10 +3,10 @@ import { appendFileSync, mkdirSync, readFileSync, statSync, truncateSync, writeF
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { type Journal, renderEntry } from "#apply/engine/index.js";
+import { begun, journal } from "../../../../test/builders/run-examples.js";
 import { BEGIN, describeJournal, note } from "../../../../test/contract/journal-contract.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
 import { scratchWith } from "../../../../test/run/scratch-run.js";
-import { begun, journal } from "../../../../test/run-examples.js";
 import { continueFileJournal, createFileJournal, cutTornTail, readFileJournal } from "./file-journal.js";
 
 const now = (): string => "2026-11-23T03:15:00.000Z";

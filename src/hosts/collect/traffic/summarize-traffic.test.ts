@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type Host, linkName, type Traffic } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
-import { listConnections } from "../../../../test/traffic.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
+import { listConnections } from "../../../../test/builders/traffic.js";
 import { indexAddresses } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
 import { summarizeTraffic } from "./summarize-traffic.js";

@@ -5,8 +5,8 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { scanInTree } from "#edit/pins/index.js";
 import type { Scan, ScannedPlace } from "#formats/pins/index.js";
+import { PINNING_FILES, SECRET } from "../../../../test/builders/pinning-files.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
-import { PINNING_FILES, SECRET } from "../../../../test/pinning-files.js";
 import { parsePins } from "./parse-pins.js";
 import { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./script.js";
 

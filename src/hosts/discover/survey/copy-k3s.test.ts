@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
+import { withFiles } from "../../../../test/builders/plan-files.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
-import { withFiles } from "../../../../test/plan-files.js";
 import { COPY_K3S } from "./copy-k3s.js";
 
 describe("The files of k3s that a survey copies", () => {

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { ip, net } from "../../../../test/fleet-builder.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
 import type { HostSurvey } from "./host-survey.js";
 import { parseSurvey } from "./parse-survey.js";
 

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { withFiles } from "../../../../test/plan-files.js";
+import { withFiles } from "../../../../test/builders/plan-files.js";
 import { COMPONENTS_SCRIPT, parseComponents } from "./components.js";
 import { parseHost } from "./parse-host.js";
 

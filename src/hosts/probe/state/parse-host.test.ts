@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { runs } from "../../../../test/property-runs.js";
+import { runs } from "../../../../test/builders/property-runs.js";
 import { parseHost } from "./parse-host.js";
 
 describe("The output of a host's collection script", () => {

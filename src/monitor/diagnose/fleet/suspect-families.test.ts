@@ -11,9 +11,9 @@ import {
 import { type Family, IPV4, IPV6, mac } from "#model/ip/index.js";
 import type { MeasuredPair } from "#model/probes/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
-import { filtersOf } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
-import { ipv6Operation, withIpv6 } from "../../../../test/ipv6-builder.js";
+import { filtersOf } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
+import { ipv6Operation, withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import type { Diagnosis } from "../diagnosis.js";
 import { fixed, withHost } from "../hypotheses/hypothesis.js";
 import { outcomeOf } from "../scene/flows.js";

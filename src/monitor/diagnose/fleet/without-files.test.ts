@@ -3,7 +3,7 @@ import { hostId } from "#model/index.js";
 import type { MeasuredPair, Probe } from "#model/probes/index.js";
 import { renderDiagnosisText } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import type { Diagnosis } from "../diagnosis.js";
 import { diagnoseNetwork } from "./diagnose-network.js";
 

@@ -5,8 +5,8 @@ import { type Host, mapHosts, type NodeComponent, tryOperation } from "#model/in
 import { evaluatePairs, expectPairs } from "#monitor/verify/index.js";
 import { joinLive, nodeAddressOf } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
+import { withFiles } from "../../../../test/builders/plan-files.js";
 import { kubeadmDesign } from "../../../../test/kubeadm/design.js";
-import { withFiles } from "../../../../test/plan-files.js";
 import { diagnoseNetwork } from "../fleet/diagnose-network.js";
 
 const open = (podRoutes: "netplan" | "daemon") =>

@@ -3,7 +3,7 @@ import { type Fleet, hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { formatIp, IPV4 } from "#model/ip/index.js";
 import { evaluatePairs, expectPairs, findMissingAddresses } from "#monitor/verify/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { at, buildSnapshot } from "../../../../test/fleet-builder.js";
+import { at, buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { reviseExpectations } from "./revise-expectations.js";
 
 /** `a` and `b` with the router `r` between them. No route leads to the second network of `b`. */

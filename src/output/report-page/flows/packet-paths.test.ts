@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { type FlowSet, MEASURED, type ShownFlow } from "./flow-set.js";
 import { PacketPaths } from "./packet-paths.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RunStep } from "#plan/file/index.js";
-import { onE0, stepOf } from "../../../../test/plan-view.js";
+import { onE0, stepOf } from "../../../../test/builders/plan-view.js";
 import type { PlanView } from "../plan-view.js";
 import { describeBlastRadius, shortDigest } from "./blast-radius.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { announced, answered, begun, did, journal, RUN } from "../../../../test/run-examples.js";
+import { announced, answered, begun, did, journal, RUN } from "../../../../test/builders/run-examples.js";
 import { renderAudit } from "./render-audit.js";
 
 const P1 = `${RUN}-p1`;

@@ -9,7 +9,7 @@ import {
   journal,
   LOST_CELL,
   RUN,
-} from "../../../../test/run-examples.js";
+} from "../../../../test/builders/run-examples.js";
 import { colouredStyle } from "../style-text.js";
 import { renderAudit } from "./render-audit.js";
 import { describeWait, renderHostLines, renderLogLine } from "./render-progress.js";

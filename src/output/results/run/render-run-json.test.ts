@@ -3,7 +3,14 @@ import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import type { NewJournalEntry, RunEvent, RunOutcome } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { begun, did, exampleProgram, journal, LOST_CELL, RUN } from "../../../../test/run-examples.js";
+import {
+  begun,
+  did,
+  exampleProgram,
+  journal,
+  LOST_CELL,
+  RUN,
+} from "../../../../test/builders/run-examples.js";
 import { renderEventLine, renderRunJson, renderStatusJson } from "./render-run-json.js";
 
 function schema(name: string): z.ZodType {

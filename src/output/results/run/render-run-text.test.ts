@@ -10,7 +10,7 @@ import {
   exampleProgram,
   journal,
   RUN,
-} from "../../../../test/run-examples.js";
+} from "../../../../test/builders/run-examples.js";
 import { PLAIN } from "../style-text.js";
 import { say } from "./messages.js";
 import { describeChecks, renderRunText } from "./render-run-text.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { HostRecord, RunStatus } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { begun, did, exampleProgram, journal, RUN } from "../../../../test/run-examples.js";
+import { begun, did, exampleProgram, journal, RUN } from "../../../../test/builders/run-examples.js";
 import { renderStatus } from "./render-status-text.js";
 
 const [N1, N2, R1] = [hostId("n1"), hostId("n2"), hostId("r1")];

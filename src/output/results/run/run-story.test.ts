@@ -7,7 +7,7 @@ import {
   exampleProgram,
   journal,
   RUN,
-} from "../../../../test/run-examples.js";
+} from "../../../../test/builders/run-examples.js";
 import { phaseOfRecord, tellPhases, tellRecords } from "./run-story.js";
 
 const P1 = `${RUN}-p1`;

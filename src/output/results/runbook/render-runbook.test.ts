@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Operation } from "#model/index.js";
 import { buildRunStep } from "#plan/file/index.js";
-import { buildHost, buildSnapshot, ip } from "../../../../test/fleet-builder.js";
-import { onE0, stepOf } from "../../../../test/plan-view.js";
+import { buildHost, buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
+import { onE0, stepOf } from "../../../../test/builders/plan-view.js";
 import type { PlanView } from "../plan-view.js";
 import { renderGuideRunbook } from "../render-guide.js";
 import { renderPlanText } from "../render-plan-text.js";

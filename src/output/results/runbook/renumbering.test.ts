@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { buildRunbook } from "#commands/index.js";
-import { planFiles } from "../../../../test/plan-files.js";
-import { type RenumberedCluster, renumberedCluster } from "../../../../test/renumbered-cluster.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
+import { type RenumberedCluster, renumberedCluster } from "../../../../test/builders/renumbered-cluster.js";
 
 function runbookOf(cluster: RenumberedCluster): string {
   const { file } = planFiles(renumberedCluster(cluster));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { buildRunbook, type PlanRequest } from "#commands/index.js";
-import { planChangeFile } from "../../../../test/plan-change-file.js";
-import { type Files, planFiles } from "../../../../test/plan-files.js";
+import { planChangeFile } from "../../../../test/builders/plan-change-file.js";
+import { type Files, planFiles } from "../../../../test/builders/plan-files.js";
+import { renumberedCluster } from "../../../../test/builders/renumbered-cluster.js";
 import { filesWithChange } from "../../../../test/renumber-lab/fleet.js";
-import { renumberedCluster } from "../../../../test/renumbered-cluster.js";
 
 function runbookOf(files: Files, strategy?: PlanRequest["strategy"]): string {
   const { file } = planFiles(files, strategy);

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { RunEvent } from "#commands/index.js";
 import { hostId } from "#model/index.js";
+import { begun, did, journal, LOST_CELL, RUN } from "../../../../test/builders/run-examples.js";
 import { TestTerminal } from "../../../../test/cli/test-terminal.js";
-import { begun, did, journal, LOST_CELL, RUN } from "../../../../test/run-examples.js";
 import { COLOURS } from "../terminal-text.js";
 import { openProgress, type Progress } from "./progress.js";
 

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it, vi } from "vitest";
+import { exampleProgram } from "../../../../test/builders/run-examples.js";
 import { TestTerminal } from "../../../../test/cli/test-terminal.js";
-import { exampleProgram } from "../../../../test/run-examples.js";
 import { openProgress } from "./progress.js";
 import { TerminalRequests } from "./requests.js";
 

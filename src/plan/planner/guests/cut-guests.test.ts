@@ -4,7 +4,7 @@ import { type Fleet, type Invariant, linkName, type Snapshot } from "#model/inde
 import { parseMac } from "#model/ip/index.js";
 import { buildPlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { findFreeingInvariants, findGaps } from "#plan/review/index.js";
-import { buildSnapshot, type HostSketch, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 import { findPlan } from "../find-plan.js";
 import type { PlanOutcome } from "../plan-outcome.js";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { buildWorld, MAX_HOPS } from "#simulate/dataplane/index.js";
-import { buildStaged } from "../../../../test/random-network.js";
-import { A_TO_B, namesOf, vary } from "../../../../test/routed-variants.js";
+import { buildStaged } from "../../../../test/builders/random-network.js";
+import { A_TO_B, namesOf, vary } from "../../../../test/builders/routed-variants.js";
 import { findBadWays } from "./bad-ways.js";
 import { Graphs } from "./graphs.js";
 import { Trail } from "./trail.js";

@@ -8,9 +8,9 @@ import {
   type Verdict,
   type World,
 } from "#simulate/dataplane/index.js";
-import { runs } from "../../../../test/property-runs.js";
-import { routedNetwork, stagedNetwork } from "../../../../test/random-network.js";
-import { reroutedNetwork } from "../../../../test/rerouted-network.js";
+import { runs } from "../../../../test/builders/property-runs.js";
+import { routedNetwork, stagedNetwork } from "../../../../test/builders/random-network.js";
+import { reroutedNetwork } from "../../../../test/builders/rerouted-network.js";
 import { enumerateFlow } from "../enumerate.js";
 import { openBounds } from "./bounds.js";
 import { narrowWorld } from "./narrow-world.js";

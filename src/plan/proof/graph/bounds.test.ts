@@ -8,10 +8,10 @@ import {
   type FlowKey,
   type World,
 } from "#simulate/dataplane/index.js";
-import { routedIpv6, withRules } from "../../../../test/firewall-builder.js";
-import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
-import { buildStaged, type StagedNetwork } from "../../../../test/random-network.js";
-import { A_TO_B, present, vary } from "../../../../test/routed-variants.js";
+import { routedIpv6, withRules } from "../../../../test/builders/firewall-builder.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
+import { buildStaged, type StagedNetwork } from "../../../../test/builders/random-network.js";
+import { A_TO_B, present, vary } from "../../../../test/builders/routed-variants.js";
 import { type PhaseProblem, type PhaseProof, provePhase } from "../index.js";
 import { openBounds } from "./bounds.js";
 import { cross } from "./crossing.js";

@@ -7,8 +7,8 @@ import {
   narrow,
   type World,
 } from "#simulate/dataplane/index.js";
-import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
-import { namesOf, present, vary } from "../../../../test/routed-variants.js";
+import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
+import { namesOf, present, vary } from "../../../../test/builders/routed-variants.js";
 import { type Crossed, cross } from "./crossing.js";
 
 const HANDING = { host: 0, link: linkName("e1"), nextHop: ip("10.0.1.2"), source: ip("10.0.1.1") };

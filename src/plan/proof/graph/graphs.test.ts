@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { buildWorld, narrow } from "#simulate/dataplane/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, inStage, namesOf, present, vary } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, inStage, namesOf, present, vary } from "../../../../test/builders/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { Reading, Trail } from "./trail.js";
 

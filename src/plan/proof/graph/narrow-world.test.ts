@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { A_TO_B, present, vary } from "../../../../test/routed-variants.js";
+import { A_TO_B, present, vary } from "../../../../test/builders/routed-variants.js";
 import { openBounds } from "./bounds.js";
 import { narrowWorld } from "./narrow-world.js";
 

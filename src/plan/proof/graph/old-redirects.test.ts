@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, present, vary } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, present, vary } from "../../../../test/builders/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { buildRecall } from "./old-redirects.js";
 

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { buildWorld, evaluateFlow } from "#simulate/dataplane/index.js";
-import { buildStaged } from "../../../../test/random-network.js";
-import { A_TO_B, namesOf, present, vary } from "../../../../test/routed-variants.js";
+import { buildStaged } from "../../../../test/builders/random-network.js";
+import { A_TO_B, namesOf, present, vary } from "../../../../test/builders/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { findOverApproximation, isShownByEnds } from "./over-approximation.js";
 

@@ -7,8 +7,8 @@ import {
   type HostSketch,
   ip,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
-import { A_TO_B, namesOf, vary } from "../../../../test/routed-variants.js";
+} from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, namesOf, vary } from "../../../../test/builders/routed-variants.js";
 import { isDeliveredByUnion } from "../union-graph.js";
 import { openBounds } from "./bounds.js";
 import { cross } from "./crossing.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { stagesOf } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { stagesOf } from "../../../../test/builders/routed-variants.js";
 import { buildRouter, cellOf, differInRoutesAlone, portOf, restage } from "./router.js";
 import type { Treatment } from "./treatment.js";
 

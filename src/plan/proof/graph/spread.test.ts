@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { buildWorld, MAX_HOPS } from "#simulate/dataplane/index.js";
-import { type HostSketch, ip } from "../../../../test/fleet-builder.js";
-import { buildStaged } from "../../../../test/random-network.js";
-import { A_TO_B, namesOf, present, vary } from "../../../../test/routed-variants.js";
+import { type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
+import { buildStaged } from "../../../../test/builders/random-network.js";
+import { A_TO_B, namesOf, present, vary } from "../../../../test/builders/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { type Sent, spread } from "./spread.js";
 import { Trail } from "./trail.js";

@@ -2,9 +2,9 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Segment, StagedHost } from "#model/index.js";
 import { buildWorld, evaluateFlow, type FlowResult } from "#simulate/dataplane/index.js";
-import { runs } from "../../../../test/property-runs.js";
-import { buildStaged, stagedNetwork } from "../../../../test/random-network.js";
-import { reroutedNetwork } from "../../../../test/rerouted-network.js";
+import { runs } from "../../../../test/builders/property-runs.js";
+import { buildStaged, stagedNetwork } from "../../../../test/builders/random-network.js";
+import { reroutedNetwork } from "../../../../test/builders/rerouted-network.js";
 import { buildStraightEvaluator } from "./straight-flows.js";
 
 describe("buildStraightEvaluator", () => {

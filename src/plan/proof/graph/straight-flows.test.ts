@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { buildWorld, evaluateFlow, type FlowKey, MAX_HOPS } from "#simulate/dataplane/index.js";
-import { type HostSketch, ip } from "../../../../test/fleet-builder.js";
-import { buildStaged } from "../../../../test/random-network.js";
-import { A_TO_B, vary } from "../../../../test/routed-variants.js";
+import { type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
+import { buildStaged } from "../../../../test/builders/random-network.js";
+import { A_TO_B, vary } from "../../../../test/builders/routed-variants.js";
 import { buildStraightEvaluator } from "./straight-flows.js";
 
 const BRIDGED = "r: bridge br0, master e1 br0, addresses e1, addresses br0 10.0.1.2/24, mtu e1";

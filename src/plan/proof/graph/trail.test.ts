@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { Ip } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, present, vary } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, present, vary } from "../../../../test/builders/routed-variants.js";
 import { Graphs } from "./graphs.js";
 import { Reading, Trail } from "./trail.js";
 

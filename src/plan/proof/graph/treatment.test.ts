@@ -2,8 +2,8 @@ import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, present, stagesOf } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, present, stagesOf } from "../../../../test/builders/routed-variants.js";
 import { hasCompetingDefaults, treatmentOf } from "./treatment.js";
 
 const stageOf = (text: string) => present(stagesOf(`r: ${text}`)[0]);

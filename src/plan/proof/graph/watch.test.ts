@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { FlowKey } from "#simulate/dataplane/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { A_TO_B, vary } from "../../../../test/routed-variants.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { A_TO_B, vary } from "../../../../test/builders/routed-variants.js";
 import { openBounds } from "./bounds.js";
 import { Watch } from "./watch.js";
 

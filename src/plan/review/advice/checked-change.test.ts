@@ -2,7 +2,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { need } from "#model/index.js";
 import { openNetwork } from "#workspace/index.js";
-import { withFiles } from "../../../../test/plan-files.js";
+import { withFiles } from "../../../../test/builders/plan-files.js";
 import { checkChange } from "./checked-change.js";
 
 const HOLE = "  up ip route add 10.0.0.200/32 via 10.0.0.250\n";

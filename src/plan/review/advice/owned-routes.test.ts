@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
 
 const FLEET = `version: 1
 name: home

@@ -2,9 +2,9 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { buildSnapshot, flannelType } from "../../../../test/fleet-builder.js";
-import { withFiles } from "../../../../test/plan-files.js";
-import { node } from "../../../../test/pod-cluster.js";
+import { buildSnapshot, flannelType } from "../../../../test/builders/fleet-builder.js";
+import { withFiles } from "../../../../test/builders/plan-files.js";
+import { node } from "../../../../test/builders/pod-cluster.js";
 
 function whyRefused(tunnel: string): string | undefined {
   const links = { [tunnel]: { type: flannelType("10.0.0.11", "eth0"), mtu: 1450 } };

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { applyAll, type Operation } from "#model/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { findAdvertisedCaveats } from "./advertised.js";
 
 it.each([

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
 
 const host = (gateway: string, rest = ""): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=10.0.0.11/24\nGateway=${gateway}\n${rest}`;

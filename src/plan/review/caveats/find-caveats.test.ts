@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
 
 /** A server and an agent on one segment; what differs between the sides is given. */
 function change(

@@ -4,10 +4,10 @@ import type { PlanResult } from "#commands/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { cached } from "#model/index.js";
 import { type Network, networkOf, readFormat, wholeNetwork } from "#simulate/boot/index.js";
-import { MARKED_HOSTS, type MarkedHost } from "../../../../test/changed-lines.js";
-import { type Files, planFiles } from "../../../../test/plan-files.js";
-import { runs } from "../../../../test/property-runs.js";
-import { need } from "../../../../test/saved-fleet.js";
+import { MARKED_HOSTS, type MarkedHost } from "../../../../test/builders/changed-lines.js";
+import { type Files, planFiles } from "../../../../test/builders/plan-files.js";
+import { runs } from "../../../../test/builders/property-runs.js";
+import { need } from "../../../../test/builders/saved-fleet.js";
 import { type AccountedLines, accountForLines } from "./account-for-lines.js";
 
 /** One marked line of a host's files. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { renderPlanText } from "#output/results/index.js";
-import { type Files, planFiles } from "../../../../test/plan-files.js";
-import { viewOf } from "../../../../test/plan-view.js";
+import { type Files, planFiles } from "../../../../test/builders/plan-files.js";
+import { viewOf } from "../../../../test/builders/plan-view.js";
 import { describeLine } from "./changed-line.js";
 
 /** Hosts `a` and `b` on one segment; unless it is said otherwise, each has a file of ifupdown. */

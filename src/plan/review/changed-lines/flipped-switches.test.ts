@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { type Files, planFiles } from "../../../../test/plan-files.js";
+import { type Files, planFiles } from "../../../../test/builders/plan-files.js";
 import { describeLine } from "./changed-line.js";
 
 function between(configFormat: string, before: Files, after: Files, os = "debian") {

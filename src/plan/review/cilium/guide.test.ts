@@ -1,8 +1,8 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import { type ControlPlane, onServers, withChange } from "../../../../test/control-plane.js";
-import { planChangeFile } from "../../../../test/plan-change-file.js";
+import { type ControlPlane, onServers, withChange } from "../../../../test/builders/control-plane.js";
+import { planChangeFile } from "../../../../test/builders/plan-change-file.js";
 import { guideToCilium } from "./guide.js";
 
 function guideFor(entry: string, given: ControlPlane = {}) {

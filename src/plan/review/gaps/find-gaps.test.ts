@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { Cluster, Snapshot } from "#model/index.js";
 import { findPlan } from "#plan/planner/index.js";
-import { withRules } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, type HostSketch, type LinkSketch } from "../../../../test/fleet-builder.js";
-import { KUBEADM, node, site } from "../../../../test/pod-cluster.js";
+import { withRules } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, type HostSketch, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
+import { KUBEADM, node, site } from "../../../../test/builders/pod-cluster.js";
 import { findGaps } from "./find-gaps.js";
 
 /** Each gap as `cause phase hosts addresses destinations`. */

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { UsedConnection } from "#model/index.js";
 import { clustersOf, invariantsOf } from "#plan/file/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import {
   guardedStep,
   invariantOf,

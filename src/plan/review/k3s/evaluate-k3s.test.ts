@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
-import { planChangeFile } from "../../../../test/plan-change-file.js";
-import { checkFiles, type Files, planFiles } from "../../../../test/plan-files.js";
+import { planChangeFile } from "../../../../test/builders/plan-change-file.js";
+import { checkFiles, type Files, planFiles } from "../../../../test/builders/plan-files.js";
 
 const network = (address: string, more = ""): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=${address}/24\n${more}`;

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { planFiles } from "../../../../test/plan-files.js";
-import { smallSite } from "../../../../test/small-site.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
+import { smallSite } from "../../../../test/builders/small-site.js";
 
 const LAN = "[Match]\nName=e0\n[Network]\nAddress=10.0.0.5/24\nAddress=fd00::5/64\nGateway=10.0.0.1\n";
 const route = (keys: string): string => `[Route]\n${keys.replaceAll(" ", "\n")}\n`;

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId } from "#model/index.js";
-import { runs } from "../../../../test/property-runs.js";
+import { runs } from "../../../../test/builders/property-runs.js";
 import {
   type HostRange,
   type Layering,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
 import { bitsOf } from "#model/ip/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import type { HostChange, PhaseAnswer, PhaseCounterexample, PhaseQuestion, Search } from "../phases/plan.js";
 import { searchPhases } from "./search.js";
 

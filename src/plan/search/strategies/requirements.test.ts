@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import { buildRequirements, type FlowRating, type StrategyMembers } from "./requirements.js";
 
 const WORKS: FlowRating = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Operation } from "#model/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import { proposeOrders } from "./reorder.js";
 import { operationName } from "./scaffold.js";
 

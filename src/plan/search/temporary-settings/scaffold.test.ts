@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import { describeDifference } from "#model/difference/index.js";
 import { operation } from "#model/index.js";
-import { buildHost, type HostSketch, ip, net } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip, net } from "../../../../test/builders/fleet-builder.js";
 import type { TemporaryProposal } from "../phases/temporary-setting.js";
 import { heldUntil, operationName, scaffold } from "./scaffold.js";
 

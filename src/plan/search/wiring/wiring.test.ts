@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Segment, type Snapshot, segmentId } from "#model/index.js";
-import { buildSnapshot } from "../../../../test/fleet-builder.js";
+import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { findChanges } from "../plan-change.js";
 import { isWiringHost, joinWiring, resolveWiring } from "./wiring.js";
 import { wiringPartOf } from "./wiring-hosts.js";

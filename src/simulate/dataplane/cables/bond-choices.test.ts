@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { hostId, linkName } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, linkOn, PAIR, statesOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, linkOn, PAIR, statesOf } from "../../../../test/builders/walk-builder.js";
 import { receiveOnBond, sendOnBond, sendToAliases } from "./bond-choices.js";
 import { type CabledLink, Cabling, isScreened } from "./cabling.js";
 import { eitherWay, everyWay, type FrameFate, NO_END } from "./fate.js";

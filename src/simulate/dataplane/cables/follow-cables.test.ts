@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, mapHosts } from "#model/index.js";
-import { buildSnapshot, ip, type LinkSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  ip,
+  type LinkSketch,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { topologyOf } from "../walk/topology.js";
 import { buildSnapshotWorld } from "../walk/world.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { type FdbEntry, linkName } from "#model/index.js";
 import { BROADCAST_MAC, type Mac, mac } from "#model/ip/index.js";
-import { buildHost, buildSnapshot, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 import { chooseSlot, listSlots } from "../layer2/spread-frames.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { type CabledLink, Cabling } from "./cabling.js";

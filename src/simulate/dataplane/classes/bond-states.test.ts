@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { readSnapshot, renderSnapshot, withoutBondState } from "#formats/iproute2/index.js";
 import { applyOperation, type Host, linkName, type Operation, treeOf } from "#model/index.js";
-import { buildHost, buildSnapshot, type HostSketch } from "../../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { classifyHosts } from "./classes.js";
 
 function bonded(active: string | null): HostSketch {

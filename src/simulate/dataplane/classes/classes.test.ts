@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { saved, withRules } from "../../../../test/firewall-builder.js";
+import { saved, withRules } from "../../../../test/builders/firewall-builder.js";
 import {
   buildSnapshot,
   flannelType,
   type HostSketch,
   ip,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { classifyHosts } from "./classes.js";
 import type { Mention } from "./fact-words.js";
 import { refineClasses } from "./refine.js";

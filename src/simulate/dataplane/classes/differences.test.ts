@@ -11,7 +11,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { formatPrefix, IPV6, mac } from "#model/ip/index.js";
-import { filtersOf, saved } from "../../../../test/firewall-builder.js";
+import { filtersOf, saved } from "../../../../test/builders/firewall-builder.js";
 import {
   buildHost,
   buildSnapshot,
@@ -20,8 +20,8 @@ import {
   ip,
   type LinkSketch,
   net,
-} from "../../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../../test/ipv6-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { findBystanders } from "./bystanders.js";
 import { classifyHosts } from "./classes.js";
 import { findHomes } from "./homes.js";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type Flow, hostId } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet } from "../../../../test/fleet-text.js";
-import { PAIR, PAIR6, stagesOf, worldOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet } from "../../../../test/builders/fleet-text.js";
+import { PAIR, PAIR6, stagesOf, worldOf } from "../../../../test/builders/walk-builder.js";
 import { classifyHosts } from "./classes.js";
 import { addClusterFlows } from "./cluster-flows.js";
 import { addConnections, describePackets, type FormattedFlow, formatFlow, packetsOf } from "./flow-ports.js";

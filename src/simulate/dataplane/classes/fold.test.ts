@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
-import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 import { classifyHosts, type FleetClasses } from "./classes.js";
 import { type FoldedFlows, foldFlows, labelClasses } from "./fold.js";

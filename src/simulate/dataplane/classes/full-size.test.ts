@@ -6,7 +6,7 @@ import {
   ip,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import type { FoldedFlows } from "./fold.js";
 import { addFullSize, hasMixedMtus } from "./full-size.js";
 

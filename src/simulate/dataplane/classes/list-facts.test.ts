@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { compareRoutes } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, PAIR, stagesOf } from "../../../../test/walk-builder.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, PAIR, stagesOf } from "../../../../test/builders/walk-builder.js";
 import { SOURCE_PORT } from "../walk/header.js";
 import { classifyHosts } from "./classes.js";
 import { buildNumbers, type FactsContext, FactWords, NOBODY } from "./fact-words.js";

@@ -20,10 +20,10 @@ import {
   type WireguardPeer,
 } from "#model/index.js";
 import { formatIp, ipv4, LIMITED_BROADCAST } from "#model/ip/index.js";
-import { filtersOf, saved } from "../../../../test/firewall-builder.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, stagesOf, statesOf, trace } from "../../../../test/walk-builder.js";
+import { filtersOf, saved } from "../../../../test/builders/firewall-builder.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, stagesOf, statesOf, trace } from "../../../../test/builders/walk-builder.js";
 import { findBystanders } from "./bystanders.js";
 import { classifyHosts } from "./classes.js";
 import { findFixedNetworks, narrowestAround } from "./fixed-networks.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { valueOfIp } from "#model/filter/index.js";
-import { filtersOf } from "../../../../test/firewall-builder.js";
-import { buildHost, flannelType, ip, net } from "../../../../test/fleet-builder.js";
+import { filtersOf } from "../../../../test/builders/firewall-builder.js";
+import { buildHost, flannelType, ip, net } from "../../../../test/builders/fleet-builder.js";
 import { networkName } from "./names.js";
 import { buildReach, canAct, namesIn, splitsDiscovery } from "./rule-reach.js";
 

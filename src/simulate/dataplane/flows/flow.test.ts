@@ -6,7 +6,7 @@ import {
   type HostSketch,
   ip,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 import { evaluateExits, type FlowResult, sortVerdicts } from "./flow.js";
 import { evaluateOne } from "./matrix.js";

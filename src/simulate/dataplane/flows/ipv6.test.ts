@@ -9,8 +9,8 @@ import {
   snapshotIn,
 } from "#model/index.js";
 import { IPV6, mac } from "#model/ip/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
-import { withIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { classifyHosts } from "../classes/classes.js";
 import { foldFlows } from "../classes/fold.js";
 import { buildSnapshotWorld, buildWorld, indexHosts } from "../walk/world.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { evaluateMatrix, evaluateOne, ownedAddresses } from "./matrix.js";
 
 const SNAPSHOT = buildSnapshot({

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId, IPV6_NOT_READ } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, sure } from "../../../../test/fleet-text.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, sure } from "../../../../test/builders/fleet-text.js";
 import {
   compiled,
   ending,
@@ -13,7 +13,7 @@ import {
   trace,
   walkIn,
   worldOf,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import type { Question } from "../walk/asked.js";
 import {
   evaluateExits,

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildHost, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, ip } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { describeQuestion } from "./question-facts.js";
 

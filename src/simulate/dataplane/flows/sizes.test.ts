@@ -1,8 +1,16 @@
 import { expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet } from "../../../../test/fleet-text.js";
-import { PAIR, PAIR6, ROUTED, ROUTED6, trace, walkIn, worldOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet } from "../../../../test/builders/fleet-text.js";
+import {
+  PAIR,
+  PAIR6,
+  ROUTED,
+  ROUTED6,
+  trace,
+  walkIn,
+  worldOf,
+} from "../../../../test/builders/walk-builder.js";
 import { aside, beginPacket } from "../hops/mtu.js";
 import type { World } from "../walk/world.js";
 import { evaluateFlow, type FlowKey } from "./flow.js";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, type Snapshot } from "#model/index.js";
 import { UNSPECIFIED } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { PAIR, trace, walkIn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { PAIR, trace, walkIn } from "../../../../test/builders/walk-builder.js";
 import { doubtIsolation, findIsolation } from "../layer2/isolation.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";

@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, sure } from "../../../../test/fleet-text.js";
-import { everyWalk, linkOn, PAIR, statesOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, sure } from "../../../../test/builders/fleet-text.js";
+import { everyWalk, linkOn, PAIR, statesOf } from "../../../../test/builders/walk-builder.js";
 import { Cabling } from "../cables/cabling.js";
 import { type ArpAnnouncement, domainOf, stateOf, type Walk } from "../walk/walk.js";
 import { carryOnCables } from "./carry-on-cables.js";

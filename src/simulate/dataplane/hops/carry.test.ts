@@ -7,7 +7,7 @@ import {
   ip,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk, stateOf, type Walk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { learn, startWalk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";

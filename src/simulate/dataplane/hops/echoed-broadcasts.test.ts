@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, hostId, linkName } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildSnapshot, ip, type LinkSketch, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  ip,
+  type LinkSketch,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, linkName } from "#model/index.js";
-import { buildSnapshot, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
 import { buildChooser } from "../walk/chooser.js";

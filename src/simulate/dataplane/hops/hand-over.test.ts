@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type VirtualServer } from "#model/index.js";
 import { formatIp, linkLocalOf } from "#model/ip/index.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
 import {
   changeFirewall,
   ending,
@@ -14,7 +14,7 @@ import {
   trace,
   walkIn,
   worldOf,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import { type FlowKey, walkFlow } from "../flows/flow.js";
 import { hold, release } from "../netfilter/hold.js";
 import type { Sending } from "../walk/packet.js";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ask, withRules } from "../../../../test/firewall-builder.js";
+import { ask, withRules } from "../../../../test/builders/firewall-builder.js";
 
 const node = (own: number, isUp = true) => ({
   links: {

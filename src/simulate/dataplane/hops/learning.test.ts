@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { ipv4, UNSPECIFIED } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { everyWalk, linkOn, PAIR, ROUTED, statesOf, walkIn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { everyWalk, linkOn, PAIR, ROUTED, statesOf, walkIn } from "../../../../test/builders/walk-builder.js";
 import type { Carrying, Translation } from "../walk/asked.js";
 import { ended, type PacketWay } from "../walk/packet.js";
 import { domainOf, stateOf, type Walk } from "../walk/walk.js";

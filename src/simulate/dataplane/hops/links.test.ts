@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { formatIp, type Mac, UNSPECIFIED } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
 import {
   compiled,
   ending,
@@ -13,7 +13,7 @@ import {
   PAIR6,
   trace,
   walkIn,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import { answerTo, ECHO_REQUEST, firstTo } from "../walk/header.js";
 import type { Sending } from "../walk/packet.js";
 import { stateOf, type Walk } from "../walk/walk.js";

@@ -1,7 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildSnapshot, flannelType, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  flannelType,
+  ip,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow, type FlowResult } from "../flows/flow.js";
 import type { FlowSize } from "../flows/sized-flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";

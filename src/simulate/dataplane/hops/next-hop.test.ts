@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { linkName, type Route } from "#model/index.js";
-import { ask, twoRouters, withRules } from "../../../../test/firewall-builder.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ask, twoRouters, withRules } from "../../../../test/builders/firewall-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 
 it.each([
   [[], ["delivered"]],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { ask, twoNodes, withRules } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { ask, twoNodes, withRules } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 
 function behind(bridge: string, port: LinkSketch | null, address = "172.17.0.5"): string {
   const links = {

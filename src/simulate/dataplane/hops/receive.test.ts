@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk, type Walk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";

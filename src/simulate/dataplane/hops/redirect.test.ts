@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { isRedirecting } from "../routing/redirect-rules.js";

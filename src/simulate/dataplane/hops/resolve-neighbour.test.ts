@@ -1,6 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, type Issue, linkName, type Snapshot } from "#model/index.js";
-import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  type HostSketch,
+  ip,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { cachedMac, startWalk, stateOf, type Walk } from "../walk/walk.js";
 import { buildSnapshotWorld } from "../walk/world.js";

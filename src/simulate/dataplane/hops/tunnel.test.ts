@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, linkName, mapHosts, type Snapshot, type WireguardPeer } from "#model/index.js";
 import { formatIp, ipv4 } from "#model/ip/index.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
 import {
   compiled,
   ending,
@@ -15,7 +15,7 @@ import {
   trace,
   walkIn,
   worldOf,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import { firstTo } from "../walk/header.js";
 import { noteTunnelMtu, passOnTooBig } from "./mtu.js";
 import { receiveGateways } from "./receive-peer.js";

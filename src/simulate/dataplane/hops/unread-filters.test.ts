@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId, type Snapshot } from "#model/index.js";
-import { twoRouters, withRules } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { twoRouters, withRules } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { evaluateOne } from "../flows/matrix.js";
 import { buildChooser } from "../walk/chooser.js";

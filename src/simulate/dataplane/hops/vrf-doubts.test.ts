@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, type Host, hostId, linkName, type Rule } from "#model/index.js";
-import { filtersOf } from "../../../../test/firewall-builder.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { filtersOf } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { evaluateOne } from "../flows/matrix.js";
 
 const OF_VRFS = DEFAULT_RULES.slice(0, 1).map((rule): Rule => ({ ...rule, action: { kind: "l3mdev" } }));

@@ -1,5 +1,10 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, type HostSketch, ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import {
+  buildSnapshot,
+  type HostSketch,
+  ip,
+  type SnapshotSketch,
+} from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { MAX_HOPS, type PacketWay } from "../walk/packet.js";
 import { startWalk } from "../walk/walk.js";

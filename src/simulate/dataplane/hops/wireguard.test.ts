@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readSnapshot, renderSnapshot } from "#formats/iproute2/index.js";
 import type { Snapshot } from "#model/index.js";
-import { ask, type RulesSketch, withRules } from "../../../../test/firewall-builder.js";
+import { ask, type RulesSketch, withRules } from "../../../../test/builders/firewall-builder.js";
 
 interface Tunnel {
   /** Endpoint and allowed addresses of each one's peer; null: not read. */

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { BROADCAST_MAC } from "#model/ip/index.js";
-import { buildHost, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { buildHost, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 import { receiveOnBond } from "../cables/bond-choices.js";
 import { areMismatched, readBondEnd } from "./bond-ends.js";
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildSnapshot, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { DomainGraph } from "./domain-graph.js";
 import { joinBridges } from "./join-bridges.js";

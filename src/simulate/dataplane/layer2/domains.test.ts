@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId, indexSockets, linkName, type Port, type Snapshot } from "#model/index.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, ending, linkOn, PAIR, statesOf, trace } from "../../../../test/walk-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, ending, linkOn, PAIR, statesOf, trace } from "../../../../test/builders/walk-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { areMismatched, readBondEnd } from "./bond-ends.js";
 import { findBridgeLoops, findFloodedUplinks } from "./bridge-loops.js";

@@ -7,7 +7,7 @@ import {
   type HostSketch,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 import { findLeaves } from "./find-leaves.js";
 import { layOut } from "./lay-out.js";

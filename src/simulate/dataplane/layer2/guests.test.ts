@@ -5,7 +5,7 @@ import {
   type HostSketch,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { evaluateMatrix } from "../flows/matrix.js";
 
 const [FIRST, SECOND, NAS] = ["02:00:00:00:0a:01", "02:00:00:00:0a:02", "02:00:00:00:0a:03"] as const;

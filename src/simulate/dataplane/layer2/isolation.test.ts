@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { linkName, mapHosts, type Snapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildSnapshot, ip, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 

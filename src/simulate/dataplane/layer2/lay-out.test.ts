@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Snapshot } from "#model/index.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { compiled, PAIR, statesOf, worldOf } from "../../../../test/walk-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, PAIR, statesOf, worldOf } from "../../../../test/builders/walk-builder.js";
 import { findLeaves } from "./find-leaves.js";
 import { buildLayer2, type Layer2 } from "./layer2.js";
 import { buildTrunk, hangLeaves } from "./leaf-hosts.js";

@@ -5,7 +5,7 @@ import {
   buildSnapshot,
   type LinkSketch,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { buildLayer2, type Domain, layer2Shape } from "./layer2.js";
 

@@ -1,8 +1,8 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
 import { hostId, linkName, type Segment, segmentId } from "#model/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
-import { runs } from "../../../../test/property-runs.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
+import { runs } from "../../../../test/builders/property-runs.js";
 import { sendUnicast } from "../hops/frame.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk } from "../walk/walk.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, linkName, type Segment, type StagedHost, segmentId } from "#model/index.js";
-import { buildHost } from "../../../../test/fleet-builder.js";
+import { buildHost } from "../../../../test/builders/fleet-builder.js";
 import { collectAges } from "../memory/ages.js";
 import { buildPastLayer2 } from "../memory/past-layer2.js";
 import { buildWorld } from "../walk/world.js";

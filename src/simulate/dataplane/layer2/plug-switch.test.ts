@@ -8,7 +8,7 @@ import {
   type StagedHost,
   segmentId,
 } from "#model/index.js";
-import { buildHost, buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk } from "../walk/walk.js";

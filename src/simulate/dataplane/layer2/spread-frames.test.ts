@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { readSnapshot, renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, type Snapshot, treeOf } from "#model/index.js";
-import { buildSnapshot, ip, type LinkSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip, type LinkSketch } from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { evaluateOne } from "../flows/matrix.js";
 import { topologyOf } from "../walk/topology.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type FdbEntry, linkName } from "#model/index.js";
-import { buildSnapshot, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { buildLayer2 } from "./layer2.js";
 import type { Wiring } from "./wiring.js";

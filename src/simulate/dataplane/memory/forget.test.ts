@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Operation } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import { type Cache, forgets } from "./forget.js";
 
 const [e0, e1, br0] = [linkName("e0"), linkName("e1"), linkName("br0")];

@@ -10,8 +10,8 @@ import {
   type StagedWay,
 } from "#model/index.js";
 import { formatIp, linkLocalOf, UNSPECIFIED } from "#model/ip/index.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
-import { changeHost, fleet, macOf, sure } from "../../../../test/fleet-text.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { changeHost, fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
 import {
   everyWalk,
   linkOn,
@@ -21,7 +21,7 @@ import {
   trace,
   walkIn,
   worldOf,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { chooseNextHop } from "../hops/next-hop.js";
 import { noteCached } from "../hops/resolve-neighbour.js";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, type Operation, type Recollection, type StagedHost } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { walkFlow } from "../flows/flow.js";
 import { buildChooser } from "../walk/chooser.js";
 import { startWalk } from "../walk/walk.js";

@@ -7,8 +7,8 @@ import {
 } from "#model/filter/index.js";
 import { type BaseChain, type FilterTable, linkName } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, sure } from "../../../../test/fleet-text.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, sure } from "../../../../test/builders/fleet-text.js";
 import {
   changeFirewall,
   ending,
@@ -17,7 +17,7 @@ import {
   PAIR,
   trace,
   walkIn,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import type { Held, Station, TrackedConnection } from "../walk/held.js";
 import type { Packet } from "../walk/packet.js";
 import type { Walk } from "../walk/walk.js";

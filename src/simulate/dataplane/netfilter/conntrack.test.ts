@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { CONNECTION_STATE } from "#model/filter/index.js";
 import type { VirtualServer } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, sure } from "../../../../test/fleet-text.js";
-import { changeFirewall, walkIn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, sure } from "../../../../test/builders/fleet-text.js";
+import { changeFirewall, walkIn } from "../../../../test/builders/walk-builder.js";
 import { answerTo, ECHO_REQUEST, errorAbout, firstTo, type Header, SOURCE_PORT } from "../walk/header.js";
 import type { Held, TrackedConnection } from "../walk/held.js";
 import type { Packet } from "../walk/packet.js";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, it } from "vitest";
-import { runs } from "../../../../test/property-runs.js";
+import { runs } from "../../../../test/builders/property-runs.js";
 import { findElement } from "./elements.js";
 
 it("The index of a set finds the same element as a linear search", () => {

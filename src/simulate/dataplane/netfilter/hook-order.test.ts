@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { FilterTable } from "#model/index.js";
-import { sure } from "../../../../test/fleet-text.js";
-import { compiled } from "../../../../test/walk-builder.js";
+import { sure } from "../../../../test/builders/fleet-text.js";
+import { compiled } from "../../../../test/builders/walk-builder.js";
 import type { Station } from "../walk/held.js";
 import { type Rank, ranksAt } from "./hook-order.js";
 

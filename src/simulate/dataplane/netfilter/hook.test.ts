@@ -7,8 +7,8 @@ import {
   twoNodes,
   twoRouters,
   withRules,
-} from "../../../../test/firewall-builder.js";
-import { ip, type SnapshotSketch } from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/firewall-builder.js";
+import { ip, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { evaluateFlow } from "../flows/flow.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 

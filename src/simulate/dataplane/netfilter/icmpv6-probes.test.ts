@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf } from "../../../../test/fleet-text.js";
-import { ROUTED6, worldOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf } from "../../../../test/builders/fleet-text.js";
+import { ROUTED6, worldOf } from "../../../../test/builders/walk-builder.js";
 import { probeDiscovery, probeTooBig } from "./icmpv6-probes.js";
 
 const INNER = { link: linkName("e0"), own: ip("fd01::1"), other: ip("fd01::2") };

@@ -11,9 +11,9 @@ import {
 } from "#model/filter/index.js";
 import type { IpSet } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { linkOn, walkIn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { linkOn, walkIn } from "../../../../test/builders/walk-builder.js";
 import { ECHO_REQUEST, firstTo, type Header, SOURCE_PORT } from "../walk/header.js";
 import type { Held, Inspection, Station } from "../walk/held.js";
 import { applyRule, type Ruling } from "./apply-rule.js";

@@ -8,8 +8,8 @@ import {
   saved,
   twoRouters,
   withRules,
-} from "../../../../test/firewall-builder.js";
-import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/firewall-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { findCandidates } from "./candidates.js";
 
 const VERDICTS: Readonly<Record<string, string>> = {

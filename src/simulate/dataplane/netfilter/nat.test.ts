@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { ip } from "../../../../test/fleet-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
 import { buildChooser } from "../walk/chooser.js";
 import { reverse, type Tuple } from "../walk/header.js";
 import type { TrackedConnection } from "../walk/held.js";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { ask, twoRouters, withRules } from "../../../../test/firewall-builder.js";
+import { ask, twoRouters, withRules } from "../../../../test/builders/firewall-builder.js";
 
 interface Chain {
   readonly family: string;

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Firewall, linkName, type Snapshot } from "#model/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
 import {
   changeFirewall,
   everyWalk,
@@ -11,7 +11,7 @@ import {
   trace,
   walkIn,
   worldOf,
-} from "../../../../test/walk-builder.js";
+} from "../../../../test/builders/walk-builder.js";
 import type { Held, Station } from "../walk/held.js";
 import type { Packet } from "../walk/packet.js";
 import { stateOf, type Walk } from "../walk/walk.js";

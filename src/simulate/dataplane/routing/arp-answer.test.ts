@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { answerArp, arpSender } from "./arp-answer.js";
 import { type CompiledHost, type CompiledLink, compileHost } from "./compiled-host.js";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { ip } from "../../../../test/fleet-builder.js";
-import { compiled, linkOn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { compiled, linkOn } from "../../../../test/builders/walk-builder.js";
 import { answerArp, arpSender, mayClaim } from "./arp-answer.js";
 import { type PacketArrival, routeInput } from "./input-route.js";
 import { isRedirecting } from "./redirect-rules.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
-import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { type CompiledLink, compileHost, neighbourKey } from "./compiled-host.js";
 
 const ON_E0 = { e0: { addresses: ["10.0.0.1/24"] } };

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, operation } from "#model/index.js";
 import { formatIp, UNSPECIFIED } from "#model/ip/index.js";
-import { ip, net } from "../../../../test/fleet-builder.js";
-import { compiled, linkOn } from "../../../../test/walk-builder.js";
+import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { compiled, linkOn } from "../../../../test/builders/walk-builder.js";
 import { type CompiledHost, compileHost } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { selectIpv6Source } from "./ipv6-source.js";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { formatIp } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { compiled, linkOn } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { compiled, linkOn } from "../../../../test/builders/walk-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { compileLink } from "./compiled-link.js";
 import { anycastRoutesOf } from "./ipv6-anycast.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, linkName, operation, type Rule } from "#model/index.js";
-import { buildHost, type HostSketch, ip, net } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip, net } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 

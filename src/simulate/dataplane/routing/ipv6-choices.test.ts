@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { linkName, operation, type Route, viewOf } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import { buildHost, ip, net } from "../../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildHost, ip, net } from "../../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { listBySource, selectIpv6Routes } from "./ipv6-select.js";
 import { selectIpv6Source } from "./ipv6-source.js";

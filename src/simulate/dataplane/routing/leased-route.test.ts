@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Lease, linkName, operation, type Route } from "#model/index.js";
-import { buildHost, ip, net } from "../../../../test/fleet-builder.js";
+import { buildHost, ip, net } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { findLeased, findLeasedRule, findWayOut } from "./leased-route.js";
 

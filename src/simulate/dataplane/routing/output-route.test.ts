@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { formatIp } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { routeOutput } from "./output-route.js";
 

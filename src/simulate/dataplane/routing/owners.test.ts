@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 
 describe("A host owns an address by a route", () => {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, hostId, linkName, type Overlay, type Rule } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip, net } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip, net } from "../../../../test/builders/fleet-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { describeRoute } from "./describe-route.js";
 import { isBroadcastAddress, isLocalAddress, lookupRoute } from "./route-lookup.js";

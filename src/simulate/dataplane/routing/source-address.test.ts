@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Scope } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
-import { buildHost, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { type CompiledHost, type CompiledLink, compileHost } from "./compiled-host.js";
 import { isDirect, isOnlink, nextHopGateway, nextHopOf, selectAddress, sourceFor } from "./source-address.js";
 

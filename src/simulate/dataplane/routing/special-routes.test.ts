@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { type Host, type Lease, linkName, viewOf } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import { buildHost, ip, net } from "../../../../test/fleet-builder.js";
-import { runIpv6 } from "../../../../test/ipv6-builder.js";
+import { buildHost, ip, net } from "../../../../test/builders/fleet-builder.js";
+import { runIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { compileHost } from "./compiled-host.js";
 import { routeInput } from "./input-route.js";
 import { answerSolicitation } from "./ipv6-neighbours.js";

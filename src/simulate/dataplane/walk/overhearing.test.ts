@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { linkName } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, macOf, sure } from "../../../../test/fleet-text.js";
-import { everyWalk, linkOn, PAIR, walkIn, worldOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, macOf, sure } from "../../../../test/builders/fleet-text.js";
+import { everyWalk, linkOn, PAIR, walkIn, worldOf } from "../../../../test/builders/walk-builder.js";
 import type { Leg } from "../layer2/leg.js";
 import { ECHO_REQUEST, isSameTuple } from "./header.js";
 import { noteStop } from "./note-stop.js";

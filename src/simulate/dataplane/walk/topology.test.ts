@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId, linkName, type StagedWay } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
-import { ip } from "../../../../test/fleet-builder.js";
-import { fleet, sure } from "../../../../test/fleet-text.js";
-import { compiled, PAIR, PAIR6, worldOf } from "../../../../test/walk-builder.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { fleet, sure } from "../../../../test/builders/fleet-text.js";
+import { compiled, PAIR, PAIR6, worldOf } from "../../../../test/builders/walk-builder.js";
 import { topologyOf } from "./topology.js";
 import { buildSnapshotWorld, buildWorld } from "./world.js";
 

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { type Host, linkName } from "#model/index.js";
-import { filtersOf } from "../../../../test/firewall-builder.js";
-import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/fleet-builder.js";
+import { filtersOf } from "../../../../test/builders/firewall-builder.js";
+import { buildHost, buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { podAt, somePodOf } from "../hops/pods.js";
 import { compileHost } from "../routing/compiled-host.js";
 import { buildSnapshotWorld, buildWorld } from "./world.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName, type Snapshot } from "#model/index.js";
-import { buildSnapshot, ip } from "../../../../test/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { buildChooser } from "./chooser.js";
 import { cachedMac, domainOf, learn, note, overheard, startWalk, stateOf, type Walk } from "./walk.js";

@@ -6,7 +6,7 @@ import {
   ip,
   net,
   type SnapshotSketch,
-} from "../../../../test/fleet-builder.js";
+} from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld, buildWorld, type World } from "./world.js";
 
 const A: HostSketch = { links: { e0: { on: "s", addresses: ["10.0.0.1/24"] } } };

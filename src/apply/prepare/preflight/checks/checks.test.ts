@@ -3,10 +3,10 @@ import type { HostRecord, HostStatus, HostStep, PersistItem } from "#apply/engin
 import { parseFleet } from "#formats/fleet/index.js";
 import type { AddressAnswer } from "#hosts/probe/index.js";
 import { err, hostId, ok, type Result } from "#model/index.js";
+import { programWith, TEST_POLICY } from "../../../../../test/builders/run-examples.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import { runPhases, runStep } from "../../../../../test/run/run-parts.js";
 import { sessionsAnswering } from "../../../../../test/run/scripted-sessions.js";
-import { programWith, TEST_POLICY } from "../../../../../test/run-examples.js";
 import { networkManager } from "./active-profiles.js";
 import type { PreflightRule } from "./check.js";
 import { clockSkew, skewSeconds } from "./clock-skew.js";

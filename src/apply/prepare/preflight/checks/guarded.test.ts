@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import type { CellReading } from "#model/probes/index.js";
+import { programWith } from "../../../../../test/builders/run-examples.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import {
   activationBy,
@@ -9,7 +10,6 @@ import {
   runStep,
 } from "../../../../../test/run/run-parts.js";
 import { measuring, sessionsPrinting } from "../../../../../test/run/scripted-sessions.js";
-import { programWith } from "../../../../../test/run-examples.js";
 import type { PreflightContext, PreflightFinding } from "./check.js";
 import { failed, fine, notApplicable, warning } from "./finding.js";
 import { firstHost, newDns } from "./guarded.js";

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { hostId, ok } from "#model/index.js";
-import { programWith } from "../../../../../test/run-examples.js";
+import { programWith } from "../../../../../test/builders/run-examples.js";
 import type { CheckContext } from "./check.js";
 import { kernelModules } from "./kernel-modules.js";
 

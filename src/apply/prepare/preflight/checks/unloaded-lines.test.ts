@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { parseFleet } from "#formats/fleet/index.js";
 import { hostId, ok, type Snapshot } from "#model/index.js";
+import { programWith } from "../../../../../test/builders/run-examples.js";
 import { open } from "../../../../../test/rule-files/fleets.js";
-import { programWith } from "../../../../../test/run-examples.js";
 import type { CheckContext } from "./check.js";
 import { unloadedLines } from "./unloaded-lines.js";
 

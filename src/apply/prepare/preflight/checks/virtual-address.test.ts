@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { type Activation, hostId } from "#model/index.js";
-import { ip } from "../../../../../test/fleet-builder.js";
+import { ip } from "../../../../../test/builders/fleet-builder.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import { activationBy, fleetCluster, guardedStep } from "../../../../../test/run/run-parts.js";
 import { sessionsPrinting } from "../../../../../test/run/scripted-sessions.js";

@@ -10,7 +10,7 @@ import {
 } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
-import { writeFiles } from "./cli/snapshot-files.js";
+import { writeFiles } from "../cli/snapshot-files.js";
 import { type Files, withFiles } from "./plan-files.js";
 
 /** The plan for `change.yaml` in these files, or its error as the operator sees it, with the location. */

@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { Run } from "./cli/command-line.js";
+import type { Run } from "../cli/command-line.js";
 
 /** Runs a local program to completion; rejects only if it cannot be started. */
 export function runProgram(

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { openNetwork } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { writeFiles } from "./cli/snapshot-files.js";
+import { writeFiles } from "../cli/snapshot-files.js";
 import { need } from "./saved-fleet.js";
 
 const NODES = { s1: 11, s2: 12, s3: 13, a1: 21, a2: 22 };

@@ -10,7 +10,7 @@ import {
 } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { ok, type Result } from "#model/index.js";
-import { writeFiles } from "./cli/snapshot-files.js";
+import { writeFiles } from "../cli/snapshot-files.js";
 import { type Files, withFiles } from "./plan-files.js";
 
 /** One host in each format: its entry in the fleet file, the file below that, and the text. `N` stands for its number. */
