@@ -28,8 +28,6 @@ const effectOf = effectTable({
   dns: ["dns-(?:nameservers?|search|domain|options|sortlist)"],
 });
 
-const ROUTE = /^\S*ip (?:-[46] )?route /;
-
 const OUTSIDE_STANZAS = /^(?:auto|allow-.+|no-auto-down|no-scripts|source|source-directory|rename)$/;
 
 /** Each line of an interfaces file is a statement of its stanza. Scripts and templates are split into plain lines. */
@@ -55,17 +53,10 @@ export function parseInterfacesStatements(text: string, file: string): readonly 
       value,
       source,
       effect: effectOf(name, value),
-      write: (other, extent) => {
+      write: (other) => {
         // A stanza's header cannot be removed alone: its options would join the stanza above.
         const rest = link === null ? other : (other ?? "inet manual");
-        const written = rest === null ? null : `${prefix} ${rest}`;
-        if (extent !== "excerpt") return replaceLines(physical, span, written);
-        const own = statements
-          .filter((each) => each.scope === scope && (each.source === source || !ROUTE.test(each.value)))
-          .map(({ source: { line: at } }) =>
-            at === source.line ? written : physical.slice(at - 1, lastLineOf(physical, at)).join("\n"),
-          );
-        return [scope.replace("iface", "auto"), ...own, ""].join("\n");
+        return replaceLines(physical, span, rest === null ? null : `${prefix} ${rest}`);
       },
     });
   }

@@ -1,10 +1,4 @@
-import {
-  effectTable,
-  OFF,
-  parseLineStatements,
-  type TextExtent,
-  type WrittenStatement,
-} from "#formats/reading/index.js";
+import { effectTable, OFF, parseLineStatements, type WrittenStatement } from "#formats/reading/index.js";
 import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { Source } from "#model/index.js";
 import { entriesOf } from "./fields.js";
@@ -47,12 +41,8 @@ export function parseNetplanStatements(text: string, file: string): readonly Wri
     const { node, path, scope, block, source } = place;
     const [key, value] = [path.join("."), valueAt(place)];
     if (value !== null) {
-      const write = (other: string | null, extent?: TextExtent): string =>
-        render(
-          extent === "excerpt" ? excerptOf(tree, path.slice(0, 3), node) : tree,
-          other === value ? null : node,
-          other,
-        ) ?? "";
+      const write = (other: string | null): string =>
+        render(tree, other === value ? null : node, other) ?? "";
       statements.push({ scope, block, key, value, source, effect: effectOf(key, value), write });
     }
     for (const below of placesBelow(place, statements.length)) visit(below);
@@ -87,26 +77,6 @@ function placesBelow(place: Place, count: number): readonly Place[] {
     ...{ node: item, source: item.source },
     ...(item.kind === "map" ? { scope: path.join("."), block: count + index } : {}),
   }));
-}
-
-/** The definition at a path, with the settings above it, such as `renderer`. Of its routes, only the one with that value stays. */
-function excerptOf(node: YamlTree, [name, ...rest]: readonly string[], own: YamlTree): YamlTree {
-  if (node.kind !== "map" || node === own) return node;
-  const entries = entriesOf(node)
-    .filter(({ key, value }) => key === (name ?? key) || value.kind === "scalar")
-    .map((entry) => ({
-      ...entry,
-      value: entry.key === "routes" ? routeWith(entry.value, own) : excerptOf(entry.value, rest, own),
-    }));
-  return { kind: "map", entries, source: node.source };
-}
-
-function routeWith(routes: YamlTree, own: YamlTree): YamlTree {
-  if (routes.kind !== "list") return routes;
-  const items = routes.items.filter(
-    (item) => item.kind === "map" && item.entries.some(({ value }) => value === own),
-  );
-  return { ...routes, items };
 }
 
 /** Renders the YAML tree in flow style, with one node replaced by a scalar or removed. */

@@ -37,14 +37,13 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
       const key = `${section.name}.${name}`;
       const span = [source.line, pieces.at(-1)?.line ?? source.line] as const;
       return {
-        ...{ scope: `${unit} ${section.name}`, block: REPEATED.test(section.name) ? index + 1 : 0 },
-        ...{ key, value: value.replace(/\s+/g, " "), source, effect: effectOf(key, value) },
-        write: (other, extent) =>
-          replaceLines(
-            extent === "excerpt" ? excerptOf(lines, section.source.line) : lines,
-            span,
-            other === null ? null : `${name}=${other}`,
-          ),
+        scope: `${unit} ${section.name}`,
+        block: REPEATED.test(section.name) ? index + 1 : 0,
+        key,
+        value: value.replace(/\s+/g, " "),
+        source,
+        effect: effectOf(key, value),
+        write: (other) => replaceLines(lines, span, other === null ? null : `${name}=${other}`),
       };
     }),
   );
@@ -52,13 +51,4 @@ export function parseNetworkdStatements(text: string, file: string): readonly Wr
   const others = isMask ? [{ text: "", source: startOf(file) }, ...malformed] : malformed;
   const unread = { scope: unit, block: 0, key: WHOLE_LINE, effect: "open", write: () => text } as const;
   return [...assignments, ...others.map(({ text: value, source }) => ({ ...unread, value, source }))];
-}
-
-/** Blanks the lines of VLANs, and those of all routes but the section that starts in this line. */
-function excerptOf(lines: readonly string[], own: number): readonly string[] {
-  let isOtherRoute = false;
-  return lines.map((line, at) => {
-    if (line.trimStart().startsWith("[")) isOtherRoute = line.trim() === "[Route]" && at + 1 !== own;
-    return isOtherRoute || line.startsWith("VLAN=") ? "" : line;
-  });
 }

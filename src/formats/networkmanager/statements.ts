@@ -35,12 +35,8 @@ export function parseKeyfileStatements(text: string, file: string): readonly Wri
   return parsed.value.groups.flatMap((group) =>
     group.entries.map(({ key: name, value, source }): WrittenStatement => {
       const key = `${shortName(group.name)}.${name}`;
-      const write: WrittenStatement["write"] = (other, extent) =>
-        replaceLines(
-          extent === "excerpt" ? excerptOf(lines, name) : lines,
-          [source.line, source.line],
-          other === null ? null : `${name}=${other}`,
-        );
+      const write: WrittenStatement["write"] = (other) =>
+        replaceLines(lines, [source.line, source.line], other === null ? null : `${name}=${other}`);
       return {
         scope,
         block: 0,
@@ -53,11 +49,3 @@ export function parseKeyfileStatements(text: string, file: string): readonly Wri
     }),
   );
 }
-
-/** Blanks the lines of all routes but the one that this key belongs to. */
-function excerptOf(lines: readonly string[], key: string): readonly string[] {
-  const own = ROUTE.exec(key)?.[0];
-  return lines.map((line) => ((ROUTE.exec(line)?.[0] ?? own) === own ? line : ""));
-}
-
-const ROUTE = /^route\d+/;

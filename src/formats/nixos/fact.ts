@@ -24,8 +24,6 @@ interface Reader {
   readonly replaced?:
     | { readonly entry: Entry; readonly below: readonly string[]; readonly value: Value | null }
     | undefined;
-  /** For an excerpt: of interfaces and units, only the names of this path are read, and of routes only the one with this entry. */
-  readonly only?: { readonly path: readonly string[]; readonly entry: Entry } | undefined;
 }
 
 /** The option path as an operator writes it. */
@@ -67,12 +65,7 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
     return [];
   }
   const { entries, rest } = parent.value;
-  const { only } = parent.reader;
-  const wanted =
-    only && OF_INTERFACES.test(parent.path.join("."))
-      ? new Map([...entries].filter(([name]) => only.path.includes(name)))
-      : entries;
-  const found = sortedEntries(wanted).flatMap(([name, entry]) => {
+  const found = sortedEntries(entries).flatMap(([name, entry]) => {
     const fact = factOf(parent, name, entry);
     return fact === null || fact.value.kind === "null" ? [] : [[name, fact] as const];
   });
@@ -103,12 +96,9 @@ export function items(fact: NixFact | null): readonly NixFact[] {
   }
   const { rest } = fact.value;
   if (rest !== null) report(fact, say.unknown(rest.source ?? fact.source, optionOf(fact), rest.reason));
-  const only = fact.path.at(-1) === "routes" ? fact.reader.only : undefined;
-  const isLeftOut = ({ value }: NixFact): boolean =>
-    only !== undefined && value.kind === "attributes" && ![...value.entries.values()].includes(only.entry);
   return fact.value.items.flatMap((item) => {
     const found = factOf({ ...fact, path: fact.path.slice(0, -1) }, fact.path.at(-1) ?? "", item);
-    return found === null || found.value.kind === "null" || isLeftOut(found) ? [] : [found];
+    return found === null || found.value.kind === "null" ? [] : [found];
   });
 }
 

@@ -1,11 +1,4 @@
-import {
-  effectTable,
-  IDLE_COMMAND,
-  plainLine,
-  type ReadStatement,
-  startOf,
-  type TextExtent,
-} from "#formats/reading/index.js";
+import { effectTable, IDLE_COMMAND, plainLine, type ReadStatement, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
 import { buildCodeReader } from "./binding-code.js";
 import { convertConfiguration } from "./convert.js";
@@ -74,12 +67,8 @@ export function listNixosStatements(
   const file = entryFile(path, tree);
   if (file === null) return [];
   const { open, merged } = readModules(tree, file);
-  const start = (replaced?: NixFact["reader"]["replaced"], only?: NixFact["reader"]["only"]): NixFact =>
-    rootFact(
-      merged.root,
-      { session: open.session, issues: [], told: new Set(), replaced, only },
-      startOf(file),
-    );
+  const start = (replaced?: NixFact["reader"]["replaced"]): NixFact =>
+    rootFact(merged.root, { session: open.session, issues: [], told: new Set(), replaced }, startOf(file));
   const convert = (root: NixFact): HostConfiguration =>
     convertConfiguration(root, {
       firewall: { root, texts: open.texts, isSystem: false },
@@ -96,13 +85,8 @@ export function listNixosStatements(
       ({ value, replace }): ReadStatement => {
         const key = optionOf(fact);
         const below = merged.isOwn(fact.path) ? [] : fact.path.slice(0, 2);
-        const read = (other: string | null, extent?: TextExtent): HostConfiguration =>
-          convert(
-            start(
-              other === value ? undefined : { entry, below, value: replace(other) },
-              extent === "excerpt" ? { path: fact.path, entry } : undefined,
-            ),
-          );
+        const read = (other: string | null): HostConfiguration =>
+          convert(start(other === value ? undefined : { entry, below, value: replace(other) }));
         const isVariable = !mayBeOfNixos(fact.path) && merged.isOwn(fact.path) && isCopied(fact);
         const effect = isVariable ? "none" : effectOf(key, value);
         return { scope, block, key, value, source: fact.source, effect, read };

@@ -44,7 +44,6 @@ export {
   replaceLines,
   type StatementEffect,
   type StatementParser,
-  type TextExtent,
   WHOLE_LINE,
   type WrittenStatement,
 } from "./statements.js";

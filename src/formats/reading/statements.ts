@@ -21,19 +21,16 @@ export interface FileStatement {
  */
 export type StatementEffect = "none" | "dns" | "stops" | "open";
 
-/** How much of a configuration is written or read with a statement. The default is all of it. */
-export type TextExtent = "whole" | "excerpt";
-
 /** A statement of a text. */
 export interface WrittenStatement extends FileStatement {
-  /** The text with this value replaced; null removes the statement. An excerpt may leave out the other interfaces and routes. */
-  readonly write: (value: string | null, extent?: TextExtent) => string;
+  /** The text with this value replaced; null removes the statement. */
+  readonly write: (value: string | null) => string;
 }
 
 /** A statement of a host's configuration. */
 export interface ReadStatement extends FileStatement {
   /** The configuration as read with this value replaced; null removes the statement. */
-  readonly read: (value: string | null, extent?: TextExtent) => HostConfiguration;
+  readonly read: (value: string | null) => HostConfiguration;
 }
 
 /** Splits a file of one config format into statements that cover every line except comments. Never throws. */

@@ -12,9 +12,6 @@ const effectOf = effectTable({
   dns: ["/ip dhcp-server network (?:dns-server|domain)", String.raw`/ip dns(?: [\w -]+)?`],
 });
 
-/** Whole lines that add a route. */
-const ROUTES = /^add (?=.*dst-address=)(?=.* gateway=)[^\\\n]*\n/gm;
-
 /** Each command of an export is a statement, and so is each of its settings. */
 export function parseExportStatements(text: string, file: string): readonly WrittenStatement[] {
   const statements: WrittenStatement[] = [];
@@ -35,13 +32,13 @@ export function parseExportStatements(text: string, file: string): readonly Writ
     for (const word of settings) {
       const key = `${menu} ${word.key}`;
       statements.push({
-        ...{ ...place, key, value: word.text, effect: effectOf(key, word.text) },
-        write: (other, extent) => {
-          const [before, behind] = [text.slice(0, word.start), text.slice(word.end)].map((part) =>
-            extent === "excerpt" ? part.replace(ROUTES, "") : part,
-          );
-          const written = other === null ? "" : `${word.key}=${renderValue(other)}`;
-          return `${before}${other === word.text ? text.slice(word.start, word.end) : written}${behind}`;
+        ...place,
+        key,
+        value: word.text,
+        effect: effectOf(key, word.text),
+        write: (other) => {
+          if (other === word.text) return text;
+          return splice(word, word, other === null ? "" : `${word.key}=${renderValue(other)}`);
         },
       });
     }

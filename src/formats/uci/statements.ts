@@ -48,19 +48,12 @@ export function parseUciStatements(text: string, file: string): readonly Written
           value: value.text,
           source: value.source,
           effect: effectOf(`${type}.${option.name}`, value.text),
-          write: (other, extent) =>
-            render(extent === "excerpt" ? excerptOf(sections, section) : sections, value, other),
+          write: (other) => render(sections, value, other),
         }),
       ),
     );
     return [head, ...values];
   });
-}
-
-/** A section with those that it names. */
-function excerptOf(sections: readonly UciSection[], own: UciSection): readonly UciSection[] {
-  const named = new Set(own.options.flatMap(({ values }) => values.map(({ text }) => text)));
-  return sections.filter((each) => each === own || (each.name !== null && named.has(each.name)));
 }
 
 function render(sections: readonly UciSection[], replaced: UciValue | null, other: string | null): string {

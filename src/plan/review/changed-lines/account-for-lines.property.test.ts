@@ -66,12 +66,7 @@ function planBetween(host: MarkedHost, before: Files, after: Files): PlanResult 
 
 const FLEETS = new Map<MarkedHost, ReturnType<typeof parseFleet>>();
 
-function accountBetween(
-  host: MarkedHost,
-  before: Files,
-  after: Files,
-  prepare = (same: Network) => same,
-): AccountedLines {
+function accountBetween(host: MarkedHost, before: Files, after: Files): AccountedLines {
   const parsed = cached(FLEETS, host, () => parseFleet(fleetOf(host), "pointsman.yaml"));
   if (!parsed.ok) throw new Error(parsed.error[0]?.message);
   const open = (own: Files): Network => {
@@ -83,16 +78,7 @@ function accountBetween(
     const tree = { read: (path: string) => files[path] ?? null, list };
     return need(wholeNetwork(networkOf(parsed.value, tree, { read: readFormat, placeOf: (same) => same })));
   };
-  return accountForLines(prepare(open(before)), prepare(open(after)));
-}
-
-/** No statement has steps of its own, so none is tried in an excerpt. */
-function withoutLines(network: Network): Network {
-  const configurations = [...network.configurations].map(([id, own]) => {
-    const steps = own.steps.map((step) => ({ ...step, source: { ...step.source, line: 0 } }));
-    return [id, { ...own, steps }] as const;
-  });
-  return { ...network, configurations: new Map(configurations) };
+  return accountForLines(open(before), open(after));
 }
 
 function linesOf({ files }: MarkedHost): readonly Line[] {
@@ -137,17 +123,11 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
       does: fc.constantFrom<"other" | "none">("other", /[A-Z]/.test(at.mark) ? "none" : "other"),
       invented: fc.nat().map((number) => [`zq${number.toString(36)}`, `secret${number}`] as const),
       isReversed: fc.boolean(),
-      isWhole: fc.boolean(),
       number: fc.constantFrom(2, 9),
     });
-    const property = fc.property(mutation, ({ isReversed, isWhole, number, ...edit }) => {
+    const property = fc.property(mutation, ({ isReversed, number, ...edit }) => {
       const [start, target]: readonly Side[] = isReversed ? [{ at, ...edit }, {}] : [{}, { at, ...edit }];
-      const found = accountBetween(
-        host,
-        write(host, { ...start }),
-        write(host, { ...target, number }),
-        isWhole ? withoutLines : undefined,
-      );
+      const found = accountBetween(host, write(host, { ...start }), write(host, { ...target, number }));
       // For NixOS the location is that of the option, wherever its value is written.
       const placeOf = ({ file, line }: Omit<Line, "mark">) =>
         configFormat === "nixos" ? file : `${file}:${line}`;

@@ -31,7 +31,6 @@ import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
 import { buildOverrideTest } from "./stated-sysctls.js";
-import { findWrittenSteps } from "./written-steps.js";
 
 /** The changed lines in the hosts' files that the model does not cover. All others are modelled, or have no effect on the network. */
 export interface AccountedLines {
@@ -97,7 +96,7 @@ function accountForFiles(
       isUnwritten ||
       (each.side === "after" && isOverridden(each.statement)) ||
       each.statement.effect === "stops" ||
-      (each.statement.effect === "open" && !isHeld(each, statements[each.side], readers, accounting)),
+      (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
   );
   const ofDns = changed.filter(({ statement }) => statement.effect === "dns");
   const lines = linesOf(open, readers);
@@ -133,7 +132,7 @@ function findUndoneLines(
     block.filter(
       (statement) =>
         statement.effect === "open" &&
-        !isHeld({ side: "after", statement, block, others: [] }, statements, [reader], accounting),
+        !isHeld({ side: "after", statement, block, others: [] }, [reader], accounting),
     ),
   );
   return [...findRouteMetrics(statements, routes), ...lost].map((each) => lineOf(reader, each, "affected"));
@@ -141,7 +140,6 @@ function findUndoneLines(
 
 function isHeld(
   changed: ChangedStatement<TriedStatement>,
-  all: readonly FileStatement[],
   readers: Group<ChangedReading>,
   accounting: Accounting,
 ): boolean {
@@ -156,10 +154,12 @@ function isHeld(
     readers.some((reader) => {
       const planned = accounting[side].configurations.get(reader.host.id) ?? emptyConfiguration();
       return isModelled({
-        ...{ key, value, others, read: (other, extent) => readWith(reader[side], statement, other, extent) },
+        key,
+        value,
+        others,
+        read: (other) => readWith(reader[side], statement, other),
         hasIpv6: accounting.hasIpv6,
         planned,
-        steps: findWrittenSteps(planned.steps, changed, all),
       });
     }),
   );

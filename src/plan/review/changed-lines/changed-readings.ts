@@ -1,11 +1,6 @@
 import { CONFIG_FORMATS, STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
-import {
-  parseLineStatements,
-  type ReadStatement,
-  type TextExtent,
-  type WrittenStatement,
-} from "#formats/reading/index.js";
+import { parseLineStatements, type ReadStatement, type WrittenStatement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
   type ConfigFormat,
@@ -131,15 +126,11 @@ export function readWith(
   { tree, entries }: FileReading,
   statement: TriedStatement,
   value: string | null,
-  extent: TextExtent,
 ): HostConfiguration {
-  if ("read" in statement) return statement.read(value, extent);
+  if ("read" in statement) return statement.read(value);
   const { file } = statement.source;
-  const edited = overlayTree(tree, new Map([[file, statement.write(value, extent)]]));
+  const edited = overlayTree(tree, new Map([[file, statement.write(value)]]));
   return mergeConfigurations(
-    entries.map(({ dialect, host, path }) => {
-      const isAlone = extent === "excerpt" && (dialect === "networkd" || dialect === "networkmanager");
-      return CONFIG_FORMATS[dialect]({ ...edited, host }, isAlone ? file : path);
-    }),
+    entries.map(({ dialect, host, path }) => CONFIG_FORMATS[dialect]({ ...edited, host }, path)),
   );
 }

@@ -1,4 +1,4 @@
-import { isFollowedSysctl, type TextExtent, WHOLE_LINE } from "#formats/reading/index.js";
+import { isFollowedSysctl, WHOLE_LINE } from "#formats/reading/index.js";
 import { type BootStep, type HostConfiguration, isOfIpv4, isSameButSource } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
 
@@ -8,11 +8,9 @@ export interface LineTrial {
   readonly value: string;
   /** The values that the other side has in its place. */
   readonly others: readonly string[];
-  readonly read: (value: string | null, extent: TextExtent) => HostConfiguration;
+  readonly read: (value: string | null) => HostConfiguration;
   /** The host's configuration in the plan. If nix was evaluated, it contains more than `read` returns. */
   readonly planned: HostConfiguration;
-  /** The steps of `planned` that are written in this statement, or in its list item or section. */
-  readonly steps: readonly BootStep[];
   /** Whether either side of the change uses IPv6. If not, no plan follows a line about it. */
   readonly hasIpv6: boolean;
 }
@@ -25,37 +23,14 @@ type Answer = "differs" | "same" | "reported" | "refused";
  * differ. So no list of modelled keys is needed, and a key that no reader knows is unmodelled.
  */
 export function isModelled(trial: LineTrial): boolean {
-  const { value, others, steps } = trial;
+  const { value, others } = trial;
   const [replaced] = others.length === 1 && others[0] !== value ? others : [];
-  const passes = (ask: Ask): boolean =>
-    isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
-  return (steps.length > 0 && passes(askExcerpt(trial))) || passes(askWhole(trial));
+  const base = modelledFacts(trial.read(value), trial);
+  const ask: Ask = (other) => answerOf(base, modelledFacts(trial.read(other), trial), trial);
+  return isRead(value, replaced, ask) && newWordsOf(trial).every((other) => ask(other) !== "same");
 }
 
 type Ask = (other: string | null) => Answer;
-
-/**
- * An excerpt may mean something else than the whole, where another line may repeat or override this one. So another value counts only if
- * it takes away steps that the host runs because of this very statement, and a refusal proves nothing about the whole.
- */
-function askExcerpt(trial: LineTrial): Ask {
-  const base = modelledFacts(trial.read(trial.value, "excerpt"), trial);
-  const isPlanned = ({ operation }: BootStep): boolean =>
-    trial.steps.some((step) => isSameButSource(step.operation, operation));
-  const keyOf = ({ operation }: BootStep): string => withoutPlaces(operation);
-  return (value) => {
-    const other = modelledFacts(trial.read(value, "excerpt"), trial);
-    const kept = new Set(other.facts.steps.map(keyOf));
-    const gone = base.facts.steps.filter((step) => !kept.has(keyOf(step)));
-    if (gone.length === 0 || !gone.every(isPlanned)) return "same";
-    return other.errors > base.errors ? "reported" : "differs";
-  };
-}
-
-function askWhole(trial: LineTrial): Ask {
-  const base = modelledFacts(trial.read(trial.value, "whole"), trial);
-  return (other) => answerOf(base, modelledFacts(trial.read(other, "whole"), trial), trial);
-}
 
 function answerOf(base: ModelledFacts, other: ModelledFacts, { planned }: LineTrial): Answer {
   if (other.errors > base.errors) return "refused";
@@ -141,7 +116,7 @@ function newWordsOf({ key, value, others }: LineTrial): readonly string[] {
 /** What a reading gives to the model. */
 interface ModelledFacts {
   /** All that plans carry out, prove or check. */
-  readonly facts: Pick<HostConfiguration, "steps">;
+  readonly facts: object;
   /** The platform would refuse this reading, or a part of it. */
   readonly errors: number;
   /** The code of each issue. */
@@ -165,10 +140,6 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     errors: issues.filter(({ severity }) => severity === "error").length,
     codes: issues.map(({ code }) => code),
   };
-}
-
-function withoutPlaces(value: unknown): string {
-  return JSON.stringify(value, (key, each: unknown) => (key === "source" ? undefined : each));
 }
 
 /** Only NetworkManager's implicit IPv6 sysctls are the whole effect of their line. */
