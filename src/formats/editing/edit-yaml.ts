@@ -10,10 +10,9 @@ import {
   type YAMLMap,
   type YAMLSeq,
 } from "yaml";
-import { MAX_YAML_LENGTH, parseSimpleYaml, parseYaml } from "#formats/yaml/index.js";
+import { parseYaml } from "#formats/yaml/index.js";
 import { cached } from "#model/index.js";
 import { parseIPv6Cidr } from "#model/ip/index.js";
-import { buildSimpleNode } from "./simple-nodes.js";
 import { insertLines, lineAt, lineOf, markLength, removeLines, type Splice, type TextFile } from "./text.js";
 
 /** One YAML text with the nodes that it is made of, each with its range. */
@@ -23,8 +22,6 @@ export interface YamlFile extends TextFile {
 
 /** Opens a text that the reader can read, to edit it; null for any other. */
 export function openYaml(path: string, text: string): YamlFile | null {
-  const simple = text.length > MAX_YAML_LENGTH ? null : parseSimpleYaml(text, path);
-  if (simple !== null) return { path, text, root: buildSimpleNode(simple, text) };
   if (parseYaml(text, path).tree === null) return null;
   const { contents } = parseDocument(text, { schema: "failsafe", uniqueKeys: false });
   return { path, text, root: contents };

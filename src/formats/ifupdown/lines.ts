@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import type { Template, Word } from "./document.js";
 import { say } from "./messages.js";
@@ -20,9 +19,7 @@ interface Piece {
 }
 
 /** A line break, blank line or `#` line ends nothing; a backslash at the end of a line joins the next one; interfaces(5). */
-export const readLines = rememberParses(splitText);
-
-function splitText(
+export function readLines(
   text: string,
   file: string,
 ): {

@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";
 import { type InterfacesLine, readLines } from "./lines.js";
@@ -25,9 +24,7 @@ const FAMILIES: ReadonlySet<string> = new Set(["inet", "inet6", "ipx", "can"]);
  *
  * @example parseInterfaces("auto eth0\niface eth0 inet dhcp\n", "interfaces").stanzas.length // 2
  */
-export const parseInterfaces = rememberParses(parseText);
-
-function parseText(text: string, file: string): InterfacesDocument {
+export function parseInterfaces(text: string, file: string): InterfacesDocument {
   const { lines, issues, templates } = readLines(text, file);
   const parser: Parser = {
     stanzas: [],

@@ -1,4 +1,4 @@
-import { LONG_TEXT, rememberFiles, startOf } from "#formats/reading/index.js";
+import { startOf } from "#formats/reading/index.js";
 import { parseYaml, type YamlTree } from "#formats/yaml/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { checkOpenVswitch } from "./check-openvswitch.js";
@@ -14,17 +14,6 @@ import { parseDevice } from "./parse-device.js";
 
 /** Reads one host's files in order, as netplan does: a single error rejects them all. */
 export function parseNetplan(tree: ConfigurationTree, files: readonly string[]): NetplanDocument {
-  const texts = files.map((file) => tree.read(file) ?? "");
-  if (texts.every(({ length }) => length < LONG_TEXT)) return parseFiles(tree, files);
-  return recallDocument(tree.host, JSON.stringify(files), JSON.stringify(texts), () =>
-    parseFiles(tree, files),
-  );
-}
-
-/** The editor opens what the reader has just read. */
-const recallDocument = rememberFiles<NetplanDocument>();
-
-function parseFiles(tree: ConfigurationTree, files: readonly string[]): NetplanDocument {
   const judge: Evaluator = { host: tree.host, issues: new Map(), isRefused: false };
   const all: Definitions = {
     judge,

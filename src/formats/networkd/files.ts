@@ -1,4 +1,4 @@
-import { baseName, filesIn, MANY_FILES, rememberFiles, startOf } from "#formats/reading/index.js";
+import { baseName, filesIn, startOf } from "#formats/reading/index.js";
 import { MAX_UNIT_LENGTH, parseUnitFile } from "#formats/systemd/index.js";
 import type { ConfigurationTree, Issue } from "#model/index.js";
 import { say } from "./messages.js";
@@ -23,21 +23,14 @@ function findDaemonFile(tree: ConfigurationTree, folder: string): readonly strin
   return [...beside, inside].filter((file) => tree.read(file) !== null || dropInsOf(tree, file).length > 0);
 }
 
-const recallFile = rememberFiles<NetworkdFile>();
-
 /** Reads files, and appends to each its drop-ins, `X.network.d/*.conf` in the order of their names. */
 export function readUnitFiles(tree: ConfigurationTree, paths: readonly string[]): readonly NetworkdFile[] {
-  return paths.map((path) => {
-    const dropIns = dropInsOf(tree, path);
-    const host = paths.length > MANY_FILES && dropIns.length === 0 ? tree.host : undefined;
-    const file = recallFile(host, path, tree.read(path) ?? "", () => readFile(tree, path, dropIns));
-    return { ...file, issues: [...file.issues] };
-  });
+  return paths.map((path) => readFile(tree, path));
 }
 
-function readFile(tree: ConfigurationTree, path: string, dropIns: readonly string[]): NetworkdFile {
+function readFile(tree: ConfigurationTree, path: string): NetworkdFile {
   const issues: Issue[] = [];
-  const units = [path, ...dropIns].map((file) => readUnit(file, tree.read(file) ?? "", issues));
+  const units = [path, ...dropInsOf(tree, path)].map((file) => readUnit(file, tree.read(file) ?? "", issues));
   const unit = {
     sections: units.flatMap(({ sections }) => sections),
     malformed: units.flatMap(({ malformed }) => malformed),

@@ -1,4 +1,3 @@
-import { isSameValue } from "#model/index.js";
 import type { Documents, LinkDocument, NetdevDocument, UnitSurroundings } from "./document.js";
 import { DAEMON_FILE } from "./files.js";
 import { LATER_KEYS } from "./known-keys.js";
@@ -20,7 +19,7 @@ import {
 
 /** Parses each file on its own, omitting those that systemd ignores on this host. */
 export function parseFiles(files: readonly NetworkdFile[], { host, isFolder }: UnitSurroundings): Documents {
-  const taken = files.map((file): OpenFile => ({ ...file, host, tables: null })).filter(recallTaken);
+  const taken = files.map((file): OpenFile => ({ ...file, host, tables: null })).filter(isTaken);
   const own = taken.find(({ name }) => name === DAEMON_FILE);
   const daemon = own === undefined ? null : withoutLaterKeys(joinedSettings(own, "Network"), LATER_KEYS);
   const tables = own === undefined || !isFolder ? null : takeTables(daemon);
@@ -30,34 +29,10 @@ export function parseFiles(files: readonly NetworkdFile[], { host, isFolder }: U
       .map((file) => ({ ...file, tables }));
   const hasDefaultLink = isFolder && !files.some(({ name }) => name === DEFAULT_LINK);
   return {
-    networks: ofKind("network").flatMap((file) => recallNetwork(file) ?? []),
+    networks: ofKind("network").flatMap((file) => parseNetwork(file) ?? []),
     netdevs: parseNetdevs(ofKind("netdev")),
     links: ofKind("link").flatMap((file) => parseTimelyLink(file, hasDefaultLink) ?? []),
     forwarding: { IPv4: takeBoolean(daemon, "IPv4Forwarding"), IPv6: takeBoolean(daemon, "IPv6Forwarding") },
-  };
-}
-
-const recallTaken = oncePerUnit(isTaken);
-const recallNetwork = oncePerUnit(parseNetwork);
-const recallNetdev = oncePerUnit(parseNetdev);
-
-/** The readings of a host share the units of its unchanged files. Their issues are reported each time. */
-function oncePerUnit<T>(parse: (file: OpenFile) => T): (file: OpenFile) => T {
-  const known = new WeakMap<
-    OpenFile["unit"],
-    { value: T; tables: OpenFile["tables"]; issues: OpenFile["issues"] }
-  >();
-  return (file) => {
-    const { unit, tables, issues } = file;
-    const last = known.get(unit);
-    if (last !== undefined && isSameValue(last.tables, tables)) {
-      for (const issue of last.issues) issues.push(issue);
-      return last.value;
-    }
-    const earlier = issues.length;
-    const value = parse(file);
-    known.set(unit, { value, tables, issues: issues.slice(earlier) });
-    return value;
   };
 }
 
@@ -100,7 +75,7 @@ function takeTables(daemon: Settings | null): ReadonlyMap<string, number> {
 function parseNetdevs(files: readonly OpenFile[]): readonly NetdevDocument[] {
   const byName = new Map<string, NetdevDocument>();
   for (const file of files) {
-    const netdev = recallNetdev(file);
+    const netdev = parseNetdev(file);
     if (netdev === null) continue;
     const first = byName.get(netdev.name);
     if (first === undefined) byName.set(netdev.name, netdev);

@@ -1,12 +1,5 @@
-import { baseName, cutIssues, filesIn, MANY_FILES, rememberFiles, startOf } from "#formats/reading/index.js";
-import {
-  type ConfigurationTree,
-  err,
-  type HostConfiguration,
-  type Issue,
-  ok,
-  type Result,
-} from "#model/index.js";
+import { baseName, cutIssues, filesIn, startOf } from "#formats/reading/index.js";
+import type { ConfigurationTree, HostConfiguration, Issue } from "#model/index.js";
 import { convertProfiles } from "./convert.js";
 import { type Keyfile, parseKeyfile } from "./keyfile.js";
 import { say } from "./messages.js";
@@ -41,34 +34,21 @@ export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
   const isFolder = tree.read(path) === null;
   const paths = isFolder ? filesIn(tree, path, /./) : [path];
   if (paths.length === 0) issues.push(say.missingFile(startOf(path), path));
-  const host = paths.length > MANY_FILES ? tree.host : undefined;
-  const parsed = paths.flatMap((file) => {
+  const files = paths.flatMap((file) => {
     const name = baseName(file);
     if (IGNORED.test(name)) {
       issues.push(say.ignoredFile(startOf(file), name));
       return [];
     }
     const text = tree.read(file) ?? "";
-    const own = recallFile(host, file, text, () => parseFile(file, text));
-    if (!own.ok) issues.push(own.error);
-    return own.ok ? own.value : [];
+    if (text.length > MAX_LENGTH) {
+      issues.push(say.textTooLong(startOf(file), MAX_LENGTH));
+      return [];
+    }
+    const parsed = parseKeyfile({ path: file, text });
+    if (!parsed.ok) issues.push(parsed.error);
+    return parsed.ok ? parsed.value : [];
   });
-  for (const each of parsed) for (const issue of each.issues) issues.push(issue);
-  const [files, profiles] = [parsed.map(({ file }) => file), parsed.flatMap(({ profile }) => profile ?? [])];
+  const profiles = files.flatMap((file) => parseProfile(file, issues) ?? []);
   return { files, activations: chooseProfiles(profiles, { host: tree.host, isFolder, issues }), issues };
-}
-
-interface ParsedFile {
-  readonly file: Keyfile;
-  readonly profile: ReturnType<typeof parseProfile>;
-  readonly issues: readonly Issue[];
-}
-
-const recallFile = rememberFiles<Result<ParsedFile, Issue>>();
-
-function parseFile(path: string, text: string): Result<ParsedFile, Issue> {
-  if (text.length > MAX_LENGTH) return err(say.textTooLong(startOf(path), MAX_LENGTH));
-  const file = parseKeyfile({ path, text });
-  const issues: Issue[] = [];
-  return file.ok ? ok({ file: file.value, profile: parseProfile(file.value, issues), issues }) : file;
 }

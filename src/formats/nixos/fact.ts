@@ -76,9 +76,6 @@ export function children(parent: NixFact | null): readonly (readonly [string, Ni
   return found;
 }
 
-const OF_INTERFACES =
-  /^(?:networking\.(?:interfaces|vlans|bridges|bonds)|systemd\.network\.(?:networks|netdevs|links))$/;
-
 /** Sets of the merged configuration resolve names outside the files themselves; `unknownAt` returns what they skip. */
 export function isConfigurationNode(fact: NixFact): boolean {
   return (

@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import type { Expression } from "./ast.js";
 import { tokenize } from "./lexer.js";
@@ -21,9 +20,7 @@ const LARGEST_FILE = 2_000_000;
  *
  * @example parseNix("{ a = 1; }", "a.nix")
  */
-export const parseNix = rememberParses(parseText);
-
-function parseText(text: string, file: string): Result<NixFile, Issue> {
+export function parseNix(text: string, file: string): Result<NixFile, Issue> {
   if (text.length > LARGEST_FILE) return err(say.tooLarge(file, text.length, LARGEST_FILE));
   const positions = buildPositions(file, text);
   const state: ParserState = { tokens: tokenize(text), parseExpression, index: 0, depth: 0, failure: null };

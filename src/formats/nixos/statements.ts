@@ -74,7 +74,7 @@ export function listNixosStatements(
       firewall: { root, texts: open.texts, isSystem: false },
       host: tree.host,
       whole: root,
-      // An excerpt lacks the interface that a newer release needs.
+      // Another entry or an unread module may have the gateway's interface, which a newer release needs.
       gatewayUnit: "setup",
     });
   const codeAt = buildCodeReader(open.texts);

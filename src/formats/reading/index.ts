@@ -29,8 +29,6 @@ export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
-export { MANY_FILES, rememberFiles } from "./remembered-files.js";
-export { LONG_TEXT, rememberParses } from "./remembered-parses.js";
 export { type KeptReading, readOnce, recallReading } from "./remembered-reads.js";
 export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {

@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import { findKnown } from "./by-form.js";
 import { findInCommands } from "./in-commands.js";
 import { findInLines, findInOutput } from "./in-lines.js";
@@ -34,12 +33,10 @@ export function isSecretFile(path: string, text: string): boolean {
 
 /** Where the secrets of a configuration file are. */
 export function findSecrets(path: string, text: string): readonly Span[] {
-  return findInFile(text, path);
+  return FINDERS[syntaxOf(path, text)](text);
 }
 
 const FINDERS = { nix: findInNix, yaml: findInYaml, shell: findInCommands, lines: findInLines };
-
-const findInFile = rememberParses((text, path) => FINDERS[syntaxOf(path, text)](text));
 
 const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
 const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;

@@ -1,4 +1,4 @@
-import { rememberParses, withoutMark } from "#formats/reading/index.js";
+import { withoutMark } from "#formats/reading/index.js";
 import type { Source } from "#model/index.js";
 import { type LinePiece, logicalLines, trimEnd, trimStart, type UnitLine } from "./logical-lines.js";
 
@@ -36,9 +36,7 @@ export interface UnitFile {
  *
  * @example parseUnitFile("[Match]\nName=eth0\n", "10-eth0.network").sections[0]?.entries[0]?.value // "eth0"
  */
-export const parseUnitFile = rememberParses(parseText);
-
-function parseText(text: string, file: string): UnitFile {
+export function parseUnitFile(text: string, file: string): UnitFile {
   const sections: { name: string; entries: UnitEntry[]; source: Source }[] = [];
   const malformed: MalformedLine[] = [];
   for (const line of logicalLines(withoutMark(text))) {

@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { truncate } from "#model/text/index.js";
 import type { UciDocument, UciOption, UciValue } from "./document.js";
@@ -33,9 +32,7 @@ const MAX_COMPLAINTS = 1000;
  *
  * @example parseUci("config interface 'lan'\n\toption proto 'static'\n", "network").sections[0]?.name // "lan"
  */
-export const parseUci = rememberParses(parseText);
-
-function parseText(text: string, file: string): UciDocument {
+export function parseUci(text: string, file: string): UciDocument {
   const parser: Parser = {
     file,
     sections: [],

@@ -7,8 +7,7 @@
  */
 
 export { resolveMergeKeys } from "./merge-keys.js";
-export { parseSimpleYaml } from "./parse-simple.js";
-export { MAX_YAML_LENGTH, parseYaml } from "./parse-yaml.js";
+export { parseYaml } from "./parse-yaml.js";
 export {
   entryOf,
   type YamlEntry,

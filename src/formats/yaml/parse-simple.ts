@@ -1,4 +1,3 @@
-import { rememberParses } from "#formats/reading/index.js";
 import type { Source } from "#model/index.js";
 import type { YamlEntry, YamlScalar, YamlTree } from "./yaml-tree.js";
 
@@ -30,9 +29,7 @@ const START_OF_DOCUMENT = /---(?=\n)/y;
  * Parses the YAML that most configuration files use, ten times as fast as the full parser and with the same result: block mappings and
  * lists, single-line brackets and scalars, comments. Returns null for any other text, valid or not, which is left to the full parser.
  */
-export const parseSimpleYaml = rememberParses(parseText);
-
-function parseText(text: string, file: string): YamlTree | null {
+export function parseSimpleYaml(text: string, file: string): YamlTree | null {
   if (UNUSUAL.test(text)) return null;
   const cursor: Cursor = { text, file, at: 0, line: 1, lineStart: 0, nodesLeft: MOST_NODES };
   skipToContent(cursor);

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { entryOf, MAX_YAML_LENGTH, parseYaml, type YamlTree } from "./index.js";
+import { entryOf, parseYaml, type YamlTree } from "./index.js";
+import { MAX_YAML_LENGTH } from "./parse-yaml.js";
 
 /** The tree without its locations, as plain values. */
 function plain(tree: YamlTree | null): unknown {

@@ -1,5 +1,5 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
-import { readOnce, rememberFiles, watchSavedFiles } from "#formats/reading/index.js";
+import { readOnce, watchSavedFiles } from "#formats/reading/index.js";
 import { maskSecrets } from "#formats/secrets/index.js";
 import {
   type ConfigurationFile,
@@ -11,15 +11,13 @@ import {
 } from "#model/index.js";
 import { say } from "./messages.js";
 
-const recallMasked = rememberFiles<string>();
-
 /** Reads one entry of a host's configuration. The reader gets masked text, so none of its messages can quote a secret. */
 export function readMasked(tree: ConfigurationTree, file: ConfigurationFile): HostConfiguration {
   const texts = new Map<string, string | null>();
   let hasSecrets = false;
   const read = (path: string): string | null => {
     const text = tree.read(path);
-    const masked = text === null ? null : recallMasked(file.host, path, text, () => maskSecrets(path, text));
+    const masked = text === null ? null : maskSecrets(path, text);
     hasSecrets ||= masked !== text;
     return masked;
   };
