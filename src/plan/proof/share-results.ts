@@ -1,4 +1,3 @@
-import type { World } from "#simulate/dataplane/index.js";
 import { evaluateFlowOverStates, type PhaseEvaluator, type Related } from "./evaluate-flow.js";
 import { buildSituations, type CrowdedPhase } from "./situation.js";
 
@@ -21,11 +20,10 @@ export function shareResults(phase: CrowdedPhase, open: () => Related): PhaseEva
     const key = { ...kind.key, host: given.world.indexOf.get(kind.flow.from) ?? -1 };
     return evaluateFlowOverStates(given, { ...kind, key }, budget);
   };
-  const repeats = isLarge ? "" : ` ${countRepeats(open().world)}`;
   return (kind, budget) => {
     // The graphs of this phase save most of its walks.
     if (kind.bound?.verdicts != null) return walk(kind, budget);
-    const situation = situationOf(kind) + repeats;
+    const situation = situationOf(kind);
     const known = proved.get(situation);
     const walks = counted.has(situation) ? 0 : (known?.walks ?? 0);
     if (isLarge) counted.add(situation);
@@ -39,9 +37,4 @@ export function shareResults(phase: CrowdedPhase, open: () => Related): PhaseEva
       proved.set(situation, { ...found, walks: before.left - budget.left });
     return found;
   };
-}
-
-/** If one host of a small fleet changes layer 2, every flow is walked in each of its stages. That changes the count, not the verdicts. */
-function countRepeats({ hosts, layer2Varying: [only, other] }: World): number {
-  return only === undefined || other !== undefined ? 1 : (hosts[only]?.stages.length ?? 1);
 }
