@@ -37,13 +37,19 @@ function findMeant(key: string, missing: readonly string[]): string | undefined 
 export function findProblem(argument: unknown, schema: z.ZodType, name: string): string | null {
   const issue = schema.safeParse(argument, { error: describeExpected }).error?.issues[0];
   if (issue === undefined) return null;
-  const place = z.core.toDotPath([name, ...issue.path]);
+  const place = name + issue.path.map(renderAccess).join("");
   const { key, meant } = (issue.code === "custom" && issue.params) || {};
   if (meant !== undefined) return `Unknown key \`${key}\` in \`${place}\`. Did you mean \`${meant}\`?`;
   if (key !== undefined) return `Unknown key \`${key}\` in \`${place}\`.`;
   const value = issue.path.reduce((outer, step) => Reflect.get(Object(outer), step), argument);
   const shown = inspect(value, { depth: -1, maxStringLength: 60, breakLength: Infinity });
   return `Expected \`${place}\` to be ${issue.message}, found ${value === undefined ? "nothing" : `\`${shown}\``}.`;
+}
+
+/** One step of a path, as JavaScript writes it. */
+function renderAccess(key: PropertyKey): string {
+  if (typeof key !== "string") return `[${String(key)}]`;
+  return /^[\w$]+$/.test(key) ? `.${key}` : `[${JSON.stringify(key)}]`;
 }
 
 function describeExpected(issue: z.core.$ZodRawIssue): string {

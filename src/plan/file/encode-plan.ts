@@ -7,12 +7,9 @@ export interface WithMatrices {
   readonly digest?: string;
 }
 
-/** Ranges and patterns are checked when a plan is read. To check them here, zod would encode each operation twice. */
+/** The plan as its file stores it. Throws if the plan would not be read back. */
 export function encodePlan(plan: WithMatrices): WithMatrices {
-  const context: z.core.ParseContextInternal<z.core.$ZodIssue> = { skipChecks: true };
-  return besideMatrices(plan, (rest) =>
-    z.encode<z.ZodType<object, WithMatrices>>(planFileSchema, rest, context),
-  );
+  return besideMatrices(plan, (rest) => z.encode<z.ZodType<object, WithMatrices>>(planFileSchema, rest));
 }
 
 /** Converts all of a plan but its matrices, which are most of it and are stored as they are. */
