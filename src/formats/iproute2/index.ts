@@ -13,7 +13,7 @@ export type { SnapshotReading } from "./read-snapshot.js";
 export { readSnapshot } from "./read-snapshot.js";
 export { IPV6_LINK_KEYS } from "./read-sysctl.js";
 export { operationCommands, operationWords, renderOperation } from "./render-operation.js";
-export { buildSnapshotEncoder, renderSnapshot } from "./render-snapshot.js";
+export { renderSnapshot } from "./render-snapshot.js";
 export {
   cniSchema,
   componentsSchema,

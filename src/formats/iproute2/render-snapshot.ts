@@ -1,5 +1,4 @@
 import { renderFirewalls } from "#formats/netfilter/index.js";
-import { haveSameInterfaces } from "#model/difference/index.js";
 import {
   cached,
   consecutiveRuns,
@@ -37,39 +36,13 @@ import { tableName } from "./render-words.js";
 
 /** Writes a snapshot directory that `readSnapshot` reads as the same snapshot; `unmodelled` notes and sources are not written. */
 export function renderSnapshot(snapshot: Snapshot): ReadonlyMap<string, string> {
-  return new Map(
-    listFiles(snapshot, rawLinks).map(([path, content]) => [
-      path,
-      typeof content === "string" ? content : renderJson(content),
-    ]),
-  );
-}
-
-/** Builds a `renderSnapshot` that leaves interfaces and routes as values. Its snapshots share the interfaces that a host keeps. */
-export function buildSnapshotEncoder(): (snapshot: Snapshot) => readonly RenderedFile[] {
-  const known = new Map<Host["id"], { readonly host: Host; readonly links: readonly unknown[] }>();
-  const portsOf = ({ firewall }: Host): unknown => [firewall?.filteredBridges, firewall?.hairpinPorts];
-  const linksOf = (host: Host): readonly unknown[] => {
-    const first = cached(known, host.id, () => ({ host, links: rawLinks(host) }));
-    const isSame = haveSameInterfaces(first.host, host) && isSameValue(portsOf(first.host), portsOf(host));
-    return isSame ? first.links : rawLinks(host);
-  };
-  return (snapshot) => listFiles(snapshot, linksOf);
-}
-
-/** A path with its text, or with the rows of a JSON file that may be long. */
-type RenderedFile = readonly [string, string | readonly unknown[]];
-
-function listFiles(snapshot: Snapshot, linksOf: typeof rawLinks): readonly RenderedFile[] {
   const ofHosts = [...writeOutSnapshot(snapshot).hosts.values()].flatMap((host) =>
-    renderHost(host, linksOf(host)).map(([file, content]) => [`hosts/${host.id}/${file}`, content] as const),
+    renderHost(host).map(([file, text]): RenderedFile => [`hosts/${host.id}/${file}`, text]),
   );
-  return [["wiring.json", renderJson(wiringOf(snapshot.segments))], ...ofHosts];
+  return new Map([["wiring.json", renderJson(wiringOf(snapshot.segments))], ...ofHosts]);
 }
 
-function rawLinks(host: Host): readonly unknown[] {
-  return host.links.map((link) => rawLink(link, host));
-}
+type RenderedFile = readonly [path: string, text: string];
 
 function wiringOf(segments: readonly Segment[]): unknown {
   return {
@@ -84,13 +57,13 @@ function wiringOf(segments: readonly Segment[]): unknown {
   };
 }
 
-function renderHost(host: Host, links: readonly unknown[]): readonly RenderedFile[] {
+function renderHost(host: Host): readonly RenderedFile[] {
   const isProxy = ({ isProxy }: Neighbour): boolean => isProxy;
   const neighbours = [...host.neighbours, ...(host.ipv6?.neighbours ?? [])];
   const read = isIpv6Read(host) ? host.ipv6 : undefined;
   return [
-    ["addr.json", links],
-    ["route.json", [...host.routes, ...(host.ipv6?.routes ?? [])].map(rawRoute)],
+    ["addr.json", renderJson(host.links.map((link) => rawLink(link, host)))],
+    ["route.json", renderJson([...host.routes, ...(host.ipv6?.routes ?? [])].map(rawRoute))],
     ["rule.json", renderJson(host.rules.map(rawRule))],
     ...(read ? [["rule6.json", renderJson(read.rules.map(rawRule))] as const] : []),
     ["neigh.json", renderJson(neighbours.filter((entry) => !isProxy(entry)).map(rawNeighbour))],

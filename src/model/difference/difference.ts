@@ -12,7 +12,6 @@ import { areOwnersTold, ownerOperations } from "./owner-operations.js";
 import { changesOfUnknownVlans } from "./port-vlans.js";
 import { precedesRebinding } from "./rebinding.js";
 import { describeDifference, holdsTarget } from "./sameness.js";
-import { shareFacts } from "./share-facts.js";
 import { findRouteCommand } from "./single-route.js";
 import { changesOfVrfs } from "./vrf-changes.js";
 
@@ -33,10 +32,9 @@ const MAX_ROUNDS = 6;
 export function findDifference(before: Host, after: Host): Difference {
   const unplanned = [...changesOfVrfs(before, after), ...changesOfUnknownVlans(before, after)];
   if (unplanned.length > 0) return { kind: "not-found", remaining: unplanned, refusal: null };
-  const shared = shareFacts(before, after);
-  const command = findRouteCommand(before, shared);
+  const command = findRouteCommand(before, after);
   const next = command && applyOperation(before, command);
-  if (command && next?.ok && holdsTarget(next.value, shared))
+  if (command && next?.ok && holdsTarget(next.value, after))
     return { kind: "found", operations: [command], stages: [before, next.value] };
   return findInRounds(before, after);
 }

@@ -17,5 +17,4 @@ export { findOrderedDifference } from "./primary-order.js";
 export { rebindingOf } from "./rebinding.js";
 export { deleteRoute, findDisturbedRoutes } from "./route-operations.js";
 export { describeDifference, holdsTarget, NOT_PLANNED } from "./sameness.js";
-export { haveSameInterfaces, shareFacts } from "./share-facts.js";
 export { keepSecondaries } from "./sysctl-operations.js";

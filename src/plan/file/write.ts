@@ -1,4 +1,4 @@
-import { buildSnapshotEncoder } from "#formats/iproute2/index.js";
+import { renderSnapshot } from "#formats/iproute2/index.js";
 import {
   changeViews,
   type Fleet,
@@ -89,7 +89,6 @@ export function buildPlanFile(
   const before = tellOwners(foldOverlays(ends.before), clusters);
   const after = tellOwners(foldOverlays(ends.after), clusters);
   const overlays = buildOverlayWriter(before, after);
-  const encoder = buildSnapshotEncoder();
   const work = isProved ? encodeWork(outcome, context.fleet, overlays) : { helpers: [], phases: [] };
   const body = {
     schemaVersion: 1,
@@ -116,7 +115,7 @@ export function buildPlanFile(
     ...work,
     files: context.files ?? [],
     ...summarizeIpv6({ before, after }, work.phases),
-    network: { before: encodeSnapshot(before, encoder), after: encodeSnapshot(after, encoder) },
+    network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
     ...overlays.stored,
     ...storeRules(before, after),
     unmodelled: { before: encodeUnmodelled(before), after: encodeUnmodelled(after) },
@@ -266,19 +265,13 @@ function encodeFlow({ from, to, count, during, after }: ExpectedFlow): object {
 
 const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
 
-function encodeSnapshot(
-  snapshot: Snapshot,
-  encode: ReturnType<typeof buildSnapshotEncoder>,
-): Record<string, unknown> {
+function encodeSnapshot(snapshot: Snapshot): Record<string, unknown> {
   const hosts = new Map(
     [...snapshot.hosts].map(([id, host]) => [id, changeViews(host, ({ overlay: _, ...view }) => view)]),
   );
   // Rules and overlays are stored separately. A host with no firewall simply has no entry for one.
-  const written = encode({ ...snapshot, hosts }).filter(([path]) => !FILTER_FILES.test(path));
+  const written = [...renderSnapshot({ ...snapshot, hosts })].filter(([path]) => !FILTER_FILES.test(path));
   return Object.fromEntries(
-    written.map(([path, own]) => [
-      path,
-      typeof own === "string" && path.endsWith(".json") ? JSON.parse(own) : own,
-    ]),
+    written.map(([path, text]) => [path, path.endsWith(".json") ? JSON.parse(text) : text]),
   );
 }

@@ -1,5 +1,14 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { type Address, everyStage, groupBy, type Host, type HostId, isDevice, viewOf } from "#model/index.js";
+import {
+  type Address,
+  applyOperation,
+  everyStage,
+  groupBy,
+  type Host,
+  type HostId,
+  isDevice,
+  viewOf,
+} from "#model/index.js";
 import { FAMILIES, formatIp, IPV6 } from "#model/ip/index.js";
 import {
   askPhases,
@@ -17,7 +26,6 @@ import { changesIn, numberStages, stagedIn } from "./one-family.js";
 import { buildProve, buildProveIpv6, newWalkBudget, type PlanCounterexample } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
-import { replay } from "./tried-stages.js";
 import { revertOperations } from "./undo-step.js";
 
 /** A proved plan whose rollback is to be checked. */
@@ -205,8 +213,9 @@ function goBack(host: HostId, forward: readonly Host[], start: Host | undefined)
   const stages = start === undefined ? forward.slice(-1) : [start];
   for (const operation of operations) {
     const last = stages.at(-1);
-    const next = last === undefined ? null : replay(last, operation);
-    if (next === null) return null;
+    const applied = last && applyOperation(last, operation);
+    if (!applied?.ok) return null;
+    const next = applied.value;
     // A cutover has another length on the way back, so the stages before it are counted from the start.
     const seen = [forward.length - 1, operations.length].map((end) => forward[end - stages.length]);
     stages.push(seen.find((each) => each !== undefined && isSame(next, each)) ?? next);

@@ -20,7 +20,6 @@ import { IPV4, IPV6 } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { findRetaggedLinks } from "#model/stack/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
-import { noteStages, replay } from "./tried-stages.js";
 
 /** The rollback commands of a step; empty if the kernel model finds none. */
 export function revertCommands(stages: readonly Host[]): readonly string[] {
@@ -103,7 +102,7 @@ function remembered(way: Way): Way {
 
 const findStep = remembered((from, to) => {
   const found = findWayBetween(from, to);
-  return found.kind === "found" ? noteStages(found) : null;
+  return found.kind === "found" ? found.operations : null;
 });
 
 const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
@@ -159,14 +158,14 @@ function asCutover(from: Host, operations: readonly Operation[]): readonly Opera
   return cached(CUTOVERS, operations, () => {
     const stages = [from];
     for (const operation of operations) {
-      const next = replay(stages.at(-1) ?? from, operation);
-      if (next === null) return operations;
-      stages.push(next);
+      const next = applyOperation(stages.at(-1) ?? from, operation);
+      if (!next.ok) return operations;
+      stages.push(next.value);
     }
     const own = withCutover({ operations, stages });
-    if (own.operations !== operations) return noteStages(own);
+    if (own.operations !== operations) return own.operations;
     // A switch port may change together with a tag, which the host's own stages do not show.
-    return noteStages(withCutover(own, findRetaggedLinks(stages)));
+    return withCutover(own, findRetaggedLinks(stages)).operations;
   });
 }
 

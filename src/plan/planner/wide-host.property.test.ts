@@ -1,15 +1,12 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseFleet } from "#formats/fleet/index.js";
-import { buildSnapshotEncoder, renderSnapshot } from "#formats/iproute2/index.js";
-import { findDifference, haveSameInterfaces, shareFacts } from "#model/difference/index.js";
-import { type Host, hostId, mapHosts, treeOf } from "#model/index.js";
+import { type Host, hostId, treeOf } from "#model/index.js";
 import { checkChange, evaluateNetwork } from "#plan/review/index.js";
 import { type Network, networkOf, readFormat } from "#simulate/boot/index.js";
 import { classifyHosts, foldFlows, indexHosts } from "#simulate/dataplane/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
 import { need } from "../../../test/builders/saved-fleet.js";
-import { findNewUplinks } from "./switch/uplinks.js";
 
 const FLEET = parseFleet(
   `version: 1
@@ -57,51 +54,9 @@ function routerOf({ snapshot }: Network): Host {
   return host;
 }
 
-/** Comparisons ignore a protocol, but links with one are not shared. */
-function unshared(host: Host): Host {
-  return { ...host, links: host.links.map((link) => ({ ...link, protocol: "other" })) };
-}
-
-function factsOf(value: unknown): string {
-  return JSON.stringify(value, (key, each) =>
-    key === "source" ? undefined : each instanceof Map ? [...each] : each,
-  );
-}
-
 describe.each(CHANGES)("Change %# of a host with many VLANs", (old, young) => {
   const [before, after] = [open(old), open(young)];
-  const [start, target] = [routerOf(before), routerOf(after)];
-
-  it("keeps the target's facts, and shares the interfaces if only routes differ", () => {
-    const shared = shareFacts(start, target);
-    expect(factsOf(shared)).toBe(factsOf(target));
-    const others = [old, young].map((own) => own.filter((each) => !each.startsWith("route")).join());
-    if (others[0] === others[1]) expect(shared.addresses).toBe(start.addresses);
-  });
-
-  it("has the commands and uplinks that comparing everything gives", () => {
-    expect(haveSameInterfaces(start, unshared(target))).toBe(false);
-    const [short, long] = [target, unshared(target)].map((end) => {
-      const found = findDifference(start, end);
-      const snapshot = mapHosts(after.snapshot, (host) => (host === target ? end : host));
-      return [
-        found.kind === "found" ? found.operations : found,
-        findNewUplinks(before.snapshot, snapshot, start.id),
-      ];
-    });
-    expect(long).toMatchObject(short ?? []);
-  });
-
-  it("stores both ends as their snapshots are written", () => {
-    const encode = buildSnapshotEncoder();
-    for (const { snapshot } of [before, after]) {
-      const files = renderSnapshot(snapshot);
-      for (const [path, own] of encode(snapshot))
-        expect(own).toStrictEqual(
-          typeof own === "string" ? files.get(path) : JSON.parse(files.get(path) ?? ""),
-        );
-    }
-  });
+  const target = routerOf(after);
 
   it("has the new findings that all rules on both ends give", () => {
     const known = evaluateNetwork(before);

@@ -1,5 +1,5 @@
 import { renderOperation } from "#formats/iproute2/index.js";
-import { cached, type Host, isDevice, isOfEtcd, type LinkName, type Operation } from "#model/index.js";
+import { type Host, isDevice, isOfEtcd, type LinkName, type Operation } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
@@ -65,16 +65,13 @@ export function instructionOf(action: Action): string {
   if (action.kind === "second-restart")
     return `wait until the Node (and for a server, the \`kubernetes\` endpoints) shows ${formatIp(action.nodeIp)}, then run \`systemctl restart ${action.unit}\` again, or the node enforces no network policy`;
   const { host, operation } = action;
-  if (isDevice(host)) return cached(DEVICE_WORDS, action, () => deviceWords(host, operation));
+  if (isDevice(host)) return deviceWords(host, operation);
   const part = wiringPartOf(host.id);
   const own =
     part === null ? describeNodeStep(host, operation, action.start) : wordsOf(host, part, operation);
   const together = action.start?.isDeferred && host.etcdPeer !== undefined ? `; ${TOGETHER}` : "";
   return withDropInOf(host, `${own ?? describe(operation)}${together}`);
 }
-
-/** Wording a device's step simulates it, and the text of a plan asks three times. */
-const DEVICE_WORDS = new WeakMap<Action, string>();
 
 const TOGETHER = "restart all servers in parallel, because each waits for etcd's quorum";
 

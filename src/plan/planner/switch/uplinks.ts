@@ -1,11 +1,9 @@
-import { haveSameInterfaces } from "#model/difference/index.js";
 import {
   addressesOfLink,
   cached,
   type Host,
   type HostId,
   indexSockets,
-  isSameValue,
   isTransientLink,
   type Link,
   type LinkName,
@@ -40,8 +38,6 @@ export interface NewUplink extends Uplink {
 export function findNewUplinks(before: Snapshot, after: Snapshot, id: HostId): readonly NewUplink[] {
   const [start, target] = [before.hosts.get(id), after.hosts.get(id)];
   if (start === undefined || target === undefined) return [];
-  const isAlike = haveSameInterfaces(start, target) && isSameValue(leasesOf(start), leasesOf(target));
-  if (isAlike && isSameValue(before.segments, after.segments)) return [];
   const keyOf = ({ nic, tag }: Uplink): string => `${nic} ${tag}`;
   const usedBy = (links: readonly Link[]): ReadonlySet<string> =>
     new Set(links.flatMap((link) => uplinksOf(start, link, before.segments).map(keyOf)));
