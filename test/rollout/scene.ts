@@ -118,7 +118,8 @@ class Stage {
     const deadlines = new Map<string, { earliestMs: number; latestMs: number; bootId: string }>();
     for (const [key, left] of Object.entries(scene.timers ?? {}))
       deadlines.set(`r-${key}`, { earliestMs: left * 1000, latestMs: left * 1000, bootId: "b" });
-    this.run = { program, ports, clients: new Map(clients), deadlines };
+    const cluster = { lastServer: null, firstSeen: new Map() };
+    this.run = { program, ports, clients: new Map(clients), deadlines, cluster };
     this.#store({ kind: "begin", program, by: "", controller: "c0" });
     for (const entry of [...parseShort(scene.past ?? ""), ...(scene.entries ?? [])]) {
       this.#store(entry);

@@ -10,9 +10,6 @@ import { type KubeNodes, type KubePod, parseNodes, parsePods } from "./parse-obj
 /** The answer of a host without kubectl. */
 const ABSENT = "absent";
 
-/** The server that answered last is asked first, so a server that is down costs one timeout, not one per request. */
-const lastReceived = new WeakMap<RunContext, HostId>();
-
 /** Returns the nodes, or null if no server has kubectl, which is noted once in the journal. A silent server may have it. */
 export async function askNodes(
   run: RunContext,
@@ -61,12 +58,12 @@ async function askInTurn(
 ): Promise<Result<string, readonly (readonly [HostId, string | null])[]>> {
   const rank = ({ host }: ClusterUnit): number =>
     (restartBatch.restarts.some((each) => each.host === host) ? 2 : 0) +
-    (host === lastReceived.get(run) ? 0 : 1);
+    (host === run.cluster.lastServer ? 0 : 1);
   const failures: (readonly [HostId, string | null])[] = [];
   for (const server of restartBatch.servers.toSorted((one, other) => rank(one) - rank(other))) {
     const answer = await askHost(run, server, words);
     if (answer.ok && answer.value.trim() !== ABSENT) {
-      lastReceived.set(run, server.host);
+      run.cluster.lastServer = server.host;
       return answer;
     }
     failures.push([server.host, answer.ok ? null : answer.error]);

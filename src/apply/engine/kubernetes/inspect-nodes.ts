@@ -1,13 +1,10 @@
-import { cached, factsOfService, type HostId, type Result } from "#model/index.js";
+import { factsOfService, type HostId, type Result } from "#model/index.js";
 import type { RunContext } from "../rounds/context.js";
 import type { BatchSide, ClusterBatch, NodeRestart } from "../terms/cluster-batch.js";
 import { askHost, askNodes, noteOnce } from "./ask-cluster.js";
 import { findNode } from "./find-node.js";
 import { messages } from "./messages.js";
 import type { KubeNode, KubeNodes } from "./parse-objects.js";
-
-/** The heartbeat that a node had when the current start of its unit was first seen. */
-const firstSeen = new WeakMap<RunContext, Map<HostId, { start: string; heartbeat: string | null }>>();
 
 /**
  * Checks the restarted nodes once and lists what does not yet match that side of the phase. A heartbeat counts once it is seen to be
@@ -55,7 +52,7 @@ function checkLife(
   if (!answer.ok) return [messages.startUnknown(host, answer.error)];
   const start = answer.value.replace(/^started/, "").trim();
   if (start === "") return [messages.notRunning(host)];
-  const seen = cached(firstSeen, run, () => new Map<HostId, { start: string; heartbeat: string | null }>());
+  const seen = run.cluster.firstSeen;
   if (seen.get(host)?.start !== start) seen.set(host, { start, heartbeat });
   if (!isReady) return [messages.notReady(name)];
   return heartbeat === null || heartbeat === seen.get(host)?.heartbeat ? [messages.noHeartbeat(name)] : [];

@@ -17,6 +17,13 @@ export interface RunContext {
   readonly clients: ReadonlyMap<HostId, HostClient>;
   /** Of live records, by `deadlineKey`. */
   readonly deadlines: Map<string, Deadline>;
+  /** What the run has learnt by asking Kubernetes. */
+  readonly cluster: {
+    /** The server that answered last is asked first, so a server that is down costs one timeout, not one per request. */
+    lastServer: HostId | null;
+    /** The heartbeat that each node had when the current start of its unit was first seen. */
+    readonly firstSeen: Map<HostId, { readonly start: string; readonly heartbeat: string | null }>;
+  };
 }
 
 /** Prepares the clients for the hosts of a run. Sessions are opened on demand; `closeRun` closes them. */
@@ -34,7 +41,13 @@ export function openRun(
       new HostClient({ host, reach, hostProgram, requestTimeoutMs, speaker }),
     ]),
   );
-  return { program, ports, clients, deadlines: new Map() };
+  return {
+    program,
+    ports,
+    clients,
+    deadlines: new Map(),
+    cluster: { lastServer: null, firstSeen: new Map() },
+  };
 }
 
 /** Closes all sessions. */

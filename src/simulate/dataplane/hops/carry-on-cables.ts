@@ -22,9 +22,6 @@ interface Sender extends Egress {
   readonly own: Leg;
 }
 
-/** What bridges have learnt from the frames of each walk. */
-const TAUGHT = new WeakMap<Walk, readonly string[]>();
-
 const LOST: Carried = { kind: "lost" };
 const UNKNOWN: Carried = { kind: "unknown", why: "the frame cannot be followed cable by cable" };
 
@@ -111,7 +108,7 @@ function sendPacket(walk: Walk, sender: Sender, mac: Mac): Carried {
   const take = (end: CabledLink): FrameFate =>
     end.link.mtu < (walk.measured === null ? walk.packetBytes : 1) ? OPAQUE : arrive(end);
   const fate = sendToAliases(cabling, mac, sender.nextHop, (destination) =>
-    followCables({ cabling, take, isNarrow, taught: TAUGHT.get(walk) }, at, {
+    followCables({ cabling, take, isNarrow, taught: walk.taught }, at, {
       source: own.mac,
       destination,
       tag: 0,
@@ -136,7 +133,7 @@ function arrive({ index, link }: CabledLink): FrameFate {
 /** undefined if the frame is lost. */
 function chooseEnd(walk: Walk, { ends, isSure, blame, narrow }: FrameFate): FrameEnd | undefined {
   const end = ends[walk.chooser.choose(ends.length + Number(!isSure))];
-  TAUGHT.set(walk, [...(TAUGHT.get(walk) ?? []), ...(end?.taught ?? [])]);
+  walk.taught = [...walk.taught, ...(end?.taught ?? [])];
   if (end !== undefined || blame === undefined) return end;
   const advice = narrow
     ? `raise the MTU of \`${narrow.link}\` on \`${walk.world.hosts[narrow.host]?.id}\``

@@ -1,4 +1,3 @@
-import { cached } from "#model/index.js";
 import { formatIp, IPV6, type Ip } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import type { Leg } from "../layer2/leg.js";
@@ -72,8 +71,6 @@ export function findsPodNeighbour(
   return !walk.world.hasRules || exchange(walk, { host, link }, [from, to], { sender, target });
 }
 
-const POD_NEIGHBOURS = new WeakMap<Walk, Set<string>>();
-
 /** Both ends remember each other for the rest of the flow. */
 function exchange(
   walk: Walk,
@@ -82,8 +79,7 @@ function exchange(
   { sender, target }: Pick<NeighbourQuestion, "sender" | "target">,
 ): boolean {
   const entryOf = (holder: Pod | null, ip: Ip): string => `${node.host} ${holder?.address} ${ip}`;
-  const known = cached(POD_NEIGHBOURS, walk, () => new Set<string>());
-  if (known.has(entryOf(from, target))) return true;
+  if (walk.podNeighbours.includes(entryOf(from, target))) return true;
   const wayOf = (one: Pod | null, other: Pod | null): DiscoveryWay => ({
     from: one === null ? node : null,
     passes: podPasses(node.host, one, other),
@@ -97,6 +93,6 @@ function exchange(
   );
   if (!passDiscovery(walk, solicitation, there) || !passDiscovery(walk, advertisement, wayOf(to, from)))
     return false;
-  known.add(entryOf(from, target)).add(entryOf(to, sender));
+  walk.podNeighbours.push(entryOf(from, target), entryOf(to, sender));
   return true;
 }

@@ -50,6 +50,10 @@ export interface Walk {
   concurrentFrom: number;
   /** Each host's last choice among default routes of equal metric, by host index. */
   readonly lastDefault: Map<number, number>;
+  /** What bridges have learnt from the frames that were followed cable by cable. */
+  taught: readonly string[];
+  /** The IPv6 neighbours that pods and their nodes have resolved. */
+  readonly podNeighbours: string[];
   /** The role of the current packet. */
   carrying: Carrying;
   /** The questions put to unknown firewalls. */
@@ -134,6 +138,8 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
     announcements: [],
     concurrentFrom: Number.POSITIVE_INFINITY,
     lastDefault: new Map(),
+    taught: [],
+    podNeighbours: [],
     carrying: "request",
     questions: [],
     followsFilters: false,
