@@ -1,7 +1,7 @@
 import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { type Address, DEFAULT_RULES, type Host, type HostOwners, type Ipv6Stack } from "./host.js";
 import type { Issue } from "./issue.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 import type { Operation, StackOperation } from "./operation.js";
 import { mapHosts, type Snapshot } from "./snapshot.js";
 
@@ -37,17 +37,15 @@ export function familyOfHost(host: Pick<Host, "isIpv6View">): Family {
   return host.isIpv6View ? IPV6 : IPV4;
 }
 
-const VIEWS = new WeakMap<Host, Host>();
-
 /**
  * The host as packets of one family see it, so that one kernel model, walk and proof serve both. For IPv4 that is the host itself. For
  * IPv6 it has the same links, and the lists of `ipv6` in place of its own. One host value always gives the same view.
  */
 export function viewOf(host: Host, family: Family): Host {
-  return family === IPV4 || host.isIpv6View ? host : cached(VIEWS, host, buildView);
+  return family === IPV4 || host.isIpv6View ? host : buildView(host);
 }
 
-function buildView(host: Host): Host {
+const buildView = memoized((host: Host): Host => {
   const {
     ipv6 = UNREAD_IPV6,
     overlay: _overlay,
@@ -60,7 +58,7 @@ function buildView(host: Host): Host {
   const unmodelled = general.length === 0 ? ipv6.unmodelled : [...general, ...ipv6.unmodelled];
   const owners = host.owners && { owners: ownersInIpv6(host.owners) };
   return { ...shared, ...ipv6, ...owners, unmodelled, isIpv6View: true };
-}
+});
 
 function ownersInIpv6({ ipv6, statedPodRoutes: _routes, nodeIp: _ip, ...shared }: HostOwners): HostOwners {
   return { ...shared, podNetworks: [], announced: null, ...ipv6 };
@@ -69,7 +67,7 @@ function ownersInIpv6({ ipv6, statedPodRoutes: _routes, nodeIp: _ip, ...shared }
 /** The inverse of `viewOf`: the host with the addresses, routes and so on of a changed view. For IPv6, its links stay as they are. */
 export function withView(host: Host, view: Host): Host {
   if (!view.isIpv6View || host.isIpv6View) return view;
-  if (view === VIEWS.get(host)) return host;
+  if (view === buildView(host)) return host;
   const { addresses, routes, rules, neighbours, sysctls, overlay, firewall, filter } = view;
   const unmodelled = view.unmodelled.filter((issue) => !host.unmodelled.includes(issue));
   const optional = { ...(overlay && { overlay }), ...(firewall && { firewall }), ...(filter && { filter }) };
@@ -114,12 +112,11 @@ export function configuredAddresses({
   return more.length === 0 ? addresses : [...addresses, ...more];
 }
 
-const SNAPSHOTS = new WeakMap<Snapshot, Snapshot>();
+const snapshotInIpv6 = memoized((snapshot: Snapshot) => mapHosts(snapshot, (host) => viewOf(host, IPV6)));
 
 /** `viewOf` each host. */
 export function snapshotIn(snapshot: Snapshot, family: Family): Snapshot {
-  if (family === IPV4) return snapshot;
-  return cached(SNAPSHOTS, snapshot, () => mapHosts(snapshot, (host) => viewOf(host, family)));
+  return family === IPV4 ? snapshot : snapshotInIpv6(snapshot);
 }
 
 /** Whether an operation exists once for each family. */

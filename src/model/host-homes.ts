@@ -1,6 +1,6 @@
 import { hasNoLogin } from "./device.js";
 import type { ConfigurationFile, FleetHost } from "./fleet.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 type HostPaths = Pick<FleetHost, "id"> & {
   readonly configuration: readonly Pick<ConfigurationFile, "path">[];
@@ -20,16 +20,12 @@ export function homesOf(host: HostPaths): readonly string[] {
   return [...new Set([findRootInTree(host) ?? [], named, host.id].flat())];
 }
 
-const ENTRIES = new WeakMap<FleetHost, readonly ConfigurationFile[]>();
-
 /** The entries of a host's `configuration`, followed by its sysctl files. Those need no line in the fleet file, and need not exist. */
-export function hostEntries(host: FleetHost): readonly ConfigurationFile[] {
-  return cached(ENTRIES, host, () => {
-    const [path, [first]] = [etcOf(host), host.configuration];
-    if (path === null || first === undefined) return host.configuration;
-    return [...host.configuration, { ...first, dialect: "sysctl", path, at: "/etc" }];
-  });
-}
+export const hostEntries = memoized((host: FleetHost): readonly ConfigurationFile[] => {
+  const [path, [first]] = [etcOf(host), host.configuration];
+  if (path === null || first === undefined) return host.configuration;
+  return [...host.configuration, { ...first, dialect: "sysctl", path, at: "/etc" }];
+});
 
 /** Where the config directory has, or would have, the copy of a host's /etc. Null for NixOS, which generates it, and for devices. */
 export function etcOf(host: FleetHost): string | null {

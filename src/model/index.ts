@@ -270,6 +270,7 @@ export {
 export { linksBelow, standsOnPorts } from "./links-below.js";
 export { consecutiveRuns, countBelow, firstPlace, isSameList, mostFrequent } from "./lists.js";
 export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
+export { memoized, memoizedSlot, withoutCaches } from "./memoized.js";
 export { nearestNames } from "./nearest-names.js";
 export type { StackOperation } from "./operation.js";
 export {

@@ -5,7 +5,7 @@ import { type Host, MAIN_TABLE, type Route } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
 import { hasRole, isReservedBy } from "./link-role.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 /** The pod networks of the existing nodes, by their first address. */
 export type Slices = ReadonlyMap<Ip, Prefix>;
@@ -16,20 +16,19 @@ const WIREGUARD = /^flannel-wg(?:-v6)?$/;
 const BRIDGE = "cni0";
 
 const NO_SLICES: Slices = new Map();
-const FOUND = new WeakMap<Slices, WeakMap<Host, ReadonlySet<LinkName>>>();
+const leftOversOf = memoized((slices: Slices) =>
+  memoized(
+    (host: Host) =>
+      new Set(host.links.filter((link) => isLeftOver(host, link, slices)).map(({ name }) => name)),
+  ),
+);
 
 /**
  * The links that an earlier pod network or backend has left on a host: only a reboot removes them, not a restart. A link counts as left
  * over only if something else is seen to do its work. With `slices`, a route to a node that no longer exists is not a sign of use.
  */
 export function findLeftOvers(host: Host, slices: Slices = NO_SLICES): ReadonlySet<LinkName> {
-  const find = (): ReadonlySet<LinkName> =>
-    new Set(host.links.filter((link) => isLeftOver(host, link, slices)).map(({ name }) => name));
-  return cached(
-    cached(FOUND, slices, () => new WeakMap()),
-    host,
-    find,
-  );
+  return leftOversOf(slices)(host);
 }
 
 /** The links of a host, except leftovers. */

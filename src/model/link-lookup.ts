@@ -1,7 +1,8 @@
 import type { Address, Host } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Link } from "./link.js";
-import { cached, groupBy } from "./maps.js";
+import { groupBy } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 /** A list up to this length is scanned; a longer one gets an index for its lifetime. */
 const SHORT = 32;
@@ -43,12 +44,9 @@ export function addressesOfLink({ addresses }: Pick<Host, "addresses">, link: Li
 function finderBy<T>(
   keyOf: (value: T) => LinkName | null,
 ): (list: readonly T[], key: LinkName) => readonly T[] {
-  const indexes = new WeakMap<readonly T[], ReadonlyMap<LinkName | null, readonly T[]>>();
-  const index = (list: readonly T[]): ReadonlyMap<LinkName | null, readonly T[]> => groupBy(list, keyOf);
+  const index = memoized((list: readonly T[]) => groupBy(list, keyOf));
   return (list, key) =>
-    list.length > SHORT
-      ? (cached(indexes, list, index).get(key) ?? [])
-      : list.filter((value) => keyOf(value) === key);
+    list.length > SHORT ? (index(list).get(key) ?? []) : list.filter((value) => keyOf(value) === key);
 }
 
 /** Whether a NIC carries nothing, so that no neighbour shows where it is plugged in. One that is up without a carrier is unplugged. */

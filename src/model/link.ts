@@ -2,7 +2,7 @@ import { type Ip, isIPv6, type Mac } from "#model/ip/index.js";
 import type { LinkName } from "./identifiers.js";
 import type { Source } from "./issue.js";
 import { consecutiveRuns } from "./lists.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 /** The MTU that Ethernet interfaces, bridges and bonds start with; include/uapi/linux/if_ether.h, ETH_DATA_LEN. */
 export const DEFAULT_MTU = 1500;
@@ -84,14 +84,13 @@ export type LinkType =
   /** Known to be there, not modelled (`wireguard`, `tun`, a `vrf` of unknown table, ...): its traffic is `unknown`. */
   | { readonly kind: "other"; readonly name: string };
 
-const KEYS = new WeakMap<PortVlans, string>();
+const keyOfVlans = memoized(
+  ({ pvid, untagged, tagged }: PortVlans): string =>
+    `${pvid}/${consecutiveRuns(untagged)}/${consecutiveRuns(tagged)}`,
+);
 
 /** A short key for the VLANs of a port, which are sets, and may be thousands. */
 export function vlansKey(vlans: PortVlans | undefined): string {
   if (vlans === undefined) return "";
-  return cached(
-    KEYS,
-    vlans,
-    ({ pvid, untagged, tagged }) => `${pvid}/${consecutiveRuns(untagged)}/${consecutiveRuns(tagged)}`,
-  );
+  return keyOfVlans(vlans);
 }

@@ -1,7 +1,7 @@
 import { compareIps, samePrefix } from "#model/ip/index.js";
 import type { Route } from "./host.js";
 import { firstPlace } from "./lists.js";
-import { cached } from "./maps.js";
+import { memoizedSlot } from "./memoized.js";
 import { optionsKey } from "./route-options.js";
 
 /**
@@ -18,18 +18,20 @@ export function compareRoutes(a: Route, b: Route): number {
   );
 }
 
-const ORDERED = new WeakMap<readonly Route[], boolean>();
+const knownOrder = memoizedSlot<readonly Route[], boolean>();
 
 /** Whether a list is in that order. It is checked once, so it must not change later. */
 export function areRoutesOrdered(routes: readonly Route[]): boolean {
-  return cached(ORDERED, routes, () =>
-    routes.every((route, place) => place === 0 || compareRoutes(routes[place - 1] ?? route, route) <= 0),
+  const isOrdered = knownOrder(routes);
+  isOrdered.value ??= routes.every(
+    (route, place) => place === 0 || compareRoutes(routes[place - 1] ?? route, route) <= 0,
   );
+  return isOrdered.value;
 }
 
 /** Saves that check for a list that the kernel model has kept in order. */
 export function noteRoutesOrdered(routes: readonly Route[]): void {
-  ORDERED.set(routes, true);
+  knownOrder(routes).value = true;
 }
 
 function compareSources({ from: a }: Route, { from: b }: Route): number {

@@ -1,5 +1,5 @@
 import type { LinkName } from "./identifiers.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 /** Values below `net.ipv4.`, keyed without that prefix: `ip_forward`, `conf.all.rp_filter`, `conf.eth0/100.rp_filter` (a dot in a link name is a slash). */
 export type Sysctls = ReadonlyMap<string, number>;
@@ -28,20 +28,14 @@ export function linkSysctl(sysctls: Sysctls, link: LinkName, key: string): numbe
   return value ?? sysctls.get(linkSysctlKey("default", key)) ?? CONF_DEFAULTS[key] ?? 0;
 }
 
-/** Keys by link and name. Building and hashing one costs far more than the lookup that it is for. */
-const KEYS = new Map<string, Map<string, string>>();
-
-/** `watch` meets new pod interfaces for as long as it runs. */
-const MAX_LINKS = 1024;
+/** Building and hashing a key costs far more than the lookup that it is for. */
+const keysOfLinks = memoized((key: string) =>
+  memoized((link: string) => `conf.${link.replaceAll(".", "/")}.${key}`),
+);
 
 /** The key of a link's own value. */
 export function linkSysctlKey(link: string, key: string): string {
-  const known = KEYS.get(link)?.get(key);
-  if (known !== undefined) return known;
-  if (KEYS.size > MAX_LINKS) KEYS.clear();
-  const built = `conf.${link.replaceAll(".", "/")}.${key}`;
-  cached(KEYS, link, () => new Map()).set(key, built);
-  return built;
+  return keysOfLinks(key)(link);
 }
 
 /** Whether `conf.all` or the link's own value is set; include/linux/inetdevice.h, IN_DEV_ORCONF. */

@@ -25,6 +25,12 @@ function exportedFunctions(path: string) {
   });
 }
 
+/** Whether this code makes a WeakMap or WeakSet outside any function. */
+function isWeak(code: unknown): boolean {
+  const outside = JSON.stringify(code, (key, value) => (key === "body" ? undefined : value));
+  return /"name":"Weak(?:Map|Set)"/.test(outside);
+}
+
 describe("Each directory in src/", () => {
   it("has an index.ts, or consists of directories that have one", () => {
     const indexesAbove = (path: string): readonly string[] =>
@@ -79,6 +85,18 @@ describe("Each shipped file", () => {
     );
     expect(names).toContain("Host");
     expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
+
+  it("keeps no WeakMap at its top level, where tests could not turn it off as they can `memoized`", () => {
+    const hasOwnCache = (path: string): boolean => {
+      const text = readFileSync(join(ROOT, path), "utf8");
+      if (!text.includes("new Weak")) return false;
+      return parseSync(path, text).program.body.some((node) => {
+        const declared = "declaration" in node ? node.declaration : node;
+        return declared?.type === "VariableDeclaration" && isWeak(declared.declarations);
+      });
+    };
+    expect(FILES.filter(hasOwnCache)).toEqual([]);
   });
 
   it("leaves randomness to its caller in the pure directories", () => {

@@ -1,5 +1,6 @@
 import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { buildPlanFile } from "#plan/file/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind } from "#plan/search/index.js";
 import { newErrors } from "./findings.js";
 import type { Scenario } from "./scenario.js";
@@ -32,6 +33,16 @@ export function foundOf(scenario: Scenario, outcome: PlanOutcome): Scenario["exp
     ...(why === undefined ? {} : { why: containing(whyOf(outcome), why) }),
     ...(witness === undefined ? {} : { witness: foundCounterexample(outcome, witness) }),
   };
+}
+
+/** The plan file, or else the reason and the counterexample. Caches save walks, so their number is left out, and with it the digest. */
+export function resultOf({ before, after }: Scenario, outcome: PlanOutcome): unknown {
+  if (outcome.kind !== "proved")
+    return [outcome.kind, whyOf(outcome), JSON.stringify(smallestCounterexample(outcome))];
+  const context = { version: "0", fleet: null, from: "", to: "", before, after, assumptions: [] };
+  const plan = buildPlanFile(outcome, context);
+  const phases = plan.phases.map((phase) => ({ ...phase, proof: { ...phase.proof, walks: 0 } }));
+  return { ...plan, phases, digest: "" };
 }
 
 function kindsOf({ helpers }: Extract<PlanOutcome, { readonly kind: "proved" }>): TemporaryKind[] {

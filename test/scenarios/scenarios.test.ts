@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { PlanOutcome } from "#commands/index.js";
+import { withoutCaches } from "#model/index.js";
 import { findBadState, hasAnySafeOrder } from "./brute.js";
-import { foundOf, planScenario } from "./planned.js";
+import { foundOf, planScenario, resultOf } from "./planned.js";
 import { readScenario, readStory, scenarioNames } from "./scenario.js";
 
 /** The number of states per phase that are checked individually; all if there are fewer. */
@@ -27,6 +28,11 @@ describe.each(scenarioNames())("scenario %s", (name) => {
 
   it("is planned as its file expects", () => {
     expect(foundOf(scenario, outcome())).toEqual(scenario.expect);
+  });
+
+  it("gets the same plan without caches", () => {
+    const uncached = withoutCaches(() => resultOf(scenario, planScenario(scenario)));
+    expect(uncached).toEqual(resultOf(scenario, outcome()));
   });
 
   if (onlyWayOf !== undefined) {

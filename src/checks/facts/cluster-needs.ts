@@ -1,11 +1,11 @@
 import {
-  cached,
   factsOfService,
   familiesOfCluster,
   type Host,
   type HostId,
   hasRole,
   linksInUse,
+  memoized,
   nodeIpIn,
   type ServicePort,
 } from "#model/index.js";
@@ -36,12 +36,8 @@ export interface UnmetNeed {
   readonly flow: FlowResult;
 }
 
-const known = new WeakMap<CheckInput, readonly UnmetNeed[]>();
-
 /** All unmet needs, evaluated once and shared between rules. */
-export function unmetNeeds(input: CheckInput): readonly UnmetNeed[] {
-  return cached(known, input, findUnmetNeeds);
-}
+export const unmetNeeds = memoized(findUnmetNeeds);
 
 /** Checks each cluster's ports between its nodes, if hosts have firewall rules. `only` limits this to one node's ports. */
 export function findUnmetNeeds(input: CheckInput, only?: HostId): readonly UnmetNeed[] {

@@ -1,4 +1,4 @@
-import type { HostId, Route } from "#model/index.js";
+import { type HostId, memoized, type Route } from "#model/index.js";
 import { contains, IPV6, type Ip, isOnEveryLink, parseIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { quoted } from "#model/text/index.js";
@@ -34,16 +34,12 @@ const DELIBERATE: ReadonlySet<string> = new Set([
   HOP_RULE.isolated,
 ]);
 
-const failures = new WeakMap<CheckInput, readonly FailedFlow[]>();
-
 /**
  * Flows to fleet addresses that the kernel may drop although the sender has a unicast route. Excludes loops, deliberate drops, flows
  * from outside the cluster to pod or service addresses, and addresses in tunnels and on private bridges for which the sender has only a
  * default route.
  */
-export function failedFlows(input: CheckInput): readonly FailedFlow[] {
-  const known = failures.get(input);
-  if (known !== undefined) return known;
+export const failedFlows = memoized((input: CheckInput): readonly FailedFlow[] => {
   const isForeign = foreignToClusters(input);
   const hidden = privateAddresses(input.snapshot);
   const named = new Set(
@@ -62,11 +58,8 @@ export function failedFlows(input: CheckInput): readonly FailedFlow[] {
     if (route === null || (route.destination.length === 0 && hidden.has(to))) return [];
     return [{ flow, to, route, drop }];
   });
-  const meant =
-    input.family === IPV6 ? found.filter((failed) => isMeantForIpv6(input, failed, hidden)) : found;
-  failures.set(input, meant);
-  return meant;
-}
+  return input.family === IPV6 ? found.filter((failed) => isMeantForIpv6(input, failed, hidden)) : found;
+});
 
 /** A host may learn a route without having an address, and the link-local address of its router is often not listed. */
 function isMeantForIpv6(

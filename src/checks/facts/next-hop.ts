@@ -1,9 +1,9 @@
 import {
-  cached,
   destinationText,
   groupBy,
   type Host,
   type LinkName,
+  memoized,
   type Route,
   type Snapshot,
 } from "#model/index.js";
@@ -21,11 +21,7 @@ export interface GatewayRoute {
 }
 
 /** A host's active unicast routes with a gateway, except those over links that the cluster creates. */
-export function gatewayRoutes(host: Host): readonly GatewayRoute[] {
-  return cached(GATEWAY_ROUTES, host, listGatewayRoutes);
-}
-
-const GATEWAY_ROUTES = new WeakMap<Host, readonly GatewayRoute[]>();
+export const gatewayRoutes = memoized(listGatewayRoutes);
 
 function listGatewayRoutes(host: Host): readonly GatewayRoute[] {
   const cluster = new Set(host.links.filter(isClusterLink).map((link) => link.name));
@@ -38,7 +34,7 @@ function listGatewayRoutes(host: Host): readonly GatewayRoute[] {
 
 /** The routes that make a gateway on-link; net/ipv4/fib_semantics.c, fib_check_nh: a unicast route of link scope without gateway. */
 function connectedRoutes(host: Host, link: LinkName | null): readonly Route[] {
-  const { all, byLink } = cached(connected, host.routes, findConnected);
+  const { all, byLink } = findConnected(host.routes);
   return link === null ? all : (byLink.get(link) ?? []);
 }
 
@@ -47,9 +43,7 @@ interface Connected {
   readonly byLink: ReadonlyMap<LinkName | null, readonly Route[]>;
 }
 
-const connected = new WeakMap<readonly Route[], Connected>();
-
-function findConnected(routes: readonly Route[]): Connected {
+const findConnected = memoized((routes: readonly Route[]): Connected => {
   const all = routes.filter(
     ({ type, gateway, scope, isDead, destination }) =>
       !isOnEveryLink(destination.address) &&
@@ -59,7 +53,7 @@ function findConnected(routes: readonly Route[]): Connected {
       !isDead,
   );
   return { all, byLink: groupBy(all, ({ link }) => link) };
-}
+});
 
 /** Whether the kernel would currently accept the gateway without `onlink`. */
 export function isGatewayOnlink(host: Host, link: LinkName | null, gateway: Ip): boolean {

@@ -1,11 +1,11 @@
 import {
-  cached,
   groupBy,
   type Host,
   type HostId,
   hasRole,
   type Link,
   linkOf,
+  memoized,
   type Port,
   portsOfLink,
   type Snapshot,
@@ -14,11 +14,7 @@ import type { Ip } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 
 /** Addresses that exist only on private links, or that are one end of a point-to-point connection. */
-export function privateAddresses(snapshot: Snapshot): ReadonlySet<Ip> {
-  return cached(known, snapshot, findPrivate);
-}
-
-const known = new WeakMap<Snapshot, ReadonlySet<Ip>>();
+export const privateAddresses = memoized(findPrivate);
 
 function findPrivate(snapshot: Snapshot): ReadonlySet<Ip> {
   const open = new Set<Ip>();
@@ -58,7 +54,7 @@ export function isPrivateLink(snapshot: Snapshot, host: Host, link: Link): boole
 
 /** Whether the link, or a port below it, is plugged into a segment. */
 function isPluggedIn(snapshot: Snapshot, host: Host, link: Link): boolean {
-  const plugged = cached(plugs, snapshot.segments, indexPorts).get(host.id) ?? [];
+  const plugged = indexPorts(snapshot.segments).get(host.id) ?? [];
   const open = [link];
   const seen = new Set<Link>();
   for (let next = open.pop(); next !== undefined; next = open.pop()) {
@@ -73,9 +69,7 @@ function isPluggedIn(snapshot: Snapshot, host: Host, link: Link): boolean {
 }
 
 /** The links that are plugged into segments, by host. */
-const plugs = new WeakMap<Snapshot["segments"], ReadonlyMap<HostId, readonly Port[]>>();
-
-function indexPorts(segments: Snapshot["segments"]): ReadonlyMap<HostId, readonly Port[]> {
+const indexPorts = memoized((segments: Snapshot["segments"]): ReadonlyMap<HostId, readonly Port[]> => {
   const all = segments.flatMap(({ ports }) => ports);
   return groupBy(all, ({ host }) => host);
-}
+});

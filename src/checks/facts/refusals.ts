@@ -8,10 +8,10 @@ import {
   type HostId,
   type Issue,
   installedRoute,
+  memoized,
   type Route,
   viewOf,
 } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { isGatewayOnlink } from "./next-hop.js";
@@ -28,11 +28,7 @@ export interface BootRefusal {
 const PREFIX = "boot/";
 
 /** The kernel's refusals at boot, each with the configuration step at the same location. */
-export function refusalsOf(input: CheckInput): readonly BootRefusal[] {
-  return cached(known, input, findRefusals);
-}
-
-const known = new WeakMap<CheckInput, readonly BootRefusal[]>();
+export const refusalsOf = memoized(findRefusals);
 
 function findRefusals(input: CheckInput): readonly BootRefusal[] {
   const byPlace = new Map<string, ReturnType<typeof findSteps>>();
@@ -101,11 +97,9 @@ interface PlacedStep {
   readonly step: BootStep;
 }
 
-const stepsByPlace = new WeakMap<CheckInput, ReadonlyMap<string, readonly PlacedStep[]>>();
-
 /** A shared file gives several hosts the same location, and one line several steps. A route that the host has was not refused. */
 function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step: BootStep }[] {
-  const index = cached(stepsByPlace, input, indexSteps);
+  const index = indexSteps(input);
   const found = issue.source === null ? [] : (index.get(placeKey(issue)) ?? []);
   const refused = found.flatMap(({ id, step }) => {
     const host = (input.booted ?? input.snapshot).hosts.get(id);
@@ -121,19 +115,19 @@ function findSteps(input: CheckInput, issue: Issue): readonly { host: Host; step
   return [...new Map(refused.map((at) => [at.host.id, at])).values()];
 }
 
-function indexSteps(input: CheckInput): ReadonlyMap<string, readonly PlacedStep[]> {
+const indexSteps = memoized((input: CheckInput): ReadonlyMap<string, readonly PlacedStep[]> => {
   const all = [...input.configurations].flatMap(([id, { steps }]) => steps.map((step) => ({ id, step })));
   return groupBy(all, ({ step }) => placeKey(step));
-}
+});
 
-const routesByAddress = new WeakMap<Host, ReadonlyMap<Ip, readonly Route[]>>();
+const routesByAddress = memoized(({ routes }: Host) =>
+  groupBy(routes, ({ destination }) => destination.address),
+);
 
 function holdsRoute(host: Host, { operation }: BootStep): boolean {
   const wanted = installedRoute(operation);
   if (wanted === null) return false;
-  const byAddress = cached(routesByAddress, host, ({ routes }) =>
-    groupBy(routes, ({ destination }) => destination.address),
-  );
+  const byAddress = routesByAddress(host);
   return (byAddress.get(wanted.destination.address) ?? []).some(
     (route) =>
       route.table === wanted.table &&

@@ -1,15 +1,11 @@
-import { cached, grouped, networkOf, type Snapshot } from "#model/index.js";
+import { grouped, memoized, networkOf, type Snapshot } from "#model/index.js";
 import { contains, type Ip, isOnEveryLink, prefixKey } from "#model/ip/index.js";
 
 /**
  * The addresses in networks that several hosts share beside their main one, as for storage. Their default routes lead elsewhere,
  * and no member is a default gateway, so no outsider is meant to reach them.
  */
-export function unroutedAddresses(snapshot: Snapshot): ReadonlySet<Ip> {
-  return cached(KNOWN, snapshot, findUnrouted);
-}
-
-const KNOWN = new WeakMap<Snapshot, ReadonlySet<Ip>>();
+export const unroutedAddresses = memoized(findUnrouted);
 
 function findUnrouted(snapshot: Snapshot): ReadonlySet<Ip> {
   const hosts = [...snapshot.hosts.values()].map(({ id, addresses, routes }) => ({

@@ -1,6 +1,6 @@
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import type { Socket } from "node:net";
-import { cached, err, type Failure, ok, type Result } from "#model/index.js";
+import { cached, err, type Failure, memoized, ok, type Result } from "#model/index.js";
 import { metricsOf, renderMetrics, type WatchView } from "#monitor/watch/index.js";
 import { buildWatchPage, renderHtml } from "#output/report-page/index.js";
 import { say } from "./messages.js";
@@ -31,7 +31,7 @@ const REQUEST_MS = 10_000;
 const LONGEST_REFRESH_MS = 5000;
 
 /** All clients of a round share one copy, so that they cost neither time nor memory. */
-const BODIES = new WeakMap<WatchView, Map<Format, Buffer>>();
+const bodiesOf = memoized((_view: WatchView) => new Map<Format, Buffer>());
 
 /** Serves only `GET /metrics` and `GET /`, so it cannot be used to change a watch. A request contacts no host. */
 export function openListener(
@@ -94,7 +94,7 @@ function formatOf({ url = "", headers }: IncomingMessage): Format | null {
 }
 
 function bodyOf(view: WatchView, format: Format): Buffer {
-  const bodies = cached(BODIES, view, () => new Map());
+  const bodies = bodiesOf(view);
   return cached(bodies, format, () =>
     Buffer.from(
       format === "page" ? renderHtml(buildWatchPage(view)) : renderMetrics(metricsOf(view), format),

@@ -11,7 +11,7 @@ import {
   type YAMLSeq,
 } from "yaml";
 import { parseYaml } from "#formats/yaml/index.js";
-import { cached } from "#model/index.js";
+import { memoized } from "#model/index.js";
 import { parseIPv6Cidr } from "#model/ip/index.js";
 import { insertLines, lineAt, lineOf, markLength, removeLines, type Splice, type TextFile } from "./text.js";
 
@@ -27,14 +27,14 @@ export function openYaml(path: string, text: string): YamlFile | null {
   return { path, text, root: contents };
 }
 
-const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<unknown, Pair>>();
+const pairsByKey = memoized(
+  (map: YAMLMap) => new Map(map.items.map((pair) => [isScalar(pair.key) ? pair.key.value : null, pair])),
+);
 
 /** The last pair of that key, as the reader takes it. */
 export function pairOf(map: unknown, key: string): Pair | null {
   if (!isMap(map)) return null;
-  const index = (): ReadonlyMap<unknown, Pair> =>
-    new Map(map.items.map((pair) => [isScalar(pair.key) ? pair.key.value : null, pair]));
-  return cached(pairsByKey, map, index).get(key) ?? null;
+  return pairsByKey(map).get(key) ?? null;
 }
 
 /** The mapping below a chain of keys, or null. */

@@ -1,11 +1,11 @@
 import {
   type BootStep,
-  cached,
   configurationIn,
   groupBy,
   type HostConfiguration,
   type LinkName,
   MAIN_TABLE,
+  memoized,
   type Operation,
   type Route,
 } from "#model/index.js";
@@ -31,28 +31,25 @@ export function stepsOf(
 
 /** A route without a metric matches the route with the kernel's default, or failing that any metric. */
 function routeSteps({ steps }: HostConfiguration, route: EditedRoute): readonly BootStep[] {
-  const near = cached(byDestination, steps, indexRoutes).get(route.destination.address) ?? [];
+  const near = indexRoutes(steps).get(route.destination.address) ?? [];
   const ofMetric = (metric: number | null): readonly BootStep[] =>
     near.filter((step) => routeOfStep(step).some((found) => matchesRoute(found, { ...route, metric })));
   const plain = ofMetric(route.metric ?? familyOfRoute(route).defaultMetric);
   return plain.length > 0 ? plain : ofMetric(route.metric);
 }
 
-const byDestination = new WeakMap<readonly BootStep[], ReadonlyMap<Ip | null, readonly BootStep[]>>();
+const indexRoutes = memoized(
+  (steps: readonly BootStep[]): ReadonlyMap<Ip | null, readonly BootStep[]> =>
+    groupBy(steps, ({ operation }) => ("route" in operation ? operation.route.destination.address : null)),
+);
 
-function indexRoutes(steps: readonly BootStep[]): ReadonlyMap<Ip | null, readonly BootStep[]> {
-  return groupBy(steps, ({ operation }) =>
-    "route" in operation ? operation.route.destination.address : null,
-  );
-}
-
-const byLink = new WeakMap<readonly BootStep[], ReadonlyMap<LinkName | null, readonly BootStep[]>>();
+const stepsByLink = memoized((steps: readonly BootStep[]) =>
+  groupBy(steps, ({ operation }) => linkOfOperation(operation)),
+);
 
 /** The steps that change a link, in their order. */
 export function stepsOfLink({ steps }: HostConfiguration, link: LinkName): readonly BootStep[] {
-  return (
-    cached(byLink, steps, () => groupBy(steps, ({ operation }) => linkOfOperation(operation))).get(link) ?? []
-  );
+  return stepsByLink(steps).get(link) ?? [];
 }
 
 /** The MTU that the files give a link in the end. */

@@ -1,9 +1,9 @@
 import { readOnce } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
-  cached,
   type HostConfiguration,
   type LinkName,
+  memoizedSlot,
   type Source,
 } from "#model/index.js";
 import { type Cidr, formatPrefix } from "#model/ip/index.js";
@@ -67,9 +67,11 @@ interface EditHints {
 
 /** Builds a config format's editor from its handlers for each kind of change. */
 export function networkEditor<Files, Found>(configFormat: NetworkFormat<Files, Found>): ConfigurationEditor {
-  const opened = new WeakMap<HostConfiguration, Files>();
+  const opened = memoizedSlot<HostConfiguration, Files>();
   const propose = ({ tree, path, configuration, edit, place, pending = 0 }: EditorRequest): Proposed => {
-    const files = cached(opened, configuration, () => configFormat.open(tree, path));
+    const slot = opened(configuration);
+    slot.value ??= configFormat.open(tree, path);
+    const files = slot.value;
     const found = place === null ? null : configFormat.find(files, place);
     if (edit.subject === "address") return proposeAddress(configFormat.address, files, edit, found);
     if (edit.subject === "route") return proposeRoute(configFormat.route, files, { ...edit, pending }, found);

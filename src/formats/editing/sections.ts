@@ -1,4 +1,4 @@
-import { cached, formatSource, groupBy, type Source } from "#model/index.js";
+import { formatSource, groupBy, memoized, type Source } from "#model/index.js";
 import { type EditedKeys, givenKeys } from "./keys.js";
 import {
   commentsAbove,
@@ -53,12 +53,7 @@ export interface PlacedEntry<S extends Section = Section> {
 
 /** The entry at a location reported by a reader, or null. */
 export function findEntry<S extends Section>(sections: readonly S[], place: Source): PlacedEntry<S> | null {
-  const byLine = cached(BY_LINE, sections, () =>
-    groupBy(
-      sections.flatMap(({ entries }, at) => entries.map((entry) => ({ at, entry }))),
-      ({ entry }) => entry.source.line,
-    ),
-  );
+  const byLine = entriesByLine(sections);
   const found = byLine
     .get(place.line)
     ?.find(({ entry }) => formatSource(entry.source) === formatSource(place));
@@ -66,15 +61,17 @@ export function findEntry<S extends Section>(sections: readonly S[], place: Sour
   return found && section ? { section, entry: found.entry } : null;
 }
 
-const BY_LINE = new WeakMap<
-  readonly Section[],
-  ReadonlyMap<number, readonly { readonly at: number; readonly entry: SectionEntry }[]>
->();
-const BY_KEY = new WeakMap<Section["entries"], ReadonlyMap<string, readonly SectionEntry[]>>();
+const entriesByLine = memoized((sections: readonly Section[]) =>
+  groupBy(
+    sections.flatMap(({ entries }, at) => entries.map((entry) => ({ at, entry }))),
+    ({ entry }) => entry.source.line,
+  ),
+);
+const entriesByKey = memoized((entries: Section["entries"]) => groupBy(entries, ({ key }) => key));
 
 /** All entries of these keys. */
 export function entriesOf({ entries }: Section, ...keys: readonly string[]): readonly SectionEntry[] {
-  const byKey = cached(BY_KEY, entries, () => groupBy(entries, ({ key }) => key));
+  const byKey = entriesByKey(entries);
   const [only = [], more] = keys.map((key) => byKey.get(key)).filter((found) => found !== undefined);
   return more === undefined ? only : entries.filter(({ key }) => keys.includes(key));
 }

@@ -14,7 +14,14 @@ import {
   setEntry,
   statedMetric,
 } from "#formats/editing/index.js";
-import { bareOperation, cached, groupBy, type LinkName, type Operation } from "#model/index.js";
+import {
+  bareOperation,
+  groupBy,
+  type LinkName,
+  memoized,
+  memoizedSlot,
+  type Operation,
+} from "#model/index.js";
 import { contains, IPV6, type Ip, type Prefix, prefix } from "#model/ip/index.js";
 import { addAddresses } from "./addresses.js";
 import { newDraft } from "./draft.js";
@@ -88,9 +95,7 @@ function linesOf(
   if (entry.key === "gateway") return [entry];
   if (onlyOperation(entry.value, name) === null) return [];
   const downs = stanzas.flatMap((stanza) =>
-    stanza.name === name
-      ? (cached(TEARDOWNS, stanza, readTeardowns).get(from.destination.address) ?? [])
-      : [],
+    stanza.name === name ? (readTeardowns(stanza).get(from.destination.address) ?? []) : [],
   );
   return [entry, ...downs.filter(({ operation }) => deletesRoute(operation, from)).map((down) => down.entry)];
 }
@@ -101,9 +106,7 @@ type Teardowns = ReadonlyMap<
   readonly { readonly entry: SectionEntry; readonly operation: Operation | null }[]
 >;
 
-const TEARDOWNS = new WeakMap<EditedStanza, Teardowns>();
-
-function readTeardowns(stanza: EditedStanza): Teardowns {
+const readTeardowns = memoized((stanza: EditedStanza): Teardowns => {
   return groupBy(
     entriesOf(stanza, ...DOWN).map((entry) => ({
       entry,
@@ -111,7 +114,7 @@ function readTeardowns(stanza: EditedStanza): Teardowns {
     })),
     ({ operation }) => (operation?.kind === "route-delete" ? operation.route.destination.address : null),
   );
-}
+});
 
 /**
  * A route must move if its stanza's commands run before its next hop is reachable: ifupdown finishes one stanza before starting the
@@ -125,14 +128,15 @@ function canStay(files: Stanzas, { section, from }: OldRoute, to: EditedRoute): 
 /** The stanza that gives the link the network of the next hop, or null. */
 function stanzaTowards(files: Stanzas, { gateway, link }: EditedRoute): EditedStanza | null {
   if (gateway === null) return null;
-  const reaches = (stanza: EditedStanza): boolean =>
-    cached(NETWORKS, stanza, () => networksOf(files, stanza, link)).some((network) =>
-      contains(network, gateway),
-    );
+  const reaches = (stanza: EditedStanza): boolean => {
+    const networks = knownNetworks(stanza);
+    networks.value ??= networksOf(files, stanza, link);
+    return networks.value.some((network) => contains(network, gateway));
+  };
   return stanzasOf(files, link).find(reaches) ?? null;
 }
 
-const NETWORKS = new WeakMap<EditedStanza, readonly Prefix[]>();
+const knownNetworks = memoizedSlot<EditedStanza, readonly Prefix[]>();
 
 function networksOf({ flavour }: Stanzas, { parsed }: EditedStanza, link: LinkName): readonly Prefix[] {
   const draft = newDraft(flavour, [], {});

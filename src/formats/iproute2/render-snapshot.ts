@@ -1,6 +1,5 @@
 import { renderFirewalls } from "#formats/netfilter/index.js";
 import {
-  cached,
   consecutiveRuns,
   type FdbEntry,
   type Host,
@@ -8,6 +7,7 @@ import {
   isIpv6Read,
   isSameValue,
   type Link,
+  memoized,
   type Neighbour,
   type NextHop,
   type NodeMove,
@@ -233,15 +233,13 @@ function rawFdbEntry(entry: FdbEntry): unknown {
 /** Writes `vlan.json` only if the VLANs of some bridge port are known. */
 function renderPortVlans(links: readonly Link[]): readonly (readonly [string, string])[] {
   const ports = links.flatMap(({ name, bridgeVlans }) =>
-    bridgeVlans === undefined ? [] : [{ ifname: name, vlans: cached(RAW_VLANS, bridgeVlans, rawVlans) }],
+    bridgeVlans === undefined ? [] : [{ ifname: name, vlans: rawVlans(bridgeVlans) }],
   );
   return ports.length === 0 ? [] : [["vlan.json", `${JSON.stringify(ports, null, 1)}\n`]];
 }
 
 /** Trunks share their lists of thousands of VLANs. */
-const RAW_VLANS = new WeakMap<PortVlans, readonly unknown[]>();
-
-function rawVlans({ pvid, untagged, tagged }: PortVlans): readonly unknown[] {
+const rawVlans = memoized(({ pvid, untagged, tagged }: PortVlans): readonly unknown[] => {
   const raw = ([vlan, last]: readonly [number, number], flag: readonly string[]): unknown => ({
     vlan,
     ...(last > vlan ? { vlanEnd: last } : {}),
@@ -256,4 +254,4 @@ function rawVlans({ pvid, untagged, tagged }: PortVlans): readonly unknown[] {
     ),
     ...[...single(tagged), ...consecutiveRuns(plain(tagged))].map((range) => raw(range, [])),
   ];
-}
+});

@@ -15,10 +15,10 @@ import {
 } from "#formats/editing/index.js";
 import {
   type ConfigurationTree,
-  cached,
   groupBy,
   type HostConfiguration,
   type LinkName,
+  memoized,
   type Source,
 } from "#model/index.js";
 import { canonicalIps } from "#model/ip/index.js";
@@ -73,12 +73,12 @@ function partsIn(file: YamlFile, { kind, id }: NetplanDevice): readonly DevicePa
   return maps.filter(isMap).map((map) => ({ file, map }));
 }
 
-const pairsByKey = new WeakMap<YAMLMap, ReadonlyMap<unknown, readonly Pair[]>>();
+const pairsByKey = memoized((map: YAMLMap) =>
+  groupBy(map.items, (pair) => (isScalar(pair.key) ? pair.key.value : null)),
+);
 
 function valuesOf(nodes: readonly unknown[], key: string): readonly unknown[] {
-  const index = (map: YAMLMap): ReadonlyMap<unknown, readonly Pair[]> =>
-    cached(pairsByKey, map, () => groupBy(map.items, (pair) => (isScalar(pair.key) ? pair.key.value : null)));
-  return nodes.filter(isMap).flatMap((map) => (index(map).get(key) ?? []).map(({ value }) => value));
+  return nodes.filter(isMap).flatMap((map) => (pairsByKey(map).get(key) ?? []).map(({ value }) => value));
 }
 
 /** The last part that has the key, else the last one that can take it. */
@@ -115,7 +115,7 @@ function nodeInPart(part: DevicePart, offset: number): PlacedNode | null {
   for (const pair of part.map.items) {
     const { value } = pair;
     if (isScalar(value) && startOf(value) === offset) return { kind: "value", part, pair, scalar: value };
-    const item = isSeq(value) ? cached(itemsByStart, value, indexItems).get(offset) : undefined;
+    const item = isSeq(value) ? indexItems(value).get(offset) : undefined;
     if (isSeq(value) && item !== undefined) return { kind: "item", part, pair, list: value, item };
   }
   const passthrough = pairOf(pairOf(part.map, "networkmanager")?.value, "passthrough")?.value;
@@ -125,15 +125,13 @@ function nodeInPart(part: DevicePart, offset: number): PlacedNode | null {
   return isScalar(scalar) ? { kind: "passed", part, scalar } : null;
 }
 
-const itemsByStart = new WeakMap<YAMLSeq, ReadonlyMap<number, unknown>>();
-
 /** An address with options is the key of a mapping. */
-function indexItems({ items }: YAMLSeq): ReadonlyMap<number, unknown> {
+const indexItems = memoized(({ items }: YAMLSeq): ReadonlyMap<number, unknown> => {
   const index = new Map<number, unknown>();
   for (const item of items)
     index.set(startOf(item), item).set(startOf(isMap(item) ? item.items[0]?.key : item), item);
   return index;
-}
+});
 
 /** Ways to remove a value or item; a sole item is removed with its key, or else leaves an empty list. */
 export function dropNode(placed: PlacedNode): readonly Proposal[] {

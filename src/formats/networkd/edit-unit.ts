@@ -12,10 +12,10 @@ import {
 import { parseUnitFile, type UnitEntry } from "#formats/systemd/index.js";
 import {
   type ConfigurationTree,
-  cached,
   countBelow,
   groupBy,
   type LinkName,
+  memoized,
   type Source,
 } from "#model/index.js";
 import type { NetdevDocument, NetworkDocument } from "./document.js";
@@ -111,14 +111,13 @@ export function unitsOf(
 /** The sections of one name in the files of a link. */
 export function sectionsFor(units: EditedUnits, link: LinkName, name: string): readonly Section[] {
   return unitsOf(units, link)
-    .map(
-      ({ sections }) =>
-        cached(BY_NAME, sections, () => groupBy(sections, (section) => section.name)).get(name) ?? [],
-    )
+    .map(({ sections }) => sectionsByName(sections).get(name) ?? [])
     .reduce<readonly Section[]>((all, own) => (all.length === 0 ? own : all.concat(own)), []);
 }
 
-const BY_NAME = new WeakMap<readonly Section[], ReadonlyMap<string, readonly Section[]>>();
+const sectionsByName = memoized((sections: readonly Section[]) =>
+  groupBy(sections, (section) => section.name),
+);
 
 /** The entry at a location; the first entry of a section represents its header. */
 export function findInUnits({ units }: EditedUnits, place: Source): PlacedEntry | null {

@@ -6,7 +6,7 @@ import {
   type Section,
   type SectionEntry,
 } from "#formats/editing/index.js";
-import { cached, type LinkName } from "#model/index.js";
+import { cached, type LinkName, memoized } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Keyfile } from "./keyfile.js";
 import { indexOfKey, type ListName, splitItem } from "./parse-list.js";
@@ -50,11 +50,7 @@ export function listIn(
   list: ListName,
   pending = 0,
 ): { readonly entries: readonly SectionEntry[]; readonly nextKey: string } {
-  const { entries, last } = cached(
-    cached(LISTS, group?.entries ?? [], () => new Map()),
-    list,
-    () => readList(group, list),
-  );
+  const { entries, last } = cached(listsOf(group?.entries ?? []), list, () => readList(group, list));
   return { entries, nextKey: `${list}${last + pending + 1}` };
 }
 
@@ -64,7 +60,7 @@ interface List {
   readonly last: number;
 }
 
-const LISTS = new WeakMap<readonly SectionEntry[], Map<ListName, List>>();
+const listsOf = memoized((_entries: readonly SectionEntry[]) => new Map<ListName, List>());
 
 function readList(group: Section | null, list: ListName): List {
   const indexOf = ({ key }: SectionEntry): number | null => indexOfKey(key.replace(/_options$/, ""), list);

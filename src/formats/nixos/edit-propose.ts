@@ -11,11 +11,12 @@ import {
 } from "#formats/editing/index.js";
 import {
   type BootStep,
-  cached,
   configurationIn,
   type HostConfiguration,
   isDefaultRoute,
   isSameList,
+  memoized,
+  memoizedSlot,
   type Source,
 } from "#model/index.js";
 import { formatIp, formatPrefix, IPV4 } from "#model/ip/index.js";
@@ -44,13 +45,16 @@ interface Work {
 }
 
 /** The files of each state that changes are proposed for. */
-const opened = new WeakMap<HostConfiguration, readonly NixSource[]>();
+const opened = memoizedSlot<HostConfiguration, readonly NixSource[]>();
 
 /** Ways to make one change in NixOS modules: literals first, then whole items and options. */
 export function proposeNixos(request: EditorRequest): Proposed {
   const { edit, place } = request;
-  const all = cached(opened, request.configuration, () => readFiles(request.tree, request.path));
-  const sources = all.toSorted((a, b) => Number(b.path === place?.file) - Number(a.path === place?.file));
+  const all = opened(request.configuration);
+  all.value ??= readFiles(request.tree, request.path);
+  const sources = all.value.toSorted(
+    (a, b) => Number(b.path === place?.file) - Number(a.path === place?.file),
+  );
   const near = pieceAt(sources, place);
   const family = familyOfEdit(edit) ?? IPV4;
   const options = linkOptions(request.configuration, edit.link, family);
@@ -136,17 +140,15 @@ function addRoute(work: Work, route: EditedRoute): Iterable<Proposal> {
     route.destination.length > 0 || request.configuration.steps.some(isDefault) || needsItem(work, route);
   const { option, value } = writeRoute(route, options, isItem);
   if (option !== options.routes) return insertOption(sources, option, () => value);
-  const siblings = cached(routePlaces, stepsOfLink(request.configuration, route.link), findRoutePlaces);
+  const siblings = findRoutePlaces(stepsOfLink(request.configuration, route.link));
   return addItem(work, siblings, { option, item: value });
 }
 
-const routePlaces = new WeakMap<readonly BootStep[], readonly Source[]>();
-
-function findRoutePlaces(steps: readonly BootStep[]): readonly Source[] {
-  return steps.flatMap(({ operation: { kind }, source }) =>
+const findRoutePlaces = memoized((steps: readonly BootStep[]): readonly Source[] =>
+  steps.flatMap(({ operation: { kind }, source }) =>
     kind === "route-add" || kind === "route-append" ? source : [],
-  );
-}
+  ),
+);
 
 /** With `useNetworkd`, `defaultGateway` cannot say that a gateway is on-link. */
 function needsItem({ request }: Work, route: EditedRoute): boolean {

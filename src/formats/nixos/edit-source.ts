@@ -1,5 +1,5 @@
 import { offsetOf } from "#formats/editing/index.js";
-import { cached, countBelow, type Source } from "#model/index.js";
+import { countBelow, memoized, type Source } from "#model/index.js";
 import { tokenize } from "./lexer.js";
 import type { Token } from "./tokens.js";
 
@@ -199,7 +199,10 @@ export function tokenFrom({ tokens }: NixSource, offset: number): number {
   return countBelow(tokens, ({ at }) => at, offset);
 }
 
-const BY_START = new WeakMap<NixSource["bindings"], ReadonlyMap<number, NixBinding>>();
+const bindingsByStart = memoized(
+  (all: NixSource["bindings"]): ReadonlyMap<number, NixBinding> =>
+    new Map(all.map((each) => [each.start, each])),
+);
 
 /** The value or whole binding that starts at a location given by the reader. */
 export interface NixPiece {
@@ -216,11 +219,7 @@ export function pieceAt(sources: readonly NixSource[], place: Source | null): Ni
   const source = sources.find(({ path }) => path === place?.file);
   const start = source === undefined || place === null ? null : offsetOf(source.text, place);
   if (source === undefined || start === null) return null;
-  const binding = cached(
-    BY_START,
-    source.bindings,
-    (all) => new Map(all.map((each) => [each.start, each])),
-  ).get(start);
+  const binding = bindingsByStart(source.bindings).get(start);
   const end = endOfValue(source, start) ?? binding?.semicolon ?? start;
   return { path: source.path, source, start, end, binding };
 }

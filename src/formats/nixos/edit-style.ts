@@ -1,5 +1,5 @@
 import { type EditedRoute, statedMetric, stepsOfLink } from "#formats/editing/index.js";
-import { type BootStep, cached, type HostConfiguration, linkName } from "#model/index.js";
+import { type BootStep, type HostConfiguration, linkName, memoized } from "#model/index.js";
 import { type Cidr, type Family, formatIp, formatPrefix, IPV4, isIPv6 } from "#model/ip/index.js";
 import { writeString } from "./edit-insert.js";
 
@@ -21,7 +21,7 @@ export function linkOptions(
   link: string,
   family: Family = IPV4,
 ): LinkOptions {
-  const unit = cached(UNIT_NAMES, stepsOfLink(configuration, linkName(link)), findUnitName);
+  const unit = findUnitName(stepsOfLink(configuration, linkName(link)));
   const base = unit === null ? ["networking", "interfaces", link] : [...UNITS, unit];
   const isNetworkd = unit !== null;
   return {
@@ -33,11 +33,10 @@ export function linkOptions(
   };
 }
 
-const UNIT_NAMES = new WeakMap<readonly BootStep[], string | null>();
-
-function findUnitName(steps: readonly BootStep[]): string | null {
-  return steps.flatMap(({ unit }) => /^systemd-networkd (.+)\.network$/.exec(unit)?.[1] ?? [])[0] ?? null;
-}
+const findUnitName = memoized(
+  (steps: readonly BootStep[]): string | null =>
+    steps.flatMap(({ unit }) => /^systemd-networkd (.+)\.network$/.exec(unit)?.[1] ?? [])[0] ?? null,
+);
 
 /** Formats an address as an item of the address list; `like` is the text of an existing item. */
 export function writeAddress(address: Cidr, options: LinkOptions, like: string): string {

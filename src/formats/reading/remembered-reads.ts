@@ -4,6 +4,7 @@ import {
   type HostConfiguration,
   type HostFacts,
   isSameList,
+  memoized,
 } from "#model/index.js";
 
 type Reader = (tree: ConfigurationTree, path: string) => HostConfiguration;
@@ -21,16 +22,12 @@ type Question =
 /** The current files and the edited ones. */
 const KEPT = 2;
 
-const OF_HOSTS = new WeakMap<HostFacts, Map<Reader, Map<string, KeptReading[]>>>();
+const readingsOf = memoized((_host: HostFacts) => new Map<Reader, Map<string, KeptReading[]>>());
 
 /** Runs a format's reader once for each version of a host's files, so that the boot and the editors share the result. */
 export function readOnce(read: Reader, tree: ConfigurationTree, path: string): HostConfiguration {
   if (tree.host === undefined) return read(tree, path);
-  const byPath = cached(
-    cached(OF_HOSTS, tree.host, () => new Map()),
-    read,
-    () => new Map(),
-  );
+  const byPath = cached(readingsOf(tree.host), read, () => new Map());
   return recallReading(
     cached(byPath, path, () => []),
     tree,

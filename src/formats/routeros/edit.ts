@@ -17,12 +17,12 @@ import {
 } from "#formats/editing/index.js";
 import { readOnce } from "#formats/reading/index.js";
 import {
-  cached,
   err,
   groupBy,
   type HostConfiguration,
   isDefaultRoute,
   type LinkName,
+  memoized,
   ok,
   type Source,
 } from "#model/index.js";
@@ -92,12 +92,12 @@ function itemsOf(
   facts: readonly { readonly source: Source }[],
 ): readonly Item[] {
   const items = document.menus.get(menu) ?? [];
-  const byPlace = cached(BY_PLACE, items, () => groupBy(items, placeOf));
+  const byPlace = itemsByPlace(items);
   const found = [...new Set(facts.map(placeOf))].flatMap((place) => byPlace.get(place) ?? []);
   return found.sort((a, b) => spanOf(a).start - spanOf(b).start);
 }
 
-const BY_PLACE = new WeakMap<readonly Item[], ReadonlyMap<string, readonly Item[]>>();
+const itemsByPlace = memoized((items: readonly Item[]) => groupBy(items, placeOf));
 
 function placeOf({ source }: { readonly source: Source }): string {
   return `${source.line}:${source.column}`;

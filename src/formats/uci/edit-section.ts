@@ -11,7 +11,7 @@ import {
   type TextFile,
 } from "#formats/editing/index.js";
 import { newDraft } from "#formats/reading/index.js";
-import { type ConfigurationTree, cached, type LinkName } from "#model/index.js";
+import { type ConfigurationTree, type LinkName, memoized } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import { optionValues, type UciDocument, type UciOption, type UciSection } from "./document.js";
 import { bootInterfaces, carrierLink, interfaceLink } from "./interface-links.js";
@@ -129,14 +129,12 @@ export function rawWord(text: string, start: number): string {
 
 /** The `interface` sections that come up on a link, in the order of the file. */
 export function interfacesOf(files: Sections, link: LinkName): readonly EditedSection[] {
-  return cached(
-    cached(INTERFACES, files, () => new Map()),
-    link,
-    () => findInterfaces(files, link),
-  );
+  return interfacesByLink(files)(link);
 }
 
-const INTERFACES = new WeakMap<Sections, Map<LinkName, readonly EditedSection[]>>();
+const interfacesByLink = memoized((files: Sections) =>
+  memoized((link: LinkName) => findInterfaces(files, link)),
+);
 
 function findInterfaces({ document, sections }: Sections, link: LinkName): readonly EditedSection[] {
   const up = new Set(bootInterfaces(document, newDraft([])));

@@ -11,7 +11,7 @@ import {
   setKeys,
 } from "#formats/editing/index.js";
 import { newDraft } from "#formats/reading/index.js";
-import { cached } from "#model/index.js";
+import { memoized } from "#model/index.js";
 import { readDevices } from "./devices.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
 import { proposeDhcp } from "./edit-dns-dhcp.js";
@@ -43,7 +43,7 @@ export const editUci: ConfigurationEditor = networkEditor({
   },
 });
 
-const devicesOf = new WeakMap<Sections, ReturnType<typeof readDevices>>();
+const devicesOf = memoized(({ document }: Sections) => readDevices(document, newDraft([])));
 
 /**
  * Sets the MTU where it is already set, else in the section that creates the device (a `device`, or the interface of a bridge), else in
@@ -52,9 +52,7 @@ const devicesOf = new WeakMap<Sections, ReturnType<typeof readDevices>>();
 function proposeMtu(files: Sections, { link, to: mtu }: MtuEdit): Proposed {
   const set = (section: Section): Proposal => setKeys(section, { mtu });
   const interfaces = interfacesOf(files, link);
-  const place = cached(devicesOf, files, ({ document }) => readDevices(document, newDraft([]))).get(
-    link,
-  )?.source;
+  const place = devicesOf(files).get(link)?.source;
   const devices = files.sections.filter(({ source }) => source === place);
   const written = [...interfaces, ...devices].filter((section) => countingEntry(section, "mtu") !== null);
   if (written.length + devices.length > 0) return [...written, ...devices].map(set);

@@ -1,5 +1,5 @@
 import type { ConfigurationDraft } from "#formats/reading/index.js";
-import { cached, type LinkName, linkName } from "#model/index.js";
+import { type LinkName, linkName, memoized } from "#model/index.js";
 import { addressFacts } from "./addresses.js";
 import {
   isFalse,
@@ -95,18 +95,17 @@ export function carrierLink(document: UciDocument, section: UciSection): string 
 export function resolveAlias(document: UciDocument, text: string, depth = 0): string | null {
   if (!text.startsWith("@")) return text;
   const [name = "", ...vlans] = text.slice(1).split(".");
-  const target = cached(interfacesByName, document, indexInterfaces).get(name);
+  const target = indexInterfaces(document).get(name);
   const link = target === undefined || depth > MAX_ALIASES ? null : linkOf(document, target, depth + 1);
   return link === null ? null : [link, ...vlans].join(".");
 }
 
 const MAX_ALIASES = 8;
-const interfacesByName = new WeakMap<UciDocument, ReadonlyMap<string, UciSection>>();
 
-function indexInterfaces({ sections }: UciDocument): ReadonlyMap<string, UciSection> {
+const indexInterfaces = memoized(({ sections }: UciDocument): ReadonlyMap<string, UciSection> => {
   const up = sections.filter((section) => section.type === "interface" && whyDown(section) === null);
   return new Map(up.map((section) => [section.name ?? "", section]));
-}
+});
 
 function linkOf(document: UciDocument, section: UciSection, depth: number): string | null {
   if (protocolOf(section).kind === "ipv6") return null;

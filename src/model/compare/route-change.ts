@@ -1,4 +1,5 @@
 import type { Host, Route } from "../host.js";
+import { memoizedSlot } from "../memoized.js";
 import { isSameDestination } from "../route-order.js";
 
 /** One route was added, removed, or replaced by another to the same destination. */
@@ -25,13 +26,17 @@ export function soleRouteChange(before: readonly Route[], after: readonly Route[
 }
 
 /** A plan passes over its stages some twenty times, forward and backward. */
-const PLACES = new WeakMap<readonly Route[], { readonly after: readonly Route[]; readonly place: number }>();
+const lastCompared = memoizedSlot<
+  readonly Route[],
+  { readonly after: readonly Route[]; readonly place: number }
+>();
 
 /** Shorter lists are compared faster than they are remembered. */
 const MANY = 64;
 
 function recallPlace(before: readonly Route[], after: readonly Route[]): number | null {
-  const known = PLACES.get(before);
+  if (before.length < MANY) return null;
+  const known = lastCompared(before).value;
   return known?.after === after ? known.place : null;
 }
 
@@ -44,7 +49,7 @@ function findPlace(before: readonly Route[], after: readonly Route[]): number | 
   if (place === shared && growth === 0) return null;
   for (let at = growth > 0 ? place : place + 1; at < before.length; at += 1)
     if (before[at] !== after[at + growth]) return null;
-  if (shared >= MANY) PLACES.set(before, { after, place });
+  if (shared >= MANY) lastCompared(before).value = { after, place };
   return place;
 }
 

@@ -1,4 +1,4 @@
-import { cached, type Host, linkOf, type Route, viewOf, withoutAutomatic } from "#model/index.js";
+import { type Host, linkOf, memoized, type Route, viewOf, withoutAutomatic } from "#model/index.js";
 import { IPV6, isLinkLocalIp, isLoopbackIp } from "#model/ip/index.js";
 
 /**
@@ -7,12 +7,10 @@ import { IPV6, isLinkLocalIp, isLoopbackIp } from "#model/ip/index.js";
  */
 export function plannedIpv6(host: Host, target: Host): readonly [Host, Host] | null {
   if (host.ipv6 === undefined || target.ipv6 === undefined || host.ipv6 === target.ipv6) return null;
-  return [cached(PLANNED, host, findPlanned), cached(PLANNED, target, findPlanned)];
+  return [findPlanned(host), findPlanned(target)];
 }
 
-const PLANNED = new WeakMap<Host, Host>();
-
-function findPlanned(host: Host): Host {
+const findPlanned = memoized((host: Host): Host => {
   const view = withoutAutomatic(viewOf(host, IPV6));
   const exists = ({ link }: Pick<Route, "link">): boolean => link === null || linkOf(host, link) !== null;
   const isDerived = ({ protocol, type, destination: { address } }: Route): boolean =>
@@ -22,4 +20,4 @@ function findPlanned(host: Host): Host {
     addresses: view.addresses.filter(exists),
     routes: view.routes.filter((route) => exists(route) && !isDerived(route)),
   };
-}
+});

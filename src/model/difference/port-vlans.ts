@@ -5,6 +5,7 @@ import {
   type Host,
   type Link,
   linkOf,
+  memoized,
   type Operation,
   type PortVlans,
   vlansUnder,
@@ -71,13 +72,13 @@ export function removePortVlans(state: Host, after: Host): readonly Operation[] 
 type PortOperations = Readonly<Record<"early" | "late", readonly Operation[]>>;
 
 /** Trunks share their lists of thousands of VLANs, so each two lists are compared once. */
-const OPERATIONS = new WeakMap<PortVlans, WeakMap<PortVlans, Map<string, PortOperations>>>();
+const knownOperations = memoized((_old: PortVlans) =>
+  memoized((_next: PortVlans) => new Map<string, PortOperations>()),
+);
 
 function operationsOf(pair: Pair): PortOperations {
   const { link, old, next } = pair;
-  const fromOld = cached(OPERATIONS, old, () => new WeakMap());
-  const known = cached(fromOld, next, () => new Map());
-  return cached(known, `${link.type.kind} ${link.name}`, () => {
+  return cached(knownOperations(old)(next), `${link.type.kind} ${link.name}`, () => {
     const lost = old.tagged.filter((vlan) => vlan !== old.pvid && !isMember(next, vlan));
     return { early: changeVlans(pair), late: remove(link, lost) };
   });
@@ -105,15 +106,13 @@ function vlansIn(host: Host, link: Link): PortVlans | undefined {
   return bridge?.type.kind === "bridge" ? vlansUnder(bridge, link) : undefined;
 }
 
-const MEMBERS = new WeakMap<PortVlans, ReadonlySet<number>>();
-
 function isMember(vlans: PortVlans, vlan: number): boolean {
-  return cached(MEMBERS, vlans, listMembers).has(vlan);
+  return listMembers(vlans).has(vlan);
 }
 
-function listMembers({ untagged, tagged }: PortVlans): ReadonlySet<number> {
-  return new Set([...untagged, ...tagged]);
-}
+const listMembers = memoized(
+  ({ untagged, tagged }: PortVlans): ReadonlySet<number> => new Set([...untagged, ...tagged]),
+);
 
 function plainOf({ pvid, untagged, tagged }: PortVlans): readonly number[] {
   return pvid !== null && tagged.includes(pvid) ? [...untagged, pvid] : untagged;

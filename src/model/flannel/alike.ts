@@ -1,6 +1,6 @@
 import { samePrefix } from "#model/ip/index.js";
 import { isSameList } from "../lists.js";
-import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 import type { Overlay, OverlayTable } from "../overlay.js";
 
 /** Whether a host gets the same entries from both once it has received its peers' announcements; their addresses are ignored. */
@@ -25,12 +25,12 @@ export function areTablesAlike(one: OverlayTable, other: OverlayTable): boolean 
 type Likeness = "same" | "alike" | "other";
 
 /** Each node of a cluster asks about the same two. */
-const COMPARED = new WeakMap<OverlayTable, WeakMap<OverlayTable, Likeness>>();
+const compareOnce = memoized((one: OverlayTable) =>
+  memoized((other: OverlayTable) => compareRows(one, other)),
+);
 
 function compare(one: OverlayTable, other: OverlayTable): Likeness {
-  if (one === other) return "same";
-  const known = cached(COMPARED, one, () => new WeakMap());
-  return cached(known, other, () => compareRows(one, other));
+  return one === other ? "same" : compareOnce(one)(other);
 }
 
 function compareRows(one: OverlayTable, other: OverlayTable): Likeness {

@@ -8,7 +8,7 @@ import {
 } from "#model/ip/index.js";
 import type { FdbEntry, Neighbour, Route } from "../host.js";
 import { type HostId, type LinkName, linkName } from "../identifiers.js";
-import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 import { operation } from "../operation.js";
 import type { Overlay, OverlayNode, OverlayTable } from "../overlay.js";
 
@@ -70,11 +70,7 @@ interface TableIndex {
   readonly bySubnet: LongestPrefixMatch<OverlayNode>;
 }
 
-const INDEXES = new WeakMap<OverlayTable, TableIndex>();
-
-function indexOf(table: OverlayTable): TableIndex {
-  return cached(INDEXES, table, buildIndex);
-}
+const indexOf = memoized(buildIndex);
 
 function buildIndex({ nodes }: OverlayTable): TableIndex {
   return {

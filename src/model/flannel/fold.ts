@@ -2,21 +2,22 @@ import { FAMILIES, type Family, IPV4, type Ip, type Mac } from "#model/ip/index.
 import { familyOfHost, isIpv6Read, viewOf, withWholeView } from "../family-view.js";
 import { type FdbEntry, type Host, MAIN_TABLE, type Neighbour, type Route } from "../host.js";
 import type { HostId } from "../identifiers.js";
-import { cached, type Group, groupBy, grouped } from "../maps.js";
+import { type Group, groupBy, grouped } from "../maps.js";
+import { memoized } from "../memoized.js";
 import type { OverlayNode, OverlayTable } from "../overlay.js";
 import { isSameRoute } from "../route-order.js";
 import type { Snapshot } from "../snapshot.js";
 import { buildOverlayTable, routeToPeer } from "./entries.js";
 import { findEnds, type OverlayEnd } from "./find-ends.js";
 
-const FOLDED = new WeakMap<Snapshot["hosts"], Snapshot["hosts"]>();
+const foldFamilies = memoized((all: Snapshot["hosts"]): Snapshot["hosts"] => FAMILIES.reduce(foldHosts, all));
 
 /**
  * The same network with one table for each cluster in place of flannel's written-out entries; writing it out gives them back. An entry that is
  * missing, or is not what its peer announces, stays a fact of its host. A snapshot that has tables already comes back as it is.
  */
 export function foldOverlays(snapshot: Snapshot): Snapshot {
-  const hosts = cached(FOLDED, snapshot.hosts, (all) => FAMILIES.reduce(foldHosts, all));
+  const hosts = foldFamilies(snapshot.hosts);
   return hosts === snapshot.hosts ? snapshot : { ...snapshot, hosts };
 }
 

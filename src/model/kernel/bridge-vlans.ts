@@ -2,6 +2,7 @@ import type { LinkName } from "../identifiers.js";
 import type { Link, PortVlans } from "../link.js";
 import { attributeOf } from "../link-attributes.js";
 import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 import type { Operation } from "../operation.js";
 import { changeLink, type Draft, findLink, portsOf, replaceLink } from "./draft.js";
 import { refuse } from "./messages.js";
@@ -26,7 +27,7 @@ export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
   if (isPvid && lastVlan > vlan) return refuse.vlanRange();
   if (found.vlans === undefined) return null;
   const { vlans } = found;
-  const known = cached(CHANGED, vlans, () => new Map());
+  const known = changesOf(vlans);
   const key = `${vlan} ${lastVlan} ${isPvid} ${isUntagged}`;
   setVlans(
     draft,
@@ -37,7 +38,7 @@ export function addVlans(draft: Draft, operation: VlanAdd): Refusal | null {
 }
 
 /** A trunk lists thousands of VLANs, so the ports that get the same ones share them. */
-const CHANGED = new WeakMap<PortVlans, Map<string, PortVlans>>();
+const changesOf = memoized((_vlans: PortVlans) => new Map<string, PortVlans>());
 
 function withVlans(
   { pvid, untagged, tagged }: PortVlans,
@@ -69,7 +70,7 @@ export function deleteVlans(draft: Draft, operation: VlanDelete): Refusal | null
   const { pvid, untagged, tagged } = found.vlans;
   const isKept = (id: number): boolean => id < vlan || id > lastVlan;
   if (untagged.every(isKept) && tagged.every(isKept)) return refuse.noSuchVlan();
-  const known = cached(CHANGED, found.vlans, () => new Map());
+  const known = changesOf(found.vlans);
   const left = cached(known, `without ${vlan} ${lastVlan}`, () => ({
     pvid: pvid !== null && isKept(pvid) ? pvid : null,
     untagged: untagged.filter(isKept),

@@ -8,7 +8,7 @@ import type { HostId } from "../identifiers.js";
 import { linksInUse } from "../left-overs.js";
 import type { Link } from "../link.js";
 import { hasRole, isCniLink, isReservedBy, roleOfLink } from "../link-role.js";
-import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
 export interface ClusterPort {
@@ -170,12 +170,12 @@ export function nodeViewsOf(host: Host): readonly [Host, ...Host[]] {
 
 /** `nodeAddressOf` each of those views. */
 export function nodeAddressesOf(host: Host | undefined): readonly Ip[] {
-  return host === undefined
-    ? []
-    : cached(NODE_ADDRESSES, host, () => nodeViewsOf(host).flatMap((view) => nodeAddressOf(view) ?? []));
+  return host === undefined ? [] : listNodeAddresses(host);
 }
 
-const NODE_ADDRESSES = new WeakMap<Host, readonly Ip[]>();
+const listNodeAddresses = memoized((host: Host): readonly Ip[] =>
+  nodeViewsOf(host).flatMap((view) => nodeAddressOf(view) ?? []),
+);
 
 /** The node addresses that differ between two states of a host, that of the primary family first. */
 export function nodeMovesOf(before: Host | undefined, after: Host | undefined): readonly NodeMove[] {

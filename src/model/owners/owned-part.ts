@@ -3,7 +3,7 @@ import { familyOfHost, viewOf, withWholeView } from "../family-view.js";
 import type { Host, OwnedPart, Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
-import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 import { compareRoutes, isSameRoute, routesBeside } from "../route-order.js";
 import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
 
@@ -13,9 +13,6 @@ interface Split {
   readonly own: OwnedPart;
   readonly owned: OwnedPart;
 }
-
-/** Hosts never change, and each is asked about many times. */
-const SPLITS = new WeakMap<Host, Split>();
 
 /** The part that commands may not touch: it changes when its owner acts. Empty if the host's owners are unknown. */
 export function ownedPart(host: Host): OwnedPart {
@@ -93,9 +90,8 @@ function withoutInFamily(host: Host): Host {
   return { ...bare, owners: { ...host.owners, announced: null } };
 }
 
-function split(host: Host): Split {
-  return cached(SPLITS, host, findSplit);
-}
+/** Hosts never change, and each is asked about many times. */
+const split = memoized(findSplit);
 
 /** A part that holds nothing. */
 export const EMPTY_PART: OwnedPart = {

@@ -2,7 +2,7 @@ import { covers, type Prefix, prefixKey } from "#model/ip/index.js";
 import type { Address, Host, HostOwners, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
 import { isReservedBy, roleOfLink } from "../link-role.js";
-import { cached } from "../maps.js";
+import { memoized } from "../memoized.js";
 
 /** Software that manages part of a host's network and restores its own state. */
 type Owner = "pod network" | "VPN" | "containers" | "routing daemon" | "virtual address" | "DHCP";
@@ -48,13 +48,15 @@ export function ownerOfRoute(
   return PROTOCOLS.get(protocol) ?? ifRunning(TABLES.get(table), host);
 }
 
-const STATED = new WeakMap<readonly Prefix[], ReadonlySet<number | string>>();
+const keysOf = memoized(
+  (all: readonly Prefix[]): ReadonlySet<number | string> => new Set(all.map(prefixKey)),
+);
 
 /** Whether a destination is in a pod network, and the host's files state no route to it. */
 export function isRoutedByCni(destination: Prefix, owners: HostOwners | undefined): boolean {
   if (!owners?.podNetworks.some((network) => covers(network, destination))) return false;
   if (owners.statedPodRoutes === undefined) return true;
-  const stated = cached(STATED, owners.statedPodRoutes, (all) => new Set(all.map(prefixKey)));
+  const stated = keysOf(owners.statedPodRoutes);
   return !stated.has(prefixKey(destination));
 }
 

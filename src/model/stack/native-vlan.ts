@@ -1,9 +1,9 @@
 import {
-  cached,
   groupBy,
   type Host,
   type HostId,
   type LinkName,
+  memoized,
   type Port,
   type Segment,
 } from "#model/index.js";
@@ -26,7 +26,7 @@ export function findRetaggedPorts(
   segments: readonly Segment[],
 ): readonly FollowingPort[] {
   const [first, last] = [stages[0], stages.at(-1)];
-  const ports = first && cached(FOLLOWING, segments, indexFollowing).get(first.id);
+  const ports = first && indexFollowing(segments).get(first.id);
   return ports?.filter((port) => isNativeTagged(first, port) !== isNativeTagged(last, port)) ?? [];
 }
 
@@ -35,14 +35,16 @@ interface FollowingPort extends Port {
   readonly vlan: number;
 }
 
-const FOLLOWING = new WeakMap<readonly Segment[], ReadonlyMap<HostId, readonly FollowingPort[]>>();
-
-function indexFollowing(segments: readonly Segment[]): ReadonlyMap<HostId, readonly FollowingPort[]> {
-  const all = segments.flatMap(({ id, ports }) =>
-    ports.flatMap((port) => (port.followsHost && port.vlan ? { ...port, vlan: port.vlan, segment: id } : [])),
-  );
-  return groupBy(all, ({ host }) => host);
-}
+const indexFollowing = memoized(
+  (segments: readonly Segment[]): ReadonlyMap<HostId, readonly FollowingPort[]> => {
+    const all = segments.flatMap(({ id, ports }) =>
+      ports.flatMap((port) =>
+        port.followsHost && port.vlan ? { ...port, vlan: port.vlan, segment: id } : [],
+      ),
+    );
+    return groupBy(all, ({ host }) => host);
+  },
+);
 
 /** The interfaces that use the native VLAN of these ports in the first or last stage, with or without a tag. */
 export function findNativeUsers(stages: readonly Host[], ports: readonly Port[]): readonly LinkName[] {

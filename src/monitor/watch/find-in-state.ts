@@ -1,4 +1,4 @@
-import { type Cluster, cached, groupBy, type HostId, roleOf, type Segment } from "#model/index.js";
+import { type Cluster, groupBy, type HostId, memoized, roleOf, type Segment } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import {
   describeComponent,
@@ -8,7 +8,7 @@ import {
 } from "#monitor/verify/index.js";
 import type { Baseline } from "./baseline.js";
 import { ALERT_KINDS } from "./event.js";
-import { type Facts, findDifferences, type WatchDifference } from "./facts.js";
+import { type Facts, findDifferences } from "./facts.js";
 import { mentions, textOf, type WatchFinding } from "./finding.js";
 import { say } from "./messages.js";
 import { findSharedMacs } from "./shared-macs.js";
@@ -68,14 +68,13 @@ function about(
 }
 
 /** Most hosts report the same facts every round, in which case the object is identical. */
-const COMPARED = new WeakMap<Facts, WeakMap<Facts, readonly WatchDifference[]>>();
+const compareFacts = memoized((wanted: Facts) => memoized((found: Facts) => findDifferences(wanted, found)));
 
 function findDrift({ wanted, heard, ignored }: StateQuestion): readonly WatchFinding[] {
   return wanted.hosts.flatMap(({ id: host, facts, isIpv6Read }) => {
     const last = heard.get(host);
     if (last?.kind !== "seen") return [];
-    const known = cached(COMPARED, facts, () => new WeakMap());
-    return cached(known, last.sight.network.facts, (found) => findDifferences(facts, found))
+    return compareFacts(facts)(last.sight.network.facts)
       .filter(({ subject }) => isIpv6Read || !isOfIpv6(subject))
       .filter((difference) => !mentions(textOf(difference), ignored))
       .map((difference) => {

@@ -1,4 +1,4 @@
-import { cached, groupBy } from "#model/index.js";
+import { groupBy, memoized } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { RoundQuestion, WatchStanding } from "./evaluate-round.js";
 import { isHolder, membersOf } from "./find-in-state.js";
@@ -63,15 +63,13 @@ export function countHosts({
 }: RoundQuestion): Readonly<Record<"own" | "sampled" | "pinged" | "unprobed", number>> {
   const own = hosts.own.size;
   const sampled = wanted.hosts.filter(({ id }) => !hosts.own.has(id)).length;
-  const pinged = cached(
-    REMOTE,
-    ring,
-    () => new Set([...ring.remote.values()].flat().map(({ target }) => target)).size,
-  );
+  const pinged = countRemote(ring);
   return { own, sampled, pinged, unprobed: hosts.total - own - sampled - pinged };
 }
 
-const REMOTE = new WeakMap<Ring, number>();
+const countRemote = memoized(
+  (ring: Ring): number => new Set([...ring.remote.values()].flat().map(({ target }) => target)).size,
+);
 
 function gauge(name: string, help: string, samples: readonly MetricSample[]): MetricFamily {
   return { name, type: "gauge", help, samples };

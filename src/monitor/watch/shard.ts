@@ -1,4 +1,4 @@
-import { cached, type Fleet, type HostId, loginsOf, sha256Of } from "#model/index.js";
+import { cached, type Fleet, type HostId, loginsOf, memoized, sha256Of } from "#model/index.js";
 
 /** One of `count` processes that watch a fleet together. */
 export interface Shard {
@@ -27,7 +27,7 @@ const MOST_SAMPLED = 32;
 const MOST_PINGED = 1000;
 const MOST_ROUTERS = 8;
 
-const KNOWN = new WeakMap<Fleet, Map<string, ShardHosts>>();
+const shardsOf = memoized((_fleet: Fleet) => new Map<string, ShardHosts>());
 
 /** Such as `2/4`. */
 export function formatShard({ index, count }: Shard): string {
@@ -36,7 +36,7 @@ export function formatShard({ index, count }: Shard): string {
 
 /** The hosts of a shard. A host's shard depends only on its name, so it keeps its baseline when others join or leave. */
 export function hostsOfShard(fleet: Fleet, shard: Shard = ONLY_SHARD): ShardHosts {
-  const known = cached(KNOWN, fleet, () => new Map());
+  const known = shardsOf(fleet);
   return cached(known, formatShard(shard), () => {
     const logins = loginsOf(fleet);
     const own = new Set(logins.filter((host) => hashOf(host) % shard.count === shard.index - 1));

@@ -1,4 +1,4 @@
-import { cached, grouped, type HostId, type Segment } from "#model/index.js";
+import { grouped, type HostId, memoized, type Segment } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { Baseline } from "./baseline.js";
 import { mentions, type WatchFinding } from "./finding.js";
@@ -18,8 +18,6 @@ interface Entry {
   readonly owner: string;
   readonly mac: string;
 }
-
-const OWNERS = new WeakMap<Baseline, ReadonlyMap<string, string>>();
 
 /**
  * MAC addresses that ARP caches hold for several hosts. Traffic may still pass, because the machine that answers may forward it. Virtual
@@ -58,7 +56,7 @@ function findForeignEntries(
   holders: ReadonlyMap<string, HostSight>,
   { wanted, ignored }: Expected,
 ): readonly Entry[] {
-  const owners = cached(OWNERS, wanted, findOwners);
+  const owners = findOwners(wanted);
   const networks = new Map<string, HostSight["network"]>(seen.map(({ host, network }) => [host, network]));
   return seen.flatMap((observer) =>
     [...observer.arp].flatMap(([address, mac]) => {
@@ -71,12 +69,12 @@ function findForeignEntries(
 }
 
 /** The baseline also knows the addresses of hosts that the fault has cut off. */
-function findOwners({ pairs }: Baseline): ReadonlyMap<string, string> {
+const findOwners = memoized(({ pairs }: Baseline): ReadonlyMap<string, string> => {
   const all = pairs.flatMap(({ to, target, isOwned, isRemote }) =>
     isOwned || isRemote ? [] : [[formatIp(to), target] as const],
   );
   return new Map(all.filter(([address, target]) => address !== target));
-}
+});
 
 function isOnOneSegment({ observer, owner }: Entry, segments: readonly Segment[]): boolean {
   return segments.some(({ ports }) =>

@@ -1,7 +1,6 @@
 import { NOT_PLANNED, plannedIpv6 } from "#model/difference/index.js";
 import {
   type Address,
-  cached,
   destinationText,
   differingAttributes,
   diffHosts,
@@ -15,6 +14,7 @@ import {
   isDefaultRoute,
   type Link,
   linkOfSysctl,
+  memoized,
   type Neighbour,
   type Route,
   routeSlot,
@@ -163,18 +163,14 @@ function describeType({ type }: Link): string {
   return type.kind === "bridge" && type.isVlanAware ? "VLAN-aware bridge" : type.kind;
 }
 
-const VLAN_LISTS = new WeakMap<readonly number[], string>();
+const listVlans = memoized((ids: readonly number[]): string => hostList(ids.map(String)));
 
 function describeVlans({ bridgeVlans }: Link): string {
   if (bridgeVlans === undefined) return "default";
   const { pvid, untagged, tagged } = bridgeVlans;
   const parts = Object.entries({ PVID: pvid === null ? [] : [pvid], untagged, tagged });
   return (
-    parts
-      .flatMap(([name, ids]) =>
-        ids.length === 0 ? [] : `${name} ${cached(VLAN_LISTS, ids, () => hostList(ids.map(String)))}`,
-      )
-      .join("; ") || "none"
+    parts.flatMap(([name, ids]) => (ids.length === 0 ? [] : `${name} ${listVlans(ids)}`)).join("; ") || "none"
   );
 }
 

@@ -1,4 +1,11 @@
-import { cached, isDescribedByFacts, type LinkName, linkOf, networkOf, plugText } from "#model/index.js";
+import {
+  isDescribedByFacts,
+  type LinkName,
+  linkOf,
+  memoizedSlot,
+  networkOf,
+  plugText,
+} from "#model/index.js";
 import { contains, formatIp } from "#model/ip/index.js";
 import { isNic, walkStack } from "#model/stack/index.js";
 import { routeTo } from "#plan/planner/index.js";
@@ -111,18 +118,19 @@ interface Wire {
   readonly name: string;
 }
 
-const WIRES = new WeakMap<Domain, readonly Wire[]>();
+const wiresOfDomain = memoizedSlot<Domain, readonly Wire[]>();
 
 /** Bridges may join several segments. */
 function listWires(side: Side, place: Place): readonly Wire[] {
   const domain = domainAt(side, place);
   if (domain === null) return listOwnWires(side, place);
-  const joined = cached(WIRES, domain, () => [
+  const joined = wiresOfDomain(domain);
+  joined.value ??= [
     ...new Map(
       domain.legs.flatMap((leg) => listOwnWires(side, leg)).map((wire) => [wire.name, wire]),
     ).values(),
-  ]);
-  return [...listOwnWires(side, place), ...joined];
+  ];
+  return [...listOwnWires(side, place), ...joined.value];
 }
 
 function domainAt({ routing }: Side, { host, link }: Place): Domain | null {

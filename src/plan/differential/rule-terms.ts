@@ -7,7 +7,7 @@ import type {
   Test,
 } from "#model/filter/index.js";
 import { valueOfIp } from "#model/filter/index.js";
-import { cached, type Firewall, FOREIGN_RULES, grouped, type Host, type IpSet } from "#model/index.js";
+import { type Firewall, FOREIGN_RULES, grouped, type Host, type IpSet, memoized } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { PortClass } from "./packet-class.js";
 
@@ -32,11 +32,10 @@ interface PortTerm {
 }
 
 const NO_TERMS: RuleTerms = { text: "", addresses: [], ports: [], count: 0, marks: false, redirects: false };
-const KNOWN = new WeakMap<Firewall, RuleTerms>();
 
 /** The terms of a host's firewall in the family of that view. */
 export function readRules({ firewall }: Pick<Host, "firewall">): RuleTerms {
-  return firewall === undefined ? NO_TERMS : cached(KNOWN, firewall, findTerms);
+  return firewall === undefined ? NO_TERMS : findTerms(firewall);
 }
 
 const LAST_PORT = 65_535;
@@ -73,7 +72,7 @@ interface Term {
   readonly ranges: readonly FilterRange[];
 }
 
-function findTerms({ tables, ipsets }: Firewall): RuleTerms {
+const findTerms = memoized(({ tables, ipsets }: Firewall): RuleTerms => {
   const own = tables.filter(({ name }) => !FOREIGN_TABLE.test(name));
   const chains = own.flatMap((table) =>
     table.chainNames().flatMap((name) => (FOREIGN_CHAIN.test(name) ? [] : (table.chain(name) ?? []))),
@@ -98,7 +97,7 @@ function findTerms({ tables, ipsets }: Firewall): RuleTerms {
     marks: statements.some((each) => each.kind === "set" && each.field === "mark"),
     redirects: statements.some((each) => each.kind === "translate" && each.side === "destination"),
   };
-}
+});
 
 function portsOf({ statements }: FilterRule, ipsets: Firewall["ipsets"]): readonly PortTerm[] {
   const needs = statements.flatMap((statement) => {

@@ -1,5 +1,5 @@
 import { describeDifference } from "#model/difference/index.js";
-import { applyOperation, cached, type Host, type HostId, hostId, type Operation } from "#model/index.js";
+import { applyOperation, type Host, type HostId, hostId, memoized, type Operation } from "#model/index.js";
 import { type HostChange, isWiringHost, joinWiring, type Phase, type Step } from "#plan/search/index.js";
 import type { ReadPlan } from "./read.js";
 import { withReleasedIpv6 } from "./released-ipv6.js";
@@ -29,13 +29,11 @@ interface Way {
 
 const BLANK = { links: [], addresses: [], routes: [], rules: [], neighbours: [], fdb: [], unmodelled: [] };
 
-/** The proofs, caveats and gaps of a plan share its stages, and so all that is cached for them. */
-const REPLAYS = new WeakMap<ReadPlan, Replay>();
-
-/** Replays the steps on the kernel model, and compares the result with the target network. */
-export function replayPlan(read: ReadPlan): Replay {
-  return cached(REPLAYS, read, replay);
-}
+/**
+ * Replays the steps on the kernel model, and compares the result with the target network. The proofs, caveats and gaps of a plan share
+ * these stages, and so all that is cached for them.
+ */
+export const replayPlan = memoized(replay);
 
 function replay({ plan, before, after, missing: lost }: ReadPlan): Replay {
   const joined = joinWiring(before, after);

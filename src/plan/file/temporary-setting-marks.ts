@@ -1,4 +1,4 @@
-import { cached, groupBy, type HostId } from "#model/index.js";
+import { groupBy, type HostId, memoized } from "#model/index.js";
 import type { PlacedTemporarySetting } from "#plan/search/index.js";
 import type { PlanFile } from "./schema.js";
 
@@ -8,10 +8,9 @@ export interface TemporaryMark {
   readonly does: "make" | "unmake";
 }
 
-const BY_HOST = new WeakMap<
-  readonly PlacedTemporarySetting[],
-  ReadonlyMap<HostId, readonly (readonly [number, PlacedTemporarySetting])[]>
->();
+const groupByHost = memoized((all: readonly PlacedTemporarySetting[]) =>
+  groupBy([...all.entries()], ([, each]) => each.host),
+);
 
 /** The mark of a host's operation (0-based), or null if the operation belongs to the change itself. */
 export function markOf(
@@ -19,9 +18,7 @@ export function markOf(
   host: HostId,
   operation: number,
 ): TemporaryMark | null {
-  const byHost = cached(BY_HOST, temporarySettings, (all) =>
-    groupBy([...all.entries()], ([, each]) => each.host),
-  );
+  const byHost = groupByHost(temporarySettings);
   for (const [place, { made, unmade }] of byHost.get(host) ?? []) {
     if (operation >= made.from && operation < made.to) return { place, does: "make" };
     if (operation >= unmade.from && operation < unmade.to) return { place, does: "unmake" };

@@ -1,4 +1,4 @@
-import { cached, type Flow, type Segment, type StagedHost } from "#model/index.js";
+import { cached, type Flow, memoizedSlot, type Segment, type StagedHost } from "#model/index.js";
 import { type Family, formatIp, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { buildRelation, Watch } from "#plan/proof/index.js";
 import {
@@ -119,12 +119,12 @@ interface Row extends Pick<ExpectedFlow, "from" | "to" | "count"> {
   expected: ExpectedFlow | null;
 }
 
-const lastListed = new WeakMap<ProvedPhaseProof["placeOf"], Listing>();
+const lastListed = memoizedSlot<ProvedPhaseProof["placeOf"], Listing>();
 
 function listRows(proof: ProvedPhaseProof, hosts: readonly StagedHost[], world: World): Listing {
   const targets = ownedAddresses(hosts.flatMap(({ stages }) => stages));
   const name = `${world.hosts.length} ${targets}`;
-  const last = lastListed.get(proof.placeOf);
+  const last = lastListed(proof.placeOf).value;
   if (last?.targets === name) return last;
   const keys: FlowKey[] = [];
   const texts = new Map<Ip, string>();
@@ -152,6 +152,6 @@ function listRows(proof: ProvedPhaseProof, hosts: readonly StagedHost[], world: 
     ends,
     open: new Set<number>(),
   };
-  lastListed.set(proof.placeOf, listing);
+  lastListed(proof.placeOf).value = listing;
   return listing;
 }

@@ -1,4 +1,4 @@
-import { cached, type HostId, isSameList, type StagedHost } from "#model/index.js";
+import { type HostId, isSameList, memoized, type StagedHost } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
 import type { Counterexample } from "#plan/proof/index.js";
 import type { PhaseCounterexample, PhaseQuestion } from "#plan/search/index.js";
@@ -8,11 +8,14 @@ import { numberStages, segmentsIn, stagedIn } from "./one-family.js";
 type Widen = NonNullable<PhaseCounterexample["widen"]>;
 type Requirements = PhaseQuestion["demandOf"];
 
-const WHOLES = {
-  IPv4: new WeakMap<object, readonly StagedHost[]>(),
-  IPv6: new WeakMap<object, readonly StagedHost[]>(),
-};
-const REQUIREMENTS = new WeakMap<Requirements, Requirements>();
+const wholeIn = memoized((family: Family) =>
+  memoized((whole: PhaseQuestion["whole"]) => stagedIn(whole, family)),
+);
+const copyForIpv6 = memoized(
+  (demandOf: Requirements): Requirements =>
+    (flow) =>
+      demandOf(flow),
+);
 
 /** A question about one family: hosts have only the stages that its commands lead to. */
 export function questionIn(question: PhaseQuestion, family: Family): PhaseQuestion {
@@ -20,10 +23,10 @@ export function questionIn(question: PhaseQuestion, family: Family): PhaseQuesti
   return {
     ...question,
     hosts: stagedIn(hosts, family),
-    whole: cached(WHOLES[family.name], whole, () => stagedIn(whole, family)),
+    whole: wholeIn(family)(whole),
     segments: segmentsIn(segments, family),
     // The proof keeps the latest flows of each function.
-    demandOf: family === IPV4 ? demandOf : cached(REQUIREMENTS, demandOf, () => (flow) => demandOf(flow)),
+    demandOf: family === IPV4 ? demandOf : copyForIpv6(demandOf),
   };
 }
 

@@ -1,11 +1,11 @@
 import {
-  cached,
   everyStage,
   firstPlace,
   type Host,
   type HostId,
   isSameList,
   LOCAL_TABLE,
+  memoized,
   type Route,
   type StagedHost,
   soleRouteChange,
@@ -42,7 +42,7 @@ const MANY = 16;
  * stage of each phase remain. The question must be about one family.
  */
 export function joinRoutes({ hosts, whole }: Hosts): JoinedHosts {
-  const all = cached(NETWORKS, whole, findNetworks);
+  const all = findNetworks(whole);
   const joinings = new Map<HostId, Joining>();
   if (all.size === 0 || !hosts.every((host, index) => isPartOf(host, whole[index])))
     return { hosts, whole, joinings };
@@ -71,9 +71,7 @@ export function numberJoined({ kept, networks }: Joining, to: Ip): readonly numb
   });
 }
 
-const NETWORKS = new WeakMap<Hosts["whole"], ReadonlyMap<HostId, Networks>>();
-
-function findNetworks(whole: Hosts["whole"]): ReadonlyMap<HostId, Networks> {
+const findNetworks = memoized((whole: Hosts["whole"]): ReadonlyMap<HostId, Networks> => {
   const busy = whole.filter(
     ({ way }) => way && way.operations.filter((each) => "route" in each).length >= MANY,
   );
@@ -90,7 +88,7 @@ function findNetworks(whole: Hosts["whole"]): ReadonlyMap<HostId, Networks> {
     });
   const found = busy.map((host) => [host.id, networksOf(everyStage(host))] as const);
   return new Map(found.filter(([, networks]) => networks.filter(Boolean).length >= MANY));
-}
+});
 
 /** A network's place in a sorted list of disjoint ones, or -1 if it overlaps one. */
 function placeAmong(sorted: readonly Prefix[], network: Prefix): number {

@@ -5,6 +5,7 @@ import {
   type Host,
   type HostId,
   linkOf,
+  memoized,
   ownerOfAddress,
   ownerOfLink,
   type StagedHost,
@@ -94,14 +95,14 @@ export interface HostFlow {
  * moves.
  */
 export function findHostFlows(rated: Rated, { from, to }: Flow): readonly Flow[] {
-  const known = cached(HOST_FLOWS, rated.rate, () => new Map());
+  const known = hostFlowsOf(rated.rate);
   return (rated.moves.byAnyIp.get(to) ?? []).flatMap(({ oldIp }) =>
     cached(known, `${from} ${oldIp}`, () => followAll(rated, { from, to: oldIp })),
   );
 }
 
 /** Cached, because every phase of every candidate plan asks again. */
-const HOST_FLOWS = new WeakMap<RateFlow, Map<string, readonly Flow[]>>();
+const hostFlowsOf = memoized((_rate: RateFlow) => new Map<string, readonly Flow[]>());
 
 function followAll(rated: Rated, ping: Flow): readonly Flow[] {
   const connections = (rated.connectionsOf?.(ping) ?? []).map((each): Flow => ({ ...ping, ...each }));

@@ -1,12 +1,12 @@
 import {
   type Cluster,
-  cached,
   familyOfHost,
   flannelTunnelOf,
   foldOverlays,
   type Host,
   type HostId,
   linkOf,
+  memoized,
   type OverlayTable,
   type OwnedPart,
   ownedPart,
@@ -100,25 +100,20 @@ function changesBackendAlone([old, next]: Pair): boolean {
     old.etcdPeer === next.etcdPeer &&
     at.link === next.owners?.announced?.link &&
     linkOf(old, at.link)?.mtu === linkOf(next, at.link)?.mtu &&
-    haveSameNodes(from.table, to.table)
+    haveSameNodes(from.table)(to.table)
   );
 }
 
-const SAME_NODES = new WeakMap<OverlayTable, WeakMap<OverlayTable, boolean>>();
-
-function haveSameNodes(one: OverlayTable, other: OverlayTable): boolean {
-  const isSame = (): boolean =>
-    one.nodes.length === other.nodes.length &&
-    one.nodes.every(({ host, subnet, address }, index) => {
-      const twin = other.nodes[index];
-      return twin?.host === host && twin.address === address && samePrefix(twin.subnet, subnet);
-    });
-  return cached(
-    cached(SAME_NODES, one, () => new WeakMap()),
-    other,
-    isSame,
-  );
-}
+const haveSameNodes = memoized((one: OverlayTable) =>
+  memoized(
+    (other: OverlayTable): boolean =>
+      one.nodes.length === other.nodes.length &&
+      one.nodes.every(({ host, subnet, address }, index) => {
+        const twin = other.nodes[index];
+        return twin?.host === host && twin.address === address && samePrefix(twin.subnet, subnet);
+      }),
+  ),
+);
 
 /** No restart removes `flannel.1`, and the bridge plug-in leaves `cni0` at its MTU (plugins/main/bridge, ensureBridge). */
 function withLeftOver(

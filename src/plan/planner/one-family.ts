@@ -1,11 +1,11 @@
 import {
-  cached,
   everyStage,
   type Host,
   isDescribedByFacts,
   isSameList,
   isSameValue,
   mapHosts,
+  memoized,
   type Operation,
   operationIn,
   type Segment,
@@ -18,24 +18,23 @@ import { type Family, IPV4 } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { buildSnapshotWorld, type World } from "#simulate/dataplane/index.js";
 
-const STAGES = { IPv4: new WeakMap<Host, Host>(), IPv6: new WeakMap<Host, Host>() };
-const BY_ROUTES = new WeakMap<Host["routes"], WeakMap<Host["links"], Host[]>>();
+const stagesWith = memoized((_routes: Host["routes"]) => memoized((_links: Host["links"]): Host[] => []));
 
 /** A stage as the proof of one family sees it. Stages that differ only in the other family give the same value. */
 export function stageIn(host: Host, family: Family): Host {
   if (family === IPV4 && host.ipv6 === undefined) return host;
-  return cached(STAGES[family.name], host, () => {
+  return buildStage(family)(host);
+}
+
+const buildStage = memoized((family: Family) =>
+  memoized((host: Host): Host => {
     const { ipv6: _, ...view } = viewOf(isFullyStated(host) ? startIpv6(host) : host, family);
-    const similar = cached(
-      cached(BY_ROUTES, view.routes, () => new WeakMap()),
-      view.links,
-      (): Host[] => [],
-    );
+    const similar = stagesWith(view.routes)(view.links);
     const same = similar.find((other) => hasSameParts(view, other));
     if (same === undefined) similar.push(view);
     return same ?? view;
-  });
-}
+  }),
+);
 
 /** One state of a plan as that proof sees it. */
 export function buildWorldIn(state: Snapshot, family: Family): World {
@@ -63,11 +62,11 @@ export function hasSameParts({ unmodelled, owners, ...one }: Host, other: Host):
   );
 }
 
-const SEGMENTS = new WeakMap<readonly Segment[], readonly Segment[]>();
+const copyForIpv6 = memoized((segments: readonly Segment[]): readonly Segment[] => [...segments]);
 
 /** The simulator keeps its latest results for each list of segments. With a list each, the families do not evict each other's. */
 export function segmentsIn(segments: readonly Segment[], family: Family): readonly Segment[] {
-  return family === IPV4 ? segments : cached(SEGMENTS, segments, () => [...segments]);
+  return family === IPV4 ? segments : copyForIpv6(segments);
 }
 
 /** For each stage of these operations, its number among the stages of one family. */
@@ -76,23 +75,21 @@ export function numberStages(operations: readonly Operation[], family: Family): 
   return [0, ...operations.map((operation) => (operationIn(operation, family) === null ? number : ++number))];
 }
 
-const CHANGES = {
-  IPv4: new WeakMap<readonly HostChange[], readonly HostChange[]>(),
-  IPv6: new WeakMap<readonly HostChange[], readonly HostChange[]>(),
-};
-
 /** The changes without the commands of the other family, and without the hosts that have no others. */
 export function changesIn(changes: readonly HostChange[], family: Family): readonly HostChange[] {
-  if (isAsItIs(changes, family)) return changes;
-  return cached(CHANGES[family.name], changes, () =>
+  return isAsItIs(changes, family) ? changes : keepChanges(family)(changes);
+}
+
+const keepChanges = memoized((family: Family) =>
+  memoized((changes: readonly HostChange[]): readonly HostChange[] =>
     changes.flatMap(({ host, operations, stages }) => {
       const own = operationsIn(operations, family);
       return own.length === 0
         ? []
         : { host, operations: own, stages: keepOwn(stages, numberStages(operations, family), family) };
     }),
-  );
-}
+  ),
+);
 
 /** The same for hosts in a phase. */
 export function stagedIn(hosts: readonly StagedHost[], family: Family): readonly StagedHost[] {

@@ -1,4 +1,12 @@
-import { cached, type Exits, type Flow, type HostId, isMereDoubt, ownedPart } from "#model/index.js";
+import {
+  cached,
+  type Exits,
+  type Flow,
+  type HostId,
+  isMereDoubt,
+  memoized,
+  ownedPart,
+} from "#model/index.js";
 import { contains, type Ip, isIPv6 } from "#model/ip/index.js";
 import {
   evaluateExits,
@@ -81,18 +89,16 @@ function losesReplies(before: World, after: World, key: FlowKey): boolean {
 /** OpenWrt has default routes only for its delegated prefixes. A request from another one ends at the same router, but gets no further. */
 function isUnroutedAtExit(world: World, key: FlowKey, source: Ip): boolean {
   const asked = { source, destination: key.to, incoming: null, outgoing: null };
-  return cached(BY_SOURCE, world, findSourceRouters).some(({ id, stages: [state] }) => {
+  return findSourceRouters(world).some(({ id, stages: [state] }) => {
     const kind = state && lookupRoute(state, asked).kind;
     return (kind === "none" || kind === "refused") && evaluateExits(world, key).includes(id);
   });
 }
 
-const BY_SOURCE = new WeakMap<World, World["hosts"]>();
-
 /** The hosts with source-specific routes. */
-function findSourceRouters({ hosts }: World): World["hosts"] {
-  return hosts.filter(({ stages }) => stages[0]?.host.routes.some(({ from }) => from !== undefined));
-}
+const findSourceRouters = memoized(({ hosts }: World): World["hosts"] =>
+  hosts.filter(({ stages }) => stages[0]?.host.routes.some(({ from }) => from !== undefined)),
+);
 
 function sourceOf(world: World, { host, to }: FlowKey): Ip | null {
   const state = world.hosts[host]?.stages[0];

@@ -6,6 +6,8 @@ import {
   isSameList,
   isSameValue,
   mapHosts,
+  memoized,
+  memoizedSlot,
   type Snapshot,
 } from "#model/index.js";
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
@@ -92,14 +94,17 @@ export function familiesOf(rated: RatedChange): readonly (readonly [Family, Rate
   return [[IPV4, rated], ...(rated.ipv6 === undefined ? [] : [[IPV6, rated.ipv6] as const])];
 }
 
-const ENDS = { IPv4: new WeakMap<Snapshot, Snapshot>(), IPv6: new WeakMap<Snapshot, Snapshot>() };
-
-function changeIn(change: MeasuredChange, family: Family): MeasuredChange {
-  const endOf = (end: Snapshot): Snapshot =>
-    cached(ENDS[family.name], end, () => ({
+const endIn = memoized((family: Family) =>
+  memoized(
+    (end: Snapshot): Snapshot => ({
       ...mapHosts(end, (host) => stageIn(host, family)),
       segments: segmentsIn(end.segments, family),
-    }));
+    }),
+  ),
+);
+
+function changeIn(change: MeasuredChange, family: Family): MeasuredChange {
+  const endOf = endIn(family);
   return {
     ...change,
     before: endOf(change.before),
@@ -208,7 +213,7 @@ function nameOf({ from, to, size, port }: Flow): string {
   return `${from} ${to} ${size ?? port?.number ?? "small"}`;
 }
 
-const lastRated = new WeakMap<
+const lastRated = memoizedSlot<
   ChangeToRate["changes"],
   { readonly made: readonly unknown[]; readonly stated: unknown; readonly rated: RatedChange }
 >();
@@ -221,10 +226,10 @@ function rateOnce(change: ChangeToRate): RatedChange {
   const ports = String([...(change.sshPorts ?? [])]);
   const made = [before, after, rewired, operator, ports, unlike, pods];
   const stated = [clusters, invariants, change.quorums];
-  const last = lastRated.get(change.changes);
+  const last = lastRated(change.changes).value;
   if (last !== undefined && isSameList(last.made, made) && isSameValue(last.stated, stated))
     return last.rated;
   const rated = rateFlows(change);
-  lastRated.set(change.changes, { made, stated, rated });
+  lastRated(change.changes).value = { made, stated, rated };
   return rated;
 }

@@ -1,7 +1,6 @@
 import { findWayBetween, keepSecondaries, rebindingOf, withCutover } from "#model/difference/index.js";
 import {
   applyOperation,
-  cached,
   factsOfService,
   flannelTunnelOf,
   type Host,
@@ -12,6 +11,7 @@ import {
   type LinkName,
   linkName,
   linkOf,
+  memoized,
   type Operation,
   type Snapshot,
   VXLAN_BYTES,
@@ -91,13 +91,8 @@ type Way = (from: Host, to: Host) => readonly Operation[] | null;
 
 /** The rollback proof, the plan file and the runbook need the same steps. */
 function remembered(way: Way): Way {
-  const known = new WeakMap<Host, WeakMap<Host, ReturnType<Way>>>();
-  return (from, to) =>
-    cached(
-      cached(known, from, () => new WeakMap()),
-      to,
-      () => way(from, to),
-    );
+  const find = memoized((from: Host) => memoized((to: Host) => way(from, to)));
+  return (from, to) => find(from)(to);
 }
 
 const findStep = remembered((from, to) => {
@@ -146,16 +141,14 @@ function leave(ways: readonly Way[], stages: readonly Host[], place: number): Le
       const operations = from && earlier && !earlier.isInCutover && find(from, earlier);
       if (!operations) continue;
       const hasGap = stages.slice(to, place).some(({ isInCutover }) => isInCutover);
-      return { operations: hasGap ? asCutover(from, operations) : operations, to };
+      return { operations: hasGap ? asCutover(from)(operations) : operations, to };
     }
   return null;
 }
 
-const CUTOVERS = new WeakMap<readonly Operation[], readonly Operation[]>();
-
 /** A cutover is rolled back by another one, straight to the stage before it. */
-function asCutover(from: Host, operations: readonly Operation[]): readonly Operation[] {
-  return cached(CUTOVERS, operations, () => {
+const asCutover = memoized((from: Host) =>
+  memoized((operations: readonly Operation[]): readonly Operation[] => {
     const stages = [from];
     for (const operation of operations) {
       const next = applyOperation(stages.at(-1) ?? from, operation);
@@ -166,8 +159,8 @@ function asCutover(from: Host, operations: readonly Operation[]): readonly Opera
     if (own.operations !== operations) return own.operations;
     // A switch port may change together with a tag, which the host's own stages do not show.
     return withCutover(own, findRetaggedLinks(stages)).operations;
-  });
-}
+  }),
+);
 
 /**
  * The first address added in a network is the primary. If another has replaced it, the missing addresses are added first, and then the

@@ -1,4 +1,4 @@
-import { type Flow, isSameList, type Requirement } from "#model/index.js";
+import { type Flow, isSameList, memoizedSlot, type Requirement } from "#model/index.js";
 import {
   addClusterFlows,
   addConnections,
@@ -40,7 +40,7 @@ export function foldPhase(problem: PhaseProblem, world: HostIndex, classes: Flee
     ...world.hosts.map(({ id }) => id),
     ...world.owners.keys(),
   ];
-  const last = lastFolded.get(demandOf);
+  const last = lastFolded(demandOf).value;
   if (last !== undefined && isSameList(last.made, made)) return last.flows;
   const small = foldFlows({ world, classes, outside: outside ?? [], demandOf });
   const pings = isSized === true ? addFullSize(small, demandOf) : small;
@@ -63,11 +63,11 @@ export function foldPhase(problem: PhaseProblem, world: HostIndex, classes: Flee
     proved: kinds.map(({ flow, count }): ProvedFlow => ({ flow, verdicts: [], count })),
     open: new Set<number>(),
   };
-  lastFolded.set(demandOf, { made, flows });
+  lastFolded(demandOf).value = { made, flows };
   return flows;
 }
 
-const lastFolded = new WeakMap<
+const lastFolded = memoizedSlot<
   PhaseProblem["demandOf"],
   { readonly made: readonly unknown[]; readonly flows: PhaseFlows }
 >();

@@ -1,4 +1,4 @@
-import type { Segment, StagedHost } from "#model/index.js";
+import { memoizedSlot, type Segment, type StagedHost } from "#model/index.js";
 import {
   buildChooser,
   buildWorld,
@@ -38,16 +38,16 @@ export function buildRelation(hosts: readonly StagedHost[], segments: readonly S
   );
   if (!hasFilter) return null;
   const before = hosts.map(toNow);
-  const last = lastBuilt.get(segments);
+  const last = lastBuilt(segments).value;
   const isSame = last?.before.length === before.length && last.before.every(isLike(before));
   if (last !== undefined && isSame) return last.relation;
   const relation = compareWith(buildWorld(before, segments));
-  lastBuilt.set(segments, { before, relation });
+  lastBuilt(segments).value = { before, relation };
   return relation;
 }
 
 /** Caches the last relation per list of segments: every phase of every candidate plan starts from the same network. */
-const lastBuilt = new WeakMap<
+const lastBuilt = memoizedSlot<
   readonly Segment[],
   { readonly before: readonly StagedHost[]; readonly relation: Relation }
 >();

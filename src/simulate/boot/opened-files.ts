@@ -2,8 +2,8 @@ import { originalTree } from "#formats/secrets/index.js";
 import {
   type ConfigurationFile,
   type ConfigurationTree,
-  cached,
   type HostConfiguration,
+  memoized,
 } from "#model/index.js";
 import { readFormat } from "./read-configurations.js";
 import { recordingTree } from "./recording-tree.js";
@@ -14,14 +14,15 @@ interface OpenedEntry {
   readonly loadedFiles: HostConfiguration["loadedFiles"];
 }
 
-const OPENED = new WeakMap<ConfigurationTree, WeakMap<ConfigurationFile, OpenedEntry>>();
-
 /** Finds them once for each file tree, which must not change afterwards. */
 export function findOpenedFiles(tree: ConfigurationTree, entry: ConfigurationFile): OpenedEntry {
-  const known = cached(OPENED, tree, () => new WeakMap());
-  return cached(known, entry, () => {
+  return openEntry(tree)(entry);
+}
+
+const openEntry = memoized((tree: ConfigurationTree) =>
+  memoized((entry: ConfigurationFile): OpenedEntry => {
     const recording = recordingTree(originalTree(tree));
     const { loadedFiles } = readFormat(recording, entry);
     return { paths: recording.opened, loadedFiles };
-  });
-}
+  }),
+);

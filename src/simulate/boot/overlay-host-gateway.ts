@@ -1,10 +1,10 @@
 import {
   type BootResult,
-  cached,
   countBelow,
   findPeer,
   type Host,
   linkName,
+  memoized,
   type Overlay,
   type OverlayNode,
   type OverlayTable,
@@ -39,7 +39,9 @@ export function setUpHostGateway(host: Host, { node, table, macOf }: Laying): Bo
   };
 }
 
-const BY_ADDRESS = new WeakMap<OverlayTable, readonly OverlayNode[]>();
+const sortByAddress = memoized((table: OverlayTable): readonly OverlayNode[] =>
+  [...table.nodes].sort((a, b) => compareIps(a.address, b.address)),
+);
 
 /** The kernel treats all gateways between two boundaries of the host's routes and rules alike, so it is queried once per range. */
 function findRefused(
@@ -47,9 +49,7 @@ function findRefused(
   table: OverlayTable,
   isRefused: (peer: OverlayNode) => boolean,
 ): readonly OverlayNode[] {
-  const nodes = cached(BY_ADDRESS, table, () =>
-    [...table.nodes].sort((a, b) => compareIps(a.address, b.address)),
-  );
+  const nodes = sortByAddress(table);
   const networks = [...host.routes.map(({ destination }) => destination), ...host.rules.map(({ to }) => to)];
   const bounds = networks
     .flatMap(boundsOf)

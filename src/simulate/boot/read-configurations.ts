@@ -9,7 +9,6 @@ import {
   bareOperation,
   type ConfigurationFile,
   type ConfigurationTree,
-  cached,
   emptyConfiguration,
   err,
   type Failure,
@@ -22,6 +21,7 @@ import {
   hostEntries,
   type LinkName,
   linkOfSysctl,
+  memoized,
   mergeConfigurations,
   ok,
   type Result,
@@ -152,10 +152,6 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 
 /** Reads a file in any config format from its text alone. */
 export const readFormat: FileReader = (tree, file) =>
-  recallReading(
-    cached(READINGS, file, () => []),
-    { ...tree, host: file.host },
-    (asked) => readMasked(asked, file),
-  );
+  recallReading(readingsOf(file), { ...tree, host: file.host }, (asked) => readMasked(asked, file));
 
-const READINGS = new WeakMap<ConfigurationFile, KeptReading[]>();
+const readingsOf = memoized((_file: ConfigurationFile): KeptReading[] => []);

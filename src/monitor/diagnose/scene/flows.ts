@@ -1,15 +1,9 @@
 import type { PlacedAddress } from "#checks/index.js";
-import { cached, type HostId, type Snapshot, snapshotIn } from "#model/index.js";
+import { type HostId, memoized, type Snapshot, snapshotIn } from "#model/index.js";
 import { familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { formatProbe, type ProbedPair, SIMULATED } from "#model/probes/index.js";
-import {
-  buildSnapshotWorld,
-  evaluateFlow,
-  type FlowResult,
-  type Hop,
-  type World,
-} from "#simulate/dataplane/index.js";
+import { buildSnapshotWorld, evaluateFlow, type FlowResult, type Hop } from "#simulate/dataplane/index.js";
 
 /** A flow that was probed, or only simulated. */
 export interface SceneFlow extends ProbedPair {
@@ -25,11 +19,11 @@ export interface SceneFlow extends ProbedPair {
 /** The model's outcome for a flow in one state; `either` if the kernel may choose. */
 export type SceneOutcome = "delivered" | "lost" | "either" | "unknown";
 
-const WORLDS = new WeakMap<Snapshot, World>();
+const worldOf = memoized(buildSnapshotWorld);
 
 /** The walk of a flow in a state. */
 export function walk(snapshot: Snapshot, { from, to, probe, pod }: SceneFlow, isTraced = false): FlowResult {
-  const world = cached(WORLDS, snapshotIn(snapshot, familyOf(to)), buildSnapshotWorld);
+  const world = worldOf(snapshotIn(snapshot, familyOf(to)));
   const key = {
     ...{ host: world.indexOf.get(from) ?? 0, to },
     ...(pod === undefined ? {} : { pod }),

@@ -8,6 +8,7 @@ import {
   isDefaultRoute,
   type Link,
   type LinkName,
+  memoized,
   networkOf,
   readSysctl,
   type Segment,
@@ -76,7 +77,10 @@ interface Way {
   readonly reach: GuestReach;
 }
 
-const LINKS_BY_MAC = new WeakMap<Snapshot, ReadonlyMap<Mac | null, Link>>();
+const linksByMac = memoized(
+  (fleet: Snapshot): ReadonlyMap<Mac | null, Link> =>
+    new Map([...fleet.hosts.values()].flatMap((host) => host.links.map((link) => [link.mac, link]))),
+);
 
 /** The MTU behind a port, if the bridge has learnt only fleet hosts there. */
 function findListedMtu({ fdb, links }: Host, port: Link, fleet: Snapshot): number | null {
@@ -85,11 +89,7 @@ function findListedMtu({ fdb, links }: Host, port: Link, fleet: Snapshot): numbe
       link === port.name && !isPermanent && links.every((own) => own.mac !== mac),
   );
   if (learnt.length === 0) return null;
-  const byMac = cached(
-    LINKS_BY_MAC,
-    fleet,
-    () => new Map([...fleet.hosts.values()].flatMap((host) => host.links.map((link) => [link.mac, link]))),
-  );
+  const byMac = linksByMac(fleet);
   const mtus = learnt.flatMap(({ mac }) => byMac.get(mac)?.mtu ?? []);
   return mtus.length === learnt.length ? Math.max(...mtus) : null;
 }

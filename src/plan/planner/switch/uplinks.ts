@@ -1,6 +1,5 @@
 import {
   addressesOfLink,
-  cached,
   type Host,
   type HostId,
   indexSockets,
@@ -9,11 +8,11 @@ import {
   type LinkName,
   leasesOf,
   linkOf,
+  memoized,
   type Plug,
   type Segment,
   type SegmentId,
   type Snapshot,
-  type Sockets,
   viewOf,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
@@ -82,7 +81,7 @@ function isAddressed(host: Host, { name }: Link): boolean {
 
 /** Follows an interface down to its wired NICs. Of stacked tags, a switch sees only the outer one. */
 export function uplinksOf(host: Host, top: Link, segments: readonly Segment[]): readonly Uplink[] {
-  const sockets = cached(INDEXES, segments, indexSockets);
+  const sockets = socketsOf(segments);
   const socketOf = (hop: StackHop | null): Plug | null =>
     hop && (sockets.get(`${host.id} ${hop.link.name}`) ?? socketOf(hop.above));
   return walkStack(host, top, ({ link }) => !isTransientLink(link.name)).flatMap((hop) => {
@@ -97,4 +96,4 @@ export function uplinksOf(host: Host, top: Link, segments: readonly Segment[]): 
   });
 }
 
-const INDEXES = new WeakMap<readonly Segment[], Sockets>();
+const socketsOf = memoized(indexSockets);

@@ -1,4 +1,4 @@
-import type { Segment } from "#model/index.js";
+import { memoizedSlot, type Segment } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { FlowKey } from "#simulate/dataplane/index.js";
 import { Graphs, type View } from "./graphs.js";
@@ -21,10 +21,10 @@ export function openBounds(view: View, segments: readonly Segment[]): Bounds | n
   if (view.world.hosts[0]?.stages[0]?.host.isIpv6View) return null;
   const { proxies, partlyRead, layer2Varying } = view.world;
   if (proxies.length + partlyRead.length + layer2Varying.length > 0) return null;
-  const last = shared.get(segments);
+  const last = shared(segments).value;
   const kept: Kept =
     last?.graphs.fits(view) === true ? last : { graphs: new Graphs(view), bounds: new Map() };
-  shared.set(segments, kept);
+  shared(segments).value = kept;
   const enter = (): Graphs => {
     kept.graphs.enter(view);
     return kept.graphs;
@@ -41,7 +41,7 @@ interface Kept {
   readonly bounds: Map<Ip, (OverApproximation | undefined)[]>;
 }
 
-const shared = new WeakMap<readonly Segment[], Kept>();
+const shared = memoizedSlot<readonly Segment[], Kept>();
 
 function recall(graphs: Graphs, { bounds }: Kept, { host, to, size }: FlowKey): OverApproximation | null {
   const from = graphs.routers[host];

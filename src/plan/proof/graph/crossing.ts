@@ -1,4 +1,4 @@
-import { cached, linkOf, portsOfLink, type Route } from "#model/index.js";
+import { linkOf, memoized, portsOfLink, type Route } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import {
   buildChooser,
@@ -61,17 +61,12 @@ export function cross(world: World, handing: Handing): Crossed {
   };
 }
 
-const simple = new WeakMap<Domain, boolean>();
-
 /** Every frame finds the one owner of its MAC address, whatever was sent before. */
-function isSimple(domain: Domain): boolean {
-  const known =
-    simple.get(domain) ??
-    ((domain.wiring ?? domain.unknown ?? domain.fog) === null &&
-      domain.legs.every(({ mac }) => domain.byMac.get(mac)?.length === 1));
-  simple.set(domain, known);
-  return known;
-}
+const isSimple = memoized(
+  (domain: Domain): boolean =>
+    (domain.wiring ?? domain.unknown ?? domain.fog) === null &&
+    domain.legs.every(({ mac }) => domain.byMac.get(mac)?.length === 1),
+);
 
 interface Walked {
   readonly places: Place[];
@@ -83,7 +78,7 @@ interface Walked {
 function walkAll(world: World, handing: Handing): Walked | null {
   const walked: Walked = { places: [], asked: new Set([handing.host]), mayBeLost: false };
   const isBroadcast = ({ host }: World["hosts"][number]["stages"][number]): boolean =>
-    cached(broadcasts, host.routes, findBroadcasts).has(handing.nextHop);
+    findBroadcasts(host.routes).has(handing.nextHop);
   for (const [stage, state] of (world.hosts[handing.host]?.stages ?? []).entries()) {
     const link = state.linkByName.get(handing.link);
     if (link === undefined) continue;
@@ -159,10 +154,8 @@ function mtusBelow(world: World, place: Place): readonly number[] {
   });
 }
 
-const broadcasts = new WeakMap<readonly Route[], ReadonlySet<Ip>>();
-
-function findBroadcasts(routes: readonly Route[]): ReadonlySet<Ip> {
+const findBroadcasts = memoized((routes: readonly Route[]): ReadonlySet<Ip> => {
   const found = new Set<Ip>();
   for (const { type, destination } of routes) if (type === "broadcast") found.add(destination.address);
   return found;
-}
+});

@@ -1,4 +1,12 @@
-import { type Host, isSameList, type LinkName, LOCAL_TABLE, type Route } from "#model/index.js";
+import {
+  type Host,
+  isSameList,
+  type LinkName,
+  LOCAL_TABLE,
+  memoized,
+  memoizedSlot,
+  type Route,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { CompiledHost } from "#simulate/dataplane/index.js";
 import type { Crossed, Handing } from "./crossing.js";
@@ -108,16 +116,11 @@ export function restage(router: Router, stages: readonly CompiledHost[]): boolea
   return router.profile !== before;
 }
 
-const profiles = new WeakMap<CompiledHost, string>();
-
 /** Everything in a stage that affects a packet, other than its treatment. */
-export function profileOf(stage: CompiledHost): string {
-  const known =
-    profiles.get(stage) ??
-    `${stage.ignoresEcho} ${stage.links.map(({ name, forwards, link }) => `${name} ${forwards} ${link.mtu}`)}`;
-  profiles.set(stage, known);
-  return known;
-}
+export const profileOf = memoized(
+  (stage: CompiledHost): string =>
+    `${stage.ignoresEcho} ${stage.links.map(({ name, forwards, link }) => `${name} ${forwards} ${link.mtu}`)}`,
+);
 
 /** The port of a link, made when it is first asked for. */
 export function portOf(router: Router, link: LinkName): GraphPort {
@@ -168,7 +171,7 @@ export function cellOf(
 type Refusers = readonly (readonly LinkName[])[];
 
 /** Keyed by the first list. All of a host's own addresses have the same lists, and a host may have thousands of addresses and links. */
-const lastRefusing = new WeakMap<
+const lastRefusing = memoizedSlot<
   object,
   { readonly lists: Refusers; readonly refusing: GraphCell["refusing"] }
 >();
@@ -176,11 +179,11 @@ const lastRefusing = new WeakMap<
 function refusingOf(lists: Refusers): GraphCell["refusing"] {
   const [first] = lists;
   if (first === undefined || lists.every(({ length }) => length === 0)) return null;
-  const known = lastRefusing.get(first);
+  const known = lastRefusing(first).value;
   if (known !== undefined && isSameList(known.lists, lists)) return known.refusing;
   const sets = lists.map((list) => new Set(list));
   const refusing = new Map(lists.flat().map((link) => [link, sets.every((set) => set.has(link))]));
-  lastRefusing.set(first, { lists, refusing });
+  lastRefusing(first).value = { lists, refusing };
   return refusing;
 }
 

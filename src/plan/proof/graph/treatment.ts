@@ -1,4 +1,4 @@
-import { cached, type LinkName } from "#model/index.js";
+import { type LinkName, memoized } from "#model/index.js";
 import { type Ip, ipv4, isUnicastIp } from "#model/ip/index.js";
 import {
   buildChooser,
@@ -37,7 +37,7 @@ export interface Exit {
  * identically for its own and forwarded packets, and no firewall sees them.
  */
 export function treatmentOf(stage: CompiledHost, address: Ip): Treatment {
-  const asked = askedStages.get(stage) ?? beginAsking(stage);
+  const asked = askedOf(stage);
   const known = asked.treatments.get(address);
   if (known !== undefined) return known;
   const found = asked.walk !== null && isUnicastIp(address) ? treat(asked.walk, stage, address) : ODD;
@@ -59,16 +59,13 @@ interface Asked {
   readonly byName: Map<string, Treatment>;
 }
 
-const askedStages = new WeakMap<CompiledHost, Asked>();
 const ODD: Treatment = { name: "odd", kind: "odd", exits: [], sources: [], refusing: [] };
 
-function beginAsking(stage: CompiledHost): Asked {
+const askedOf = memoized((stage: CompiledHost): Asked => {
   const alone = isPlain(stage) ? buildWorld([{ id: stage.host.id, stages: [stage.host] }], []) : null;
   const walk = alone && startWalk(alone, buildChooser(), false);
-  const asked = { walk, treatments: new Map(), byName: new Map() };
-  askedStages.set(stage, asked);
-  return asked;
-}
+  return { walk, treatments: new Map(), byName: new Map() };
+});
 
 function isPlain(stage: CompiledHost): boolean {
   return (
@@ -116,12 +113,12 @@ export function exitOf({
   return { link: egress.link.name, nextHop: egress.nextHop, source };
 }
 
-const allLinks = new WeakMap<CompiledHost, readonly LinkName[]>();
+const linkNamesOf = memoized(({ links }: CompiledHost): readonly LinkName[] => links.map(({ name }) => name));
 
 /** A local address is a martian source on every link. */
 function own(stage: CompiledHost, address: Ip, source: Ip): Treatment {
   if (!stage.ownAddresses.has(address)) return ODD;
-  const refusing = cached(allLinks, stage, ({ links }) => links.map(({ name }) => name));
+  const refusing = linkNamesOf(stage);
   return { name: `own ${source}`, kind: "own", exits: [], sources: [source], refusing };
 }
 

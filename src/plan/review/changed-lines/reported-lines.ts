@@ -1,5 +1,5 @@
 import type { FileStatement } from "#formats/reading/index.js";
-import { cached, groupBy, type HostConfiguration, type Issue, type Source } from "#model/index.js";
+import { groupBy, type HostConfiguration, type Issue, memoized, type Source } from "#model/index.js";
 
 /** One side of a host: what its readers gave, and the statements of its changed files. */
 export interface ReportedSide {
@@ -44,12 +44,14 @@ function listReports({ configuration, files, statements }: ReportedSide): readon
 
 /** The statement at a location, if that line has one. */
 export function statementAt(statements: readonly FileStatement[], place: Source): FileStatement | undefined {
-  const byLine = cached(BY_LINE, statements, () => groupBy(statements, ({ source }) => lineAt(source)));
+  const byLine = groupByLine(statements);
   const inLine = byLine.get(lineAt(place)) ?? [];
   return inLine.findLast(({ source }) => source.column <= place.column) ?? inLine[0];
 }
 
-const BY_LINE = new WeakMap<readonly FileStatement[], ReadonlyMap<string, readonly FileStatement[]>>();
+const groupByLine = memoized((statements: readonly FileStatement[]) =>
+  groupBy(statements, ({ source }) => lineAt(source)),
+);
 
 function lineAt({ file, line }: Source): string {
   return `${file}:${line}`;

@@ -1,17 +1,13 @@
 import { holdsTarget } from "#model/difference/index.js";
-import { applyAll, cached, isRestart, type Operation } from "#model/index.js";
+import { applyAll, isRestart, memoized, type Operation } from "#model/index.js";
 import type { HostChange } from "../phases/plan.js";
-
-const ARRANGED = new WeakMap<HostChange, HostChange>();
 
 /**
  * Reorders the change of a stopped member: etcd gets both URLs, all commands run, and then the member starts. The gate after each start
  * thus sees the target network, not one in which an old address still attracts packets. Returns the input if the kernel would reach a
  * different final state.
  */
-export function startLast(change: HostChange): HostChange {
-  return cached(ARRANGED, change, () => arrange(change));
-}
+export const startLast = memoized((change: HostChange): HostChange => arrange(change));
 
 function arrange(change: HostChange): HostChange {
   const { operations, helpers = [] } = change;

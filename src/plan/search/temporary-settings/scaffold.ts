@@ -1,5 +1,5 @@
 import { awaitedBy, findDifference, findWay, holdsTarget, withLifetimes } from "#model/difference/index.js";
-import { applyAll, cached, type Host, type HostId, type Operation } from "#model/index.js";
+import { applyAll, type Host, type HostId, memoized, type Operation } from "#model/index.js";
 import type { HostChange } from "../phases/plan.js";
 import type { PlacedTemporarySetting, TemporaryProposal } from "../phases/temporary-setting.js";
 
@@ -15,17 +15,12 @@ export interface Scaffold {
   readonly plain?: readonly Operation[] | undefined;
 }
 
-/** Names are asked for again and again, and operations never change. */
-const NAMES = new WeakMap<Operation, string>();
-
 /** A key made of all of an operation's fields except overlay rows. */
-export function operationName(operation: Operation): string {
-  return cached(NAMES, operation, () =>
-    JSON.stringify(operation, (key, value: unknown) =>
-      key === "source" || key === "nodes" ? undefined : value,
-    ),
-  );
-}
+export const operationName = memoized((operation: Operation): string =>
+  JSON.stringify(operation, (key, value: unknown) =>
+    key === "source" || key === "nodes" ? undefined : value,
+  ),
+);
 
 /**
  * Adds the temporary settings, moves the host to the target while keeping them, and removes them in reverse order.

@@ -1,7 +1,5 @@
-import { type Address, cached, type Host } from "#model/index.js";
+import { type Address, type Host, memoized } from "#model/index.js";
 import { commonLength, isLinkLocalIp, type Prefix, prefix } from "#model/ip/index.js";
-
-const known = new WeakMap<Host, readonly Prefix[]>();
 
 /**
  * IPv6 prefers the source that shares more leading bits with the destination (RFC 6724, rule 8). One address beats another exactly for
@@ -9,12 +7,12 @@ const known = new WeakMap<Host, readonly Prefix[]>();
  * that classes can treat them like the networks of routes.
  */
 export function sourceNetworksOf(host: Host): readonly Prefix[] {
-  return host.isIpv6View ? cached(known, host, listNetworks) : NONE;
+  return host.isIpv6View ? listNetworks(host) : NONE;
 }
 
 const NONE: readonly Prefix[] = [];
 
-function listNetworks(host: Host): readonly Prefix[] {
+const listNetworks = memoized((host: Host): readonly Prefix[] => {
   const usable = host.addresses.filter(({ dad }) => dad === undefined);
   const isOpen =
     usable.some((one) => usable.some(({ scope, link }) => scope === one.scope && link !== one.link)) &&
@@ -29,7 +27,7 @@ function listNetworks(host: Host): readonly Prefix[] {
       return shared < one.length ? prefix(one.ip, shared + 1) : [];
     }),
   );
-}
+});
 
 /** Whether addresses of different links may compete: the outgoing link has none that is good enough, or is not known yet. */
 function borrowsSources({ routes, rules, overlay }: Host, usable: readonly Address[]): boolean {

@@ -1,11 +1,11 @@
-import { cached } from "#model/index.js";
+import { cached, memoized } from "#model/index.js";
 import { formatIp, IPV6, type Ip } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { isBroadcastAddress, isLocalAddress, lookupRoute, preferLink } from "../routing/route-lookup.js";
 import { selectAddress, sourceFor } from "../routing/source-address.js";
 import type { Question } from "../walk/asked.js";
 
-const known = new WeakMap<CompiledHost, Map<string, string>>();
+const textsOf = memoized((_state: CompiledHost) => new Map<string, string>());
 
 /**
  * Everything that a rule can inspect, as a comparison key: questions with the same key get the same answer. It covers the packet, its
@@ -16,7 +16,7 @@ export function describeQuestion(question: Question): string {
   const { host, state, hook, carrying, source, destination, incoming, outgoing, nextHop, ports } = question;
   const links = [incoming?.name ?? "-", outgoing?.name ?? "-", ...ports];
   const packet = `${host} ${hook} ${carrying} ${source} ${destination} ${links.join(" ")} ${question.seen ?? ""}`;
-  const texts = cached(known, state, () => new Map());
+  const texts = textsOf(state);
   return cached(texts, `${packet} ${nextHop}`, () => {
     const own =
       outgoing === null

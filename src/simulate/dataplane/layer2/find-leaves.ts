@@ -9,6 +9,7 @@ import {
   type LinkName,
   linkOf,
   linksBelow,
+  memoized,
   portsOfLink,
   type Segment,
 } from "#model/index.js";
@@ -37,7 +38,7 @@ export function findLeaves(
   segments: readonly Segment[],
   varying: readonly number[],
 ): Leaves {
-  const site = cached(SITES, segments, readSite);
+  const site = readSite(segments);
   const insideOf: Leaves["insideOf"] = (host, stage) => {
     const state = hosts[host]?.stages[stage];
     const known = state && cached(site.insides, state, () => new Map<number, Probed>());
@@ -99,9 +100,7 @@ interface LeafKind {
   readonly outer: ReadonlySet<LinkName>;
 }
 
-const SITES = new WeakMap<readonly Segment[], Site>();
-
-function readSite(segments: readonly Segment[]): Site {
+const readSite = memoized((segments: readonly Segment[]): Site => {
   const all = segments.flatMap((segment) => {
     const isDirect = new Set(segment.ports.map(({ host }) => host)).size <= 2;
     return segment.ports.map((port) => ({
@@ -113,7 +112,7 @@ function readSite(segments: readonly Segment[]): Site {
   });
   const cables = groupBy(all, ({ port }) => port.host);
   return { cables, kindOf: new WeakMap(), kinds: new Map(), insides: new WeakMap(), byMac: new Map() };
-}
+});
 
 function showsMac({ kindOf }: Site, state: CompiledHost, mac: Mac): boolean {
   return state.host.links.some((link) => link.mac === mac && kindOf.get(state)?.outer.has(link.name));

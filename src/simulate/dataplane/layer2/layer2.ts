@@ -9,6 +9,8 @@ import {
   type LinkName,
   type LinkType,
   linksBelow,
+  memoized,
+  memoizedSlot,
   type Segment,
   vlansKey,
 } from "#model/index.js";
@@ -72,34 +74,34 @@ export function layer2Shape({ host }: CompiledHost): string {
   return `${linksShape(host)} ${macs} ${entries}`;
 }
 
-/** The stages of a host share most of their links, and often all. */
-const SHAPES = new WeakMap<Link | readonly Link[], string>();
-
 /** The same without MAC addresses and forwarding entries. */
 export function linksShape(host: Host): string {
-  const shapeOf = (link: Link): string =>
-    cached(SHAPES, link, () => {
-      const { name, type, isUp, hasCarrier, master, bridgeVlans, mtu } = link;
-      return JSON.stringify([
-        name,
-        type,
-        isUp,
-        hasCarrier,
-        master,
-        vlansKey(bridgeVlans),
-        mtu < TUNNEL_BYTES,
-        isIsolated(link),
-      ]);
-    });
-  return cached(SHAPES, host.links, () =>
-    host.links
-      .filter(isOfLayer2)
-      .map((link) =>
-        link.type.kind === "bond" ? `${shapeOf(link)} ${bondShape(host, link)}` : shapeOf(link),
-      )
-      .join(),
-  );
+  const shape = knownShape(host.links);
+  shape.value ??= host.links
+    .filter(isOfLayer2)
+    .map((link) =>
+      link.type.kind === "bond" ? `${linkShape(link)} ${bondShape(host, link)}` : linkShape(link),
+    )
+    .join();
+  return shape.value;
 }
+
+/** The stages of a host share most of their links, and often all. */
+const knownShape = memoizedSlot<readonly Link[], string>();
+
+const linkShape = memoized((link: Link): string => {
+  const { name, type, isUp, hasCarrier, master, bridgeVlans, mtu } = link;
+  return JSON.stringify([
+    name,
+    type,
+    isUp,
+    hasCarrier,
+    master,
+    vlansKey(bridgeVlans),
+    mtu < TUNNEL_BYTES,
+    isIsolated(link),
+  ]);
+});
 
 function isOfLayer2({ master, type }: Link): boolean {
   return master !== null || !RECEIVES_NOTHING.has(type.kind);
@@ -159,17 +161,17 @@ export function buildLayer2(hosts: HostStates, segments: readonly Segment[]): La
 }
 
 /** The last result built for each list of segments. */
-const lastBuilt = new WeakMap<readonly Segment[], { readonly hosts: HostStates; readonly layer2: Layer2 }>();
+const lastBuilt = memoizedSlot<readonly Segment[], { readonly hosts: HostStates; readonly layer2: Layer2 }>();
 
 /**
  * Like `buildLayer2`, but reuses the last result if no link or forwarding entry has changed. Both ends of a change often have the same
  * layer 2.
  */
 export function shareLayer2(hosts: HostStates, segments: readonly Segment[]): Layer2 {
-  const last = lastBuilt.get(segments);
+  const last = lastBuilt(segments).value;
   if (last !== undefined && haveSameLinks(last.hosts, hosts)) return last.layer2;
   const layer2 = buildLayer2(hosts, segments);
-  lastBuilt.set(segments, { hosts, layer2 });
+  lastBuilt(segments).value = { hosts, layer2 };
   return layer2;
 }
 

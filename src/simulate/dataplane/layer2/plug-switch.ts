@@ -1,4 +1,12 @@
-import { cached, groupBy, type Host, type Link, type LinkName, type Segment } from "#model/index.js";
+import {
+  cached,
+  groupBy,
+  type Host,
+  type Link,
+  type LinkName,
+  memoized,
+  type Segment,
+} from "#model/index.js";
 import { type Mac, mac } from "#model/ip/index.js";
 import { type CompiledHost, compileHost, type WorldHost } from "../routing/compiled-host.js";
 import { type Domain, indexBy, type Layer2, type LegIndex } from "./layer2.js";
@@ -53,7 +61,7 @@ export function findPlugSwitches(
     const bridges = own.stages.map((stage) => stage.linkByName.get(plug.name)?.link.master ?? null);
     const first = own.stages[0];
     if (first === undefined) return [];
-    const unplugged = pullPlug(first.host, plug.name);
+    const unplugged = pullPlug(first.host)(plug.name);
     return [{ host, end: { host: end, link: other.link }, bridges, unplugged }];
   });
 }
@@ -80,12 +88,8 @@ function shapeWithout(host: Host, plug: LinkName): string {
   return JSON.stringify([unplug(host, plug).links, host.fdb]);
 }
 
-const pulled = new WeakMap<Host, CompiledHost>();
-
 /** Returns the same value for the same host, so that derived data can be shared. */
-function pullPlug(host: Host, plug: LinkName): CompiledHost {
-  return cached(pulled, host, () => compileHost(unplug(host, plug)));
-}
+const pullPlug = memoized((host: Host) => memoized((plug: LinkName) => compileHost(unplug(host, plug))));
 
 function unplug(host: Host, plug: LinkName): Host {
   return {

@@ -1,4 +1,4 @@
-import { cached, type LinkName } from "#model/index.js";
+import { type LinkName, memoized } from "#model/index.js";
 import type { UnknownWay } from "../routing/stop.js";
 import type { BondDoubt, DomainEdge } from "./domain-graph.js";
 import type { Leg } from "./leg.js";
@@ -167,11 +167,7 @@ function portOf(
     : { host: Number(inner.split(" ")[1]), link, ...traits, isTagged: !outer.endsWith(" 0") };
 }
 
-const REVERSED = new WeakMap<PortOnWay, PortOnWay>();
-
-function reverse(port: PortOnWay): PortOnWay {
-  return { ...port, isIncoming: !port.isIncoming };
-}
+const reverse = memoized((port: PortOnWay): PortOnWay => ({ ...port, isIncoming: !port.isIncoming }));
 
 function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): readonly PortOnWay[] {
   const [up, down]: [PortOnWay[], PortOnWay[]] = [[], []];
@@ -180,7 +176,7 @@ function climb(tree: ReadonlyMap<string, Branch>, start: string, end: string): r
     const [left, right] = [tree.get(a), tree.get(b)];
     if (left === undefined || right === undefined) return [];
     if (left.depth >= right.depth) {
-      if (left.port !== null) up.push(cached(REVERSED, left.port, reverse));
+      if (left.port !== null) up.push(reverse(left.port));
       a = left.parent ?? b;
     } else {
       if (right.port !== null) down.push(right.port);

@@ -1,4 +1,4 @@
-import { cached, type HostId, type StagedHost, type StagedWay } from "#model/index.js";
+import { type HostId, memoized, type StagedHost, type StagedWay } from "#model/index.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { type Cache, forgets } from "./forget.js";
 
@@ -7,7 +7,7 @@ import { type Cache, forgets } from "./forget.js";
  * addresses.
  */
 export function describeWay({ operations, starts }: StagedWay): string {
-  return starts.join() + cached(FLUSHES, operations, describeFlushes);
+  return starts.join() + describeFlushes(operations);
 }
 
 /** The same without the phases in which the host waited. */
@@ -15,9 +15,7 @@ export function describeSteps(way: StagedWay): string {
   return describeWay({ ...way, starts: [...new Set(way.starts)] });
 }
 
-const FLUSHES = new WeakMap<StagedWay["operations"], string>();
-
-function describeFlushes(operations: StagedWay["operations"]): string {
+const describeFlushes = memoized((operations: StagedWay["operations"]): string => {
   const flushes = operations.flatMap((operation, index) => {
     switch (operation.kind) {
       case "neighbour-flush":
@@ -32,7 +30,7 @@ function describeFlushes(operations: StagedWay["operations"]): string {
     }
   });
   return ["", ...flushes].join(" ");
-}
+});
 
 /** Restricts a host to stages `from` to `to`, inclusive. Earlier stages become its past. */
 export function narrow<T extends StagedHost>(host: T, from: number, to: number): T {

@@ -1,4 +1,4 @@
-import { cached, type LinkName } from "#model/index.js";
+import { cached, type LinkName, memoizedSlot } from "#model/index.js";
 import { type Ip, isIPv6, isLoopbackIp, type Mac } from "#model/ip/index.js";
 import { answerArp, mayClaim } from "../routing/arp-answer.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
@@ -90,12 +90,14 @@ function isClaimedInChange(stages: readonly CompiledHost[], ip: Ip): boolean {
 }
 
 /** For stages that may announce any own address on any link, as by default; null for others. */
-const commonClaims = new WeakMap<CompiledHost, string | null>();
+const commonClaimOf = memoizedSlot<CompiledHost, string | null>();
 
 function claimOf(stage: CompiledHost, ip: Ip): string {
   const own = (): string =>
     stage.links.map((link) => (mayClaim(stage, link, ip) ? `${link.name} ${link.link.mac}` : "")).join();
   if (isIPv6(ip) || !isLocalAddress(stage, ip)) return own();
-  const common = (): string | null => (stage.links.every((link) => link.arpAnnounce === 0) ? own() : null);
-  return cached(commonClaims, stage, common) ?? own();
+  const common = commonClaimOf(stage);
+  if (common.value === undefined)
+    common.value = stage.links.every((link) => link.arpAnnounce === 0) ? own() : null;
+  return common.value ?? own();
 }

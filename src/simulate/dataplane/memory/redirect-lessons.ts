@@ -1,4 +1,4 @@
-import { cached, findPeer, type Route } from "#model/index.js";
+import { cached, findPeer, memoized, type Route } from "#model/index.js";
 import { type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import type { CompiledHost, CompiledLink } from "../routing/compiled-host.js";
 import { routeInput } from "../routing/input-route.js";
@@ -21,7 +21,7 @@ export interface RedirectLesson {
   readonly peer?: HostAge;
 }
 
-const lessons = new WeakMap<Known["ages"], Map<string, readonly RedirectLesson[]>>();
+const knownLessons = memoized((_ages: Known["ages"]) => new Map<string, readonly RedirectLesson[]>());
 
 /**
  * All redirects that gateways may have sent the host for the destination, in all stages of both, ignoring segments. A learnt next hop
@@ -39,7 +39,7 @@ function isLearning(state: CompiledHost, { link, gateway }: AskedNextHop): boole
 }
 
 function rememberLessons(known: Known, asked: AskedNextHop): readonly RedirectLesson[] {
-  const all = cached(lessons, known.ages, () => new Map());
+  const all = knownLessons(known.ages);
   const key = `${asked.host} ${asked.link} ${asked.gateway} ${asked.destination}`;
   return cached(all, key, () => collect(known, asked));
 }

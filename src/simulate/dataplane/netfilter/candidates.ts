@@ -1,10 +1,11 @@
 import { type FilterPattern, type FilterRule, type FilterValue, valueOfIp } from "#model/filter/index.js";
+import { memoized } from "#model/index.js";
 import type { Tuple } from "../walk/header.js";
 
 /** Scanning a short chain is faster than finding its index. */
 const ALL_OF_FEW = [[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3]];
 
-const indexes = new WeakMap<readonly FilterRule[], Places>();
+const placesOf = memoized((rules: readonly FilterRule[]): Places => buildPlaces(rules.map(onlyAddressOf)));
 
 /**
  * The positions of the rules that a packet between these addresses can match, in order: only one or two in a chain with a rule per
@@ -16,11 +17,7 @@ export function findCandidates(
 ): readonly number[] {
   const all = ALL_OF_FEW[rules.length];
   if (all !== undefined) return all;
-  let places = indexes.get(rules);
-  if (places === undefined) {
-    places = buildPlaces(rules.map(onlyAddressOf));
-    indexes.set(rules, places);
-  }
+  const places = placesOf(rules);
   const to = places.single.get(valueOfIp(destination));
   const from = source === destination ? undefined : places.single.get(valueOfIp(source));
   return (to ?? from) === undefined

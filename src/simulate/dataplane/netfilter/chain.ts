@@ -1,4 +1,4 @@
-import { type BaseChain, cached, type FilterChain, type FilterTable } from "#model/index.js";
+import { type BaseChain, type FilterChain, type FilterTable, memoized } from "#model/index.js";
 import { buildChooser, type Chooser } from "../walk/chooser.js";
 import type { Held, Inspection, PacketMarks, Station } from "../walk/held.js";
 import { applyRule, type Binding, type Ruling } from "./apply-rule.js";
@@ -205,13 +205,9 @@ export function isDropped({ ending }: ChainOutcome): boolean {
   return ending.kind === "drop" || ending.kind === "reject";
 }
 
-const keys = new WeakMap<ChainOutcome, string>();
-
-function keyOf(outcome: ChainOutcome): string {
-  return cached(keys, outcome, () =>
-    isDropped(outcome) ? "drop" : JSON.stringify([outcome.ending, outcome.marks]),
-  );
-}
+const keyOf = memoized((outcome: ChainOutcome): string =>
+  isDropped(outcome) ? "drop" : JSON.stringify([outcome.ending, outcome.marks]),
+);
 
 function nameOf(cursor: Cursor): string {
   let name = "";

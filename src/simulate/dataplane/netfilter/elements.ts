@@ -5,7 +5,7 @@ import {
   type FilterValue,
   widthOf,
 } from "#model/filter/index.js";
-import { addTo, cached } from "#model/index.js";
+import { addTo, cached, memoized } from "#model/index.js";
 
 /** Up to this many elements are scanned; larger sets are indexed. */
 const FEW = 16;
@@ -16,7 +16,7 @@ export function findElement<T>(
   values: readonly FilterValue[],
 ): Element<T> | undefined {
   if (elements.length <= FEW) return elements.find((element) => fitsKey(element, values));
-  const { bySize, others } = cached(indexes, elements, buildIndex);
+  const { bySize, others } = buildIndex(elements);
   const [value] = values;
   let first = elements.length;
   const tryAll = (places: readonly number[] | undefined): void => {
@@ -50,16 +50,14 @@ interface Index {
   readonly others: number[];
 }
 
-const indexes = new WeakMap<readonly Element<unknown>[], Index>();
-
-function buildIndex(elements: readonly Element<unknown>[]): Index {
+const buildIndex = memoized((elements: readonly Element<unknown>[]): Index => {
   const index: Index = { bySize: new Map(), others: [] };
   elements.forEach(({ key: [pattern] }, place) => {
     if (pattern === undefined || !("from" in pattern)) index.others.push(place);
     else addRange(index, pattern, place);
   });
   return index;
-}
+});
 
 /** Wide ranges are rounded, and their blocks must not turn out too small. */
 const MARGIN = 1.001;

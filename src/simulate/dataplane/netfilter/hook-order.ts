@@ -1,4 +1,4 @@
-import type { Firewall, Hook } from "#model/index.js";
+import { type Firewall, type Hook, memoized } from "#model/index.js";
 import type { Station } from "../walk/held.js";
 import type { Base } from "./chain.js";
 
@@ -15,18 +15,14 @@ export type Rank = readonly (readonly HookStep[])[];
 
 type Orders = Record<Station["family"], Partial<Record<Hook, readonly Rank[]>>>;
 
-const known = new WeakMap<Firewall, Orders>();
+const ordersOf = memoized((_firewall: Firewall): Orders => ({ ip: {}, bridge: {}, netdev: {}, arp: {} }));
 
 /** What a host does at a hook, in order. */
 export function ranksAt(
   firewall: Firewall,
   { family, hook }: Pick<Station, "family" | "hook">,
 ): readonly Rank[] {
-  let orders = known.get(firewall);
-  if (orders === undefined) {
-    orders = { ip: {}, bridge: {}, netdev: {}, arp: {} };
-    known.set(firewall, orders);
-  }
+  const orders = ordersOf(firewall);
   orders[family][hook] ??= buildRanks(firewall, family, hook);
   return orders[family][hook];
 }

@@ -1,6 +1,5 @@
 import {
   addTo,
-  cached,
   familyOfHost,
   type Host,
   type HostId,
@@ -10,6 +9,7 @@ import {
   type LinkName,
   LOCAL_TABLE,
   leasesOf,
+  memoized,
   type Neighbour,
   type Route,
   type Rule,
@@ -74,12 +74,8 @@ export interface CachedNeighbour {
   readonly isPermanent: boolean;
 }
 
-const cache = new WeakMap<Host, CompiledHost>();
-
 /** Indexes a host; the result is kept for as long as the host value lives. */
-export function compileHost(host: Host): CompiledHost {
-  return cached(cache, host, (host) => new LazyHost(host));
-}
+export const compileHost = memoized((host: Host): CompiledHost => new LazyHost(host));
 
 /** The key of a neighbour entry. */
 export function neighbourKey(link: LinkName, ip: Ip): string {

@@ -8,6 +8,7 @@ import {
   type LinkName,
   linkSysctl,
   linkSysctlKey,
+  memoized,
   readSysctl,
   vrfOf,
 } from "#model/index.js";
@@ -124,11 +125,11 @@ class LazyLink implements CompiledLink {
   }
 }
 
-const SETTINGS = new WeakMap<Host["sysctls"], Map<string, LinkSettings>>();
+const knownSettings = memoized((_sysctls: Host["sysctls"]) => new Map<string, LinkSettings>());
 
 /** Most stages of a host share their sysctls. */
 function settingsOf(host: Host, link: Link): LinkSettings {
-  const known = cached(SETTINGS, host.sysctls, () => new Map());
+  const known = knownSettings(host.sysctls);
   return cached(known, `${link.name} ${host.isIpv6View && link.mtu}`, () => new LinkSettings(host, link));
 }
 

@@ -1,12 +1,8 @@
-import { cached, fromText, type Route } from "#model/index.js";
+import { fromText, memoized, type Route } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 
-const known = new WeakMap<Route, string>();
-
 /** Formats a route as `ip route` does. */
-export function describeRoute(route: Route): string {
-  return cached(known, route, renderRoute);
-}
+export const describeRoute = memoized(renderRoute);
 
 function renderRoute(route: Route): string {
   const type = route.type === "unicast" ? "" : `${route.type} `;

@@ -1,15 +1,13 @@
-import { cached, type Host, LOCAL_TABLE, linkSysctl, operation, type Route } from "#model/index.js";
+import { type Host, LOCAL_TABLE, linkSysctl, memoized, operation, type Route } from "#model/index.js";
 import { hostPrefix, isZeroIp, networkPart } from "#model/ip/index.js";
-
-const known = new WeakMap<Host, readonly Route[]>();
 
 /** A link that forwards also owns the first address of each of its subnets; RFC 4291, 2.6.1, and addrconf_join_anycast. */
 export function anycastRoutesOf(host: Host): readonly Route[] {
-  return host.isIpv6View ? cached(known, host, listRoutes) : [];
+  return host.isIpv6View ? listRoutes(host) : [];
 }
 
-function listRoutes({ addresses, sysctls }: Host): readonly Route[] {
-  return addresses.flatMap(({ ip, length, link, dad }) => {
+const listRoutes = memoized(({ addresses, sysctls }: Host): readonly Route[] =>
+  addresses.flatMap(({ ip, length, link, dad }) => {
     if (length >= 127 || dad !== undefined || linkSysctl(sysctls, link, "forwarding") === 0) return [];
     const destination = hostPrefix(networkPart(ip, length));
     if (isZeroIp(destination.address)) return [];
@@ -21,5 +19,5 @@ function listRoutes({ addresses, sysctls }: Host): readonly Route[] {
       metric: 0,
       protocol: "kernel",
     });
-  });
-}
+  }),
+);

@@ -1,4 +1,4 @@
-import { type Address, cached, type Host, LOCAL_TABLE, type Route, routesSince } from "#model/index.js";
+import { type Address, type Host, LOCAL_TABLE, memoized, type Route, routesSince } from "#model/index.js";
 import { familyOf, type Ip, isIPv6, isLinkLocalIp, isLoopbackIp, wideBitsOf } from "#model/ip/index.js";
 import type { CompiledHost } from "./compiled-host.js";
 import { anycastRoutesOf } from "./ipv6-anycast.js";
@@ -48,11 +48,7 @@ function eachLocalAddress(stages: readonly CompiledHost[], visit: (address: Ip) 
   for (const { host } of stages) {
     if (host.addresses !== last?.addresses) for (const { ip } of host.addresses) visit(ip);
     if (host.routes !== last?.routes)
-      cached(
-        ROUTED,
-        host.routes.length > FEW_ROUTES ? routesSince(last, host) : host.routes,
-        listRouted,
-      ).forEach(visit);
+      listRouted(host.routes.length > FEW_ROUTES ? routesSince(last, host) : host.routes).forEach(visit);
     last = host;
   }
 }
@@ -66,11 +62,9 @@ function isOwnAddress({ table, type, destination }: Route): boolean {
 /** Up to this many, the cached result is quicker than a comparison with the last stage. */
 const FEW_ROUTES = 64;
 
-const ROUTED = new WeakMap<readonly Route[], readonly Ip[]>();
-
-function listRouted(routes: readonly Route[]): readonly Ip[] {
-  return routes.filter(isOwnAddress).map(({ destination }) => destination.address);
-}
+const listRouted = memoized((routes: readonly Route[]): readonly Ip[] =>
+  routes.filter(isOwnAddress).map(({ destination }) => destination.address),
+);
 
 /** Whether it may answer for addresses that no such index has: as a proxy, or for a local network. */
 export function mayAnswerForOthers(compiled: CompiledHost): boolean {

@@ -1,4 +1,4 @@
-import { addTo, cached, type Host, type Link, type LinkName, linkOf, type Snapshot } from "#model/index.js";
+import { addTo, type Host, type Link, type LinkName, linkOf, memoized, type Snapshot } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { Domain } from "../layer2/layer2.js";
 import { buildSnapshotWorld, type World } from "./world.js";
@@ -21,12 +21,8 @@ export interface Topology {
   readonly ownersOf: (address: Ip) => readonly Host[];
 }
 
-const known = new WeakMap<Snapshot, Topology>();
-
 /** Indexes a snapshot once, for as long as the value lives. */
-export function topologyOf(snapshot: Snapshot): Topology {
-  return cached(known, snapshot, buildTopology);
-}
+export const topologyOf = memoized(buildTopology);
 
 function buildTopology(snapshot: Snapshot): Topology {
   // Checks let one host stand for its class.
