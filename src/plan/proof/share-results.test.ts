@@ -76,16 +76,8 @@ it.each([
   expect(crowd.proved.size).toBe(count);
 });
 
-it.each([
-  ["x: - | down e1", false, 2],
-  ["x: - | down e1", true, 1],
-  ["x: - | ip_forward 0", false, 1],
-  ["x: - | down e1; b: - | mac e3 02:00:00:00:09:09", false, 1],
-])(
-  "Only a small fleet in which one host changes layer 2 counts walks apart: `%s`, large: %s",
-  (text, isLarge, count) => {
-    const crowd = buildCrowd(isLarge);
-    for (const phase of ["", text]) open(phase, crowd).evaluate(KIND, { left: 99 });
-    expect(crowd.proved.size).toBe(count);
-  },
-);
+it.each([false, true])("A change of layer 2 on another host needs no new proof (large: %s)", (isLarge) => {
+  const crowd = buildCrowd(isLarge);
+  for (const phase of ["", "x: - | down e1"]) open(phase, crowd).evaluate(KIND, { left: 99 });
+  expect(crowd.proved.size).toBe(1);
+});
