@@ -35,7 +35,10 @@ const FOLDERS = {
     why: "What is wrong follows from states and readings, whoever took them.",
   },
   disk: { to: ["model"], why: "How a file is written does not depend on what it holds." },
-  hosts: { to: ["model", "formats", "simulate/dataplane"], why: "Reaching hosts needs nothing of plans." },
+  hosts: {
+    to: ["model", "formats", "simulate/dataplane", "disk"],
+    why: "Reaching hosts needs nothing of plans.",
+  },
   workspace: { to: [...PURE, "disk", "hosts/process"], why: "Files are opened here; no host is asked." },
   apply: { to: [...PURE, "disk", "hosts", "workspace"], why: "A run shows nothing to people." },
   output: { to: [...PURE, "disk", "hosts/collect", "workspace", "apply"], why: "Wording knows no command." },

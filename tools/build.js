@@ -77,6 +77,7 @@ function compile(stamp) {
     const declare = ["-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly", "--outDir", fresh];
     const code =
       run(process.execPath, [tsc, ...declare]) ||
+      run(process.execPath, [join(ROOT, "tools", "bundle-types.js"), fresh]) ||
       run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
     if (code !== 0) process.exitCode = code;
     else {
@@ -111,9 +112,7 @@ function hashOfSources() {
     "package-lock.json",
     "tsconfig.json",
     "tsconfig.build.json",
-    ...["build.js", "bundle.js", "lazy-schemas.js", "shared-shapes.js", "strip-types.js"].map((name) =>
-      join("tools", name),
-    ),
+    ...["build.js", "bundle.js", "bundle-types.js", "strip-types.js"].map((name) => join("tools", name)),
     ...listSources().map((name) => join("src", name)),
   ]) {
     hash

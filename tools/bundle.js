@@ -1,10 +1,9 @@
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { pathToFileURL } from "node:url";
 import { rolldown } from "rolldown";
-import { lazySchemas } from "./lazy-schemas.js";
-import { withSharedShapes } from "./shared-shapes.js";
+import arrows from "../.arrows.cjs";
 import { ROOT } from "./spawn.js";
 
 /**
@@ -12,9 +11,6 @@ import { ROOT } from "./spawn.js";
  * read some 1,000 modules. The argument is the directory of the compiled modules.
  */
 const [folder = ""] = process.argv.slice(2);
-
-/** @type {{ readonly dependencies: Readonly<Record<string, string>> }} */
-const manifest = JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 /** Names and lines stay, for stack traces. ASCII needs no decoding, and takes half the memory. */
 const MINIFY = { compress: false, mangle: false, codegen: { removeWhitespace: false, asciiOnly: true } };
@@ -31,7 +27,9 @@ async function bundleProgram() {
   const build = await rolldown({
     input,
     platform: "node",
-    plugins: [ofThisBuild("folderOfBuild"), lazySchemas()],
+    plugins: [ofThisBuild()],
+    // A script has no `import.meta`, so its loader passes the URL.
+    transform: { define: { "import.meta.url": "urlOfProgram" } },
   });
   const { output } = await build.generate({
     format: "cjs",
@@ -42,7 +40,7 @@ async function bundleProgram() {
     topLevelVar: true,
     minify: MINIFY,
   });
-  const text = `(function (exports, require, folderOfBuild) {${withSharedShapes(output[0].code)}\nreturn exports;\n})\n`;
+  const text = `(function (exports, require, urlOfProgram) {${output[0].code}\nreturn exports;\n})\n`;
   writeFileSync(join(folder, "program.cjs"), text);
 }
 
@@ -54,33 +52,25 @@ async function bundleModule(entry, file) {
   const build = await rolldown({
     input: join(folder, entry),
     platform: "node",
-    external: Object.keys(manifest.dependencies),
-    plugins: [ofThisBuild("import.meta.url")],
+    plugins: [ofThisBuild()],
   });
   await build.write({ file: join(folder, file), format: "esm", comments: false, minify: MINIFY });
 }
 
-/**
- * `#model/ip/index.js` resolves into the directory that will become dist/. Package files are resolved
- * relative to a module's original location, not to the bundle.
- *
- * @param {string} base An expression for the build directory.
- */
-function ofThisBuild(base) {
+/** `#model/ip/index.js` resolves into the directory that will become dist/. */
+function ofThisBuild() {
   return {
     name: "of-this-build",
     resolveId: (/** @type {string} */ specifier) =>
       specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null,
-    transform: (/** @type {string} */ code, /** @type {string} */ module) =>
-      code.replaceAll("import.meta.url", `new URL("${relative(folder, module)}", ${base})`),
   };
 }
 
 function writeLicences() {
-  const texts = Object.keys(manifest.dependencies).map((name) => {
+  const texts = Object.keys(arrows.PACKAGES).map((name) => {
     const read = (/** @type {string} */ file) => readFileSync(join(ROOT, "node_modules", name, file), "utf8");
     const licence = readdirSync(join(ROOT, "node_modules", name)).find((file) => /^license$/i.test(file));
-    return `program.cjs contains ${name} ${JSON.parse(read("package.json")).version}:\n\n${read(licence ?? "LICENSE").trim()}\n`;
+    return `The program and the library contain ${name} ${JSON.parse(read("package.json")).version}:\n\n${read(licence ?? "LICENSE").trim()}\n`;
   });
   writeFileSync(join(folder, "program.licenses.txt"), texts.join("\n\n"));
 }

@@ -12,7 +12,7 @@ build();
 /**
  * To install a git URL, npm runs `npm install` in a temporary clone, and marks that process with `_PACOTE_NO_PREPARE_` (pacote's
  * lib/git.js). It inherits `--global`, so it replaces the destination with a link to the clone, which is deleted later. This restores the
- * empty directory. Nothing else is being unpacked there meanwhile, because package.json has `bundleDependencies`.
+ * empty directory. Nothing else is being unpacked there meanwhile, because the package depends on no other.
  */
 function unlinkTemporaryClone() {
   const { _PACOTE_NO_PREPARE_: url, npm_config_global_prefix: prefix } = process.env;

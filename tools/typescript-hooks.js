@@ -1,6 +1,5 @@
 import { existsSync, readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { withSharedShapes } from "./shared-shapes.js";
 import { stripTypes } from "./strip-types.js";
 
 const SOURCE = new URL("../src/", import.meta.url);
@@ -43,6 +42,6 @@ export function load(url, context, next) {
   const file = fileURLToPath(url);
   const { code, map } = stripTypes(file, readFileSync(file, "utf8"), { sourcemap: true });
   const encoded = Buffer.from(JSON.stringify({ ...map, sourcesContent: undefined })).toString("base64");
-  const source = `${withSharedShapes(code)}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
+  const source = `${code}\n//# sourceMappingURL=data:application/json;base64,${encoded}`;
   return { format: "module", source, shortCircuit: true };
 }

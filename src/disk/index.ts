@@ -1,10 +1,11 @@
 /**
- * Writes and removes files on the operator's machine.
+ * Writes and removes files on the operator's machine, and finds those of the package.
  *
  * For: outputs, checkouts, snapshots, and the state of runs and watches.
  * Not for: logs that only grow, or the insides of a lab.
  * Law: a file is whole or absent, stays inside its tree, and never becomes more readable.
  */
 export { isPrivateSource } from "./access.js";
+export { packagePath } from "./package-path.js";
 export { resolveExisting, resolveInside } from "./resolve-inside.js";
 export { beginFile, type FilePlace, removeFile, writeFile } from "./write-file.js";

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { buildPointsman } from "./built.js";
 import { ROOT } from "./root.js";
 
-const manifest: { readonly version: string; readonly dependencies: Readonly<Record<string, string>> } =
+const manifest: { readonly version: string; readonly devDependencies: Readonly<Record<string, string>> } =
   JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
 let folder: string;
@@ -37,7 +37,7 @@ describe("The npm package", () => {
     const home = copyProgram("alone");
     expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
     const licences = readFileSync(join(home, "dist", "program.licenses.txt"), "utf8");
-    for (const name of Object.keys(manifest.dependencies)) {
+    for (const name of ["commander", "diff", "get-east-asian-width", "yaml", "zod"]) {
       const file = name === "get-east-asian-width" ? "license" : "LICENSE";
       expect(licences).toContain(readFileSync(join(ROOT, "node_modules", name, file), "utf8").trim());
       expect(readLock()[`node_modules/${name}`]?.dependencies).toBeUndefined();
@@ -71,7 +71,7 @@ describe("The npm package", () => {
   });
 
   it("is locked to the dependencies of package.json", () => {
-    expect(readLock()[""]?.dependencies).toEqual(manifest.dependencies);
+    expect(readLock()[""]?.devDependencies).toEqual(manifest.devDependencies);
   });
 
   it("is locked on every platform: `npm ci` refuses a lock that leaves out an optional package of another one", () => {
@@ -84,6 +84,7 @@ describe("The npm package", () => {
 
 interface LockedPackage {
   readonly dependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
 }
 

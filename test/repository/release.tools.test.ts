@@ -1,5 +1,14 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { pathToFileURL } from "node:url";
@@ -58,15 +67,14 @@ describe.each([
     cpSync(join(installed, "examples", "inc-0004"), example, { recursive: true });
   });
 
-  it("brings no compiler, no source and no test", () => {
-    const packages = [home, installed]
-      .flatMap((each) => readdirSync(join(each, "node_modules")))
-      .filter((name) => !name.startsWith("."));
-    expect(packages).toEqual(["pointsman", "commander", "diff", "get-east-asian-width", "yaml", "zod"]);
-    const files = readdirSync(installed, { recursive: true, encoding: "utf8" }).filter(
-      (path) => !path.startsWith("node_modules/"),
+  it("brings no other package, no source and no test, and has under 1,500 files", () => {
+    const packages = readdirSync(join(home, "node_modules")).filter((name) => !name.startsWith("."));
+    expect(packages).toEqual(["pointsman"]);
+    const files = readdirSync(installed, { recursive: true, encoding: "utf8" }).filter((path) =>
+      statSync(join(installed, path)).isFile(),
     );
-    expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools)\//.test(path))).toEqual([
+    expect(files.length).toBeLessThan(1500);
+    expect(files.filter((path) => /[.]test[.]|^(?:src|test|tools|node_modules)\//.test(path))).toEqual([
       "tools/full-kernel.sh",
     ]);
   });
@@ -103,15 +111,16 @@ describe.each([
       'export const found = check({ kind: "snapshot", directory: "." });',
       "// @ts-expect-error: a failure has no value.",
       "export const value = found.value;",
-      'import type { IPv4 } from "../node_modules/pointsman/dist/model/ip/ipv4.js";',
-      "export const asNumber = (address: IPv4): number => address;",
+      'import type { PlanResult } from "pointsman";',
+      'type Host = Extract<PlanResult["outcome"], { kind: "proved" }>["change"]["changes"][number]["stages"][number];',
+      'export const asNumber = (ip: Exclude<Host["addresses"][number]["ip"], string>): number => ip;',
       "console.log(readHostProgram().text.slice(0, 9));",
     ];
     mkdirSync(join(home, "typed"));
     writeFileSync(join(home, "typed", "use.mts"), lines.join("\n"));
     const tsc = [process.execPath, join(ROOT, "node_modules", "typescript", "bin", "tsc")];
     const types = ["--types", "node", "--typeRoots", join(ROOT, "node_modules", "@types")];
-    succeed(home, [...tsc, ...types, "--strict", "--module", "nodenext", "--skipLibCheck", "typed/use.mts"]);
+    succeed(home, [...tsc, ...types, "--strict", "--module", "nodenext", "typed/use.mts"]);
     expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("#!/bin/sh\n");
   });
 });

@@ -1,10 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "#disk/index.js";
 import { sha256Of } from "#model/index.js";
 
-/** Beside src/ and dist/ alike. */
-const PARTS = fileURLToPath(new URL("../../../host", import.meta.url));
+const PARTS = packagePath("host");
 
 /** This package's host program, with its parts joined into one text. */
 export function readHostProgram(): { readonly text: string; readonly sha256: string } {

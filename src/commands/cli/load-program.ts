@@ -31,7 +31,7 @@ export function loadProgram(folder: URL): LoadedProgram {
   const exported: Pick<LoadedProgram, "runCommandLine"> = script.runInThisContext()(
     {},
     process.getBuiltinModule,
-    folder,
+    file.href,
   );
   return { ...exported, writeCache: () => writeFileSync(cache, script.createCachedData()) };
 }

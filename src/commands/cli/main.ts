@@ -1,7 +1,8 @@
 import { loadProgram } from "./load-program.js";
 
 const args = process.argv.slice(2);
-const program = loadProgram(new URL("../../", import.meta.url));
+// This module runs only as dist/pointsman.js, beside the program.
+const program = loadProgram(new URL("./", import.meta.url));
 // Set only after loading, because the code cache is tied to the original flags.
 for (const flag of flagsOfV8()) process.getBuiltinModule("node:v8").setFlagsFromString(flag);
 process.exitCode = await program.runCommandLine(args);

@@ -1,13 +1,13 @@
 import { dirname } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { packagePath } from "#disk/index.js";
 import { ensureRoot, requireRoot } from "#hosts/lab/index.js";
 import { shellCodeOf, startProcess } from "#hosts/process/index.js";
 import { type CommandContext, orFail } from "#output/terminal/index.js";
 import { asResult } from "./lab.js";
 
-const SCRIPT = fileURLToPath(new URL("../../../tools/full-kernel.sh", import.meta.url));
-const BIN = fileURLToPath(new URL("../../../bin", import.meta.url));
+const SCRIPT = packagePath("tools/full-kernel.sh");
+const BIN = packagePath("bin");
 
 /** Adds `lab kernel`. */
 export function registerLabKernel(lab: Command, context: CommandContext): void {

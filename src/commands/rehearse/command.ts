@@ -1,5 +1,5 @@
-import { fileURLToPath } from "node:url";
 import type { Command } from "commander";
+import { packagePath } from "#disk/index.js";
 import { renderJson } from "#output/results/index.js";
 import {
   type CommandContext,
@@ -53,7 +53,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
       planPath: path,
       fleetFile,
       faults,
-      program: [process.execPath, fileURLToPath(PROGRAM)],
+      program: [process.execPath, PROGRAM],
       withoutKubernetes: !options.kubernetes,
       warn: (text) => context.note(`Warning: ${text}\n`),
       onRun: (run) => context.note(progressLine(run)),
@@ -67,7 +67,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
   context.exitWith(rehearsal.runs.every((run) => run.isAsPromised) ? EXIT.done : EXIT.refused);
 }
 
-const PROGRAM = new URL("../../../bin/pointsman", import.meta.url);
+const PROGRAM = packagePath("bin/pointsman");
 
 /** The fleet file that the hosts boot from; null if they are plain namespaces. */
 function readReplica(

@@ -1,10 +1,9 @@
-import { fileURLToPath } from "node:url";
+import { packagePath } from "#disk/index.js";
 import type { Topic } from "#model/index.js";
 import type { CommandContext } from "./context.js";
 import type { FormatOptions } from "./format-options.js";
 
-/** The package's manual is three directories above dist/output/terminal. */
-const PAGE = fileURLToPath(new URL("../../../docs/troubleshooting.md", import.meta.url));
+const PAGE = packagePath("docs/troubleshooting.md");
 
 /** Names the entries that explain a result. Uses standard error, so that the result contains no local path. Only for text output. */
 export function seeEntries(

@@ -1,10 +1,9 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "#disk/index.js";
 import type { ActivationScripts } from "#plan/activation/index.js";
 
-/** Beside src/ and dist/ alike. */
-const SCRIPTS = fileURLToPath(new URL("../../../../host/activation", import.meta.url));
+const SCRIPTS = packagePath("host/activation");
 
 /** This package's scripts for activations that need more than a line. */
 export function readActivationScripts(): ActivationScripts {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "#disk/index.js";
 import { renderTraffic } from "#formats/iproute2/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { Host, HostId } from "#model/index.js";
@@ -7,7 +7,7 @@ import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
 import { type ProbedPeer, summarizeTraffic } from "./summarize-traffic.js";
 
-const SCRIPT = fileURLToPath(new URL("../../../../host/read/traffic.sh", import.meta.url));
+const SCRIPT = packagePath("host/read/traffic.sh");
 /** Of each table: about 4 MB for the largest. */
 const MAX_ROWS = 20_000;
 /** Six tables, with 5 s for each. */

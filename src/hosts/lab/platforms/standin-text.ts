@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
+import { packagePath } from "#disk/index.js";
 
 /** The contents of a file in this package's `standin/` directory. */
 export function standinText(path: string): string {
-  return readFileSync(new URL(`../../../../standin/${path}`, import.meta.url), "utf8");
+  return readFileSync(packagePath(`standin/${path}`), "utf8");
 }
