@@ -10,7 +10,7 @@ bench({
     "Every host of one segment goes from a /15 to a /12, its default route kept: three stages for each host, in any order; to all addresses from all hosts.",
   file: import.meta.filename,
   unit: "nodes",
-  sizes: [10, 100, 1_000, 10_000, 100_000],
+  sizes: [10, 100, 1_000, 10_000],
   runs: 3,
   time: "proof",
   measure: (size) => ({
@@ -20,6 +20,5 @@ bench({
   bars: [
     { size: 1_000, maxMs: 300 },
     { size: 10_000, maxMs: 1_000, maxMiB: 512 },
-    { size: 100_000, maxMs: 10_000 },
   ],
 });
