@@ -106,9 +106,10 @@ function narrowTo(world: World, { path, addresses }: WatchedClass): World {
   };
   const hosts = world.hosts.map((host) => {
     const { id, stages } = host;
-    if (!path.includes(id)) return stages.length === 1 ? host : { ...host, only: [0] };
+    if (!path.includes(id)) return stages.length === 1 ? host : { id, stages, only: [0] };
     return {
-      ...host,
+      id,
+      stages,
       only: stages.flatMap(({ host: stage }, at) =>
         !stage.isInCutover && isNew(stage, stages[at - 1]?.host) ? at : [],
       ),

@@ -24,7 +24,7 @@ export function* sendAll(world: World, exchange: Exchange, isTraced = false): Ge
   do {
     const walk = startWalk(world, chooser, isTraced);
     const outcome = walkExchange(walk, exchange);
-    if (!walk.questions.some(({ answer }) => answer)) yield { ...outcome, walk };
+    if (!walk.questions.some(({ answer }) => answer)) yield { walk, ...outcome };
   } while (chooser.advance());
 }
 

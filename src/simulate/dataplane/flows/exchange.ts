@@ -56,14 +56,20 @@ export function walkExchange(walk: Walk, exchange: Exchange): ExchangeOutcome {
     return send(walk, { host, source: exchange.source ?? null, destination: to, header: own, pod }, incoming);
   };
   const { way, arrival: request } = sendRequest(header);
-  const outcome = { source: way.source, path: way.path, request, reply: null, transfers };
-  if (request === null) return { ...outcome, verdict: verdictOf(way, "lost") };
+  const endWith = (verdict: Verdict, reply: PacketEnd | null = null): ExchangeOutcome => ({
+    verdict,
+    source: way.source,
+    path: way.path,
+    request,
+    reply,
+    transfers,
+  });
+  if (request === null) return endWith(verdictOf(way, "lost"));
   const { way: back, arrival: reply } = sendReply(walk, request);
-  if (reply === null || !isAtSender(reply, exchange))
-    return { ...outcome, verdict: verdictOf(back, "lost-reply") };
+  if (reply === null || !isAtSender(reply, exchange)) return endWith(verdictOf(back, "lost-reply"));
   // Connection tracking drops the third packet if it has not seen the second.
   const third = header.type === "syn" && walk.hasMetRules ? sendRequest({ ...header, type: "ack" }) : null;
-  return { ...outcome, reply, verdict: third?.arrival === null ? verdictOf(third.way, "lost") : "delivered" };
+  return endWith(third?.arrival === null ? verdictOf(third.way, "lost") : "delivered", reply);
 }
 
 interface Sent {
@@ -79,7 +85,8 @@ function send(walk: Walk, sending: Sending, incoming: LinkName | undefined): Sen
       ? walkPacket(walk, sending)
       : enterPacket(walk, { host, link: incoming }, { source, destination, header, isError: false });
   const { at, packet, pod } = way;
-  if (at !== null && packet !== undefined) return { way, arrival: { ...at, packet, pod, nextHop: null } };
+  if (at !== null && packet !== undefined)
+    return { way, arrival: { host: at.host, link: at.link, packet, pod, nextHop: null } };
   const last = walk.exchange?.transfers.at(-1);
   return { way, arrival: last === undefined || last === earlier ? null : leaveFleet(walk, last) };
 }
