@@ -4,6 +4,8 @@ import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
+import { comparePackets } from "#plan/differential/index.js";
+import { planIntent } from "#plan/planner/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
@@ -310,6 +312,28 @@ describe("A loss is refused", () => {
       expect(allowed.caveats.map(({ kind }) => kind)).toContain("freed");
     },
   );
+});
+
+describe("Among hosts that change alike,", () => {
+  it("one is refused for a DNS server that only it uses", () => {
+    const files = Object.entries(writeSite(eth0(), WIDE, { more: 32 })).map(([path, text]) => [
+      path,
+      path.includes("/n7/") ? `${text}dns-nameservers 10.99.0.53\n` : text,
+    ]);
+    expect(listRefused(planFiles(Object.fromEntries(files)))).toEqual(["n7 10.99.0.53 53"]);
+  });
+
+  it("the states between are tried in both directions between the first and the last, and not for every pair", () => {
+    const { watched } = withFiles(writeSite(SITE, BRIDGED, { more: 10 }), (folder) => {
+      const open = (tree: string) =>
+        need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
+      const ends = { before: open("before"), after: open("after") };
+      return comparePackets(ends, planIntent(ends.before, ends.after));
+    });
+    const pairs = watched.map(({ host, owner }) => `${host} ${owner}`);
+    expect(pairs).toEqual(expect.arrayContaining(["n0 n1", "n0 n9", "n9 n0"]));
+    expect(pairs).not.toContain("n4 n5");
+  });
 });
 
 it("An invariant for the whole network lets `--strict` pass", () => {

@@ -43,15 +43,7 @@ const RULES_PER_HOP = 50;
 
 /** Sends one packet of each class before and after a change. Both networks must have the same hosts. */
 export function comparePackets(networks: NetworkEnds, intent: PlanIntent): PacketComparison {
-  const found = openSides(networks, intent).map((sides) => {
-    const { length } = sides.hosts;
-    const folded = length > FEW_HOSTS ? compareGroups(sides, groupAlike(sides)) : null;
-    if (folded !== null && (folded.losses.length === 0 || length > LISTED_HOSTS)) return folded;
-    return compareGroups(
-      sides,
-      sides.hosts.map((host) => [host]),
-    );
-  });
+  const found = openSides(networks, intent).map(compareFamily);
   return {
     losses: found.flatMap(({ losses }) => losses),
     watched: found.flatMap(({ watched }) => watched),
@@ -59,10 +51,29 @@ export function comparePackets(networks: NetworkEnds, intent: PlanIntent): Packe
   };
 }
 
-/** The first host of each group sends for all of it, to itself and to the second. */
-function compareGroups(sides: ComparedSides, groups: readonly (readonly HostPair[])[]): PacketComparison {
-  const senders = groups.flatMap((group) => group.slice(0, 1));
-  const hosts = groups.flatMap((group) => group.slice(0, 2));
+function compareFamily(sides: ComparedSides): PacketComparison {
+  const singles = sides.hosts.map((host) => [host]);
+  if (singles.length <= FEW_HOSTS) return compareGroups(sides, singles);
+  const folded = compareGroups(sides, groupAlike(sides));
+  if (folded.losses.length === 0 || singles.length > LISTED_HOSTS) return folded;
+  // This pass only adds each host's own addresses to the losses, so it leaves out the kinds of traffic that lose nothing.
+  const kindOf = ({ from, to }: PacketClass): string => `${from?.kind} ${to.kind}`;
+  const kinds = new Set(folded.losses.map(kindOf));
+  const listed = compareGroups(sides, singles, (packets) => kinds.has(kindOf(packets)));
+  return listed.isComplete ? { ...folded, losses: listed.losses } : folded;
+}
+
+/**
+ * The first host of each group sends for all of it. Hosts that are alike at both ends may still move in different phases, so the last
+ * one sends too, for the states between: packets then go to hosts that move earlier, later and at the same time.
+ */
+function compareGroups(
+  sides: ComparedSides,
+  groups: readonly (readonly HostPair[])[],
+  isAsked: (packets: PacketClass) => boolean = () => true,
+): PacketComparison {
+  const senders = groups.flatMap((group) => group.filter((_, at) => at === 0 || at === group.length - 1));
+  const hosts = groups.flatMap((group) => group.filter((_, at) => at <= 1 || at === group.length - 1));
   const members = new Map(groups.map((group) => [group[0]?.id, group.map(({ id }) => id)]));
   const compare = buildCompare(sides);
   const losses: PacketLoss[] = [];
@@ -72,7 +83,8 @@ function compareGroups(sides: ComparedSides, groups: readonly (readonly HostPair
     if (result.harms.length + result.watched.length === 0) return result.hops;
     const owner = sides.hosts[sides.before.world.owners.get(packets.to.sample)?.[0] ?? -1]?.id;
     const known = { ...packets, hosts: alike, owner, allowedBy: findAllowance(sides.intent, packets, owner) };
-    const harms = isLeftToPlanner(sides, packets, result) ? [] : result.harms;
+    const isRepeated = packets.use === undefined && !members.has(packets.host);
+    const harms = isRepeated || isLeftToPlanner(sides, packets, result) ? [] : result.harms;
     losses.push(
       ...harms.filter(({ harm }) => matters(sides, packets, harm)).map((each) => ({ ...known, ...each })),
     );
@@ -84,7 +96,7 @@ function compareGroups(sides: ComparedSides, groups: readonly (readonly HostPair
   let hops = 0;
   for (const packets of listClasses(sides, splitAddresses(sides, hosts), { senders, hosts })) {
     if (hops * (1 + rules / RULES_PER_HOP) > MAX_HOPS) return { losses, watched, isComplete: false };
-    hops += add(packets, members.get(packets.host));
+    if (isAsked(packets)) hops += add(packets, members.get(packets.host));
   }
   return { losses, watched, isComplete: true };
 }

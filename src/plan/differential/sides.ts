@@ -16,7 +16,7 @@ import {
   type Sockets,
   tellOwners,
 } from "#model/index.js";
-import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
+import { FAMILIES, type Family, formatIp, IPV4 } from "#model/ip/index.js";
 import {
   type AddressMoves,
   buildWorldIn,
@@ -84,7 +84,12 @@ export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly C
 }
 
 /** Groups the hosts that can be exchanged on both sides. */
-export function groupAlike({ hosts, networks, intent }: ComparedSides): readonly (readonly HostPair[])[] {
+export function groupAlike({
+  hosts,
+  networks,
+  intent,
+  dnsServersOf,
+}: ComparedSides): readonly (readonly HostPair[])[] {
   const { names } = classifyHosts(hosts.map(asStaged), networks.before.snapshot.segments);
   const labelOf = (host: HostPair): string =>
     [
@@ -94,6 +99,7 @@ export function groupAlike({ hosts, networks, intent }: ComparedSides): readonly
       namedBy(intent.invariants, asStaged(host)),
       readRules(host.before).text,
       readRules(host.after).text,
+      dnsServersOf(host.id).kept.map(formatIp),
     ].join(" ");
   return [...groupBy(hosts, labelOf).values()];
 }
