@@ -2,7 +2,14 @@ import { describe, expect, it } from "vitest";
 import { isClusterLink } from "#model/nodes/index.js";
 import { linkName } from "./identifiers.js";
 import type { Link } from "./link.js";
-import { hasRole, isContainerNetworkLink, isTransientLink, mayHaveRole, roleOfLink } from "./link-role.js";
+import {
+  hasRole,
+  isContainerNetworkLink,
+  isMadeByVpn,
+  isTransientLink,
+  mayHaveRole,
+  roleOfLink,
+} from "./link-role.js";
 import { operation } from "./operation.js";
 import { ownerOfLink } from "./owners/owner.js";
 
@@ -53,4 +60,10 @@ describe("The role of an interface", () => {
   ])("gives the owner %s to %s", (owner, names) => {
     expect(names.split(" ").filter((name) => ownerOfLink(link(name)) !== owner)).toEqual([]);
   });
+});
+
+it("A VPN may create its interface although the files name that of another VPN", () => {
+  const host = { links: [link("tailscale0")] };
+  expect(isMadeByVpn(host, "nebula1")).toBe(true);
+  expect(isMadeByVpn(host, "tailscale1")).toBe(false);
 });

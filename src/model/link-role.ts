@@ -80,9 +80,14 @@ const NAMES = [
   [/^lxcbr/, "LXC", "guest-bridge", "usual"],
   [/^(?:lxd|incus)br\d+$/, "Incus", "guest-bridge", "usual"],
 
-  // Tailscale, ZeroTier, Nebula and NetBird.
-  [/^(?:tailscale\d|zt[a-z\d]{8}$|nebula\d|wt0$)/, null, "mesh-vpn", "reserved"],
-  [/^(?:tailscale|zt|nebula|wt\d)/, null, "mesh-vpn", "usual"],
+  [/^tailscale\d/, "Tailscale", "mesh-vpn", "reserved"],
+  [/^tailscale/, "Tailscale", "mesh-vpn", "usual"],
+  [/^zt[a-z\d]{8}$/, "ZeroTier", "mesh-vpn", "reserved"],
+  [/^zt/, "ZeroTier", "mesh-vpn", "usual"],
+  [/^nebula\d/, "Nebula", "mesh-vpn", "reserved"],
+  [/^nebula/, "Nebula", "mesh-vpn", "usual"],
+  [/^wt0$/, "NetBird", "mesh-vpn", "reserved"],
+  [/^wt\d/, "NetBird", "mesh-vpn", "usual"],
   [/^nordlynx$/, "NordVPN", "vpn", "reserved"],
   [/^wg/, "WireGuard", "vpn", "usual"],
   [/^ppp/, "pppd", "vpn", "usual"],

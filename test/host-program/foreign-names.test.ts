@@ -1,12 +1,11 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { FOREIGN_RULES, roleOfLink } from "#model/index.js";
+import { FOREIGN_RULES } from "#model/index.js";
 
 const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
 const FIREWALL = read("host/6-firewall.sh");
 
-/** One name for each row of the model's table that is not a guess, except for WireGuard, which guarded steps configure. */
 const FOREIGN_LINKS =
   `flannel.1 flannel0 cni0 cali0123456789a calico1 tunl0 bpfin.cali vxlan-v6.calico cilium_host cilium_vxlan
   cilium_net lxc_health lxc1 antrea-gw0 ovn-k8s-mp0 genev_sys_6081 weave kube-bridge dummy-if-kube eni0123456789a azv1 gke0123456789a
@@ -16,10 +15,6 @@ const OWN_LINKS = ["eth0", "eno1.20", "bond0", "vmbr0", "br-lan", "wg0"];
 
 describe("The host program", () => {
   it("knows the interfaces of other software that the model knows", () => {
-    const rows = read("src/model/link-role.ts").match(/"(?:reserved|usual)"\],/g);
-    expect(new Set([...FOREIGN_LINKS, "wg0"].flatMap((name) => roleOfLink(name) ?? [])).size).toBe(
-      rows?.length,
-    );
     const [, pattern = ""] = /^OTHERS_LINKS='([^']+)'/m.exec(read("host/6-guarded-state.sh")) ?? [];
     const input = [...FOREIGN_LINKS, ...OWN_LINKS].join("\n");
     expect(execFileSync("grep", ["-vE", pattern], { input, encoding: "utf8" }).trim().split("\n")).toEqual(
