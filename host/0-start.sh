@@ -18,6 +18,8 @@
 #   kind, target, item, was, text, new, old   the current file of `each_item` or `each_file`
 #   line, n, out  the current line of `each_line`, its number, and the output of its command
 #   daemon, tried the network daemon after `find_daemon`, and whether it has read the new files
+#
+# What it knows of other software, such as is_cni and OTHERS_LINKS, is inserted here by src/model/shell-definitions.ts.
 set -uf
 umask 077
 # A shell exits if it cannot fork. The rollback timer's loop then re-executes itself, in the same process, until it can.

@@ -1,6 +1,5 @@
 # --- kernel state as facts, one per line: saved in `before`, compared, and restored one by one
 
-is_cni() { case $1 in cni* | flannel* | veth* | docker* | cali* | kube-* | lo) ;; *) return 1 ;; esac; } # as in FACTS
 # For awk: the bits of the network of ADDRESS/LENGTH, after a letter for its family. A network covers those that start with its text.
 NETWORK_BITS='
 function network_bits(text,  cidr, group, count, width, i, j, value, bits, gap) {
@@ -22,7 +21,7 @@ function network_bits(text,  cidr, group, count, width, i, j, value, bits, gap) 
 FACTS=$NETWORK_BITS'
 function joined(line, word) { return line "\t" word }
 function plain(address) { sub(/\/(32|128)$/, "", address); return address }
-function is_cni(link) { return link ~ /^(cni|flannel|veth|docker|cali|kube-)|^lo$/ }
+function is_unrecorded(link) { return link ~ /'"$UNRECORDED_LINKS"'/ }
 function address_of(text) { sub(/\/.*/, "", text); return text }
 function is_of_pods(to,  network) {
   if (to ~ /\//) for (network in pods) if (index(network_bits(to), network) == 1) return 1
@@ -106,7 +105,7 @@ part == "rules" {
   sub(/:$/, "", $1)
   words = (of ? "4\t" of : "4") "\tpref\t" $1
   for (i = 2; i <= NF; i++) {
-    if (($(i - 1) == "iif" || $(i - 1) == "oif") && is_cni($i)) next
+    if (($(i - 1) == "iif" || $(i - 1) == "oif") && is_unrecorded($i)) next
     if ($i == "[detached]") continue # marks a missing link; `ip` rejects it as input
     if ($i == "lookup" && $(i + 1) == "unspec") { i++; continue } # busybox prints this for a rule without a table
     words = joined(words, $i)
@@ -126,7 +125,7 @@ END {
   for (key in set) { split(key, pair, SUBSEP); if (pair[1] == "touched" && pair[2] != "" && !ranked && !(pair[2] in there)) print "1\t" pair[2] "\t-" }
   for (key in asked) {
     split(key, ask, "\t")
-    if (!is_cni(ask[1])) print "7\t" ask[1] "\t" ask[2] "\t" (key in entry ? entry[key] : "-") "\t" ask[3]
+    if (!is_unrecorded(ask[1])) print "7\t" ask[1] "\t" ask[2] "\t" (key in entry ? entry[key] : "-") "\t" ask[3]
   }
 }'
 part() { printf '\001%s\n' "$*"; }

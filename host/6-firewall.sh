@@ -36,10 +36,9 @@ firewall() {
 # the rules of a pod or a service.
 RULES='
 function owner_of(name) {
-  if (name == "DOCKER-USER") return "" # Docker leaves this chain to the operator
-  if (name ~ /^KUBE-(ROUTER|NWPLCY|POD-FW)/) return "kube-router"
-  if (name ~ /^(PVEFW-|GROUP-|(tap|veth)[0-9]+i[0-9]+-)/) return "PVEFW"
-  return match(name, /^(KUBE-|CNI-|FLANNEL|cali-|CILIUM|ANTREA|WEAVE|DOCKER|NETAVARK|LIBVIRT|f2b-|ts-)/) ? substr(name, 1, RLENGTH) : ""
+  if (name ~ /^'"$OPERATOR_CHAINS"'$/) return ""
+  '"$RETURN_CHAIN_OWNER"'
+  return ""
 }
 BEGIN { FS = OFS = "\t" }
 /^\001/ { part = substr($0, 2); next }
@@ -51,16 +50,15 @@ BEGIN { FS = OFS = "\t" }
   if ($1 == "nft" && $2 ~ / firewalld(_|$)/) { # its rules follow from its files and its runtime settings
     owner = $2
     if (text ~ /^table inet firewalld /) anchor = "the table"
-  } else if ($1 == "nft" &&
-    $2 ~ / (kube[-_](proxy|router|vip|network-policies)|flannel-ip|calico|cilium|cni[-_]|kindnet|docker-bridges|netavark|libvirt_|f2b-|crowdsec|proxmox-firewall)/) {
+  } else if ($1 == "nft" && $2 ~ / '"$OTHERS_TABLES"'/) {
     owner = $2
     if (text ~ /^type .* hook /) hooked[chain]
-    else if (chain in hooked && text != "}" && $2 !~ / cni/ || text ~ /^table /) anchor = $3 == "-" ? "the table" : "its rules"
+    else if (chain in hooked && text != "}" && $2 !~ / '"$POD_TABLES"'/ || text ~ /^table /) anchor = $3 == "-" ? "the table" : "its rules"
   } else if (owner != "") {
-    if (text ~ /^-A/ && ($2 " " $3) ~ /^nat KUBE-(SERVICES|POSTROUTING)$| FLANNEL-/) anchor = $3
+    if (text ~ /^-A/ && ($2 " " $3) ~ /^'"$LASTING_CHAINS"'/) anchor = $3
   } else if ((owner = owner_of(jump)) != "") {
     if (jump !~ /[0-9]/) anchor = jump
-  } else if (text ~ /comment "?(kube-router|KUBE-ROUTER|kubenet:|flanneld|cali:|cilium:)/) owner = "comment"
+  } else if (text ~ /comment "?'"$OTHERS_COMMENTS"'/) owner = "comment"
   if (anchor != "") anchor = $1 " " $2 ": " anchor
 }'
 two_rule_sets() { part old && say "$1" && part new && say "$2"; }

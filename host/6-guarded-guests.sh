@@ -32,7 +32,7 @@ guest_ports() {
 bridge_ports() {
   { ip -d -o link show || ip -o link show; } 2>/dev/null | awk -v OFS="$TAB" '
     { port = $2; sub(/[@:].*/, "", port); bridge = ""; flags = "-" }
-    port !~ /^(tap|vnet|veth|fwpr|vif)/ && !(/ (tun|veth) .*bridge_slave / && port !~ /^(eth|en)/) { next }
+    port !~ /'"$GUEST_PORTS"'/ && !(/ (tun|veth) .*bridge_slave / && port !~ /^(eth|en)/) { next }
     / (bond|vrf)_slave / { next }
     {
       for (i = 3; i < NF; i++) {

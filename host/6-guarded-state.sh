@@ -1,12 +1,6 @@
 
 # --- the state that a guarded change is rolled back to: facts of all the host's own links, sysctls and the firewall
 
-# Links of pods, guests and VPNs, and those that a tunnel module creates when it is loaded.
-OTHERS_LINKS='^(cni|flannel|veth|docker|cali|kube-|cilium|lxc|nodelocaldns|podman|tailscale)|[.]cali(co)?$|^br-[0-9a-f]{12}$|^zt[0-9a-z]{8}$
-^(tap|tun|vnet|virbr|fwbr|fwpr|fwln|macvtap|ppp|nebula|lxdbr|incusbr)[0-9]|^pppoe-|^(tap|eni|gke)[0-9a-f]{8}|^vif[0-9]+[.]
-^(antrea-|ovn-k8s-|genev_sys_|azv)|^(weave|dummy-if-kube|wt0|nordlynx)$
-^(tunl|sit|gre|gretap|erspan|ip6tnl|ip6gre|ip6?_vti)0$'
-
 link_names() { ip -o link show "$@" | sed -e 's/^[0-9]*: //' -e 's/[@:].*//'; }
 # A link that a changed network file names is the host's own, whatever it is called.
 own_links() { all_links=$(link_names) && missing "$all_links" "$(missing "$(say "$all_links" | grep -E "$OTHERS_LINKS")" "$(cat "$R/stated")")"; }

@@ -89,7 +89,8 @@ kube_pods() {
     .metadata.deletionTimestamp .spec.hostNetwork .status.podIPs[*].ip $at.kind $at.uid .metadata.annotations.kubernetes\\.io/config\\.mirror
     .metadata.labels.k8s-app .metadata.labels.svccontroller\\.$brand\\.cattle\\.io/svcname .spec.volumes[?(@.emptyDir)].name
     .spec.containers[*].$from .spec.initContainers[*].$from
-    .spec.terminationGracePeriodSeconds .status.startTime .status.conditions[?(@.type==\"Ready\")].lastTransitionTime" pods "$@"
+    .spec.terminationGracePeriodSeconds .status.startTime .status.conditions[?(@.type==\"Ready\")].lastTransitionTime
+    $AGENT_LABELS" pods "$@"
 }
 # Evicts by UID, so that a repeated request does not hit a new pod with the same name.
 kube_evict() {

@@ -16,7 +16,7 @@ resize_pods() {
   done || return
   # A bridge follows its ports, but only until its own MTU is set once (net/bridge/br_if.c, br_mtu_auto_adjust).
   for link; do
-    case $link in flannel-v6.*) room=$((mtu - 20)) ;; *) room=$mtu ;; esac # its outer header is larger
+    if is_ipv6_tunnel "$link"; then room=$((mtu - 20)); else room=$mtu; fi # its outer header is larger
     case $(ip -o link show dev "$link" 2>/dev/null) in '' | *" mtu $room "*) ;; *) ip link set dev "$link" mtu "$room" || return ;; esac
   done
 }

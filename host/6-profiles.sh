@@ -94,7 +94,7 @@ remember_profiles() {
 }
 changes_profiles() {
   grep -qE "^file-delete$TAB.*/system-connections/|/system-connections/[^$TAB]*$TAB-$TAB" "$R/persist" ||
-    (set +f && cat "${R%-p[0-9]*}"-p*/forward) 2>/dev/null | tr "$TAB" ' ' | grep -vE 'flannel|cni0' |
+    (set +f && cat "${R%-p[0-9]*}"-p*/forward) 2>/dev/null | tr "$TAB" ' ' | grep -vE "$PLANNED_POD_LINKS" |
     grep -qE '^bridge vlan |^ip link (add|del|set .* (nomaster|master|type|address))'
 }
 configure_manager() { mkdir -p "${NM_CONF%/*}" && say "$1" >"$NM_CONF"; }

@@ -78,7 +78,7 @@ declared() {
   rm -f "$1"
   if [ -e "$MAIN" ]; then
     # shellcheck disable=SC2016 # the inner shell expands it
-    listing=$(ip -o link show | sed 's/^[0-9]*: //; s/[@:].*//' | grep -vE '^(lo$|veth|cali|lxc|tap|fw(br|pr|ln))' |
+    listing=$(ip -o link show | sed 's/^[0-9]*: //; s/[@:].*//' | grep -vE -e '^lo$' -e "$NUMEROUS_LINKS" |
       sed 's/.*/link add name & type bridge/' |
       unshare -n sh -c 'ip -force -batch -; cd / && nft -I "${1%/*}" -f "$1" && nft -s list ruleset' \
         sh "$MAIN" 2>/dev/null) || return
@@ -90,7 +90,7 @@ declared() {
 # shellcheck disable=SC2016 # these are awk's fields
 READ='
   function is_shared(table) { return table ~ /^ip6? (filter|nat|mangle|raw|security)$| firewalld$/ }
-  function is_shared_chain() { return is_shared($1) && $3 ~ /^(INPUT|OUTPUT|FORWARD|(PRE|POST)ROUTING|DOCKER-USER)$/ }
+  function is_shared_chain() { return is_shared($1) && $3 ~ /^(INPUT|OUTPUT|FORWARD|(PRE|POST)ROUTING|'"$OPERATOR_CHAINS"')$/ }
   BEGIN { FS = "\t" }
   { side = FILENAME; object = $2 " " $1 ($2 == "table" ? "" : " " $3); has[side, object] }
   { is_head = $4 ~ /^type .* hook / }

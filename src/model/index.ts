@@ -11,6 +11,7 @@
  * - `compare`: the one comparison of two hosts. Every field counts unless the caller ignores it.
  * - `flannel`: the table that represents the entries of all nodes; finds it in live state, and writes it out.
  * - `owners`: which parts of a host belong to other software.
+ * - `software`: one record for each other program.
  * - `settings`: how each kind of `HostSetting` is changed, rolled back and checked.
  */
 
@@ -255,6 +256,7 @@ export {
 } from "./link-attributes.js";
 export { addressesOfLink, isSpareNic, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
 export {
+  detectPodNetworks,
   hasRole,
   isCniLink,
   isContainerNetworkLink,
@@ -263,7 +265,6 @@ export {
   isMadeByVpn,
   isReservedBy,
   isTransientLink,
-  type LinkRole,
   mayHaveRole,
   roleOfLink,
 } from "./link-role.js";
@@ -305,6 +306,7 @@ export { withNicsOf } from "./same-hardware.js";
 export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export { addedSans, movedEndpoint, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
+export { withDefinitions } from "./shell-definitions.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";

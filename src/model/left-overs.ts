@@ -1,4 +1,5 @@
 import { covers, type Ip, type Prefix, prefix } from "#model/ip/index.js";
+import { POD_NETWORKS, type SoftwareName } from "#model/software/index.js";
 import { podLengthsOf } from "./cluster-families.js";
 import { familyOfHost } from "./family-view.js";
 import { type Host, MAIN_TABLE, type Route } from "./host.js";
@@ -64,7 +65,7 @@ function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices
   if (name === "tunl0") return !isUp || (hasBridgedPods(host) && !hasPods(host, "Calico"));
   // kube-proxy in IPVS mode has at least the Service `kubernetes`.
   if (name === "kube-ipvs0") return host.firewall?.virtualServers?.length === 0;
-  if (name === BRIDGE) return !hasCarrier && (hasPods(host, "Cilium") || hasPods(host, "Calico"));
+  if (name === BRIDGE) return !hasCarrier && POD_NETWORKS.some((cni) => hasPods(host, cni.name));
   if (!VXLAN.test(name) && !WIREGUARD.test(name)) return false;
   if (hasOtherCni(host)) return true;
   const ways = findWays(host, slices);
@@ -74,8 +75,8 @@ function isLeftOver(host: Host, { name, hasCarrier, isUp }: Link, slices: Slices
   return ways.length > 0 || host.routes.some(({ link }) => WIREGUARD.test(link ?? ""));
 }
 
-function hasPods({ links }: Host, cni: "Calico" | "Cilium"): boolean {
-  return links.some(({ name }) => isReservedBy(name, cni) && hasRole(name, "pod"));
+function hasPods({ links }: Host, cni: SoftwareName | null): boolean {
+  return cni !== null && links.some(({ name }) => isReservedBy(name, cni) && hasRole(name, "pod"));
 }
 
 /** A bridge has a carrier while it has a port. */
@@ -83,13 +84,13 @@ function hasBridgedPods({ links }: Host): boolean {
   return links.some(({ name, hasCarrier }) => name === BRIDGE && hasCarrier);
 }
 
-/** Whether Cilium or Calico has the pods of a host. Canal has Calico's pods on flannel's tunnel, so Calico needs a tunnel or routes of its own. */
+/** Whether another CNI has the pods of a host. Canal has Calico's pods on flannel's tunnel, so Calico needs a tunnel or routes of its own. */
 export function hasOtherCni(host: Host): boolean {
   if (hasBridgedPods(host)) return false;
   const isCalico =
     host.addresses.some(({ link }) => link === "vxlan.calico" || link === "tunl0") ||
     host.routes.some(({ protocol }) => protocol === "bird");
-  return hasPods(host, "Cilium") || (isCalico && hasPods(host, "Calico"));
+  return POD_NETWORKS.some(({ name }) => (name !== "Calico" || isCalico) && hasPods(host, name));
 }
 
 /** The links of flannel's routes to the pods of other nodes. */

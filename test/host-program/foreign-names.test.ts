@@ -1,11 +1,23 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { FOREIGN_RULES } from "#model/index.js";
+import { isCniLink, withDefinitions } from "#model/index.js";
+import { firewallPattern, SOFTWARE } from "#model/software/index.js";
+import { ROOT } from "../repository/root.js";
 
-const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), "utf8");
-const FIREWALL = read("host/6-firewall.sh");
+const read = (name: string): string => readFileSync(join(ROOT, "host", name), "utf8");
+const FIREWALL = withDefinitions(read("6-firewall.sh"));
 
+function run(script: string, names: readonly string[]): readonly string[] {
+  const output = execFileSync("sh", ["-c", withDefinitions(script), "sh", ...names], { encoding: "utf8" });
+  return output.trim().split("\n");
+}
+
+const RESERVED_LINKS = SOFTWARE.flatMap(({ links = [] }) => links)
+  .filter(([, , certainty]) => certainty === "reserved")
+  .flatMap(([pattern]) => fc.sample(fc.stringMatching(pattern), { numRuns: 20, seed: 1 }));
 const FOREIGN_LINKS =
   `flannel.1 flannel0 cni0 cali0123456789a calico1 tunl0 bpfin.cali vxlan-v6.calico cilium_host cilium_vxlan
   cilium_net lxc_health lxc1 antrea-gw0 ovn-k8s-mp0 genev_sys_6081 weave kube-bridge dummy-if-kube eni0123456789a azv1 gke0123456789a
@@ -13,17 +25,39 @@ const FOREIGN_LINKS =
   nordlynx ppp0 tun0 sit0`.split(/\s+/);
 const OWN_LINKS = ["eth0", "eno1.20", "bond0", "vmbr0", "br-lan", "wg0"];
 
-describe("The host program", () => {
-  it("knows the interfaces of other software that the model knows", () => {
-    const [, pattern = ""] = /^OTHERS_LINKS='([^']+)'/m.exec(read("host/6-guarded-state.sh")) ?? [];
-    const input = [...FOREIGN_LINKS, ...OWN_LINKS].join("\n");
-    expect(execFileSync("grep", ["-vE", pattern], { input, encoding: "utf8" }).trim().split("\n")).toEqual(
-      OWN_LINKS,
+/** The words of a script that are a pod network's interface, or another program's chain. */
+function findForeignNames(script: string): readonly string[] {
+  const chain = new RegExp(`^${firewallPattern("chains")}`);
+  // flannel's name also occurs in its subnet file, its annotations and a message.
+  const code = script.replace(
+    /(?:^| )# .*|\/run\/flannel\/|FLANNEL_MTU|flannel\\+\.alpha|without flannel/gm,
+    "",
+  );
+  return (code.match(/[\w.-]+/g) ?? []).filter((word) => isCniLink(word) || chain.test(word));
+}
+
+describe("The scripts in host/", () => {
+  it("name no pod network's interface or chain", () => {
+    const names = readdirSync(join(ROOT, "host"), { recursive: true, encoding: "utf8" });
+    const scripts = names.filter((name) => name.endsWith(".sh")).map(read);
+    expect(scripts.flatMap(findForeignNames)).toEqual([]);
+    expect(scripts.map(withDefinitions).flatMap(findForeignNames)).toEqual(
+      expect.arrayContaining(["cali", "cni0", "flannel", "ANTREA", "KUBE-"]),
     );
   });
 
-  it.each(Object.entries(FOREIGN_RULES))("knows the same %s", (_, pattern) => {
-    expect(FIREWALL).toContain(`${pattern}/`);
+  it("get only patterns that every awk and sh reads alike", () => {
+    const patterns = SOFTWARE.flatMap(({ firewall = {} }) => Object.values(firewall).flat());
+    const globs = SOFTWARE.flatMap(({ onHost = {} }) => Object.values(onHost).flat());
+    for (const pattern of patterns) expect(String(pattern)).not.toMatch(/^$|[\\/{]|\(\?/);
+    for (const glob of globs) expect(glob).toMatch(/^[\w.*[\]-]+$/);
+  });
+});
+
+describe("The host program", () => {
+  it("leaves alone the usual interfaces of other software, and all that are reserved", () => {
+    const names = [...FOREIGN_LINKS, ...RESERVED_LINKS, ...OWN_LINKS];
+    expect(run(`printf '%s\\n' "$@" | grep -vE "$OTHERS_LINKS"`, names)).toEqual(OWN_LINKS);
   });
 
   it("rolls back rules that only mention other software, and keeps that software's own", () => {

@@ -32,7 +32,7 @@ describe("The text of the host program", () => {
     const onlyNamed = [...listed, "expire", "watch", "persist"];
     const defined = below.match(/^(?:\w+(?=\(\))|(?!PATH)[A-Z_]+(?==))/gm) ?? [];
     const used = new Set(
-      above.replace(/'[^'\n]*'/g, "").match(/(?<![\w$/.:-])[a-z]\w*(?![\w=:])|(?<=\$\{?)[A-Z_]+/g),
+      above.replace(/'[^'\n]*'/g, "").match(/(?<![\w$/.:-])[a-z]\w*(?![\w=:-])|(?<=\$\{?)[A-Z_]+/g),
     );
     expect(defined).toEqual(expect.arrayContaining(["view", "FACTS"]));
     expect(defined.filter((name) => used.has(name) && !onlyNamed.includes(name))).toEqual([]);

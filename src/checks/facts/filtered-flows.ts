@@ -1,6 +1,7 @@
 import type { HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { type ClusterNode, findNodes, pairNodes } from "#model/nodes/index.js";
+import { firewallPattern } from "#model/software/index.js";
 import {
   evaluateFlow,
   type FlowKey,
@@ -64,7 +65,9 @@ export function dropLines(flows: readonly FilteredFlow[]): readonly string[] {
   ];
 }
 
-/** Whether the drop comes from a network policy enforced by Calico or kube-router, and so is intended. */
+const POLICY_CHAIN = new RegExp(firewallPattern("policyChains"));
+
+/** Whether the drop comes from a network policy, and so is intended. */
 export function isOfPolicy({ drop }: FilteredFlow): boolean {
-  return /cali-(?:[ft]w|p[io]|pr[io])-|KUBE-(?:POD-FW|NWPLCY)-/.test(`${drop.rule} ${drop.why}`);
+  return POLICY_CHAIN.test(`${drop.rule} ${drop.why}`);
 }

@@ -1,27 +1,9 @@
 import type { BalancerObject, BalancerProgram } from "#model/pools/index.js";
+import { CUSTOM_RESOURCES } from "#model/software/index.js";
 import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
 
 /** The name of the file in a server's snapshot directory that has its cluster's load balancer objects. */
 export const POOLS_FILE = "pools.yaml";
-
-/** Custom resources. Those of BGP sessions may hold passwords, so only their existence is read. */
-export const BALANCER_RESOURCES: readonly (readonly [
-  resource: string,
-  kind: string,
-  role: "setting" | "evidence",
-])[] = [
-  ["ipaddresspools.metallb.io", "IPAddressPool", "setting"],
-  ["addresspools.metallb.io", "AddressPool", "setting"],
-  ["l2advertisements.metallb.io", "L2Advertisement", "setting"],
-  ["bgpadvertisements.metallb.io", "BGPAdvertisement", "setting"],
-  ["ciliumloadbalancerippools.cilium.io", "CiliumLoadBalancerIPPool", "setting"],
-  ["ciliuml2announcementpolicies.cilium.io", "CiliumL2AnnouncementPolicy", "setting"],
-  ["bgppeers.metallb.io", "BGPPeer", "evidence"],
-  ["bgppeers.crd.projectcalico.org", "BGPPeer", "evidence"],
-  ["ciliumbgppeeringpolicies.cilium.io", "CiliumBGPPeeringPolicy", "evidence"],
-  ["ciliumbgpclusterconfigs.cilium.io", "CiliumBGPClusterConfig", "evidence"],
-  ["ciliumbgpadvertisements.cilium.io", "CiliumBGPAdvertisement", "evidence"],
-];
 
 /** The annotations by which a Service asks for addresses, besides `spec.loadBalancerIP`. */
 export const ADDRESS_ANNOTATIONS = [
@@ -47,7 +29,9 @@ export function reduceObject(object: unknown, parse: (text: string) => unknown):
   if (kind === "Service") return reduceService(object);
   if (kind === "DaemonSet" || kind === "Pod") return reduceWorkload(object);
   const [group = ""] = textAt(object, "apiVersion").split("/");
-  const role = BALANCER_RESOURCES.find((row) => row[1] === kind && row[0].endsWith(`.${group}`))?.[2];
+  const role = CUSTOM_RESOURCES.find(
+    (each) => each.kind === kind && each.name.endsWith(`.${group}`),
+  )?.balancer;
   if (role === undefined) return null;
   const metadata = { labels: fieldsAt(object, "metadata", "labels") };
   const content = role === "setting" ? { metadata, spec: fieldsAt(object, "spec") } : {};

@@ -1,3 +1,4 @@
+import { CUSTOM_RESOURCES, SOFTWARE } from "#model/software/index.js";
 import type { PinKind } from "./look.js";
 import type { Syntax } from "./scan.js";
 
@@ -11,24 +12,9 @@ const RESOURCES: readonly (readonly [resource: string, objectKind: string, kind:
   ["deployments.apps", "Deployment", "other"],
   ["statefulsets.apps", "StatefulSet", "other"],
   ["helmchartconfigs.helm.cattle.io", "HelmChartConfig", "manifest"],
-  ["ipaddresspools.metallb.io", "IPAddressPool", "metallb"],
-  ["l2advertisements.metallb.io", "L2Advertisement", "metallb"],
-  ["network-attachment-definitions.k8s.cni.cncf.io", "NetworkAttachmentDefinition", "guest"],
-  ["bgppeers.metallb.io", "BGPPeer", "bgp-peer"],
-  ["cephclusters.ceph.rook.io", "CephCluster", "ceph"],
-  ["installations.operator.tigera.io", "Installation", "calico"],
-  ["hostendpoints.crd.projectcalico.org", "HostEndpoint", "calico"],
-  ["bgppeers.crd.projectcalico.org", "BGPPeer", "bgp-peer"],
-  ["networkpolicies.crd.projectcalico.org", "NetworkPolicy", "network-policy"],
-  ["globalnetworkpolicies.crd.projectcalico.org", "GlobalNetworkPolicy", "network-policy"],
-  ["globalnetworksets.crd.projectcalico.org", "GlobalNetworkSet", "network-policy"],
-  ["ciliumnodes.cilium.io", "CiliumNode", "cilium"],
-  ["ciliumloadbalancerippools.cilium.io", "CiliumLoadBalancerIPPool", "metallb"],
-  ["ciliuml2announcementpolicies.cilium.io", "CiliumL2AnnouncementPolicy", "metallb"],
-  ["ciliumbgppeeringpolicies.cilium.io", "CiliumBGPPeeringPolicy", "bgp-peer"],
-  ["ciliumbgpclusterconfigs.cilium.io", "CiliumBGPClusterConfig", "bgp-peer"],
-  ["ciliumnetworkpolicies.cilium.io", "CiliumNetworkPolicy", "network-policy"],
-  ["ciliumclusterwidenetworkpolicies.cilium.io", "CiliumClusterwideNetworkPolicy", "network-policy"],
+  ...CUSTOM_RESOURCES.flatMap(({ name, kind, scannedAs }) =>
+    scannedAs === undefined ? [] : [[name, kind, scannedAs] as const],
+  ),
 ];
 
 /** Their names for kubectl. */
@@ -47,12 +33,9 @@ const KINDS: ReadonlyMap<string, PinKind> = new Map([
 /** The owner of a ConfigMap or workload, by its namespace and name. */
 const BY_NAME: readonly (readonly [RegExp, PinKind])[] = [
   [/coredns|node-local-dns/, "dns"],
-  [/ceph/, "ceph"],
-  [/metallb/, "metallb"],
-  [/kube-?vip/, "kube-vip"],
-  [/cilium/, "cilium"],
-  [/calico|canal|tigera/, "calico"],
-  [/\/(?:kube-proxy|cluster-info|kubeadm-config)$/, "kubeconfig"],
+  ...SOFTWARE.flatMap(({ workloads }) =>
+    workloads === undefined ? [] : [[workloads.names, workloads.scannedAs] as const],
+  ),
 ];
 
 /** The syntax of objects as YAML, and of the texts in ConfigMaps. */

@@ -1,11 +1,11 @@
 import {
+  detectPodNetworks,
   type FlannelBackend,
   findPodRoutes,
   hasOtherCni,
   type K3sConfiguration,
   linksInUse,
   type Route,
-  roleOfLink,
   viewOf,
 } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
@@ -58,9 +58,7 @@ function routesBetweenBridges(hosts: readonly FoundHost[]): readonly Route[] {
 }
 
 function cniByLinks(hosts: readonly FoundHost[]): string | null {
-  const names = hosts.flatMap(({ state }) => linksInUse(state).map(({ name }) => name));
-  // LXC's guests may be named like Cilium's pods.
-  const telling = names.map(roleOfLink).filter((each) => each?.software !== "Cilium" || each.role !== "pod");
-  const named = CNIS.find((cni) => telling.some((each) => each?.software === cni));
+  const found = detectPodNetworks(hosts.flatMap(({ state }) => linksInUse(state)));
+  const named = CNIS.find((cni) => found.some(({ name }) => name === cni));
   return named ?? (routesBetweenBridges(hosts).length > 0 ? "bridges with plain routes" : null);
 }

@@ -1,4 +1,5 @@
 import { familyOf, IPV6, type Ip } from "#model/ip/index.js";
+import { SOFTWARE } from "#model/software/index.js";
 import { componentOf } from "../components.js";
 import { DISTRIBUTIONS, factsOfService } from "../distribution.js";
 import { viewOf } from "../family-view.js";
@@ -7,7 +8,7 @@ import { type Host, MAIN_TABLE, type NodeMove } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { linksInUse } from "../left-overs.js";
 import type { Link } from "../link.js";
-import { hasRole, isCniLink, isReservedBy, roleOfLink } from "../link-role.js";
+import { hasRole, isCniLink } from "../link-role.js";
 import { memoized } from "../memoized.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
@@ -195,11 +196,8 @@ function looksLikeNode({ links, listening }: Host): boolean {
   return listening?.includes(KUBELET_PORT) === true || links.some(({ name }) => isOfNode(name));
 }
 
-/** Hosts outside any cluster have `tunl0` from the module `ipip`, Open vSwitch's tunnels, Weave for Docker and LXC's guests too. */
 function isOfNode(name: string): boolean {
-  const software = roleOfLink(name)?.software;
-  if (software === "Cilium") return isReservedBy(name, software);
-  return isCniLink(name) && name !== "tunl0" && software !== "Open vSwitch" && software !== "Weave Net";
+  return isCniLink(name) && !SOFTWARE.some(({ alsoOutsideClusters }) => alsoOutsideClusters?.test(name));
 }
 
 function seemsServer(host: Host): boolean | null {

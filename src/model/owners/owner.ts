@@ -1,4 +1,5 @@
 import { covers, type Prefix, prefixKey } from "#model/ip/index.js";
+import { SOFTWARE } from "#model/software/index.js";
 import type { Address, Host, HostOwners, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
 import { isReservedBy, roleOfLink } from "../link-role.js";
@@ -31,12 +32,11 @@ const PROTOCOLS: ReadonlyMap<string, Owner> = new Map<string, Owner>([
   ["dhcp", "DHCP"],
 ]);
 
-/** Tables of tailscaled, and those by which Cilium hands packets to its proxy. */
-const TABLES: ReadonlyMap<number, Owner> = new Map<number, Owner>([
-  [52, "VPN"],
-  [2004, "pod network"],
-  [2005, "pod network"],
-]);
+type Program = (typeof SOFTWARE)[number];
+
+const TABLES: ReadonlyMap<number, Program> = new Map(
+  SOFTWARE.flatMap((program) => program.routing?.tables.map((table) => [table, program] as const) ?? []),
+);
 
 /** The software that manages a route which uses none of that software's links, or null. */
 export function ownerOfRoute(
@@ -60,12 +60,11 @@ export function isRoutedByCni(destination: Prefix, owners: HostOwners | undefine
   return !stated.has(prefixKey(destination));
 }
 
-/** Marks of packets: tailscaled's own, and the two of Cilium's proxy. */
-const MARKS: ReadonlyMap<string, Owner> = new Map<string, Owner>([
-  [`${0x80000}/${0xff0000}`, "VPN"],
-  [`${0x200}/${0xf00}`, "pod network"],
-  [`${0xa00}/${0xf00}`, "pod network"],
-]);
+const MARKS: ReadonlyMap<string, Program> = new Map(
+  SOFTWARE.flatMap(
+    (program) => program.routing?.marks.map(([value, mask]) => [`${value}/${mask}`, program] as const) ?? [],
+  ),
+);
 
 /** The software that manages a policy rule, identified by the mark it matches or the table it leads to, or null. */
 export function ownerOfRule({ mark, action }: Rule, host: Pick<Host, "links">): Owner | null {
@@ -73,12 +72,13 @@ export function ownerOfRule({ mark, action }: Rule, host: Pick<Host, "links">): 
   return ifRunning(marked ?? (action.kind === "lookup" ? TABLES.get(action.table) : undefined), host);
 }
 
-/** Anyone may use the number of a table or a mark: it is that of a VPN or of Cilium only on a host that has their link. */
-function ifRunning(owner: Owner | undefined, { links }: Pick<Host, "links">): Owner | null {
-  if (owner === undefined) return null;
-  const isOwn = (link: Link): boolean =>
-    owner === "VPN" ? ownerOfLink(link) === owner : isReservedBy(link.name, "Cilium");
-  return links.some(isOwn) ? owner : null;
+/** Anyone may use the number of a table or a mark: it is that of a program only on a host that has its interface. */
+function ifRunning(program: Program | undefined, { links }: Pick<Host, "links">): Owner | null {
+  if (program === undefined || program.name === null) return null;
+  const { name, podNetwork } = program;
+  // A VPN's interface can be given any name, so that of any VPN counts.
+  if (podNetwork === undefined) return links.some((link) => ownerOfLink(link) === "VPN") ? "VPN" : null;
+  return links.some((link) => isReservedBy(link.name, name)) ? "pod network" : null;
 }
 
 /** The software that moves an address from host to host, or null. */

@@ -7,8 +7,9 @@ import type {
   Test,
 } from "#model/filter/index.js";
 import { valueOfIp } from "#model/filter/index.js";
-import { type Firewall, FOREIGN_RULES, grouped, type Host, type IpSet, memoized } from "#model/index.js";
+import { type Firewall, grouped, type Host, type IpSet, memoized } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
+import { firewallPattern } from "#model/software/index.js";
 import type { PortClass } from "./packet-class.js";
 
 /** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
@@ -64,8 +65,8 @@ export function splitPorts(
   return [{ ranges: [] }, ...classesOf("tcp"), ...classesOf("udp")];
 }
 
-const FOREIGN_CHAIN = new RegExp(`^(?!DOCKER-USER)${FOREIGN_RULES.chains}`);
-const FOREIGN_TABLE = new RegExp(`^${FOREIGN_RULES.tables}$`);
+const FOREIGN_CHAIN = new RegExp(`^(?!${firewallPattern("operatorChains")})${firewallPattern("chains")}`);
+const FOREIGN_TABLE = new RegExp(`^${firewallPattern("tables")}$`);
 
 interface Term {
   readonly of: "address" | "port" | "other";

@@ -64,6 +64,7 @@ const PLAIN: KubePod = {
   controller: { kind: "ReplicaSet", uid: "o" },
   isMirror: false,
   app: "",
+  agent: null,
   isServiceLb: false,
   hasEmptyDir: false,
 };

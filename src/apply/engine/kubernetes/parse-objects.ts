@@ -1,4 +1,5 @@
 import { parseIPv6 } from "#model/ip/index.js";
+import { AGENT_LABEL_KEYS, NETWORK_AGENTS, type PodLabel } from "#model/software/index.js";
 /** The cluster's view of a node. A list is empty if the node has no such annotation. */
 export interface KubeNode {
   readonly name: string;
@@ -48,6 +49,8 @@ export interface KubePod {
   readonly isMirror: boolean;
   /** The label `k8s-app`. */
   readonly app: string;
+  /** The label that marks it as an agent of a pod network. */
+  readonly agent: PodLabel | null;
   readonly isServiceLb: boolean;
   readonly hasEmptyDir: boolean;
 }
@@ -84,7 +87,8 @@ export function parsePods(text: string): readonly KubePod[] {
 function parsePod(row: readonly string[]): KubePod {
   const [namespace = "", name = "", uid = "", node = "", phase, ready, deleted, ...rest] = row;
   const [hostNetwork, addresses, kind, owner = "", mirror, app = "", service, emptyDirs, ...more] = rest;
-  const [variables, initVariables, grace, started = "", readySince = ""] = more;
+  const [variables, initVariables, grace, started = "", readySince = "", ...values] = more;
+  const labels = [`k8s-app=${app}`, ...AGENT_LABEL_KEYS.map((key, at) => `${key}=${values[at] ?? ""}`)];
   return {
     namespace,
     name,
@@ -98,6 +102,7 @@ function parsePod(row: readonly string[]): KubePod {
     controller: kind ? { kind, uid: owner } : null,
     isMirror: Boolean(mirror),
     app,
+    agent: NETWORK_AGENTS.find((label) => labels.includes(label)) ?? null,
     isServiceLb: Boolean(service),
     hasEmptyDir: Boolean(emptyDirs),
   };

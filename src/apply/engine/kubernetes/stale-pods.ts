@@ -1,3 +1,4 @@
+import { NETWORK_AGENTS } from "#model/software/index.js";
 import { notesIn } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
@@ -5,9 +6,6 @@ import { askNodes, askPods } from "./ask-cluster.js";
 import { hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
 import type { KubePod } from "./parse-objects.js";
-
-/** By `k8s-app`, in order: pod network agents choose their address at startup, and Calico's agents connect to Typha. */
-const NETWORK_APPS: readonly string[] = ["calico-typha", "canal", "calico-node", "cilium"];
 
 /** The static pods that the move itself restarts. */
 const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-/;
@@ -61,7 +59,7 @@ function boundTo(node: string, pods: readonly KubePod[]): readonly KubePod[] {
 }
 
 function isOfNetwork(pod: KubePod): boolean {
-  return pod.isServiceLb || NETWORK_APPS.includes(pod.app);
+  return pod.isServiceLb || pod.agent !== null;
 }
 
 type Moment = "start" | BatchSide;
@@ -85,6 +83,6 @@ async function notePods(
 
 /** The pod network first, since every other new pod may need it. */
 function rankOf(pod: KubePod): number {
-  if (NETWORK_APPS.includes(pod.app)) return NETWORK_APPS.indexOf(pod.app);
-  return NETWORK_APPS.length + (pod.isServiceLb ? 1 : 0);
+  if (pod.agent !== null) return NETWORK_AGENTS.indexOf(pod.agent);
+  return NETWORK_AGENTS.length + (pod.isServiceLb ? 1 : 0);
 }

@@ -2,7 +2,6 @@ import {
   changeViews,
   type FilterTable,
   type Firewall,
-  FOREIGN_RULES,
   familyOfHost,
   type Host,
   isTransientLink,
@@ -10,6 +9,7 @@ import {
   readSysctl,
   viewOf,
 } from "#model/index.js";
+import { anyPattern, firewallPattern } from "#model/software/index.js";
 
 /** One host's real state around its guarded step. */
 export interface SeenEffect {
@@ -17,10 +17,15 @@ export interface SeenEffect {
   readonly after: Host;
 }
 
+const FOREIGN_NAME = anyPattern([
+  firewallPattern("chains"),
+  firewallPattern("tables"),
+  `"?${firewallPattern("comments")}`,
+  firewallPattern("bridges"),
+]);
+
 /** Chains and tables of Kubernetes, CNIs and Docker. They differ from host to host, and each host keeps its own. */
-const FOREIGN = new RegExp(
-  `(?:^| )(?!DOCKER-USER)(?:${FOREIGN_RULES.chains}|${FOREIGN_RULES.tables}|"?${FOREIGN_RULES.comments}|docker0)`,
-);
+const FOREIGN = new RegExp(`(?:^| )(?!${firewallPattern("operatorChains")})${FOREIGN_NAME}`);
 
 /** A host as the same step would leave it, as far as that follows: with the sysctls and MTUs that the step has changed elsewhere. */
 export function carrySettings(host: Host, { before, after }: SeenEffect): Host {

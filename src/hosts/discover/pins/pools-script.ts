@@ -1,10 +1,10 @@
 import {
   ADDRESS_ANNOTATIONS,
-  BALANCER_RESOURCES,
   KUBE_VIP_KEY,
   KUBE_VIP_VARIABLES,
   POOL_ANNOTATIONS,
 } from "#formats/pins/index.js";
+import { CUSTOM_RESOURCES } from "#model/software/index.js";
 
 const NEWLINE = '{"\\n"}';
 
@@ -48,7 +48,7 @@ function put(line) { printf "%s%s\\n", head, line; head = "" }
 inside && !/^ *#/ { put("    " $0) }`;
 
 function resources(role: string): string {
-  return BALANCER_RESOURCES.flatMap((row) => (row[2] === role ? row[0] : [])).join(" ");
+  return CUSTOM_RESOURCES.flatMap(({ name, balancer }) => (balancer === role ? name : [])).join(" ");
 }
 
 /**

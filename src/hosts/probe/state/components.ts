@@ -1,5 +1,8 @@
 import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/index.js";
 import { parseIPv6 } from "#model/ip/index.js";
+import { POD_NETWORKS } from "#model/software/index.js";
+
+const PROXY_LINKS = POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.proxyLink ?? []);
 
 /**
  * Defines `components`, which prints a line `NAME STATE [KEY=VALUE]...` for each program that kubeadm has set up on the host. It prints
@@ -10,7 +13,7 @@ import { parseIPv6 } from "#model/ip/index.js";
  * - The kernel cuts a process name at 15 characters. An etcd or API server in another network namespace is a workload.
  * - The kubelet runs each file in `manifests` whose name starts with no dot. Certificates and kubeconfigs outlast a removed manifest.
  * - `mv` sets a file's ctime. Any user can write to /tmp, so only root's files count as moved manifests.
- * - Cilium, Calico with eBPF, kube-router, Antrea and OVN can replace kube-proxy.
+ * - Some pod networks can replace kube-proxy.
  * - CoreDNS may run on any node, so it gets a line only if it has failed. kube-proxy's rules show that none of its pods is ready.
  * - The kubelet and kube-proxy watch the API, so each always has a TCP connection. Those to their own ports do not count.
  * - curl exits 28 on a timeout. A TLS port answers plain HTTP too, with an error.
@@ -53,7 +56,7 @@ components() (
   }
   proxy() {
     if exists /var/lib/kubelet/pods/*/containers/kube-proxy; then echo kube-proxy down
-    elif (cd /sys/class/net && exists cilium_host bpfin.cali kube-dummy-if antrea-gw0 ovn-k8s-mp0 ovn0); then :
+    elif (cd /sys/class/net && exists ${PROXY_LINKS.join(" ")}); then :
     elif { iptables-save; nft list tables; } | grep -qE '^:KUBE-SERVICES | kube-proxy$'; then echo kube-proxy no-pod
     else echo kube-proxy unused; fi
   }

@@ -1,4 +1,4 @@
-import { type LinkRole, roleOfLink } from "#model/index.js";
+import { roleOfLink } from "#model/index.js";
 import {
   type Cidr,
   type Ip,
@@ -8,6 +8,7 @@ import {
   parseIPv4,
   parseNetmask,
 } from "#model/ip/index.js";
+import type { LinkRole } from "#model/software/index.js";
 import type { Line, Piece } from "./pieces.js";
 import { behind, macsIn } from "./words.js";
 

@@ -1,0 +1,10 @@
+import type { Software } from "./software.js";
+
+/** https://github.com/antrea-io/antrea */
+export const ANTREA = {
+  name: "Antrea",
+  links: [[/^antrea-/, "cni", "reserved"]],
+  onHost: { trackedIfNamed: ["antrea-*"] },
+  firewall: { chains: ["ANTREA"] },
+  podNetwork: { proxyLink: "antrea-gw0" },
+} as const satisfies Software;

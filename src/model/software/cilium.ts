@@ -1,0 +1,61 @@
+import type { Software } from "./software.js";
+
+/** https://github.com/cilium/cilium */
+export const CILIUM = {
+  name: "Cilium",
+  links: [
+    [/^cilium_host$/, "pod-gateway", "reserved"],
+    [/^cilium_(?:vxlan|geneve|wg)/, "pod-tunnel", "reserved"],
+    [/^cilium_/, "cni", "reserved"],
+    [/^lxc(?:_health|[\da-f]{12})$/, "pod", "reserved"],
+    [/^lxc(?!br)/, "pod", "usual"],
+  ],
+  onHost: { trackedIfNamed: ["cilium*", "lxc*"], numerous: ["lxc*"] },
+  // LXC's guests may be named like its pods.
+  alsoOutsideClusters: /^lxc(?!(?:_health|[\da-f]{12})$)/,
+  firewall: { chains: ["CILIUM"], tables: ["cilium"], comments: ["cilium:"] },
+  // These hand packets to its proxy.
+  routing: {
+    tables: [2004, 2005],
+    marks: [
+      [0x200, 0xf00],
+      [0xa00, 0xf00],
+    ],
+  },
+  podNetwork: { detectedBy: /^cilium_/, agents: ["k8s-app=cilium"], proxyLink: "cilium_host" },
+  resources: [
+    { name: "ciliumnodes.cilium.io", kind: "CiliumNode", scannedAs: "cilium" },
+    {
+      name: "ciliumloadbalancerippools.cilium.io",
+      kind: "CiliumLoadBalancerIPPool",
+      scannedAs: "metallb",
+      balancer: "setting",
+    },
+    {
+      name: "ciliuml2announcementpolicies.cilium.io",
+      kind: "CiliumL2AnnouncementPolicy",
+      scannedAs: "metallb",
+      balancer: "setting",
+    },
+    {
+      name: "ciliumbgppeeringpolicies.cilium.io",
+      kind: "CiliumBGPPeeringPolicy",
+      scannedAs: "bgp-peer",
+      balancer: "evidence",
+    },
+    {
+      name: "ciliumbgpclusterconfigs.cilium.io",
+      kind: "CiliumBGPClusterConfig",
+      scannedAs: "bgp-peer",
+      balancer: "evidence",
+    },
+    { name: "ciliumnetworkpolicies.cilium.io", kind: "CiliumNetworkPolicy", scannedAs: "network-policy" },
+    {
+      name: "ciliumclusterwidenetworkpolicies.cilium.io",
+      kind: "CiliumClusterwideNetworkPolicy",
+      scannedAs: "network-policy",
+    },
+    { name: "ciliumbgpadvertisements.cilium.io", kind: "CiliumBGPAdvertisement", balancer: "evidence" },
+  ],
+  workloads: { names: /cilium/, scannedAs: "cilium" },
+} as const satisfies Software;
