@@ -1,6 +1,7 @@
 import { parseAddressRange } from "#formats/netfilter/index.js";
 import type { Element, FilterExpression, FilterRange, Statement, Test } from "#model/filter/index.js";
 import { type FilterTable, familyOfHost, type Host, type Source } from "#model/index.js";
+import { anyPattern, firewallPattern, SOFTWARE } from "#model/software/index.js";
 
 /** An inclusive address range. */
 export type AddressSpan = FilterRange;
@@ -15,32 +16,42 @@ export interface HeldRule {
   readonly named: readonly (readonly AddressSpan[])[];
 }
 
-type RuleOwner = readonly [name: string, ofTablesChainsAndSets: RegExp];
-
-/** Their rules follow the addresses of nodes and endpoints by themselves. */
-const OF_CLUSTER: readonly RuleOwner[] = [
-  ["kube-router", /^(?:KUBE-(?:ROUTER|POD-FW|NWPLCY|SRC|DST)|kube-router)/],
-  ["kube-proxy", /^(?:KUBE-|kube-proxy)/],
-  ["the CNI", /^(?:FLANNEL|flannel|CNI-|cni_|cali(?:co|-|\d)|(?:OLD_)?CILIUM|cilium|WEAVE|weave)/],
-];
-
-const OF_HOST: readonly RuleOwner[] = [
-  ["Docker", /^(?:DOCKER(?!-USER)|docker-bridges)/],
-  ["Tailscale", /^ts-(?:input|forward|postrouting)$/],
-  ["fail2ban", /^f2b-/],
-];
-
-const OWNERS = [...OF_CLUSTER, ...OF_HOST];
+const OWNERS = SOFTWARE.flatMap(({ name, firewall }) => {
+  if (name === null || firewall === undefined || firewall.oldAddresses === "configured") return [];
+  const {
+    oldAddresses,
+    tables = [],
+    chains = [],
+    exactChains = chains,
+    operatorChains = [],
+    sets = [],
+  } = firewall;
+  return {
+    name,
+    oldAddresses,
+    chains: exactChains,
+    table: new RegExp(`^${anyPattern(tables)}`),
+    chain: new RegExp(`^(?!${anyPattern(operatorChains)})${anyPattern(exactChains)}`),
+    set: new RegExp(`^${anyPattern(sets)}`),
+  };
+});
 
 /** The software whose rules keep an old address until something makes it regenerate them. */
-export const RULE_OWNERS: readonly string[] = OF_HOST.map(([owner]) => owner);
+export const RULE_OWNERS: readonly string[] = OWNERS.flatMap(({ name, oldAddresses }) =>
+  oldAddresses === "kept" ? name : [],
+);
 
-/** The rules that this software adds to the host's own chains. */
-const THEIR_LINE =
-  /-[jg] (?:KUBE-|FLANNEL|CNI-|cali-|CILIUM|DOCKER|f2b-)|comment "?(?:cali:|flanneld|kube-router|KUBE-ROUTER|PVESIG)|-[io] (?:docker0|br-[\da-f]{12}) /;
+/** The rules that other software adds to the host's own chains. */
+const THEIR_LINE = new RegExp(
+  anyPattern([
+    `-[jg] ${anyPattern(OWNERS.flatMap(({ chains }) => chains))}`,
+    `comment "?${firewallPattern("comments")}`,
+    `-[io] ${firewallPattern("bridges")} `,
+  ]),
+);
 
-function ownerOf(name: string): string | null {
-  return OWNERS.find(([, pattern]) => pattern.test(name))?.[0] ?? null;
+function ownerOf(kind: "table" | "chain" | "set", name: string): string | null {
+  return OWNERS.find((owner) => owner[kind].test(name))?.name ?? null;
 }
 
 /** The rules of one owner, in all backends and sets; null selects those from the host's configuration or the operator. */
@@ -53,7 +64,8 @@ export function* listRules(host: Host, owner: string | null): Iterable<HeldRule>
 export function* listChains(host: Host, owner: string | null): Iterable<HeldRule> {
   for (const table of host.firewall?.tables ?? []) {
     for (const name of table.chainNames())
-      if ((ownerOf(table.name) ?? ownerOf(name)) === owner) yield* listChain(table, name, owner);
+      if ((ownerOf("table", table.name) ?? ownerOf("chain", name)) === owner)
+        yield* listChain(table, name, owner);
   }
 }
 
@@ -74,7 +86,7 @@ function* listMembers(host: Host, owner: string | null): Iterable<HeldRule> {
   const lines = firewall?.files.get("ipset.txt")?.split("\n") ?? [];
   for (const [index, line] of lines.entries()) {
     const [, set, member = ""] = /^add (\S+) (\S+(?: nomatch)?)/.exec(line) ?? [];
-    if (set === undefined || ownerOf(set) !== owner || / timeout [1-9]/.test(line)) continue;
+    if (set === undefined || ownerOf("set", set) !== owner || / timeout [1-9]/.test(line)) continue;
     const [, file = `hosts/${id}/ipset.txt`, at = index + 1] =
       /^# at (.+):(\d+):\d+$/.exec(lines[index - 1] ?? "") ?? [];
     const named = member

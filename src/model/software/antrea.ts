@@ -5,6 +5,6 @@ export const ANTREA = {
   name: "Antrea",
   links: [[/^antrea-/, "cni", "reserved"]],
   onHost: { trackedIfNamed: ["antrea-*"] },
-  firewall: { chains: ["ANTREA"] },
+  firewall: { oldAddresses: "updated", chains: ["ANTREA"], sets: ["ANTREA-"] },
   podNetwork: { proxyLink: "antrea-gw0" },
 } as const satisfies Software;

@@ -4,10 +4,10 @@ import type { Software } from "./software.js";
 export const BLOCKERS = [
   {
     name: "fail2ban",
-    firewall: { chains: ["f2b-"], tables: ["f2b-"] },
+    firewall: { oldAddresses: "kept", chains: ["f2b-"], sets: ["f2b-"], tables: ["f2b-"] },
   },
   {
     name: "CrowdSec",
-    firewall: { tables: ["crowdsec"] },
+    firewall: { oldAddresses: "kept", tables: ["crowdsec"] },
   },
 ] as const satisfies readonly Software[];

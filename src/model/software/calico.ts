@@ -14,7 +14,9 @@ export const CALICO = {
   // Loading the `ipip` module creates it, whichever program loads it.
   alsoOutsideClusters: /^tunl0$/,
   firewall: {
+    oldAddresses: "updated",
     chains: ["cali-"],
+    sets: ["cali[0-9]"],
     tables: ["calico"],
     comments: ["cali:"],
     policyChains: ["cali-([ft]w|p[io]|pr[io])-"],

@@ -13,7 +13,15 @@ export const CILIUM = {
   onHost: { trackedIfNamed: ["cilium*", "lxc*"], numerous: ["lxc*"] },
   // LXC's guests may be named like its pods.
   alsoOutsideClusters: /^lxc(?!(?:_health|[\da-f]{12})$)/,
-  firewall: { chains: ["CILIUM"], tables: ["cilium"], comments: ["cilium:"] },
+  firewall: {
+    oldAddresses: "updated",
+    chains: ["CILIUM"],
+    // An agent that starts renames its chains for a moment. A rollback must not expect those to stay.
+    exactChains: ["(OLD_)?CILIUM"],
+    sets: ["cilium"],
+    tables: ["cilium"],
+    comments: ["cilium:"],
+  },
   // These hand packets to its proxy.
   routing: {
     tables: [2004, 2005],

@@ -25,7 +25,7 @@ export const CLUSTER_PARTS = [
   },
   {
     name: "kube-vip",
-    firewall: { tables: ["kube[-_]vip"] },
+    firewall: { oldAddresses: "updated", tables: ["kube[-_]vip"] },
     workloads: { names: /kube-?vip/, scannedAs: "kube-vip" },
   },
   {
@@ -33,7 +33,9 @@ export const CLUSTER_PARTS = [
     links: [[/^(?:kube-ipvs0|kube-dummy-if|dummy-if-kube|nodelocaldns)$/, "service", "reserved"]],
     onHost: { untracked: ["kube-*"], trackedIfNamed: ["nodelocaldns*", "dummy-if-kube"] },
     firewall: {
+      oldAddresses: "updated",
       chains: ["KUBE-"],
+      sets: ["KUBE-"],
       tables: ["kube[-_](proxy|network-policies)"],
       lastingChains: ["nat KUBE-(SERVICES|POSTROUTING)$"],
     },
@@ -43,7 +45,7 @@ export const CLUSTER_PARTS = [
     name: "CNI bridge",
     links: [[/^cni\d+$/, "pod-bridge", "reserved"]],
     onHost: { untracked: ["cni*"] },
-    firewall: { chains: ["CNI-"], tables: ["cni[-_]"], hasOnlyPodRules: true },
+    firewall: { oldAddresses: "updated", chains: ["CNI-"], tables: ["cni[-_]"], hasOnlyPodRules: true },
   },
   {
     name: "Multus",

@@ -9,6 +9,7 @@ export const FLANNEL = {
   ],
   onHost: { untracked: ["flannel*"] },
   firewall: {
+    oldAddresses: "updated",
     chains: ["FLANNEL"],
     tables: ["flannel-ip"],
     comments: ["flanneld"],

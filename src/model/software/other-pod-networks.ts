@@ -14,7 +14,7 @@ export const OTHER_POD_NETWORKS = [
     onHost: { trackedIfNamed: ["weave"] },
     // It also connects plain Docker hosts.
     alsoOutsideClusters: /^weave$/,
-    firewall: { chains: ["WEAVE"] },
+    firewall: { oldAddresses: "updated", chains: ["WEAVE"], sets: ["weave"] },
     podNetwork: {},
   },
   {
@@ -27,7 +27,9 @@ export const OTHER_POD_NETWORKS = [
     links: [[/^kube-bridge$/, "pod-bridge", "reserved"]],
     onHost: { untracked: ["kube-bridge"] },
     firewall: {
+      oldAddresses: "updated",
       chains: ["KUBE-(ROUTER|NWPLCY|POD-FW)"],
+      sets: ["KUBE-(SRC|DST)", "kube-router"],
       tables: ["kube[-_]router"],
       comments: ["kube-router", "KUBE-ROUTER"],
       policyChains: ["KUBE-(POD-FW|NWPLCY)-"],
@@ -37,11 +39,11 @@ export const OTHER_POD_NETWORKS = [
   {
     name: "kubenet",
     links: [[/^cbr\d+$/, "pod-bridge", "guess"]],
-    firewall: { comments: ["kubenet:"] },
+    firewall: { oldAddresses: "updated", comments: ["kubenet:"] },
   },
   {
     name: "kindnet",
-    firewall: { tables: ["kindnet"] },
+    firewall: { oldAddresses: "updated", tables: ["kindnet"] },
   },
   {
     name: "Amazon VPC CNI",

@@ -10,10 +10,11 @@ export const RUNTIMES = [
     ],
     onHost: { untracked: ["docker*"], trackedIfNamed: [`br-${hex(12)}`] },
     firewall: {
+      oldAddresses: "kept",
       chains: ["DOCKER"],
       operatorChains: ["DOCKER-USER"],
       tables: ["docker-bridges"],
-      bridges: ["docker0"],
+      bridges: ["docker0", `br-${hex(12)}`],
     },
   },
   {
@@ -23,7 +24,7 @@ export const RUNTIMES = [
       [/^cni-podman\d/, "container-bridge", "usual"],
     ],
     onHost: { trackedIfNamed: ["podman*"] },
-    firewall: { chains: ["NETAVARK"], tables: ["netavark"] },
+    firewall: { oldAddresses: "kept", chains: ["NETAVARK"], tables: ["netavark"] },
   },
   {
     name: "Proxmox VE",
@@ -37,6 +38,8 @@ export const RUNTIMES = [
       guestPorts: ["fwpr*"],
     },
     firewall: {
+      oldAddresses: "configured",
+      comments: ["PVESIG"],
       compiledChains: ["PVEFW-", "GROUP-", "(tap|veth)[0-9]+i[0-9]+-"],
       tables: ["proxmox-firewall"],
     },
@@ -66,7 +69,7 @@ export const RUNTIMES = [
     name: "libvirt",
     links: [[/^virbr\d+$/, "guest-bridge", "usual"]],
     onHost: { trackedIfNamed: ["virbr[0-9]*"] },
-    firewall: { chains: ["LIBVIRT"], tables: ["libvirt_"] },
+    firewall: { oldAddresses: "kept", chains: ["LIBVIRT"], tables: ["libvirt_"] },
   },
   {
     name: "LXC",

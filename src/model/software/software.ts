@@ -74,7 +74,16 @@ export interface LinkGlobs {
  * A rollback keeps whatever matches, so none may match what an operator would write, such as `kubernetes`.
  */
 export interface FirewallNames {
+  /**
+   * What becomes of a host's old address in its rules. `updated`: it follows nodes and endpoints by itself. `kept`: until it regenerates
+   * them, which a plan points out. `configured`: until the operator edits its files, as for the host's own rules.
+   */
+  readonly oldAddresses: "updated" | "kept" | "configured";
   readonly chains?: readonly string[];
+  /** Replaces `chains` in the search for old addresses, which must miss no chain of the operator's. */
+  readonly exactChains?: readonly string[];
+  /** Its ipsets, which a rollback does not touch. */
+  readonly sets?: readonly string[];
   /** Tables of nftables that are all its own. */
   readonly tables?: readonly string[];
   /** The comments of the rules that it adds to the host's own chains. */

@@ -9,7 +9,7 @@ export const VPNS = [
       [/^tailscale/, "mesh-vpn", "usual"],
     ],
     onHost: { trackedIfNamed: ["tailscale*"] },
-    firewall: { chains: ["ts-"] },
+    firewall: { oldAddresses: "kept", chains: ["ts-"], exactChains: ["ts-(input|forward|postrouting)$"] },
     routing: { tables: [52], marks: [[0x80000, 0xff0000]] },
   },
   {

@@ -91,6 +91,11 @@ describe("What a run learns from its first host", () => {
     expect(learn(cluster({ n1 }), cluster({ n1, n2: [closing(6443)] }))).toMatch(/`n1`.*--dport 6443/);
   });
 
+  it("finds it although Docker has another network there", () => {
+    const n1 = ["-A FORWARD -i br-0123456789ab -j ACCEPT"];
+    expect(learn(cluster({ n1 }), cluster({ n1, n2: [closing(6443)] }))).toMatch(/`n1`.*--dport 6443/);
+  });
+
   it("does not guess for a host whose own rules differ", () => {
     const n1 = ["-A INPUT -p tcp -m tcp --dport 6443 -j ACCEPT"];
     expect(learn(cluster({ n1 }), cluster({ n1, n2: [closing(6443)] }))).toBe("");
