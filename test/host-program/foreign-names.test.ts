@@ -60,6 +60,18 @@ describe("The host program", () => {
     expect(run(`printf '%s\\n' "$@" | grep -vE "$OTHERS_LINKS"`, names)).toEqual(OWN_LINKS);
   });
 
+  it("tracks no interface that only a cluster has, but those that a host may configure", () => {
+    const ofClusters = RESERVED_LINKS.filter(
+      (name) =>
+        isCniLink(name) && !SOFTWARE.some(({ alsoOutsideClusters }) => alsoOutsideClusters?.test(name)),
+    );
+    const tracked = [...OWN_LINKS, "lxcbr0", "lxc1", "tunl0", "tap0"];
+    expect(ofClusters).toContain("cilium_host");
+    expect(run('for link; do is_cni "$link" || echo "$link"; done', [...ofClusters, ...tracked])).toEqual(
+      tracked,
+    );
+  });
+
   it("rolls back rules that only mention other software, and keeps that software's own", () => {
     const table = (name: string): string => `nft\t${name}\t-\ttable ${name} {\n`;
     const rule = (comment: string): string =>

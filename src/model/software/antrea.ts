@@ -4,7 +4,7 @@ import type { Software } from "./software.js";
 export const ANTREA = {
   name: "Antrea",
   links: [[/^antrea-/, "cni", "reserved"]],
-  onHost: { trackedIfNamed: ["antrea-*"] },
+  onHost: { untracked: ["antrea-*"] },
   firewall: { oldAddresses: "updated", chains: ["ANTREA"], sets: ["ANTREA-"] },
   podNetwork: { proxyLink: "antrea-gw0" },
 } as const satisfies Software;

@@ -10,7 +10,11 @@ export const CALICO = {
     [/^bpf(?:in|out)\.cali$/, "cni", "reserved"],
     [/^.*\.cali(?:co)?$/, "pod-tunnel", "usual"],
   ],
-  onHost: { untracked: ["cali*"], trackedIfNamed: ["*.cali", "*.calico", "tunl0"], numerous: ["cali*"] },
+  onHost: {
+    untracked: ["cali*", "vxlan.calico", "wireguard.cali", "bpfin.cali", "bpfout.cali"],
+    trackedIfNamed: ["*.cali", "*.calico", "tunl0"],
+    numerous: ["cali*"],
+  },
   // Loading the `ipip` module creates it, whichever program loads it.
   alsoOutsideClusters: /^tunl0$/,
   firewall: {

@@ -1,4 +1,4 @@
-import type { Software } from "./software.js";
+import { hex, type Software } from "./software.js";
 
 /** https://github.com/cilium/cilium */
 export const CILIUM = {
@@ -10,7 +10,11 @@ export const CILIUM = {
     [/^lxc(?:_health|[\da-f]{12})$/, "pod", "reserved"],
     [/^lxc(?!br)/, "pod", "usual"],
   ],
-  onHost: { trackedIfNamed: ["cilium*", "lxc*"], numerous: ["lxc*"] },
+  onHost: {
+    untracked: ["cilium_*", "lxc_health", `lxc${hex(12)}`],
+    trackedIfNamed: ["cilium*", "lxc*"],
+    numerous: ["lxc*"],
+  },
   // LXC's guests may be named like its pods.
   alsoOutsideClusters: /^lxc(?!(?:_health|[\da-f]{12})$)/,
   firewall: {

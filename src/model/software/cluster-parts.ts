@@ -31,7 +31,7 @@ export const CLUSTER_PARTS = [
   {
     name: "Kubernetes",
     links: [[/^(?:kube-ipvs0|kube-dummy-if|dummy-if-kube|nodelocaldns)$/, "service", "reserved"]],
-    onHost: { untracked: ["kube-*"], trackedIfNamed: ["nodelocaldns*", "dummy-if-kube"] },
+    onHost: { untracked: ["kube-*", "nodelocaldns", "dummy-if-kube"], trackedIfNamed: ["nodelocaldns*"] },
     firewall: {
       oldAddresses: "updated",
       chains: ["KUBE-"],

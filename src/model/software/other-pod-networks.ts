@@ -5,7 +5,7 @@ export const OTHER_POD_NETWORKS = [
   {
     name: "OVN-Kubernetes",
     links: [[/^ovn-k8s-/, "cni", "reserved"]],
-    onHost: { trackedIfNamed: ["ovn-k8s-*"] },
+    onHost: { untracked: ["ovn-k8s-*"] },
     podNetwork: { proxyLink: "ovn-k8s-mp0" },
   },
   {
