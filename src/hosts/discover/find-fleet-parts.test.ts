@@ -368,6 +368,7 @@ describe("Clusters", () => {
     [{ "flannel-wg": {} }, "", "wireguard-native", "flannel, wireguard"],
     [{}, "file /etc/rancher/k3s/config.yaml\n flannel-backend: host-gw\n\n", "host-gw", "flannel, host-gw"],
     [{ cilium_host: {} }, "file /etc/rancher/k3s/config.yaml\n flannel-backend: none\n\n", "none", "Cilium"],
+    [{ genev_sys_6081: {}, "antrea-gw0": {} }, "", "none", "Antrea"],
     [{}, "", null, "not known"],
   ])(
     "have the pod network that their nodes report, or that is configured or present: %j %j",

@@ -36,8 +36,6 @@ function backendOf(text: string): FlannelBackend {
   return text.startsWith("wireguard") ? "wireguard-native" : "none";
 }
 
-const CNIS = ["Cilium", "Calico", "Weave Net", "Kube-OVN", "kube-router"] as const;
-
 /** The links that flanneld makes; `host-gw` has only routes. */
 function flannelByLinks(hosts: readonly FoundHost[], nodes: readonly KubernetesNode[]): string | null {
   const names = new Set(hosts.flatMap(({ state }) => linksInUse(state).map(({ name }): string => name)));
@@ -59,6 +57,7 @@ function routesBetweenBridges(hosts: readonly FoundHost[]): readonly Route[] {
 
 function cniByLinks(hosts: readonly FoundHost[]): string | null {
   const found = detectPodNetworks(hosts.flatMap(({ state }) => linksInUse(state)));
-  const named = CNIS.find((cni) => found.some(({ name }) => name === cni));
+  // The caller has ruled flannel out, whatever interfaces it has left.
+  const named = found.find(({ name }) => name !== "flannel")?.name;
   return named ?? (routesBetweenBridges(hosts).length > 0 ? "bridges with plain routes" : null);
 }

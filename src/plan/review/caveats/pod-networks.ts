@@ -1,4 +1,4 @@
-import { type Cluster, DISTRIBUTIONS, roleOfLink } from "#model/index.js";
+import { type Cluster, DISTRIBUTIONS, detectPodNetworks, linksInUse, mayHaveRole } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { backendOf, type Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -22,11 +22,9 @@ export function findPodNetworkCaveats(before: Network, after: Network): readonly
 }
 
 function findCni({ snapshot }: Network, { servers, agents }: Cluster): string | null {
-  const names = [...servers, ...agents].flatMap(
-    ({ host }) => snapshot.hosts.get(host)?.links.flatMap(({ name }) => roleOfLink(name) ?? []) ?? [],
-  );
-  return (
-    names.find(({ role }) => role === "pod-gateway" || role === "pod-tunnel" || role === "cni")?.software ??
-    null
-  );
+  const hosts = [...servers, ...agents].flatMap(({ host }) => snapshot.hosts.get(host) ?? []);
+  const links = hosts.flatMap((host) => linksInUse(host));
+  // What joins the nodes counts first: Canal has Calico's pods, but flannel carries their packets.
+  const joining = links.filter(({ name }) => mayHaveRole(name, "pod-gateway", "pod-tunnel", "cni"));
+  return (detectPodNetworks(joining)[0] ?? detectPodNetworks(links)[0])?.name ?? null;
 }
