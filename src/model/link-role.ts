@@ -57,8 +57,9 @@ export function isReservedBy(name: string | null, software: SoftwareName): boole
 
 /** The pod networks that these interfaces show, in the order of the records. */
 export function detectPodNetworks(links: readonly { readonly name: string }[]): typeof POD_NETWORKS {
+  const known = links.filter(({ name }) => roleOfLink(name) !== null);
   return POD_NETWORKS.filter(({ name: software, podNetwork }) =>
-    links.some(
+    known.some(
       ({ name }) => roleOfLink(name)?.software === software && (podNetwork?.detectedBy?.test(name) ?? true),
     ),
   );

@@ -14,6 +14,7 @@ import {
   apiPortOf,
   type ClusterNode,
   nodeAddressOf,
+  podNetworkPortsBetween,
   portsBetween,
   RKE2_SUPERVISOR,
 } from "#model/nodes/index.js";
@@ -85,15 +86,21 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
   const hasSupervisor =
     listening?.includes(RKE2_SUPERVISOR) === true ||
     factsOfService(owners?.service).joinPort === RKE2_SUPERVISOR;
-  return portsBetween(from, node)
+  const tcp = portsBetween(from, node)
     .filter(({ number, isOptional }) => !isOptional && (number !== RKE2_SUPERVISOR || hasSupervisor))
-    .map((port) => ({
-      to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
-      port: { protocol: "tcp", number: port.number },
-      purpose: port.purpose,
-      isCertain:
-        (port.to === "all" || node.isServer === true) && (port.from === "all" || from.isServer === true),
-    }));
+    .map(
+      (port): Need => ({
+        to: (port.from === "servers" ? node.host.etcdPeer : undefined) ?? to,
+        port: { protocol: "tcp", number: port.number },
+        purpose: port.purpose,
+        isCertain:
+          (port.to === "all" || node.isServer === true) && (port.from === "all" || from.isServer === true),
+      }),
+    );
+  const udp = podNetworkPortsBetween(from, node, "udp").map(
+    ({ protocol, number, purpose }): Need => ({ to, port: { protocol, number }, purpose, isCertain: true }),
+  );
+  return [...tcp, ...udp];
 }
 
 function primaryFamilyOf({ fleet }: CheckInput, node: ClusterNode): Family | undefined {

@@ -23,8 +23,7 @@ async function planDetour(links: HostSketch["links"], rulesOfN3: readonly string
   const state = withRules(Object.fromEntries(NODES.map((n) => [`n${n}`, node(n)])), { n3: rulesOfN3 });
   const folder = folderOf({
     "pointsman.yaml": FLEET,
-    "change.yaml":
-      "version: 1\nchanges:\n  - { hosts: n2, routes: { add: [10.0.0.4/32 via 10.0.0.3] } }\n",
+    "change.yaml": "version: 1\nchanges:\n  - { hosts: n2, routes: { add: [10.0.0.4/32 via 10.0.0.3] } }\n",
     ...Object.fromEntries(NODES.map((n) => [`n${n}`, stanza("eth0", `10.0.0.${n}`)])),
     ...Object.fromEntries([...renderSnapshot(state)].map(([path, text]) => [`state/${path}`, text])),
   });

@@ -1,5 +1,5 @@
 import { familyOf, IPV6, type Ip } from "#model/ip/index.js";
-import { SOFTWARE } from "#model/software/index.js";
+import { type PodNetworkPort, SOFTWARE } from "#model/software/index.js";
 import { componentOf } from "../components.js";
 import { DISTRIBUTIONS, factsOfService } from "../distribution.js";
 import { viewOf } from "../family-view.js";
@@ -8,7 +8,7 @@ import { type Host, MAIN_TABLE, type NodeMove } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { linksInUse } from "../left-overs.js";
 import type { Link } from "../link.js";
-import { hasRole, isCniLink } from "../link-role.js";
+import { detectPodNetworks, hasRole, isCniLink } from "../link-role.js";
 import { memoized } from "../memoized.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
@@ -90,14 +90,14 @@ export function findNodes(
   return new Map([...stated, ...seen].map((node) => [node.host.id, node]));
 }
 
-/** The ports of one node that another may have to reach. If a server's listening ports are known, they show whether it has etcd. */
+/** The TCP ports of one node that another may have to reach. If a server's listening ports are known, they show whether it has etcd. */
 export function portsBetween(
   from: ClusterNode | undefined,
   to: ClusterNode | undefined,
 ): readonly ClusterPort[] {
   if (from === undefined || to === undefined || from === to || from.cluster !== to.cluster) return [];
   const { listening, owners } = to.host;
-  return clusterPortsOn(to.host).filter((port) => {
+  const ofKubernetes = clusterPortsOn(to.host).filter((port) => {
     if (
       (port.from === "servers" && from.isServer === false) ||
       (port.to === "servers" && to.isServer === false)
@@ -109,7 +109,31 @@ export function portsBetween(
     }
     return port.from === "all" || listening?.includes(port.number) !== false;
   });
+  const ofPodNetwork = podNetworkPortsBetween(from, to, "tcp").map(
+    ({ number, purpose }): ClusterPort => ({ number, purpose, from: "all", to: "all" }),
+  );
+  return [...ofKubernetes, ...ofPodNetwork];
 }
+
+/** The ports of a pod network that two nodes both run. */
+export function podNetworkPortsBetween(
+  from: ClusterNode | undefined,
+  to: ClusterNode | undefined,
+  protocol: PodNetworkPort["protocol"],
+): readonly PodNetworkPort[] {
+  if (from === undefined || to === undefined || from === to || from.cluster !== to.cluster) return [];
+  return podNetworkPortsOn(to.host).filter(
+    (port) => port.protocol === protocol && podNetworkPortsOn(from.host).includes(port),
+  );
+}
+
+/** The ports of the pod networks that a host's interfaces show. */
+export const podNetworkPortsOn = memoized((host: Host): readonly PodNetworkPort[] => {
+  const links = linksInUse(host);
+  return detectPodNetworks(links)
+    .flatMap(({ podNetwork }) => podNetwork?.ports ?? [])
+    .filter(({ onlyWith }) => onlyWith === undefined || links.some(({ name }) => onlyWith.test(name)));
+});
 
 /** Up to this many nodes, all pairs are probed. */
 const ALL_PAIRS_UP_TO = 16;

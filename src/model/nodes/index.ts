@@ -21,6 +21,8 @@ export {
   nodeMovesOf,
   nodeViewsOf,
   pairNodes,
+  podNetworkPortsBetween,
+  podNetworkPortsOn,
   portsBetween,
   RKE2_SUPERVISOR,
   SSH_PORT,

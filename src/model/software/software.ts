@@ -106,10 +106,22 @@ export interface FirewallNames {
 export interface PodNetworkFacts {
   /** Those of its `links` that show that a node runs it. By default, all do. */
   readonly detectedBy?: RegExp;
+  /** What its nodes need of each other. A VXLAN or WireGuard interface shows its own port, which is left out here. */
+  readonly ports?: readonly PodNetworkPort[];
   /** A label of each kind of its pods that reads the node's address only at startup, in the order in which they must restart. */
   readonly agents?: readonly PodLabel[];
   /** The interface that it has if it may do the work of kube-proxy. */
   readonly proxyLink?: string;
+}
+
+/** A port that checks and proofs protect between nodes. Gates also connect to it, if it is TCP. */
+export interface PodNetworkPort {
+  readonly protocol: "tcp" | "udp";
+  readonly number: number;
+  /** Completes "The port is needed for". */
+  readonly purpose: string;
+  /** For a port that only one mode uses: an interface that shows that mode. */
+  readonly onlyWith?: RegExp;
 }
 
 /** As in `kubectl get pods -l`. */

@@ -4,6 +4,7 @@ import {
   apiPortOf,
   type ClusterNode,
   isClusterLink,
+  podNetworkPortsBetween,
   portsBetween,
   SSH_PORT,
   type SshPorts,
@@ -45,11 +46,13 @@ export function findNeededConnections(
     if (owner === undefined)
       return pod !== undefined && cached(known, to, isPod) ? [{ port: tcp(WORKLOAD_PORT), pod }] : [];
     const ports = portsBetween(nodes.get(from), nodes.get(owner)).map(({ number }) => number);
+    const udp = podNetworkPortsBetween(nodes.get(from), nodes.get(owner), "udp");
     const api = apiPortOf(nodes.get(owner)?.host);
     return [
       ...[...ports, ...(from === operator ? [sshPorts?.get(owner) ?? SSH_PORT] : [])].map((port) => ({
         port: tcp(port),
       })),
+      ...udp.map(({ protocol, number }) => ({ port: { protocol, number } })),
       ...quorums.portsOf({ from, to }).map((port) => ({ port })),
       ...(pod !== undefined && ports.includes(api) ? [{ port: tcp(api), pod }] : []),
     ];

@@ -9,7 +9,7 @@ import {
   type StagedHost,
 } from "#model/index.js";
 import type { Ip, Prefix } from "#model/ip/index.js";
-import { type ClusterNode, findNodes, type SshPorts } from "#model/nodes/index.js";
+import { type ClusterNode, findNodes, podNetworkPortsOn, type SshPorts } from "#model/nodes/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import {
@@ -223,9 +223,10 @@ function classify(
     const isMember = clusters.some((cluster) => roleOf(cluster, host.id) !== null);
     const part = [own, isMember ? "member" : "", host.id === operator ? "operator" : ""].join(" ");
     const node = nodes?.get(host.id);
+    const ports = node === undefined ? [] : podNetworkPortsOn(node.host).map(({ number }) => number);
     return [
       host.id,
-      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
+      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer}${ports.join()} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
     ];
   });
   const classes = classifyHosts(withTarget, before.segments, [...sshPorts.values(), ...quorums.ports]);

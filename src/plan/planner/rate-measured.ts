@@ -210,7 +210,7 @@ function explain(modelled: EndVerdicts, touchedBy: HostId | null): Corrected {
 }
 
 function nameOf({ from, to, size, port }: Flow): string {
-  return `${from} ${to} ${size ?? port?.number ?? "small"}`;
+  return `${from} ${to} ${size ?? port?.number ?? "small"} ${port?.protocol}`;
 }
 
 const lastRated = memoizedSlot<

@@ -70,7 +70,9 @@ export function findUnaffectedFlows(change: ChangeToRate, outside: readonly Ip[]
   };
   const known = new Map<string, boolean>();
   return (flow) =>
-    cached(known, `${flow.from} ${flow.to} ${flow.size} ${flow.port?.number}`, () => isUnaffected(flow));
+    cached(known, `${flow.from} ${flow.to} ${flow.size} ${flow.port?.protocol} ${flow.port?.number}`, () =>
+      isUnaffected(flow),
+    );
 }
 
 /** Whether the known part of a flow's new path is as good as that of the old one. */

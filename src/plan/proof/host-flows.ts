@@ -25,7 +25,7 @@ export function foldHostFlows(
     if ((small.size ?? small.port) !== undefined) continue;
     for (const flow of hostFlowsOf(small)) {
       const { follows, ...plain } = flow;
-      const name = `${key.host} ${flow.to} ${flow.size} ${flow.port?.number} ${flow.pod}`;
+      const name = `${key.host} ${flow.to} ${flow.size} ${flow.port?.protocol} ${flow.port?.number} ${flow.pod}`;
       if (follows === undefined || found.has(name) || demandOf(flow) !== "delivered") continue;
       const owner = String(world.indexOf.get(follows.host));
       const own = follows.addresses.filter((ip) => String(world.owners.get(ip)) === owner);

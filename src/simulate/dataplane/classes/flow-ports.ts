@@ -19,7 +19,9 @@ export function addConnections<D>(
     });
   const twins = new Map(kinds.map((kind) => [kind, twinsOf(kind)]));
   const isLike = (one: Flow, other: Flow): boolean =>
-    one.port?.number === other.port?.number && (one.pod === undefined) === (other.pod === undefined);
+    one.port?.protocol === other.port?.protocol &&
+    one.port?.number === other.port?.number &&
+    (one.pod === undefined) === (other.pod === undefined);
   return {
     kinds: [...kinds, ...[...twins.values()].flat()],
     kindOf: (flow) => {

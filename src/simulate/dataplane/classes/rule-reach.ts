@@ -9,7 +9,7 @@ import {
 } from "#model/filter/index.js";
 import type { Host } from "#model/index.js";
 import { familyOf, ipv6, networksBetween, parseMac, wideSpanOf } from "#model/ip/index.js";
-import { clusterPortsOn, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
+import { clusterPortsOn, podNetworkPortsOn, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { SOLICITED_NODES } from "../netfilter/discovery.js";
 import { fits } from "../netfilter/elements.js";
 import { SOURCE_PORT } from "../walk/header.js";
@@ -33,6 +33,7 @@ export function buildReach(hosts: readonly Host[], ports: readonly number[]): Ru
       ...OWN_PORTS,
       ...ports,
       ...hosts.flatMap(clusterPortsOn).map(({ number }) => number),
+      ...hosts.flatMap(podNetworkPortsOn).map(({ number }) => number),
       ...hosts.flatMap(tunnelPortsOf),
     ]),
     isPlain: true,
