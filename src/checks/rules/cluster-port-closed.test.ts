@@ -50,6 +50,16 @@ describe("cluster-port-closed", () => {
     expect(runRule(clusterPortClosed, { snapshot })).toEqual([]);
   });
 
+  it.each(["tcp", "udp"])("names a %s port of a pod network, if both nodes run it", (protocol) => {
+    const check = (...running: readonly number[]) => {
+      const nodes = twoNodes((node) => (running.includes(node) ? { "antrea-gw0": {} } : {}));
+      const snapshot = withRules(nodes, { n2: [`-A INPUT -p ${protocol} --dport 10351 -j DROP`] });
+      return lines(runRule(clusterPortClosed, { snapshot }));
+    };
+    expect(check(1, 2)).toEqual([expect.stringContaining(`${protocol.toUpperCase()} port 10351`)]);
+    expect(check(2)).toEqual([]);
+  });
+
   it("names an API that the nodes reach and their pods do not", () => {
     expect(closing("-i cni0", "server")).toEqual([
       "error n2: The firewall on `n2` blocks pods on `n2` from reaching TCP port 6443 on `n2`. The port is needed for the API server.",

@@ -44,3 +44,21 @@ describe("A plan", () => {
     expect((await planDetour(links)).text).toContain(`the pod network (${name})`);
   });
 });
+
+describe("A route through a firewall", () => {
+  const dropping = (protocol: string, port: number) => [`-A FORWARD -p ${protocol} --dport ${port} -j DROP`];
+
+  it.each([
+    ["udp", 6081],
+    ["tcp", 10351],
+    ["udp", 10351],
+  ])("is refused if that drops Antrea's %s port %i", async (protocol, port) => {
+    const { code, text } = await planDetour(ANTREA, dropping(protocol, port));
+    expect(text).toContain(`${protocol.toUpperCase()} port ${port}`);
+    expect(code).toBe(3);
+  });
+
+  it("may lose the port of a tunnel that the nodes do not have", async () => {
+    expect(await planDetour({ "antrea-gw0": {} }, dropping("udp", 6081))).toMatchObject({ code: 0 });
+  });
+});

@@ -6,5 +6,18 @@ export const ANTREA = {
   links: [[/^antrea-/, "cni", "reserved"]],
   onHost: { untracked: ["antrea-*"] },
   firewall: { oldAddresses: "updated", chains: ["ANTREA"], sets: ["ANTREA-"] },
-  podNetwork: { proxyLink: "antrea-gw0" },
+  podNetwork: {
+    // The defaults in docs/network-requirements.md.
+    ports: [
+      { protocol: "udp", number: 6081, purpose: "Antrea's Geneve tunnel", onlyWith: /^genev_sys_6081$/ },
+      { protocol: "udp", number: 4789, purpose: "Antrea's VXLAN tunnel", onlyWith: /^vxlan_sys_4789$/ },
+      { protocol: "tcp", number: 10349, purpose: "Antrea's controller" },
+      { protocol: "tcp", number: 10350, purpose: "Antrea's agents" },
+      { protocol: "tcp", number: 10351, purpose: "Antrea's agents" },
+      { protocol: "udp", number: 10351, purpose: "Antrea's agents" },
+    ],
+    // build/charts/antrea/templates/agent/daemonset.yaml
+    agents: ["component=antrea-agent"],
+    proxyLink: "antrea-gw0",
+  },
 } as const satisfies Software;

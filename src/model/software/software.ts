@@ -106,7 +106,7 @@ export interface FirewallNames {
 export interface PodNetworkFacts {
   /** Those of its `links` that show that a node runs it. By default, all do. */
   readonly detectedBy?: RegExp;
-  /** What its nodes need of each other. A VXLAN or WireGuard interface shows its own port, which is left out here. */
+  /** What its nodes need of each other. */
   readonly ports?: readonly PodNetworkPort[];
   /** A label of each kind of its pods that reads the node's address only at startup, in the order in which they must restart. */
   readonly agents?: readonly PodLabel[];

@@ -1,3 +1,4 @@
+import { AGENT_LABEL_KEYS } from "#model/software/index.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import { batch, DOWN, move, node, pod, stay } from "../../../../test/rollout/scene-parts.js";
 import type { RunContext } from "../rounds/context.js";
@@ -76,5 +77,16 @@ scenes(
     "without a move": [{ phases: [{ turns: [batch([stay("h1")])] }] }, { requests: "" }],
     "without the nodes": [{ answers: { nodes: [DOWN] } }, { journal: "" }],
     "without the pods": [{ answers: { pods: [DOWN] } }, { journal: "" }],
+  },
+);
+
+const ANTREA_LABELS = AGENT_LABEL_KEYS.map((key) => (key === "component" ? "\tantrea-agent" : "\t")).join("");
+
+scenes(
+  "An agent without the label k8s-app",
+  stale("after", [pod("host", BOUND), pod("antrea").replace("\n", `${ANTREA_LABELS}\n`)]),
+  {},
+  {
+    "is known by the label in its record": [{}, { result: "antrea host" }],
   },
 );
