@@ -1,7 +1,7 @@
 
 # --- the firewall, as lines of TOOL TABLE OBJECT TEXT. An object is a chain or a set, and its first line declares it.
 
-PATH=$PATH:/var/lib/rancher/k3s/data/current/bin/aux # k3s brings iptables for hosts that have none
+PATH=$PATH:$K3S_BIN/aux # k3s brings iptables for hosts that have none
 
 iptables_tools() {
   for family in ip ip6; do

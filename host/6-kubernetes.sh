@@ -2,7 +2,7 @@
 
 # kube RUN UNIT WHAT WORDS...: a few fixed requests. The caller's arguments never become kubectl options.
 kube() {
-  case $3 in k3s | k3s-agent | rke2-server | rke2-agent | kubelet) ;; *) usage "expected k3s, k3s-agent, rke2-server, rke2-agent or kubelet, found \`$3\`" ;; esac
+  find_distribution "$3" || usage "expected ${NODE_UNITS%,*} or ${NODE_UNITS##* }, found \`$3\`"
   unit=$3 brand=${3%%-*} what=$4 limit=10
   shift 4
   case $what:$# in
@@ -20,11 +20,11 @@ kube() {
 find_kubectl() {
   unset KUBECONFIG
   PATH=$PATH:/usr/local/bin:/opt/bin # sudo may have left them out
-  kubeconfig=/etc/rancher/$brand/$brand.yaml client=k3s
-  if [ "$brand" = kubelet ]; then
-    kubeconfig=/etc/kubernetes/admin.conf client=kubectl
-  elif [ "$brand" = rke2 ]; then
-    client=/var/lib/rancher/rke2/bin/kubectl
+  client=kubectl
+  if [ "$brand" = k3s ]; then
+    client=k3s
+  elif [ -n "$bin_dir" ]; then
+    client=$bin_dir/kubectl
     [ -x "$client" ] || [ ! -e "$kubeconfig" ] || client=kubectl # another data-dir
   fi
   command -v "$client" >/dev/null && return

@@ -4,21 +4,20 @@
 # Sets unit and its paths.
 open_node() {
   unit=$1
-  case $unit in
-    k3s | k3s-agent | rke2-server | rke2-agent) config=/etc/rancher/${unit%-*}/config.yaml ;;
-    kubelet) started=$(unit_words) config=/nonexistent authority=/etc/kubernetes/pki/etcd/ca.crt client=/etc/kubernetes/pki/etcd/healthcheck-client && return ;;
-    *) return 1 ;;
-  esac
-  case $unit in k3s*) prefix=K3S ;; *) prefix=RKE2 ;; esac
+  find_distribution "$unit" || return
   started=$(unit_words)
+  if [ -z "$env_prefix" ]; then # the kubelet has no config.yaml, and no setting that moves etcd's certificates
+    config=/nonexistent authority=$etcd_tls/$etcd_authority.crt client=$etcd_tls/$etcd_client
+    return 0
+  fi
   # The variable overrides the flag, and the first flag the others (k3s, pkg/configfilearg/parser.go, findConfigFileFlag).
-  named=$({ variable "${prefix}_CONFIG_FILE" && flag config c; } | grep . | head -n 1)
-  config=${named:-$config}
+  named=$({ variable "${env_prefix}_CONFIG_FILE" && flag config c; } | grep . | head -n 1)
+  config=${named:-$config_dir/config.yaml}
   # Runs of earlier versions wrote the second name.
   settings=$config.d/zz-pointsman.yaml older=$config.d/90-pointsman.yaml
-  tls=$({ variable "${prefix}_DATA_DIR" && stated data-dir d; } | grep . | tail -n 1)
-  tls=${tls:-/var/lib/rancher/${unit%-*}}/server/tls/etcd
-  authority=$tls/server-ca.crt client=$tls/client
+  tls=$({ variable "${env_prefix}_DATA_DIR" && stated data-dir d; } | grep . | tail -n 1)
+  tls=${tls:-$data_dir}${etcd_tls#"$data_dir"}
+  authority=$tls/$etcd_authority.crt client=$tls/$etcd_client
 }
 # Prints the unit's command line as `word WORD`, with variables expanded, and `variable NAME=VALUE` (systemd.service(5), systemd.exec(5)).
 unit_words() {

@@ -21,7 +21,7 @@ tracked() {
   if [ -r /proc/net/nf_conntrack ]; then
     briefly cat /proc/net/nf_conntrack
   elif [ -e /proc/sys/net/netfilter/nf_conntrack_count ]; then
-    PATH=$PATH:/var/lib/rancher/k3s/data/current/bin
+    PATH=$PATH:$K3S_BIN
     briefly conntrack -L -f ipv4
     briefly conntrack -L -f ipv6
   fi

@@ -6,6 +6,15 @@ export interface DistributionFacts {
   /** The systemd service of each role; null if the distribution is not known. */
   readonly units: { readonly server: string; readonly agent: string; readonly onNixos?: string } | null;
   readonly program: NodeProgram | null;
+  /** Its units for systemctl and journalctl. The installer of k3s can add any suffix to the name. */
+  readonly unitGlob: string;
+  /** The default directories of its settings and of its state. */
+  readonly configDir: string;
+  readonly dataDir: string;
+  /** The programs that it brings, if they are not on the PATH. */
+  readonly binDir: string | null;
+  /** The administrator's, on a server. */
+  readonly kubeconfig: string;
   /** The unit runs flannel, so the pod network follows from its settings. */
   readonly hasFlannel: boolean;
   /** ServiceLB runs unless it is disabled. */
@@ -46,6 +55,11 @@ const K3S: DistributionFacts = {
   // nixos/modules/services/cluster/k3s has one unit for both roles.
   units: { server: "k3s", agent: "k3s-agent", onNixos: "k3s" },
   program: "k3s",
+  unitGlob: "k3s*.service",
+  configDir: "/etc/rancher/k3s",
+  dataDir: "/var/lib/rancher/k3s",
+  binDir: "/var/lib/rancher/k3s/data/current/bin",
+  kubeconfig: "/etc/rancher/k3s/k3s.yaml",
   hasFlannel: true,
   hasServiceLb: true,
   embedsControlPlane: true,
@@ -84,6 +98,11 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     title: "RKE2",
     units: { server: "rke2-server", agent: "rke2-agent" },
     program: "rke2",
+    unitGlob: "rke2-*.service",
+    configDir: "/etc/rancher/rke2",
+    dataDir: "/var/lib/rancher/rke2",
+    binDir: "/var/lib/rancher/rke2/bin",
+    kubeconfig: "/etc/rancher/rke2/rke2.yaml",
     joinPort: 9345,
     kubectl: "/var/lib/rancher/rke2/bin/kubectl --kubeconfig /etc/rancher/rke2/rke2.yaml",
     dnsDeployment: "rke2-coredns-rke2-coredns",
@@ -95,6 +114,11 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
     title: "kubeadm",
     runsInLab: true,
     units: { server: "kubelet", agent: "kubelet" },
+    unitGlob: "kubelet.service",
+    configDir: "/etc/kubernetes",
+    dataDir: "/var/lib/kubelet",
+    binDir: null,
+    kubeconfig: "/etc/kubernetes/admin.conf",
     hasComponents: true,
     storesAddresses: true,
     snapshots: {
@@ -115,6 +139,30 @@ export const DISTRIBUTIONS: Readonly<Record<Distribution, DistributionFacts>> = 
 
 /** All but `other`. */
 export const KNOWN_DISTRIBUTIONS = ["k3s", "rke2", "kubeadm"] as const;
+
+/** The distributions that are one program with a `config.yaml`. Each is named after that program. */
+export const NODE_PROGRAMS: readonly NodeProgram[] = KNOWN_DISTRIBUTIONS.flatMap(
+  (name) => DISTRIBUTIONS[name].program ?? [],
+);
+
+/** Any of their names, as a part of a regular expression. */
+export const NODE_PROGRAM_PATTERN = `(?:${NODE_PROGRAMS.join("|")})`;
+
+/** The units of all distributions, for systemctl and journalctl. */
+export const NODE_UNIT_GLOBS: readonly string[] = KNOWN_DISTRIBUTIONS.map(
+  (name) => DISTRIBUTIONS[name].unitGlob,
+);
+
+/** A path below the same directory of each of those programs. */
+export function programPaths(directory: "configDir" | "dataDir", below = ""): readonly string[] {
+  return NODE_PROGRAMS.map((program) => DISTRIBUTIONS[program][directory] + below);
+}
+
+/** The systemd services of a distribution, that of servers first. */
+export function servicesOf(distribution: Distribution): readonly string[] {
+  const { units } = DISTRIBUTIONS[distribution];
+  return units === null ? [] : [...new Set([units.server, units.agent])];
+}
 
 /** The systemd service that runs a member of a cluster, or null where the distribution is not known. */
 export function serviceOfRole(

@@ -81,7 +81,12 @@ export {
   factsOfService,
   KNOWN_DISTRIBUTIONS,
   k3sUnitOf,
+  NODE_PROGRAM_PATTERN,
+  NODE_PROGRAMS,
+  NODE_UNIT_GLOBS,
+  programPaths,
   serviceOfRole,
+  servicesOf,
 } from "./distribution.js";
 export { type EtcdMove, SET_ETCD_HOST } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";

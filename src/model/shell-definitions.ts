@@ -9,11 +9,14 @@ import {
   SOFTWARE,
   type Software,
 } from "#model/software/index.js";
-import { singleQuote } from "#model/text/index.js";
+import { shellQuote, singleQuote } from "#model/text/index.js";
+import { DISTRIBUTIONS, KNOWN_DISTRIBUTIONS, servicesOf } from "./distribution.js";
 
 /** A script of host/ with what it uses of the definitions below. They follow its opening comment, so that `#!` stays first. */
 export function withDefinitions(script: string): string {
-  const used = listDefinitions().filter(({ name }) => new RegExp(`\\b${name}\\b`).test(script));
+  const used = [...defineSoftware(), ...defineDistributions()].filter(({ name }) =>
+    new RegExp(`\\b${name}\\b`).test(script),
+  );
   const comment = /^(?:#.*\n)*/.exec(script)?.[0] ?? "";
   return comment + used.map(({ text }) => `${text}\n`).join("") + script.slice(comment.length);
 }
@@ -29,7 +32,7 @@ interface Definition {
  */
 const UNRECORDED_LINKS = "^(cni|flannel|veth|docker|cali|kube-)|^lo$";
 
-function listDefinitions(): readonly Definition[] {
+function defineSoftware(): readonly Definition[] {
   const podTables = SOFTWARE.flatMap(({ firewall }) => (firewall?.hasOnlyPodRules && firewall.tables) || []);
   const labelFields = AGENT_LABEL_KEYS.map((key) => `.metadata.labels.${key.replaceAll(".", "\\.")}`);
   return [
@@ -48,6 +51,36 @@ function listDefinitions(): readonly Definition[] {
     variable("OTHERS_COMMENTS", firewallPattern("comments")),
     variable("AGENT_LABELS", labelFields.join(" ")),
   ];
+}
+
+function defineDistributions(): readonly Definition[] {
+  const services = KNOWN_DISTRIBUTIONS.flatMap(servicesOf);
+  const cases = KNOWN_DISTRIBUTIONS.map(renderDistribution).join("");
+  return [
+    {
+      name: "find_distribution",
+      text: `find_distribution() {\n  case $1 in\n${cases}    *) return 1 ;;\n  esac\n}`,
+    },
+    variable("NODE_UNITS", services.join(", ")),
+    variable("NODE_UNIT_FILES", services.map((name) => `${name}.service`).join(" ")),
+    variable("K3S_BIN", DISTRIBUTIONS.k3s.binDir ?? ""),
+  ];
+}
+
+/** A branch of `find_distribution UNIT`, which sets these variables. */
+function renderDistribution(name: (typeof KNOWN_DISTRIBUTIONS)[number]): string {
+  const { program, configDir, dataDir, binDir, kubeconfig, etcdTls } = DISTRIBUTIONS[name];
+  const assignments = Object.entries({
+    env_prefix: program?.toUpperCase() ?? "",
+    config_dir: configDir,
+    data_dir: dataDir,
+    bin_dir: binDir ?? "",
+    kubeconfig,
+    etcd_tls: etcdTls.folder,
+    etcd_authority: etcdTls.authority,
+    etcd_client: etcdTls.client,
+  }).map(([key, value]) => `${key}=${shellQuote(value)}`);
+  return `    ${servicesOf(name).join(" | ")}) ${assignments.join(" ")} ;;\n`;
 }
 
 /** A function, because `case` takes no alternatives from a variable, and grep would cost a process for each word. */

@@ -3,6 +3,7 @@ import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { readHostProgram } from "#commands/index.js";
+import { withDefinitions } from "#model/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { makeScratch } from "../run/incident-plan.js";
 
@@ -113,7 +114,7 @@ describe("The drop-in of a run", () => {
       readFileSync(new URL(`../../host/${name}`, import.meta.url), "utf8"),
     );
     const around = `R=${folder} state=reverting n=1; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;
-    const input = `${parts.join("").replaceAll("/etc/rancher", folder)}\n${around}\n${script}\n`;
+    const input = `${withDefinitions(parts.join("")).replaceAll("/etc/rancher", folder)}\n${around}\n${script}\n`;
     const said = execFileSync("sh", [], { input, encoding: "utf8" });
     return [...said.split("\n").filter(Boolean), ...readdirSync(join(folder, "k3s/config.yaml.d"))];
   }

@@ -8,6 +8,7 @@ import {
   type Fleet,
   type FleetHost,
   type HostId,
+  NODE_PROGRAMS,
   need,
   ok,
   type Result,
@@ -21,6 +22,8 @@ import { specifyNamespaces } from "../lab/specify.js";
 import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 import { say } from "./messages.js";
 import { withStatedRouters } from "./stated-routers.js";
+
+const PROGRAM_UNITS = NODE_PROGRAMS.map((name) => `'${name}*'`).join(" ");
 
 /** The replica for a rehearsal: how to create each run's lab, and the options that `apply` needs for it. */
 export interface Replica {
@@ -124,7 +127,7 @@ const START_MS = 120_000;
 
 /** Prints the node's unit if it is not ready yet. Until then, the host lacks its pod network and forwarding. */
 const STARTING = `${TOOL_PATH}
-systemctl list-jobs --no-legend 'k3s*' 'rke2*'; systemctl list-units --no-legend --state=activating 'k3s*' 'rke2*'`;
+systemctl list-jobs --no-legend ${PROGRAM_UNITS}; systemctl list-units --no-legend --state=activating ${PROGRAM_UNITS}`;
 
 /** A node or an etcd member that is still unhealthy by then is reported by `apply`. */
 async function waitForClusters(

@@ -9,6 +9,7 @@ import {
   k3sLists,
   linkName,
   opaqueSetting,
+  programPaths,
 } from "#model/index.js";
 import { type Ip, type Prefix, parseIPv4, parseIpPrefix, parsePrefix } from "#model/ip/index.js";
 import { type K3sCommand, type K3sFlagWord, type K3sValue, readK3sCommand } from "./k3s-command.js";
@@ -92,7 +93,7 @@ export function readK3sValues(
 export function findConfigFile(given: readonly K3sValue[]): K3sStart["configFile"] {
   const [first] = values(given, "config");
   if (first === undefined || first.unknownBecause !== undefined) return null;
-  const isUsual = /^\/etc\/rancher\/(?:k3s|rke2)\/config\.yaml$/.test(first.value);
+  const isUsual = programPaths("configDir", "/config.yaml").includes(first.value);
   return isUsual ? null : { path: first.value, source: first.source };
 }
 

@@ -1,5 +1,5 @@
 import { filesIn } from "#formats/reading/index.js";
-import type { ConfigurationTree } from "#model/index.js";
+import { type ConfigurationTree, DISTRIBUTIONS, NODE_PROGRAM_PATTERN, NODE_PROGRAMS } from "#model/index.js";
 
 /** One node's files by kind, each list in the order in which k3s or systemd reads it. */
 export interface FoundFiles {
@@ -28,14 +28,14 @@ export function findFiles(tree: ConfigurationTree, path: string): FoundFiles {
   const files = tree.list(path).map((file) => ({ file, name: nameBelow(folder, file) }));
   const named = (pattern: RegExp): readonly string[] =>
     files.filter(({ name }) => pattern.test(name)).map(({ file }) => file);
-  const [unit] = named(/^(?:k3s|rke2)[^/]*\.service$/);
+  const [unit] = named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service$`));
   return {
     yaml: [...named(/^config\.ya?ml$/), ...named(/^config\.ya?ml\.d\/[^/]+\.ya?ml$/i).toSorted()],
     unit:
       unit === undefined
-        ? named(/^(?:k3s|rke2)[^/]*\.service\.d\/[^/]+\.conf$/).toSorted()
+        ? named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.service\.d/[^/]+\.conf$`)).toSorted()
         : [unit, ...filesIn(tree, `${unit}.d`, /\.conf$/)],
-    environment: named(/^(?:k3s|rke2)[^/]*\.env$/),
+    environment: named(new RegExp(String.raw`^${NODE_PROGRAM_PATTERN}[^/]*\.env$`)),
   };
 }
 
@@ -59,7 +59,8 @@ export function dropInFor(unit: string): { readonly file: string; readonly onHos
   const own = unit.replace(/\.d\/[^/]+$/, "");
   const name = nameOf(own).replace(/\.service$/, "");
   const dropIn = `config.yaml.d/unit-${name}.yaml`;
-  const onHost = `/etc/rancher/${name.startsWith("rke2") ? "rke2" : "k3s"}/${dropIn}`;
+  const program = NODE_PROGRAMS.find((each) => name.startsWith(each)) ?? "k3s";
+  const onHost = `${DISTRIBUTIONS[program].configDir}/${dropIn}`;
   const root = UNIT_BELOW_ROOT.exec(own)?.[1];
   return {
     onHost,

@@ -11,6 +11,7 @@ import {
   type K3sOpaque,
   type K3sUnread,
   type MissingEnvironment,
+  NODE_PROGRAM_PATTERN,
   opaqueSetting,
 } from "#model/index.js";
 import { environmentValues, opaqueVariables, readEnvironment } from "./environment.js";
@@ -80,7 +81,7 @@ function serviceEntries({ file, text }: FileText, issues: Issue[]): readonly Uni
 
 function readCommand({ source }: UnitEntry, words: readonly K3sFlagWord[]): Command {
   const program = (words[0]?.text ?? "").replace(/^[-@:+!|]+/, "");
-  if (/(?:^|\/)(?:k3s|rke2)(?:-server|-agent)?$/.test(program))
+  if (new RegExp(`(?:^|/)${NODE_PROGRAM_PATTERN}(?:-server|-agent)?$`).test(program))
     return { ...readK3sCommand(words.slice(1)), role: roleOf(program, words) };
   return {
     ...NO_COMMAND,

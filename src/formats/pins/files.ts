@@ -1,3 +1,4 @@
+import { DISTRIBUTIONS, NODE_PROGRAM_PATTERN, NODE_PROGRAMS } from "#model/index.js";
 import { PIN_KINDS, type PinKind } from "./look.js";
 import type { Syntax } from "./scan.js";
 
@@ -17,9 +18,12 @@ const HASH_OR_SEMICOLON = "(^| )#|;";
 const LIKE_C = "(^|[ ;])(#|//|/[*])";
 const XML = "<!--[^>]*>? *$";
 
-/** The paths with `k3s` in the place of `%`, and with `rke2`. */
+/** These paths for k3s and for RKE2. `%` stands for the name, and `CONFIG` and `DATA` for the directories. */
 function both(...paths: readonly string[]): string {
-  return ["k3s", "rke2"].flatMap((name) => paths.map((path) => path.replaceAll("%", name))).join(" ");
+  return NODE_PROGRAMS.flatMap((name) => {
+    const { configDir, dataDir } = DISTRIBUTIONS[name];
+    return paths.map((path) => path.replace("CONFIG", configDir).replace("DATA", dataDir).replace("%", name));
+  }).join(" ");
 }
 
 function source(kind: PinKind, name: RegExp, paths: string, more: Partial<FileSource> = {}): FileSource {
@@ -139,18 +143,15 @@ export const FILE_SOURCES: readonly FileSource[] = [
       kinds: { access: "allow|deny|restrict", socket: "bindaddress" },
     },
   ),
-  source(
-    "registry",
-    /(^|\/)registries\.yaml$/,
-    `${both("/etc/rancher/%/registries.yaml")} /etc/docker/daemon.json`,
-    {
-      keys: "mirrors|configs|endpoint|registry-mirrors|insecure-registries",
-    },
-  ),
+  source("registry", /(^|\/)registries\.yaml$/, `${both("CONFIG/registries.yaml")} /etc/docker/daemon.json`, {
+    keys: "mirrors|configs|endpoint|registry-mirrors|insecure-registries",
+  }),
   source(
     "cluster-config",
-    /(k3s|rke2)\/config\.yaml(\.d\/[^/]+)?$|(k3s|rke2)[^/]*\.service(\.env|\.d\/[^/]+)?$|kubeadm-flags\.env$/,
-    `${both("/etc/rancher/%/config.yaml", "/etc/rancher/%/config.yaml.d/*.yaml", "/etc/systemd/system/%*.service", "/etc/systemd/system/%*.service.env", "/etc/systemd/system/%*.service.d/*.conf")} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet`,
+    new RegExp(
+      String.raw`${NODE_PROGRAM_PATTERN}/config\.yaml(\.d/[^/]+)?$|${NODE_PROGRAM_PATTERN}[^/]*\.service(\.env|\.d/[^/]+)?$|kubeadm-flags\.env$`,
+    ),
+    `${both("CONFIG/config.yaml", "CONFIG/config.yaml.d/*.yaml", "/etc/systemd/system/%*.service", "/etc/systemd/system/%*.service.env", "/etc/systemd/system/%*.service.d/*.conf")} /var/lib/kubelet/kubeadm-flags.env /etc/default/kubelet`,
     {
       keys: "server|node-ip|node-external-ip|advertise-address|bind-address|tls-san|datastore-endpoint|etcd-s3-endpoint|flannel-iface|K3S_URL",
     },
@@ -158,13 +159,13 @@ export const FILE_SOURCES: readonly FileSource[] = [
   source(
     "kubeconfig",
     /kubeconfig(\.ya?ml)?$|\.kube\/config$|(^|\/)admin\.conf$/,
-    `${both("/etc/rancher/%/%.yaml")} /etc/kubernetes/*.conf /root/.kube/config /home/*/.kube/config`,
+    `${both("CONFIG/%.yaml")} /etc/kubernetes/*.conf /root/.kube/config /home/*/.kube/config`,
     { keys: "server" },
   ),
   source(
     "manifest",
     /\/(server|kubernetes)\/manifests\/[^/]+\.ya?ml$/,
-    `${both("/var/lib/rancher/%/server/manifests/*.y*ml")} /etc/kubernetes/manifests/*.y*ml`,
+    `${both("DATA/server/manifests/*.y*ml")} /etc/kubernetes/manifests/*.y*ml`,
     {
       keys: "host|advertise-address|(listen|advertise|initial-advertise)-(client|peer)-urls|initial-cluster",
       kinds: { "kube-vip": "address|vip_address|vip_interface", metallb: "addresses|interfaces" },

@@ -1,3 +1,4 @@
+import { NODE_PROGRAM_PATTERN } from "#model/index.js";
 import { findByLook } from "./by-look.js";
 import { findInSetting } from "./by-name.js";
 import { findInArguments, nameBefore } from "./in-arguments.js";
@@ -11,8 +12,9 @@ import { onlySoundsSecret } from "./names.js";
 import { findWithin, type Span, withMarks } from "./spans.js";
 
 /** The files that readers read. Their grammar is known, and with it the places of their secrets. */
-const CONFIG_FILE =
-  /(?:^|\/)(?:netplan\/|interfaces(?:$|\.d\/)|config\/(?:network|firewall|dhcp)$|(?:k3s|rke2)\/config\.yaml|(?:k3s|rke2)[\w-]*\.service)|\.(?:nix|network|netdev|link|nmconnection|fw|rsc)$/;
+const CONFIG_FILE = new RegExp(
+  String.raw`(?:^|/)(?:netplan/|interfaces(?:$|\.d/)|config/(?:network|firewall|dhcp)$|${NODE_PROGRAM_PATTERN}/config\.yaml|${NODE_PROGRAM_PATTERN}[\w-]*\.service)|\.(?:nix|network|netdev|link|nmconnection|fw|rsc)$`,
+);
 
 /** Any user's programs read these, and words such as `password` and `key` are names or prose in them. */
 const PUBLIC_FILE =

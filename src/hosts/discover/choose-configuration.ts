@@ -1,4 +1,4 @@
-import { type ConfigFormat, factsOfService } from "#model/index.js";
+import { type ConfigFormat, DISTRIBUTIONS, factsOfService } from "#model/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** One entry of `configuration`, with its path on the host. */
@@ -143,7 +143,7 @@ function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFi
     [...names].flatMap((unit) => factsOfService(unit).program ?? []).at(-1);
   const program = programOf(active) ?? programOf(enabled) ?? "k3s";
   const own = units.filter((path) => path.includes(`/${program}`));
-  const settings = `/etc/rancher/${program}/config.yaml`;
+  const settings = `${DISTRIBUTIONS[program].configDir}/config.yaml`;
   const dropIns = [...files.keys()].some((path) => path.startsWith(`${settings}.d/`))
     ? [`${settings}.d`]
     : [];

@@ -1,4 +1,4 @@
-import type { Activation, OperatingSystem } from "#model/index.js";
+import { type Activation, NODE_PROGRAM_PATTERN, type OperatingSystem } from "#model/index.js";
 import type { ActivatedFile } from "./activated-file.js";
 import { firewalld, nftables, ufw } from "./firewalls.js";
 import { ifupdown } from "./ifupdown.js";
@@ -41,7 +41,9 @@ type Tool = readonly [
 ];
 
 const KUBERNETES: Tool = [
-  /^\/etc\/(rancher\/(k3s|rke2)\/(config|registries|config\.yaml\.d\/[^/]+)\.ya?ml|(default|sysconfig|systemd\/system)\/(k3s|rke2)(-agent|-server)?(\.service(\.env|\.d\/[^/]+\.conf)?)?)$/,
+  new RegExp(
+    String.raw`^/etc/(rancher/${NODE_PROGRAM_PATTERN}/(config|registries|config\.yaml\.d/[^/]+)\.ya?ml|(default|sysconfig|systemd/system)/${NODE_PROGRAM_PATTERN}(-agent|-server)?(\.service(\.env|\.d/[^/]+\.conf)?)?)$`,
+  ),
   kubernetes,
 ];
 

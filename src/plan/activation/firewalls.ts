@@ -1,4 +1,5 @@
 import type { Activation } from "#model/index.js";
+import { firewallPattern } from "#model/software/index.js";
 import { type ActivatedFile, changesMatches, writtenPaths } from "./activated-file.js";
 import { runScript } from "./scripts.js";
 import {
@@ -15,7 +16,9 @@ import {
 /** Tables in which other software has chains: those of iptables-nft, and firewalld's. */
 const SHARED_TABLE = /^ip6? (filter|nat|mangle|raw|security)$| firewalld$/;
 /** Chains of such tables in which it has rules. The host removes the files' rules from them one by one. */
-const SHARED_CHAIN = /^(INPUT|OUTPUT|FORWARD|(PRE|POST)ROUTING|DOCKER-USER)$/;
+const SHARED_CHAIN = new RegExp(
+  `^(INPUT|OUTPUT|FORWARD|(PRE|POST)ROUTING|${firewallPattern("operatorChains")})$`,
+);
 
 /**
  * Loads the unit's main file in one transaction that first removes the old rules, and compares the result with the files. The unit is

@@ -1,4 +1,4 @@
-import type { Activation } from "#model/index.js";
+import { type Activation, NODE_PROGRAMS, servicesOf } from "#model/index.js";
 import { type ActivatedFile, changesMatches } from "./activated-file.js";
 import { withoutNewWarnings } from "./logged-warnings.js";
 import {
@@ -100,8 +100,9 @@ export function startKeepalived(): Activation {
 
 /** Restarts the unit of k3s or RKE2 that runs. Its name is saved, because it may no longer run when the undo needs it. */
 export function kubernetes(files: readonly ActivatedFile[]): Activation {
-  const isRke2 = files.some(({ at }) => /^\/etc\/(\w+|systemd\/system)\/rke2/.test(at));
-  const units = isRke2 ? ["rke2-server", "rke2-agent"] : ["k3s", "k3s-agent"];
+  const names = files.flatMap(({ at }) => /^\/etc\/(?:systemd\/system|\w+)\/(.*)/.exec(at)?.[1] ?? []);
+  const program = NODE_PROGRAMS.findLast((each) => names.some((name) => name.startsWith(each))) ?? "k3s";
+  const units = servicesOf(program);
   const unit = '"$(cat "$SAVED/unit")"';
   const hasUnitFile = files.some(({ at }) => at.startsWith("/etc/systemd/"));
   const restart = inTurn(hasUnitFile ? "systemctl daemon-reload" : "", `systemctl restart ${unit}`);

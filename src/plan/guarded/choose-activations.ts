@@ -1,6 +1,7 @@
 import { maskSecrets } from "#formats/secrets/index.js";
 import {
   type Activation,
+  DISTRIBUTIONS,
   err,
   type FleetHost,
   type NodeProgram,
@@ -33,7 +34,9 @@ export function chooseActivations(
     }));
   // A restart is what activates the node's config file.
   const ofNode =
-    restarts === null ? [] : [{ at: `/etc/rancher/${restarts}/config.yaml`, before: "", after: "" }];
+    restarts === null
+      ? []
+      : [{ at: `${DISTRIBUTIONS[restarts].configDir}/config.yaml`, before: "", after: "" }];
   const { activations, problems } = findActivations({ os, files: [...changed, ...ofNode] });
   if (problems[0] !== undefined) return err(problems[0]);
   return ok([

@@ -1,11 +1,11 @@
 import type { HealthReading, HostServices } from "#apply/engine/index.js";
-import type { HostId } from "#model/index.js";
+import { type HostId, servicesOf } from "#model/index.js";
 import type { HealthBaseline } from "./baseline.js";
 import { say } from "./messages.js";
 import type { HostUnits } from "./units.js";
 
 /** The units assumed if there is no baseline: the two services that k3s installs. */
-const OF_K3S = ["k3s.service", "k3s-agent.service"];
+const OF_K3S = servicesOf("k3s").map((name) => `${name}.service`);
 
 /** Whether the units that were stopped, and those that ran before, are running. */
 export function evaluateUnits(given: {

@@ -1,5 +1,6 @@
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId, NODE_UNIT_GLOBS } from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { say } from "./messages.js";
 
 /** How often a host's services logged each distress message. */
@@ -36,9 +37,9 @@ command -v journalctl >/dev/null 2>&1 || { echo 'no-journalctl'; exit 0; }
 case $(journalctl --no-pager -n 0 2>&1) in
   *"insufficient permissions"*|*"not seeing messages from other users"*) echo 'no-right'; exit 0 ;;
 esac
-said=$(journalctl -q --no-pager -o cat -u 'k3s*.service' -u 'rke2-*.service' -u kubelet.service --since "@$since" 2>&1); code=$?
+said=$(journalctl -q --no-pager -o cat ${shellCommand(NODE_UNIT_GLOBS.flatMap((glob) => ["-u", glob]))} --since "@$since" 2>&1); code=$?
 [ "$code" -eq 0 ] || { echo 'failed'; exit 0; }
-if [ -d /etc/kubernetes/pki/etcd ] || [ -d /var/lib/rancher/rke2/server ]; then
+if [ -d ${DISTRIBUTIONS.kubeadm.etcdTls.folder} ] || [ -d ${DISTRIBUTIONS.rke2.dataDir}/server ]; then
   lines=$(awk -v since="$(date -d "@$since" +%Y-%m-%dT%T)" '$1 >= since' /var/log/pods/kube-system_etcd-*/etcd/*.log 2>/dev/null) ||
     [ "$(id -u)" = 0 ] || [ ! -d /etc/kubernetes/pki ] || { echo 'no-pod-log'; exit 0; }
   said="$said

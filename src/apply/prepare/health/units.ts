@@ -1,5 +1,6 @@
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import { type HostId, NODE_UNIT_GLOBS } from "#model/index.js";
+import { shellCommand } from "#model/text/index.js";
 import { say } from "./messages.js";
 
 /** The services of one host and its clock. */
@@ -18,7 +19,7 @@ const UNITS_SCRIPT = `
 ${TOOL_PATH}
 echo "clock $(date +%s)"
 command -v systemctl >/dev/null 2>&1 || { echo 'no-systemctl'; exit 0; }
-systemctl list-units --all --plain --no-legend --no-pager 'k3s*.service' 'rke2-*.service' kubelet.service 2>/dev/null | while read -r unit load active rest; do
+systemctl list-units --all --plain --no-legend --no-pager ${shellCommand(NODE_UNIT_GLOBS)} 2>/dev/null | while read -r unit load active rest; do
   echo "unit $active $unit"
 done
 for unit do echo "unit $(systemctl is-active "$unit" 2>/dev/null | head -n 1) $unit"; done

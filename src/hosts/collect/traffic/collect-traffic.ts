@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
 import { renderTraffic } from "#formats/iproute2/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import type { Host, HostId } from "#model/index.js";
+import { type Host, type HostId, withDefinitions } from "#model/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
 import { type ProbedPeer, summarizeTraffic } from "./summarize-traffic.js";
@@ -20,7 +20,7 @@ export async function collectTraffic(
   hosts: readonly Host[],
   probed: readonly ProbedPeer[] = [],
 ): Promise<ReadonlyMap<HostId, string>> {
-  const script = `${TOOL_PATH}\n${readFileSync(SCRIPT, "utf8")}`;
+  const script = `${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`;
   const fleet = indexAddresses(hosts);
   const known = hosts.filter((host) => ownIps(host).length > 0);
   const texts = await inParallel(known, AT_ONCE, async (host) => {

@@ -1,3 +1,5 @@
+import { programPaths } from "#model/index.js";
+
 /**
  * Copies the settings of k3s and RKE2 with the survey's `copy`. A unit of k3s is followed to its environment files below `/etc`, and to the
  * YAML file that `--config` or `K3S_CONFIG_FILE` names. Drop-ins end in `.yaml` or `.yml`, in any case (k3s, pkg/configfilearg/parser.go).
@@ -14,7 +16,7 @@ variables=$({
 copy $units $variables
 named=$(grep -h '^[^#]' /dev/null $units $variables 2>/dev/null | awk '{ gsub(/["\047\\=\r]/, " ")
   for (at = 1; at <= NF; last = $(at++)) if (last ~ /^(--config|-c|K3S_CONFIG_FILE)$/ && $at ~ "^/[A-Za-z0-9_./-]+[.]ya?ml$") print $at }')
-for config in $(printf '%s\n' /etc/rancher/k3s/config.yaml /etc/rancher/rke2/config.yaml $named | sort -u); do
+for config in $(printf '%s\n' ${programPaths("configDir", "/config.yaml").join(" ")} $named | sort -u); do
   copy "$config" "$config".d/*.[yY][aA][mM][lL] "$config".d/*.[yY][mM][lL]
 done
 `;

@@ -3,6 +3,7 @@ import {
   type ConfigurationFile,
   cached,
   DISTRIBUTIONS,
+  NODE_PROGRAM_PATTERN,
   placeOnHost,
   roleOf,
   serviceOfRole,
@@ -86,7 +87,9 @@ export function findStandIn(words: readonly [string, ...string[]]): readonly [st
 /** The path at which a unit expects k3s or RKE2; null if it starts something else. */
 function programOfUnit(file: LabFile | undefined): string | null {
   if (file === undefined || "symlink" in file) return null;
-  return /^ExecStart=(\/[\w./-]+\/(?:k3s|rke2))\s/m.exec(file.text)?.[1] ?? null;
+  return (
+    new RegExp(String.raw`^ExecStart=(/[\w./-]+/${NODE_PROGRAM_PATTERN})\s`, "m").exec(file.text)?.[1] ?? null
+  );
 }
 
 /** Without an API server, the program exists only during startup: a `k3s` whose kubectl never responds would look like a broken cluster. */

@@ -1,4 +1,4 @@
-import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent } from "#model/index.js";
+import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent, programPaths } from "#model/index.js";
 import { parseIPv6 } from "#model/ip/index.js";
 import { POD_NETWORKS } from "#model/software/index.js";
 
@@ -26,7 +26,7 @@ components() (
     if [ "$name" = '(coredns)' ] || [ /proc/$pid/net/dev -ef /proc/self/net/dev ]; then echo "$name $letter $pid"; fi
   done)
   exists() { for path; do [ ! -e "$path" ] || return 0; done; return 1; }
-  if exists /var/lib/rancher/k3s/agent /var/lib/rancher/rke2/agent && [ "$(systemctl is-enabled kubelet)" != enabled ]; then exit 0; fi
+  if exists ${programPaths("dataDir", "/agent").join(" ")} && [ "$(systemctl is-enabled kubelet)" != enabled ]; then exit 0; fi
   find_process() {
     wanted=$(printf '(%.15s)' $1); set -- $processes
     while [ $# -gt 0 ] && [ "$1" != "$wanted" ]; do shift 3; done
