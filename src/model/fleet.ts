@@ -1,25 +1,13 @@
 import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
-import type { HostFacts, OperatingSystem } from "./host-facts.js";
+import type { ConfigFormat } from "./format-facts.js";
+import type { HostFacts } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";
 import type { HostId, LinkName, SegmentId } from "./identifiers.js";
 import type { Source } from "./issue.js";
+import type { OperatingSystem } from "./platform.js";
 import type { Port } from "./snapshot.js";
 
 export type HostRole = "node" | "hypervisor" | "router" | "other";
-export type ConfigFormat =
-  | "nixos"
-  | "ifupdown"
-  | "uci"
-  | "netplan"
-  | "networkd"
-  | "networkmanager"
-  | "k3s"
-  | "proxmox"
-  | "routeros"
-  | "dnsmasq"
-  | "routing"
-  | "netfilter"
-  | "sysctl";
 export type FlannelBackend = (typeof FLANNEL_BACKENDS)[number];
 
 /** The values of `--flannel-backend` that are modelled. */

@@ -1,18 +1,20 @@
+import { NETWORK_TOOLS } from "./format-facts.js";
+
 /** The tools that Pointsman knows how to activate files with. `command` is the operator's own `activate:`. */
 export const ACTIVATION_TOOLS = [
-  ...["sysctl", "netplan", "networkd", "networkmanager", "ifupdown2", "uci", "nixos", "wg-quick"],
-  ...[
-    "resolved",
-    "nftables",
-    "fw4",
-    "ufw",
-    "firewalld",
-    "keepalived",
-    "k3s",
-    "kubectl",
-    "flannel",
-    "command",
-  ],
+  "sysctl",
+  ...NETWORK_TOOLS,
+  "wg-quick",
+  "resolved",
+  "nftables",
+  "fw4",
+  "ufw",
+  "firewalld",
+  "keepalived",
+  "k3s",
+  "kubectl",
+  "flannel",
+  "command",
 ] as const;
 
 /**

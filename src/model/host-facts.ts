@@ -1,11 +1,7 @@
 import type { Mac } from "#model/ip/index.js";
+import type { ConfigFormat } from "./format-facts.js";
 import type { HostId, LinkName } from "./identifiers.js";
-
-export type OperatingSystem = "nixos" | "proxmox" | "debian" | "openwrt" | "ubuntu" | "other";
-
-/** Programs whose version decides what a file means. */
-export const PROGRAMS = ["systemd", "netplan", "ifupdown", "ifupdown2", "nixos", "openwrt"] as const;
-export type Program = (typeof PROGRAMS)[number];
+import type { OperatingSystem, Program } from "./platform.js";
 
 /** The fleet's facts about a host on which the meaning of its files depends. */
 export interface HostFacts {
@@ -16,7 +12,7 @@ export interface HostFacts {
   /** The links that the wiring or `macs` name. The host may have more, and its files may make some of these. */
   readonly ports: readonly KnownPort[];
   /** The entries of its `configuration`, where it has several: a default of the platform holds only if none of them says otherwise. */
-  readonly entries?: readonly { readonly dialect: string; readonly path: string }[];
+  readonly entries?: readonly { readonly dialect: ConfigFormat; readonly path: string }[];
   /** That of the fleet. */
   readonly noNetworkSettings?: readonly string[];
 }

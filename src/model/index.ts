@@ -135,7 +135,6 @@ export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js
 export type {
   Cluster,
   ClusterMember,
-  ConfigFormat,
   ConfigurationFile,
   DeviceFacts,
   DeviceLink,
@@ -156,6 +155,19 @@ export type {
 export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Exits, Flow, KeptMtus, MovingHost, Requirement } from "./flow.js";
 export { FOREIGN_RULES } from "./foreign-rules.js";
+export {
+  CHECKING_TOOLS,
+  type ConfigFormat,
+  daemonsOf,
+  FORMAT_FACTS,
+  FORMAT_NAMES,
+  isNetworkTool,
+  isWrittenFormat,
+  LISTED_FORMATS,
+  type NetworkDaemon,
+  TOOL_FACTS,
+  WRITTEN_FORMATS,
+} from "./format-facts.js";
 export { ACTIVATION_TOOLS, type Activation, type GuardedCommands, inUndoOrder } from "./guarded.js";
 export type { Ipv6Stack } from "./host.js";
 export {
@@ -182,7 +194,7 @@ export {
   type Scope,
   type UnknownFilter,
 } from "./host.js";
-export { type HostFacts, isAtLeast, type KnownPort, type OperatingSystem, PROGRAMS } from "./host-facts.js";
+export { type HostFacts, isAtLeast, type KnownPort } from "./host-facts.js";
 export { etcOf, findRootInTree, homesOf, hostEntries } from "./host-homes.js";
 export { HOST_LIMITS, type HostLimits } from "./host-limits.js";
 export {
@@ -296,6 +308,7 @@ export { isRoutedByCni, ownerOfAddress, ownerOfLink } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
+export { type OperatingSystem, PROGRAMS } from "./platform.js";
 export { findNodeLink, findPodBridgeMtu, findPodLinkMtu, findPodMtu, plannedPodMtu } from "./pod-mtu.js";
 export type { Recollection, RememberedEntry } from "./recollection.js";
 export { isPlainPath, type RequestedFile, type RequestedWork } from "./requested-work.js";

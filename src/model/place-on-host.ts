@@ -1,4 +1,5 @@
 import type { ConfigurationFile, FleetHost } from "./fleet.js";
+import { FORMAT_FACTS } from "./format-facts.js";
 
 /** A file in a config directory that was read for an entry of a host. */
 export interface TreeFile {
@@ -42,31 +43,15 @@ function defaultPlace(
 ): string | null {
   const name = namesOf(path).at(-1) ?? "";
   const inside = (folder: string): string => (isFolder ? folder : `${folder}/${name}`);
-  switch (dialect) {
-    case "nixos":
-    case "proxmox":
-    case "routeros":
-    case "dnsmasq":
-    case "routing":
-    case "sysctl":
-      return null;
-    case "ifupdown":
-      if (!isFolder && name === "interfaces") return "/etc/network/interfaces";
-      return inside("/etc/network/interfaces.d");
-    case "netfilter":
-      if (name === "nftables.conf") return inside("/etc");
-      return /^rules\.v[46]$|tables\.rules$/.test(name) ? inside("/etc/iptables") : null;
-    case "uci":
-      return inside("/etc/config");
-    case "netplan":
-      return inside("/etc/netplan");
-    case "networkd":
-      return inside("/etc/systemd/network");
-    case "networkmanager":
-      return inside("/etc/NetworkManager/system-connections");
-    case "k3s":
-      return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, program);
+  // The files of these two belong to several programs, and only a file's name shows to which.
+  if (dialect === "k3s") return isFolder && name !== "config.yaml.d" ? null : placeOfSettings(name, program);
+  if (dialect === "netfilter") {
+    if (name === "nftables.conf") return inside("/etc");
+    return /^rules\.v[46]$|tables\.rules$/.test(name) ? inside("/etc/iptables") : null;
   }
+  const { directory, mainFile } = FORMAT_FACTS[dialect];
+  if (!isFolder && mainFile?.endsWith(`/${name}`)) return mainFile;
+  return directory === null ? null : inside(directory);
 }
 
 /** A directory may hold both a node's settings and its unit, which have different places. */

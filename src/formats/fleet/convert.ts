@@ -13,6 +13,7 @@ import {
   type HostFacts,
   hostId,
   type Issue,
+  LISTED_FORMATS,
   linkName,
   type Port,
   roleOf,
@@ -33,13 +34,7 @@ import { deviceIssues } from "./device-issues.js";
 import { say } from "./messages.js";
 import { namingIssues } from "./naming-issues.js";
 import { GUESSED_SEGMENTS } from "./released-guess.js";
-import {
-  type ClusterDocument,
-  type FleetDocument,
-  FORMAT_KEYS,
-  type HostDocument,
-  type MemberDocument,
-} from "./schema.js";
+import type { ClusterDocument, FleetDocument, HostDocument, MemberDocument } from "./schema.js";
 
 /** Converts a schema-valid document into a fleet, in file order, and resolves its names. */
 export function convertFleet(
@@ -119,7 +114,7 @@ function convertConfiguration(
   entry: NonNullable<HostDocument["configuration"]>[number],
   source: Source,
 ): readonly ConfigurationFile[] {
-  return FORMAT_KEYS.flatMap((dialect) => {
+  return LISTED_FORMATS.flatMap((dialect) => {
     const path = entry[dialect];
     const at = entry.at === undefined ? {} : { at: entry.at };
     return path === undefined ? [] : [{ dialect, path, ...at, source }];

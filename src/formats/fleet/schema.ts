@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
-import { FLANNEL_BACKENDS, PROGRAMS } from "#model/index.js";
+import { FLANNEL_BACKENDS, LISTED_FORMATS, PROGRAMS } from "#model/index.js";
 import { parseIp, parseMac } from "#model/ip/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
 import { parseHostAddress } from "./host-address.js";
@@ -49,29 +49,21 @@ const line = z
 
 const role = z.enum(["node", "hypervisor", "router", "other"]);
 
+const optionalPath = path.optional();
+const pathByFormat = Object.fromEntries(LISTED_FORMATS.map((format) => [format, optionalPath])) as Record<
+  (typeof LISTED_FORMATS)[number],
+  typeof optionalPath
+>;
+
 const configurationFile = z
   .strictObject({
-    nixos: path.optional(),
-    ifupdown: path.optional(),
-    uci: path.optional(),
-    netplan: path.optional(),
-    networkd: path.optional(),
-    networkmanager: path.optional(),
-    k3s: path.optional(),
-    proxmox: path.optional(),
-    routeros: path.optional(),
-    netfilter: path.optional(),
-    dnsmasq: path.optional(),
-    routing: path.optional(),
+    ...pathByFormat,
     at: place.optional().describe("The path of the file or directory on the host, for `pointsman apply`."),
   })
   .refine((value) => Object.keys(value).filter((key) => key !== "at").length === 1, {
     error: EXPECTED.oneDialect,
   })
   .meta({ minProperties: 1, maxProperties: 2 });
-
-/** The keys of a `configuration` entry that name a config format. */
-export const FORMAT_KEYS = configurationFile.keyof().exclude(["at"]).options;
 
 const device = z
   .strictObject({

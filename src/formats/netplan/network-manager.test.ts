@@ -39,7 +39,7 @@ const ROUTES = ["10.0.0.0/24 - eth0 100", "0.0.0.0/0 10.0.0.1 eth0 100"];
 describe("netplan with NetworkManager", () => {
   it("configures no links if a file only sets the renderer, and reports missing profiles if no entry has them", () => {
     const tree = treeOf("version: 2");
-    const entries = ["netplan", "networkmanager"].map((dialect) => ({ dialect, path: dialect }));
+    const entries = (["netplan", "networkmanager"] as const).map((dialect) => ({ dialect, path: dialect }));
     const withProfiles = tree.host === undefined ? tree : { ...tree, host: { ...tree.host, entries } };
     expect(readNetplan(withProfiles, "a.yaml")).toMatchObject({ steps: [], dynamicLinks: [], issues: [] });
     expect(factsOf("version: 2")).toEqual(["netplan/no-profiles"]);

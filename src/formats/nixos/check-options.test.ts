@@ -5,7 +5,7 @@ import { readNixos } from "./index.js";
 /** The issues of the first text; each is an entry of the host. */
 function issuesOf(texts: readonly string[], nixos?: string): readonly Issue[] {
   const files = new Map(texts.map((text, index) => [`${index}.nix`, `{ ${text} }`]));
-  const entries = [...files.keys()].map((path) => ({ dialect: "nixos", path }));
+  const entries = [...files.keys()].map((path) => ({ dialect: "nixos" as const, path }));
   const versions = nixos === undefined ? {} : { nixos };
   const host = { id: hostId("a"), os: "nixos", versions, ports: [], entries } as const;
   return readNixos({ read: (path) => files.get(path) ?? null, list: () => [], host }, "0.nix").issues;

@@ -13,7 +13,7 @@ const unitFor = (link: string, name = "10-lan"): string =>
 function treeOf(...texts: readonly string[]): ConfigurationTree {
   const files = new Map(texts.map((text, index) => [`${index}.nix`, `{ ${text} }`]));
   const ports = ["eth0", "eth1"].map((name) => ({ name: linkName(name), mac: null, driver: null }));
-  const entries = [...files.keys()].map((path) => ({ dialect: "nixos", path }));
+  const entries = [...files.keys()].map((path) => ({ dialect: "nixos" as const, path }));
   const host = { id: hostId("a"), os: "nixos", versions: {}, ports, entries } as const;
   return { read: (path) => files.get(path) ?? null, list: () => [...files.keys()], host };
 }

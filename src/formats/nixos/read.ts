@@ -1,6 +1,13 @@
 import { readOnce, startOf } from "#formats/reading/index.js";
-import type { ConfigurationTree, HostConfiguration, Issue, Source } from "#model/index.js";
-import { emptyConfiguration, isUnreadModule } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  emptyConfiguration,
+  FORMAT_FACTS,
+  type HostConfiguration,
+  type Issue,
+  isUnreadModule,
+  type Source,
+} from "#model/index.js";
 import { checkOptions } from "./check-options.js";
 import { convertConfiguration } from "./convert.js";
 import { hasMovedGateway } from "./convert-gateway.js";
@@ -173,7 +180,7 @@ function firewallOf(root: NixFact, { texts, tree, scope }: ReadSession): Firewal
  * another config format configures the links.
  */
 function wholeOf(root: NixFact, tree: ConfigurationTree): NixFact | null {
-  const entries = (tree.host?.entries ?? []).filter(({ dialect }) => !OF_NO_LINKS.includes(dialect));
+  const entries = (tree.host?.entries ?? []).filter(({ dialect }) => FORMAT_FACTS[dialect].setsInterfaces);
   if (entries.some(({ dialect }) => dialect !== "nixos")) return null;
   if (entries.length < 2) return root;
   const files = filesOf(tree);
@@ -182,8 +189,6 @@ function wholeOf(root: NixFact, tree: ConfigurationTree): NixFact | null {
   const { merged } = mergeFiles(files, open, tree);
   return rootFact(merged.root, { session: open.session, issues: [], told: new Set() }, root.source);
 }
-
-const OF_NO_LINKS: readonly string[] = ["k3s", "proxmox", "dnsmasq", "routing", "netfilter"];
 
 /** The option sets of each link. One module may define such a set readably, and another not. */
 function listLinkSets({ root }: MergedConfiguration): readonly (readonly string[])[] {

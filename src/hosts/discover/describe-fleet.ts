@@ -1,8 +1,7 @@
 import {
-  type ConfigFormat,
+  FORMAT_FACTS,
   factsOfService,
   groupBy,
-  type HostFacts,
   type HostId,
   type HostRole,
   isSpareNic,
@@ -193,18 +192,9 @@ function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComme
   ];
 }
 
-/** The programs that interpret each config format. */
-const READERS: Readonly<Partial<Record<ConfigFormat, readonly (keyof HostFacts["versions"])[]>>> = {
-  netplan: ["netplan", "systemd"],
-  networkd: ["systemd"],
-  ifupdown: ["ifupdown", "ifupdown2"],
-  nixos: ["nixos", "systemd"],
-  uci: ["openwrt"],
-};
-
 /** `versions` of a host: those of the programs that read its files. */
 function describeVersions({ survey }: FoundHost, files: readonly ChosenFile[]): TreeMap {
-  const programs = new Set<string>(files.flatMap(({ dialect }) => READERS[dialect] ?? []));
+  const programs = new Set<string>(files.flatMap(({ dialect }) => FORMAT_FACTS[dialect].programs));
   return Object.fromEntries(Object.entries(survey.versions).filter(([program]) => programs.has(program)));
 }
 

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { WRITTEN_FORMATS } from "#model/index.js";
 
 const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
@@ -8,17 +9,7 @@ const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
  */
 export const changedFile = z.strictObject({
   host: z.string().min(1),
-  dialect: z.enum([
-    "nixos",
-    "ifupdown",
-    "uci",
-    "netplan",
-    "networkd",
-    "networkmanager",
-    "k3s",
-    "sysctl",
-    "netfilter",
-  ]),
+  dialect: z.enum(WRITTEN_FORMATS),
   path: z.string().min(1),
   at: z.string().min(1).nullable(),
   before: sha256.nullable(),

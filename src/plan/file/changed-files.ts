@@ -1,12 +1,12 @@
 import { originalTree } from "#formats/secrets/index.js";
 import {
-  type ConfigFormat,
   type ConfigurationTree,
   type FleetHost,
   type HostConfiguration,
   type HostId,
   hostEntries,
   hostId,
+  isWrittenFormat,
   placeOnHost,
   sha256Of,
 } from "#model/index.js";
@@ -105,14 +105,6 @@ interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at">
   readonly text: string;
 }
 
-/**
- * Some files are left to the operator: Proxmox VE activates its firewall files on all nodes as soon as they are written, an export is
- * not a file on its router, and restarting dnsmasq or a routing daemon requires knowing how it is run.
- */
-function isWritten(configFormat: ConfigFormat): configFormat is ChangedFile["dialect"] {
-  return !["proxmox", "routeros", "dnsmasq", "routing"].includes(configFormat);
-}
-
 /** The files of each host, without those that it also reads on the other side, with the same text. */
 function listFiles(
   { fleet, tree }: Network,
@@ -121,7 +113,7 @@ function listFiles(
   if (fleet === null || tree === null || otherTree === null) return new Map();
   const entriesOf = new Map(other?.hosts.map((host) => [host.id, hostEntries(host)]));
   const files = fleet.hosts.flatMap((host) => {
-    const entries = entriesOf.get(host.id)?.filter(({ dialect }) => isWritten(dialect)) ?? [];
+    const entries = entriesOf.get(host.id)?.filter(({ dialect }) => isWrittenFormat(dialect)) ?? [];
     const opened = entries.map((entry) => findOpenedFiles(otherTree, entry).paths);
     const differs = (path: string): boolean =>
       !opened.some((paths) => paths.has(path)) || tree.readOriginal(path) !== otherTree.readOriginal(path);
@@ -159,7 +151,7 @@ export function listHostFiles(
   const { read } = originalTree(tree);
   const files = new Map<string, ReadFile>();
   for (const entry of hostEntries(host)) {
-    if (!isWritten(entry.dialect)) continue;
+    if (!isWrittenFormat(entry.dialect)) continue;
     const { paths, loadedFiles } = findOpenedFiles(tree, entry);
     for (const path of [...paths].filter(isWanted)) {
       const text = read(path) ?? "";

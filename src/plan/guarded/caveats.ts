@@ -3,6 +3,7 @@ import {
   DISTRIBUTIONS,
   type Host,
   hostId,
+  isNetworkTool,
   linkOf,
   mayHaveRole,
   roleOf,
@@ -75,14 +76,11 @@ export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Cave
   return hosts.length === 0 ? [] : [{ kind: "setting", message }];
 }
 
-/** The tools whose reload may take a port that no file lists out of its bridge. */
-const RELOADING: readonly string[] = ["netplan", "networkd", "networkmanager", "ifupdown2", "uci", "nixos"];
-
 /** Names the guests' ports that a host will put back into their bridges after a reload. */
 export function findKeptGuests(steps: readonly GuardedStep[], before: Snapshot): readonly Caveat[] {
   const ports = steps.flatMap(({ host, activations }) => {
     const state = before.hosts.get(hostId(host));
-    const reloads = activations.some(({ tool }) => RELOADING.includes(tool));
+    const reloads = activations.some(({ tool }) => isNetworkTool(tool));
     return state !== undefined && reloads ? listGuestPorts(state).map((port) => `${host}:${port}`) : [];
   });
   const message = `The reload may take guests' ports out of their bridges: ${fewQuoted(ports)}. \`pointsman apply\` puts each back at once with its VLANs, also after a rollback, and rolls back if it cannot. The guests may lose a few packets.`;

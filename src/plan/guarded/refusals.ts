@@ -5,6 +5,7 @@ import {
   hasNoLogin,
   isFromUtf16,
   isPlainPath,
+  isWrittenFormat,
   type RequestedFile,
 } from "#model/index.js";
 import { isClusterWide } from "#plan/file/index.js";
@@ -95,7 +96,7 @@ export function refuseUnwritten(
   const ofProxmox = files.find((file) => /\.fw(?: |$)/.test(file));
   if (ofProxmox !== undefined) return refuseClusterWide(ofProxmox);
   const manual =
-    lines.find(({ dialect }) => ["proxmox", "routeros", "dnsmasq", "routing"].includes(dialect))?.file ??
+    lines.find(({ dialect }) => !isWrittenFormat(dialect))?.file ??
     ruleFiles.find((file) => /\.rsc(?: |$)/.test(file));
   if (manual === undefined) return null;
   return {

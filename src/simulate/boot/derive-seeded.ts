@@ -1,12 +1,12 @@
-import { LINK_WRITERS } from "#formats/index.js";
-import type {
-  ConfigurationFile,
-  Fleet,
-  Host,
-  HostConfiguration,
-  HostId,
-  Issue,
-  Snapshot,
+import {
+  type ConfigurationFile,
+  type Fleet,
+  FORMAT_FACTS,
+  type Host,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  type Snapshot,
 } from "#model/index.js";
 import { seedConfigurations, seedFleet, useLiveMacs } from "#simulate/live/index.js";
 import { deriveSnapshot } from "./snapshot.js";
@@ -54,5 +54,5 @@ export function deriveSeeded(
 
 /** Files of k3s or of a firewall alone say nothing about a host's addresses and routes. */
 function setsInterfaces({ dialect }: ConfigurationFile): boolean {
-  return dialect in LINK_WRITERS || dialect === "routeros";
+  return FORMAT_FACTS[dialect].setsInterfaces;
 }

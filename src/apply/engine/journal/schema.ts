@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ACTIVATION_TOOLS, err, type HostId, ok, type Result } from "#model/index.js";
+import { ACTIVATION_TOOLS, CHECKING_TOOLS, err, type HostId, ok, type Result } from "#model/index.js";
 import type { RunPolicy, RunProgram } from "../terms/run-program.js";
 import type { JournalEntry } from "./entry.js";
 import { noteData } from "./note-fields.js";
@@ -42,7 +42,7 @@ const persistItem = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("nixos-system"), system: z.string() }),
   z.object({
     kind: z.literal("check"),
-    platform: z.enum(["ifupdown2", "netplan", "networkd", "networkmanager", "uci"]),
+    platform: z.enum(CHECKING_TOOLS.toSorted()),
   }),
 ]);
 

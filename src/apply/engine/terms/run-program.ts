@@ -1,4 +1,4 @@
-import type { CommandWords, GuardedCommands, HostId } from "#model/index.js";
+import type { CHECKING_TOOLS, CommandWords, GuardedCommands, HostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import type { SwitchPort } from "#plan/steps/index.js";
@@ -28,7 +28,7 @@ export type PersistItem =
   /** Asks the platform's own tool whether it understands what was written. */
   | {
       readonly kind: "check";
-      readonly platform: "ifupdown2" | "netplan" | "networkd" | "networkmanager" | "uci";
+      readonly platform: (typeof CHECKING_TOOLS)[number];
     };
 
 /** A file that a host writes or removes before the gate. */

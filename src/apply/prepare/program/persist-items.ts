@@ -1,8 +1,10 @@
 import type { PersistItem } from "#apply/engine/index.js";
 import {
+  CHECKING_TOOLS,
   type ConfigurationTree,
   err,
   type Failure,
+  FORMAT_FACTS,
   type HostId,
   isFromUtf16,
   ok,
@@ -25,16 +27,6 @@ export interface PersistRequest {
   readonly restarts: boolean;
 }
 
-type Platform = Extract<PersistItem, { readonly kind: "check" }>["platform"];
-
-const CHECKS: Readonly<Partial<Record<ChangedFile["dialect"], Platform>>> = {
-  ifupdown: "ifupdown2",
-  netplan: "netplan",
-  networkd: "networkd",
-  networkmanager: "networkmanager",
-  uci: "uci",
-};
-
 /**
  * What is written to a host once it is confirmed: its changed files, each with the digest of the expected old content, the NixOS
  * system, and a validation by the platform's own tool. A text that differs from the plan's is a failure.
@@ -49,7 +41,9 @@ export function persistItems(request: PersistRequest): Result<readonly PersistIt
     items.push(request.restarts && file.dialect === "k3s" ? { ...item.value, isEarly: true } : item.value);
   }
   if (system !== null) items.push({ kind: "nixos-system", system });
-  const platforms = files.flatMap(({ dialect }) => CHECKS[dialect] ?? []);
+  const platforms = files.flatMap(({ dialect }) =>
+    CHECKING_TOOLS.filter((tool) => tool === FORMAT_FACTS[dialect].tool),
+  );
   return ok([...items, ...[...new Set(platforms)].map((platform) => ({ kind: "check" as const, platform }))]);
 }
 

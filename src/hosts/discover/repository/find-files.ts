@@ -1,7 +1,15 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { baseName, filesIn } from "#formats/reading/index.js";
 import { ROUTE_SOURCE } from "#formats/routing/index.js";
-import { type ConfigFormat, type Group, groupBy, grouped, type OperatingSystem } from "#model/index.js";
+import {
+  type ConfigFormat,
+  FORMAT_FACTS,
+  FORMAT_NAMES,
+  type Group,
+  groupBy,
+  grouped,
+  type OperatingSystem,
+} from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
 import {
   folderOf,
@@ -13,19 +21,6 @@ import {
 } from "./candidate.js";
 import { say } from "./messages.js";
 import { homeOf, nameByPath } from "./name-files.js";
-
-/** A file is opened if its path fits, and counts if its text does. */
-const SIGNS: readonly (readonly [ConfigFormat, path: RegExp, text: RegExp])[] = [
-  [
-    "netplan",
-    /\.ya?ml\b[^/]*$|netplan/i,
-    /^network:(?=[\s\S]{0,4000}?\b(?:ethernets|bonds|bridges|vlans|wifis|renderer):)/m,
-  ],
-  ["ifupdown", /interfaces|network/i, /^[ \t]*(?:iface[ \t]+\S|source(?:-directory)? \S*interfaces\.d)/m],
-  ["uci", /network[^/]*$|config\/network(?:\.d)?\//i, /^config[ \t]+['"]?interface\b/m],
-  ["networkd", /\.network\b[^/]*$/, /^\[Match\]/m],
-  ["networkmanager", /\.nmconnection\b[^/]*$|system-connections\//, /^\[connection\]/m],
-];
 
 /** Prose and programs, which may quote a config file. */
 export const NO_CONFIG =
@@ -39,14 +34,14 @@ interface SignedFile {
   readonly path: string;
 }
 
-/** Finds the hosts that netplan, ifupdown, UCI, networkd or NetworkManager files describe. */
+/** Finds the hosts whose files have the `signs` of a config format. */
 export function findFileHosts(repository: Repository): readonly Sighting[] {
   const { paths, tree, matches } = repository;
   const skipped: Sighting[] = [];
   const files = paths.flatMap((path): readonly SignedFile[] => {
     if (NO_CONFIG.test(path)) return [];
-    const [dialect] = SIGNS.find(([, name, sign]) => name.test(path) && matches(path, sign)) ?? [];
-    if (dialect === undefined || (dialect !== "netplan" && /\.ya?ml$/.test(path))) return [];
+    const dialect = findFormat(path, matches);
+    if (dialect === undefined) return [];
     const reason = whySkipped({ dialect, path }, matches);
     if (reason === null) return [{ dialect, path }];
     skipped.push({ path, reason });
@@ -81,6 +76,15 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
     });
   });
   return [...hosts, ...skipped];
+}
+
+function findFormat(path: string, matches: Repository["matches"]): ConfigFormat | undefined {
+  // A playbook or a cloud-init file may quote the text of any other format.
+  const formats = /\.ya?ml$/.test(path) ? (["netplan"] as const) : FORMAT_NAMES;
+  return formats.find((format) => {
+    const { signs } = FORMAT_FACTS[format];
+    return signs?.path.test(path) && matches(path, signs.text);
+  });
 }
 
 function whySkipped(
@@ -153,8 +157,8 @@ function splitUnits(
 ): readonly (readonly string[])[] {
   const paths = group.map(({ path }) => path);
   if (!`/${folder}`.includes("/etc/") && areRivals(tree, group)) return paths.map((path) => [path]);
-  // NetworkManager takes every file of a directory for a profile.
-  const isMixed = group[0].dialect === "networkmanager" && filesIn(tree, folder, /./).length > paths.length;
+  const isMixed =
+    FORMAT_FACTS[group[0].dialect].signs?.readsAnyName && filesIn(tree, folder, /./).length > paths.length;
   return [isMixed ? paths : [folder]];
 }
 
@@ -187,6 +191,6 @@ function areRivals(tree: Repository["tree"], files: readonly SignedFile[]): bool
 }
 
 function osOf(dialect: ConfigFormat, text: string): OperatingSystem {
-  if (dialect === "ifupdown") return /^[ \t]*iface vmbr\d/m.test(text) ? "proxmox" : "debian";
-  return dialect === "netplan" ? "ubuntu" : dialect === "uci" ? "openwrt" : "other";
+  if (dialect === "ifupdown" && /^[ \t]*iface vmbr\d/m.test(text)) return "proxmox";
+  return FORMAT_FACTS[dialect].signs?.os ?? "other";
 }

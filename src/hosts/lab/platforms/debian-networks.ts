@@ -1,4 +1,10 @@
-import type { ConfigurationFile, FleetHost } from "#model/index.js";
+import {
+  type ConfigurationFile,
+  daemonsOf,
+  type FleetHost,
+  FORMAT_FACTS,
+  type NetworkDaemon,
+} from "#model/index.js";
 import { copiedFiles, filesBelow, folderName } from "./copied-files.js";
 import { type LabFile, plainFile, programFile } from "./lab-file.js";
 import type { PlatformHost } from "./platform-host.js";
@@ -71,7 +77,7 @@ Before=network.target network-online.target
 
 /** netplan, whose generator writes files for systemd-networkd or NetworkManager at each boot: Ubuntu. */
 export function netplanFiles(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
-  const files = copiedFiles(host, file, { folder: "/etc/netplan", mode: 0o600 });
+  const files = inOwnDirectory(host, file);
   const hasProfiles = files.some(
     (one) => "text" in one && /^[^#\n]*\brenderer: *["']?NetworkManager/m.test(one.text),
   );
@@ -82,16 +88,23 @@ export function netplanFiles(host: PlatformHost, file: ConfigurationFile): reado
 /** `netplan apply` gives up if `udevadm trigger` fails, as it does with a read-only /sys. */
 const NO_UDEV = programFile("/usr/bin/udevadm", "#!/bin/sh\n# Stand-in: lab hosts have no udev.\n");
 
-/** systemd-networkd with its own files. */
-export function networkdFiles(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
-  return [...copiedFiles(host, file, { folder: "/etc/systemd/network", mode: 0o644 }), ...networkdUnits()];
+/** The files of a config format that a daemon reads itself, and that daemon's units. Nothing for other formats. */
+export function daemonFiles(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
+  const [daemon] = daemonsOf(file.dialect);
+  return daemon === undefined ? [] : [...inOwnDirectory(host, file), ...UNITS[daemon]()];
 }
 
-/** NetworkManager with its profiles, which it loads only if root alone can read them. */
-export function keyfiles(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
-  const folder = "/etc/NetworkManager/system-connections";
-  return [...copiedFiles(host, file, { folder, mode: 0o600 }), ...networkManagerUnits()];
+function inOwnDirectory(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
+  const { directory, isPrivate } = FORMAT_FACTS[file.dialect];
+  return directory === null
+    ? []
+    : copiedFiles(host, file, { folder: directory, mode: isPrivate ? 0o600 : 0o644 });
 }
+
+const UNITS: Readonly<Record<NetworkDaemon, () => readonly LabFile[]>> = {
+  "systemd-networkd": networkdUnits,
+  NetworkManager: networkManagerUnits,
+};
 
 /** No lab server answers the DHCP client that NetworkManager would start on each NIC without a profile. */
 function networkManagerUnits(): readonly LabFile[] {

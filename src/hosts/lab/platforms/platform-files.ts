@@ -2,12 +2,11 @@ import { findUfwPaths } from "#formats/ufw/index.js";
 import type { ConfigurationFile, FleetHost } from "#model/index.js";
 import { copiedFiles } from "./copied-files.js";
 import {
+  daemonFiles,
   firstInterfaces,
   hasClassicIfupdown,
   ifupdownFiles,
-  keyfiles,
   netplanFiles,
-  networkdFiles,
 } from "./debian-networks.js";
 import { filesReadWith, k3sFiles } from "./k3s-files.js";
 import { type LabFile, plainFile } from "./lab-file.js";
@@ -72,10 +71,6 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
       return ifupdownFiles(host, file);
     case "netplan":
       return netplanFiles(host, file);
-    case "networkd":
-      return networkdFiles(host, file);
-    case "networkmanager":
-      return keyfiles(host, file);
     case "k3s":
       return [
         ...copiedFiles(host, file, {
@@ -84,16 +79,8 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
         }),
         ...filesReadWith(host, file),
       ];
-    case "nixos":
-    case "proxmox":
-    case "routeros":
-    case "dnsmasq":
-    case "routing":
-    case "netfilter":
-    case "sysctl":
-    // Only an OpenWrt router reads UCI.
-    case "uci":
-      return [];
+    default:
+      return daemonFiles(host, file);
   }
 }
 

@@ -7,6 +7,7 @@ import {
   type RunReport,
   type RunStatus,
 } from "#apply/engine/index.js";
+import { TOOL_FACTS } from "#model/index.js";
 import { sentence, withCommas } from "#model/text/index.js";
 import { wrap } from "../layout.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
@@ -108,7 +109,7 @@ function describeDropIns({ outcome, program, entries }: RunReport): readonly str
 
 function isForNetworkd(item: PersistItem): boolean {
   return item.kind === "check"
-    ? ["netplan", "networkd"].includes(item.platform)
+    ? TOOL_FACTS[item.platform].daemons.includes("systemd-networkd")
     : item.kind === "nixos-system";
 }
 

@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { type Activation, type ConfigFormat, type HostId, hostId } from "#model/index.js";
+import { daemonsOf, type HostId, hostId, isNetworkTool } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
   type Caveat,
@@ -18,17 +18,6 @@ export interface ReviewedReloads {
   readonly findings: readonly Finding[];
   readonly caveats: readonly Caveat[];
 }
-
-/** The daemons that read their files again in a proved step. ifupdown is not told. */
-const RELOADED: readonly ConfigFormat[] = ["netplan", "networkd", "networkmanager"];
-
-const RELOADING: readonly Activation["tool"][] = [
-  "netplan",
-  "networkd",
-  "networkmanager",
-  "ifupdown2",
-  "nixos",
-];
 
 const NETIFD_FILE = "/etc/config/network";
 
@@ -84,14 +73,16 @@ function describeUnstated(
 export function listReloadedHosts(plan: PlanFile): ReadonlySet<string> {
   const changed = new Set(plan.phases.flatMap(({ steps }) => steps.map(({ host }) => host)));
   const proved = plan.files.filter(
-    ({ host, dialect, at }) => changed.has(host) && (RELOADED.includes(dialect) || at === NETIFD_FILE),
+    ({ host, dialect, at }) => changed.has(host) && (daemonsOf(dialect).length > 0 || at === NETIFD_FILE),
   );
   return new Set([...proved, ...guardedStepsOf(plan).filter(isReloading)].map(({ host }) => host));
 }
 
 function isReloading({ activations, files }: GuardedStep): boolean {
+  // `uci` also activates the files of dnsmasq, which leaves the network alone.
   return (
-    activations.some(({ tool }) => RELOADING.includes(tool)) || files.some(({ at }) => at === NETIFD_FILE)
+    activations.some(({ tool }) => isNetworkTool(tool) && tool !== "uci") ||
+    files.some(({ at }) => at === NETIFD_FILE)
   );
 }
 

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import { type HostId, isNetworkTool, TOOL_FACTS } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
@@ -8,13 +8,6 @@ const SCRIPT = `export LC_ALL=C
 nmcli -t -e no -f STATE,DEVICE device 2>/dev/null | sed -n 's/^connected://p' | while read -r link; do
   echo "$link:$(nmcli -t -e no -f DEVICE,FILENAME connection show --active | sed -n "s|^$link:||p")"
 done`;
-
-/** The location of the profiles that the host program makes NetworkManager adopt, by the files that a run writes. */
-const TAKEN_OVER: Readonly<Record<string, RegExp>> = {
-  networkmanager:
-    /^\/(?:etc\/NetworkManager\/system-connections\/|run\/NetworkManager\/system-connections\/pointsman-)/,
-  netplan: /^\/run\/NetworkManager\/system-connections\/netplan-/,
-};
 
 /** No permanently changed link has a profile unknown to the run: NetworkManager would restore it. */
 export const networkManager: PreflightRule = {
@@ -45,7 +38,7 @@ function takenOver({ program }: PreflightContext, host: HostId): readonly RegExp
     ...persist.flatMap((item) => (item.kind === "check" ? [item.platform] : [])),
     ...(guarded?.activations ?? []).map(({ tool }) => tool),
   ]);
-  return tools.flatMap((tool) => TAKEN_OVER[tool] ?? []);
+  return tools.filter(isNetworkTool).flatMap((tool) => TOOL_FACTS[tool].profiles ?? []);
 }
 
 function changedLinks(context: PreflightContext, host: HostId): ReadonlySet<string> {

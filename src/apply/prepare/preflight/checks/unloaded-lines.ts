@@ -1,9 +1,9 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
 import {
-  type ConfigFormat,
   type ConfigurationTree,
   type Fleet,
   type FleetHost,
+  FORMAT_FACTS,
   type HostId,
   overlayTree,
   type Snapshot,
@@ -19,17 +19,10 @@ import {
 import type { PreflightContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
 import { askAll, changedHostsThat, failed, notApplicable, passedOver } from "./finding.js";
 
-/** What each daemon reads as a whole, relative to `/`. NetworkManager reapplies only the profiles that the plan has read. */
-const LOADED: Readonly<Partial<Record<ConfigFormat, string>>> = {
-  netplan: "etc/netplan",
-  networkd: "etc/systemd/network",
-  ifupdown: "etc/network/interfaces",
-  uci: "etc/config/network",
-};
+const PATTERNS = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
 
 /** Prints each file after a line of \001 and its path, or \002 if it cannot be read. */
-const SCRIPT = `cd / && for file in etc/netplan/*.yaml etc/systemd/network/* etc/systemd/network/*.d/*.conf \\
-  etc/network/interfaces etc/network/interfaces.d/* etc/config/network; do
+const SCRIPT = `cd / && for file in ${PATTERNS.map((pattern) => pattern.slice(1)).join(" ")}; do
   [ -f "$file" ] || continue
   printf '\\n\\001%s\\n' "$file"
   cat "$file" 2>/dev/null || printf '\\002'
@@ -98,10 +91,14 @@ function findNewTexts(id: HostId, { program }: Known): ReadonlyMap<string, strin
   return new Map(steps.flatMap(filesOf).map((file) => [file.path.slice(1), textOf(file)]));
 }
 
+/** What the host's tools read as a whole. Its other files take effect only if the plan has read and changed them. */
 function entriesOf({ configuration }: FleetHost): FleetHost["configuration"] {
   const byPlace = configuration.flatMap((entry) => {
-    const path = LOADED[entry.dialect];
-    return path === undefined ? [] : [[path, { ...entry, path, at: `/${path}` }] as const];
+    const { reloadedFiles, mainFile, directory } = FORMAT_FACTS[entry.dialect];
+    const at = mainFile ?? directory;
+    return reloadedFiles.length > 0 && at !== null
+      ? [[at, { ...entry, path: at.slice(1), at }] as const]
+      : [];
   });
   return [...new Map(byPlace).values()];
 }
