@@ -1,10 +1,14 @@
 import { baseName, wordSet } from "#formats/reading/index.js";
+import { FORMAT_FACTS, FORMAT_NAMES } from "#model/index.js";
 import { folderOf, type Repository } from "./candidate.js";
 
+/** The name of another format, such as `proxmox`, may well be that of a host. */
+const FOUND_FORMATS = FORMAT_NAMES.filter((format) => FORMAT_FACTS[format].signs !== null);
+
 /** Words in paths that say what a file is, and not whose. */
-const GENERIC = wordSet(`etc netplan network networks networking networkd networkmanager net netcfg interfaces
+const GENERIC = wordSet(`${FOUND_FORMATS.join(" ")} etc network networks networking net netcfg interfaces
   interface config configs configuration configurations conf cfg files file templates system systemd connections
-  root rootfs overlay yaml yml txt uci nix nixos default cloud init installer static ip manager all custom
+  root rootfs overlay yaml yml txt nix nixos default cloud init installer static ip manager all custom
   hosts machines nodes servers backup backups src rancher`);
 
 function ownWords(name: string): string {
