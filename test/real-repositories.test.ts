@@ -251,6 +251,7 @@ describe("A config file", () => {
     ["netplan", "a.yaml", "network: { version: 2, ethernets: { eth0: { mtu: 1500 } } }\n"],
     ["ifupdown", "a", "auto lo\niface lo inet loopback\n"],
     ["uci", "network", "# nothing\n"],
+    ["routeros", "a.rsc", "/interface bridge add name=lan\n/interface ethernet set ether1 name=eth0\n"],
     ["nixos", "a.nix", "{ networking.useDHCP = false; }"],
   ])("of %s that sets no address is reported", (format, file, text) => {
     expect(issuesOf(site(format, file, text))).toEqual(["warning fleet/no-address"]);

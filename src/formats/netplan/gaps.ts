@@ -1,4 +1,4 @@
-import type { HostFacts, Issue, LinkType } from "#model/index.js";
+import { FORMAT_FACTS, type HostFacts, type Issue, type LinkType } from "#model/index.js";
 import { labelOf } from "./check-definition.js";
 import type { NetplanDevice, NetplanDocument } from "./document.js";
 import { textOf } from "./fields.js";
@@ -40,14 +40,12 @@ function local(issue: Issue): Issue {
   return { ...issue, concerns: "route" };
 }
 
-const OF_LINKS: ReadonlySet<string> = new Set(["netplan", "networkmanager", "networkd", "ifupdown"]);
-
 /** Files that only hand all links to NetworkManager do not describe them; another entry of the host must. */
 export function reportKeyfiles(
   { devices, renderer }: NetplanDocument,
   host: HostFacts | undefined,
 ): readonly Issue[] {
   if (host === undefined || devices.length > 0 || renderer?.value !== "NetworkManager") return [];
-  const entries = (host.entries ?? []).filter(({ dialect }) => OF_LINKS.has(dialect));
+  const entries = (host.entries ?? []).filter(({ dialect }) => FORMAT_FACTS[dialect].setsInterfaces);
   return entries.length > 1 ? [] : [say.noProfiles(renderer.source)];
 }

@@ -1,6 +1,5 @@
 import { mentionsLink } from "#formats/editing/index.js";
 import { deviceConfiguration } from "#formats/fleet/index.js";
-import { LINK_WRITERS } from "#formats/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
 import { type KeptReading, recallReading } from "#formats/reading/index.js";
 import { readUfw } from "#formats/ufw/index.js";
@@ -14,6 +13,7 @@ import {
   type Failure,
   type Fleet,
   type FleetHost,
+  FORMAT_FACTS,
   groupBy,
   HOST_LIMITS,
   type HostConfiguration,
@@ -63,7 +63,7 @@ export function readHosts(
 function lacksAddress(host: FleetHost, { steps, dynamicLinks, issues }: HostConfiguration): boolean {
   return (
     issues.length + dynamicLinks.length === 0 &&
-    host.configuration.some(({ dialect }) => dialect in LINK_WRITERS) &&
+    host.configuration.some(({ dialect }) => FORMAT_FACTS[dialect].setsInterfaces) &&
     !steps.some((step) => {
       const operation = bareOperation(step.operation);
       return operation.kind === "address-add"
