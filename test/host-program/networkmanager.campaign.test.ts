@@ -292,3 +292,24 @@ describe("Hosts with NetworkManager", () => {
     expect((await arm("n1", "other-p2")).stdout).toContain("it needs owner root, mode 0600");
   });
 });
+
+it.each([".nmconnection", ""])(
+  "A reload starts a new profile whose name ends in %j, and leaves an active one alone",
+  async (ending) => {
+    const file = `${KEYFILES}/idle${ending}`;
+    const addAndReload = (lines: string): Promise<string> =>
+      home.on(
+        "n1",
+        `umask 077; echo '${lines}' >>${file}; nmcli connection reload; sleep 5; ip -o -4 addr show dev br9`,
+      );
+    const profile =
+      "[connection]\ntype=bridge\ninterface-name=br9\n[bridge]\nstp=false\n[ipv4]\nmethod=manual";
+    try {
+      expect(await addAndReload(`${profile}\naddress1=10.66.0.1/24`)).toContain("10.66.0.1/24");
+      expect(await addAndReload("address2=10.67.0.1/24")).not.toContain("10.67.0.1/24");
+    } finally {
+      await home.on("n1", `nmcli connection delete filename ${file}`);
+    }
+  },
+  120_000,
+);

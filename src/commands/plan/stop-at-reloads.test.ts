@@ -140,6 +140,39 @@ describe("A plan that reloads config files", () => {
     );
   });
 
+  describe.each([".nmconnection", ""])("with profiles whose names end in %j", (ending) => {
+    const keyfiles: Format = {
+      entry: "os: debian, configuration: [{ networkmanager: h1/profiles }]",
+      path: `h1/profiles/lan${ending}`,
+      text: "[connection]\ntype=ethernet\ninterface-name=e0\n[ipv4]\nmethod=manual\naddress1=10.0.0.1/24,10.0.0.3\nroute-metric=0\n",
+      route: (to) => `route${to === PLANNED ? 1 : 2}=${to},10.0.0.3\n`,
+    };
+    const unloaded = keyfiles.route(UNLOADED);
+    const bridgeIn = (tree: string): Files => ({
+      [`${tree}/h1/profiles/br7${ending}`]:
+        "[connection]\ntype=bridge\ninterface-name=br7\n[bridge]\nstp=false\n[ipv4]\nmethod=manual\naddress1=10.7.0.1/24\n",
+    });
+
+    it("is refused for a line of a profile that it writes", () => {
+      expect(findingsOf(planBeside(keyfiles, unloaded))).toEqual([expect.stringContaining(UNLOADED)]);
+    });
+
+    it("is proved beside a line of an active profile that it does not write", () => {
+      expect(planLive({ ...siteOf(keyfiles, unloaded, unloaded), ...bridgeIn("after") }).outcome.kind).toBe(
+        "proved",
+      );
+    });
+
+    it("is refused for a profile that the reload would start", () => {
+      const site = {
+        ...siteOf(keyfiles, "", keyfiles.route(PLANNED)),
+        ...bridgeIn("before"),
+        ...bridgeIn("after"),
+      };
+      expect(findingsOf(planLive(site))).toContainEqual(expect.stringContaining("the interface `br7`"));
+    });
+  });
+
   it("is proved under ifupdown, which a proved step does not reload", () => {
     expect(planBeside(FORMATS.ifupdown, FORMATS.ifupdown.route(UNLOADED)).outcome.kind).toBe("proved");
   });

@@ -1,5 +1,5 @@
 import type { Finding } from "#checks/index.js";
-import { daemonsOf, type HostId, hostId, isNetworkTool } from "#model/index.js";
+import { daemonsOf, type Host, type HostId, hostId, isNetworkTool, type LinkName } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
   type Caveat,
@@ -8,7 +8,7 @@ import {
   listLoadingHosts,
   type PlanFile,
 } from "#plan/file/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { findOpenedFiles, type Network } from "#simulate/boot/index.js";
 import { adviseOnUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
 import { findUnstated } from "./unstated-settings.js";
 
@@ -86,17 +86,43 @@ function isReloading({ activations, files }: GuardedStep): boolean {
   );
 }
 
-/** NetworkManager reapplies only the profiles that change. NixOS restarts networkd, if that is what it runs. */
-function buildReloadTest(plan: PlanFile, { configurations }: Network): (setting: UnloadedSetting) => boolean {
+/** NixOS restarts networkd, if that is what it runs. */
+function buildReloadTest(plan: PlanFile, before: Network): (setting: UnloadedSetting) => boolean {
   const reloaded = listReloadedHosts(plan);
   const written = new Set(plan.files.map(({ path }) => path));
   const rebuilt = new Set(plan.files.filter(({ dialect }) => dialect === "nixos").map(({ host }) => host));
   const runsNetworkd = (host: HostId): boolean =>
-    configurations.get(host)?.steps.some(({ habitOf }) => habitOf === "systemd-networkd") === true;
+    before.configurations.get(host)?.steps.some(({ habitOf }) => habitOf === "systemd-networkd") === true;
   return ({ host, source }) => {
     if (!reloaded.has(host)) return rebuilt.has(host) && runsNetworkd(host);
-    return source === null || !source.file.endsWith(".nmconnection") || written.has(source.file);
+    return source === null || written.has(source.file) || !isActiveProfile(before, host, source.file);
   };
+}
+
+/** A reload leaves an active profile of NetworkManager alone, but starts one whose interface is missing or unused. */
+function isActiveProfile(
+  { fleet, tree, snapshot, configurations }: Network,
+  id: HostId,
+  file: string,
+): boolean {
+  const live = snapshot.hosts.get(id);
+  const entries = fleet?.hosts.find((host) => host.id === id)?.configuration ?? [];
+  // A profile may have any name, so only its entry shows what it is.
+  const entry = entries.find((each) => tree !== null && findOpenedFiles(tree, each).paths.has(file));
+  if (live === undefined || entry === undefined || daemonsOf(entry.dialect)[0] !== "NetworkManager")
+    return false;
+  return (configurations.get(id)?.steps ?? []).every(
+    ({ operation, source }) =>
+      source?.file !== file || operation.kind !== "link-up" || isInUse(live, operation.link),
+  );
+}
+
+function isInUse(host: Host, name: LinkName): boolean {
+  const addresses = [...host.addresses, ...(host.ipv6?.addresses ?? [])];
+  return (
+    addresses.some(({ link, scope }) => link === name && scope === "global") ||
+    host.links.some((link) => link.master === name || (link.name === name && link.master !== null))
+  );
 }
 
 function keyOf({ host, setting }: UnloadedSetting): string {
