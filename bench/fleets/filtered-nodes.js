@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
+import { parseHost, readCollectScript } from "#hosts/probe/index.js";
 
 /** Eleven rules each, which makes 5,500 with the node's own. */
 const SERVICES = 472;
@@ -25,7 +25,7 @@ export function writeFilteredNodes(folder, count) {
       ),
       feed("iptables-nft-restore", [NODE_RULES.replaceAll(/10\.42\.0\.(?!0\/16)/g, `10.42.${node}.`)]),
       feed("iptables-nft-restore -n", ["*nat", ...serviceLines(node, count), "COMMIT"]),
-      COLLECT_SCRIPT,
+      readCollectScript(),
     ];
     const printed = execFileSync("unshare", ["--net", "sh"], {
       input: script.join("\n"),

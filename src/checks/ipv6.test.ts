@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { hostId, linkName, mapHosts, type Snapshot } from "#model/index.js";
+import {
+  emptyConfiguration,
+  hostId,
+  linkName,
+  mapHosts,
+  parseResolvConf,
+  type Snapshot,
+} from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { buildSnapshot, ip } from "../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../test/builders/ipv6-builder.js";
@@ -108,10 +115,9 @@ describe("The checks on IPv6", () => {
   });
 
   it("do not call a DNS server dead for lack of a route that may be advertised", () => {
-    const statedDns = [
-      { host: hostId("r"), ip: ip("fd00:53::53"), source: { file: "r", line: 1, column: 1 } },
-    ];
-    expect(runChecks(buildCase({ snapshot: site(), statedDns }))).toEqual([]);
+    const dns = [parseResolvConf("nameserver fd00:53::53")];
+    const configurations = new Map([[hostId("r"), { ...emptyConfiguration(), dns }]]);
+    expect(runChecks(buildCase({ snapshot: site(), configurations }))).toEqual([]);
   });
 
   it("do not run if hosts have only link-local addresses", () => {

@@ -1,3 +1,4 @@
+import type { DnsConfiguration } from "#model/dns/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { Address } from "./host.js";
@@ -23,6 +24,8 @@ export interface HostConfiguration {
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
+  /** Missing or empty if the files say nothing about DNS. */
+  readonly dns?: readonly DnsConfiguration[];
   /** Links that the boot leaves with IFF_NOARP. */
   readonly noArpLinks?: readonly LinkName[];
   /** Missing unless the files are an export of RouterOS. */
@@ -194,11 +197,13 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
   const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
+  const dns = parts.flatMap((part) => part.dns ?? []);
   const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(ipv6Daemons.length === 0 ? {} : { ipv6Daemons }),
+    ...(dns.length === 0 ? {} : { dns }),
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { formatDnsServer } from "#model/dns/index.js";
 import { parseResolvConf } from "./resolv-conf.js";
 
 it.each([
@@ -6,5 +7,7 @@ it.each([
   ["; nameserver 10.0.0.1\n nameserver 10.0.0.2\nnameserver 10.0.0.3\r\nnameserver dead", [], []],
   ["domain old\nsearch lan. . $(id) -x a.example", [], ["lan", "a.example"]],
 ])("parseResolvConf reads %j", (text, servers, search) => {
-  expect(parseResolvConf(text)).toEqual({ servers, search });
+  const read = parseResolvConf(text);
+  expect(read.servers.map(formatDnsServer)).toEqual(servers);
+  expect(read.search).toEqual(search);
 });

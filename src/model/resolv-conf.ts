@@ -1,21 +1,31 @@
-import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
+import {
+  buildDns,
+  type DnsConfiguration,
+  parsePlainServer,
+  parseSystemdServer,
+  RESOLV_CONF,
+  readDnsServers,
+} from "#model/dns/index.js";
 
 /**
- * The valid servers and search domains of a resolv.conf(5). As in libc, a keyword starts its line, a carriage return is part of its
- * word, and the last `search` or `domain` line counts.
+ * Reads a resolv.conf(5). As in libc, a keyword starts its line, a carriage return is part of its word, and the last `search` or
+ * `domain` line counts.
  */
-export function parseResolvConf(text: string): Record<"servers" | "search", readonly string[]> {
+export function parseResolvConf(text: string, file = RESOLV_CONF): DnsConfiguration {
   const lines = text.split("\n").map((line) => line.replace(/[#;].*/s, "").split(/[ \t]+/));
   const [, ...domains] = lines.findLast(([key]) => key === "search" || key === "domain") ?? [];
-  return {
-    servers: lines.flatMap(([key, value = ""]) => (key === "nameserver" && isDnsAddress(value) ? value : [])),
-    search: domains.flatMap((domain) => /^(?!-)((?:[\w-]{1,63}\.)*[\w-]{1,63})\.?$/.exec(domain)?.[1] ?? []),
-  };
+  const words = lines.flatMap(([key, value = ""], index) =>
+    key === "nameserver" ? { value, source: { file, line: index + 1, column: 1 } } : [],
+  );
+  const search = domains.flatMap(
+    (domain) => /^(?!-)((?:[\w-]{1,63}\.)*[\w-]{1,63})\.?$/.exec(domain)?.[1] ?? [],
+  );
+  return buildDns({ file, line: 1, column: 1 }, { ...readDnsServers(words, parsePlainServer), search });
 }
 
-/** Whether it is an IPv4 address, or an IPv6 address with or without a zone. */
+/** Whether a query can be sent there: an address, with or without a port and an interface. */
 export function isDnsAddress(text: string): boolean {
-  return /^\S+$/.test(text) && (parseIPv4(text) ?? parseIPv6(text.replace(/%[\w.-]+$/, ""))) !== null;
+  return parseSystemdServer(text) !== null;
 }
 
 /** Succeeds if a program writes resolv.conf, so that an edit of it would not last. */

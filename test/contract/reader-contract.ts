@@ -82,12 +82,13 @@ function onlyFile(path: string, text: string): ConfigurationTree {
 }
 
 function placesOf(configuration: HostConfiguration): readonly Source[] {
-  const { issues, steps, dynamicLinks, ipv6Daemons = [], dhcpRanges, k3s } = configuration;
+  const { issues, steps, dynamicLinks, ipv6Daemons = [], dns = [], dhcpRanges, k3s } = configuration;
   const facts = [
     ...issues,
     ...steps,
     ...dynamicLinks,
     ...ipv6Daemons,
+    ...dns.flatMap((each) => [each, ...each.servers, ...each.unread]),
     ...dhcpRanges,
     ...(k3s === null ? [] : [k3s]),
   ];

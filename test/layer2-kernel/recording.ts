@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { z } from "zod";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
+import { parseHost, readCollectScript } from "#hosts/probe/index.js";
 import { hostId, mapHosts, type Snapshot, treeOf } from "#model/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
 import { ip } from "../builders/fleet-builder.js";
@@ -29,7 +29,7 @@ export function record(sites: Sites, path: string): void {
   try {
     writeFileSync(
       join(folder, "sites.json"),
-      JSON.stringify({ ...sites, pings: PINGS, rounds: ROUNDS, script: COLLECT_SCRIPT }),
+      JSON.stringify({ ...sites, pings: PINGS, rounds: ROUNDS, script: readCollectScript() }),
     );
     const words = ["/usr/bin/python3", "-B", join(ROOT, "test/layer2-kernel/record.py"), folder];
     execFileSync(join(ROOT, "tools/full-kernel.sh"), words, { cwd: folder, stdio: "inherit" });

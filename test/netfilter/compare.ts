@@ -3,7 +3,7 @@ import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { z } from "zod";
 import { readSnapshot } from "#formats/iproute2/index.js";
-import { COLLECT_SCRIPT, parseHost } from "#hosts/probe/index.js";
+import { parseHost, readCollectScript } from "#hosts/probe/index.js";
 import { hostId, type Snapshot, snapshotIn } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
 import {
@@ -46,7 +46,7 @@ const answerSchema = z.object({
 /** Builds the row, collects its hosts as `collect` does, and asks kernel and simulator. `patience`: seconds to wait for each packet. */
 export async function compareRow(row: Row, patience = 0): Promise<Comparison> {
   const running = promisify(execFile)("python3", ["-B", KERNEL], { maxBuffer: 2 ** 26, timeout: 240_000 });
-  running.child.stdin?.end(JSON.stringify({ row, patience, ports: PORTS, script: COLLECT_SCRIPT }));
+  running.child.stdin?.end(JSON.stringify({ row, patience, ports: PORTS, script: readCollectScript() }));
   const { states, refused, seen } = answerSchema.parse(JSON.parse((await running).stdout));
   const snapshot = snapshotOf(row, states);
   const flows = row.flows.map((flow, index) => {

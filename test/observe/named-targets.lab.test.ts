@@ -14,11 +14,14 @@ let server: ChildProcess;
 const sessionOf: SessionOf = (host) => network.reach.open(host, "probe");
 
 /** A DNS server without internet: NXDOMAIN in its own domain, whose label has the length of a newline's code, and else REFUSED. */
-const SERVER = `const socket = require("node:dgram").createSocket("udp4");
-socket.on("message", (query, { port, address }) => {
-  query.writeUInt16BE(query.includes("\\nhome-local") ? 0x8183 : 0x8185, 2);
-  socket.send(query, port, address);
-}).bind(53, () => console.log("ready"));`;
+const SERVER = `const serve = (type, at, then) => {
+  const socket = require("node:dgram").createSocket(type);
+  socket.on("message", (query, { port, address }) => {
+    query.writeUInt16BE(query.includes("\\nhome-local") ? 0x8183 : 0x8185, 2);
+    socket.send(query, port, address);
+  }).bind(at, then);
+};
+serve("udp4", 53, () => serve("udp6", 5353, () => console.log("ready")));`;
 
 const sh = (host: string, script: string): string => network.run(host, "sh", "-ec", script);
 
@@ -30,6 +33,8 @@ beforeAll(async () => {
     pod: { addresses: [] },
     next: { addresses: [] },
   });
+  for (const [index, host] of ["node", "bash", "busybox"].entries())
+    sh(host, `sysctl net.ipv6.conf.e0.disable_ipv6=0; ip address add fe80::${index + 1}/64 dev e0 nodad`);
   // `ip netns exec` mounts this over /etc/resolv.conf.
   mkdirSync(`/etc/netns/${network.namespaceOf("bash")}`, { recursive: true });
   writeFileSync(`/etc/netns/${network.namespaceOf("bash")}/resolv.conf`, "");
@@ -71,7 +76,15 @@ describe.each(["bash", "busybox"])("A host with %s", (host) => {
       ...[nameTarget("names", "home-local"), nameTarget("names", "example.com")],
       ...[nameTarget("dns-server", "10.0.0.1"), nameTarget("dns-server", "10.0.0.2")],
     ];
-    expect(await observe(host, ...targets)).toBe("delivered lost delivered lost delivered lost");
+    const withPorts = ["10.0.0.1:5353", "10.0.0.1:5354", "[fe80::1]:5353%e0", "fe80::1%e0"];
+    const results = await Promise.all([
+      observe(host, ...targets),
+      observe(host, ...withPorts.map((each) => nameTarget("dns-server", each))),
+    ]);
+    expect(results).toEqual([
+      "delivered lost delivered lost delivered lost",
+      "delivered lost delivered lost",
+    ]);
   });
 
   it("finds its default gateway only if the route and the gateway exist", async () => {

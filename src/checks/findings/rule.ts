@@ -77,8 +77,6 @@ export interface CheckInput {
   readonly balancers?: Balancers | undefined;
   /** Missing if there are none, or if they were not looked for. */
   readonly vrrp?: readonly VrrpInstance[] | undefined;
-  /** The DNS servers that config files name; missing if they were not looked for. */
-  readonly statedDns?: readonly { readonly host: HostId; readonly ip: Ip; readonly source: Source }[];
   /** Whether a firewall is meant to block traffic from a host to an address; missing: never. */
   readonly isExempt?: (from: HostId, to: string) => boolean;
   /** Every host to every address owned in the snapshot, in large fleets one pair of each kind; computed on first use and then shared. */

@@ -1,5 +1,6 @@
-import type { Host } from "#model/index.js";
-import { contains, FAMILIES, familyOf, formatIp, isIPv6, isOnEveryLink } from "#model/ip/index.js";
+import { dnsPortOf, formatDnsServer, listRemoteServers } from "#model/dns/index.js";
+import { distinctBy, type Host } from "#model/index.js";
+import { contains, FAMILIES, familyOf, isIPv6, isOnEveryLink } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -18,7 +19,7 @@ export const dnsServerDead = defineRule({
       : [],
 });
 
-const FIX = "Start the server and allow UDP port 53 to it, or set another one with `dns:` in a change file.";
+const FIX = "Start the server and allow DNS queries to it, or set another one with `dns:` in a change file.";
 
 function findSilent({ id, dnsServers = [] }: Host): readonly Found[] {
   const working = dnsServers.filter(({ answers }) => answers);
@@ -38,7 +39,11 @@ function findSilent({ id, dnsServers = [] }: Host): readonly Found[] {
 
 /** A server outside the fleet may well exist, so for it only a missing IPv4 route counts: an unlisted router may advertise one for IPv6. */
 function findUnreachable(input: CheckInput): readonly Found[] {
-  return (input.statedDns ?? []).flatMap(({ host: id, ip, source }): readonly Found[] => {
+  const stated = [...input.configurations].flatMap(([id, { dns }]) =>
+    distinctBy(listRemoteServers(dns), formatDnsServer).map((server) => ({ id, server })),
+  );
+  return stated.flatMap(({ id, server }): readonly Found[] => {
+    const { ip, source } = server;
     const host = input.snapshot.hosts.get(id);
     if (
       host === undefined ||
@@ -49,9 +54,9 @@ function findUnreachable(input: CheckInput): readonly Found[] {
       return [];
     const isRouted = host.routes.some(({ destination }) => contains(destination, ip));
     if ((isRouted || isIPv6(ip)) && topologyOf(input.snapshot).ownersOf(ip).length === 0) return [];
-    const flow = evaluateUndelivered(input, id, { to: ip, port: { protocol: "udp", number: 53 } });
+    const flow = evaluateUndelivered(input, id, { to: ip, port: dnsPortOf(server) });
     if (!flow?.verdicts.every((verdict) => verdict.startsWith("lost"))) return [];
-    const subject = formatIp(ip);
+    const subject = formatDnsServer(server);
     return [
       {
         severity: "warning",

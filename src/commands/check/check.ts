@@ -1,7 +1,7 @@
 import { type CheckRule, RULES } from "#checks/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
-import { evaluateNetwork, findStatedServers, withTriedAdvice } from "#plan/review/index.js";
+import { evaluateNetwork, withTriedAdvice } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type NetworkSource, openNetwork, withBalancers, withVrrp } from "#workspace/index.js";
 
@@ -22,13 +22,10 @@ export function check(source: NetworkSource): Result<Check, Failure> {
 export function checkNetwork(network: Network): Check {
   return {
     hosts: [...network.snapshot.hosts.keys()],
-    findings: withTriedAdvice(
-      evaluateNetwork(withVrrp(withBalancers(network)), undefined, findStatedServers(network)),
-      {
-        now: network,
-        target: network,
-      },
-    ),
+    findings: withTriedAdvice(evaluateNetwork(withVrrp(withBalancers(network))), {
+      now: network,
+      target: network,
+    }),
     assumptions: network.assumptions,
     rules: RULES,
   };

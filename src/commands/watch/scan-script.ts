@@ -3,7 +3,7 @@ import { SET_ETCD_HOST } from "#model/index.js";
 import { HOST_SETTINGS, IPV6_SETTINGS, LINK_SETTINGS } from "#monitor/watch/index.js";
 
 /**
- * The part of `COLLECT_SCRIPT` that every round needs and that requires no privileges, in the same format and with a tenth of the
+ * The part of `readCollectScript` that every round needs and that requires no privileges, in the same format and with a tenth of the
  * processes. A line that starts with `!` becomes a header. With the argument `etcd` it also fetches the member's metrics.
  */
 export const SCAN_SCRIPT = `

@@ -1,6 +1,7 @@
 import type { Wish } from "#formats/change/index.js";
 import { editedRoute, familyOfRoute } from "#formats/editing/index.js";
 import { sysctlOperation } from "#formats/sysctl/index.js";
+import { formatDnsServer } from "#model/dns/index.js";
 import {
   type Address,
   type ConfigFormat,
@@ -14,7 +15,7 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { formatIp, IPV4, IPV6, isIPv6, parseIp, samePrefix } from "#model/ip/index.js";
+import { formatIp, IPV4, IPV6, isIPv6, isLoopbackIp, parseIp, samePrefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
 import { aimedText, dynamicLinksOf, type HostAim, isInSubnet, leasesOfAim, ofFamily } from "./host-aim.js";
@@ -167,7 +168,10 @@ function keepLease(granting: Granting, aim: HostAim, address: Address, source: S
     else aim.routes = [...aim.routes, { route: { ...editedRoute(route, link), isOnlink }, was: null }];
   }
   const { servers, search } = parseResolvConf(aim.live?.resolver?.text ?? "");
-  const own = servers.filter((server) => !/^127\.|^::1$|%/.test(server) && waysTo(aim, server)[0] === link);
+  const own = servers
+    .filter(({ ip, zone }) => !isLoopbackIp(ip) && zone === null)
+    .map(formatDnsServer)
+    .filter((server) => waysTo(aim, server)[0] === link);
   const dns = { servers: own, search: search.length > 0 ? search : null };
   if (own.length > 0) aim.dns.unshift({ ...dns, scope: "lease", links: [{ ...dns, link, usesLease: null }] });
 }

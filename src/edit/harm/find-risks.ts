@@ -15,7 +15,7 @@ import {
 import { contains, findIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
+import { filesOfEntry } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { risk } from "./messages.js";
 import { leasingLinks, statedIps, statedOperations } from "./stated.js";
@@ -105,9 +105,11 @@ function nameLeaseRisks(
   ];
 }
 
-function statesDns({ tree }: Network, host: FleetHost): boolean {
+function statesDns({ tree, configurations }: Network, host: FleetHost): boolean {
   if (tree === null || tree.read(`${etcOf(host)}/resolv.conf`) !== null) return true;
-  return host.configuration.some((entry) => dnsStatements(tree, entry).some(namesServers));
+  return (configurations.get(host.id)?.dns ?? []).some(
+    ({ role, servers }) => role === "client" && servers.length > 0,
+  );
 }
 
 /** The lines of the new network files that still have an IPv6 subnet which all hosts leave, such as one that a router advertises. */

@@ -1,10 +1,10 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
+import { listRemoteServers } from "#model/dns/index.js";
 import { bareOperation, type Host, type HostId, hasNoLogin } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
-import { findStatedServers } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
@@ -151,7 +151,8 @@ function tellWhen(
 
 /** A host's `resolv.conf` may show only a local forwarder, so its network files count too. */
 function findDnsServers(network: Network): Searched["found"] {
-  return findStatedServers(network).map(({ ip, source: { file, line } }) => ({
+  const servers = [...network.configurations.values()].flatMap(({ dns }) => listRemoteServers(dns));
+  return servers.map(({ ip, source: { file, line } }) => ({
     place: file,
     lines: [{ kind: "resolver", line, addresses: [formatIp(ip)] }],
   }));

@@ -1,5 +1,12 @@
 import { cutIssues } from "#formats/reading/index.js";
 import {
+  buildDns,
+  type DnsConfiguration,
+  isDnsmasqForward,
+  parseDnsmasqServer,
+  readDnsServers,
+} from "#model/dns/index.js";
+import {
   type ConfigurationTree,
   type DhcpRange,
   emptyConfiguration,
@@ -14,7 +21,7 @@ import { type DnsmasqSetting, refuse } from "./parse.js";
 import { findReservations } from "./reservations.js";
 import { readTagRules } from "./tags.js";
 
-/** Reads a dnsmasq file or directory and returns what its DHCP server hands out; it sets nothing in the kernel. Never throws. */
+/** Reads a dnsmasq file or directory and returns what it hands out by DHCP and where it forwards queries; it sets nothing in the kernel. Never throws. */
 export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfiguration {
   const issues: Issue[] = [];
   const settings = loadSettings(tree, path, issues);
@@ -36,8 +43,16 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
     ...emptyConfiguration(),
     dhcpRanges: server.ranges.flatMap(poolOf),
     dhcpReservations,
+    dns: all(/^(?:server|local|rev-server)$/).flatMap(readUpstream),
     issues: cutIssues(issues, say.tooMany),
   };
+}
+
+/** `rev-server` has a subnet before its server. */
+function readUpstream({ name, fields, source }: DnsmasqSetting): readonly DnsConfiguration[] {
+  const value = fields[name === "rev-server" ? 1 : 0] ?? "";
+  if (!isDnsmasqForward(value)) return [];
+  return [buildDns(source, { role: "upstream", ...readDnsServers([{ value, source }], parseDnsmasqServer) })];
 }
 
 function readClients(settings: readonly DnsmasqSetting[], issues: Issue[]): readonly Client[] {

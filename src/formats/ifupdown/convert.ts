@@ -3,6 +3,7 @@ import { bringUp, planOf } from "./boot.js";
 import { bootNames } from "./boot-names.js";
 import { type Boot, newBoot } from "./boot-state.js";
 import { isVlanOption } from "./bridge-vlans.js";
+import { convertDns } from "./convert-dns.js";
 import type { InterfaceOption, Stanza } from "./document.js";
 import { addressedLinks, addStep, type Flavour, finishDraft, type IfupdownDraft, newDraft } from "./draft.js";
 import { isIgnoredBondLine, isNextGeneration } from "./flavour.js";
@@ -12,13 +13,7 @@ import { type Interface, type Interfaces, joinInterfaces, linkOfName, unitOf } f
 import { planLink } from "./links.js";
 import { INVISIBLE, say } from "./messages.js";
 import { rewriteOpenVswitch, type Switch } from "./open-vswitch.js";
-import {
-  findBadDnsServers,
-  isKnownOption,
-  isReadOption,
-  isUnmodelledOption,
-  isUnmodelledVlanOption,
-} from "./options.js";
+import { isKnownOption, isReadOption, isUnmodelledOption, isUnmodelledVlanOption } from "./options.js";
 import { checkStanzas, issuesFor } from "./refusals.js";
 import type { JoinedDocument } from "./sources.js";
 import { confineTemplates } from "./templates.js";
@@ -46,7 +41,8 @@ export function convertInterfaces(document: JoinedDocument, flavour: Flavour): H
   reportAddressedPorts(boot, draft);
   confineTemplates(boot, document.templates ?? []);
   veilBridges(boot);
-  return finishDraft(draft);
+  const dns = [...interfaces.byName.values()].flatMap((iface) => convertDns(boot, iface));
+  return { ...finishDraft(draft), dns };
 }
 
 /** A link that is mapped to the stanzas of another name takes their place. */
@@ -98,8 +94,6 @@ function reportInterface(boot: Boot, iface: Interface): void {
 function reportOption(boot: Boot, iface: Interface, option: InterfaceOption): void {
   const { issues } = boot.draft;
   const { text, source } = option.name;
-  for (const server of findBadDnsServers(option).slice(0, 1))
-    issues.push(say.badDnsServer(option.value.source, server));
   if (isVlanOption(option)) reportVlans(boot, iface, option);
   else if (isUnmodelledVlanOption(option)) reportBridge(boot, iface, option);
   else if (isUnmodelledOption(option)) issues.push(say.unknownOption(option));

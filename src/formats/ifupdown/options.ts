@@ -1,5 +1,4 @@
 import { wordSet } from "#formats/reading/index.js";
-import { parseIp } from "#model/ip/index.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName } from "./interfaces.js";
 
@@ -60,13 +59,6 @@ export function isReadOption(option: InterfaceOption): boolean {
 export function isKnownOption(option: InterfaceOption): boolean {
   const name = canonicalName(option);
   return READ.has(name) || SILENT.test(name) || unmodelledKindOf(option) !== null;
-}
-
-/** The words of a line of DNS servers that are no addresses. A comment after them does no harm in resolv.conf. */
-export function findBadDnsServers(option: InterfaceOption): readonly string[] {
-  if (!/^dns-nameservers?$/.test(canonicalName(option))) return [];
-  const words = option.value.text.split("#", 1).flatMap((text) => text.match(/\S+/g) ?? []);
-  return words.filter((word) => parseIp(word.split("%")[0] ?? "") === null);
 }
 
 const IFUPDOWN2 =

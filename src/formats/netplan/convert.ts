@@ -16,6 +16,7 @@ import {
   rankRules,
   type UnrankedRule,
 } from "#formats/systemd/index.js";
+import { dnsOnLinks, statesDns } from "#model/dns/index.js";
 import {
   emptyConfiguration,
   type HostConfiguration,
@@ -32,6 +33,7 @@ import {
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { attributesOf, portAttributesOf } from "./attributes.js";
+import { convertDns } from "./convert-dns.js";
 import { convertManaged } from "./convert-managed.js";
 import type { NetplanDevice, NetplanDocument, NetplanRule } from "./document.js";
 import { booleanOf, type Fields, fieldsOf, nodeOf, numberOf, scalarsIn } from "./fields.js";
@@ -73,15 +75,18 @@ export function convertNetplan(document: NetplanDocument, host: HostFacts | unde
     sysctls: [],
   });
   const ofBridges = followPorts(declared, { createdWith, issue: say.bridgeMtu });
+  const managed = convertManaged(devices, names, host);
+  const dns = devices.flatMap((device) => dnsOnLinks(convertDns(device), managed.names.get(device.id) ?? []));
   const own = {
     ...emptyConfiguration(),
     steps: [...steps, ...ofBridges.steps],
     dynamicLinks: links.flatMap(dynamicLinks),
     ipv6Daemons: links.flatMap(convertListener),
     ipv6Switches: links.flatMap(convertSwitches),
+    dns: dns.filter(statesDns),
     issues: [...issues, ...ofVlans, ...ofBridges.issues],
   };
-  return mergeConfigurations([own, convertManaged(devices, names, host).configuration]);
+  return mergeConfigurations([own, managed.configuration]);
 }
 
 /** A link is not created if its lower link is missing. */

@@ -16,7 +16,7 @@ const effectOf = effectTable({
   ],
   dns: [
     String.raw`${DEVICE}\.(?:nameservers\.(?:addresses|search)|dhcp[46]-overrides\.use-(?:dns|domains))`,
-    String.raw`${DEVICE}\.passthrough\.ipv[46]\.ignore-auto-dns`,
+    String.raw`${DEVICE}\.passthrough\.ipv[46]\.(?:dns|ignore-auto-dns)`,
   ],
   // No plan hands an interface to another daemon, or joins a wireless network.
   stops: [String.raw`network\.(?:\S+\.)?renderer`, String.raw`${DEVICE}\.access-points\..+`],

@@ -13,9 +13,11 @@ import {
   type Placed,
   rankRules,
 } from "#formats/systemd/index.js";
+import { type DnsConfiguration, dnsOnLinks } from "#model/dns/index.js";
 import {
   DEFAULT_PORT_VLANS,
   emptyConfiguration,
+  groupBy,
   type HostConfiguration,
   type Issue,
   type LinkAttributes,
@@ -101,11 +103,23 @@ export function convertNetworkd(written: Documents, surroundings: UnitSurroundin
     dynamicLinks: configured.flatMap((each) => convertDynamic(each, configured, issues)),
     ipv6Daemons: configured.flatMap((each) => convertDaemons(each, converting.switches.IPv6)),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
+    dns: convertDns(given.networks, configured),
     dhcpRanges: servers.map(({ range }) => range),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
     ...(rules.length === 0 ? {} : { rules }),
     issues: [...issues, ...ofVlans, ...ofBridges.issues],
   };
+}
+
+function convertDns(
+  networks: Documents["networks"],
+  configured: readonly ConfiguredLink[],
+): readonly DnsConfiguration[] {
+  const byFile = groupBy(configured, ({ network }) => network.name);
+  return networks.flatMap(({ name, dns }) => {
+    const links = (byFile.get(name) ?? []).map(({ link }) => linkName(link));
+    return dns.flatMap((each) => dnsOnLinks(each, links));
+  });
 }
 
 /** networkd leaves an unmanaged link alone, and waits for a carrier before it addresses a link: one that stays down gets nothing. */

@@ -6,6 +6,7 @@ import type {
   Placed,
   UnrankedRule,
 } from "#formats/systemd/index.js";
+import type { DnsConfiguration } from "#model/dns/index.js";
 import type {
   DynamicLink,
   HostFacts,
@@ -116,6 +117,7 @@ export interface NetworkDocument {
   readonly neighbours: readonly Placed<{ readonly ip: Ip; readonly mac: Mac | null }>[];
   /** Where a VXLAN link sends frames. */
   readonly remotes: readonly Remote[];
+  readonly dns: readonly DnsConfiguration[];
   /** With one that `listens`, whether or not the link does. */
   readonly ipv6Daemons: readonly Omit<Ipv6Daemon, "link">[];
 }

@@ -9,7 +9,6 @@ export { editNetworkd } from "./edit.js";
 export { writeNetworkdDns } from "./edit-dns-dhcp.js";
 export { writeNetworkdLinks } from "./edit-links.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
-export { isDnsServer } from "./parse-network.js";
 export { readNetworkd, readUnits } from "./read.js";
 export type { NetworkdFile } from "./settings.js";
 export { parseNetworkdStatements } from "./statements.js";

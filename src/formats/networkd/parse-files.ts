@@ -1,3 +1,4 @@
+import { wordsOf } from "#formats/systemd/index.js";
 import type { Documents, LinkDocument, NetdevDocument, UnitSurroundings } from "./document.js";
 import { DAEMON_FILE } from "./files.js";
 import { LATER_KEYS } from "./known-keys.js";
@@ -14,7 +15,6 @@ import {
   takeAll,
   takeBoolean,
   withoutLaterKeys,
-  wordsOf,
 } from "./settings.js";
 
 /** Parses each file on its own, omitting those that systemd ignores on this host. */

@@ -1,14 +1,7 @@
+import { wordsOf } from "#formats/systemd/index.js";
 import type { LinkDocument } from "./document.js";
 import { parseRequiredMatch } from "./parse-match.js";
-import {
-  joinedSettings,
-  type OpenFile,
-  takeAll,
-  takeMtu,
-  takeOwnMac,
-  takeText,
-  wordsOf,
-} from "./settings.js";
+import { joinedSettings, type OpenFile, takeAll, takeMtu, takeOwnMac, takeText } from "./settings.js";
 
 /** Reads a `.link` file; null if udev ignores it on this host; systemd.link(5). */
 export function parseLink(file: OpenFile): LinkDocument | null {

@@ -1,5 +1,5 @@
 import { isPattern, matchesGlob } from "#formats/reading/index.js";
-import { type Placed, splitWords } from "#formats/systemd/index.js";
+import { type Placed, splitWords, wordsOf } from "#formats/systemd/index.js";
 import type { Mac } from "#model/ip/index.js";
 import type { MatchPattern, UnitMatch } from "./document.js";
 import { NO_KEYS } from "./known-keys.js";
@@ -13,7 +13,6 @@ import {
   type Settings,
   takeAll,
   takeText,
-  wordsOf,
 } from "./settings.js";
 
 const OF_WIRELESS = ["WLANInterfaceType", "SSID", "BSSID"];

@@ -1,7 +1,8 @@
 import { readIn } from "#formats/reading/index.js";
-import { readBoolean } from "#formats/systemd/index.js";
+import { readBoolean, readUnitDns, wordsOf } from "#formats/systemd/index.js";
+import { buildDns, parsePlainServer, readDnsServers, statesDns } from "#model/dns/index.js";
 import type { Source } from "#model/index.js";
-import { type Family, IPV4, IPV6, isIPv6, isZeroIp, parseIp } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, isIPv6, isZeroIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {
   BRIDGE_PORT_KEYS,
@@ -38,7 +39,6 @@ import {
   takeOwnMac,
   takeText,
   withoutLaterKeys,
-  wordsOf,
 } from "./settings.js";
 
 /** Reads a `.network` file; null if networkd ignores it on this host. */
@@ -71,11 +71,10 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
     vlans: parseBridgeVlans(file),
     neighbours: [...parseNeighbours(file), ...ipv6.neighbours],
     remotes: parseRemotes(file),
+    dns: parseDns(file, network),
   };
   const arp = takeBoolean(link, "ARP");
   if (arp?.value === false) file.issues.push(say.unmodelledKey(arp.source, "Link", "ARP"));
-  for (const { value, source } of takeAll(network, "DNS").flatMap(wordsOf))
-    if (!isDnsServer(value)) file.issues.push(say.badDnsServer(source, value));
   closeSettings(network, NETWORK_KEYS);
   closeSettings(link, LINK_KEYS);
   closeSettings(joinedSettings(file, "Bridge"), BRIDGE_PORT_KEYS);
@@ -83,10 +82,18 @@ export function parseNetwork(file: OpenFile): NetworkDocument | null {
   return document;
 }
 
-/** `ADDRESS[:PORT][%INTERFACE][#NAME]`, with IPv6 in brackets before a port; systemd.network(5). */
-export function isDnsServer(word: string): boolean {
-  const [server = ""] = word.split(/[%#]/, 1);
-  return parseIp(server.replace(/^\[(.*)\](?::\d+)?$|^([\d.]+):\d+$/, "$1$2")) !== null;
+function parseDns(file: OpenFile, network: Settings | null): NetworkDocument["dns"] {
+  const own = readUnitDns(network?.entries ?? [], file.source);
+  for (const { value, source } of own.unread) file.issues.push(say.badDnsServer(source, value));
+  const useDns = takeText(joinedSettings(file, "DHCPv4", "DHCP"), "UseDNS");
+  // `_server_address` stands for the DHCP server itself.
+  const announced = takeAll(joinedSettings(file, "DHCPServer"), "DNS")
+    .flatMap(wordsOf)
+    .filter(({ value }) => value !== "_server_address");
+  return [
+    { ...own, usesLease: readBoolean(useDns?.value ?? "") !== false },
+    buildDns(file.source, { role: "announced", ...readDnsServers(announced, parsePlainServer) }),
+  ].filter(statesDns);
 }
 
 type Addressing = Pick<

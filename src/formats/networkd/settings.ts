@@ -3,6 +3,7 @@ import {
   type Placed,
   readBoolean,
   readSize,
+  sinceReset,
   type UnitEntry,
   type UnitFile,
   type UnitSection,
@@ -66,18 +67,7 @@ export function takeEach(settings: Settings | null, key: string): readonly UnitE
 
 /** The values of a list setting: an empty assignment clears earlier ones. */
 export function takeAll(settings: Settings | null, key: string): readonly UnitEntry[] {
-  const given = takeEach(settings, key);
-  return given.slice(given.findLastIndex((entry) => entry.value === "") + 1);
-}
-
-/** The space-separated words of a value; quotes are ordinary characters. */
-export function wordsOf({ pieces, source }: UnitEntry): readonly Placed<string>[] {
-  return pieces.flatMap(({ text, line, column }) =>
-    [...text.matchAll(/[^ \t]+/g)].map((word) => ({
-      value: word[0],
-      source: { file: source.file, line, column: column + word.index },
-    })),
-  );
+  return sinceReset(takeEach(settings, key));
 }
 
 /** The last value of a setting; null if it is not set or was reset. */

@@ -1,7 +1,8 @@
 import { MAX_U32, parseIpOf, readIn, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
+import { buildDns, type DnsConfiguration, parseServerUri, readDnsServers } from "#model/dns/index.js";
 import type { Issue } from "#model/index.js";
-import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
+import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { entriesOfList, type ListItem, parseList, splitItem } from "./parse-list.js";
 import { parseRoute } from "./parse-route.js";
@@ -29,11 +30,12 @@ export function parseIpSetting(setting: Setting, usual: string, gaps: Issue[]): 
       setting.issues.push(say.ignoredKey(source, setting.name, key));
   }
   const { method, addresses, gateway, isNeverDefault } = parseCommon(setting, family, usual);
-  reportDnsServers(setting, family);
+  const dns = parseDns(setting, family);
   const metric = numberOf(setting, "route-metric", -1, MAX_U32)?.value ?? -1;
   const forwarding = family === IPV6 ? null : numberOf(setting, "forwarding", -1, 2);
   return {
     method,
+    dns,
     addresses: addresses.map(({ ip, length, entry }) => ({
       value: { address: ip, length },
       source: entry.source,
@@ -60,15 +62,23 @@ export function parseIpv6Metric(setting: Setting): Profile["ipv6Metric"] {
   return entriesOfList(setting, "address").length > 0 ? "counted" : "perhaps";
 }
 
-/** Only `;` separates servers, as `nmcli --offline` 1.42 shows. One may have a name after `#`. A URI of later versions is not checked. */
-function reportDnsServers(setting: Setting, family: Family): void {
-  const text = textOf(setting, "dns");
-  if (text === null) return;
-  for (const server of text.value.split(";")) {
-    const [address = ""] = server.split(family === IPV6 ? /[%#]/ : "#", 1);
-    if (address.trim() !== "" && !address.includes("://") && parseIpOf(family, address) === null)
-      setting.issues.push(say.badDnsServer(text.source, server, family.name));
-  }
+/** Only `;` separates servers, as `nmcli --offline` 1.42 shows. */
+function parseDns(setting: Setting, family: Family): DnsConfiguration {
+  const { source } = textOf(setting, "dns") ?? setting;
+  const words = listOf(setting, "dns").flatMap((value) => (value.trim() === "" ? [] : { value, source }));
+  const { servers, unread } = readDnsServers(words, (word) => {
+    const server = parseServerUri(word);
+    return server !== null && familyOf(server.ip) === family ? server : null;
+  });
+  for (const { value } of unread) setting.issues.push(say.badDnsServer(source, value, family.name));
+  // A wrong value here loses no packet, so it is not an error of the profile.
+  const ignoresLease = family === IPV4 && booleanOf({ ...setting, issues: [] }, "ignore-auto-dns", false);
+  return buildDns(source, {
+    servers,
+    unread,
+    search: listOf(setting, "dns-search"),
+    usesLease: !ignoresLease,
+  });
 }
 
 interface Common {

@@ -1,4 +1,5 @@
 import type { Placed } from "#formats/systemd/index.js";
+import type { DnsConfiguration } from "#model/dns/index.js";
 import type { Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
 import type { Cidr, Ip, Mac } from "#model/ip/index.js";
 
@@ -28,6 +29,8 @@ export interface Profile {
   readonly portVlans: readonly Placed<VlanRange>[];
   readonly ipv4: IpSetting;
   readonly ipv6: IpSetting;
+  /** `connection.dns-over-tls` is 2, which allows no plain queries. */
+  readonly needsDnsOverTls: boolean;
   /** Whether IPv6 takes one of the automatic metrics; `perhaps` if that depends on a router. */
   readonly ipv6Metric: "counted" | "perhaps" | "none";
   /** Unmodelled settings, which matter only if the profile is active. */
@@ -70,6 +73,7 @@ export interface VlanRange {
 /** The setting `ipv4` or `ipv6`. */
 export interface IpSetting {
   readonly method: Placed<string>;
+  readonly dns: DnsConfiguration;
   readonly addresses: readonly Placed<Cidr>[];
   readonly gateway: Placed<Ip> | null;
   readonly routes: readonly ProfileRoute[];

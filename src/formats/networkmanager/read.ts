@@ -1,14 +1,17 @@
 import { baseName, cutIssues, filesIn, startOf } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostConfiguration, Issue } from "#model/index.js";
 import { convertProfiles } from "./convert.js";
+import { convertDns } from "./convert-dns.js";
 import { type Keyfile, parseKeyfile } from "./keyfile.js";
 import { say } from "./messages.js";
 import { parseProfile } from "./parse-profile.js";
+import type { Profile } from "./profile.js";
 import { type ActiveProfile, chooseProfiles } from "./select.js";
 
 /** The keyfiles at a path, and which of them a boot activates. */
 export interface Profiles {
   readonly files: readonly Keyfile[];
+  readonly profiles: readonly Profile[];
   readonly activations: readonly ActiveProfile[];
   readonly issues: readonly Issue[];
 }
@@ -23,9 +26,13 @@ const IGNORED = /^\.|~$|\.[a-z\d]{6}$|.\.(?:pem|der)$/i;
  * @example readNetworkManager(tree, "etc/NetworkManager/system-connections").steps // link-up eth0, address-add 10.0.0.2/24, ...
  */
 export function readNetworkManager(tree: ConfigurationTree, path: string): HostConfiguration {
-  const { activations, issues } = openProfiles(tree, path);
+  const { profiles, activations, issues } = openProfiles(tree, path);
   const converted = convertProfiles(activations);
-  return { ...converted, issues: cutIssues([...issues, ...converted.issues], say.tooMany) };
+  return {
+    ...converted,
+    dns: convertDns(profiles, activations),
+    issues: cutIssues([...issues, ...converted.issues], say.tooMany),
+  };
 }
 
 /** Reads the files at a path, and chooses among their profiles. */
@@ -50,5 +57,10 @@ export function openProfiles(tree: ConfigurationTree, path: string): Profiles {
     return parsed.ok ? parsed.value : [];
   });
   const profiles = files.flatMap((file) => parseProfile(file, issues) ?? []);
-  return { files, activations: chooseProfiles(profiles, { host: tree.host, isFolder, issues }), issues };
+  return {
+    files,
+    profiles,
+    activations: chooseProfiles(profiles, { host: tree.host, isFolder, issues }),
+    issues,
+  };
 }

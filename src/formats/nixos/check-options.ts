@@ -1,4 +1,3 @@
-import { isDnsServer } from "#formats/networkd/index.js";
 import { type Issue, nearestNames, type Source } from "#model/index.js";
 import { quotedWith } from "#model/text/index.js";
 import {
@@ -39,7 +38,6 @@ export function checkOptions(root: NixFact, declared: readonly string[], scope: 
   checkRoots(check, quiet, declared);
   checkRole(root, child(quiet, "services", "k3s"));
   checkValue(check, quiet, NETWORK_OPTIONS);
-  checkDnsServers(root, child(networking, "nameservers"));
   const ports = new Set(portsOf(networking));
   for (const [name, fact] of interfacesOf(networking)) {
     if (name.length > LONGEST_NAME)
@@ -57,13 +55,6 @@ export function checkOptions(root: NixFact, declared: readonly string[], scope: 
         ),
       );
   }
-}
-
-/** NixOS copies these to resolv.conf or to systemd-resolved, which accepts more forms and several in one string. */
-function checkDnsServers(root: NixFact, servers: NixFact | null): void {
-  for (const fact of items(servers))
-    for (const word of readText(fact)?.match(/\S+/g) ?? [])
-      if (!isDnsServer(word)) report(root, say.badDnsServer(fact.source, word));
 }
 
 /** The assertions of services/cluster/rancher/k3s.nix. */

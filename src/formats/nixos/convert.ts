@@ -1,6 +1,7 @@
 import type { HostConfiguration, HostFacts } from "#model/index.js";
 import { emptyPlan } from "./boot-plan.js";
 import { addDefaultDhcp, addNamedDhcp } from "./convert-dhcp.js";
+import { convertDns } from "./convert-dns.js";
 import { convertFirewall } from "./convert-firewall.js";
 import { convertK3s } from "./convert-k3s.js";
 import { addNetworkd, readNetworkdOptions } from "./convert-networkd.js";
@@ -47,7 +48,13 @@ export function convertConfiguration(root: NixFact, setting: Setting): HostConfi
   for (const issue of ofRules) report(root, issue);
   const { dhcpReservations = [], ipv6Switches = [] } = units.read;
   return {
-    ...{ steps, dynamicLinks, ipv6Daemons, dhcpRanges, k3s, issues },
+    steps,
+    dynamicLinks,
+    ipv6Daemons,
+    dhcpRanges,
+    dns: convertDns(root, units.read.dns ?? []),
+    k3s,
+    issues,
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

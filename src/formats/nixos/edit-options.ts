@@ -1,6 +1,7 @@
 import type { DhcpEdit, DnsWriter, EditObstacle, LinkDns, Proposal } from "#formats/editing/index.js";
 import { type ConfigurationTree, type HostConfiguration, isSameList } from "#model/index.js";
 import { DHCPCD_METRIC } from "./convert-dhcp.js";
+import { NO_DNS_HOOK } from "./convert-dns.js";
 import { readFiles } from "./edit-files.js";
 import { insertOption, writeString } from "./edit-insert.js";
 import type { NixSource } from "./edit-source.js";
@@ -33,9 +34,6 @@ export const writeNixosDns: DnsWriter = (tree, path, dns) => {
     : [...setList(dns.servers, "nameservers", "DNS"), ...setList(dns.search, "search", "Domains"), ...lease];
 };
 
-/** The hook of dhcpcd that hands a lease's servers to resolvconf; dhcpcd.conf(5). */
-const NO_HOOK = "nohook resolv.conf";
-
 function ignoreLease(
   sources: readonly NixSource[],
   configuration: HostConfiguration,
@@ -43,11 +41,11 @@ function ignoreLease(
 ): Proposal | EditObstacle {
   const { base, isNetworkd } = linkOptions(configuration, link);
   if (isNetworkd) return setOption(sources, [...base, "dhcpV4Config", "UseDNS"], "false");
-  if (sources.some(({ tokens }) => tokens.some(({ text }) => text.includes(NO_HOOK)))) return [];
+  if (sources.some(({ tokens }) => tokens.some(({ text }) => text.includes(NO_DNS_HOOK)))) return [];
   const lease = configuration.dynamicLinks.find((each) => each.link === link);
   const option = ["networking", "dhcpcd", "extraConfig"];
   if (lease?.metric === DHCPCD_METRIC && replaceOption(sources, option, "").length === 0)
-    return setOption(sources, option, writeString(NO_HOOK));
+    return setOption(sources, option, writeString(NO_DNS_HOOK));
   return {
     found: `a DHCP client on \`${link}\` that would keep the servers of its lease`,
     source: lease?.source ?? null,

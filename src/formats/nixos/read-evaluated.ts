@@ -13,7 +13,7 @@ import { fromJson } from "./json.js";
 import { say } from "./messages.js";
 import { entryFile } from "./open-session.js";
 import { reportFacter, reportOtherWays } from "./other-ways.js";
-import { convertMerged, readModules } from "./read.js";
+import { convertMerged, readModules, readNixos } from "./read.js";
 import { entryAt } from "./set-parts.js";
 import { type Entry, forced, type ListValue, type Value } from "./value.js";
 
@@ -55,7 +55,9 @@ export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: 
   session.issues.splice(0, session.issues.length, ...ofFiles);
   reportOtherWays(written);
   if (!isSystem) reportFacter(written);
-  return convertMerged(open, value, start, null);
+  // nix is asked only for the options that decide the path of a packet.
+  const { dns = [] } = readNixos(tree, path);
+  return { ...convertMerged(open, value, start, null), dns };
 }
 
 function parseOutput(json: string): object | null {

@@ -15,9 +15,10 @@ import {
 import { say } from "./messages.js";
 
 /** Keys of `[Network]` that have an option of their own, which is named like them. */
-const SHORT_KEYS = "DHCP Address Gateway Bridge Bond VRF VLAN MACVLAN MACVTAP VXLAN Tunnel Xfrm".split(" ");
-/** Options that produce no section, or only configure resolvers and clocks. */
-const PASSED_OVER = ["enable", "extraConfig", "description", "dns", "domains", "ntp"];
+const SHORT_KEYS =
+  "DHCP Address Gateway DNS Domains Bridge Bond VRF VLAN MACVLAN MACVTAP VXLAN Tunnel Xfrm".split(" ");
+/** Options that produce no section, or only configure clocks. */
+const PASSED_OVER = ["enable", "extraConfig", "description", "ntp"];
 /** The sections that NixOS writes first, in its order. */
 const FIRST = ["Match", "NetDev", "Link", "Network", "Address", "RoutingPolicyRule", "Route"];
 /** Dropping one value from these sections would give a different route or rule. */
@@ -55,7 +56,7 @@ function shortKey(option: string): string | undefined {
 
 function shortEntries([option, value]: readonly [string, NixFact]): readonly UnitEntry[] {
   const key = shortKey(option);
-  return key === undefined ? [] : entriesOf(key, value);
+  return key === undefined ? [] : keyEntries(key, value);
 }
 
 function rankOf({ name }: UnitSection): number {
@@ -80,13 +81,14 @@ function optionSections(option: string, given: NixFact): readonly UnitSection[] 
 }
 
 function sectionOf(name: string, set: NixFact): UnitSection {
-  const entries = children(set).flatMap(([key, value]) =>
-    NOT_OF_ROUTING.test(key)
-      ? entriesOf(key, withoutReports(value)).filter((entry) => entry.key !== GAP)
-      : entriesOf(key, value),
-  );
+  const entries = children(set).flatMap(([key, value]) => keyEntries(key, value));
   const gaps = set.value.kind === "attributes" ? [] : [entryAt(set.source, GAP, "")];
   return { name, entries: [...entries, ...gaps], source: set.source };
+}
+
+function keyEntries(key: string, fact: NixFact): readonly UnitEntry[] {
+  if (!NOT_OF_ROUTING.test(key)) return entriesOf(key, fact);
+  return entriesOf(key, withoutReports(fact)).filter((entry) => entry.key !== GAP);
 }
 
 /** A list is one line for each item; nixos/lib/systemd-lib.nix, attrsToSection. */
@@ -106,7 +108,7 @@ function valueText(fact: NixFact): string | null {
 }
 
 /** The value may be computed, so each of its words gets the location of the whole value. */
-function entryAt(source: Source, key: string, value: string): UnitEntry {
+export function entryAt(source: Source, key: string, value: string): UnitEntry {
   return { key, value, source, pieces: value.split(/\s+/).map((text) => ({ ...source, text })) };
 }
 

@@ -22,6 +22,8 @@ export interface ExportDocument {
   readonly menus: Map<string, Item[]>;
   /** Entries that start a routing protocol. */
   readonly learning: Item[];
+  /** The commands of `/ip dns`. They move no packet, so one that only a script can evaluate is no issue. */
+  readonly dns: Item[];
   readonly issues: Issue[];
 }
 
@@ -34,7 +36,14 @@ const VERBS = /^(?:add|set|remove|enable|disable|unset|move|edit|import|reset\S*
 export function readDocument(text: string, file: string): ExportDocument {
   const { lines, comments, issues } = parseExport(text, file);
   const [version = null] = comments.flatMap((comment) => VERSION.exec(comment.text)?.[1] ?? []);
-  const document: ExportDocument = { file, version, menus: new Map(), learning: [], issues: [...issues] };
+  const document: ExportDocument = {
+    file,
+    version,
+    menus: new Map(),
+    learning: [],
+    dns: [],
+    issues: [...issues],
+  };
   for (const { text: comment, source } of comments)
     if (isOfLoss(comment)) document.issues.push(say.incomplete(source, comment.trim()));
   if (lines.length + issues.length === 0) document.issues.push(say.empty(startOf(file)));
@@ -118,6 +127,7 @@ function runCommand(reading: Reading, command: Command, words: readonly ExportWo
   const kind = kindOfMenu(menu, verb);
   if (kind === "read") store(reading, command, words);
   else if (textOf(item, "disabled") === "yes") return;
+  else if (menu === "ip dns") reading.document.dns.push(item);
   else if (kind === "learning") learning.push(item);
   else if (kind === "unknown") issues.push(say.unmodelledMenu(line.source, menu));
   else if (kind === "script" && words.some(({ text }) => CHANGES_NETWORK.test(text)))

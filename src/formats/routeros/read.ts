@@ -1,5 +1,6 @@
 import { blindIpv6, sayOfRules } from "#formats/netfilter/index.js";
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
+import { buildDns, type DnsConfiguration, parsePlainServer, readDnsServers } from "#model/dns/index.js";
 import {
   type ConfigurationTree,
   distinctBy,
@@ -11,7 +12,7 @@ import {
 } from "#model/index.js";
 import { convertAddresses } from "./addresses.js";
 import { convertDhcpClients, convertDhcpServers } from "./dhcp.js";
-import { isVersion6, readDocument } from "./document.js";
+import { type ExportDocument, isVersion6, listOf, readDocument } from "./document.js";
 import { convertFirewall } from "./firewall.js";
 import { findInterfaces } from "./interfaces.js";
 import { convertLinks } from "./links.js";
@@ -65,8 +66,16 @@ export function readRouteros(tree: ConfigurationTree, path: string): HostConfigu
     ...emptyConfiguration(),
     ...draft,
     routeros,
+    dns: readUpstream(document),
     issues: cutIssues(onceEach(draft.issues), say.tooMany),
   };
+}
+
+function readUpstream({ dns }: ExportDocument): readonly DnsConfiguration[] {
+  const item = dns.findLast(({ values }) => values.has("servers"));
+  if (item === undefined) return [];
+  const words = listOf(item, "servers").map((value) => ({ value, source: item.source }));
+  return [buildDns(item.source, { role: "upstream", ...readDnsServers(words, parsePlainServer) })];
 }
 
 /** A menu that is not modelled may have hundreds of entries. */

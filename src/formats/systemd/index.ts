@@ -18,6 +18,8 @@ export type {
   DeclaredSysctl,
   Placed,
 } from "./declared-link.js";
+export { isSplitDns, parseResolvedConf, readResolvedDns, readUnitDns, withTransport } from "./dns.js";
+export { sinceReset, wordsOf } from "./entry-words.js";
 export { hasStaticIpv6, ipv6Habits, listensToRouters } from "./ipv6-habits.js";
 export { MAX_UNIT_LENGTH } from "./logical-lines.js";
 export {
@@ -27,6 +29,7 @@ export {
   networkdRoute,
   VXLAN_PORT,
 } from "./networkd-defaults.js";
+export { findResolverFiles, type ResolverFiles, withResolverFiles } from "./resolver-files.js";
 export { rankRules, type UnrankedRule } from "./rule-priority.js";
 export {
   type MalformedLine,

@@ -25,6 +25,7 @@ import { readIp } from "./addresses.js";
 import { vlanIdOf } from "./bridge-vlans.js";
 import { findDevice, type UciDevices, withAllBelow } from "./device.js";
 import { readDevices } from "./devices.js";
+import { convertInterfaceDns } from "./dns.js";
 import {
   describeOptions,
   isTrue,
@@ -71,7 +72,9 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   const used = withAllBelow(written, tops);
   const wiring = { document, host: tree.host, tops, draft };
   const links = newLinks(withWiring(used, wiring), draft);
-  const up = startInterfaces(new Map([...linked, ...findTunnels(sections)]), routes, {
+  const started = new Map([...linked, ...findTunnels(sections)]);
+  const dns = convertInterfaceDns(document, started, draft);
+  const up = startInterfaces(started, routes, {
     document,
     links,
     tables,
@@ -87,7 +90,7 @@ export function convertNetwork(document: UciDocument, tree: ConfigurationTree): 
   for (const section of document.sections) convertOther(section, names);
   reportUnused(written, used, draft);
   reportOptions(document, draft);
-  return finishDraft(draft);
+  return { ...finishDraft(draft), dns };
 }
 
 type Routes = ReadonlyMap<string | null, readonly StaticRoute[]>;

@@ -3,6 +3,7 @@ import type { DhcpRange, HostConfiguration, HostFacts } from "#model/index.js";
 import { addressCount, hostPart, offsetIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { readReservations } from "./dhcp-hosts.js";
 import { buildPool, isServed, type Pool, type ServerAddress } from "./dhcp-pools.js";
+import { convertDnsmasqDns } from "./dns.js";
 import { isFalse, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { finishDraft } from "./draft.js";
 import { say } from "./messages.js";
@@ -32,7 +33,11 @@ export function convertDhcp(
   }
   for (const pool of pools) if (hasRange(pool.section)) addRange(pool, draft);
   const dhcpReservations = readReservations(document, pools);
-  return { ...finishDraft(draft), ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }) };
+  return {
+    ...finishDraft(draft),
+    dns: convertDnsmasqDns(document),
+    ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
+  };
 }
 
 function hasRange(section: UciSection): boolean {

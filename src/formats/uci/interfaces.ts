@@ -7,7 +7,7 @@ import {
   type Operation,
   type Source,
 } from "#model/index.js";
-import { defaultPrefix, familyOf, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import { defaultPrefix, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { addressFacts, readAddresses, readIp, readIpv6Addresses, readNumber } from "./addresses.js";
 import { findDevice } from "./device.js";
 import { readSettings } from "./devices.js";
@@ -54,7 +54,6 @@ export function convertInterface(section: UciSection, link: LinkName, boot: UciB
     },
     isAddressedLater: kind === "none" && type?.kind === "other",
   };
-  reportDnsServers(section, draft);
   if (kind === "ipv6") {
     addLease(up, draft);
     return up;
@@ -76,13 +75,6 @@ function readTable(section: UciSection, option: string, { tables, links }: UciBo
   const table = name === null ? MAIN_TABLE : tables(name.text);
   if (name !== null && table === null) links.draft.issues.push(say.tableName(section, name));
   return table === null || table === 0 ? MAIN_TABLE : table;
-}
-
-/** netifd drops what inet_pton(3) refuses (interface-ip.c, interface_add_dns_server). */
-function reportDnsServers(section: UciSection, draft: ConfigurationDraft): void {
-  for (const value of optionValues(section, "dns"))
-    if (value.text !== "" && parseIp(value.text) === null)
-      draft.issues.push(say.ignoredValue(section, "dns", value, "an IP address"));
 }
 
 function reportBridgeFlag(section: UciSection, draft: ConfigurationDraft): void {

@@ -2,11 +2,11 @@ import { maskState } from "#formats/secrets/index.js";
 import {
   askDnsServers,
   askHost,
-  COLLECT_SCRIPT,
   type HostFiles,
   inParallel,
   type NoAnswer,
   parseHost,
+  readCollectScript,
   type SessionOf,
 } from "#hosts/probe/index.js";
 import type { HostId, LoginFailure, Segment } from "#model/index.js";
@@ -86,7 +86,7 @@ async function collectHost(
   { sessionOf, queriesDns }: CollectSnapshotRequest,
   host: HostId,
 ): Promise<Collected> {
-  const question = { script: COLLECT_SCRIPT, words: [], timeoutMs: HOST_MS, openingMs: OPENING_MS };
+  const question = { script: readCollectScript(), words: [], timeoutMs: HOST_MS, openingMs: OPENING_MS };
   const answer = await askHost(sessionOf, host, question);
   if (!answer.ok) return notReached(host, answer.error);
   const parsed = parseHost(maskState(answer.value.stdout));

@@ -1,4 +1,5 @@
 import { randomBytes } from "node:crypto";
+import { DNS_PORT, dnsPortOf, formatDnsServer, parseSystemdServer } from "#model/dns/index.js";
 import {
   type DnsServer,
   err,
@@ -11,7 +12,7 @@ import {
 import { type NamedTarget, PUBLIC_DOMAIN } from "#model/probes/index.js";
 import { askHost, type NoAnswer } from "./ask-host.js";
 import { STARTING_MS } from "./ask-pings.js";
-import { DNS_SECONDS, QUERY_SCRIPT, RESOLVER_SCRIPT } from "./dns-scripts.js";
+import { DNS_SECONDS, QUERY_SCRIPT, withResolverFunctions } from "./dns-scripts.js";
 import { say } from "./messages.js";
 import type { PairReading } from "./pair-reading.js";
 import type { SessionOf } from "./session.js";
@@ -20,7 +21,7 @@ import type { SessionOf } from "./session.js";
 export interface HostResolver {
   /** Where its programs send queries. */
   readonly asked: readonly string[];
-  /** The same, with systemd-resolved's stub replaced by the servers behind it. */
+  /** The same, with systemd-resolved's stub replaced by the servers behind it, and with those behind another local forwarder. */
   readonly servers: readonly string[];
   readonly search: readonly string[];
 }
@@ -44,7 +45,7 @@ export async function askResolver(
   host: HostId,
 ): Promise<Result<HostResolver, NoAnswer & { readonly hasNone?: boolean }>> {
   const answer = await askHost(sessionOf, host, {
-    script: RESOLVER_SCRIPT,
+    script: withResolverFunctions("print_resolver 2>/dev/null"),
     words: [],
     timeoutMs: STARTING_MS,
   });
@@ -54,13 +55,29 @@ export async function askResolver(
   const marked = (mark: string): readonly string[] =>
     lines.flatMap((line) => (line.startsWith(mark) ? line.slice(mark.length) : []));
   const { servers, search } = parseResolvConf(lines.join("\n"));
-  const upstream = parseResolvConf(marked("upstream ").join("\n")).servers;
+  const upstream = listUpstream(marked("upstream "), marked("resolved "));
   const [sources = "dns"] = marked("hosts ");
-  const asked = /^[^#]*\b(?:dns|resolve)\b/.test(sources) ? servers.slice(0, MAX_ASKED) : [];
-  // Servers that are asked over TLS need not answer on port 53.
-  const isEncrypted = lines.includes("over-tls");
-  const used = asked.flatMap((each) => (STUBS.includes(each) && !isEncrypted ? upstream : each));
+  const asked = /^[^#]*\b(?:dns|resolve)\b/.test(sources)
+    ? servers.slice(0, MAX_ASKED).map(formatDnsServer)
+    : [];
+  const used = asked.flatMap((each) => {
+    // Servers that are asked over TLS need not answer plain queries.
+    if (STUBS.includes(each)) return lines.includes("over-tls") ? each : upstream;
+    // dnsmasq stays in the list, because it may have more servers than that file.
+    return each.startsWith("127.") ? [each, ...upstream] : each;
+  });
   return ok({ asked, servers: [...new Set(used)], search });
+}
+
+/** systemd-resolved lists a server on another port without that port, or not at all. The output of `resolvectl dns` has it. */
+function listUpstream(file: readonly string[], resolvectl: readonly string[]): readonly string[] {
+  const listed = parseResolvConf(file.join("\n")).servers;
+  const full = resolvectl
+    .flatMap((line) => line.split(/\s+/))
+    .flatMap((word) => parseSystemdServer(word) ?? []);
+  const elsewhere = full.filter((server) => dnsPortOf(server).number !== DNS_PORT);
+  const usual = listed.filter(({ ip }) => !elsewhere.some((server) => server.ip === ip));
+  return [...usual, ...elsewhere].map(formatDnsServer);
 }
 
 /** The DNS servers that a host uses, and whether each replies to one of two queries; null if that cannot be measured. */
@@ -112,11 +129,11 @@ export async function askName(
   const replies = await sendQueries(
     sessionOf,
     host,
-    servers.map((server) => `${server}/${name}`),
+    servers.map((server) => queryOf(server, name)),
   );
   const read = (server: string): PairReading => {
     if (!replies.ok) return { kind: "not-measured", ...replies.error };
-    return replies.value.get(`${server}/${name}`) === "resolves"
+    return replies.value.get(queryOf(server, name)) === "resolves"
       ? { kind: "delivered" }
       : { kind: "lost", why: say.noReply };
   };
@@ -151,7 +168,9 @@ function testServers(groups: readonly (readonly string[])[]): DnsTest {
 
 /** A new name each time, so that no cache can answer. */
 function testNames(servers: readonly string[], domain: string): DnsTest {
-  const queries = servers.map((server) => `${server}/pointsman-${randomBytes(6).toString("hex")}.${domain}`);
+  const queries = servers.map((server) =>
+    queryOf(server, `pointsman-${randomBytes(6).toString("hex")}.${domain}`),
+  );
   return {
     queries,
     findFault: (replies) => (queries.some((query) => replies.get(query) === "resolves") ? null : say.noReply),
@@ -160,7 +179,14 @@ function testNames(servers: readonly string[], domain: string): DnsTest {
 
 /** A query that only shows whether a server is there. */
 function greetingOf(server: string): string {
-  return `${server}/localhost`;
+  return queryOf(server, "localhost");
+}
+
+/** An argument of `QUERY_SCRIPT`. */
+function queryOf(text: string, name: string): string {
+  const server = parseSystemdServer(text);
+  const address = server === null ? text : formatDnsServer({ ...server, port: null });
+  return `${address}/${server?.port ?? DNS_PORT}/${name}`;
 }
 
 function findSilent(servers: readonly string[], replies: Replies): readonly string[] {

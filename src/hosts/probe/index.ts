@@ -33,6 +33,6 @@ export { askComponents } from "./state/ask-components.js";
 export { COMPONENTS_SCRIPT } from "./state/components.js";
 export type { HostFiles, UnreadRules } from "./state/parse-host.js";
 export { parseHost } from "./state/parse-host.js";
-export { COLLECT_SCRIPT } from "./state/script.js";
+export { readCollectScript } from "./state/script.js";
 export type { AddressAnswer } from "./virtual-address.js";
 export { askVirtualAddress } from "./virtual-address.js";

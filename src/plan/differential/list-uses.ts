@@ -1,3 +1,4 @@
+import { dnsPortOf } from "#model/dns/index.js";
 import { distinctBy, roleOf, type ServicePort } from "#model/index.js";
 import { contains, familyOf, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
@@ -5,6 +6,7 @@ import { isInRange } from "#model/pools/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
 import { podAt } from "#simulate/dataplane/index.js";
 import { listClusterNetworks } from "./address-classes.js";
+import { isDnsServerAt } from "./dns-servers.js";
 import { classOf, findPods, fromHost, fromOutside, fromPod, type Origin, sendTo } from "./list-classes.js";
 import type { AddressClass, PacketClass, Use } from "./packet-class.js";
 import { sendAll, stateIn } from "./send.js";
@@ -41,7 +43,7 @@ function listConnections(sides: ComparedSides, host: HostPair): readonly PacketC
     .filter(
       ({ server, port }) =>
         !isMovedVip(sides, server) &&
-        !(port.number === DNS.port.number && sides.dnsServersOf(host.id).dropped.includes(server)),
+        !sides.dnsServersOf(host.id).dropped.some((each) => isDnsServerAt(each, server, port.number)),
     )
     .flatMap(({ client, server, port }) =>
       need(sides, findClient(sides, host, client, server), server, { kind: "connection", port }),
@@ -78,15 +80,17 @@ function findClient(sides: ComparedSides, seenBy: HostPair, client: Ip, server: 
   return classify(sides, server).kind === "others" ? fromHost(seenBy) : null;
 }
 
-const DNS: Use = { kind: "dns", port: { protocol: "udp", number: 53 } };
-
 /** The DNS servers that a host keeps, and the ends of its WireGuard tunnels outside the fleet. */
 function listServers(sides: ComparedSides, host: HostPair): readonly PacketClass[] {
   const endpoints = (host.before.wireguard ?? [])
     .flatMap(({ peers }) => peers.flatMap(({ endpoint }) => (endpoint === "ipv6" ? [] : (endpoint ?? []))))
     .filter(({ address }) => !sides.before.world.owners.has(address));
   return [
-    ...sides.dnsServersOf(host.id).kept.flatMap((server) => need(sides, fromHost(host), server, DNS)),
+    ...sides
+      .dnsServersOf(host.id)
+      .kept.flatMap((server) =>
+        need(sides, fromHost(host), server.ip, { kind: "dns", port: dnsPortOf(server) }),
+      ),
     ...endpoints.flatMap(({ address, port }) =>
       need(sides, fromHost(host), address, { kind: "tunnel", port: { protocol: "udp", number: port } }),
     ),

@@ -1,3 +1,4 @@
+import { dnsPortOf, formatDnsServer } from "#model/dns/index.js";
 import {
   areHostsSame,
   type Cluster,
@@ -16,7 +17,7 @@ import {
   type Sockets,
   tellOwners,
 } from "#model/index.js";
-import { FAMILIES, type Family, formatIp, IPV4 } from "#model/ip/index.js";
+import { FAMILIES, type Family, IPV4 } from "#model/ip/index.js";
 import {
   type AddressMoves,
   buildWorldIn,
@@ -99,7 +100,7 @@ export function groupAlike({
       namedBy(intent.invariants, asStaged(host)),
       readRules(host.before).text,
       readRules(host.after).text,
-      dnsServersOf(host.id).kept.map(formatIp),
+      dnsServersOf(host.id).kept.map((server) => `${dnsPortOf(server).protocol} ${formatDnsServer(server)}`),
     ].join(" ");
   return [...groupBy(hosts, labelOf).values()];
 }

@@ -2,7 +2,7 @@ import { hasNoOptions, withoutBondState, withoutOptions } from "#formats/iproute
 import { sha256OfJson } from "#model/index.js";
 import { guardedStepsOf } from "./guarded-steps.js";
 import type { HostIpv6 } from "./ipv6-summary.js";
-import { isOfEarlierVersion } from "./released-plans.js";
+import { isOfEarlierVersion, listsBareDnsServers, withoutNewDnsServers } from "./released-plans.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
 
@@ -21,8 +21,9 @@ export function comparePlanParts(
   other: PlanFile,
   parts: readonly PlanPart[],
 ): readonly PartDifference[] {
-  const isOlder = [one, other].some(isOfEarlierVersion);
-  const given = isOlder ? [one, other].map(withoutNewFacts) : [one, other];
+  const both = [one, other];
+  const listed = both.some(listsBareDnsServers) ? both.map(withoutNewDnsServers) : both;
+  const given = listed.some(isOfEarlierVersion) ? listed.map(withoutNewFacts) : listed;
   const attributed = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
   const plans = storesIpv6(one) === storesIpv6(other) ? attributed : attributed.map(withoutIpv6);
   return parts.flatMap((part) => {

@@ -67,7 +67,7 @@ const guardedStep = z.strictObject({
   modules: z.array(z.strictObject({ path: line, diff: z.array(z.string()) })).exactOptional(),
   activations: z.array(activation),
   checks: z.array(line),
-  /** DNS servers that the host does not use yet. Each must answer it before anything changes. */
+  /** DNS servers that the host does not use yet, as `ADDRESS[:PORT][%INTERFACE]`. Each must answer it before anything changes. */
   newDnsServers: z.array(z.string()).exactOptional(),
   /** The IPv4 and IPv6 addresses that the new files remove and add, with prefix lengths. The gate tests the added ones instead. */
   addresses: z.strictObject({ removed: z.array(cidr), added: z.array(cidr) }).exactOptional(),

@@ -13,3 +13,15 @@ export function withManualMoves(host: Host): Host {
     ? { ...host, owners: { ...owners, moves: { ...owners.moves, isManual: true } } }
     : host;
 }
+
+/** Whether a plan's `newDnsServers` come from a version that took only bare addresses from the text, whether or not they were used. */
+export function listsBareDnsServers({ tool }: PlanFile): boolean {
+  return tool.version === "0.1.0" || tool.version === "0.2.0";
+}
+
+/** The plan without those lists. They follow from its files. */
+export function withoutNewDnsServers(plan: PlanFile): PlanFile {
+  if (plan.guarded === undefined) return plan;
+  const batches = plan.guarded.batches.map((steps) => steps.map(({ newDnsServers: _, ...step }) => step));
+  return { ...plan, guarded: { ...plan.guarded, batches } };
+}

@@ -8,13 +8,13 @@ import {
   type RequestedFile,
   type Result,
 } from "#model/index.js";
-import { type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
+import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
 import { chooseActivations } from "./choose-activations.js";
-import { findNewDnsServers } from "./dns-servers.js";
+import { describeSkippedServers, findNewDnsServers } from "./dns-servers.js";
 import { findNodeRestart, refuseClusterChange } from "./nodes.js";
 import { buildPoolWork } from "./pool-steps.js";
 import {
@@ -59,6 +59,7 @@ export function buildGuardedSteps(change: GuardedChange): FoundWork {
     encrypted === null
       ? ok({ steps: steps.value, caveats: [], gaps: [] })
       : buildWireguardWork(encrypted, steps.value, change),
+    ok({ steps: [], caveats: findSkippedServers(steps.value, change), gaps: [] }),
     buildPoolWork(change),
     buildVipWork(change, change.isLive),
   ]);
@@ -114,7 +115,7 @@ function buildStep(
   const { before, proved, after, display } = change;
   const asked = after.requested?.get(host.id);
   const modules = pending.filter(({ dialect }) => dialect === "nixos").map((file) => readFile(file, change));
-  const own = [...(asked?.files ?? []), ...(change.loose.get(host.id) ?? [])];
+  const own = listOwnFiles(host, change);
   const read = pending.filter(
     ({ dialect, at }) => dialect !== "nixos" && !own.some((file) => file.at === at),
   );
@@ -134,7 +135,7 @@ function buildStep(
     ? refuseEarlyRestart(host.id, activations.value, { before, after })
     : null;
   if (early !== null) return err(early);
-  const newDnsServers = [...new Set(findNewDnsServers(host.id, change.lines, files))];
+  const newDnsServers = [...findNewDnsServers(host, change, own).queried];
   const created = new Set(read.flatMap((file) => (file.before === null ? file.path : [])));
   return ok({
     host: host.id,
@@ -150,6 +151,19 @@ function buildStep(
     ...(newDnsServers.length > 0 && { newDnsServers }),
     ...findIntendedChanges(host.id, proved, after),
   });
+}
+
+/** The files that a change file or the host's directory adds to its config files. */
+function listOwnFiles({ id }: FleetHost, { after, loose }: GuardedChange): readonly RequestedFile[] {
+  return [...(after.requested?.get(id)?.files ?? []), ...(loose.get(id) ?? [])];
+}
+
+function findSkippedServers(steps: readonly GuardedStep[], change: GuardedChange): readonly Caveat[] {
+  const changed = new Set(steps.map(({ host }) => host));
+  const hosts = change.after.fleet?.hosts.filter(({ id }) => changed.has(id)) ?? [];
+  return describeSkippedServers(
+    hosts.flatMap((host) => findNewDnsServers(host, change, listOwnFiles(host, change)).skipped),
+  );
 }
 
 /** A file without a known place on its host keeps its relative path, which `refuseFile` rejects. */

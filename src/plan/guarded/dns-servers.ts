@@ -1,25 +1,118 @@
-import { type HostId, parseResolvConf, type RequestedFile } from "#model/index.js";
-import { type AccountedLines, listDnsServers } from "#plan/review/index.js";
+import { originalTree } from "#formats/secrets/index.js";
+import { findResolverFiles, withResolverFiles } from "#formats/systemd/index.js";
+import { type DnsConfiguration, type DnsEndpoint, dnsPortOf, formatDnsServer } from "#model/dns/index.js";
+import { type FleetHost, grouped, type HostId, type RequestedFile } from "#model/index.js";
+import { isLoopbackIp, isOnEveryLink } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
+import type { AccountedLines } from "#plan/review/index.js";
+import type { Network } from "#simulate/boot/index.js";
+
+/** The DNS servers that a host uses only after a change. Each is in one of the two lists. */
+interface NewDnsServers {
+  readonly queried: readonly string[];
+  readonly skipped: readonly SkippedServer[];
+}
+
+interface SkippedServer {
+  readonly host: HostId;
+  /** Its address, or its place in the files if it has none. */
+  readonly label: string;
+  readonly reason: keyof typeof REASONS;
+}
+
+const REASONS = {
+  tls: "DNS over TLS is not tested",
+  local: "a resolver on the host itself may only start with the change",
+  "no-interface": "the interface of a link-local address is not known",
+  unread: "the value is not a valid server address, or cannot be evaluated",
+} as const;
 
 /** Whether a file on a host holds only settings of its resolver. */
 export function isResolverFile({ at }: Pick<RequestedFile, "at">): boolean {
   return /^\/etc\/(?:resolv\.conf|systemd\/resolved\.conf(?:\.d\/[^/]+\.conf)?)$/.test(at);
 }
 
-/** The DNS servers that a host's new config or resolver files name, and its old ones do not. */
+/** Compares a host's DNS settings at both ends. `files`: what the change writes there besides its config files. */
 export function findNewDnsServers(
-  host: HostId,
-  lines: AccountedLines,
+  host: FleetHost,
+  { before, after, lines }: NetworkEnds & { readonly lines: AccountedLines },
   files: readonly RequestedFile[],
-): readonly string[] {
-  const serversIn = (text: string): readonly string[] =>
-    [...parseResolvConf(text).servers, ...(text.match(/^[ \t]*DNS[ \t]*=.*/gm) ?? [])].flatMap(
-      listDnsServers,
-    );
-  const resolvers = files.filter(isResolverFile);
-  const known = resolvers.flatMap(({ old }) => serversIn(old ?? ""));
-  return [
-    ...lines.newDnsServers.flatMap((each) => (each.host === host ? each.address : [])),
-    ...resolvers.flatMap(({ text }) => serversIn(text ?? "")).filter((address) => !known.includes(address)),
-  ];
+): NewDnsServers {
+  const written = files.filter(isResolverFile);
+  const old = readUsedDns(
+    before,
+    host,
+    written.map(({ at, old: text = null }) => ({ at, text })),
+  );
+  const next = readUsedDns(after, host, written);
+  const queried = new Set<string>();
+  const skipped: SkippedServer[] = [];
+  for (const server of listAdded(old, next)) {
+    const reason = whyNotQueried(server);
+    if (reason === null) queried.add(formatDnsServer(server));
+    else skipped.push({ host: host.id, label: formatDnsServer(server), reason });
+  }
+  const oldWords = new Set(old.flatMap(({ unread }) => unread.map(({ value }) => value)));
+  for (const { value, source } of next.flatMap(({ unread }) => unread)) {
+    // A value that only nix can evaluate looks the same at both ends, even if it changes.
+    const mayBeNew = !oldWords.has(value) || lines.dns.some(({ hosts }) => hosts.includes(host.id));
+    if (mayBeNew) skipped.push({ host: host.id, label: `${source.file}:${source.line}`, reason: "unread" });
+  }
+  return { queried: [...queried], skipped };
+}
+
+function readUsedDns(
+  { tree, configurations }: Network,
+  host: FleetHost,
+  written: readonly Pick<RequestedFile, "at" | "text">[],
+): readonly DnsConfiguration[] {
+  const files = new Map(tree === null ? [] : findResolverFiles(originalTree(tree), host));
+  for (const { at, text } of written) files.set(at, text ?? "");
+  return withResolverFiles(configurations.get(host.id)?.dns ?? [], files).filter(
+    ({ role }) => role !== "announced",
+  );
+}
+
+function listAdded(
+  old: readonly DnsConfiguration[],
+  next: readonly DnsConfiguration[],
+): readonly DnsEndpoint[] {
+  const keyOf = (server: DnsEndpoint): string => `${dnsPortOf(server).protocol} ${formatDnsServer(server)}`;
+  const stated = new Set(old.flatMap(listEndpoints).map(keyOf));
+  const used = new Set(
+    old
+      .filter(({ role }) => role === "client")
+      .flatMap(listEndpoints)
+      .map(keyOf),
+  );
+  return next.flatMap((dns) => {
+    // A server that was only a fallback, or in a spare profile, may never have answered this host.
+    const known = dns.role === "client" ? used : stated;
+    return listEndpoints(dns).filter((server) => !known.has(keyOf(server)));
+  });
+}
+
+/** A link-local server of an interface is on that interface. */
+function listEndpoints({ servers, link }: DnsConfiguration): readonly DnsEndpoint[] {
+  return servers.map((server) => ({ ...server, zone: server.zone ?? link }));
+}
+
+function whyNotQueried({ ip, zone, transport }: DnsEndpoint): SkippedServer["reason"] | null {
+  if (transport === "tls") return "tls";
+  if (isLoopbackIp(ip)) return "local";
+  return isOnEveryLink(ip) && zone === null ? "no-interface" : null;
+}
+
+/** One caveat for each reason. */
+export function describeSkippedServers(skipped: readonly SkippedServer[]): readonly Caveat[] {
+  return grouped(skipped, ({ reason }) => reason).map((group) => {
+    const hosts = fewQuoted([...new Set(group.map(({ host }) => host))]);
+    const labels = fewQuoted([...new Set(group.map(({ label }) => label))]);
+    return {
+      kind: "dns",
+      message: `New DNS servers of ${hosts} are not queried before the change, because ${REASONS[group[0].reason]}: ${labels}. Check them yourself.`,
+    };
+  });
 }

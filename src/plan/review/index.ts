@@ -49,9 +49,6 @@ export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js"
 export {
   dnsStatements,
   filesOfEntry,
-  findStatedServers,
-  listDnsServers,
-  listStatedServers,
   namesServers,
 } from "./changed-lines/dns-servers.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";

@@ -1,3 +1,4 @@
+import { addressOfDnsServer } from "#model/dns/index.js";
 import type { HostId, Snapshot } from "#model/index.js";
 import { contains, formatIp, parsePrefix } from "#model/ip/index.js";
 import { API_PORT, type ClusterNode, nodeAddressesOf, portsBetween } from "#model/nodes/index.js";
@@ -172,7 +173,7 @@ function listDnsTests(
   const { servers = [], search = [], asked = [] } = survey.get(from)?.resolver ?? {};
   const added = done.get(from)?.newDnsServers ?? [];
   const used = added.length > 0 ? added : servers;
-  const kept = used.filter((server) => !mayStop(findStated(from, server)));
+  const kept = used.filter((server) => !mayStop(findStated(from, addressOfDnsServer(server))));
   if (asked.length === 0 || (kept.length === 0 && used.length > 0)) return [];
   const targets = [
     nameTarget("own-dns", "any"),

@@ -1,3 +1,4 @@
+import { dnsPortOf, parseSystemdServer } from "#model/dns/index.js";
 import { grouped, type Host, type Listener, type Traffic, type UsedConnection } from "#model/index.js";
 import {
   compareIps,
@@ -15,7 +16,6 @@ import type { TrackedRow, TrafficTables } from "./parse-tables.js";
 
 /** For connections, and again for listeners. */
 const MAX_LISTED = 500;
-const DNS_PORT = 53;
 /** Pointsman also connects to these at addresses that no host has, such as the old ones after a renumbering. */
 const PROBED_PORTS = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
 const DIRECTIONS: readonly UsedConnection["direction"][] = ["out", "through", "in"];
@@ -65,7 +65,9 @@ function mayBeProbe({ protocol, client, server, isClosed }: TrackedRow, fleet: F
   if (protocol === "tcp")
     return isClosed && (PROBED_PORTS.has(server.port) || isWithin(fleet, client.ip, server.ip));
   const queried = fleet.hostOf(client.ip)?.dnsServers ?? [];
-  return server.port === DNS_PORT && queried.some(({ address }) => address === formatIp(server.ip));
+  return queried
+    .flatMap(({ address }) => parseSystemdServer(address) ?? [])
+    .some((each) => each.ip === server.ip && dnsPortOf(each).number === server.port);
 }
 
 /** Gates also connect from hosts that do not use a peer, to compare. That must not make them its users. */

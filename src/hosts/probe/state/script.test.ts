@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
 import { parseHost } from "./parse-host.js";
-import { COLLECT_SCRIPT } from "./script.js";
+import { readCollectScript } from "./script.js";
 
 /** Shell functions that replace a host's tools and mimic their output. */
 const STAND_INS = `
@@ -13,7 +13,7 @@ bpftool() { echo 'eth3(5) tcx/ingress cil_from_netdev prog_id 9'; }
 
 it("The collecting script gives the peers of WireGuard without a secret key, and the links that have a program", () => {
   const printed = execFileSync("sh", {
-    input: STAND_INS + COLLECT_SCRIPT,
+    input: STAND_INS + readCollectScript(),
     encoding: "utf8",
     maxBuffer: 2 ** 28,
   });
@@ -30,9 +30,9 @@ it.each([
   ["has nf_tables is not read", "nft_do_chain netif_receive_skb", false],
   ["hides its symbols is not read", "", false],
 ])("A host without tools whose kernel %s", (_, symbols, isRead) => {
-  const tools = `command() { return 1; }\ngrep() { case $* in *kallsyms*) printf '%s\\n' ${symbols} ;; *) return 1 ;; esac; }`;
+  const tools = `command() { return 1; }\ngrep() { case $* in *kallsyms*) printf '%s\\n' ${symbols} ;; *) return 1 ;; esac; }\n`;
   const { files } = parseHost(
-    execFileSync("sh", { input: STAND_INS + tools + COLLECT_SCRIPT, encoding: "utf8" }),
+    execFileSync("sh", { input: STAND_INS + tools + readCollectScript(), encoding: "utf8" }),
   );
   expect(["nft.json", "iptables-nft.txt"].map((name) => files.get(name)?.trim() === "")).toEqual([
     isRead,

@@ -1,6 +1,7 @@
 import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import { IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
+import { withResolverFunctions } from "../dns-scripts.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
@@ -25,7 +26,11 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  * - If the br_netfilter sysctls are missing, it is not loaded.
  * - WireGuard's secret keys never leave the host.
  */
-export const COLLECT_SCRIPT = `
+export function readCollectScript(): string {
+  return withResolverFunctions(SCRIPT);
+}
+
+const SCRIPT = `
 ${TOOL_PATH}
 nl='
 '
@@ -137,11 +142,7 @@ if [ -n "$programs" ]; then show "$programs" 'file bpf.txt'; fi
 if has systemctl; then keep units.txt systemctl list-units --all --plain --no-legend --no-pager 'k3s*'; fi
 resolver=/etc/resolv.conf kind=plain
 if ${IS_RESOLV_CONF_GENERATED}; then kind=generated
-  if grep -qs '^nameserver 127' $resolver; then
-    for file in /run/NetworkManager/no-stub-resolv.conf /run/systemd/resolve/resolv.conf /tmp/resolv.conf.d/resolv.conf.auto; do
-      [ ! -r $file ] || resolver=$file
-    done
-  fi
+  resolver=$(find_upstream_file) || resolver=/etc/resolv.conf
 fi
 show "$(grep -sE '^(nameserver|search|domain|options|sortlist)' $resolver)" "raw resolver $kind"
 listening=$(grep -h ' 0A ' /proc/net/tcp /proc/net/tcp6 2>/dev/null)

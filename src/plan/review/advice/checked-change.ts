@@ -22,7 +22,7 @@ export function checkChange(before: Network, after: Network, identity = byWords)
   const findings = evaluateNetwork(after, before);
   const fired = new Set(findings.map(({ rule }) => rule));
   const rules = RULES.filter(({ name }) => before.measurement !== undefined || fired.has(name));
-  const now = rules.length > 0 ? evaluateNetwork(before, undefined, [], rules) : [];
+  const now = rules.length > 0 ? evaluateNetwork(before, undefined, rules) : [];
   const known = new Set(now.map(identity));
   const faulty = new Set(now.flatMap((finding) => partsOf(finding) ?? []));
   const newFindings = findings.filter(

@@ -1,20 +1,15 @@
-import { buildCheckInput, type CheckInput, type Finding, RULES, runChecks } from "#checks/index.js";
+import { buildCheckInput, type Finding, RULES, runChecks } from "#checks/index.js";
 import { buildStraightEvaluator } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** The findings for a network, with locations that can be opened from here, and with untested advice. */
-export function evaluateNetwork(
-  network: Network,
-  before?: Network,
-  statedDns: CheckInput["statedDns"] = [],
-  rules = RULES,
-): readonly Finding[] {
+export function evaluateNetwork(network: Network, before?: Network, rules = RULES): readonly Finding[] {
   const { snapshot, fleet, configurations, issues, placeOf, measurement, balancers, booted = null } = network;
   const { vrrp } = network;
   const measured = measurement === undefined ? {} : { measurement };
   const current = before === undefined ? {} : { today: before.snapshot };
   const input = buildCheckInput(
-    { snapshot, fleet, configurations, issues, booted, statedDns, balancers, vrrp, ...measured, ...current },
+    { snapshot, fleet, configurations, issues, booted, balancers, vrrp, ...measured, ...current },
     buildStraightEvaluator,
   );
   return runChecks(input, rules).map((finding) => ({

@@ -114,7 +114,6 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
     expect(accountBetween(host, before, Object.fromEntries(after))).toEqual({
       unmodelled: [],
       dns: [],
-      newDnsServers: [],
     });
   });
 

@@ -25,7 +25,7 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
-import { findAddedServers, followsAddresses } from "./dns-servers.js";
+import { followsAddresses } from "./dns-servers.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
@@ -38,7 +38,6 @@ export interface AccountedLines {
   readonly unmodelled: readonly ChangedLine[];
   /** They concern name resolution alone. */
   readonly dns: readonly ChangedLine[];
-  readonly newDnsServers: readonly { readonly host: HostId; readonly address: string }[];
 }
 
 type Side = "before" | "after";
@@ -75,7 +74,6 @@ export function accountForLines(before: Network, after: Network, outcome?: PlanO
   return {
     unmodelled: joinHosts([...own, ...undone]),
     dns: joinHosts(found.flatMap(({ dns }) => dns)),
-    newDnsServers: found.flatMap(({ newDnsServers }) => newDnsServers),
   };
 }
 
@@ -105,9 +103,6 @@ function accountForFiles(
   return {
     unmodelled: [...lines, ...reported.filter(({ key }) => !named.has(key))],
     dns: followsAddresses(ofDns, first.host.id, accounting) ? [] : linesOf(ofDns, readers),
-    newDnsServers: findAddedServers(statements).flatMap((address) =>
-      readers.map(({ host }) => ({ host: host.id, address })),
-    ),
   };
 }
 

@@ -1,16 +1,7 @@
-import type { CheckInput } from "#checks/index.js";
 import { STATEMENT_PARSERS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
-import {
-  attempt,
-  type ConfigurationFile,
-  type ConfigurationTree,
-  type FleetHost,
-  type HostId,
-  ok,
-} from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
+import type { ConfigurationFile, ConfigurationTree, HostId } from "#model/index.js";
 import { type Network, readFormat, recordingTree } from "#simulate/boot/index.js";
 import type { ChangedStatement } from "./compare-statements.js";
 
@@ -19,40 +10,6 @@ export function namesServers({ effect, key }: FileStatement): boolean {
   return (
     effect === "dns" &&
     /^(?!dhcp\.|.*(?:dhcpserver|sendra)).*(?:nameservers?(?:\.addresses)?|\.dns)$/i.test(key)
-  );
-}
-
-/** The DNS servers that only the statements of the target name. */
-export function findAddedServers(
-  statements: Readonly<Record<"before" | "after", readonly FileStatement[]>>,
-): readonly string[] {
-  const [old = [], young = []] = [statements.before, statements.after].map((side) =>
-    side.filter(namesServers).flatMap(({ value }) => listDnsServers(value)),
-  );
-  return young.filter((address) => !old.includes(address));
-}
-
-/** The addresses in a list of DNS servers. Loopback is left out: a local resolver may only start with the change. */
-export function listDnsServers(text: string): readonly string[] {
-  return text.split(/[^\w.:%-]+/).filter((word) => parseIp(word) !== null && !/^(?:127\.|::1$)/.test(word));
-}
-
-/** The DNS servers in each host's config files. An unreadable file has already been reported by its reader. */
-export function findStatedServers(network: Network): NonNullable<CheckInput["statedDns"]> {
-  return network.fleet?.hosts.flatMap((host) => listStatedServers(network, host)) ?? [];
-}
-
-/** The same for one host. */
-export function listStatedServers(
-  { tree }: Network,
-  { id: host, configuration }: FleetHost,
-): NonNullable<CheckInput["statedDns"]> {
-  if (tree === null) return [];
-  const read = attempt(() => ok(configuration.flatMap((entry) => dnsStatements(tree, entry))));
-  return (read.ok ? read.value : []).filter(namesServers).flatMap(({ value, source }) =>
-    listDnsServers(value)
-      .flatMap((text) => parseIp(text) ?? [])
-      .map((ip) => ({ host, ip, source })),
   );
 }
 

@@ -134,6 +134,8 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     // No plan starts or stops what sends or takes router advertisements.
     dynamicLinks: dynamicLinks.filter(isOfIpv4),
     ipv6Daemons: undefined,
+    // No proof covers name resolution.
+    dns: undefined,
   };
   return {
     facts: held,

@@ -1,3 +1,4 @@
+import { addressOfDnsServer } from "#model/dns/index.js";
 import { fixedAddresses } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
@@ -13,7 +14,7 @@ export function findDnsGaps({ changes, phases, guarded = [] }: PlannedSteps): re
     const [old, young] = [heldAt(0), heldAt(-1)];
     const addresses = old.filter((ip) => !young.includes(ip));
     const clients = guarded.filter(({ newDnsServers }) =>
-      newDnsServers?.some((ip) => young.includes(ip) && !old.includes(ip)),
+      newDnsServers?.map(addressOfDnsServer).some((ip) => young.includes(ip) && !old.includes(ip)),
     );
     if (clients.length === 0 || addresses.length === 0) return [];
     const index = phases.findIndex(({ steps }) =>

@@ -118,7 +118,7 @@ export const say = {
     `Cannot check which host answers for \`${address}\`: ${clause(why)}.`,
   holder: (address: string, mac: string): string => `One host answers for \`${address}\`, ${mac}.`,
   dnsAnswers: "The new DNS servers answer.",
-  dnsHint: "Correct the address, or start the server and allow UDP port 53 to it.",
+  dnsHint: "Correct the address, or start the server and allow DNS queries to it.",
   dnsLater: "The change may make it reachable, so it is queried again before any host depends on it.",
   readsRules: "The state and firewall of each changed host can be read before it is confirmed.",
   readsNoRules:

@@ -1,0 +1,39 @@
+import {
+  buildDns,
+  type DnsConfiguration,
+  type DnsWord,
+  parseServerUri,
+  readDnsServers,
+} from "#model/dns/index.js";
+import type { NetplanDevice } from "./document.js";
+import { booleanOf, type Fields, fieldsOf, textOf, textsOf } from "./fields.js";
+
+/** The DNS settings of one definition. netplan has already refused any of its `nameservers` that is no plain address. */
+export function convertDns({ fields, renderer, source }: NetplanDevice): DnsConfiguration {
+  const nameservers = fieldsOf(fields, "nameservers");
+  const isManaged = renderer === "NetworkManager";
+  // What is passed through to NetworkManager replaces the key that netplan would write.
+  const passed: Fields = isManaged ? fieldsOf(fieldsOf(fields, "networkmanager"), "passthrough") : new Map();
+  const written = textsOf(nameservers, "addresses").filter(
+    ({ value }) => !passed.has(value.includes(":") ? "ipv6.dns" : "ipv4.dns"),
+  );
+  const { servers, unread } = readDnsServers([...written, ...passedList(passed, "dns")], parseServerUri);
+  const needsTls = textOf(passed, "connection.dns-over-tls")?.value === "2";
+  return buildDns(source, {
+    servers: needsTls ? servers.map((server) => ({ ...server, transport: "tls" })) : servers,
+    unread,
+    search: [...textsOf(nameservers, "search"), ...passedList(passed, "dns-search")].map(
+      ({ value }) => value,
+    ),
+    // `use-dns` has no effect under NetworkManager; netplan(5).
+    usesLease: isManaged
+      ? booleanOf(passed, "ipv4.ignore-auto-dns") !== true
+      : booleanOf(fieldsOf(fields, "dhcp4-overrides"), "use-dns") !== false,
+  });
+}
+
+function passedList(passed: Fields, key: string): readonly DnsWord[] {
+  return ["ipv4", "ipv6"]
+    .flatMap((group) => textOf(passed, `${group}.${key}`) ?? [])
+    .flatMap(({ value, source }) => (value.match(/[^;]+/g) ?? []).map((item) => ({ value: item, source })));
+}
