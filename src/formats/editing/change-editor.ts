@@ -29,6 +29,7 @@ import { lookUp } from "./look-up.js";
 import { say } from "./messages.js";
 import { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 import { reuseLines } from "./pairs.js";
+import type { EditObstacle } from "./rewrites.js";
 import { isSplice, type Proposal, type Splice } from "./text.js";
 
 /** What a config format must provide to be editable. */
@@ -60,12 +61,6 @@ export interface EditorRequest {
 
 /** A config format's response to an edit request. */
 export type Proposed = Iterable<Proposal> | EditObstacle;
-
-/** Why a config format cannot make an edit: what was found instead of an editable line, as a sentence fragment. */
-export interface EditObstacle {
-  readonly found: string;
-  readonly source: Source | null;
-}
 
 interface Editing {
   readonly dialect: EditableFormat;

@@ -1,5 +1,5 @@
 import type { ConfigurationTree, LinkName } from "#model/index.js";
-import type { EditObstacle } from "./change-editor.js";
+import type { EditObstacle } from "./rewrites.js";
 import { addEntries, dropEntry, type Section, type SectionEntry, setEntry } from "./sections.js";
 import type { Proposal } from "./text.js";
 

@@ -3,7 +3,8 @@ import { compareLinks } from "./compare-links.js";
 import type { EditRefusal } from "./edit.js";
 import { formatLinkEdit, type LinkEdit, type LinkWriter } from "./link-edit.js";
 import { say } from "./messages.js";
-import { changedFiles, overlayOf, withProposal } from "./overlay.js";
+import { changedFiles, overlayOf } from "./overlay.js";
+import { applyRewrites } from "./rewrites.js";
 import type { EditedFile } from "./text.js";
 
 /** What a config format must provide for its VLANs, bonds and bridges to be editable. */
@@ -21,14 +22,9 @@ export function editLinks(
 ): Result<readonly EditedFile[], EditRefusal> {
   let overlay = overlayOf(tree, []);
   for (const edit of edits) {
-    const proposal = write(overlay, path, edit);
-    if ("found" in proposal) return err(say.linkObstacle(formatLinkEdit(edit), proposal));
-    const next = withProposal(overlay, proposal);
-    if (next === null)
-      return err(
-        say.linkObstacle(formatLinkEdit(edit), { found: "settings that share a line", source: null }),
-      );
-    overlay = next;
+    const next = applyRewrites(overlay, (now) => [write(now(), path, edit)]);
+    if (!next.ok) return err(say.linkObstacle(formatLinkEdit(edit), next.error));
+    overlay = next.value;
   }
   const differences = compareLinks(read(tree, path), edits, read(overlay, path));
   return differences.length === 0 ? ok(changedFiles(overlay)) : err(say.otherLinks(differences));

@@ -8,7 +8,7 @@
  * Law: a proposal is kept only if the format's reader finds the requested fact and all others unchanged; otherwise nothing is changed.
  */
 
-export { changeEditor, type EditObstacle, type EditorRequest, type Proposed } from "./change-editor.js";
+export { changeEditor, type EditorRequest, type Proposed } from "./change-editor.js";
 export { compareEdited, type FactDifference } from "./compare-edited.js";
 export { bootLinks, compareLinks, formatVlans } from "./compare-links.js";
 export {
@@ -80,6 +80,7 @@ export { newFile, sectionLines } from "./new-file.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";
 export { keyOf, linesOfPair, patchYaml, valueOfNode, type YamlPatch, yamlWord } from "./patch-yaml.js";
+export { type EditObstacle, joinRewrites, type Rewrites } from "./rewrites.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {
   type Anchor,
@@ -98,7 +99,7 @@ export {
   setKeys,
   writtenLines,
 } from "./sections.js";
-export { type Rewrites, type StepwiseWays, stepwiseWriter } from "./stepwise-writer.js";
+export { type StepwiseWays, stepwiseWriter } from "./stepwise-writer.js";
 export {
   applySplices,
   commentsAbove,

@@ -1,6 +1,6 @@
 import type { ConfigurationTree, LinkAttributes, LinkName, LinkType } from "#model/index.js";
 import type { Mac } from "#model/ip/index.js";
-import type { EditObstacle } from "./change-editor.js";
+import type { EditObstacle } from "./rewrites.js";
 import type { Proposal } from "./text.js";
 
 /**

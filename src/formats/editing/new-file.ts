@@ -1,6 +1,6 @@
 import type { ConfigurationTree } from "#model/index.js";
-import type { EditObstacle } from "./change-editor.js";
 import { type EditedKeys, givenKeys } from "./keys.js";
+import type { EditObstacle } from "./rewrites.js";
 import type { Proposal } from "./text.js";
 
 /** Creates a file in the directory of a host's configuration. A name that is taken gets a number. */

@@ -3,11 +3,11 @@ import {
   addItem,
   addLines,
   addPair,
-  applySplices,
   type DhcpEdit,
   type DnsWriter,
   dropItem,
   flowText,
+  joinRewrites,
   type LinkDns,
   openYaml,
   type Proposal,
@@ -21,25 +21,21 @@ import { type DevicePart, homeOf, type NetplanDevices, openDevices, partsOf } fr
 /** A value below a definition. An empty list removes it. */
 type Setting = readonly [keys: readonly string[], value: string | readonly string[]];
 
-/** Writes `nameservers`. Each setting is made on the result of the previous one, because two may share a mapping. */
+/**
+ * Writes `nameservers`. Each setting is made on the result of the previous one, because two may share a mapping. `patchYaml` would
+ * indent new keys differently, and stored plans hold the digests of these texts.
+ */
 export const writeNetplanDns: DnsWriter = (tree, path, dns) => {
   const opened = openDevices(tree, path);
   const device = opened.devices.find(({ id }) => opened.names.get(id)?.includes(dns.link));
-  let { files } = opened;
-  for (const setting of device === undefined ? [] : settingsOf(device, dns)) {
-    const splices = setInParts(partsOf({ ...opened, files }, dns.link), setting);
-    files = files.map((file) => {
-      const text =
-        applySplices(
-          file.text,
-          splices.filter((splice) => splice.path === file.path),
-        ) ?? file.text;
-      return text === file.text ? file : (openYaml(file.path, text) ?? { ...file, text, root: null });
-    });
-  }
-  return files
-    .filter((file) => !opened.files.includes(file))
-    .map((file) => ({ path: file.path, text: file.text, start: 0, end: tree.read(file.path)?.length ?? 0 }));
+  if (device === undefined) return [];
+  return joinRewrites(tree, function* (now) {
+    for (const setting of settingsOf(device, dns)) {
+      // Only the YAML is read again: netplan refuses the files while one family has its override and the other does not.
+      const files = opened.files.flatMap((file) => openYaml(file.path, now().read(file.path) ?? "") ?? []);
+      yield setInParts(partsOf({ ...opened, files }, dns.link), setting);
+    }
+  });
 };
 
 /** Switches `dhcp4`. */
