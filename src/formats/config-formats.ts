@@ -1,10 +1,9 @@
 import { editDnsmasq, parseDnsmasqStatements, readDnsmasq } from "#formats/dnsmasq/index.js";
-import type { ConfigurationEditor, DnsWriter, LinkWriter } from "#formats/editing/index.js";
+import type { ConfigurationEditor, LinkWriter } from "#formats/editing/index.js";
 import {
   editIfupdown,
   parseInterfacesStatements,
   readIfupdown,
-  writeInterfacesDns,
   writeInterfacesLinks,
 } from "#formats/ifupdown/index.js";
 import { editK3s, readK3s } from "#formats/k3s/index.js";
@@ -13,30 +12,27 @@ import {
   editNetplan,
   parseNetplanStatements,
   readNetplan,
-  writeNetplanDns,
   writeNetplanLinks,
 } from "#formats/netplan/index.js";
 import {
   editNetworkd,
   parseNetworkdStatements,
   readNetworkd,
-  writeNetworkdDns,
   writeNetworkdLinks,
 } from "#formats/networkd/index.js";
 import {
   editNetworkManager,
   parseKeyfileStatements,
   readNetworkManager,
-  writeKeyfileDns,
   writeKeyfileLinks,
 } from "#formats/networkmanager/index.js";
-import { editNixos, readNixos, writeNixosDns, writeNixosLinks } from "#formats/nixos/index.js";
+import { editNixos, readNixos, writeNixosLinks } from "#formats/nixos/index.js";
 import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
 import { parseLineStatements, type StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
 import { parseRoutingStatements, readRouting } from "#formats/routing/index.js";
-import { parseSysctlStatements, readSysctlFiles, refuseOtherEdits } from "#formats/sysctl/index.js";
-import { editUci, parseUciStatements, readUci, writeUciDns, writeUciLinks } from "#formats/uci/index.js";
+import { editSysctls, parseSysctlStatements, readSysctlFiles } from "#formats/sysctl/index.js";
+import { editUci, parseUciStatements, readUci, writeUciLinks } from "#formats/uci/index.js";
 import type { ConfigFormat, ConfigurationTree, HostConfiguration } from "#model/index.js";
 
 /** Reads one config file or directory of a host and returns its effect on a cold boot; never throws. */
@@ -73,7 +69,7 @@ export const EDITORS: Readonly<Record<ConfigFormat, ConfigurationEditor>> = {
   dnsmasq: editDnsmasq,
   routing: refuseNetworkEdits,
   netfilter: refuseNetworkEdits,
-  sysctl: refuseOtherEdits,
+  sysctl: editSysctls,
 };
 
 /** How the files of each config format are split for comparison. NixOS is compared by its merged options, and k3s by its flags. */
@@ -89,16 +85,6 @@ export const STATEMENT_PARSERS: Readonly<Record<Exclude<ConfigFormat, "nixos" | 
   routing: parseRoutingStatements,
   netfilter: parseLineStatements,
   sysctl: parseSysctlStatements,
-};
-
-/** The config formats that can state DNS settings. */
-export const DNS_WRITERS: Readonly<Partial<Record<ConfigFormat, DnsWriter>>> = {
-  nixos: writeNixosDns,
-  ifupdown: writeInterfacesDns,
-  uci: writeUciDns,
-  netplan: writeNetplanDns,
-  networkd: writeNetworkdDns,
-  networkmanager: writeKeyfileDns,
 };
 
 /** The config formats whose VLANs, bonds and bridges can be edited. */

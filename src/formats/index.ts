@@ -6,4 +6,4 @@
  * Law: each reader takes a file tree and a path and never throws; every format that the model names has a reader here.
  */
 export type { ConfigurationReader } from "./config-formats.js";
-export { CONFIG_FORMATS, DNS_WRITERS, EDITORS, LINK_WRITERS, STATEMENT_PARSERS } from "./config-formats.js";
+export { CONFIG_FORMATS, EDITORS, LINK_WRITERS, STATEMENT_PARSERS } from "./config-formats.js";

@@ -26,6 +26,8 @@ export interface HostConfiguration {
   readonly dhcpReservations?: readonly DhcpReservation[];
   /** Missing or empty if the files say nothing about DNS. */
   readonly dns?: readonly DnsConfiguration[];
+  /** Every sysctl that a sysctl file or NixOS sets, in boot order. Only those that are also in `steps` can be proved. */
+  readonly statedSysctls?: readonly StatedSysctl[];
   /** Links that the boot leaves with IFF_NOARP. */
   readonly noArpLinks?: readonly LinkName[];
   /** Missing unless the files are an export of RouterOS. */
@@ -53,6 +55,13 @@ export interface BootStep {
   readonly becomes?: Operation;
   /** The platform adds such routes or rules in no defined order. With `priority`, that order also gives each rule its priority. */
   readonly byChance?: "order" | "priority";
+}
+
+/** A sysctl by its full, dotted name. `value` is null if it cannot be evaluated. */
+interface StatedSysctl {
+  readonly key: string;
+  readonly value: string | null;
+  readonly source: Source;
 }
 
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */
@@ -198,12 +207,14 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
   const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
   const dns = parts.flatMap((part) => part.dns ?? []);
+  const statedSysctls = parts.flatMap((part) => part.statedSysctls ?? []);
   const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(ipv6Daemons.length === 0 ? {} : { ipv6Daemons }),
     ...(dns.length === 0 ? {} : { dns }),
+    ...(statedSysctls.length === 0 ? {} : { statedSysctls }),
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

@@ -1,137 +1,72 @@
-import { type EditRefusal, mentionsLink, offsetOf, type Splice } from "#formats/editing/index.js";
-import { DNS_WRITERS } from "#formats/index.js";
-import { type FileStatement, filesIn } from "#formats/reading/index.js";
-import { type ConfigurationFile, etcOf } from "#model/index.js";
-import { findIps, formatIp, type Ip, replaceIps } from "#model/ip/index.js";
-import { dnsStatements, filesOfEntry, namesServers } from "#plan/review/index.js";
+import type { DesiredDns, EditRefusal, SettingEdit } from "#formats/editing/index.js";
+import { findResolverFiles, type ResolverFiles } from "#formats/systemd/index.js";
+import { RESOLV_CONF } from "#model/dns/index.js";
+import { type ConfigurationFile, type ConfigurationTree, err, etcOf, ok, type Result } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { readFormat } from "#simulate/boot/index.js";
-import type { AimedDns } from "./host-aim.js";
-import { type HostDraft, propose } from "./host-draft.js";
-import { editResolvConf, editResolvedConf } from "./resolver-files.js";
+import { isNetworkEntry } from "./edit-hosts.js";
+import type { HostAim } from "./host-aim.js";
+import { editResolvConf, editResolvedConf, renumberResolverFile } from "./resolver-files.js";
 import { say } from "./setting-messages.js";
 
-const RESOLV_CONF = "/etc/resolv.conf";
+/** A host takes its DNS settings from two places. */
+interface DnsChanges {
+  /** For its network files. */
+  readonly edits: readonly SettingEdit[];
+  /** The changed files of its resolver. They may exist only on the host, so they are written like those under `files`. */
+  readonly resolverFiles: ResolverFiles;
+}
 
-/** Writes DNS settings wherever the host takes them from: its network files, and the files of its resolver. */
-export function writeDns(draft: HostDraft, dns: AimedDns): EditRefusal | null {
-  const files = resolverFiles(draft);
-  if (replacesUnread(draft, dns)) return say.resolverUnread();
-  for (const [at, text] of files) {
-    if (dns.scope === "host" || (dns.scope === "links" && at === RESOLV_CONF))
-      setResolverFile(draft, at, text, (at === RESOLV_CONF ? editResolvConf : editResolvedConf)(text, dns));
+/** What gives a host its desired DNS settings, and its renumbered servers their new addresses. */
+export function findDnsChanges(
+  desired: HostAim,
+  tree: ConfigurationTree,
+  moves: ReadonlyMap<Ip, Ip>,
+): Result<DnsChanges, EditRefusal> {
+  const { host, dns, configuration } = desired;
+  const files = dns.length + moves.size === 0 ? new Map<string, string>() : findPlainFiles(desired, tree);
+  const refusal = refuseDns(desired, files);
+  if (refusal !== null) return err(refusal);
+  // Without resolvconf, nothing reads the `dns-` options of ifupdown. They are kept up to date, but not added.
+  const isIgnored = (entry: ConfigurationFile): boolean =>
+    entry.dialect === "ifupdown" && files.has(RESOLV_CONF) && readFormat(tree, entry).dns?.length === 0;
+  const written = host.configuration.filter(isNetworkEntry).every(isIgnored) ? [] : dns;
+  const edits = written.map((to): SettingEdit => ({ subject: "dns", link: null, from: null, to }));
+  const usesMoved = configuration.dns?.some(({ servers }) => servers.some(({ ip }) => moves.has(ip)));
+  // The servers that `dhcp: false` has just taken from a lease may move too.
+  if (usesMoved || (moves.size > 0 && written.length > 0))
+    edits.push({ subject: "dns-renumber", link: null, from: null, to: moves });
+  const resolverFiles = new Map<string, string>();
+  for (const [at, old] of files) {
+    const edited = dns.reduce((text, each) => editResolverFile(at, text, each), old);
+    const text = renumberResolverFile(at, edited, moves);
+    if (text !== old) resolverFiles.set(at, text);
   }
-  const isInert = (entry: ConfigurationFile): boolean =>
-    entry.dialect === "ifupdown" && files.has(RESOLV_CONF) && dnsStatements(draft.tree, entry).length === 0;
-  const entries = networkEntries(draft).filter((entry) => !isInert(entry));
-  if (entries.length === 0) return files.has(RESOLV_CONF) ? null : say.noFile("DNS");
-  return (
-    entries.reduce<EditRefusal | null>((found, entry) => found ?? writeEntry(draft, entry, dns), null) ??
-    checkStated(draft, dns)
-  );
+  return ok({ edits, resolverFiles });
 }
 
-function replacesUnread(draft: HostDraft, { scope }: AimedDns): boolean {
-  return (
-    scope !== "lease" &&
-    draft.aim.live?.resolver === undefined &&
-    resolverFiles(draft).get(RESOLV_CONF) === ""
-  );
-}
-
-/** The entries that configure interfaces and routes, in a format that Pointsman writes. */
-export function networkEntries({ aim }: HostDraft): readonly ConfigurationFile[] {
-  return aim.host.configuration.filter(({ dialect }) => dialect in DNS_WRITERS);
-}
-
-/** The resolver's files that no program generates, by their place on the host. Proxmox VE always has a plain resolv.conf. */
-function resolverFiles({ aim: { host, live }, tree, resolver }: HostDraft): ReadonlyMap<string, string> {
-  const etc = etcOf(host);
-  if (etc === null || host.os === "openwrt") return new Map();
-  const paths = [
-    `${etc}/resolv.conf`,
-    `${etc}/systemd/resolved.conf`,
-    ...filesIn(tree, `${etc}/systemd/resolved.conf.d`, /\.conf$/),
-  ];
-  const copies = paths.flatMap((path) => {
-    const text = tree.read(path);
-    return text === null ? [] : [[`/etc${path.slice(etc.length)}`, text] as const];
-  });
+/** The resolver's files that no program generates. Proxmox VE always has a plain resolv.conf, and OpenWrt never. */
+function findPlainFiles({ host, live }: HostAim, tree: ConfigurationTree): ResolverFiles {
+  if (etcOf(host) === null || host.os === "openwrt") return new Map();
+  const copies = findResolverFiles(tree, host);
   const isPlain = live?.resolver === undefined ? host.os === "proxmox" : !live.resolver.isGenerated;
-  return new Map([
-    ...(isPlain ? [[RESOLV_CONF, live?.resolver?.text ?? ""] as const] : []),
-    ...copies,
-    ...resolver,
-  ]);
+  return isPlain ? new Map([[RESOLV_CONF, live?.resolver?.text ?? ""], ...copies]) : copies;
 }
 
-function setResolverFile({ resolver }: HostDraft, at: string, old: string, text: string): void {
-  if (text !== old) resolver.set(at, text);
+function refuseDns({ host, live, dns }: HostAim, files: ResolverFiles): EditRefusal | null {
+  if (dns.length === 0) return null;
+  const isUnread = live?.resolver === undefined && files.get(RESOLV_CONF) === "";
+  if (isUnread && dns.some(({ scope }) => scope !== "lease")) return say.resolverUnread();
+  if (!files.has(RESOLV_CONF) && !host.configuration.some(isNetworkEntry)) return say.noFile("DNS");
+  // A later entry may have removed the interface that was to get them.
+  const isHomeless = dns.some(({ servers, links }) =>
+    servers?.some((server) => !links.some((share) => share.servers?.includes(server))),
+  );
+  return isHomeless ? say.noDnsLink(host.source) : null;
 }
 
-function writeEntry(draft: HostDraft, entry: ConfigurationFile, { links }: AimedDns): EditRefusal | null {
-  const configuration = readFormat(draft.tree, entry);
-  for (const dns of links.filter(({ link }) => mentionsLink(configuration, link))) {
-    const proposed = DNS_WRITERS[entry.dialect]?.({ ...draft.tree, host: entry.host }, entry.path, dns) ?? [];
-    const obstacle = "found" in proposed ? proposed : propose(draft, entry, proposed);
-    if (obstacle !== null) return say.obstacle("DNS", obstacle);
-  }
-  return null;
-}
-
-/** Reads the result again. The servers of profiles and units that no interface uses may stay. */
-function checkStated(draft: HostDraft, dns: AimedDns): EditRefusal | null {
-  const { servers, search, scope } = dns;
-  const entries = networkEntries(draft);
-  const statements = entries.flatMap((entry) => dnsStatements(draft.tree, entry));
-  const used = new Set(draft.aim.configuration.steps.map(({ source }) => source.file));
-  const isMerged = entries.some(({ dialect }) => dialect === "netplan" || dialect === "nixos");
-  const left = statements
-    .filter((each) => scope === "host" && namesServers(each) && (isMerged || used.has(each.source.file)))
-    .find((each) => wordsOf(each).some((word) => servers?.includes(word) === false));
-  if (left !== undefined)
-    return say.obstacle("DNS", {
-      found: `\`${left.key}\`, which would keep other servers`,
-      source: left.source,
-    });
-  const words = statements.flatMap(wordsOf);
-  const missing = [...(servers ?? []), ...(search ?? [])].find((word) => !words.includes(word));
-  return missing === undefined
-    ? null
-    : say.obstacle("DNS", { found: `no place for \`${missing}\``, source: statements[0]?.source ?? null });
-}
-
-function wordsOf({ value }: FileStatement): readonly string[] {
-  return value.match(/[^\s,;[\]]+/g) ?? [];
-}
-
-/** Gives renumbered DNS servers their new addresses. A line that cannot be edited is left to the plan's list of old addresses. */
-export function moveDnsServers(draft: HostDraft, moved: ReadonlyMap<Ip, Ip>): void {
-  const move = (text: string): string => replaceIps(text, (ip) => moved.get(ip));
-  for (const [at, text] of resolverFiles(draft))
-    setResolverFile(draft, at, text, text.replace(/^[ \t]*(?:nameserver\s|DNS\s*=).*/gm, move));
-  for (const entry of networkEntries(draft)) {
-    const texts = new Map(filesOfEntry(draft.tree, entry).map((path) => [path, draft.tree.read(path) ?? ""]));
-    if ([...texts.values()].every((text) => move(text) === text)) continue;
-    const statements = dnsStatements(draft.tree, entry).filter(
-      (each) => namesServers(each) || /(?:DNS|\.dhcp_option|\.server)$/.test(each.key),
-    );
-    const splices = statements.flatMap((each) => moveIn(each, texts.get(each.source.file) ?? "", moved));
-    propose(draft, entry, [...new Map(splices.map((each) => [`${each.start} ${each.path}`, each])).values()]);
-  }
-}
-
-/** The addresses of a statement are the next ones in its file, unless its value is computed. */
-function moveIn(
-  { source, value }: FileStatement,
-  text: string,
-  moved: ReadonlyMap<Ip, Ip>,
-): readonly Splice[] {
-  const from = offsetOf(text, source) ?? text.length;
-  const written = findIps(text.slice(from));
-  return findIps(value).flatMap(({ ip }, at) => {
-    const [match, to] = [written[at], moved.get(ip)];
-    if (match?.ip !== ip || to === undefined) return [];
-    const start = from + match.start;
-    return [{ path: source.file, start, end: start + match.text.length, text: formatIp(to) }];
-  });
+/** resolv.conf knows no interfaces, so it also takes what is meant for some of them. A lease never reaches a plain file. */
+function editResolverFile(at: string, text: string, dns: DesiredDns): string {
+  if (at === RESOLV_CONF) return dns.scope === "lease" ? text : editResolvConf(text, dns);
+  return dns.scope === "host" ? editResolvedConf(text, dns) : text;
 }

@@ -12,13 +12,16 @@ import {
   isAddressFlag,
   isFlagEdit,
   isItemEdit,
+  isSettingEdit,
   type LinkEdit,
+  mentionsLink,
   namesOfFlag,
+  type SettingEdit,
   splitEdits,
   stepsOf,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import type { EDITORS } from "#formats/index.js";
+import { type EDITORS, LINK_WRITERS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import {
@@ -31,6 +34,7 @@ import {
   type FleetHost,
   type HostConfiguration,
   type HostId,
+  hostEntries,
   isDefaultRoute,
   isFromUtf16,
   ok,
@@ -44,7 +48,7 @@ import { refusal } from "./messages.js";
 export interface HostEdits {
   readonly host: FleetHost;
   readonly linkEdits: readonly LinkEdit[];
-  /** Its files after those, which `edits` build on. */
+  /** The texts that `edits` build on: its files after those steps, or after other rewrites that are already checked. */
   readonly linked: FileTexts;
   readonly edits: readonly Edit[];
 }
@@ -81,7 +85,7 @@ export function editHosts(
     const { host } = each;
     const own = overlayTree(tree, each.linked);
     const recording = recordingTree(own);
-    const entries = host.configuration.map((file) => ({ file, configuration: read(recording, file) }));
+    const entries = hostEntries(host).map((file) => ({ file, configuration: read(recording, file) }));
     const parts = joinK3sEntries(host, own, entries);
     const fresh = new Map([...each.linked].filter(([path, text]) => linked.get(path) !== text));
     const clash = findConflict(host.id, fresh, edited);
@@ -171,6 +175,10 @@ function sortByFile(
   const split = (edit: Edit): readonly Edit[] =>
     new Set(halvesOf(edit).map((half) => holdingFile(half, parts))).size > 1 ? halvesOf(edit) : [edit];
   for (const edit of splitEdits(edits, split)) {
+    if (isSettingEdit(edit)) {
+      for (const [part, share] of shareSetting(edit, parts)) addTo(sorted, part, share);
+      continue;
+    }
     const part = holdingFile(edit, parts);
     if (part === null) return err(refusal.noFile(host.id, edit));
     addTo(sorted, part, edit);
@@ -184,10 +192,34 @@ interface FilePart {
   readonly configuration: HostConfiguration;
 }
 
+/** The files that take a setting, each with its share. What no file takes is found missing when the host is read again. */
+function shareSetting(edit: SettingEdit, parts: readonly FilePart[]): readonly (readonly [FilePart, Edit])[] {
+  if (edit.subject === "sysctl") {
+    const able = parts.filter(({ configuration }) => configuration.statedSysctls !== undefined);
+    const part =
+      able.find(({ configuration }) => configuration.statedSysctls?.some(({ key }) => key === edit.key)) ??
+      able[0];
+    return part === undefined ? [] : [[part, edit]];
+  }
+  return parts
+    .filter(({ file }) => isNetworkEntry(file))
+    .flatMap((part): readonly (readonly [FilePart, Edit])[] => {
+      if (edit.subject === "dns-renumber") return [[part, edit]];
+      const links = edit.to.links.filter(({ link }) => mentionsLink(part.configuration, link));
+      return links.length === 0 ? [] : [[part, { ...edit, to: { ...edit.to, links } }]];
+    });
+}
+
+/** Whether an entry configures interfaces and routes, in a format that Pointsman writes. */
+export function isNetworkEntry({ dialect }: ConfigurationFile): boolean {
+  return dialect in LINK_WRITERS;
+}
+
 type Test = (configuration: HostConfiguration) => boolean;
 
 /** The file that an edit belongs to: the one containing the old value, else one that configures the same thing; null if there is none. */
 function holdingFile(edit: Edit, parts: readonly FilePart[]): FilePart | null {
+  if (isSettingEdit(edit)) return null;
   for (const test of isFlagEdit(edit) ? flagTests(edit) : linkTests(edit)) {
     const found = parts.find(({ configuration }) => test(configuration));
     if (found !== undefined) return found;
@@ -205,7 +237,7 @@ function flagTests({ subject, from }: FlagEdit): readonly Test[] {
   return [first, isInFile, isSet, ({ k3s }) => k3s !== null];
 }
 
-function linkTests(edit: Exclude<Edit, FlagEdit>): readonly Test[] {
+function linkTests(edit: Exclude<Edit, FlagEdit | SettingEdit>): readonly Test[] {
   if (isItemEdit(edit) && edit.from !== null) return [(part) => stepsOf(part, edit, "from").length > 0];
   const { subject, link } = edit;
   const has = (part: HostConfiguration, ...kinds: readonly string[]): boolean =>

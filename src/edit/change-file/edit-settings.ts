@@ -1,63 +1,75 @@
-import { changedFiles, type EditRefusal, overlayOf } from "#formats/editing/index.js";
-import { writeNixosSysctl } from "#formats/nixos/index.js";
-import { editSysctls, parseSysctlStatements, sysctlOperation } from "#formats/sysctl/index.js";
+import type { Edit, EditRefusal } from "#formats/editing/index.js";
+import { parseSysctlStatements, sysctlOperation } from "#formats/sysctl/index.js";
+import type { ResolverFiles } from "#formats/systemd/index.js";
 import {
   type ConfigurationTree,
+  err,
   etcOf,
   type FileTexts,
   type FleetHost,
-  groupBy,
   hasNoLogin,
   hostEntries,
+  ok,
   overlayTree,
+  type Result,
   sysctlValue,
 } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
-import { filesOfEntry } from "#plan/review/index.js";
-import { moveDnsServers, writeDns } from "./edit-dns.js";
-import { type EditedTexts, refuseEncoding } from "./edit-hosts.js";
+import { filesOfEntry, readFormat, readHost } from "#simulate/boot/index.js";
+import { findDnsChanges } from "./edit-dns.js";
+import { type EditedTexts, editHosts, type FileTools, type HostEdits, refuseEncoding } from "./edit-hosts.js";
 import type { GrantedChange } from "./grant-change.js";
 import type { HostAim } from "./host-aim.js";
-import { type HostDraft, propose } from "./host-draft.js";
 import type { ConfigurationEdit } from "./listed-edits.js";
 import { movePolicyRouting } from "./move-policy-routing.js";
+import { proveEdits } from "./prove-edits.js";
 import { givenUp } from "./renumber.js";
 import { requestWork } from "./request-work.js";
 import { say } from "./setting-messages.js";
 
+/** What one host needs once its interfaces, addresses and routes are edited. `linked` has its renumbered policy routing. */
+interface HostSettings extends HostEdits {
+  readonly desired: HostAim;
+  readonly resolverFiles: ResolverFiles;
+}
+
 /**
- * Writes DNS settings and sysctls on top of the edited texts, and lists what changed on each host. The model holds few of them, so each
- * host is edited by itself, and all readers of a shared file must arrive at the same text.
+ * Edits DNS settings and sysctls on top of the edited texts, and lists what changed on each host. They are a second round of the same
+ * editor and checker, because where they go depends on the edited network, and that may already have taken a DNS server along.
  */
 export function editSettings(
   granted: GrantedChange,
   tree: ConfigurationTree,
   edited: EditedTexts,
+  tools: FileTools,
 ): ReadonlyMap<FleetHost, readonly ConfigurationEdit[]> {
-  const moved = findMoves(granted.aims);
+  const moves = findMoves(granted.aims);
   const start = overlayTree(tree, new Map(edited.texts));
+  const refused = new Set(edited.refusals.map(({ host }) => host));
+  const all = granted.aims.flatMap((desired) => {
+    if (hasNoLogin(desired.host) || refused.has(desired.host.id)) return [];
+    const found = findSettings(desired, start, moves);
+    if (!found.ok) edited.refusals.push({ host: desired.host.id, ...found.error });
+    return found.ok ? found.value : [];
+  });
+  const wanted = all.filter(({ edits, linked }) => edits.length + linked.size > 0);
+  // nix is not asked for these settings, so evaluating the modules again would add nothing.
+  const round = editHosts(start, wanted, { ...tools, read: readFormat });
+  if (wanted.length > 0) proveSettings(granted, start, round, wanted);
+  edited.refusals.push(...round.refusals);
+  for (const [path, text] of round.texts) edited.texts.set(path, text);
+  const result = overlayTree(start, round.texts);
   const listed = new Map<FleetHost, readonly ConfigurationEdit[]>();
-  const texts = new Map<HostAim, FileTexts>();
-  for (const aim of granted.aims) {
-    const { host } = aim;
-    if (hasNoLogin(host) || edited.refusals.some((each) => each.host === host.id)) continue;
-    const draft: HostDraft = {
-      aim,
-      tree: overlayOf(start, []),
-      resolver: new Map(),
-    };
-    const refusal = editHost(draft, moved);
-    const hasSettings = changedFiles(draft.tree).length + draft.resolver.size > 0;
-    const policies = refusal === null ? movePolicyRouting(draft, moved) : [];
-    const files = changedFiles(draft.tree);
-    if (refusal !== null) edited.refusals.push({ host: host.id, ...refusal });
-    else if (files.length + draft.resolver.size > 0) {
-      texts.set(aim, new Map(files.map(({ path, text }) => [path, text])));
-      listed.set(host, [...(hasSettings ? listSettings(aim) : []), ...policies]);
-      requestRest(granted, draft);
+  for (const settings of all) {
+    if (round.refusals.some(({ host }) => host === settings.host.id)) continue;
+    const edits: ConfigurationEdit[] = [];
+    if (changesFiles(settings, result, round.texts)) {
+      edits.push(...listSettings(settings.desired));
+      requestRest(granted, settings);
     }
+    if (settings.linked.size > 0) edits.push({ kind: "policy-renumber" });
+    listed.set(settings.host, edits);
   }
-  if (texts.size > 0) keepUnshared(texts, { aims: granted.aims, start, edited });
   return listed;
 }
 
@@ -70,54 +82,69 @@ function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {
   return new Map(moves.filter(([from]) => gone.has(formatIp(from))));
 }
 
-function editHost(draft: HostDraft, moved: ReadonlyMap<Ip, Ip>): EditRefusal | null {
-  const { dns } = draft.aim;
-  const refusal = dns.reduce((found, each) => found ?? writeDns(draft, each), writeSysctls(draft));
-  if (moved.size > 0) moveDnsServers(draft, moved);
-  return changedFiles(draft.tree).reduce(
-    (found, file) => found ?? refuseEncoding(draft.tree.below, file),
-    refusal,
+function findSettings(
+  desired: HostAim,
+  tree: ConfigurationTree,
+  moves: ReadonlyMap<Ip, Ip>,
+): Result<HostSettings, EditRefusal> {
+  const dns = findDnsChanges(desired, tree, moves);
+  if (!dns.ok) return dns;
+  const policies = movePolicyRouting(desired, tree, moves);
+  const [unwritable = null] = policies.flatMap((file) => refuseEncoding(tree, file) ?? []);
+  const refusal = unwritable ?? refuseSysctls(desired, tree);
+  if (refusal !== null) return err(refusal);
+  const sysctls = [...desired.sysctls].map(
+    ([key, to]): Edit => ({ subject: "sysctl", link: null, key, from: null, to }),
   );
+  return ok({
+    desired,
+    host: desired.host,
+    linkEdits: [],
+    linked: new Map(policies.map(({ path, text }) => [path, text])),
+    edits: [...sysctls, ...dns.value.edits],
+    resolverFiles: dns.value.resolverFiles,
+  });
 }
 
-function writeSysctls(draft: HostDraft): EditRefusal | null {
-  const { host, sysctls } = draft.aim;
+function refuseSysctls({ host, sysctls }: HostAim, tree: ConfigurationTree): EditRefusal | null {
   if (sysctls.size === 0) return null;
+  if (!hostEntries(host).some(({ dialect }) => dialect === "sysctl" || dialect === "nixos"))
+    return say.noFile("sysctls");
+  // ufw loads a sysctl file of its own whenever it starts, which is after sysctl.d.
   const etc = etcOf(host);
-  if (etc !== null) {
-    draft.tree = overlayOf(
-      draft.tree.below,
-      editSysctls({ ...draft.tree, host: host.configuration[0]?.host }, etc, sysctls),
-    );
-    return refuseUfwSysctls(draft, etc);
-  }
-  const modules = host.configuration.filter(({ dialect }) => dialect === "nixos");
-  for (const [key, value] of sysctls) {
-    const hasKey = (path: string): boolean => draft.tree.read(path)?.includes(`"${key}"`) === true;
-    const entry = modules.find((each) => filesOfEntry(draft.tree, each).some(hasKey)) ?? modules[0];
-    const proposal = entry
-      ? writeNixosSysctl({ ...draft.tree, host: entry.host }, entry.path, key, value)
-      : [];
-    if (entry === undefined || proposal.length === 0) return say.noFile(`\`${key}\``);
-    const obstacle = propose(draft, entry, proposal);
-    if (obstacle !== null) return say.obstacle(`\`${key}\``, obstacle);
-  }
-  return null;
-}
-
-/** ufw loads a sysctl file of its own whenever it starts, which is after sysctl.d. */
-function refuseUfwSysctls({ tree, aim: { sysctls } }: HostDraft, etc: string): EditRefusal | null {
-  if (!/^ENABLED=.*yes/im.test(tree.read(`${etc}/ufw/ufw.conf`) ?? "")) return null;
+  if (etc === null || !/^ENABLED=.*yes/im.test(tree.read(`${etc}/ufw/ufw.conf`) ?? "")) return null;
   const path = `${etc}/ufw/sysctl.conf`;
   const line = parseSysctlStatements(tree.read(path) ?? "", path).find(
     ({ key, value }) => (sysctls.get(key) ?? value) !== value,
   );
-  return line
-    ? say.obstacle(`\`${line.key}\``, {
-        found: "another value that ufw sets at each start",
-        source: line.source,
-      })
-    : null;
+  return line === undefined ? null : say.setByUfw(line.key, line.source);
+}
+
+/** All hosts are read again, since one that asked for nothing may share an edited file. */
+function proveSettings(
+  { fleet }: GrantedChange,
+  start: ConfigurationTree,
+  round: EditedTexts,
+  wanted: readonly HostEdits[],
+): void {
+  const linked = new Map(wanted.map((each) => [each.host.id, each.linked]));
+  const before = new Map(fleet.hosts.map((host) => [host.id, readHost(host, start, readFormat)]));
+  const aims = fleet.hosts.map((host) => ({
+    host,
+    configuration: readHost(host, overlayTree(start, linked.get(host.id) ?? new Map()), readFormat),
+  }));
+  proveEdits(start, round, { aims, before, wanted, read: readFormat, comparesSettings: true });
+}
+
+/** Whether a host's settings change any of its files, even if another host has made the edit in a file that they share. */
+function changesFiles(
+  { host, edits, linked, resolverFiles }: HostSettings,
+  result: ConfigurationTree,
+  texts: FileTexts,
+): boolean {
+  if (resolverFiles.size > 0) return true;
+  const paths = edits.length === 0 ? [] : hostEntries(host).flatMap((entry) => filesOfEntry(result, entry));
+  return paths.some((path) => texts.get(path) !== linked.get(path));
 }
 
 function listSettings({ dns, sysctls }: HostAim): readonly ConfigurationEdit[] {
@@ -131,7 +158,7 @@ function listSettings({ dns, sysctls }: HostAim): readonly ConfigurationEdit[] {
 /** A proved phase builds a NixOS system only for a host whose kernel it changes, and sets only the keys that the model knows. */
 function requestRest(
   granted: GrantedChange,
-  { aim: { host, sysctls, live, booted }, resolver }: HostDraft,
+  { desired: { host, sysctls, live, booted }, resolverFiles }: HostSettings,
 ): void {
   const { source } = host;
   const operations = [...sysctls].map(([key, value]) => sysctlOperation(key, value));
@@ -140,34 +167,6 @@ function requestRest(
     operations.some((each) => each && sysctlValue(live ?? booted, each.key) !== each.value);
   if (sysctls.size > 0 && etcOf(host) === null && !isProved)
     requestWork(granted, host, { source, isUnproved: true });
-  if (resolver.size > 0)
-    requestWork(granted, host, { source, files: [...resolver].map(([at, text]) => ({ at, text })) });
-}
-
-function keepUnshared(
-  texts: ReadonlyMap<HostAim, FileTexts>,
-  {
-    aims,
-    start,
-    edited,
-  }: { readonly aims: readonly HostAim[]; readonly start: ConfigurationTree; readonly edited: EditedTexts },
-): void {
-  const all = overlayTree(start, new Map([...texts.values()].flatMap((own) => [...own])));
-  const reads = aims.flatMap((aim) =>
-    hostEntries(aim.host).flatMap((entry) => filesOfEntry(all, entry).map((path) => ({ aim, path }))),
-  );
-  const readers = groupBy(reads, ({ path }) => path);
-  for (const [{ host }, own] of texts) {
-    const [shared] = [...own].flatMap(([path, text]) => {
-      const others = (readers.get(path) ?? []).filter(({ aim }) => texts.get(aim)?.get(path) !== text);
-      return others.length === 0
-        ? []
-        : say.shared(
-            path,
-            others.map(({ aim }) => aim.host.id),
-          );
-    });
-    if (shared !== undefined) edited.refusals.push({ host: host.id, ...shared });
-    else for (const [path, text] of own) edited.texts.set(path, text);
-  }
+  if (resolverFiles.size > 0)
+    requestWork(granted, host, { source, files: [...resolverFiles].map(([at, text]) => ({ at, text })) });
 }

@@ -140,7 +140,7 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   // A refused host uses no new router, and its refusal is the cause.
   if (fleets.issues.length > 0 && refused.size === 0) return err(failureOfIssues(fleets.issues, ""));
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
-  const settings = editSettings(granted, tree, edited);
+  const settings = editSettings(granted, tree, edited, opened);
   const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });
   const caveats = noteUnchecked(unchecked);
   const remarks = [...new Set(granted.caveats)];

@@ -1,12 +1,11 @@
 import {
   type ConfigurationFacts,
   configurationFacts,
-  type DnsSettings,
+  type DesiredDns,
   type EditedRoute,
   editedRoute,
   familyOfLease,
   familyOfRoute,
-  type LinkDns,
   type LinkEdit,
   type TreeOverlay,
 } from "#formats/editing/index.js";
@@ -69,7 +68,7 @@ export interface HostAim {
   /** The links whose DHCP client is turned on or off. */
   dhcp: Map<LinkName, boolean>;
   /** Written in this order. */
-  dns: AimedDns[];
+  dns: DesiredDns[];
   readonly sysctls: Map<string, string>;
   nodeIps: readonly Ip[];
   backend: FlannelBackend | null;
@@ -79,13 +78,6 @@ export interface HostAim {
   newSan: string | null;
   /** Maps an address in the files to its new address. Other k3s flags are updated to match. */
   moved: ReadonlyMap<Ip, Ip>;
-}
-
-/** DNS settings, and each interface's share of them. */
-export interface AimedDns extends DnsSettings {
-  /** What they replace: the settings of the whole host, of some interfaces, or those that come or go with a lease. */
-  readonly scope: "host" | "links" | "lease";
-  readonly links: readonly LinkDns[];
 }
 
 /** `was` is null for a new address. */

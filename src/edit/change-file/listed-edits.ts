@@ -93,6 +93,12 @@ function listEdit(edit: Edit): ConfigurationEdit | null {
       return { kind: "mtu", link: edit.link, mtu: edit.to };
     case "dhcp":
       return { kind: "dhcp", link: edit.link, isOn: edit.to };
+    case "dns":
+      return { kind: "dns", servers: edit.to.servers, search: edit.to.search };
+    case "dns-renumber":
+      return { kind: "dns-renumber" };
+    case "sysctl":
+      return { kind: "sysctl", key: edit.key, value: edit.to };
     default:
       return listFlag(edit);
   }

@@ -1,4 +1,11 @@
-import { type Splice, withProposal } from "#formats/editing/index.js";
+import {
+  changedFiles,
+  type EditedFile,
+  overlayOf,
+  type Splice,
+  type TreeOverlay,
+  withProposal,
+} from "#formats/editing/index.js";
 import {
   bareOperation,
   type ConfigurationFile,
@@ -8,12 +15,9 @@ import {
   type Operation,
 } from "#model/index.js";
 import { contains, findIps, formatIp, type Ip, networkPart, type Prefix, prefix } from "#model/ip/index.js";
-import { filesOfEntry } from "#plan/review/index.js";
-import { readFormat } from "#simulate/boot/index.js";
-import { networkEntries } from "./edit-dns.js";
+import { filesOfEntry, readFormat } from "#simulate/boot/index.js";
+import { isNetworkEntry } from "./edit-hosts.js";
 import { type HostAim, isInSubnet } from "./host-aim.js";
-import type { HostDraft } from "./host-draft.js";
-import type { ConfigurationEdit } from "./listed-edits.js";
 
 /** The new value of each old one. No new value is also an old one. */
 type Moves = ReadonlyMap<Ip, Ip>;
@@ -26,30 +30,42 @@ const TAKES_DOWN = /^\s*(?:pre-|post-)?down\s.*\bip\s.*\b(?:rule|table|src)\s/;
  * the files is tried, and its replacement is kept only if the reader then finds just such a value changed. `gone`: the addresses that
  * move and that no host takes over.
  */
-export function movePolicyRouting(draft: HostDraft, gone: Moves): readonly ConfigurationEdit[] {
-  const addresses = new Map([...gone].filter(([from]) => draft.aim.moved.has(from)));
+export function movePolicyRouting(
+  desired: HostAim,
+  tree: ConfigurationTree,
+  gone: Moves,
+): readonly EditedFile[] {
+  const addresses = new Map([...gone].filter(([from]) => desired.moved.has(from)));
   if (addresses.size === 0) return [];
-  const start = draft.tree;
-  for (const entry of networkEntries(draft)) moveInEntry(draft, entry, addresses);
-  return draft.tree === start ? [] : [{ kind: "policy-renumber" }];
+  let overlay = overlayOf(tree, []);
+  for (const entry of desired.host.configuration.filter(isNetworkEntry))
+    overlay = moveInEntry(desired, overlay, entry, addresses);
+  return changedFiles(overlay);
 }
 
-function moveInEntry(draft: HostDraft, entry: ConfigurationFile, addresses: Moves): void {
-  let current = readOperations(draft.tree, entry);
-  const moves = new Map([...findLeftNetworks(draft.aim, current), ...addresses]);
+function moveInEntry(
+  desired: HostAim,
+  start: TreeOverlay,
+  entry: ConfigurationFile,
+  addresses: Moves,
+): TreeOverlay {
+  let overlay = start;
+  let current = readOperations(start, entry);
+  const moves = new Map([...findLeftNetworks(desired, current), ...addresses]);
   const follow = (operations: readonly Operation[]): readonly Operation[] =>
     operations.map((operation) => withMoves(operation, moves));
   const wanted = follow(current);
-  if (isSameButSource(current, wanted)) return;
-  for (const { splice, line } of findOldAddresses(draft.tree, entry, moves)) {
-    const tree = withProposal(draft.tree, [splice]);
+  if (isSameButSource(current, wanted)) return start;
+  for (const { splice, line } of findOldAddresses(start, entry, moves)) {
+    const tree = withProposal(overlay, [splice]);
     if (tree === null) continue;
     const next = readOperations(tree, entry);
     const hasEffect = !isSameButSource(next, current) || TAKES_DOWN.test(line);
     if (!hasEffect || !isSameButSource(follow(next), wanted)) continue;
-    draft.tree = tree;
+    overlay = tree;
     current = next;
   }
+  return overlay;
 }
 
 function readOperations(tree: ConfigurationTree, entry: ConfigurationFile): readonly Operation[] {

@@ -12,10 +12,12 @@ const MOST_TOLD = 4;
 /** The hosts' previous configurations and the requested edits. */
 interface Asked {
   /** Their configurations include the changes to VLANs, bonds and bridges, which are already checked. */
-  readonly aims: readonly HostAim[];
+  readonly aims: readonly Pick<HostAim, "host" | "configuration">[];
   readonly before: ReadonlyMap<HostId, HostConfiguration>;
   readonly wanted: readonly HostEdits[];
   readonly read: FileReader;
+  /** Whether every host must keep the DNS settings and sysctls that were not requested. */
+  readonly comparesSettings?: boolean;
 }
 
 /**
@@ -36,9 +38,9 @@ export function proveEdits(tree: ConfigurationTree, edited: EditedTexts, given: 
 function proveHost(
   tree: ConfigurationTree,
   edited: EditedTexts,
-  given: Asked & { readonly aim: HostAim; readonly asked: HostEdits["edits"] },
+  given: Asked & { readonly aim: Asked["aims"][number]; readonly asked: HostEdits["edits"] },
 ): boolean {
-  const { aim, asked, read } = given;
+  const { aim, asked, read, comparesSettings = false } = given;
   const { host } = aim;
   const before = given.before.get(host.id);
   if (before === undefined || host.configuration.length === 0) return true;
@@ -47,7 +49,7 @@ function proveHost(
   const isRefused = edited.refusals.some((each) => each.host === host.id);
   const edits = isRefused ? [] : asked;
   const differences = describeDifferences(
-    compareEdited(isRefused ? before : aim.configuration, edits, after),
+    compareEdited(isRefused ? before : aim.configuration, edits, after, { comparesSettings }),
   );
   if (differences.length === 0) return true;
   // A deleted file is only opened in the old file tree.

@@ -1,4 +1,20 @@
-import type { DnsSettings } from "#formats/editing/index.js";
+import {
+  applySplices,
+  type DnsSettings,
+  offsetOf,
+  renumberDnsServers,
+  type Splice,
+} from "#formats/editing/index.js";
+import {
+  isSplitDns,
+  parseResolvedConf,
+  readUnitDns,
+  type UnitEntry,
+  wordsOf,
+} from "#formats/systemd/index.js";
+import { RESOLV_CONF } from "#model/dns/index.js";
+import { parseResolvConf, treeOf } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 
 /** A resolv.conf(5) with these settings. Other lines stay. */
 export function editResolvConf(text: string, { servers, search }: DnsSettings): string {
@@ -12,20 +28,37 @@ export function editResolvConf(text: string, { servers, search }: DnsSettings): 
  * stay, and so does a file that only sends some domains to a server of their own, as `Domains=~consul` does.
  */
 export function editResolvedConf(text: string, { servers, search }: DnsSettings): string {
-  const linesOf = (key: string): RegExp => new RegExp(`^([ \\t]*${key}[ \\t]*=[ \\t]*)(\\S.*)`, "gm");
-  const domains = [...text.matchAll(linesOf("Domains"))].flatMap(([, , value = ""]) =>
-    value.trim().split(/\s+/),
-  );
-  if (domains.length > 0 && domains.every((domain) => /^~[^.]/.test(domain))) return text;
-  const set = (old: string, key: string, items: readonly string[] | null): string =>
-    old.replace(linesOf(key), (line, start: string, value: string) => {
-      const words = value.trim().split(/\s+/);
-      const routed = words.filter((word) => word.startsWith("~"));
-      return items === null || routed.length === words.length
-        ? line
-        : start + [...items, ...routed].join(" ");
-    });
-  return set(set(text, "DNS", servers), "Domains", search);
+  const entries = parseResolvedConf(text, "");
+  if (isSplitDns(entries)) return text;
+  const lists = new Map([
+    ["DNS", servers],
+    ["Domains", search],
+  ]);
+  const splices = entries.flatMap((entry) => replaceWords(text, entry, lists.get(entry.key) ?? null));
+  return applySplices(text, splices) ?? text;
+}
+
+function replaceWords(text: string, entry: UnitEntry, items: readonly string[] | null): readonly Splice[] {
+  const words = wordsOf(entry);
+  const routed = words.map(({ value }) => value).filter((word) => word.startsWith("~"));
+  const first = words[0];
+  const last = words.at(-1);
+  if (items === null || first === undefined || last === undefined || routed.length === words.length)
+    return [];
+  const start = offsetOf(text, first.source) ?? 0;
+  const lastWord = offsetOf(text, last.source) ?? 0;
+  const end = lastWord + text.slice(lastWord).search(/\r|\n|$/);
+  return [{ path: entry.source.file, start, end, text: [...items, ...routed].join(" ") }];
+}
+
+/** Either kind of file with the new addresses of renumbered servers. */
+export function renumberResolverFile(at: string, text: string, moves: ReadonlyMap<Ip, Ip>): string {
+  // Each line is read by itself, so that one which a later line clears moves too.
+  const dns =
+    at === RESOLV_CONF
+      ? [parseResolvConf(text)]
+      : parseResolvedConf(text, at).map((entry) => readUnitDns([entry], entry.source));
+  return applySplices(text, renumberDnsServers(treeOf(new Map([[at, text]])), dns, moves)) ?? text;
 }
 
 function replaceMatches(text: string, pattern: RegExp, added: readonly string[] | null): string {

@@ -1,4 +1,4 @@
-import type { EditObstacle, EditRefusal } from "#formats/editing/index.js";
+import type { EditRefusal } from "#formats/editing/index.js";
 import { type HostId, issuesOf, type Source } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 
@@ -50,15 +50,10 @@ export const say = {
     hint: BY_HAND,
     source,
   }),
-  obstacle: (what: string, { found, source }: EditObstacle): EditRefusal => ({
-    message: `Cannot set ${what} automatically: found ${found}.`,
+  setByUfw: (key: string, source: Source): EditRefusal => ({
+    message: `Cannot set \`${key}\` automatically: ufw sets another value at each start.`,
     hint: BY_HAND,
     source,
-  }),
-  shared: (path: string, others: readonly HostId[]): EditRefusal => ({
-    message: `Cannot edit \`${path}\`: ${fewQuoted(others)} would get the setting too.`,
-    hint: "Give all hosts that read it the same setting, or move the setting to a file of this host.",
-    source: { file: path, line: 1, column: 1 },
   }),
   leftOut: (hosts: readonly HostId[], { message, hint }: EditRefusal): string =>
     `Not changed on ${fewQuoted(hosts)}. ${message} ${hint}`,

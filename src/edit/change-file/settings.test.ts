@@ -144,6 +144,40 @@ describe("dns", () => {
     });
   });
 
+  it("keeps the port, interface and name of a renumbered server", () => {
+    const unit = (ip: string): string =>
+      `[Match]\nName=e0\n[Network]\nAddress=10.0.0.3/24\nDNS=${ip}\nDNS=\nDNS=10.0.0.10 ${ip}:54%e0#dns.lan\n`;
+    const texts = (ip: string): Files => ({
+      "a/e0.network": unit(ip),
+      "a/etc/systemd/resolved.conf": `[Resolve]\n#DNS=10.0.0.1\nDNS=10.0.0.10 \\\n  ${ip}:54\n`,
+    });
+    const fleet = fleetOf({ a: "networkd: a/e0.network", r: "ifupdown: r/interfaces" });
+    expect(run({ ...SITE, ...fleet, ...texts("10.0.0.1") }, "renumber: { r: 10.0.0.2 }")).toMatchObject(
+      texts("10.0.0.2"),
+    );
+  });
+
+  it("refuses if the host would keep another server", () => {
+    const files = { ...MODULES, "common.nix": nixos('services.resolved.extraConfig = "DNS=10.0.0.8:54";') };
+    expect(run(files, "hosts: a, dns: 10.0.0.9")).toEqual({
+      refused: expect.stringContaining("10.0.0.8:54"),
+    });
+  });
+
+  it("refuses if a definition that may match another NIC would keep its server", () => {
+    const other =
+      "\n    z: { match: { macaddress: '02:00:00:00:00:01' }, nameservers: { addresses: [9.9.9.9] } }";
+    expect(run({ ...SITE, "a/netplan/50.yaml": netplan(A + other) }, "hosts: a, dns: 10.0.0.9")).toEqual({
+      refused: expect.stringContaining("9.9.9.9"),
+    });
+  });
+
+  it("refuses different servers for two hosts that share their list", () => {
+    expect(run(MODULES, "hosts: a, dns: 10.0.0.8 }\n  - { hosts: b, dns: 10.0.0.9")).toEqual({
+      refused: expect.stringContaining("10.0.0.8"),
+    });
+  });
+
   it("edits a shared module only for all of its hosts", () => {
     expect(run(MODULES, "hosts: a, dns: 10.0.0.9")).toEqual({ refused: expect.stringContaining("`b`") });
     expect(run(MODULES, "hosts: all, dns: 10.0.0.9")).toEqual({ "common.nix": common("10.0.0.9") });
@@ -163,6 +197,15 @@ const MODULES = {
 
 describe("sysctls", () => {
   const OWN = "a/etc/sysctl.d/zz-pointsman.conf";
+
+  it("changes a key in a shared module only for all of its hosts, even one that the model does not follow", () => {
+    const shared = (value: number): Files => ({
+      "common.nix": nixos(`boot.kernel.sysctl."vm.a" = ${value};`),
+    });
+    const files = { ...MODULES, ...shared(1) };
+    expect(run(files, "hosts: a, sysctl: vm.a=2")).toEqual({ refused: expect.stringContaining("`b`") });
+    expect(run(files, "hosts: all, sysctl: vm.a=2")).toEqual(shared(2));
+  });
 
   it("refuses a value that ufw would reset", () => {
     const files = { ...SITE, "a/etc/ufw/ufw.conf": "ENABLED=yes\n", "a/etc/ufw/sysctl.conf": "vm/a=1\n" };

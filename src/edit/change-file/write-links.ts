@@ -9,11 +9,11 @@ import {
   type LinkEdit,
   mentionsLink,
   overlayOf,
+  withoutSysctls,
 } from "#formats/editing/index.js";
 import { deviceConfiguration } from "#formats/fleet/index.js";
 import { LINK_WRITERS } from "#formats/index.js";
 import {
-  bareOperation,
   type ConfigurationFile,
   cached,
   err,
@@ -96,6 +96,7 @@ function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
   if (unwritable !== undefined) return unwritable;
   const configuration = readHost(aim.host, tree, context.read);
   const hasOthers = aim.host.configuration.some((other) => other !== entry && other.dialect !== "k3s");
+  // The sysctls of sysctl.d come and go with their interface.
   const differences = hasOthers
     ? compareLinks(withoutSysctls(aim.configuration), edits, withoutSysctls(configuration))
     : [];
@@ -135,14 +136,6 @@ function editEntry(
   return editFile(aim.tree, entry, (tree) =>
     editLinks({ read: (each) => readFormat(each, entry), write: writer }, tree, entry.path, edits),
   );
-}
-
-/** Those of sysctl.d come and go with their interface. */
-function withoutSysctls(configuration: HostConfiguration): HostConfiguration {
-  return {
-    ...configuration,
-    steps: configuration.steps.filter(({ operation }) => bareOperation(operation).kind !== "sysctl"),
-  };
 }
 
 function continueAim(aim: HostAim, configuration: HostConfiguration, edits: readonly LinkEdit[]): void {

@@ -1,6 +1,6 @@
 import { findLosses, findLostLinks, type LostLink } from "#edit/pins/index.js";
 import { findMissingHelpers } from "#formats/ifupdown/index.js";
-import { DNS_WRITERS } from "#formats/index.js";
+import { LINK_WRITERS } from "#formats/index.js";
 import {
   addressesOfLink,
   etcOf,
@@ -15,8 +15,7 @@ import {
 import { contains, findIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { filesOfEntry } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { filesOfEntry, type Network } from "#simulate/boot/index.js";
 import { risk } from "./messages.js";
 import { leasingLinks, statedIps, statedOperations } from "./stated.js";
 
@@ -121,7 +120,7 @@ function findLeftPrefixes({ before, after }: NetworkEnds, hosts: readonly FleetH
   const isStale = (line: string): boolean =>
     findIps(line.replace(/#.*/, "")).some(({ ip }) => isIPv6(ip) && isAbandoned(ip));
   const paths = hosts
-    .flatMap(({ configuration }) => configuration.filter(({ dialect }) => dialect in DNS_WRITERS))
+    .flatMap(({ configuration }) => configuration.filter(({ dialect }) => dialect in LINK_WRITERS))
     .flatMap((entry) => filesOfEntry(tree, entry));
   const places = [...new Set(paths)].flatMap((path) =>
     (tree.read(path) ?? "").split("\n").flatMap((line, at) => (isStale(line) ? `${path}:${at + 1}` : [])),

@@ -2,6 +2,7 @@ import { listNixosStatements } from "#formats/nixos/index.js";
 import { type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
+import { listRemoteServers } from "#model/dns/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -12,7 +13,7 @@ import {
   type Source,
   tryRead,
 } from "#model/index.js";
-import { namesServers } from "#plan/review/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { type Network, recordingTree } from "#simulate/boot/index.js";
 
 /** The proof and the caveats for firewall rules cover these. */
@@ -46,11 +47,14 @@ const SYNTAX = { comment: "(^|[ ;])#", keys: "", through: "" };
  * Finds the addresses in the options of the NixOS hosts. It takes the merged values, so it sees computed addresses and no unused module.
  * An unreadable module has already been reported by its reader.
  */
-export function scanModules({ fleet, tree: masked }: Network): readonly ScannedPlace[] {
+export function scanModules({ fleet, configurations, tree: masked }: Network): readonly ScannedPlace[] {
   if (fleet === null || masked === null) return [];
   // Only addresses are kept, and one may be next to a secret.
   const tree = originalTree(masked);
   const locate = buildLocator(tree);
+  // The hosts' own DNS servers are listed from the model.
+  const servers = [...configurations.values()].flatMap(({ dns }) => listRemoteServers(dns));
+  const listed = new Set(servers.map(({ ip, source }) => `${source.file}:${source.line} ${formatIp(ip)}`));
   const found = fleet.hosts
     .flatMap(({ configuration }) => configuration.filter(({ dialect }) => dialect === "nixos"))
     .flatMap(({ host, path }) => {
@@ -58,6 +62,7 @@ export function scanModules({ fleet, tree: masked }: Network): readonly ScannedP
       const read = attempt(() => ok(listNixosStatements({ ...recording, host }, path)));
       return withoutDisabled(read.ok ? read.value : [])
         .flatMap(scanOption)
+        .filter(({ source, address }) => !listed.has(`${source.file}:${source.line} ${address}`))
         .map(({ source, address, ...option }) => {
           const { file, line } = locate(source, address, recording.opened);
           return { place: file, named: { ...option, line, addresses: [address] } };
@@ -116,7 +121,7 @@ interface OptionAddress {
 
 function scanOption(statement: FileStatement): readonly OptionAddress[] {
   const { key: option, value, source, effect } = statement;
-  if (effect === "none" || MODELLED.test(option) || namesServers(statement)) return [];
+  if (effect === "none" || MODELLED.test(option)) return [];
   const kind = kindOfOption(option);
   // Deeper names are the user's, and may be secret. They may also be addresses, as in `networking.hosts`.
   const key =

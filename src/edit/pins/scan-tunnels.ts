@@ -1,8 +1,7 @@
 import { STATEMENT_PARSERS } from "#formats/index.js";
 import { type ScannedPlace, scanText } from "#formats/pins/index.js";
 import { attempt, type BootStep, groupBy, ok } from "#model/index.js";
-import { filesOfEntry } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { filesOfEntry, type Network } from "#simulate/boot/index.js";
 
 /** The keys for a tunnel's ends in ifupdown, netplan, networkd, NetworkManager and UCI. */
 const END_OF_TUNNEL = /remote|local|endpoint|peeraddr|svcnodeip/i;

@@ -9,8 +9,9 @@ import {
 } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
 import { type Batch, countAdded, joinBatch, newBatch } from "./batch.js";
-import { compareEdited, type FactDifference } from "./compare-edited.js";
-import { fingerprint } from "./configuration-facts.js";
+import { compareEdited } from "./compare-edited.js";
+import { type FactDifference, fingerprint } from "./configuration-facts.js";
+import { type DnsWriter, renumberDnsServers } from "./dns.js";
 import {
   type ConfigurationEditor,
   type DhcpEdit,
@@ -18,7 +19,11 @@ import {
   type EditRefusal,
   type GatewayEdit,
   isFlagEdit,
+  isItemEdit,
   isLengthEdit,
+  isSettingEdit,
+  type SettingEdit,
+  type SysctlEdit,
   type ValueEdit,
 } from "./edit.js";
 import { mentionsLink, mtuOfLink } from "./facts.js";
@@ -29,7 +34,7 @@ import { lookUp } from "./look-up.js";
 import { say } from "./messages.js";
 import { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 import { reuseLines } from "./pairs.js";
-import type { EditObstacle } from "./rewrites.js";
+import { applyRewrites, type EditObstacle, type Rewrites } from "./rewrites.js";
 import { isSplice, type Proposal, type Splice } from "./text.js";
 
 /** What a config format must provide to be editable. */
@@ -41,6 +46,8 @@ export interface EditableFormat {
    */
   readonly propose: (request: EditorRequest) => Proposed;
   readonly proposeDhcp?: (tree: ConfigurationTree, path: string, edit: DhcpEdit) => readonly Proposal[];
+  readonly writeDns?: DnsWriter | undefined;
+  readonly writeSysctl?: (tree: ConfigurationTree, path: string, edit: SysctlEdit) => Proposal;
   /** Whether a link can have DHCP and a static address at once. Otherwise it has neither while one replaces the other. */
   readonly mixesDhcp?: boolean;
   /** What to write by hand if the edit cannot be made, in sentence case. */
@@ -134,7 +141,7 @@ function* leftByBatches(editing: Editing, all: readonly Edit[]): Generator<Edit>
 function gatherBatch(editing: Editing, edits: readonly Edit[], lastOfLinks: ReadonlySet<Edit>): Batch {
   const batch = newBatch(editing.last);
   for (const edit of edits) {
-    if (isFlagEdit(edit) || edit.subject === "gateway" || edit.subject === "dhcp") break;
+    if (!isItemEdit(edit) && edit.subject !== "mtu") break;
     const request = requestFor(editing, edit);
     if (!request.ok || request.value === null) break;
     const splices = firstSplices(editing.dialect, { ...request.value, pending: countAdded(batch, edit) });
@@ -170,11 +177,37 @@ function firstSplices({ propose }: EditableFormat, request: EditorRequest): read
 
 function carryOut(editing: Editing, edit: Edit): EditRefusal | null {
   if (isFlagEdit(edit)) return say.foreignEdit(editing.path, edit);
+  if (isSettingEdit(edit)) {
+    const refusal = setSetting(editing, edit);
+    // A renumbering goes on without a line that cannot be edited: its plan lists the old addresses that are left.
+    return edit.subject === "dns-renumber" ? null : refusal;
+  }
   if (edit.subject === "gateway") return setGateway(editing, edit);
   if (edit.subject === "dhcp") return setDhcp(editing, edit);
   const request = requestFor(editing, edit);
   if (!request.ok) return request.error;
   return request.value === null ? null : tryProposals(editing, request.value, editing.dialect.hint(edit));
+}
+
+function setSetting(editing: Editing, edit: SettingEdit): EditRefusal | null {
+  const written = applyRewrites(editing.overlay, (now) => writeSetting(editing, edit, now));
+  if (!written.ok) return say.settingObstacle(edit, written.error);
+  const configuration = editing.dialect.read(written.value, editing.path);
+  const differences = compareEdited(editing.configuration, [edit], configuration);
+  if (differences.length > 0) return say.otherSettings(edit, differences);
+  Object.assign(editing, { overlay: written.value, configuration, last: [] });
+  return null;
+}
+
+/** A config format without a writer changes nothing, and the comparison then finds the setting missing. */
+function* writeSetting(
+  { dialect: { writeDns, writeSysctl }, path, configuration }: Editing,
+  edit: SettingEdit,
+  now: () => ConfigurationTree,
+): Rewrites {
+  if (edit.subject === "sysctl") yield writeSysctl?.(now(), path, edit) ?? [];
+  else if (edit.subject === "dns-renumber") yield renumberDnsServers(now(), configuration.dns ?? [], edit.to);
+  else for (const share of edit.to.links) yield writeDns?.(now(), path, share) ?? [];
 }
 
 function setDhcp(editing: Editing, edit: DhcpEdit): EditRefusal | null {

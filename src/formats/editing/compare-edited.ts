@@ -27,10 +27,12 @@ import {
   samePrefix,
 } from "#model/ip/index.js";
 import { companionSteps } from "./address-companions.js";
+import { compareSettings, withoutSysctls } from "./compare-settings.js";
 import {
   addressOfStep,
   addressText,
   type Fact,
+  type FactDifference,
   isUsualBroadcast,
   mtusOf,
   otherFacts,
@@ -44,6 +46,7 @@ import {
   type GatewayEdit,
   isFlagEdit,
   isItemEdit,
+  isSettingEdit,
   type RouteEdit,
 } from "./edit.js";
 import { isRouteToGateway, linkOfOperation, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
@@ -51,12 +54,6 @@ import { familiesIn, familyOfEdit } from "./family.js";
 import { type Flags, flagsOf, withFlag } from "./flags.js";
 import { formatRoute } from "./keys.js";
 import { newMtus } from "./new-mtus.js";
-
-/** A difference between an edited configuration and the request. */
-export interface FactDifference extends Fact {
-  /** `missing`: requested or previously present, but now absent; `unasked`: now present but not requested. */
-  readonly kind: "missing" | "unasked";
-}
 
 /** The steps of both sides that the edits explain. All others have to be the same. */
 interface Matching {
@@ -73,16 +70,25 @@ interface Matching {
  * same order, and a replaced address keeps its position. New facts may be anywhere. Values that a file may leave to the kernel are
  * unconstrained (an unspecified route metric, the link of a route with a gateway, the MTU of a stacked link). Empty if the two are
  * equivalent.
+ *
+ * @param comparesSettings whether DNS and stated sysctls count. Other edits may take them along, as when one variable names both the
+ * gateway and the DNS server. The plan then guards those lines.
  */
 export function compareEdited(
   before: HostConfiguration,
   edits: readonly Edit[],
   after: HostConfiguration,
+  { comparesSettings = edits.some(isSettingEdit) } = {},
 ): readonly FactDifference[] {
+  // One stated sysctl may add, remove or reorder the steps of others, so only the stated values are compared.
+  const setsSysctl = edits.some(({ subject }) => subject === "sysctl");
+  const old = setsSysctl ? withoutSysctls(before) : before;
+  const next = setsSysctl ? withoutSysctls(after) : after;
   const families = edits.some((edit) => familyOfEdit(edit) === IPV6) ? FAMILIES : familiesIn(before, after);
   const differences = families.flatMap((family) =>
-    compareViews(configurationIn(before, family), edits, configurationIn(after, family), family),
+    compareViews(configurationIn(old, family), edits, configurationIn(next, family), family),
   );
+  if (comparesSettings) differences.push(...compareSettings(before, edits, after));
   return [...new Map(differences.map((each) => [`${each.kind} ${each.text}`, each])).values()];
 }
 

@@ -16,11 +16,11 @@ import {
   routeText,
 } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
-import type { FactDifference } from "./compare-edited.js";
 import {
   addressOfStep,
   addressText,
   type Fact,
+  type FactDifference,
   fingerprint,
   otherFacts,
   routeOfStep,

@@ -33,6 +33,12 @@ export interface Fact {
   readonly about: BootStep | Issue | "edit" | "order" | "leases" | "dhcp-ranges" | "k3s";
 }
 
+/** A difference between an edited configuration and the request. */
+export interface FactDifference extends Fact {
+  /** `missing`: requested or previously present, but now absent; `unasked`: now present but not requested. */
+  readonly kind: "missing" | "unasked";
+}
+
 /** Reads the facts of a configuration, those of IPv4 first. */
 export function configurationFacts(configuration: HostConfiguration): ConfigurationFacts {
   const steps = familiesIn(configuration).flatMap((family) => {

@@ -1,7 +1,9 @@
-import type { ConfigurationTree, LinkName } from "#model/index.js";
+import type { DnsConfiguration } from "#model/dns/index.js";
+import { type ConfigurationTree, distinctBy, formatSource, grouped, type LinkName } from "#model/index.js";
+import { findIps, formatIp, type Ip } from "#model/ip/index.js";
 import type { EditObstacle } from "./rewrites.js";
 import { addEntries, dropEntry, type Section, type SectionEntry, setEntry } from "./sections.js";
-import type { Proposal } from "./text.js";
+import { offsetOf, type Proposal, type Splice } from "./text.js";
 
 /** DNS servers and search domains. Null leaves a list as it is, and an empty list removes it. */
 export interface DnsSettings {
@@ -16,7 +18,14 @@ export interface LinkDns extends DnsSettings {
   readonly usesLease: boolean | null;
 }
 
-/** Writes them in one config format. */
+/** DNS settings, and each interface's share of them. */
+export interface DesiredDns extends DnsSettings {
+  /** What they replace: the settings of the whole host, of some interfaces, or those that come or go with a lease. */
+  readonly scope: "host" | "links" | "lease";
+  readonly links: readonly LinkDns[];
+}
+
+/** Writes those of one interface in one config format. */
 export type DnsWriter = (tree: ConfigurationTree, path: string, dns: LinkDns) => Proposal | EditObstacle;
 
 /** Replaces the `old` entries with one, or with none if the value is empty. Does nothing if the value is undefined. */
@@ -33,4 +42,31 @@ export function replaceEntries(
     ...old.filter((entry) => entry !== kept).flatMap(dropEntry),
     ...(kept === undefined ? addEntries(section, { [key]: value }) : setEntry(kept, value)),
   ];
+}
+
+/** Gives renumbered servers their new addresses, in any config format. Ports, interfaces and names stay. */
+export function renumberDnsServers(
+  tree: ConfigurationTree,
+  dns: readonly DnsConfiguration[],
+  moves: ReadonlyMap<Ip, Ip>,
+): readonly Splice[] {
+  const lists = dns.flatMap(({ servers }) => grouped(servers, ({ source }) => formatSource(source)));
+  const splices = lists
+    .filter((servers) => servers.some(({ ip }) => moves.has(ip)))
+    .flatMap((servers) => {
+      const { source } = servers[0];
+      const text = tree.read(source.file) ?? "";
+      const offset = offsetOf(text, source) ?? text.length;
+      const written = findIps(text.slice(offset));
+      return servers.flatMap(({ ip }, index) => {
+        const to = moves.get(ip);
+        const match = written[index];
+        // The addresses of a list are the next ones in its file, unless it is computed.
+        if (to === undefined || match?.ip !== ip) return [];
+        const start = offset + match.start;
+        return { path: source.file, start, end: start + match.text.length, text: formatIp(to) };
+      });
+    });
+  // One line may configure several interfaces.
+  return distinctBy(splices, ({ path, start }) => `${start} ${path}`);
 }

@@ -1,9 +1,10 @@
 import type { ConfigurationTree, LinkName, Result, Route, Source } from "#model/index.js";
 import type { Cidr, Ip, Prefix } from "#model/ip/index.js";
+import type { DesiredDns } from "./dns.js";
 import type { EditedFile } from "./text.js";
 
 /** The replacement of one value in a host's files, in any config format. `from` is null for an addition, `to` for a removal. */
-export type Edit = ValueEdit | GatewayEdit | DhcpEdit | FlagEdit;
+export type Edit = ValueEdit | GatewayEdit | DhcpEdit | FlagEdit | SettingEdit;
 
 /** What a format's editor is asked to write. A gateway is converted to routes first. */
 export type ValueEdit = AddressEdit | RouteEdit | MtuEdit;
@@ -37,6 +38,16 @@ export type FlagEdit = EditOf<
   string,
   null
 >;
+
+/** A setting of the whole host. The new value replaces whatever the files have, so `from` is null. */
+export type SettingEdit = DnsEdit | DnsRenumberEdit | SysctlEdit;
+
+type DnsEdit = EditOf<"dns", DesiredDns, null>;
+
+/** The new address of each DNS server that moves. A value that is computed may keep the old one. */
+type DnsRenumberEdit = EditOf<"dns-renumber", ReadonlyMap<Ip, Ip>, null>;
+
+export type SysctlEdit = EditOf<"sysctl", string, null> & { readonly key: string };
 
 /** The flags that k3s passes on to its components. Each editable address in them is one item, even if it is repeated. */
 export const ARGUMENT_FLAGS = [
@@ -99,7 +110,12 @@ export type ConfigurationEditor = (
 
 /** Whether an edit is one of the flags of k3s. */
 export function isFlagEdit(edit: Edit): edit is FlagEdit {
-  return edit.link === null;
+  return edit.link === null && !isSettingEdit(edit);
+}
+
+/** Whether an edit is about DNS or a sysctl. */
+export function isSettingEdit(edit: Edit): edit is SettingEdit {
+  return edit.subject === "dns" || edit.subject === "dns-renumber" || edit.subject === "sysctl";
 }
 
 /** Whether an edit is about an item of a link's addresses or routes. */

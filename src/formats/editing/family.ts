@@ -1,7 +1,7 @@
 import type { DynamicLink, HostConfiguration } from "#model/index.js";
 import { isOfIpv4 } from "#model/index.js";
 import { FAMILIES, type Family, familyOf, IPV4, IPV6, type Prefix } from "#model/ip/index.js";
-import type { Edit } from "./edit.js";
+import { type Edit, isSettingEdit } from "./edit.js";
 
 /** IPv4, and IPv6 if any of the configurations has it. */
 export function familiesIn(...all: readonly HostConfiguration[]): readonly Family[] {
@@ -12,8 +12,8 @@ export function familiesIn(...all: readonly HostConfiguration[]): readonly Famil
 }
 
 /** The family of an address, route or gateway that is edited; null for other edits. */
-export function familyOfEdit({ from, to }: Edit): Family | null {
-  const value = to ?? from;
+export function familyOfEdit(edit: Edit): Family | null {
+  const value = isSettingEdit(edit) ? null : (edit.to ?? edit.from);
   if (typeof value !== "object" || value === null) return null;
   if ("destination" in value) return familyOfRoute(value);
   return familyOf("address" in value ? value.address : value.gateway);

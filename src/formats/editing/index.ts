@@ -9,14 +9,23 @@
  */
 
 export { changeEditor, type EditorRequest, type Proposed } from "./change-editor.js";
-export { compareEdited, type FactDifference } from "./compare-edited.js";
+export { compareEdited } from "./compare-edited.js";
 export { bootLinks, compareLinks, formatVlans } from "./compare-links.js";
+export { withoutSysctls } from "./compare-settings.js";
 export {
   type ConfigurationFacts,
   configurationFacts,
+  type FactDifference,
   fingerprint,
 } from "./configuration-facts.js";
-export { type DnsSettings, type DnsWriter, type LinkDns, replaceEntries } from "./dns.js";
+export {
+  type DesiredDns,
+  type DnsSettings,
+  type DnsWriter,
+  type LinkDns,
+  renumberDnsServers,
+  replaceEntries,
+} from "./dns.js";
 export {
   ADDRESS_FLAGS,
   type AddressEdit,
@@ -31,8 +40,11 @@ export {
   type GatewayEdit,
   isFlagEdit,
   isItemEdit,
+  isSettingEdit,
   type MtuEdit,
   type RouteEdit,
+  type SettingEdit,
+  type SysctlEdit,
   type ValueEdit,
 } from "./edit.js";
 export { editFlags } from "./edit-flags.js";
@@ -80,7 +92,7 @@ export { newFile, sectionLines } from "./new-file.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";
 export { keyOf, linesOfPair, patchYaml, valueOfNode, type YamlPatch, yamlWord } from "./patch-yaml.js";
-export { type EditObstacle, joinRewrites, type Rewrites } from "./rewrites.js";
+export { type EditObstacle, joinRewrites, proposeFiles, type Rewrites } from "./rewrites.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {
   type Anchor,

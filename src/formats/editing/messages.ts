@@ -1,10 +1,12 @@
 import type { HostConfiguration, Source } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import type { FactDifference } from "./compare-edited.js";
-import type { DhcpEdit, Edit, EditRefusal, FlagEdit, ValueEdit } from "./edit.js";
+import type { FactDifference } from "./configuration-facts.js";
+import type { DhcpEdit, Edit, EditRefusal, FlagEdit, SettingEdit, ValueEdit } from "./edit.js";
 import { linkOfOperation, mtuOfLink, stepsOf } from "./facts.js";
+import type { EditObstacle } from "./rewrites.js";
 
 const BY_HAND = "Edit the files yourself, and run `pointsman plan` on the result.";
+const BY_HAND_GUARDED = "Edit the file yourself, and run `pointsman plan --guarded`.";
 
 /** Why an edit is refused. */
 export const say = {
@@ -17,7 +19,7 @@ export const say = {
   /** No proposal switches DHCP and nothing else. */
   noDhcpSwitch: ({ link, to }: DhcpEdit): EditRefusal => ({
     message: `Cannot turn DHCP ${to ? "on" : "off"} for \`${link}\` without changing other settings or interfaces.`,
-    hint: "Edit the file yourself, and run `pointsman plan --guarded`.",
+    hint: BY_HAND_GUARDED,
     source: null,
   }),
   /** There is no value to change. */
@@ -93,16 +95,23 @@ export const say = {
     source: given.source,
   }),
   /** The files were read again after those steps, and mean something else. */
-  otherLinks: (differences: readonly FactDifference[]): EditRefusal => {
-    const told = differences
-      .slice(0, 3)
-      .map(({ kind, text }) => `${kind === "missing" ? "lack" : "have"} \`${text}\``);
-    return {
-      message: `Cannot safely edit the interfaces: the result would ${told.join(" and ")}.`,
-      hint: BY_HAND,
-      source: null,
-    };
-  },
+  otherLinks: (differences: readonly FactDifference[]): EditRefusal => ({
+    message: `Cannot safely edit the interfaces: the result would ${describeResult(differences)}.`,
+    hint: BY_HAND,
+    source: null,
+  }),
+  /** The format's writer has no place for DNS settings or a sysctl. */
+  settingObstacle: (edit: SettingEdit, { found, source }: EditObstacle): EditRefusal => ({
+    message: `Cannot set ${nameSetting(edit)} automatically: found ${found}.`,
+    hint: BY_HAND_GUARDED,
+    source,
+  }),
+  /** The files were read again after writing them, and mean something else. */
+  otherSettings: (edit: SettingEdit, differences: readonly FactDifference[]): EditRefusal => ({
+    message: `Cannot set ${nameSetting(edit)} automatically: the result would ${describeResult(differences)}.`,
+    hint: BY_HAND_GUARDED,
+    source: null,
+  }),
   /** These files do not configure k3s. */
   noK3s: (path: string): EditRefusal => ({
     message: `\`${path}\` has no k3s settings.`,
@@ -125,6 +134,17 @@ export const say = {
     source,
   }),
 } as const;
+
+function describeResult(differences: readonly FactDifference[]): string {
+  return differences
+    .slice(0, 3)
+    .map(({ kind, text }) => `${kind === "missing" ? "lack" : "have"} \`${text}\``)
+    .join(" and ");
+}
+
+function nameSetting(edit: SettingEdit): string {
+  return edit.subject === "sysctl" ? `\`${edit.key}\`` : "DNS";
+}
 
 /** systemd-networkd raises the MTU of an interface with IPv6. */
 function describeOverride(asked: number, given: number | undefined): string {

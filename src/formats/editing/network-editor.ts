@@ -30,6 +30,7 @@ export interface NetworkFormat<Files, Found> {
   readonly route: RouteWays<Files, Found>;
   readonly mtu: (files: Files, edit: MtuEdit, found: Found | null) => Proposed;
   readonly dhcp?: (files: Files, edit: DhcpEdit) => readonly Proposal[];
+  readonly dns?: EditableFormat["writeDns"];
   readonly mixesDhcp?: boolean;
   readonly hints: EditHints;
 }
@@ -82,6 +83,7 @@ export function networkEditor<Files, Found>(configFormat: NetworkFormat<Files, F
     read: (tree, path) => ({ ...readOnce(configFormat.read, tree, path) }),
     propose,
     proposeDhcp: (tree, path, edit) => configFormat.dhcp?.(configFormat.open(tree, path), edit) ?? [],
+    writeDns: configFormat.dns,
     mixesDhcp: configFormat.mixesDhcp === true,
     hint: (edit) => hintFor(configFormat.hints, edit),
   });

@@ -12,7 +12,7 @@ import {
   setEntry,
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
-import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { proposeDhcp, writeInterfacesDns } from "./edit-dns-dhcp.js";
 import { levelOf, placeStanza, writeStanza } from "./edit-layout.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import {
@@ -37,6 +37,7 @@ export const editIfupdown: ConfigurationEditor = networkEditor({
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
+  dns: writeInterfacesDns,
   hints: {
     setAddress: (address, link) => `Add \`address ${address}\` to a static stanza for \`${link}\` manually.`,
     dropAddress: (address, link) => `Remove \`${address}\` from the configuration of \`${link}\` manually.`,

@@ -8,7 +8,6 @@
 export type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";
 export type { Flavour } from "./draft.js";
 export { editIfupdown } from "./edit.js";
-export { writeInterfacesDns } from "./edit-dns-dhcp.js";
 export { findMissingHelpers, listNicStanzas, writeInterfacesLinks } from "./edit-links.js";
 export { parseInterfaces } from "./parse.js";
 export { readIfupdown } from "./read.js";

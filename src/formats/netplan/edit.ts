@@ -26,7 +26,7 @@ import {
   partsOf,
   setPassed,
 } from "./edit-device.js";
-import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { proposeDhcp, writeNetplanDns } from "./edit-dns-dhcp.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { readNetplan } from "./read.js";
 
@@ -42,6 +42,7 @@ export const editNetplan: ConfigurationEditor = networkEditor({
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
+  dns: writeNetplanDns,
   mixesDhcp: true,
   hints: {
     setAddress: (address, link) => `Add \`${address}\` to the \`addresses\` of \`${link}\` manually.`,

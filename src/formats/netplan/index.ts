@@ -7,7 +7,6 @@
  * facts.
  */
 export { editNetplan } from "./edit.js";
-export { writeNetplanDns } from "./edit-dns-dhcp.js";
 export { writeNetplanLinks } from "./edit-links.js";
 export { readMatchedMacs, readNetplan } from "./read.js";
 export { parseNetplanStatements } from "./statements.js";

@@ -9,7 +9,7 @@ import {
   setEntry,
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
-import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { proposeDhcp, writeNetworkdDns } from "./edit-dns-dhcp.js";
 import { isShared, ownNetwork } from "./edit-own-unit.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { anchorIn, type EditedUnits, findInUnits, openUnits, unitsOf } from "./edit-unit.js";
@@ -27,6 +27,7 @@ export const editNetworkd: ConfigurationEditor = networkEditor({
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
+  dns: writeNetworkdDns,
   mixesDhcp: true,
   hints: {
     setAddress: (address, link) =>

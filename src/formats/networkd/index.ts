@@ -6,7 +6,6 @@
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with a location.
  */
 export { editNetworkd } from "./edit.js";
-export { writeNetworkdDns } from "./edit-dns-dhcp.js";
 export { writeNetworkdLinks } from "./edit-links.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
 export { readNetworkd, readUnits } from "./read.js";

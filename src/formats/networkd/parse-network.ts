@@ -1,6 +1,12 @@
 import { readIn } from "#formats/reading/index.js";
 import { readBoolean, readUnitDns, wordsOf } from "#formats/systemd/index.js";
-import { buildDns, parsePlainServer, readDnsServers, statesDns } from "#model/dns/index.js";
+import {
+  buildDns,
+  parsePlainServer,
+  parseSystemdServer,
+  readDnsServers,
+  statesDns,
+} from "#model/dns/index.js";
 import type { Source } from "#model/index.js";
 import { type Family, IPV4, IPV6, isIPv6, isZeroIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
@@ -90,7 +96,10 @@ function parseDns(file: OpenFile, network: Settings | null): NetworkDocument["dn
   const announced = takeAll(joinedSettings(file, "DHCPServer"), "DNS")
     .flatMap(wordsOf)
     .filter(({ value }) => value !== "_server_address");
+  const lines = takeEach(network, "DNS");
+  const cleared = lines.slice(0, lines.length - takeAll(network, "DNS").length).flatMap(wordsOf);
   return [
+    buildDns(file.source, { role: "cleared", ...readDnsServers(cleared, parseSystemdServer) }),
     { ...own, usesLease: readBoolean(useDns?.value ?? "") !== false },
     buildDns(file.source, { role: "announced", ...readDnsServers(announced, parsePlainServer) }),
   ].filter(statesDns);

@@ -9,7 +9,7 @@ import {
   setEntry,
 } from "#formats/editing/index.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
-import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { proposeDhcp, writeKeyfileDns } from "./edit-dns-dhcp.js";
 import { addKeys, groupOf, profileOf } from "./edit-profile.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { openProfiles, type Profiles, readNetworkManager } from "./read.js";
@@ -23,6 +23,7 @@ export const editNetworkManager: ConfigurationEditor = networkEditor({
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
+  dns: writeKeyfileDns,
   mixesDhcp: true,
   hints: {
     setAddress: (address, link) => `Add \`${address}\` to the profile for \`${link}\` manually.`,

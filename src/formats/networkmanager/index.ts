@@ -6,7 +6,6 @@
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with a location; no message contains a secret.
  */
 export { editNetworkManager } from "./edit.js";
-export { writeKeyfileDns } from "./edit-dns-dhcp.js";
 export { writeKeyfileLinks } from "./edit-links.js";
 export { readNetworkManager } from "./read.js";
 export { readWrittenProfiles, type WrittenProfile } from "./read-settings.js";

@@ -8,7 +8,15 @@ import {
   splitSysctl,
 } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { type BootStep, bareOperation, groupBy, inFamily, linkOfSysctl, roleOfLink } from "#model/index.js";
+import {
+  type BootStep,
+  bareOperation,
+  groupBy,
+  type HostConfiguration,
+  inFamily,
+  linkOfSysctl,
+  roleOfLink,
+} from "#model/index.js";
 import { FAMILIES, type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import { addStep, type BootPlan, SYSCTL_UNIT } from "./boot-plan.js";
 import { compareText } from "./compare.js";
@@ -41,6 +49,15 @@ export function convertSysctls(plan: BootPlan, root: NixFact): void {
     for (const [key, { value, source }] of [...sysctls].sort(([a], [b]) => compareText(a, b)))
       addStep(plan, inFamily({ kind: "sysctl", key, value }, family), source, SYSCTL_UNIT);
   }
+}
+
+/** All keys of `boot.kernel.sysctl`, whether or not the model follows them. */
+export function listStatedSysctls(root: NixFact): NonNullable<HostConfiguration["statedSysctls"]> {
+  return children(child(withoutReports(root), "boot", "kernel", "sysctl")).map(([name, fact]) => ({
+    key: dottedSysctl(name),
+    value: fact.value.kind === "boolean" ? String(Number(fact.value.value)) : readText(fact),
+    source: fact.source,
+  }));
 }
 
 /**

@@ -6,7 +6,7 @@ import { convertFirewall } from "./convert-firewall.js";
 import { convertK3s } from "./convert-k3s.js";
 import { addNetworkd, readNetworkdOptions } from "./convert-networkd.js";
 import { convertScripted } from "./convert-scripted.js";
-import { convertSysctls, placeLinkSysctls } from "./convert-sysctls.js";
+import { convertSysctls, listStatedSysctls, placeLinkSysctls } from "./convert-sysctls.js";
 import { convertUnmodelled } from "./convert-unmodelled.js";
 import { child, type NixFact, readBoolean, report } from "./fact.js";
 import type { FirewallOptions } from "./firewall-facts.js";
@@ -53,6 +53,7 @@ export function convertConfiguration(root: NixFact, setting: Setting): HostConfi
     ipv6Daemons,
     dhcpRanges,
     dns: convertDns(root, units.read.dns ?? []),
+    statedSysctls: listStatedSysctls(root),
     k3s,
     issues,
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),

@@ -1,4 +1,11 @@
-import type { DhcpEdit, DnsWriter, EditObstacle, LinkDns, Proposal } from "#formats/editing/index.js";
+import type {
+  DhcpEdit,
+  DnsWriter,
+  EditObstacle,
+  LinkDns,
+  Proposal,
+  SysctlEdit,
+} from "#formats/editing/index.js";
 import { type ConfigurationTree, type HostConfiguration, isSameList } from "#model/index.js";
 import { DHCPCD_METRIC } from "./convert-dhcp.js";
 import { NO_DNS_HOOK } from "./convert-dns.js";
@@ -56,8 +63,7 @@ function ignoreLease(
 export function writeNixosSysctl(
   tree: ConfigurationTree,
   path: string,
-  key: string,
-  value: string,
+  { key, to: value }: SysctlEdit,
 ): Proposal {
   const written = /^(?:0|[1-9]\d{0,14})$/.test(value) ? value : writeString(value);
   return setOption(readFiles(tree, path), ["boot", "kernel", "sysctl", key], written);

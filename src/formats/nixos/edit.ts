@@ -28,7 +28,7 @@ import {
 import { familyOf, formatIp, formatPrefix } from "#model/ip/index.js";
 import { NETWORKD_UNIT } from "./boot-plan.js";
 import { proposeFlags } from "./edit-flags.js";
-import { proposeDhcp } from "./edit-options.js";
+import { proposeDhcp, writeNixosDns, writeNixosSysctl } from "./edit-options.js";
 import { proposeNixos } from "./edit-propose.js";
 import { linkOptions } from "./edit-style.js";
 import { readNixosToEdit } from "./read.js";
@@ -43,13 +43,24 @@ export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const before = readNixosToEdit(tree, path);
   // An address that a `let` gives to a link and to k3s changes for both at once.
   const read = (from: ConfigurationTree, file: string): HostConfiguration =>
-    plainGateways({ ...readNixosToEdit(from, file), ...(edits.some(isFlagEdit) && { k3s: null }) });
+    plainGateways({
+      ...withOwnDns(readNixosToEdit(from, file)),
+      ...(edits.some(isFlagEdit) && { k3s: null }),
+    });
   const seen = read(tree, path);
   const asked = edits.filter((edit) => !isFlagEdit(edit)).map((edit) => reachable(edit, seen));
   const mixesDhcp = edits.some(
     ({ subject, link }) => subject === "dhcp" && linkOptions(seen, link).isNetworkd,
   );
-  const format = { read, propose: proposeNixos, proposeDhcp, mixesDhcp, hint: hintFor };
+  const format = {
+    read,
+    propose: proposeNixos,
+    proposeDhcp,
+    writeDns: writeNixosDns,
+    writeSysctl: writeNixosSysctl,
+    mixesDhcp,
+    hint: hintFor,
+  };
   const network = changeEditor(format)(tree, path, asked);
   if (!network.ok) return err(explained(network.error, before));
   const flags = editFlags(
@@ -61,6 +72,11 @@ export const editNixos: ConfigurationEditor = (tree, path, edits) => {
   const refusal = differenceOf(edits, before, readNixosToEdit(edited, path));
   return refusal === null ? ok(changedFiles(edited)) : err(refusal);
 };
+
+/** The servers of services are not renumbered: a change to their options is not modelled, and would stop the plan. */
+function withOwnDns({ dns = [], ...rest }: HostConfiguration): HostConfiguration {
+  return { ...rest, dns: dns.filter(({ role }) => role !== "upstream" && role !== "announced") };
+}
 
 /**
  * `defaultGateway` with an `interface` makes two routes: one to the gateway, which is thereby on-link, and the default route. For

@@ -8,7 +8,6 @@
  */
 export { editNixos } from "./edit.js";
 export { writeNixosLinks } from "./edit-links.js";
-export { writeNixosDns, writeNixosSysctl } from "./edit-options.js";
 export { findHostFolders, GENERIC_SYSTEMS } from "./host-folders.js";
 export { findSystem, type SystemFile } from "./host-modules.js";
 export { listSystems, outlineSystem, type SystemOutline } from "./list-systems.js";

@@ -56,8 +56,8 @@ export function readNixosEvaluated(json: string, tree: ConfigurationTree, path: 
   reportOtherWays(written);
   if (!isSystem) reportFacter(written);
   // nix is asked only for the options that decide the path of a packet.
-  const { dns = [] } = readNixos(tree, path);
-  return { ...convertMerged(open, value, start, null), dns };
+  const { dns = [], statedSysctls = [] } = readNixos(tree, path);
+  return { ...convertMerged(open, value, start, null), dns, statedSysctls };
 }
 
 function parseOutput(json: string): object | null {

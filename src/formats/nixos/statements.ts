@@ -59,11 +59,7 @@ interface Part {
  * Each value of the merged configuration is a statement, as is each line of a text. A change therefore applies to the hosts whose
  * options it alters, wherever it is written. Values that only nix can evaluate are compared as code.
  */
-export function listNixosStatements(
-  tree: ConfigurationTree,
-  path: string,
-  wanted: "all" | "dns" = "all",
-): readonly ReadStatement[] {
+export function listNixosStatements(tree: ConfigurationTree, path: string): readonly ReadStatement[] {
   const file = entryFile(path, tree);
   if (file === null) return [];
   const { open, merged } = readModules(tree, file);
@@ -78,7 +74,7 @@ export function listNixosStatements(
       gatewayUnit: "setup",
     });
   const codeAt = buildCodeReader(open.texts);
-  const { leaves, isWhole } = findLeaves(start(), wanted);
+  const { leaves, isWhole } = findLeaves(start());
   const isCopied = buildCopyTest(leaves, open.texts, codeAt);
   const statements = leaves.flatMap(({ fact, entry, scope, block }) =>
     partsOf(fact, isEmptySet(fact, merged) ? () => "{ }" : codeAt).map(
@@ -142,20 +138,13 @@ function isKnown(value: Value): boolean {
   return !["unknown", "function", "list"].includes(value.kind);
 }
 
-/** The paths that lead to DNS settings. Evaluating all other options takes several times as long as reading the network. */
-const TO_DNS = /^(?:networking|systemd(?:$|\.network)|services(?:$|\.resolved))/;
-
-function findLeaves(
-  root: NixFact,
-  wanted: "all" | "dns",
-): { readonly leaves: readonly Place[]; readonly isWhole: boolean } {
+function findLeaves(root: NixFact): { readonly leaves: readonly Place[]; readonly isWhole: boolean } {
   const leaves: Place[] = [];
   let count = 0;
   const visit = (place: Place, depth: number): void => {
     count += 1;
     // The empty value matches any value: such a table row covers the whole option.
     if (count > MAX_VALUES || effectOf(optionOf(place.fact), "") === "none") return;
-    if (wanted === "dns" && !TO_DNS.test(optionOf(place.fact))) return;
     const below = depth < MAX_DEPTH ? placesBelow(place, count) : [];
     if (isLeaf(place.fact, below.length)) leaves.push(place);
     for (const each of below) visit(each, depth + 1);

@@ -1,26 +1,26 @@
 import {
   type ConfigurationEditor,
   changedFiles,
+  changeEditor,
   type EditedFile,
   overlayOf,
+  proposeFiles,
 } from "#formats/editing/index.js";
 import { baseName } from "#formats/reading/index.js";
-import { type ConfigurationTree, err } from "#model/index.js";
-import { listSettings } from "./read.js";
+import type { ConfigurationTree } from "#model/index.js";
+import { listSettings, readSysctlFiles } from "./read.js";
 
 /** The last name wins, and common names such as `k8s.conf` sort after every number. */
 const OWN_FILE = "zz-pointsman.conf";
 
-/** Makes settings permanent in the copy of a host's /etc, and returns the changed files. */
-export function editSysctls(
-  tree: ConfigurationTree,
-  etc: string,
-  values: ReadonlyMap<string, string>,
-): readonly EditedFile[] {
-  const files: EditedFile[] = [];
-  for (const [key, value] of values) files.push(...setKey(overlayOf(tree, files), etc, key, value));
-  return changedFiles(overlayOf(tree, files));
-}
+/** Makes sysctls permanent in the copy of a host's /etc. These files hold no addresses, routes or flags. */
+export const editSysctls: ConfigurationEditor = changeEditor({
+  read: readSysctlFiles,
+  writeSysctl: (tree, etc, { key, to }) =>
+    proposeFiles(tree, changedFiles(overlayOf(tree, setKey(tree, etc, key, to)))),
+  propose: () => [],
+  hint: () => "Edit the host's network files.",
+});
 
 /** A line that would override our own file is changed where it is. `sysctl --system` reads sysctl.conf last. */
 function setKey(tree: ConfigurationTree, etc: string, key: string, value: string): readonly EditedFile[] {
@@ -38,11 +38,3 @@ function setKey(tree: ConfigurationTree, etc: string, key: string, value: string
     { path, text: `${old}${old === "" || old.endsWith("\n") ? "" : eol}${key} = ${value}${eol}` },
   ];
 }
-
-/** These files hold no addresses, routes or flags. */
-export const refuseOtherEdits: ConfigurationEditor = () =>
-  err({
-    message: "A sysctl file configures no interface.",
-    hint: "Edit the host's network files.",
-    source: null,
-  });

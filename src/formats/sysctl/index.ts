@@ -5,7 +5,7 @@
  * Not for: the files of packages in /usr/lib, whose values the fleet file states.
  * Law: never throws; a line that is not a boot step is still a statement, so a change to it is guarded.
  */
-export { editSysctls, refuseOtherEdits } from "./edit.js";
+export { editSysctls } from "./edit.js";
 export {
   listSettings,
   parseSysctlStatements,

@@ -42,7 +42,8 @@ export function readSysctlFiles(tree: ConfigurationTree, etc: string): HostConfi
     ...marked.map(({ source }) => markedLine(source)),
     ...statements.flatMap(({ key, value, source }) => reportIpv6Sysctl(key, value, source)),
   ];
-  return { ...emptyConfiguration(), steps, issues };
+  const statedSysctls = statements.map(({ key, value, source }) => ({ key, value, source }));
+  return { ...emptyConfiguration(), steps, statedSysctls, issues };
 }
 
 /** The lines of all files, in boot order. systemd reads sysctl.conf through the link `99-sysctl.conf`, and OpenWrt reads it last. */

@@ -14,7 +14,7 @@ import { newDraft } from "#formats/reading/index.js";
 import { memoized } from "#model/index.js";
 import { readDevices } from "./devices.js";
 import { ADDRESS_WAYS } from "./edit-address.js";
-import { proposeDhcp } from "./edit-dns-dhcp.js";
+import { proposeDhcp, writeUciDns } from "./edit-dns-dhcp.js";
 import { ROUTE_WAYS } from "./edit-route.js";
 import { addConfig, interfacesOf, openSections, type Sections } from "./edit-section.js";
 import { readUci } from "./read.js";
@@ -31,6 +31,7 @@ export const editUci: ConfigurationEditor = networkEditor({
   route: ROUTE_WAYS,
   mtu: proposeMtu,
   dhcp: proposeDhcp,
+  dns: writeUciDns,
   hints: {
     setAddress: (address, link) =>
       `Add \`list ipaddr '${address}'\` to the \`interface\` section for \`${link}\` manually.`,

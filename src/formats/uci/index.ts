@@ -8,7 +8,6 @@
 export type { ServerAddress } from "./dhcp-pools.js";
 export type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
 export { editUci } from "./edit.js";
-export { writeUciDns } from "./edit-dns-dhcp.js";
 export { writeUciLinks } from "./edit-links.js";
 export { parseUci } from "./parse.js";
 export { readUci } from "./read.js";

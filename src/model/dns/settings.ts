@@ -13,8 +13,9 @@ export interface DnsConfiguration {
    * - `inactive`: it would, but no boot is known to activate this stanza, unit or profile.
    * - `upstream`: a resolver on the host forwards there, or asks there only for some domains or as a last resort.
    * - `announced`: its DHCP server tells other hosts to ask there.
+   * - `cleared`: a later, empty assignment takes them back. Only a renumbering cares, since that line may be removed one day.
    */
-  readonly role: "client" | "inactive" | "upstream" | "announced";
+  readonly role: "client" | "inactive" | "upstream" | "announced" | "cleared";
   /** null for the whole host, or if the interface is not known. */
   readonly link: LinkName | null;
   readonly servers: readonly StatedDnsServer[];

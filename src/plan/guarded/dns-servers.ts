@@ -71,7 +71,7 @@ function readUsedDns(
   const files = new Map(tree === null ? [] : findResolverFiles(originalTree(tree), host));
   for (const { at, text } of written) files.set(at, text ?? "");
   return withResolverFiles(configurations.get(host.id)?.dns ?? [], files).filter(
-    ({ role }) => role !== "announced",
+    ({ role }) => role !== "announced" && role !== "cleared",
   );
 }
 

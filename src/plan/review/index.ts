@@ -46,11 +46,6 @@ export { findKeptPodMtus } from "./caveats/mtus.js";
 export { findRestarted } from "./caveats/restarts.js";
 export { type AccountedLines, accountForLines } from "./changed-lines/account-for-lines.js";
 export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js";
-export {
-  dnsStatements,
-  filesOfEntry,
-  namesServers,
-} from "./changed-lines/dns-servers.js";
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";
 export { findTunedHosts } from "./changed-lines/stated-sysctls.js";
 export { findUnreadFiles, listUnreadPaths } from "./changed-lines/unread-files.js";

@@ -37,7 +37,7 @@ export { findFarAddresses } from "./outside-addresses.js";
 export { backendOf } from "./overlay.js";
 export { assignLeases } from "./pod-leases.js";
 export { sharePodRoutes } from "./pod-routes.js";
-export { type FileReader, readFormat, readHost, readHosts } from "./read-configurations.js";
+export { type FileReader, filesOfEntry, readFormat, readHost, readHosts } from "./read-configurations.js";
 export { recordingTree } from "./recording-tree.js";
 export { servicesOf } from "./services.js";
 export { shareNics } from "./share-nics.js";

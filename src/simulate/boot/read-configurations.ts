@@ -29,6 +29,7 @@ import {
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked } from "./read-masked.js";
+import { recordingTree } from "./recording-tree.js";
 import { withDeclarationHint } from "./unread-modules.js";
 
 /**
@@ -115,7 +116,10 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
  * Host-wide keys are set before the network starts, and those of an interface only if it appears; sysctl.d(5). Those of IPv6 come before
  * its addresses, since they decide whether it may have any.
  */
-function withSysctls(network: HostConfiguration, { steps, issues }: HostConfiguration): HostConfiguration {
+function withSysctls(
+  network: HostConfiguration,
+  { steps, statedSysctls = [], issues }: HostConfiguration,
+): HostConfiguration {
   const all = [...network.steps];
   // OpenWrt's first steps stand for its stock sysctl file, which the others override.
   const behind = (link: LinkName | null): number => {
@@ -133,7 +137,7 @@ function withSysctls(network: HostConfiguration, { steps, issues }: HostConfigur
     if (link === null || (link !== "lo" && !mentionsLink(network, link))) continue;
     for (const step of own) all.splice(step.operation.kind === "ipv6" ? behind(link) : all.length, 0, step);
   }
-  return { ...network, steps: all, issues: [...network.issues, ...issues] };
+  return { ...network, steps: all, statedSysctls, issues: [...network.issues, ...issues] };
 }
 
 /** `cluster.fw` is read as part of `host.fw` or a guest's file. */
@@ -155,3 +159,10 @@ export const readFormat: FileReader = (tree, file) =>
   recallReading(readingsOf(file), { ...tree, host: file.host }, (asked) => readMasked(asked, file));
 
 const readingsOf = memoized((_file: ConfigurationFile): KeptReading[] => []);
+
+/** The files that an entry of a host's configuration reads. */
+export function filesOfEntry(tree: ConfigurationTree, entry: ConfigurationFile): readonly string[] {
+  const recording = recordingTree(tree);
+  readFormat(recording, entry);
+  return [...recording.opened];
+}

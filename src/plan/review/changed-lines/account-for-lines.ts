@@ -25,8 +25,8 @@ import {
   type TriedStatement,
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
-import { followsAddresses } from "./dns-servers.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
+import { followsAddresses } from "./follows-addresses.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";

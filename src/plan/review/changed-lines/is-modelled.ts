@@ -134,8 +134,9 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     // No plan starts or stops what sends or takes router advertisements.
     dynamicLinks: dynamicLinks.filter(isOfIpv4),
     ipv6Daemons: undefined,
-    // No proof covers name resolution.
+    // No proof covers name resolution, or a sysctl that is not also a step.
     dns: undefined,
+    statedSysctls: undefined,
   };
   return {
     facts: held,
