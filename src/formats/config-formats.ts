@@ -1,5 +1,5 @@
-import { editDnsmasq, parseDnsmasqStatements, readDnsmasq } from "#formats/dnsmasq/index.js";
-import type { ConfigurationEditor, LinkWriter } from "#formats/editing/index.js";
+import { parseDnsmasqStatements, readDnsmasq } from "#formats/dnsmasq/index.js";
+import { type ConfigurationEditor, type LinkWriter, refuseEdits } from "#formats/editing/index.js";
 import {
   editIfupdown,
   parseInterfacesStatements,
@@ -27,7 +27,7 @@ import {
   writeKeyfileLinks,
 } from "#formats/networkmanager/index.js";
 import { editNixos, readNixos, writeNixosLinks } from "#formats/nixos/index.js";
-import { parseFirewallStatements, readProxmox, refuseNetworkEdits } from "#formats/proxmox/index.js";
+import { parseFirewallStatements, readProxmox } from "#formats/proxmox/index.js";
 import { parseLineStatements, type StatementParser } from "#formats/reading/index.js";
 import { editRouteros, parseExportStatements, readRouteros } from "#formats/routeros/index.js";
 import { parseRoutingStatements, readRouting } from "#formats/routing/index.js";
@@ -64,11 +64,11 @@ export const EDITORS: Readonly<Record<ConfigFormat, ConfigurationEditor>> = {
   networkd: editNetworkd,
   networkmanager: editNetworkManager,
   k3s: editK3s,
-  proxmox: refuseNetworkEdits,
+  proxmox: refuseEdits,
   routeros: editRouteros,
-  dnsmasq: editDnsmasq,
-  routing: refuseNetworkEdits,
-  netfilter: refuseNetworkEdits,
+  dnsmasq: refuseEdits,
+  routing: refuseEdits,
+  netfilter: refuseEdits,
   sysctl: editSysctls,
 };
 

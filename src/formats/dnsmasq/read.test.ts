@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
+import { refuseEdits } from "#formats/editing/index.js";
 import { type HostConfiguration, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
-import { editDnsmasq, readDnsmasq } from "./index.js";
+import { readDnsmasq } from "./index.js";
 
 const RANGE = "dhcp-range=set:lan,10.0.0.100,10.0.0.199,12h\n";
 const HOST = "dhcp-host=52:54:00:00:00:01,10.0.0.11,n1,set:node\n";
@@ -102,7 +103,7 @@ describe("The DHCP server of dnsmasq", () => {
       from: null,
       to: { address: ipv4(1), length: 8 },
     } as const;
-    expect(editDnsmasq({ read: () => "", list: () => [] }, "dnsmasq.conf", [edit]).ok).toBe(false);
+    expect(refuseEdits({ read: () => "", list: () => [] }, "dnsmasq.conf", [edit]).ok).toBe(false);
   });
 
   it("never makes the reader throw", () => {

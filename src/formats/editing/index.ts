@@ -92,6 +92,7 @@ export { newFile, sectionLines } from "./new-file.js";
 export { changedFiles, overlayOf, type TreeOverlay, withProposal } from "./overlay.js";
 export { halvesOf, splitEdits } from "./pairs.js";
 export { keyOf, linesOfPair, patchYaml, valueOfNode, type YamlPatch, yamlWord } from "./patch-yaml.js";
+export { refuseEdits } from "./refuse-edits.js";
 export { type EditObstacle, joinRewrites, proposeFiles, type Rewrites } from "./rewrites.js";
 export { bareEntries, followBroadcast, formatLength, replaceAddress } from "./section-address.js";
 export {

@@ -5,6 +5,5 @@
  * Not for: the node's links (`ifupdown`), SDN firewalls, logging.
  * Law: a line that is not understood keeps its position, as a rule with an unknown effect.
  */
-export { refuseNetworkEdits } from "./edit.js";
 export { readProxmox } from "./read.js";
 export { parseFirewallStatements } from "./statements.js";
