@@ -159,7 +159,7 @@ bench({
             read: (/** @type {string} */ name) => (name === path ? text : null),
             list: (/** @type {string} */ folder) => (path.startsWith(folder) ? [path] : []),
           };
-          const read = CONFIG_FORMATS[configFormat](tree, asked);
+          const read = CONFIG_FORMATS[configFormat].read(tree, asked);
           steps += read.steps.length;
           issues += read.issues.length;
         }

@@ -7,7 +7,7 @@ import { ask } from "../../test/contract/edits.js";
 import { withEdits } from "../../test/contract/files.js";
 import { LINK_HOSTS, layersOf } from "../../test/contract/link-hosts.js";
 import { afterSteps, type HostFiles, step, treeOfHost } from "../../test/contract/link-steps.js";
-import { CONFIG_FORMATS, EDITORS } from "./index.js";
+import { CONFIG_FORMATS } from "./index.js";
 
 const ID = fc.integer({ min: 6, max: 12 });
 
@@ -29,7 +29,7 @@ const SAVED = {
 };
 
 function read(host: HostFiles) {
-  return CONFIG_FORMATS[host.format](treeOfHost(host), host.path);
+  return CONFIG_FORMATS[host.format].read(treeOfHost(host), host.path);
 }
 
 function routesOf(host: HostFiles): readonly string[] {
@@ -38,7 +38,7 @@ function routesOf(host: HostFiles): readonly string[] {
 }
 
 function afterEdits(host: HostFiles, edits: readonly Edit[]): HostFiles {
-  const result = EDITORS[host.format](treeOfHost(host), host.path, edits);
+  const result = CONFIG_FORMATS[host.format].edit(treeOfHost(host), host.path, edits);
   if (!result.ok) throw new Error(result.error.message);
   return { ...host, files: withEdits(host.files, result.value) };
 }

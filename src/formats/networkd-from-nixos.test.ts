@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationTree, type HostConfiguration, hostId, linkName } from "#model/index.js";
-import { CONFIG_FORMATS, EDITORS } from "./index.js";
+import { CONFIG_FORMATS } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;
 
@@ -16,7 +16,7 @@ function moduleOf(options: string, beside = ""): ConfigurationTree {
 }
 
 function readModule(options: string, beside = ""): HostConfiguration {
-  return CONFIG_FORMATS.nixos(moduleOf(options, beside), "m.nix");
+  return CONFIG_FORMATS.nixos.read(moduleOf(options, beside), "m.nix");
 }
 
 /** Everything that is read, without source locations or the firewall that NixOS adds. */
@@ -252,7 +252,7 @@ describe("files of systemd-networkd and systemd.network of NixOS", () => {
   it.for(CASES)("agree on %s", ([, shows, ...written]) => {
     const files = written.flatMap((each) => Object.entries(each.files));
     const tree = treeOf(Object.fromEntries(files.map(([name, text]) => [name, text.replaceAll("|", "\n")])));
-    const ofFiles = meaningOf(CONFIG_FORMATS.networkd(tree, "."));
+    const ofFiles = meaningOf(CONFIG_FORMATS.networkd.read(tree, "."));
     expect(ofFiles).toContain(shows);
     expect(meaningOf(readModule(written.map(({ options }) => options).join("\n")))).toBe(ofFiles);
   });
@@ -302,7 +302,7 @@ describe("systemd.network of NixOS", () => {
     ["does not set", ""],
   ])("edits the MTU of a netdev that its network %s", (_, mtu) => {
     const tree = moduleOf(`${netdev("dummy").options}\nnetworks.n = { matchConfig.Name = "n"; ${mtu} };`);
-    const edited = EDITORS.nixos(tree, "m.nix", [
+    const edited = CONFIG_FORMATS.nixos.edit(tree, "m.nix", [
       { subject: "mtu", link: linkName("n"), from: null, to: 9000 },
     ]);
     expect(edited).toMatchObject({ value: [{ text: expect.stringContaining('MTUBytes = "9000"') }] });
@@ -316,7 +316,7 @@ describe("systemd.network of a NixOS host with known ports", () => {
     );
     const ports = [{ name: linkName("enp1s0"), mac: null, driver: null }];
     const host = { id: hostId("a"), os: "nixos", versions: {}, ports } as const;
-    const { steps, issues } = CONFIG_FORMATS.nixos({ ...tree, host }, "m.nix");
+    const { steps, issues } = CONFIG_FORMATS.nixos.read({ ...tree, host }, "m.nix");
     expect(steps.map(({ operation }) => operation)).toContainEqual({
       kind: "sysctl",
       key: "conf.enp1s0.forwarding",

@@ -1,6 +1,6 @@
 import { type EditResult, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
-import { EDITORS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { findLeftOut } from "./leave-out.js";
@@ -69,7 +69,7 @@ export function openEdits(
       change: parsed.value,
       sources: sources.value,
       read: buildFileReader(from.nix),
-      editors: EDITORS,
+      formats: CONFIG_FORMATS,
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: withStatePorts(loaded.value, live ?? from.state),
       tree: readingOnce(tree.value),

@@ -212,7 +212,7 @@ describe("Masking", () => {
     (_, configFormat, path) => {
       const tree = treeOf(textsOf([...FILES, ...UNMODELLED, ...BROKEN]));
       const [real, masked] = [tree, maskTree(tree)].map((each) =>
-        JSON.stringify(CONFIG_FORMATS[configFormat](each, path), (key, value) =>
+        JSON.stringify(CONFIG_FORMATS[configFormat].read(each, path), (key, value) =>
           ["column", "message", "comment", "otherSettings", "opaque"].includes(key) ? undefined : value,
         ),
       );

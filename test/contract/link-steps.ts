@@ -1,5 +1,5 @@
 import { editLinks, type LinkEdit, type LinkEditOf } from "#formats/editing/index.js";
-import { CONFIG_FORMATS, LINK_WRITERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import {
   type ConfigFormat,
   type ConfigurationTree,
@@ -72,7 +72,7 @@ export function treeOfHost({ files }: HostFiles): ConfigurationTree {
 
 /** The host after some steps. Throws the message of a refusal. */
 export function afterSteps(host: HostFiles, ...steps: readonly LinkEdit[]): HostFiles {
-  const [read, write] = [CONFIG_FORMATS[host.format], LINK_WRITERS[host.format]];
+  const [read, write] = [CONFIG_FORMATS[host.format].read, CONFIG_FORMATS[host.format].writeLinks];
   if (write === undefined) throw new Error(`${host.format} has no writer`);
   const result = editLinks({ read, write }, treeOfHost(host), host.path, steps);
   if (!result.ok) throw new Error(result.error.message);

@@ -60,7 +60,7 @@ export function bootFiles(
     list: (folder: string) => [...files.keys()].filter((path) => path.startsWith(`${folder}/`)).sort(),
     host: { id, ...tool.host, ports },
   };
-  const configuration = CONFIG_FORMATS[tool.dialect](tree, tool.entry);
+  const configuration = CONFIG_FORMATS[tool.dialect].read(tree, tool.entry);
   const hardware = ports.map(({ name, mac }) => operation.link({ name, mac, type: { kind: "ethernet" } }));
   const { host, issues } = bootHost({ id, configuration, hardware, sysctls: new Map() });
   return { host, issues: [...configuration.issues, ...issues] };

@@ -10,7 +10,7 @@ import type { RealTool, Trial } from "./trial.js";
 /** The state after a reader error is unknown, so only the refusal is compared. */
 function isRefused(tool: RealTool, { files }: Trial): boolean {
   const host = { id: hostId("h"), ...tool.host, ports: [] };
-  const { issues } = CONFIG_FORMATS.ifupdown(
+  const { issues } = CONFIG_FORMATS.ifupdown.read(
     { read: (path) => files[path] ?? null, list: () => [], host },
     tool.entry,
   );

@@ -56,7 +56,7 @@ function generate(root: string, trials: readonly Trial[]): readonly string[] {
 function errorsOf({ files }: Trial, netplan: string): readonly string[] {
   const host = { id: hostId("h"), os: "debian", versions: { netplan }, ports: [] } as const;
   const tree = { read: (path: string) => files[path] ?? null, list: () => Object.keys(files), host };
-  const { issues } = CONFIG_FORMATS.netplan(tree, "etc/netplan");
+  const { issues } = CONFIG_FORMATS.netplan.read(tree, "etc/netplan");
   // Later refusals by NetworkManager have their own codes.
   return issues.flatMap(({ code, severity, message }) =>
     severity === "error" && code.startsWith("netplan/") ? message : [],

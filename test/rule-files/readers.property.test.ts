@@ -70,7 +70,7 @@ it.each<[ConfigFormat, string, Files]>([
     fc.property(fc.nat(whole.length), fc.constantFrom(0, 1, 8, 1000), noise, (at, cut, put) => {
       const text = whole.slice(0, at) + put + whole.slice(at + cut);
       const tree = { read: (name: string) => (name === path ? text : (files[name] ?? null)), list: () => [] };
-      const loaded = loadRules(CONFIG_FORMATS[configFormat](tree, path).rules ?? []);
+      const loaded = loadRules(CONFIG_FORMATS[configFormat].read(tree, path).rules ?? []);
       const read = (name: string): string | null => loaded.files.get(name) ?? null;
       expect(
         readFirewall({

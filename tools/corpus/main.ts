@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
-import { type ConfigurationTree, formatSource, type HostConfiguration } from "#model/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
+import { type ConfigurationTree, FORMAT_NAMES, formatSource, type HostConfiguration } from "#model/index.js";
 import { misplaced } from "./check-places.js";
 import { checkExpectation, type Outcome } from "./check-row.js";
 import { describeFacts } from "./describe-facts.js";
@@ -10,16 +11,6 @@ import { printHostFigure } from "./host-figure.js";
 import { type IndexRow, parseIndex } from "./index-table.js";
 
 type Reader = (tree: ConfigurationTree, path: string) => HostConfiguration;
-
-const READERS: Readonly<Record<string, string>> = {
-  ifupdown: "readIfupdown",
-  k3s: "readK3s",
-  netplan: "readNetplan",
-  networkd: "readNetworkd",
-  networkmanager: "readNetworkManager",
-  nixos: "readNixos",
-  uci: "readUci",
-};
 
 /** A row whose prose contradicts its file, with the reason why the file wins. */
 interface Disagreement {
@@ -45,7 +36,7 @@ const USAGE =
  * Reads a corpus, prints the results and returns the exit code: 0 if all files passed or need manual review, 1 if any failed, 64 for a
  * usage error.
  */
-export async function main(args: readonly string[]): Promise<number> {
+export function main(args: readonly string[]): number {
   const root = args.find((arg) => !arg.startsWith("--"));
   if (root === undefined || !existsSync(root)) {
     console.error(root === undefined ? USAGE : `Expected a folder at \`${root}\`, found none.\n${USAGE}`);
@@ -54,7 +45,7 @@ export async function main(args: readonly string[]): Promise<number> {
   const showsFacts = args.includes("--facts");
   const totals = { passed: 0, failed: 0, "by eye": 0 };
   for (const configFormat of foldersOf(root)) {
-    for (const result of await readFormat(root, configFormat)) {
+    for (const result of readFormat(root, configFormat)) {
       totals[result.status] += 1;
       printResult(result, showsFacts);
     }
@@ -68,15 +59,14 @@ export async function main(args: readonly string[]): Promise<number> {
   return totals.failed > 0 ? 1 : 0;
 }
 
-async function readFormat(root: string, configFormat: string): Promise<readonly FileResult[]> {
+function readFormat(root: string, configFormat: string): readonly FileResult[] {
   console.log(`\n== ${configFormat}`);
-  const reader = await findReader(configFormat);
-  if (reader === null) {
-    console.log(
-      `   no reader for this dialect: ${READERS[configFormat] === undefined ? "not a dialect" : "not built"}`,
-    );
+  const known = FORMAT_NAMES.find((name) => name === configFormat);
+  if (known === undefined) {
+    console.log("   not a config format");
     return [];
   }
+  const reader = CONFIG_FORMATS[known].read;
   const indexPath = join(root, configFormat, "INDEX.md");
   const rows = existsSync(indexPath) ? parseIndex(readFileSync(indexPath, "utf8")) : [];
   const tree = treeOf(root);
@@ -84,15 +74,6 @@ async function readFormat(root: string, configFormat: string): Promise<readonly 
   reportAbsent(rows, files);
   const disagreements = readDisagreements().filter((each) => each.dialect === configFormat);
   return files.map((path) => checkFile({ path, tree, reader, row: rowOf(rows, path), disagreements }));
-}
-
-async function findReader(configFormat: string): Promise<Reader | null> {
-  const name = READERS[configFormat];
-  const url = new URL(`../../src/formats/${configFormat}/index.ts`, import.meta.url);
-  if (name === undefined || !existsSync(url)) return null;
-  const module: unknown = await import(/* @vite-ignore */ url.pathname);
-  const reader = typeof module === "object" && module !== null ? Reflect.get(module, name) : null;
-  return typeof reader === "function" ? (tree, path) => reader(tree, path) : null;
 }
 
 function reportAbsent(rows: readonly IndexRow[], files: readonly string[]): void {

@@ -7,7 +7,7 @@ import { persistItems } from "#apply/prepare/index.js";
 import { type EditResult, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { changeEditor, type Proposal } from "#formats/editing/index.js";
-import { CONFIG_FORMATS, EDITORS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import { hostId, overlayTree } from "#model/index.js";
 import { renderDiff, renderEditJson } from "#output/results/index.js";
 import { orFail, writeOutputTree } from "#output/terminal/index.js";
@@ -56,7 +56,7 @@ async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditResult> 
   const change = parseChange("version: 1\nchanges: [{ hosts: a, link: eth0, mtu: 9000 }]\n", "change.yaml");
   if (!change.ok) throw new Error("the change file was not read");
   const networkd = changeEditor({
-    read: CONFIG_FORMATS.networkd,
+    read: CONFIG_FORMATS.networkd.read,
     propose: () => [proposal],
     hint: () => "Set it.",
   });
@@ -66,7 +66,7 @@ async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditResult> 
       loaded: orFail(loadFleet(join(root, "f.yaml"))),
       tree: treeOf(BEFORE),
       read: readFormat,
-      editors: { ...EDITORS, networkd },
+      formats: { ...CONFIG_FORMATS, networkd: { ...CONFIG_FORMATS.networkd, edit: networkd } },
       placeOf: (source) => source,
       live: undefined,
       sources: new Map(),

@@ -21,7 +21,7 @@ import {
   stepsOf,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import { type EDITORS, LINK_WRITERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import {
@@ -70,14 +70,14 @@ export interface EditedTexts {
 /** How the files of each config format are read and edited. */
 export interface FileTools {
   readonly read: FileReader;
-  readonly editors: typeof EDITORS;
+  readonly formats: typeof CONFIG_FORMATS;
 }
 
 /** Edits the files of each host, all or nothing per host. A shared file gets one text for all its hosts. */
 export function editHosts(
   tree: ConfigurationTree,
   all: readonly HostEdits[],
-  { read, editors }: FileTools,
+  { read, formats }: FileTools,
 ): EditedTexts {
   const edited: EditedTexts = { texts: new Map(), editors: new Map(), refusals: [] };
   const linked = new Map<string, string | null>();
@@ -89,12 +89,12 @@ export function editHosts(
     const parts = joinK3sEntries(host, own, entries);
     const fresh = new Map([...each.linked].filter(([path, text]) => linked.get(path) !== text));
     const clash = findConflict(host.id, fresh, edited);
-    const result = clash ? err(clash) : editHost(overlayTree(own, edited.texts), each, parts, editors);
+    const result = clash ? err(clash) : editHost(overlayTree(own, edited.texts), each, parts, formats);
     if (result.ok) {
       keep(edited, host.id, new Map([...fresh, ...result.value]), recording.opened);
       for (const [path, text] of fresh) linked.set(path, text);
     } else {
-      const alone = editHost(own, each, parts, editors);
+      const alone = editHost(own, each, parts, formats);
       const conflict = alone.ok ? findConflict(host.id, alone.value, edited) : null;
       edited.refusals.push({ host: host.id, ...(conflict ?? result.error) });
     }
@@ -120,14 +120,14 @@ function editHost(
   tree: ConfigurationTree,
   { host, edits }: HostEdits,
   parts: readonly FilePart[],
-  editors: FileTools["editors"],
+  formats: FileTools["formats"],
 ): Result<FileTexts, EditRefusal> {
   const texts = new Map<string, string | null>();
   const sorted = sortByFile(host, edits, parts);
   if (!sorted.ok) return sorted;
   for (const [{ file }, own] of sorted.value) {
     const result = editFile(overlayTree(tree, texts), file, (given) =>
-      editors[file.dialect](given, file.path, own),
+      formats[file.dialect].edit(given, file.path, own),
     );
     if (!result.ok) return result;
     for (const { path, text } of result.value) {
@@ -212,7 +212,7 @@ function shareSetting(edit: SettingEdit, parts: readonly FilePart[]): readonly (
 
 /** Whether an entry configures interfaces and routes, in a format that Pointsman writes. */
 export function isNetworkEntry({ dialect }: ConfigurationFile): boolean {
-  return dialect in LINK_WRITERS;
+  return CONFIG_FORMATS[dialect].writeLinks !== undefined;
 }
 
 type Test = (configuration: HostConfiguration) => boolean;

@@ -12,7 +12,7 @@ import {
   withoutSysctls,
 } from "#formats/editing/index.js";
 import { deviceConfiguration } from "#formats/fleet/index.js";
-import { LINK_WRITERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import {
   type ConfigurationFile,
   cached,
@@ -109,7 +109,9 @@ function write(context: ChangeContext, draft: LinkDraft): EditRefusal | null {
 
 /** The entry of the fleet file that has the interfaces in question, else any that configures one. */
 function findEntry({ read }: ChangeContext, { aim, edits }: LinkDraft): ConfigurationFile | undefined {
-  const entries = aim.host.configuration.filter(({ dialect }) => dialect in LINK_WRITERS);
+  const entries = aim.host.configuration.filter(
+    ({ dialect }) => CONFIG_FORMATS[dialect].writeLinks !== undefined,
+  );
   if (entries.length < 2) return entries[0];
   const names = edits.map((edit) =>
     edit.subject === "add" && edit.type.kind === "vlan" ? edit.type.lower : edit.link,
@@ -131,7 +133,7 @@ function editEntry(
   { aim, edits, source }: LinkDraft,
   entry: ConfigurationFile,
 ): Result<readonly EditedFile[], EditRefusal> {
-  const writer = LINK_WRITERS[entry.dialect];
+  const writer = CONFIG_FORMATS[entry.dialect].writeLinks;
   if (writer === undefined) return err(linkRefusal.noFormat(source));
   return editFile(aim.tree, entry, (tree) =>
     editLinks({ read: (each) => readFormat(each, entry), write: writer }, tree, entry.path, edits),

@@ -1,6 +1,6 @@
 import { findLosses, findLostLinks, type LostLink } from "#edit/pins/index.js";
 import { findMissingHelpers } from "#formats/ifupdown/index.js";
-import { LINK_WRITERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import {
   addressesOfLink,
   etcOf,
@@ -120,7 +120,9 @@ function findLeftPrefixes({ before, after }: NetworkEnds, hosts: readonly FleetH
   const isStale = (line: string): boolean =>
     findIps(line.replace(/#.*/, "")).some(({ ip }) => isIPv6(ip) && isAbandoned(ip));
   const paths = hosts
-    .flatMap(({ configuration }) => configuration.filter(({ dialect }) => dialect in LINK_WRITERS))
+    .flatMap(({ configuration }) =>
+      configuration.filter(({ dialect }) => CONFIG_FORMATS[dialect].writeLinks !== undefined),
+    )
     .flatMap((entry) => filesOfEntry(tree, entry));
   const places = [...new Set(paths)].flatMap((path) =>
     (tree.read(path) ?? "").split("\n").flatMap((line, at) => (isStale(line) ? `${path}:${at + 1}` : [])),

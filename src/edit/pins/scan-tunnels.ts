@@ -1,4 +1,4 @@
-import { STATEMENT_PARSERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import { type ScannedPlace, scanText } from "#formats/pins/index.js";
 import { attempt, type BootStep, groupBy, ok } from "#model/index.js";
 import { filesOfEntry, type Network } from "#simulate/boot/index.js";
@@ -17,7 +17,7 @@ export function scanTunnels({ fleet, tree, configurations }: Network): readonly 
     .flatMap((entry) => {
       const { dialect } = entry;
       if (dialect === "nixos" || dialect === "k3s") return [];
-      const parse = (file: string) => STATEMENT_PARSERS[dialect](tree.read(file) ?? "", file);
+      const parse = (file: string) => CONFIG_FORMATS[dialect].statements(tree.read(file) ?? "", file);
       const read = attempt(() => ok(filesOfEntry(tree, entry).flatMap(parse)));
       return read.ok ? read.value.filter(({ key }) => END_OF_TUNNEL.test(key)) : [];
     });

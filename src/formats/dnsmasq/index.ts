@@ -5,5 +5,6 @@
  * Not for: DNS, IPv6, network boot, or the host's own links, which are in its other files.
  * Law: no text makes the reader throw; a reservation whose address depends on what the client sends is omitted, never guessed.
  */
+
+export { DNSMASQ_FORMAT } from "./format.js";
 export { readDnsmasq } from "./read.js";
-export { parseDnsmasqStatements } from "./statements.js";

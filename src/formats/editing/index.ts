@@ -67,6 +67,7 @@ export {
 export { isRouteToGateway, mentionsLink, mtuSteps, stepsOf, stepsOfLink } from "./facts.js";
 export { familyOfEdit, familyOfLease, familyOfRoute } from "./family.js";
 export { flagsOf, isAddressFlag, namesOfFlag } from "./flags.js";
+export type { FormatCode } from "./format-code.js";
 export { replaceDefault } from "./gateway.js";
 export {
   asGatewayKey,

@@ -1,5 +1,6 @@
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editIfupdown, readIfupdown } from "./index.js";
+import { editIfupdown } from "./edit.js";
+import { readIfupdown } from "./index.js";
 
 const DEBIAN = `# The loopback
 auto lo

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Edit } from "#formats/editing/index.js";
 import { ask, showEdit } from "../../../test/contract/edits.js";
 import { treeOf } from "../../../test/contract/files.js";
-import { editIfupdown } from "./index.js";
+import { editIfupdown } from "./edit.js";
 
 const PATH = "h/etc/network/interfaces";
 

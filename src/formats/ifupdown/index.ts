@@ -7,8 +7,7 @@
  */
 export type { IfaceStanza, InterfaceOption, InterfacesDocument, Stanza, Word } from "./document.js";
 export type { Flavour } from "./draft.js";
-export { editIfupdown } from "./edit.js";
-export { findMissingHelpers, listNicStanzas, writeInterfacesLinks } from "./edit-links.js";
+export { findMissingHelpers, listNicStanzas } from "./edit-links.js";
+export { IFUPDOWN_FORMAT } from "./format.js";
 export { parseInterfaces } from "./parse.js";
 export { readIfupdown } from "./read.js";
-export { parseInterfacesStatements } from "./statements.js";

@@ -5,7 +5,8 @@ import type { ConfigurationTree } from "#model/index.js";
 import { formatIp, ipv4 } from "#model/ip/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
 import { withEdits } from "../../../test/contract/files.js";
-import { editK3s, readK3s } from "./index.js";
+import { editK3s } from "./edit.js";
+import { readK3s } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;
 

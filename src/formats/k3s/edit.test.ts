@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Edit } from "#formats/editing/index.js";
 import { linkName } from "#model/index.js";
-import { editK3s } from "./index.js";
+import { editK3s } from "./edit.js";
 
 const nodeIp: Edit = { subject: "node-ip", link: null, from: null, to: "10.30.0.2" };
 const backend: Edit = { subject: "flannel-backend", link: null, from: null, to: "host-gw" };

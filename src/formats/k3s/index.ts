@@ -5,5 +5,6 @@
  * Not for: the flags' meaning (see the model's `readK3sFlags`), tokens and other secrets (never kept), workloads.
  * Law: never throws; a network setting is a fact or an issue with a location, and k3s's own order of precedence is kept.
  */
-export { editK3s } from "./edit.js";
+
+export { K3S_FORMAT } from "./format.js";
 export { readK3s } from "./read.js";

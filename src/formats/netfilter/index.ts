@@ -7,6 +7,7 @@
  */
 
 export { sayOfRules } from "./file-messages.js";
+export { NETFILTER_FORMAT } from "./format.js";
 export type { RuleCache } from "./iptables-save.js";
 export { newRuleCache } from "./iptables-save.js";
 export { loadRules } from "./load-rules.js";
@@ -14,7 +15,7 @@ export type { FirewallInput } from "./read-firewall.js";
 export { readFirewall } from "./read-firewall.js";
 export { readNftRules, readNftTables } from "./read-nft-script.js";
 export { type RuleFile, readRestore } from "./read-restore.js";
-export { readSavedRules, toolOfSavedRules } from "./read-saved-rules.js";
+export { toolOfSavedRules } from "./read-saved-rules.js";
 export type { RuleScript } from "./read-script.js";
 export { findUnreadIpv6, isRuleScript, readRuleScript } from "./read-script.js";
 export { UNREAD_LABEL } from "./released-labels.js";

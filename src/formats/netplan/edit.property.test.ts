@@ -1,5 +1,6 @@
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editNetplan, readNetplan } from "./index.js";
+import { editNetplan } from "./edit.js";
+import { readNetplan } from "./index.js";
 
 const SERVER = `# written by hand
 network:

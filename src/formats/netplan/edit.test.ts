@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ask, showEdit } from "../../../test/contract/edits.js";
-import { editNetplan } from "./index.js";
+import { editNetplan } from "./edit.js";
 
 const PATH = "etc/netplan/50.yaml";
 

@@ -6,7 +6,7 @@
  * Law: never throws; every key is a fact, known to change nothing, or an issue with a location; files that netplan rejects yield no
  * facts.
  */
-export { editNetplan } from "./edit.js";
-export { writeNetplanLinks } from "./edit-links.js";
+
+export { NETPLAN_FORMAT } from "./format.js";
 export { readMatchedMacs, readNetplan } from "./read.js";
 export { parseNetplanStatements } from "./statements.js";

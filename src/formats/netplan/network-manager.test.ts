@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import type { Edit } from "#formats/editing/index.js";
 import { type ConfigurationTree, hostId, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
-import { editNetplan, readNetplan } from "./index.js";
+import { editNetplan } from "./edit.js";
+import { readNetplan } from "./index.js";
 
 const ETH0 = linkName("eth0");
 

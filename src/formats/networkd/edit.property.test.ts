@@ -1,5 +1,6 @@
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editNetworkd, readNetworkd } from "./index.js";
+import { editNetworkd } from "./edit.js";
+import { readNetworkd } from "./index.js";
 
 const ETH0 = `# the node
 [Match]

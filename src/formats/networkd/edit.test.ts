@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ask, showEdit } from "../../../test/contract/edits.js";
-import { editNetworkd } from "./index.js";
+import { editNetworkd } from "./edit.js";
 
 const ETH0 = `# the node
 [Match]

@@ -5,8 +5,8 @@
  * Not for: tunnels, VRFs and WireGuard beyond their existence and routes: read, and reported as not modelled.
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with a location.
  */
-export { editNetworkd } from "./edit.js";
-export { writeNetworkdLinks } from "./edit-links.js";
+
+export { NETWORKD_FORMAT } from "./format.js";
 export { isHarmlessSection, SECTION_NAMES } from "./known-keys.js";
 export { readNetworkd, readUnits } from "./read.js";
 export type { NetworkdFile } from "./settings.js";

@@ -1,5 +1,6 @@
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editNetworkManager, readNetworkManager } from "./index.js";
+import { editNetworkManager } from "./edit.js";
+import { readNetworkManager } from "./index.js";
 
 const ETH0 = `# the node
 [connection]

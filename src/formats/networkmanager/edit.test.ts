@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { ask, showEdit } from "../../../test/contract/edits.js";
-import { editNetworkManager } from "./index.js";
+import { editNetworkManager } from "./edit.js";
 
 const HEAD = "[connection]\ntype=ethernet\ninterface-name=eth0\n\n[ipv4]\nmethod=manual\n";
 const BEHIND = "address1=10.1.0.2/24,10.1.0.1\n";

@@ -5,8 +5,7 @@
  * Not for: `ifcfg` files, NetworkManager.conf and dispatcher scripts; tunnels, VRFs and Open vSwitch are reported as not modelled.
  * Law: never throws; every setting is a fact, known to change nothing, or an issue with a location; no message contains a secret.
  */
-export { editNetworkManager } from "./edit.js";
-export { writeKeyfileLinks } from "./edit-links.js";
+
+export { NETWORKMANAGER_FORMAT } from "./format.js";
 export { readNetworkManager } from "./read.js";
 export { readWrittenProfiles, type WrittenProfile } from "./read-settings.js";
-export { parseKeyfileStatements } from "./statements.js";

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationTree, type HostConfiguration, hostId, linkName } from "#model/index.js";
 import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
-import { editNixos, readNixos } from "./index.js";
+import { editNixos } from "./edit.js";
+import { readNixos } from "./index.js";
 
 const ETH0 = 'networking.interfaces.eth0.ipv4.addresses = [ { address = "10.0.0.2"; prefixLength = 24; } ];';
 const NETWORKD = "networking.useNetworkd = true;";

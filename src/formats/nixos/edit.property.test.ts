@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editNixos, readNixos } from "./index.js";
+import { editNixos } from "./edit.js";
+import { readNixos } from "./index.js";
 
 const INCIDENT = readFileSync("examples/inc-0004/fixed/machines/nl-k8s-01/networking.nix", "utf8");
 

@@ -4,7 +4,7 @@ import type { Edit, EditedRoute, EditRefusal } from "#formats/editing/index.js";
 import { type ConfigurationTree, linkName } from "#model/index.js";
 import { type Ip, ipv4, type Prefix, parseIPv4, parsePrefix, prefix } from "#model/ip/index.js";
 import { addRoute, removeRoute } from "../../../test/contract/edits.js";
-import { editNixos } from "./index.js";
+import { editNixos } from "./edit.js";
 
 const FOLDER = "examples/inc-0004/before/machines/nl-k8s-01";
 const NETWORKING = readFileSync(`${FOLDER}/networking.nix`, "utf8");

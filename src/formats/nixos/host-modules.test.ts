@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { type ConfigurationTree, formatSource, hostId, linkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { editNixos, readNixos } from "./index.js";
+import { editNixos } from "./edit.js";
+import { readNixos } from "./index.js";
 
 type Files = Readonly<Record<string, string>>;
 

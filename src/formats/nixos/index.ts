@@ -6,8 +6,8 @@
  * Not for: running `nix` (the caller does), fetching inputs, or reading nixpkgs modules without `nix`.
  * Law: a value that the files do not provide is an issue, never a guess; no input throws or runs forever.
  */
-export { editNixos } from "./edit.js";
-export { writeNixosLinks } from "./edit-links.js";
+
+export { NIXOS_FORMAT } from "./format.js";
 export { findHostFolders, GENERIC_SYSTEMS } from "./host-folders.js";
 export { findSystem, type SystemFile } from "./host-modules.js";
 export { listSystems, outlineSystem, type SystemOutline } from "./list-systems.js";

@@ -5,5 +5,4 @@
  * Not for: the node's links (`ifupdown`), SDN firewalls, logging.
  * Law: a line that is not understood keeps its position, as a rule with an unknown effect.
  */
-export { readProxmox } from "./read.js";
-export { parseFirewallStatements } from "./statements.js";
+export { PROXMOX_FORMAT } from "./format.js";

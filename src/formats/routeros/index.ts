@@ -6,7 +6,6 @@
  * Law: no text makes the reader throw; a menu that is not known to be without effect becomes an issue.
  */
 export { renderRouterosDifference } from "./commands.js";
-export { editRouteros } from "./edit.js";
+export { ROUTEROS_FORMAT } from "./format.js";
 export { readRouteros } from "./read.js";
-export { parseExportStatements } from "./statements.js";
 export { describeRouterosStep } from "./step-words.js";

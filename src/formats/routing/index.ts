@@ -5,4 +5,6 @@
  * Not for: the routes themselves. Only a snapshot has them.
  * Law: never throws; a file that sets routes or addresses makes its host unknown, and one that sets none has no effect.
  */
-export { parseRoutingStatements, ROUTE_SOURCE, readRouting } from "./read.js";
+
+export { ROUTING_FORMAT } from "./format.js";
+export { ROUTE_SOURCE } from "./read.js";

@@ -5,7 +5,8 @@
  * Not for: the files of packages in /usr/lib, whose values the fleet file states.
  * Law: never throws; a line that is not a boot step is still a statement, so a change to it is guarded.
  */
-export { editSysctls } from "./edit.js";
+
+export { SYSCTL_FORMAT } from "./format.js";
 export {
   listSettings,
   parseSysctlStatements,

@@ -1,5 +1,6 @@
 import { describeEditor } from "../../../test/contract/editor-contract.js";
-import { editUci, readUci } from "./index.js";
+import { editUci } from "./edit.js";
+import { readUci } from "./index.js";
 
 const ROUTER = `config interface 'loopback'
 	option device 'lo'

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ask, showEdit } from "../../../test/contract/edits.js";
-import { editUci } from "./index.js";
+import { editUci } from "./edit.js";
 
 const ROUTER = `config interface 'lan'
 	option device 'br-lan'

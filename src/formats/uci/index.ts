@@ -7,8 +7,6 @@
  */
 export type { ServerAddress } from "./dhcp-pools.js";
 export type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
-export { editUci } from "./edit.js";
-export { writeUciLinks } from "./edit-links.js";
+export { UCI_FORMAT } from "./format.js";
 export { parseUci } from "./parse.js";
 export { readUci } from "./read.js";
-export { parseUciStatements } from "./statements.js";

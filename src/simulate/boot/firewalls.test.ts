@@ -45,7 +45,10 @@ describe.skipIf(!existsSync(FOLDER))(
       const { snapshot } = live.value;
       const tree = { read: (path: string) => FILES[path] ?? null, list: () => [] };
       const configurations = new Map(
-        Object.entries(paths).map(([id, path]) => [hostId(id), CONFIG_FORMATS[configFormat](tree, path)]),
+        Object.entries(paths).map(([id, path]) => [
+          hostId(id),
+          CONFIG_FORMATS[configFormat].read(tree, path),
+        ]),
       );
       const bare = new Map([...snapshot.hosts].map(([id, { firewall: _, ...host }]) => [id, host]));
       const network = {

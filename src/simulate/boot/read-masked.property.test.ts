@@ -130,7 +130,7 @@ it.each(FILES)(
         const tree = treeOf({
           [path]: template.replaceAll(/NAME|WGKEY|HEX|PHRASE|NUMBER/g, (word) => chosen[word] ?? ""),
         });
-        const real = CONFIG_FORMATS[dialect](tree, path);
+        const real = CONFIG_FORMATS[dialect].read(tree, path);
         expect(
           factsOf(readMasked(tree, { dialect, path, source: { file: "fleet", line: 1, column: 1 } })),
         ).toEqual(factsOf(real));

@@ -38,7 +38,7 @@ function findHiddenErrors(real: HostConfiguration, masked: HostConfiguration): r
 
 function readSaved(tree: ConfigurationTree, { dialect, path }: ConfigurationFile): HostConfiguration {
   const watched = watchSavedFiles(tree, dialect);
-  const configuration = readOnce(CONFIG_FORMATS[dialect], watched.tree, path);
+  const configuration = readOnce(CONFIG_FORMATS[dialect].read, watched.tree, path);
   const issues = [...watched.errors.values()];
   return issues.length === 0 ? configuration : { ...emptyConfiguration(), issues };
 }

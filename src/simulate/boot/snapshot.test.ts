@@ -35,7 +35,7 @@ function deriveFleet(fleet: Fleet, texts: ReadonlyMap<string, string>): DerivedN
       host.id,
       mergeConfigurations([
         emptyConfiguration(),
-        ...host.configuration.map(({ dialect, path }) => CONFIG_FORMATS[dialect](tree, path)),
+        ...host.configuration.map(({ dialect, path }) => CONFIG_FORMATS[dialect].read(tree, path)),
       ]),
     ]),
   );

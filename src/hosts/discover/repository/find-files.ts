@@ -180,7 +180,7 @@ function splitNetplan(
 function areRivals(tree: Repository["tree"], files: readonly SignedFile[]): boolean {
   const claims = files.flatMap(({ dialect, path }) => [
     ...new Set(
-      CONFIG_FORMATS[dialect](tree, path).steps.flatMap(({ operation }) => {
+      CONFIG_FORMATS[dialect].read(tree, path).steps.flatMap(({ operation }) => {
         if (operation.kind !== "address-add") return [];
         const { link, ip, length } = operation.address;
         return [link, formatPrefix(prefix(ip, length))];

@@ -28,7 +28,7 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
   const read = (ports: readonly KnownPort[]): HostConfiguration => {
     const host = { id: hostId(name), os, versions: {}, ports, entries };
     return mergeConfigurations(
-      entries.map(({ dialect, path }) => CONFIG_FORMATS[dialect]({ ...tree, host }, path)),
+      entries.map(({ dialect, path }) => CONFIG_FORMATS[dialect].read({ ...tree, host }, path)),
     );
   };
   const first = read([]);

@@ -71,7 +71,7 @@ export function filesReadWith({ host, tree }: PlatformHost, entry: Configuration
   if (tree.read(entry.path) === null) return [];
   const texts = new Map<string, string | null>();
   const read = (path: string): string | null => cached(texts, path, () => tree.read(path));
-  const { loadedFiles } = CONFIG_FORMATS.k3s({ ...tree, read }, entry.path);
+  const { loadedFiles } = CONFIG_FORMATS.k3s.read({ ...tree, read }, entry.path);
   return [...texts].flatMap(([path, text]) => {
     const at = placeOnHost(host, entry, { path, isFolder: false, loadedFiles });
     return path === entry.path || text === null || at === null ? [] : [{ path: at, mode: 0o600, text }];

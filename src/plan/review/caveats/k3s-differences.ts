@@ -102,7 +102,7 @@ function readSettings({
         .filter(({ dialect }) => dialect === "k3s" || dialect === "nixos")
         .flatMap(
           ({ dialect, path, host }) =>
-            (tree && CONFIG_FORMATS[dialect]({ ...originalTree(tree), host }, path).k3s?.opaque) ?? [],
+            (tree && CONFIG_FORMATS[dialect].read({ ...originalTree(tree), host }, path).k3s?.opaque) ?? [],
         );
       return [host, settingsOf(k3s, real)];
     }),

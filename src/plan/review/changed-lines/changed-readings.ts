@@ -1,4 +1,4 @@
-import { CONFIG_FORMATS, STATEMENT_PARSERS } from "#formats/index.js";
+import { CONFIG_FORMATS } from "#formats/index.js";
 import { listNixosStatements } from "#formats/nixos/index.js";
 import { parseLineStatements, type ReadStatement, type WrittenStatement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
@@ -116,7 +116,7 @@ export function listStatements(changed: ChangedReading, side: "before" | "after"
     return own.entries.flatMap(({ path, host }) => listNixosStatements({ ...own.tree, host }, path));
   return paths.flatMap((path) => {
     const text = own.texts.get(path);
-    const parse = own.loaded.has(path) ? parseLineStatements : STATEMENT_PARSERS[dialect];
+    const parse = own.loaded.has(path) ? parseLineStatements : CONFIG_FORMATS[dialect].statements;
     return text === undefined ? [] : parse(text, path);
   });
 }
@@ -131,6 +131,6 @@ export function readWith(
   const { file } = statement.source;
   const edited = overlayTree(tree, new Map([[file, statement.write(value)]]));
   return mergeConfigurations(
-    entries.map(({ dialect, host, path }) => CONFIG_FORMATS[dialect]({ ...edited, host }, path)),
+    entries.map(({ dialect, host, path }) => CONFIG_FORMATS[dialect].read({ ...edited, host }, path)),
   );
 }

@@ -1,0 +1,12 @@
+import type { FormatCode } from "#formats/editing/index.js";
+import { editNetplan } from "./edit.js";
+import { writeNetplanLinks } from "./edit-links.js";
+import { readNetplan } from "./read.js";
+import { parseNetplanStatements } from "./statements.js";
+
+export const NETPLAN_FORMAT: FormatCode = {
+  read: readNetplan,
+  edit: editNetplan,
+  statements: parseNetplanStatements,
+  writeLinks: writeNetplanLinks,
+};
