@@ -6,6 +6,7 @@ import {
   type Group,
   grouped,
   type HostId,
+  isWrittenFormat,
   networkOf,
   type Source,
   statesIpv6,
@@ -15,7 +16,7 @@ import { truncate } from "#model/text/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { type ChangedLine, isWritten } from "./changed-line.js";
+import type { ChangedLine } from "./changed-line.js";
 import {
   type ChangedReading,
   findChangedReadings,
@@ -221,7 +222,7 @@ function findReportedLines(
 
 /** The files of dnsmasq and RouterOS are deployed by hand anyway. */
 function findRangeLines(reader: ChangedReading, { before, after }: Accounting): readonly ChangedLine[] {
-  if (!isWritten(reader.dialect)) return [];
+  if (!isWrittenFormat(reader.dialect)) return [];
   const [gone, added] = [
     findOwnRanges(reader.host.id, before, after),
     findOwnRanges(reader.host.id, after, before),

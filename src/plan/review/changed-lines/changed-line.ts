@@ -18,8 +18,3 @@ export interface ChangedLine {
 export function describeLine({ file, line, key, change }: ChangedLine): string {
   return `${file}:${line}: ${key} (${change === "affected" ? "affected by the change" : change})`;
 }
-
-/** Whether `apply` writes files in this config format. */
-export function isWritten(configFormat: ConfigFormat): boolean {
-  return !["dnsmasq", "routeros", "routing"].includes(configFormat);
-}

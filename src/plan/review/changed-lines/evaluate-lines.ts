@@ -1,9 +1,9 @@
-import { grouped } from "#model/index.js";
+import { grouped, isWrittenFormat } from "#model/index.js";
 import { few, plural } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { type PlanOutcome, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { AccountedLines } from "./account-for-lines.js";
-import { type ChangedLine, describeLine, isWritten } from "./changed-line.js";
+import { type ChangedLine, describeLine } from "./changed-line.js";
 
 /** An unmodelled changed line blocks the plan. An existing refusal is more informative, and is kept. */
 export function stopAtLines(outcome: PlanOutcome, { unmodelled }: AccountedLines): UnknownOutcome | null {
@@ -22,7 +22,8 @@ export function findDnsCaveats(
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do") return [];
   const changing = new Set(outcome.kind === "proved" ? outcome.change.changes.map(({ host }) => host) : []);
   const whenOf = ({ dialect, hosts, key }: ChangedLine): string => {
-    if (!isWritten(dialect)) return "`pointsman apply` does not write these files: deploy them yourself.";
+    if (!isWrittenFormat(dialect))
+      return "`pointsman apply` does not write these files: deploy them yourself.";
     if (!hosts.every((host) => changing.has(host)))
       return "Some of these hosts have no step in the plan: activate the settings there yourself.";
     // OpenWrt reloads its network, and not dnsmasq.
@@ -31,7 +32,7 @@ export function findDnsCaveats(
       : "They are written and activated with the change.";
   };
   return grouped(
-    dns.filter(({ dialect }) => !isGuarded || !isWritten(dialect)),
+    dns.filter(({ dialect }) => !isGuarded || !isWrittenFormat(dialect)),
     whenOf,
   ).map((lines) => ({
     kind: "dns",
