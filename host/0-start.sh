@@ -20,7 +20,7 @@
 #   daemon, tried the network daemon after `find_daemon`, and whether it has read the new files
 #   env_prefix, config_dir, data_dir, bin_dir, kubeconfig, etcd_*   the defaults of a unit after `find_distribution`
 #
-# What it knows of other software, such as is_cni and OTHERS_LINKS, is inserted here by src/model/shell-definitions.ts.
+# What it knows of other software and of config formats, such as is_cni and NETWORK_TOOLS, is inserted here by src/model/shell-definitions.ts.
 set -uf
 umask 077
 # A shell exits if it cannot fork. The rollback timer's loop then re-executes itself, in the same process, until it can.

@@ -117,7 +117,7 @@ takes_long() {
   [ "$verb" != switch ] || { [ -e "$R/state.armed" ] && has_systemd && may_restart_daemon; } || return
   [ "$verb" != revert ] || [ ! -e "$S/records/$ID/persisted.no" ]
 }
-may_restart_daemon() { is_own_network && { persists "nixos-system$TAB" || uses netplan || uses networkd || uses networkmanager; }; }
+may_restart_daemon() { is_own_network && { persists "nixos-system$TAB" || uses_daemon; }; }
 # A run has one controller at a time: the last one to claim the host. `claims/last` records it as RUN@CONTROLLER, even after the host is
 # released, so a controller that was suspended meanwhile is rejected. The check is repeated under the lock, so that no claim falls between
 # check and action. An operator at the console names no controller and is always accepted. So is any caller if no claim is recorded, as

@@ -21,8 +21,8 @@ create_file() { # [private]
   empty "$new" || return
   case $1:$target in
     private:/etc/systemd/network/*) chown -- :systemd-network "$new" && chmod 640 "$new" ;;
-    private:* | *:/etc/netplan/* | *:/etc/wireguard/* | *:/etc/rancher/* | */NetworkManager/system-connections/*) chmod 600 "$new" ;;
-    *) chmod 644 "$new" ;;
+    private:*) chmod 600 "$new" ;;
+    *) if is_private_file "$target"; then chmod 600 "$new"; else chmod 644 "$new"; fi ;;
   esac
 }
 # Secrets are not sent: `secret-not-copied:OFFSET:LENGTH:` in a new text stands for those bytes of the file that it replaces.

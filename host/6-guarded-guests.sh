@@ -9,7 +9,7 @@ save_guests() {
   local detached
   guests=''
   case $command_kind in activate | undo) ;; *) return 0 ;; esac
-  case $tool in netplan | networkd | networkmanager | ifupdown2 | uci | nixos | command) ;; *) return 0 ;; esac
+  is_network_tool "$tool" || [ "$tool" = command ] || return 0
   if [ -s "$R/guests" ] && [ "$rebooted" = no ]; then
     guests=$(cat "$R/guests")
     detached=$(detached_guests)

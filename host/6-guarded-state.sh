@@ -88,7 +88,7 @@ without_change() {
 until_quiet() {
   now
   latest=$((up + 20)) since=$up seen=''
-  activates 'netplan|networkd|networkmanager|ifupdown2|uci|nixos|command' || [ "$(view)" != "$before" ] || return 0
+  activates "$NETWORK_TOOLS|command" || [ "$(view)" != "$before" ] || return 0
   while now && [ "$up" -lt "$latest" ]; do
     present=$(view) unleased=$(missing "$(cat "$R/leases-before")" "$(leased_links)")
     [ "$present" = "$seen" ] && [ -z "$unleased" ] || since=$up seen=$present

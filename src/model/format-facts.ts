@@ -12,8 +12,8 @@ interface FormatFacts {
   readonly directory: string | null;
   /** The file at which the platform starts to read the network; null if it has none. */
   readonly mainFile: string | null;
-  /** A new file in `directory` gets mode 0600. */
-  readonly isPrivate: boolean;
+  /** Patterns of `case` for the files that get mode 0600 if they are new. */
+  readonly privateFiles: readonly string[];
   /** What brings the network up from its files. */
   readonly tool: NetworkTool | null;
   /** Shell patterns for the files that a reload puts into effect, even if a run has not changed them. */
@@ -41,7 +41,7 @@ const READ_ONLY = {
   setsInterfaces: false,
   directory: null,
   mainFile: null,
-  isPrivate: false,
+  privateFiles: [],
   tool: null,
   reloadedFiles: [],
   programs: [],
@@ -83,7 +83,7 @@ const FORMATS = {
     ...OF_NETWORK,
     directory: "/etc/netplan",
     // The files may hold keys.
-    isPrivate: true,
+    privateFiles: ["/etc/netplan/*"],
     tool: "netplan",
     reloadedFiles: ["/etc/netplan/*.yaml"],
     programs: ["netplan", "systemd"],
@@ -105,7 +105,7 @@ const FORMATS = {
     ...OF_NETWORK,
     directory: "/etc/NetworkManager/system-connections",
     // It ignores a profile that others can read.
-    isPrivate: true,
+    privateFiles: ["*/NetworkManager/system-connections/*"],
     tool: "networkmanager",
     // A run reapplies only the profiles that it changes.
     reloadedFiles: [],
@@ -116,7 +116,7 @@ const FORMATS = {
       readsAnyName: true,
     },
   },
-  k3s: { ...READ_ONLY, isWritten: true },
+  k3s: { ...READ_ONLY, isWritten: true, privateFiles: ["/etc/rancher/*"] },
   // Proxmox VE activates its firewall files on all nodes as soon as they are written.
   proxmox: READ_ONLY,
   // An export is not a file on its router.
@@ -141,6 +141,12 @@ export const LISTED_FORMATS = namesWith(FORMATS, "isListed");
 
 /** The formats whose files a plan can hold. */
 export const WRITTEN_FORMATS = namesWith(FORMATS, "isWritten");
+
+/** The `privateFiles` of all formats, and the files of wg-quick, which no format reads. */
+export const PRIVATE_FILES: readonly string[] = [
+  ...Object.values(FORMAT_FACTS).flatMap(({ privateFiles }) => privateFiles),
+  "/etc/wireguard/*",
+];
 
 /** Whether `apply` writes files in this config format. */
 export function isWrittenFormat(format: ConfigFormat): format is (typeof WRITTEN_FORMATS)[number] {

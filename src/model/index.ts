@@ -165,6 +165,7 @@ export {
   isWrittenFormat,
   LISTED_FORMATS,
   type NetworkDaemon,
+  PRIVATE_FILES,
   TOOL_FACTS,
   WRITTEN_FORMATS,
 } from "./format-facts.js";

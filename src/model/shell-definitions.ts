@@ -11,10 +11,11 @@ import {
 } from "#model/software/index.js";
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import { DISTRIBUTIONS, KNOWN_DISTRIBUTIONS, servicesOf } from "./distribution.js";
+import { CHECKING_TOOLS, NETWORK_TOOLS, PRIVATE_FILES, TOOL_FACTS } from "./format-facts.js";
 
 /** A script of host/ with what it uses of the definitions below. They follow its opening comment, so that `#!` stays first. */
 export function withDefinitions(script: string): string {
-  const used = [...defineSoftware(), ...defineDistributions()].filter(({ name }) =>
+  const used = [...defineSoftware(), ...defineDistributions(), ...defineFormats()].filter(({ name }) =>
     new RegExp(`\\b${name}\\b`).test(script),
   );
   const comment = /^(?:#.*\n)*/.exec(script)?.[0] ?? "";
@@ -81,6 +82,22 @@ function renderDistribution(name: (typeof KNOWN_DISTRIBUTIONS)[number]): string 
     etcd_client: etcdTls.client,
   }).map(([key, value]) => `${key}=${shellQuote(value)}`);
   return `    ${servicesOf(name).join(" | ")}) ${assignments.join(" ")} ;;\n`;
+}
+
+function defineFormats(): readonly Definition[] {
+  const withDaemons = NETWORK_TOOLS.filter((tool) => TOOL_FACTS[tool].daemons.length > 0);
+  const deleting = NETWORK_TOOLS.filter((tool) => TOOL_FACTS[tool].deletesForeignRoutes);
+  return [
+    predicate("is_private_file", PRIVATE_FILES),
+    predicate("is_network_tool", NETWORK_TOOLS),
+    predicate("is_checking_tool", CHECKING_TOOLS),
+    predicate("deletes_foreign_routes", deleting),
+    variable("NETWORK_TOOLS", NETWORK_TOOLS.join("|")),
+    {
+      name: "uses_daemon",
+      text: `uses_daemon() { ${withDaemons.map((tool) => `uses ${tool}`).join(" || ")}; }`,
+    },
+  ];
 }
 
 /** A function, because `case` takes no alternatives from a variable, and grep would cost a process for each word. */

@@ -1,3 +1,5 @@
+import { PRIVATE_FILES } from "#model/index.js";
+
 /** The permissions of a file that a host did not have. */
 interface NewFileMode {
   readonly mode: string;
@@ -5,8 +7,10 @@ interface NewFileMode {
   readonly group?: string;
 }
 
-/** Files here may hold keys, and NetworkManager ignores a profile that others can read. */
-const ALWAYS_PRIVATE = /^\/etc\/(?:netplan|wireguard|rancher)\/|\/NetworkManager\/system-connections\//;
+const ALWAYS_PRIVATE = new RegExp(
+  `^(?:${PRIVATE_FILES.join("|").replaceAll(".", "\\.").replaceAll("*", ".*")})$`,
+  "s",
+);
 
 /** What a new file gets if no mode was asked for. `create_file` in the host program does the same. */
 export function newFileMode(at: string, isPrivate = false): NewFileMode {

@@ -95,10 +95,10 @@ export function daemonFiles(host: PlatformHost, file: ConfigurationFile): readon
 }
 
 function inOwnDirectory(host: PlatformHost, file: ConfigurationFile): readonly LabFile[] {
-  const { directory, isPrivate } = FORMAT_FACTS[file.dialect];
+  const { directory, privateFiles } = FORMAT_FACTS[file.dialect];
   return directory === null
     ? []
-    : copiedFiles(host, file, { folder: directory, mode: isPrivate ? 0o600 : 0o644 });
+    : copiedFiles(host, file, { folder: directory, mode: privateFiles.length > 0 ? 0o600 : 0o644 });
 }
 
 const UNITS: Readonly<Record<NetworkDaemon, () => readonly LabFile[]>> = {
