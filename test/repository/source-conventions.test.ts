@@ -99,6 +99,11 @@ describe("Each shipped file", () => {
     expect(FILES.filter(hasOwnCache)).toEqual([]);
   });
 
+  it("finds the package's files with `packagePath`, since a bundle lies elsewhere than its source", () => {
+    const own = FILES.filter((path) => readFileSync(join(ROOT, path), "utf8").includes("import.meta"));
+    expect(own).toEqual(["src/commands/cli/main.ts", "src/disk/package-path.ts"]);
+  });
+
   it("leaves randomness to its caller in the pure directories", () => {
     const pure = FILES.filter((path) =>
       /^src\/(?:model|formats|simulate|checks|plan|edit|verdict|monitor|hosts\/discover)\//.test(path),

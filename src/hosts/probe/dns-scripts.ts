@@ -1,8 +1,8 @@
 import { readFileSync } from "node:fs";
-import { fileURLToPath } from "node:url";
+import { packagePath } from "#disk/index.js";
 import { TOOL_PATH } from "./ping-script.js";
 
-const RESOLVER_FUNCTIONS = fileURLToPath(new URL("../../../host/read/resolver.sh", import.meta.url));
+const RESOLVER_FUNCTIONS = packagePath("host/read/resolver.sh");
 
 /** Puts the functions of `host/read/resolver.sh` in front of a script that calls them. */
 export function withResolverFunctions(script: string): string {
