@@ -1,3 +1,4 @@
+import { DISTRIBUTIONS } from "./distribution.js";
 import type { ConfigurationFile, FleetHost } from "./fleet.js";
 import { FORMAT_FACTS } from "./format-facts.js";
 
@@ -65,8 +66,11 @@ function placeInMixedFolder(
 
 function placeOfSettings(name: string, program: "k3s" | "rke2"): string {
   // Each writes its kubeconfig under its own name.
-  if (name === "k3s.yaml" || name === `${program}.yaml`) return `/etc/rancher/${program}/config.yaml`;
-  return /\.ya?ml(?:\.d)?$/.test(name) ? `/etc/rancher/${program}/${name}` : `/etc/systemd/system/${name}`;
+  if (name === "k3s.yaml" || name === `${program}.yaml`)
+    return `${DISTRIBUTIONS[program].configDir}/config.yaml`;
+  return /\.ya?ml(?:\.d)?$/.test(name)
+    ? `${DISTRIBUTIONS[program].configDir}/${name}`
+    : `/etc/systemd/system/${name}`;
 }
 
 /** The names of a path one by one, without those that lead nowhere. */

@@ -1,4 +1,4 @@
-import type { HostId } from "#model/index.js";
+import { DISTRIBUTIONS, type HostId } from "#model/index.js";
 import { type FoundCluster, hostsOf } from "./find-clusters.js";
 import type { FoundHost } from "./found.js";
 
@@ -23,8 +23,8 @@ export function findMissedNodes(
 }
 
 const PRODUCTS: readonly (readonly [string, RegExp])[] = [
-  ["RKE2", /^\/etc\/rancher\/rke2\//],
-  ["k3s", /^\/etc\/(?:rancher\/k3s\/|systemd\/system\/k3s)/],
+  ["RKE2", new RegExp(`^${DISTRIBUTIONS.rke2.configDir}/`)],
+  ["k3s", new RegExp(`^(?:${DISTRIBUTIONS.k3s.configDir}/|/etc/systemd/system/k3s)`)],
 ];
 
 const say = {

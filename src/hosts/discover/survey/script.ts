@@ -1,5 +1,11 @@
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
-import { IS_RESOLV_CONF_GENERATED } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  IS_RESOLV_CONF_GENERATED,
+  NODE_PROGRAMS,
+  programPaths,
+  servicesOf,
+} from "#model/index.js";
 import { ASK_KUBECTL } from "./ask-kubectl.js";
 import { COPY_K3S } from "./copy-k3s.js";
 
@@ -46,10 +52,10 @@ systemctl --version 2>/dev/null | sed -n '1s/^systemd /version systemd /p'
 dpkg-query -W -f '\${Status} \${Package} \${Version}\\n' netplan.io netplan-generator ifupdown ifupdown2 2>/dev/null | sed -n 's/^[a-z]* ok installed /version /p'
 [ ! -d /etc/netplan ] || rpm -q --qf 'version netplan %{VERSION}\\n' netplan 2>/dev/null | grep '^version '
 [ ! -d /etc/pve ] || fact proxmox
-for unit in systemd-networkd NetworkManager networking k3s k3s-agent rke2-server rke2-agent snap.microk8s.daemon-kubelite kubelet keepalived; do
+for unit in systemd-networkd NetworkManager networking ${NODE_PROGRAMS.flatMap(servicesOf).join(" ")} snap.microk8s.daemon-kubelite kubelet keepalived; do
   [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || fact active "$unit"
 done
-for unit in k3s k3s-agent rke2-server rke2-agent; do
+for unit in ${NODE_PROGRAMS.flatMap(servicesOf).join(" ")}; do
   [ "$(systemctl is-enabled "$unit" 2>/dev/null)" != enabled ] || fact enabled "$unit"
 done
 [ "$(systemctl is-active NetworkManager 2>/dev/null)" != active ] || (
@@ -75,7 +81,7 @@ for link in /sys/class/net/*; do
 done
 for state in /run/network/ifstatenew /var/tmp/network/ifstatenew; do [ ! -s "$state" ] || fact ifupdown2; done
 for folder in /etc/netplan /etc/network/interfaces.d /etc/systemd/network /etc/NetworkManager/system-connections \\
-  /etc/config /etc/nixos /etc/rancher/k3s /etc/rancher/rke2 /etc/rancher/*/config.yaml.d; do
+  /etc/config /etc/nixos ${programPaths("configDir").join(" ")} ${programPaths("configDir", "/config.yaml.d").join(" ")}; do
   if [ -d "$folder" ] && ! ls "$folder/." >/dev/null 2>&1; then fact unreadable "$folder"; fi
 done
 copy /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
@@ -102,7 +108,7 @@ ${COPY_K3S}for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do
 done
 sed -n 's/^FLANNEL_NETWORK=/flannel /p' /run/flannel/subnet.env 2>/dev/null
 grep -hoE -- '--(cluster-cidr|service-cluster-ip-range)=[0-9a-fA-F.:/,]+' \\
-  /etc/kubernetes/manifests/*.yaml /var/lib/rancher/rke2/agent/pod-manifests/*.yaml \\
+  /etc/kubernetes/manifests/*.yaml ${DISTRIBUTIONS.rke2.dataDir}/agent/pod-manifests/*.yaml \\
   /var/snap/microk8s/current/args/kube-* 2>/dev/null | sort -u | sed 's/^--/flag /'
 ${ASK_KUBECTL}if nodes=$(ask get nodes -o 'jsonpath={range .items[*]}node{"\\t"}${NODES}{"\\n"}{end}') && [ -n "$nodes" ]; then
   fact "$nodes"

@@ -1,5 +1,5 @@
 import { findUfwPaths } from "#formats/ufw/index.js";
-import type { ConfigurationFile, FleetHost } from "#model/index.js";
+import { type ConfigurationFile, DISTRIBUTIONS, type FleetHost } from "#model/index.js";
 import { copiedFiles } from "./copied-files.js";
 import {
   daemonFiles,
@@ -74,7 +74,7 @@ function formatFiles(host: PlatformHost, file: ConfigurationFile): readonly LabF
     case "k3s":
       return [
         ...copiedFiles(host, file, {
-          folder: `/etc/rancher/${file.program ?? "k3s"}`,
+          folder: DISTRIBUTIONS[file.program ?? "k3s"].configDir,
           mode: 0o600,
         }),
         ...filesReadWith(host, file),

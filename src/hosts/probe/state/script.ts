@@ -1,6 +1,6 @@
 import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
-import { IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
+import { DISTRIBUTIONS, IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
 import { withResolverFunctions } from "../dns-scripts.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
@@ -96,7 +96,7 @@ has_no_nf_tables() {
   [ "$symbols" = netif_receive_skb ]
 }
 nf_rules() { if ! has "$2" && has_no_nf_tables; then show '' "file $1"; else rules "$@"; fi; }
-k3s=/var/lib/rancher/k3s/data/current/bin
+k3s=${DISTRIBUTIONS.k3s.binDir}
 for ip in ip ip6; do
   tool=\${ip}tables names=/proc/net/\${ip}_tables_names
   newer=$tool-nft-save older=$tool-legacy-save
