@@ -17,12 +17,20 @@ describe("The owner of an old address", () => {
     ["NETAVARK_INPUT", ["Podman"]],
     ["LIBVIRT_INP", ["libvirt"]],
     ["ts-input", ["Tailscale"]],
+    ["ANTREA_PEERS", [null]],
+    ["LIBVIRT-MIGRATION", [null]],
     ["ts-servers", [null]],
     ["calico-peers", [null]],
     ["DOCKER-USER", [null]],
     ["PVEFW-HOST-IN", [null]],
   ])("in the chain %s is %j", (chain, owners) => {
     expect(reported([`-A INPUT -j ${chain}`, `-A ${chain} -s 10.0.0.2/32 -j ACCEPT`])).toEqual(owners);
+  });
+
+  it("is the operator, if a comment only says what the rule is for", () => {
+    expect(reported(['-A INPUT -s 10.0.0.2/32 -m comment --comment "cilium: from n2" -j ACCEPT'])).toEqual([
+      null,
+    ]);
   });
 
   it.each([

@@ -22,16 +22,15 @@ const OWNERS = SOFTWARE.flatMap(({ name, firewall }) => {
     oldAddresses,
     tables = [],
     chains = [],
-    exactChains = chains,
     operatorChains = [],
     sets = [],
-  } = firewall;
+  } = { ...firewall, ...firewall.exact };
   return {
     name,
     oldAddresses,
-    chains: exactChains,
+    chains,
     table: new RegExp(`^${anyPattern(tables)}`),
-    chain: new RegExp(`^(?!${anyPattern(operatorChains)})${anyPattern(exactChains)}`),
+    chain: new RegExp(`^(?!${anyPattern(operatorChains)})${anyPattern(chains)}`),
     set: new RegExp(`^${anyPattern(sets)}`),
   };
 });
@@ -41,11 +40,13 @@ export const RULE_OWNERS: readonly string[] = OWNERS.flatMap(({ name, oldAddress
   oldAddresses === "kept" ? name : [],
 );
 
+const COMMENTS = SOFTWARE.flatMap(({ firewall }) => firewall?.exact?.comments ?? firewall?.comments ?? []);
+
 /** The rules that other software adds to the host's own chains. */
 const THEIR_LINE = new RegExp(
   anyPattern([
     `-[jg] ${anyPattern(OWNERS.flatMap(({ chains }) => chains))}`,
-    `comment "?${firewallPattern("comments")}`,
+    `comment "?${anyPattern(COMMENTS)}`,
     `-[io] ${firewallPattern("bridges")} `,
   ]),
 );

@@ -5,7 +5,12 @@ export const ANTREA = {
   name: "Antrea",
   links: [[/^antrea-/, "cni", "reserved"]],
   onHost: { untracked: ["antrea-*"] },
-  firewall: { oldAddresses: "updated", chains: ["ANTREA"], sets: ["ANTREA-"] },
+  firewall: {
+    oldAddresses: "updated",
+    chains: ["ANTREA"],
+    exact: { chains: ["ANTREA-"] },
+    sets: ["ANTREA-"],
+  },
   podNetwork: {
     // The defaults in docs/network-requirements.md.
     ports: [

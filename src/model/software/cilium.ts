@@ -21,7 +21,7 @@ export const CILIUM = {
     oldAddresses: "updated",
     chains: ["CILIUM"],
     // An agent that starts renames its chains for a moment. A rollback must not expect those to stay.
-    exactChains: ["(OLD_)?CILIUM"],
+    exact: { chains: ["(OLD_)?CILIUM"], comments: [] },
     sets: ["cilium"],
     tables: ["cilium"],
     comments: ["cilium:"],

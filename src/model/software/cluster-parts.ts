@@ -25,7 +25,7 @@ export const CLUSTER_PARTS = [
   },
   {
     name: "kube-vip",
-    firewall: { oldAddresses: "updated", tables: ["kube[-_]vip"] },
+    firewall: { oldAddresses: "updated", tables: ["kube[-_]vip"], exact: { tables: [] } },
     workloads: { names: /kube-?vip/, scannedAs: "kube-vip" },
   },
   {
@@ -45,7 +45,13 @@ export const CLUSTER_PARTS = [
     name: "CNI bridge",
     links: [[/^cni\d+$/, "pod-bridge", "reserved"]],
     onHost: { untracked: ["cni*"] },
-    firewall: { oldAddresses: "updated", chains: ["CNI-"], tables: ["cni[-_]"], hasOnlyPodRules: true },
+    firewall: {
+      oldAddresses: "updated",
+      chains: ["CNI-"],
+      tables: ["cni[-_]"],
+      exact: { tables: ["cni_"] },
+      hasOnlyPodRules: true,
+    },
   },
   {
     name: "Multus",

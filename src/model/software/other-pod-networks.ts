@@ -39,7 +39,7 @@ export const OTHER_POD_NETWORKS = [
   {
     name: "kubenet",
     links: [[/^cbr\d+$/, "pod-bridge", "guess"]],
-    firewall: { oldAddresses: "updated", comments: ["kubenet:"] },
+    firewall: { oldAddresses: "updated", comments: ["kubenet:"], exact: { comments: [] } },
   },
   {
     name: "kindnet",

@@ -1,7 +1,7 @@
 import { SOFTWARE } from "./all.js";
 import type { FirewallNames, LinkGlobs } from "./software.js";
 
-type NameList = Exclude<keyof FirewallNames, "oldAddresses" | "hasOnlyPodRules">;
+type NameList = Exclude<keyof FirewallNames, "oldAddresses" | "exact" | "hasOnlyPodRules">;
 
 /** One regular expression for a kind of firewall name of all programs. It has no anchors. */
 export function firewallPattern(list: NameList): string {

@@ -24,7 +24,12 @@ export const RUNTIMES = [
       [/^cni-podman\d/, "container-bridge", "usual"],
     ],
     onHost: { trackedIfNamed: ["podman*"] },
-    firewall: { oldAddresses: "kept", chains: ["NETAVARK"], tables: ["netavark"] },
+    firewall: {
+      oldAddresses: "kept",
+      chains: ["NETAVARK"],
+      exact: { chains: ["NETAVARK[-_]"] },
+      tables: ["netavark"],
+    },
   },
   {
     name: "Proxmox VE",
@@ -69,7 +74,12 @@ export const RUNTIMES = [
     name: "libvirt",
     links: [[/^virbr\d+$/, "guest-bridge", "usual"]],
     onHost: { trackedIfNamed: ["virbr[0-9]*"] },
-    firewall: { oldAddresses: "kept", chains: ["LIBVIRT"], tables: ["libvirt_"] },
+    firewall: {
+      oldAddresses: "kept",
+      chains: ["LIBVIRT"],
+      exact: { chains: ["LIBVIRT_(INP|OUT|FW[IOX]|PRT)"] },
+      tables: ["libvirt_"],
+    },
   },
   {
     name: "LXC",

@@ -80,8 +80,8 @@ export interface FirewallNames {
    */
   readonly oldAddresses: "updated" | "kept" | "configured";
   readonly chains?: readonly string[];
-  /** Replaces `chains` in the search for old addresses, which must miss no chain of the operator's. */
-  readonly exactChains?: readonly string[];
+  /** Narrower patterns for the search for old addresses, which must miss no rule of the operator's. */
+  readonly exact?: Pick<FirewallNames, "chains" | "tables" | "comments">;
   /** Its ipsets, which a rollback does not touch. */
   readonly sets?: readonly string[];
   /** Tables of nftables that are all its own. */

@@ -9,7 +9,11 @@ export const VPNS = [
       [/^tailscale/, "mesh-vpn", "usual"],
     ],
     onHost: { trackedIfNamed: ["tailscale*"] },
-    firewall: { oldAddresses: "kept", chains: ["ts-"], exactChains: ["ts-(input|forward|postrouting)$"] },
+    firewall: {
+      oldAddresses: "kept",
+      chains: ["ts-"],
+      exact: { chains: ["ts-(input|forward|postrouting)$"] },
+    },
     routing: { tables: [52], marks: [[0x80000, 0xff0000]] },
   },
   {
