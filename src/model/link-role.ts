@@ -6,7 +6,7 @@ import {
   SOFTWARE,
   type SoftwareName,
 } from "#model/software/index.js";
-import { cached } from "./maps.js";
+import { memoized } from "./memoized.js";
 
 /** What the name of an interface says about it. */
 interface KnownName {
@@ -20,22 +20,18 @@ const ROWS = SOFTWARE.flatMap(({ name, links = [] }) =>
   links.map(([pattern, role, certainty]) => ({ pattern, software: name, role, certainty })),
 );
 
-/** Planning asks about each name many times. But pods bring new names for as long as `watch` runs. */
-const LOOKED_UP = new Map<string, KnownName | null>();
-const MAX_NAMES = 50_000;
-
 /** Most names are in no row. */
 const ANY_ROW = new RegExp(ROWS.map(({ pattern }) => pattern.source).join("|"));
 
 /** Which software gives an interface this name, and what for; null for a host's own interface. */
 export function roleOfLink(name: string | null): KnownName | null {
-  if (LOOKED_UP.size > MAX_NAMES) LOOKED_UP.clear();
-  return name === null ? null : cached(LOOKED_UP, name, findRow);
+  return name === null ? null : findRow(name);
 }
 
-function findRow(name: string): KnownName | null {
-  return (ANY_ROW.test(name) && ROWS.find(({ pattern }) => pattern.test(name))) || null;
-}
+const findRow = memoized(
+  (name: string): KnownName | null =>
+    (ANY_ROW.test(name) && ROWS.find(({ pattern }) => pattern.test(name))) || null,
+);
 
 /** Whether an interface has one of these roles. A guess does not count, so this may decide what to leave out. */
 export function hasRole(name: string | null, ...roles: readonly LinkRole[]): boolean {
