@@ -58,6 +58,11 @@ describe("A route through a firewall", () => {
     expect(code).toBe(3);
   });
 
+  it("needs no UDP port but Antrea's own, since a tunnel sends no replies", async () => {
+    const open = [6081, 10351].map((port) => `-A FORWARD -p udp --dport ${port} -j ACCEPT`);
+    expect(await planDetour(ANTREA, [...open, "-A FORWARD -p udp -j DROP"])).toMatchObject({ code: 0 });
+  });
+
   it("may lose the port of a tunnel that the nodes do not have", async () => {
     expect(await planDetour({ "antrea-gw0": {} }, dropping("udp", 6081))).toMatchObject({ code: 0 });
   });

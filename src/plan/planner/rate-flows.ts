@@ -226,7 +226,7 @@ function classify(
     const ports = node === undefined ? [] : podNetworkPortsOn(node.host).map(({ number }) => number);
     return [
       host.id,
-      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer}${ports.join()} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
+      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${ports.join()} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
     ];
   });
   const classes = classifyHosts(withTarget, before.segments, [...sshPorts.values(), ...quorums.ports]);

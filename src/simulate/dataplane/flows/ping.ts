@@ -1,5 +1,6 @@
 import type { ServicePort } from "#model/index.js";
 import { formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
+import { podNetworkPortsOn } from "#model/nodes/index.js";
 import { beginPacket } from "../hops/mtu.js";
 import { walkPacket } from "../hops/walk-packet.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
@@ -53,6 +54,8 @@ export function walkPing(walk: Walk, asking: Asking): Ping {
   if (request.pod === undefined && staysSilent(walk, at.host, asking, anycast !== null)) {
     return { verdict: "lost-reply", path, back: [], outs: [out, null], accepted };
   }
+  if (isOneWay(walk, at.host, asking))
+    return { verdict: "delivered", path, back: [], outs: [out, null], accepted };
   beginPacket(walk, "reply");
   const answer = answerTo(accepted.header ?? header);
   const reply = walkPacket(walk, {
@@ -98,6 +101,16 @@ function staysSilent(walk: Walk, host: number, { port }: Asking, isAnycast: bool
       : ["anycast", "the anycast address of a subnet's routers accepts no TCP"];
   note(walk, host, { link: null, decision: "drop", rule, why });
   return true;
+}
+
+/** A pod network sends its UDP packets to the same port in both directions, so the way back is a flow of its own. */
+function isOneWay(walk: Walk, host: number, { port }: Asking): boolean {
+  return (
+    port?.protocol === "udp" &&
+    podNetworkPortsOn(stateOf(walk, host).host).some(
+      ({ protocol, number }) => protocol === "udp" && number === port.number,
+    )
+  );
 }
 
 interface Exchange {
