@@ -110,13 +110,15 @@ it("A snapshot has the DNS servers of a host, but not those that a namespace bor
   expect(await askDnsServers(sessionOf, hostId("node"))).toBeNull();
 });
 
+/** The resolver of the busybox host after a script has run there. */
+const ask = async (script: string) => {
+  const session = await sessionOf(hostId("busybox"));
+  if (session.ok) await session.value.run({ words: ["sh", "-c", script], timeoutMs: 30_000 });
+  return askResolver(sessionOf, hostId("busybox"));
+};
+
 it("A host whose local stub is dead has no working DNS server, and servers behind TLS are not queried", async () => {
   await useServers("busybox", "127.0.0.53");
-  const ask = async (script: string) => {
-    const session = await sessionOf(hostId("busybox"));
-    if (session.ok) await session.value.run({ words: ["sh", "-c", script], timeoutMs: 30_000 });
-    return askResolver(sessionOf, hostId("busybox"));
-  };
   expect(
     await ask("mkdir -p /run/systemd/resolve; echo nameserver 10.0.0.1 >/run/systemd/resolve/resolv.conf"),
   ).toMatchObject({ value: { servers: ["10.0.0.1"] } });
@@ -126,6 +128,14 @@ it("A host whose local stub is dead has no working DNS server, and servers behin
   expect(await ask("mkdir -p /etc/systemd; echo DNSOverTLS=yes >/etc/systemd/resolved.conf")).toMatchObject({
     value: { servers: ["127.0.0.53"] },
   });
+});
+
+it("The servers behind OpenWrt's dnsmasq count, unless it is told to ignore them", async () => {
+  await useServers("busybox", "127.0.0.1");
+  const auto = "mkdir -p /tmp/resolv.conf.d; echo nameserver 10.0.0.1 >/tmp/resolv.conf.d/resolv.conf.auto";
+  expect(await ask(auto)).toMatchObject({ value: { servers: ["127.0.0.1", "10.0.0.1"] } });
+  const ignoring = "mkdir -p /etc/config; echo option noresolv 1 >/etc/config/dhcp";
+  expect(await ask(ignoring)).toMatchObject({ value: { servers: ["127.0.0.1"] } });
 });
 
 it.each([

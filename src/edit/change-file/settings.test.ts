@@ -113,6 +113,12 @@ describe("dns", () => {
     });
   });
 
+  it("has the new server queried in a plan from live state", () => {
+    expect(planLiveChange({ ...SITE, ...changeOf("hosts: a, dns: [10.0.0.1, 10.0.0.9]") })).toMatchObject({
+      file: { guarded: { batches: [[{ newDnsServers: ["10.0.0.9"] }]] } },
+    });
+  });
+
   it("keeps a byte-order mark and CRLF", () => {
     const saved = (body: string): Files => ({
       "a/netplan/50.yaml": `\ufeff${netplan(body).replaceAll("\n", "\r\n")}`,

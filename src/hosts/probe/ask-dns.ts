@@ -72,9 +72,15 @@ export async function askResolver(
 /** systemd-resolved lists a server on another port without that port, or not at all. The output of `resolvectl dns` has it. */
 function listUpstream(file: readonly string[], resolvectl: readonly string[]): readonly string[] {
   const listed = parseResolvConf(file.join("\n")).servers;
+  // Each list starts with `Global:` or `Link 3 (eth0):`, and may take several lines. A link-local server needs that index.
   const full = resolvectl
-    .flatMap((line) => line.split(/\s+/))
-    .flatMap((word) => parseSystemdServer(word) ?? []);
+    .join(" ")
+    .split(/(?=\bLink \d)/)
+    .flatMap((list) => {
+      const zone = /^Link (\d+)/.exec(list)?.[1] ?? null;
+      const servers = list.split(/\s+/).flatMap((word) => parseSystemdServer(word) ?? []);
+      return servers.map((server) => ({ ...server, zone: server.zone ?? zone }));
+    });
   const elsewhere = full.filter((server) => dnsPortOf(server).number !== DNS_PORT);
   const usual = listed.filter(({ ip }) => !elsewhere.some((server) => server.ip === ip));
   return [...usual, ...elsewhere].map(formatDnsServer);

@@ -154,3 +154,10 @@ describe("A new DNS server", () => {
     expect(comparePlanParts(stored, again, ["files"]).map(({ part }) => part)).toEqual(parts);
   });
 });
+
+it.each([
+  ["keyfile", "dns=10.0.0.53;", "dns=10.0.0.53;\n[connection]\ndns-over-tls=2"],
+  ["nixos", "", 'services.dnsmasq.settings.server = [ "10.0.0.53" ];'],
+] as const)("A line of %s is not modelled just because its reader keeps it for DNS", (host, old, lines) => {
+  expect(() => plan(host, lines, old)).toThrow("found unknown");
+});
