@@ -1,5 +1,6 @@
 import { type CommandWords, err, ok, type Result } from "#model/index.js";
 import type { GuardedWork, PersistItem } from "../terms/run-program.js";
+import type { StepFile } from "../terms/step-files.js";
 import { say } from "./messages.js";
 
 /** What the host program reads as its files `persist` and `file-N`. */
@@ -57,24 +58,45 @@ export function renderCommands(lines: readonly CommandWords[]): Result<string, s
   return ok(lines.map((words) => `${words.join("\t")}\n`).join(""));
 }
 
-/**
- * Writes what is to be persisted as the host program reads it, with the texts of files apart. A control character or a backslash of a path
- * becomes a backslash escape: the host program refuses every path with a backslash, so such a path is refused there and means no other one.
- */
+/** One line of the lists `persist` and `guarded`. */
+export interface StagedRow {
+  readonly words: readonly string[];
+  /** Shell text, which the host program takes as one more word. */
+  readonly script?: string;
+  /** The file that the line is about. */
+  readonly file?: StepFile;
+  /** The new text of that file, and the name under which it is staged. */
+  readonly upload?: { readonly name: string; readonly text: string };
+}
+
+/** Writes what is to be persisted as the host program reads it, with the texts of files apart. */
 export function stagePersist(items: readonly PersistItem[], guarded?: GuardedWork): StagedPersist {
-  const files = new Map<string, string>();
-  const lines = items.map((item) => {
-    if (item.kind !== "file") return `${lineOf(item)}\n`;
-    const name = `file-${files.size + 1}`;
-    files.set(name, item.text);
-    return `file\t${pathWord(item.path)}\t${item.before ?? "-"}\t${name}${item.isEarly ? "\tearly" : ""}\n`;
-  });
-  if (guarded !== undefined) {
-    const rows = [...guardedFiles(guarded, files), ...guardedCommands(guarded)];
-    files.set("guarded", rows.map((words) => `${words.join("\t")}\n`).join(""));
-    lines.push(`guarded\t${Math.ceil(guarded.timeoutSeconds)}\n`);
-  }
-  return { persist: lines.join(""), files };
+  const rows = listStagedRows(items, guarded);
+  const uploads = [...rows.persist, ...rows.guarded].flatMap(({ upload }) => upload ?? []);
+  const files = new Map(uploads.map(({ name, text }) => [name, text]));
+  if (guarded !== undefined) files.set("guarded", rows.guarded.map(renderRow).join(""));
+  return { persist: rows.persist.map(renderRow).join(""), files };
+}
+
+/**
+ * The lines of `persist` and `guarded`. A control character or a backslash of a path becomes a backslash escape: the host program
+ * refuses every path with a backslash, so such a path is refused there and means no other one.
+ */
+export function listStagedRows(
+  items: readonly PersistItem[],
+  guarded?: GuardedWork,
+): Readonly<Record<"persist" | "guarded", readonly StagedRow[]>> {
+  let count = 0;
+  const nextName = (): string => {
+    count += 1;
+    return `file-${count}`;
+  };
+  const persist = items.map((item) => rowOf(item, nextName));
+  if (guarded === undefined) return { persist, guarded: [] };
+  return {
+    persist: [...persist, { words: ["guarded", String(Math.ceil(guarded.timeoutSeconds))] }],
+    guarded: [...guardedFiles(guarded, nextName), ...guardedCommands(guarded)],
+  };
 }
 
 /** A shell reads its input byte by byte, so larger texts are faster in requests of their own. */
@@ -87,31 +109,32 @@ export function renderUpload(texts: readonly (readonly [name: string, text: stri
   return upload.length <= LONGEST_UPLOAD && /^[\t\n -~]*$/.test(upload) ? upload : null;
 }
 
-type Row = readonly (string | number)[];
+function renderRow({ words, script }: StagedRow): string {
+  return `${words.join("\t")}${script === undefined ? "" : `\t${scriptWord(script)}`}\n`;
+}
 
-/** Adds the new contents to `texts`. */
-function guardedFiles({ files }: GuardedWork, texts: Map<string, string>): readonly Row[] {
-  return files.map(({ path, before = "any", text, mode = "-", owner = "-" }, index) => {
-    const words = [index + 1, ...[path, before ?? "-", mode, owner].map(pathWord)];
-    if (text === null) return ["file-delete", ...words];
-    const name = `file-${texts.size + 1}`;
-    texts.set(name, text);
-    return ["file", ...words, name];
+function guardedFiles({ files }: GuardedWork, nextName: () => string): readonly StagedRow[] {
+  return files.map((file, index) => {
+    const { path, before = "any", text, mode = "-", owner = "-" } = file;
+    const words = [String(index + 1), ...[path, before ?? "-", mode, owner].map(pathWord)];
+    if (text === null) return { words: ["file-delete", ...words], file };
+    const name = nextName();
+    return { words: ["file", ...words, name], file, upload: { name, text } };
   });
 }
 
 /** The host runs the commands of each kind in the order of their rows. */
-function guardedCommands({ activations, checks }: GuardedWork): readonly Row[] {
-  const rowsOf = (kind: "save" | "activate" | "undo" | "confirm"): readonly Row[] =>
-    activations.flatMap(({ tool, [kind]: line }, index) =>
-      line === undefined ? [] : [[kind, index + 1, tool, scriptWord(line)]],
+function guardedCommands({ activations, checks }: GuardedWork): readonly StagedRow[] {
+  const rowsOf = (kind: "save" | "activate" | "undo" | "confirm"): readonly StagedRow[] =>
+    activations.flatMap(({ tool, [kind]: script }, index) =>
+      script === undefined ? [] : { words: [kind, String(index + 1), tool], script },
     );
   return [
     ...rowsOf("save"),
     ...rowsOf("activate"),
     ...rowsOf("undo").toReversed(),
     ...rowsOf("confirm"),
-    ...checks.map((line, index) => ["check", index + 1, "command", scriptWord(line)]),
+    ...checks.map((script, index) => ({ words: ["check", String(index + 1), "command"], script })),
   ];
 }
 
@@ -120,14 +143,27 @@ function scriptWord(line: string): string {
   return line.replaceAll("\\", "\\\\").replaceAll("\n", "\\n").replaceAll("\t", "\\t");
 }
 
-function lineOf(item: Exclude<PersistItem, { kind: "file" }>): string {
+function rowOf(item: PersistItem, nextName: () => string): StagedRow {
   switch (item.kind) {
-    case "file-delete":
-      return `file-delete\t${pathWord(item.path)}\t${item.before}${item.isEarly ? "\tnone\tearly" : ""}`;
+    case "file": {
+      const name = nextName();
+      const words = [
+        "file",
+        pathWord(item.path),
+        item.before ?? "-",
+        name,
+        ...(item.isEarly ? ["early"] : []),
+      ];
+      return { words, file: item, upload: { name, text: item.text } };
+    }
+    case "file-delete": {
+      const early = item.isEarly ? ["none", "early"] : [];
+      return { words: ["file-delete", pathWord(item.path), item.before, ...early], file: item };
+    }
     case "nixos-system":
-      return `nixos-system\t${pathWord(item.system)}`;
+      return { words: ["nixos-system", pathWord(item.system)] };
     case "check":
-      return `check\t${item.platform}`;
+      return { words: ["check", item.platform] };
   }
 }
 

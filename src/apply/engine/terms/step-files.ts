@@ -21,14 +21,19 @@ export interface FilePatch {
 
 /** Applies a patch to each file of a run. */
 export function patchFiles(program: RunProgram, patchOf: (file: StepFile) => FilePatch): RunProgram {
+  const phases = program.phases.map((phase) => ({
+    ...phase,
+    steps: phase.steps.map((step) => patchStep(step, patchOf)),
+  }));
+  return { ...program, phases };
+}
+
+/** Applies a patch to each file of a step. */
+export function patchStep({ guarded, ...step }: HostStep, patchOf: (file: StepFile) => FilePatch): HostStep {
   const patch = <File extends StepFile>(file: File): File => ({ ...file, ...patchOf(file) });
-  const patchStep = ({ guarded, ...step }: HostStep): HostStep => ({
+  return {
     ...step,
     persist: step.persist.map((item) => ("path" in item ? patch(item) : item)),
     ...(guarded && { guarded: { ...guarded, files: guarded.files.map(patch) } }),
-  });
-  return {
-    ...program,
-    phases: program.phases.map((phase) => ({ ...phase, steps: phase.steps.map(patchStep) })),
   };
 }

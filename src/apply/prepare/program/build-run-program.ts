@@ -141,7 +141,7 @@ function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof find
 }
 
 /** Facts that only apply to a run in which members are temporarily down. */
-function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters" | "starts"> {
+export function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters" | "starts"> {
   const starts = findStarts(ready);
   const tightClusters = findTight(ready).map(({ cluster }) => cluster);
   const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) =>
@@ -154,7 +154,6 @@ function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tight
   };
 }
 
-/** A host of which only files change gets them in the last phase. */
 function buildSteps(
   ready: ReadyPlan,
   index: number,
@@ -177,13 +176,15 @@ function buildSteps(
     if (!step.isManual || built.value.forward.length + built.value.persist.length > 0)
       steps.push(built.value);
   }
-  if (index + 1 < ready.steps.length) return ok(steps);
-  const changed = new Set(ready.steps.flat().map(({ host }) => host));
+  return ok([...steps, ...buildFileSteps(ready, index, persist)]);
+}
+
+/** A host of which only files change gets them in the last phase. */
+export function buildFileSteps({ steps }: ReadyPlan, index: number, persist: Persist): readonly HostStep[] {
+  if (index + 1 < steps.length) return [];
+  const changed = new Set(steps.flat().map(({ host }) => host));
   const others = [...persist].filter(([host, items]) => !changed.has(host) && items.length > 0);
-  return ok([
-    ...steps,
-    ...others.map(([host, items]) => ({ host, forward: [], revert: [], persist: items })),
-  ]);
+  return others.map(([host, items]) => ({ host, forward: [], revert: [], persist: items }));
 }
 
 /**

@@ -55,9 +55,10 @@ export function findPersist(ready: ReadyPlan, request: WriteRequest): Result<Per
   return tree.ok ? itemsByHost(ready, tree.value, request.systems) : tree;
 }
 
-function itemsByHost(
+/** The items of the files that proved steps write. Without a tree, their texts stay empty. */
+export function itemsByHost(
   ready: ReadyPlan,
-  tree: ConfigurationTree,
+  tree: ConfigurationTree | null,
   systems: WriteRequest["systems"],
 ): Result<Persist, Failure> {
   const files = provedFilesOf(ready.plan);

@@ -19,8 +19,8 @@ export interface PersistRequest {
   readonly host: HostId;
   /** Of this host alone. */
   readonly files: readonly ChangedFile[];
-  /** The new texts. */
-  readonly tree: ConfigurationTree;
+  /** The new texts. null leaves them empty, for a runbook, which must not hold their secrets. */
+  readonly tree: ConfigurationTree | null;
   /** The store path of the new NixOS system, or null where none was given. */
   readonly system: string | null;
   /** The run restarts its node, which then reads its new files. */
@@ -54,7 +54,7 @@ export function needsSystem(files: readonly ChangedFile[]): boolean {
 
 function itemOf(
   file: ChangedFile,
-  tree: ConfigurationTree,
+  tree: ConfigurationTree | null,
 ): Result<Extract<PersistItem, { readonly path: string }>, Failure> {
   const { at, before, after } = file;
   if (at === null) return err(say.placeUnknown(file));
@@ -66,11 +66,12 @@ function itemOf(
   return text.ok ? ok({ kind: "file", path: at, before, text: text.value }) : text;
 }
 
-/** The new text of a host's file, if it is still the one that was planned. */
+/** The new text of a host's file, if it is still the one that was planned. Empty without a tree. */
 export function readPlannedText(
-  tree: ConfigurationTree,
+  tree: ConfigurationTree | null,
   file: { readonly host: string; readonly path: string; readonly sha256: string },
 ): Result<string, Failure> {
+  if (tree === null) return ok("");
   const text = tree.read(file.path);
   if (text === null || sha256Of(text) !== file.sha256) return err(say.otherText(file));
   return isFromUtf16(text) ? err(say.utf16(file)) : ok(text);

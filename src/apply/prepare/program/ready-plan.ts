@@ -50,19 +50,26 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   if (reproof.kind !== "proved") return err(say.notProved(path, reproof.problem));
   if (!read.value.isIntact) return err(say.alteredPlan(path));
   if (read.value.plan.caveats?.some(({ kind }) => kind === "hosts")) return err(say.otherHosts(path));
-  const { ends, joined, changes, phases } = replayPlan(read.value);
-  const { plan } = read.value;
-  const steps = listRunSteps(plan, { ends, changes, phases });
-  const manualSteps = steps.flat().flatMap((step) => findMixedManualSteps(step, plan.strategy) ?? []);
+  const ready = replayWhole(read.value, text.value);
+  const manualSteps = ready.steps
+    .flat()
+    .flatMap((step) => findMixedManualSteps(step, ready.plan.strategy) ?? []);
   if (manualSteps.length > 0) return err(say.handwork(path, manualSteps));
-  const owned = findOwnedCommands(joined.before, changes.values());
-  if (owned.length > 0) return err(say.ownedCommands(path, owned));
+  const owned = findOwnedCommands(ready.states[0], ready.changes.values());
+  return owned.length > 0 ? err(say.ownedCommands(path, owned)) : ok(ready);
+}
+
+/** The steps and states of a plan that was read from `text`. Nothing is proved or refused. */
+export function replayWhole(read: ReadPlan, text: string): ReadyPlan {
+  const { plan } = read;
+  const { ends, joined, changes, phases } = replayPlan(read);
+  const steps = listRunSteps(plan, { ends, changes, phases });
   const [start, ...later] = statesOf(joined.before, phases, changes);
   const states = [
     withReleasedIpv6(plan, start, 0),
     ...later.map((state, index) => withReleasedIpv6(plan, state, index + 1)),
   ] as const;
-  return ok({ text: text.value, plan, ends, changes, phases, steps, states });
+  return { text, plan, ends, changes, phases, steps, states };
 }
 
 function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {

@@ -89,7 +89,12 @@ function activatesNode({ guarded }: HostStep): boolean {
   return guarded?.activations.some(({ tool }) => tool === "k3s" || tool === "nixos") === true;
 }
 
-function limitStep(step: HostStep, start: number, { activationSeconds }: Partial<RunPolicy>): HostStep {
+/** Gives a step its time limits, if its node may take `start` seconds to start. */
+export function limitStep(
+  step: HostStep,
+  start: number,
+  { activationSeconds }: Partial<RunPolicy>,
+): HostStep {
   const { guarded, ...commands } = step;
   const forward = step.forward.filter(([first]) => first !== "start-timeout");
   if (start !== START_SECONDS && waitSecondsOf({ steps: [commands] }) > 0)
