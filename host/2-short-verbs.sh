@@ -55,7 +55,8 @@ unclaim() {
   for suffix in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$suffix"; done # sent, and never armed
   say "unclaimed $ID"
 }
-stage() { # NAME [SHA256], or `all`
+stage() { # NAME [SHA256], `all`, or `text` [SYSTEM]
+  if [ "$1" = text ]; then shift && stage_text "$@"; return; fi
   [ "$1:$#" = all:1 ] || checked_name "$1"
   [ ! -d "$R" ] || { open_record && refuse "record $ID is $state"; }
   [ "$1" != all ] || { stage_all; return; }

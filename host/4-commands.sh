@@ -171,7 +171,7 @@ run_line() {
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
     cutover-end:*) shift && announce "$@" ;;
-    cutover-begin:* | repeat-at-boot:* | start-timeout:*) ;;
+    cutover-begin:* | repeat-at-boot:* | reboot-if-stuck:* | start-timeout:*) ;;
     sysctl:*)
       case $3 in net.ipv6.conf.*) [ -d /proc/sys/net/ipv6 ] || return 0 ;; esac # under ipv6.disable=1 there is nothing to set
       sysctl_path "${3%%=*}" && say "${3#*=}" >"$path" ;;

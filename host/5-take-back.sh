@@ -291,6 +291,8 @@ take_back() {
   get "$R/timer" 2>/dev/null && stop_timer "$got"
   tend_boot_unit
   to_disk
+  # The files are still the old ones. After `revert` the operator decides, who has just reached the host.
+  if [ -n "$problem" ] && [ -e "$R/reboots" ] && [ "$rebooted" = no ] && [ "$verb" != revert ]; then reboot; fi
   [ -z "$problem" ]
 }
 

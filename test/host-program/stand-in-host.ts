@@ -92,10 +92,11 @@ export class StandInHost {
   }
 
   /** Returns the exit code, a space and all output. */
-  run(words: string): string {
+  run(words: string, input = ""): string {
     const env = { PATH: `${this.at("bin")}:${process.env["PATH"]}` };
     const { status, stdout, stderr } = spawnSync("sh", [this.at("program"), ...words.split(" ")], {
       env,
+      input,
       encoding: "utf8",
     });
     return `${status} ${stdout}${stderr}`.trim();
