@@ -197,7 +197,7 @@ describe("A kubeadm node that keeps its address", () => {
   });
 });
 
-describe("The runbook", () => {
+describe("A move by hand", () => {
   const moveOf = (node: number) => ({ oldIp: ip(`10.0.0.${node}`), newIp: ip(`10.1.0.${node}`) });
   const acts = {
     kind: "owner-acts",
@@ -215,7 +215,23 @@ describe("The runbook", () => {
     "etc/kubernetes/manifests/kube-scheduler.yaml",
   ];
   const member = [...server, "etc/kubernetes/manifests/etcd.yaml"];
-  const text = 'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.3"\nhttps://10.0.0.1:6443 10.0.0.12 110.0.0.1\n';
+  const text =
+    'KUBELET_KUBEADM_ARGS="--node-ip=10.0.0.3"\nhttps://10.0.0.1:6443 10.0.0.12 110.0.0.1\nNO_PROXY=10.0.0.1,10.1.0.1\n10.0.0.1.example.org\n- 10.1.0.1\n';
+
+  it("renumbers a ConfigMap from standard input, and restores it", () => {
+    const host = openNode();
+    expect(host.run("renumber a/b 10.0.0.1 10.1.0.1", "a: 10.0.0.1\nb: 10.1.0.1\n")).toBe(
+      "0 a: 10.1.0.1\nb: 10.1.0.1",
+    );
+    expect(host.run("renumber a/b 10.1.0.1 10.0.0.1", "a: 10.1.0.1\nb: 10.1.0.1\n")).toBe(
+      "0 a: 10.0.0.1\nb: 10.1.0.1",
+    );
+    expect(host.run("renumber a/c 10.0.0.1 10.1.0.1", "other\n")).toBe("0 other");
+  });
+
+  it.each(["renumber", "renumber files 10.0.0.1", "renumber files a b"])("rejects `%s`", (words) => {
+    expect(openNode().run(words)).toMatch(/^64 /);
+  });
 
   it.each([
     ["a worker", worker, { own, servers: [moveOf(1)] }, [{ nodeIp: own.newIp }, { nodeIp: own.oldIp }]],
@@ -247,10 +263,7 @@ describe("The runbook", () => {
       const host = { ...buildHost("w1", {}, 0), owners };
       const results = steps.map((step) => {
         const words = instructionOf({ kind: "manual", host, operation: { ...acts, ...step } });
-        execFileSync("bash", [
-          "-ec",
-          /sed -i[^`]*/.exec(words)?.[0].replaceAll(" /", ` ${manual.root}/`) ?? "false",
-        ]);
+        expect(manual.run(/renumber files[^`]*/.exec(words)?.[0] ?? "")).toMatch(/^0 renumbered /);
         return paths.map((path) => read(manual, path));
       });
       expect(results).toEqual([paths.map((path) => read(applied, path)), Object.values(files)]);

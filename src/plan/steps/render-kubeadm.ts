@@ -6,8 +6,10 @@ import {
   type NodeMove,
   type NodeMoves,
   type SettingsStep,
+  STATE_FOLDER,
 } from "#model/index.js";
 import { formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
+import { nodeAddressesOf } from "#model/nodes/index.js";
 import type { NodeOperation } from "./action.js";
 import { describeUrls, peerUrl } from "./render-etcd.js";
 
@@ -50,12 +52,13 @@ function summarizeEndpoint(step: SettingsStep): string {
 }
 
 /**
- * The same step without `apply`, as root on the node, and how to verify it; null if it is not about addresses. Each does what
- * its command in host/6-kubeadm.sh does, and test/host-program/kubeadm.tools.test.ts compares the files that both leave.
+ * The same step by hand, as root on the node, and how to verify it; null if it is not about addresses. This is for nodes that the host
+ * program cannot move. Its `renumber` still replaces the addresses.
  */
 export function describeKubeadmStep(start: Host, operation: NodeOperation): string | null {
   const moves = start.owners?.moves;
-  const [title, ...deeds] = moves === undefined ? changeEndpoint(operation) : stepsOf(operation, moves);
+  const [title, ...deeds] =
+    moves === undefined ? changeEndpoint(start, operation) : stepsOf(operation, moves);
   if (title === undefined) return null;
   return `${title}: ${deeds.map((deed, index) => `(${index + 1}) ${deed}`).join("; ")}`;
 }
@@ -83,6 +86,7 @@ function stepsOf(operation: NodeOperation, moves: NodeMoves): Steps {
 
 const HOME = "/etc/kubernetes";
 const CONFIG = "/root/kubeadm.yaml";
+const RENUMBER = `sh ${STATE_FOLDER}/pointsman-host renumber`;
 const KUBECTL = DISTRIBUTIONS.kubeadm.kubectl;
 
 function isHealthy(peer: Ip): string {
@@ -132,46 +136,47 @@ function listUrls({ oldIp, newIp, names }: Extract<NodeOperation, { kind: "etcd-
 function moveNode({ own, second, servers }: NodeMoves, isBack: boolean, hasMember: boolean): Steps {
   const end = isBack ? "oldIp" : "newIp";
   const ip = formatIp(own[end]);
-  const script = sedScript([own, second ?? own, ...servers], isBack);
+  const pairs = listPairs([own, ...servers, second ?? own], isBack);
   const isReady = `check that \`kubectl get nodes -o wide\` shows this node Ready at ${ip}`;
   if (second !== undefined)
     return [
       `give this kubelet the second address ${formatIp(second[end])}`,
-      ...rewriteFiles(script, []),
+      ...rewriteFiles(pairs, []),
       "check that `kubectl describe node` shows it Ready, without the former address",
       "delete this node's kube-proxy and CNI pods",
     ];
   if (own.oldIp === own.newIp)
     return [
       `point this node at the ${isBack ? "old" : "new"} addresses of the servers`,
-      ...rewriteFiles(script, API_CLIENTS),
+      ...rewriteFiles(pairs, API_CLIENTS),
       isReady,
     ];
   const place = servers.findIndex(({ oldIp }) => oldIp === own.oldIp);
   const last = [
     `${isReady} (if it shows another address, give the kubelet --node-ip)`,
-    ...(place === 0 ? updateCluster(script) : []),
+    ...(place === 0 ? updateCluster(pairs) : []),
     "delete this node's kube-proxy and CNI pods",
   ];
-  if (place < 0) return [`move this worker to ${ip}`, ...rewriteFiles(script, []), ...last];
+  if (place < 0) return [`move this worker to ${ip}`, ...rewriteFiles(pairs, []), ...last];
   const [title, pods] = [`move this control plane to ${ip}`, [...API_CLIENTS, "kube-apiserver"]];
   return hasMember
-    ? [title, ...rewriteFiles(script, [...pods, "etcd"]), `check that ${isHealthy(own.oldIp)}`, ...last]
-    : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(script, pods), ...last];
+    ? [title, ...rewriteFiles(pairs, [...pods, "etcd"]), `check that ${isHealthy(own.oldIp)}`, ...last]
+    : [title, ...(isBack ? [] : [CERTIFY_ALL]), ...rewriteFiles(pairs, pods), ...last];
 }
 
 /** For a new virtual IP. Only a control plane has names in its settings. */
-function changeEndpoint(operation: NodeOperation): Steps {
+function changeEndpoint(host: Host, operation: NodeOperation): Steps {
   const { from, to } = (operation.kind === "owner-acts" && operation.settings) || {};
   if (from?.kind !== "endpoint" || to?.kind !== "endpoint") return [];
   const move = movedEndpoint({ from, to });
   if (move !== null) {
-    const script = sedScript([move], false);
+    const own = nodeAddressesOf(host)[0] ?? move.newIp;
+    const pairs = listPairs([{ oldIp: own, newIp: own }, move], false);
     return [
       `point this node at ${formatIp(move.newIp)}`,
       ...(to.tlsSans.length > 0
-        ? [...rewriteFiles(script, API_CLIENTS), ...updateCluster(script)]
-        : rewriteFiles(script, [])),
+        ? [...rewriteFiles(pairs, API_CLIENTS), ...updateCluster(pairs)]
+        : rewriteFiles(pairs, [])),
       "check that `kubectl get nodes` shows this node Ready",
     ];
   }
@@ -189,16 +194,9 @@ function changeEndpoint(operation: NodeOperation): Steps {
 const API_CLIENTS = ["kube-controller-manager", "kube-scheduler"];
 
 /** Restarts the kubelet and these static pods. The kubelet is stopped meanwhile, because it would run a half-written manifest. */
-function rewriteFiles(script: string, pods: readonly string[]): Steps {
-  const manifests = new Set([...pods, "kube-apiserver"]);
-  const files = [
-    `${HOME}/*.conf /root/.kube/config /var/lib/kubelet/{kubeadm-flags.env,config.yaml}`,
-    "/etc/{default,sysconfig}/kubelet /etc/systemd/system/kubelet.service.d/*.conf",
-    ...(pods.length === 0 ? [] : [`${HOME}/manifests/{${[...manifests]}}.yaml`]),
-  ];
+function rewriteFiles(pairs: string, pods: readonly string[]): Steps {
   return [
-    "if /etc/hosts resolves the controlPlaneEndpoint to an address that moves, update that line",
-    `\`systemctl stop kubelet && sed -i --follow-symlinks ${script} $(ls ${files.join(" ")} 2>/dev/null)\``,
+    `\`systemctl stop kubelet && ${RENUMBER} files ${pairs}\`, which lists the files that it changes; edit those outside kubeadm's default paths yourself`,
     ...(pods.length === 0 ? [] : [stopContainers(pods.join(" "))]),
     "`systemctl daemon-reload && systemctl restart kubelet`",
   ];
@@ -207,9 +205,9 @@ function rewriteFiles(script: string, pods: readonly string[]): Steps {
 /** With external etcd no earlier step has the certificates, and the first server to move may already name another's new address. */
 const CERTIFY_ALL = `before the first control plane moves, give each that will move a certificate for its old and new address: ${renewCertificates("/root/pki-old", false).join(", then ")}`;
 
-function updateCluster(script: string): Steps {
+function updateCluster(pairs: string): Steps {
   return [
-    `once per cluster (this also updates controlPlaneEndpoint if it is one of these addresses): \`k="${KUBECTL}"; for m in kube-system/{kube-proxy,kubeadm-config} kube-public/cluster-info; do $k -n \${m%/*} get cm \${m#*/} -o yaml | sed ${script} | $k replace -f -; done && $k -n kube-system rollout restart ds kube-proxy\``,
+    `once per cluster (this also updates controlPlaneEndpoint if it is one of these addresses): \`k="${KUBECTL}"; for m in kube-system/{kube-proxy,kubeadm-config} kube-public/cluster-info; do $k -n \${m%/*} get cm \${m#*/} -o yaml | ${RENUMBER} $m ${pairs} | $k replace -f -; done && $k -n kube-system rollout restart ds kube-proxy\``,
     "make the same change in kubeconfigs outside the nodes, and in any load balancer or DNS record used as the controlPlaneEndpoint",
   ];
 }
@@ -218,19 +216,12 @@ function stopContainers(names: string): string {
   return `\`for c in ${names}; do crictl ps -q --name "^$c$" | xargs -r crictl stop; done\` (the kubelet starts them again)`;
 }
 
-/** Existing tokens name their issuer and audience. kubeadm-config may have a flag's value on the line after its `name:`. */
-const SKIP_IDENTITIES = "/account-issuer\\|oidc-issuer\\|api-audiences\\|providerID/{/name:/n;b}";
-
-function sedScript(moves: readonly NodeMove[], isBack: boolean): string {
-  const scripts = moves.flatMap(({ oldIp, newIp }) => {
-    const [from = "", to] = (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp);
-    if (from === to) return [];
-    // A colon ends a word, but not an IPv6 address.
-    return isIPv6(oldIp)
-      ? `s/\\(^\\|[^:[:alnum:]]\\)${from}\\($\\|[^:.[:alnum:]]\\)/\\1${to}\\2/gI`
-      : `s/\\b${from.replaceAll(".", "\\.")}\\b/${to}/g`;
-  });
-  return `'${[SKIP_IDENTITIES, ...new Set(scripts)].join(";")}'`;
+/** The node's own pair comes first, even if its address stays: the host program then leaves etcd's manifest alone. */
+function listPairs(moves: readonly NodeMove[], isBack: boolean): string {
+  const pairs = moves.map(({ oldIp, newIp }) =>
+    (isBack ? [newIp, oldIp] : [oldIp, newIp]).map(formatIp).join(" "),
+  );
+  return [...new Set(pairs)].join(" ");
 }
 
 function backupOf({ oldIp }: NodeMove): string {

@@ -1,0 +1,41 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
+# --- kubeadm by hand, for a node that `movable` refuses
+
+# renumber files FROM TO...: replaces the addresses in the files that `kubeadm-move` would, and restarts nothing.
+# renumber NAME FROM TO...: does the same from standard input to standard output, for a ConfigMap or any other file.
+renumber_by_hand() {
+  local name="${1:-}" outdated file text
+  [ $# = 0 ] || shift
+  if [ $# = 0 ] || [ $(($# % 2)) != 0 ] || ! are_addresses "$@"; then
+    usage "expected \`files\` or a name, and then pairs of addresses, found \`$name $*\`"
+  fi
+  open_kubeadm "$@"
+  open_notes "$@"
+  if [ "$name" = files ]; then
+    outdated=$(outdated_files "$1" "$2")
+    rewrite_files "$1" "$2" || fail "\`$file\` cannot be written"
+    for file in $outdated; do say "renumbered $file"; done
+  else
+    text=$(cat)
+    [ -n "$text" ] || refuse 'standard input is empty'
+    say "$text" 2>/dev/null | note_listed "$name" # which may read nothing
+    say "$text" | renumber "$name" || [ $? = 1 ] # 1: it has none of the addresses
+  fi
+}
+# Sets R to the directory for `note_listed`, and state. The reverse of an earlier call is its rollback, which must leave
+# alone the lines that named a new address before.
+open_notes() {
+  local there='' back=''
+  while [ $# != 0 ]; do
+    there="$there $1 $2" back="$back $2 $1"
+    shift 2
+  done
+  R=$(notes_of "$back") state=reverting
+  if [ ! -d "$R" ]; then
+    R=$(notes_of "$there") state=switching
+    mkdir -p "$R" || refuse "the state directory \`$S\` cannot be written"
+  fi
+}
+notes_of() { say "$S/staged/renumber.$(say "$1" | sha256sum | cut -c 1-12)"; }
