@@ -110,6 +110,15 @@ one_command() { # save|activate|undo|confirm|check NUMBER TOOL TEXT
   "$runner"
 }
 write_script() { printf '%b\n' "$escaped_script" >"$R/$command_kind-$number.sh"; }
+# The script that a `save` runs stays in its $SAVED, so that an undo months later uses the same text.
+install_script() {
+  local name text
+  name=${escaped_script#*'sh "$SAVED/'}
+  name=${name%%'"'*}
+  text=$(activation_script "$name") || return
+  [ -n "$text" ] || return 0
+  mkdir -p "$R/saved-$number" && say "$text" >"$R/saved-$number/$name"
+}
 # A command gets its own session and scope, so that the daemons it starts outlive this program's unit. It writes to a file, because they
 # would keep a pipe open. It inherits neither ignored signals nor the timer's protection from the OOM killer.
 start_command() {
@@ -167,7 +176,7 @@ prepare_guarded() {
   is_permitted && can_restore_at_boot || return
   case $(time_limit) in '' | 0* | *[!0-9]*) trouble='a guarded change needs a time limit in whole seconds'; return 1 ;; esac
   for script in save activate undo confirm check; do each_command "$script" write_script || return; done
-  each_command save run_command && each_file prepare_file && watch_everything
+  each_command save install_script && each_command save run_command && each_file prepare_file && watch_everything
 }
 activate() {
   trouble=''

@@ -1,13 +1,11 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { applyAll, type Operation } from "#model/index.js";
-import { renderRunbook } from "#output/results/index.js";
 import { clustersOf } from "#plan/file/index.js";
 import { type ClaimedBatches, checkBatches, statesOf } from "#plan/search/index.js";
 import { evaluateMatrix } from "#simulate/dataplane/index.js";
 import { interfacesOf } from "./builders/link-changes.js";
-import { type Files, planFiles } from "./builders/plan-files.js";
-import { viewOf } from "./builders/plan-view.js";
+import { type Files, planFiles, runbookOf } from "./builders/plan-files.js";
 import { lanStanzas, smallSite } from "./builders/small-site.js";
 
 const OWN = "address 10.0.1.@/24";
@@ -146,12 +144,12 @@ it("Only flows of the host whose turn it is may be lost.", () => {
   expect(lossy.filter(({ after }) => String(after) !== "delivered")).toEqual([]);
 });
 
-it("The runbook runs a cutover as one detached batch, which is rolled back if it fails.", () => {
-  const script = renderRunbook(viewOf(planFiles(site(NIC, BRIDGE)).file ?? expect.unreachable()));
+it("The runbook runs a cutover as one batch, and asks again after the session is cut.", () => {
+  const script = runbookOf(planFiles(site(NIC, BRIDGE)).file ?? expect.unreachable());
   expect(script).toMatch(
-    /^ip -batch - <<'BATCH'\nlink set dev e0 master br0\n(?:(?:link|addr) .*\n){3}BATCH$/m,
+    /^cutover-begin\n(?:.+\n){3}ip link set dev e0 master br0\n(?:ip (?:link|addr) .*\n){3}#.*\ncutover-end/m,
   );
-  expect(script).toContain("sh -e /var/run/change || sh /var/run/way-back-*)");
+  expect(script).toMatch(/ServerAliveInterval.* switch .*\n```\n\n.*ask again/);
 });
 
 it("An invariant forbids the gap.", () => {

@@ -1,8 +1,9 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { type Check, check, type PlanRequest, type PlanResult, plan } from "#commands/index.js";
+import { buildRunbook, type Check, check, type PlanRequest, type PlanResult, plan } from "#commands/index.js";
 import type { Result } from "#model/index.js";
+import type { PlanFile } from "#plan/file/index.js";
 
 /** Files by path. The fleet file is `pointsman.yaml`, with the config directories next to it. */
 export type Files = Readonly<Record<string, string>>;
@@ -39,6 +40,11 @@ export function planFiles(
     const choices = { strategy, guarded, version: "0", overridesChecks: false } as const;
     return orThrow(plan({ from: tree("before"), to: tree("after"), names, ...choices }));
   });
+}
+
+/** The runbook of a plan whose config files are gone. */
+export function runbookOf(file: PlanFile): string {
+  return buildRunbook(file, "no-fleet-file.yaml");
 }
 
 /** The result of `check` for the files next to the fleet file. */

@@ -219,7 +219,7 @@ describe("The approver of a plan", () => {
   it("finds no secret in the runbook, but the lines to edit", async () => {
     const { stdout } = await run("show", "plan.json", "--runbook");
     expect(stdout).not.toContain(SECRET);
-    expect(stdout).toMatch(/Edit `.*50-lan.yaml` on `n1` as follows.*\+ {6}mtu: 9000\n/s);
+    expect(stdout).toMatch(/Edit this copy of `.*50-lan.yaml` on `n1` as follows.*\+ {6}mtu: 9000\n/s);
   });
 
   it("is told in the runbook to supply a file whose secret changes", async () => {
@@ -229,7 +229,7 @@ describe("The approver of a plan", () => {
     await run("plan", ...FLEET, "--from", "git:HEAD", "--to", ".", "--runbook", "book.md");
     const book = readFileSync(join(folder, "book.md"), "utf8");
     expect(book).not.toContain(SECRET);
-    expect(book).toMatch(/Copy `n2\/50-lan.yaml` .* not shown, .* Run this first:\n\n.*\n.*cp -p/);
+    expect(book).toMatch(/not shown, .*`n2\/50-lan.yaml`.*\n\n.*\n.*\n.* stage \S+ file-1. <"\$FILE"/);
   });
 
   it("sees in the text which files are written", async () => {

@@ -1,5 +1,4 @@
-import { execFileSync } from "node:child_process";
-import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
@@ -238,63 +237,23 @@ describe("A change file with files", () => {
     expect((await run("report --plan plan.json --format markdown")).stdout).toContain("load-site");
   });
 
-  it.each([
-    [
-      "saves a sysctl outside `net`",
-      "sysctl.d/9.conf",
-      "vm.swappiness = 1",
-      "net.a = 1\nvm.swappiness = 1\n",
-    ],
-    [
-      "refuses a table that it cannot restore",
+  it("has a runbook that leaves timers, backups and restores to the host program", async () => {
+    const paths = [
       "nftables.conf",
-      "table ip filter {\n}",
-      expect.stringMatching(/^FAILED/),
-    ],
-    ["accepts another table", "nftables.conf", "table inet filter {\n}", ""],
-  ])("has a runbook that %s", async (_, path, text, expected) => {
-    const { run, command } = changing(`hosts: a1, files: [{ from: y, to: /etc/${path} }]`, {
-      y: `${text}\n`,
-    });
-    await run(command);
-    const [line = "echo none"] =
-      /^.*(?= > sysctls$)|^if grep.*/m.exec((await run("show plan.json --runbook")).stdout) ?? [];
-    const script = `sysctl() { printf '%s = 1\\n' kernel.ns_last_pid net.a vm.swappiness; }; (${line}) || :`;
-    expect(
-      execFileSync("sh", ["-c", script], { cwd: saveFiles({ "new-0": text }), encoding: "utf8" }),
-    ).toEqual(expected);
-  });
-
-  it("has a runbook in which each undo finds what its own tool saved, and flannel's routes are kept", async () => {
-    const { run, command } = changing(
-      `hosts: a1, dns: [10.0.0.53], files: [{ from: x, to: /etc/keepalived/keepalived.conf }]`,
-    );
+      "sysctl.d/9.conf",
+      "keepalived/keepalived.conf",
+      "ufw/user.rules",
+      "wireguard/wg0.conf",
+    ];
+    const files = paths.map((path) => `{ from: y, to: /etc/${path} }`);
+    const { run, command } = changing(`hosts: a1, dns: [10.0.0.53], files: [${files}]`, { y: "# empty\n" });
     await run(command);
     const { stdout } = await run("show plan.json --runbook");
-    expect(new Set(stdout.match(/saved-\d(?=" .*keepalived)/g))).toEqual(new Set(["saved-1"]));
-    expect(stdout.match(/route save.*\n.*netplan generate.*\n.*route restore/g)).toHaveLength(2);
-  });
-
-  it("has a runbook whose blocks write, activate and roll back", async () => {
-    const host = saveFiles({ old: "old\n", gone: "gone\n" });
-    const { run, command } = changing(
-      `hosts: a1, files: [{ from: x, to: ${host}/old, mode: 0640 }, { from: x, to: ${host}/new }, { remove: ${host}/gone }], activate: cp ${host}/old ${host}/active`,
+    expect(stdout).toMatch(/^activate \d nftables$/m);
+    expect(stdout).not.toMatch(/sed -i|nft (?:-\w )*list|route save|trap /);
+    expect([...new Set(stdout.match(/(?<=pointsman-host )\w+/g))].join(" ")).toBe(
+      "guardable stage arm switch confirm recall revert",
     );
-    await run(command);
-    const { stdout } = await run("show plan.json --runbook");
-    const local = stdout.replaceAll("/root/", `${host}/`).replace(/^.*sleep 300.*$/m, "");
-    const blocks = [...local.matchAll(/```bash\n(.*?)```/gs)].map(([, text]) => text);
-    const paste = (some: typeof blocks) => {
-      execFileSync("sh", ["-ec", `ssh() { [ "$1" != -n ] || shift; shift; sh -c "$*"; }\n${some.join("")}`]);
-      return [
-        readFileSync(join(host, "active"), "utf8"),
-        existsSync(join(host, "new")),
-        existsSync(join(host, "gone")),
-      ];
-    };
-    expect(paste(blocks.slice(0, -2))).toEqual(["net.core.somaxconn = 512\n", true, false]);
-    expect(statSync(join(host, "old")).mode & 0o777).toBe(0o640);
-    expect(paste(blocks.slice(-2))).toEqual(["old\n", false, true]);
   });
 });
 

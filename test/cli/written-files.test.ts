@@ -85,7 +85,7 @@ it.each([
     writeFiles(at("."), { "site.conf": text });
     chmodSync(at("site.conf"), own);
     expect((await run(`${PLAN} -o plan.json --runbook run.md`)).stdout).toContain(`mode ${mode} if new`);
-    expect(readFileSync(at("run.md"), "utf8")).toContain(`chmod ${mode} next`);
+    expect(readFileSync(at("run.md"), "utf8")).toContain(`chmod ${mode} for a new one`);
     chmodSync(at("site.conf"), 0o644);
     expect((await run("prove plan.json --fleet pointsman.yaml")).code).toBe(0);
   },

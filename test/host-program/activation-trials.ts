@@ -1,7 +1,6 @@
 import { expect, vi } from "vitest";
-import { readActivationScripts } from "#apply/prepare/index.js";
 import type { OperatingSystem } from "#model/index.js";
-import { findActivations, withScripts } from "#plan/activation/index.js";
+import { findActivations } from "#plan/activation/index.js";
 import { applied, must } from "./guarded-host.js";
 import type { RemoteHost } from "./platform-hosts.js";
 import type { Change } from "./test-host.js";
@@ -86,7 +85,7 @@ async function changeOf(host: RemoteHost, { edits, os = "debian" }: ToolCase): P
   }
   const found = findActivations({ os, files: changed });
   expect(found.unknownPaths).toEqual([]);
-  const activations = found.activations.map((each) => withScripts(each, readActivationScripts()));
+  const { activations } = found;
   const files = changed.map(({ at, after }) => ({ path: at, text: after }));
   return { forward: [], revert: [], guarded: { files, activations, checks: [], timeoutSeconds: 120 } };
 }

@@ -1,7 +1,6 @@
 import { chmodSync, writeFileSync } from "node:fs";
 import { expect, test } from "vitest";
-import { readActivationScripts } from "#apply/prepare/index.js";
-import { findActivations, withScripts } from "#plan/activation/index.js";
+import { findActivations } from "#plan/activation/index.js";
 import { applied, guarded, must } from "./guarded-host.js";
 import { DASH, openHost, type TestHost } from "./test-host.js";
 
@@ -23,7 +22,7 @@ async function prepare(host: TestHost, main: string, before: string, after: stri
   writeFileSync(`${host.dir}/main.conf`, main.replace("SITE", `include "${host.dir}/*.nft"`));
   await host.sh(`nft -f ${host.dir}/main.conf`);
   const activations = findActivations({ os: "debian", files: [{ at, before, after }] }).activations.map(
-    (each) => withScripts(JSON.parse(JSON.stringify(each).replaceAll(at, path)), readActivationScripts()),
+    (each) => JSON.parse(JSON.stringify(each).replaceAll(at, path)),
   );
   return guarded("", "", { files: [{ path, text: after }], activations });
 }

@@ -3,7 +3,9 @@ import { describe, expect, it } from "vitest";
 import { readHostProgram } from "#commands/index.js";
 
 const TEXT = readHostProgram().text;
-const CODE = TEXT.split("\n")
+/** The scripts of activations run in shells of their own. */
+const CODE = TEXT.replace(/END_OF_SCRIPT.*END_OF_SCRIPT/s, "")
+  .split("\n")
   .filter((line) => !/^\s*#/.test(line))
   .join("\n");
 

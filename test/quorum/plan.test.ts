@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
-import { renderRunbook, viewPlan } from "#output/results/index.js";
-import { parsePlanFile, renderPlanFile, replayPlan, reprovePlan } from "#plan/file/index.js";
+import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { renderQuorumSteps } from "#plan/steps/index.js";
 import type { Files } from "../builders/plan-files.js";
+import { runbookOf } from "../builders/plan-files.js";
 import { need } from "../builders/saved-fleet.js";
 import { corosyncConf, FLEET, NODES, networkFiles, planSite, stanza } from "./files.js";
 
@@ -61,9 +61,7 @@ describe("Proxmox HA", () => {
 
   it("is stopped and started around the steps of a runbook", () => {
     const read = stored(planSite(ONE_LINK, RENUMBERED));
-    const marks = renderRunbook(viewPlan(read.plan, replayPlan(read))).match(
-      /st\w+ pve-ha-\w+|### Phase \d|Add corosync/g,
-    );
+    const marks = runbookOf(read.plan).match(/st\w+ pve-ha-\w+|### Phase \d|Add corosync/g);
     expect([...new Set(marks)].join()).toBe(
       "stop pve-ha-lrm,stop pve-ha-crm,### Phase 1,### Phase 2,Add corosync,start pve-ha-crm,start pve-ha-lrm",
     );

@@ -1,26 +1,20 @@
-import { chmodSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { followRunbook } from "../builders/follow-runbook.js";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS, SmallHome } from "./small-home.js";
 
-const home = new SmallHome("byhand");
-
-/** An operator's own `ssh` configuration would lead to the lab's hosts. */
-function writeSsh(): string {
-  const folder = join(home.desk, "bin");
-  mkdirSync(folder);
-  writeFileSync(join(folder, "ssh"), `#!/bin/sh\nexec /usr/bin/ssh -F '${home.sshConfig}' "$@"\n`);
-  chmodSync(join(folder, "ssh"), 0o755);
-  return folder;
-}
-
-let bin: string;
+const home = new SmallHome("byhand", {
+  "n3/network/10.network":
+    "# password: hunter2\n[Match]\nName=eth0\n\n[Network]\nAddress=10.7.0.13/24\nGateway=10.7.0.1\n",
+  sysctl: "net.core.somaxconn = 777",
+  key: "password = hunter2\n",
+});
 
 beforeAll(async () => {
   buildPointsman();
   await home.open();
-  bin = writeSsh();
 });
 afterAll(() => home.remove());
 
@@ -33,21 +27,16 @@ async function write(change: string): Promise<{ readonly there: string; readonly
   const [there = "", back = ""] = readFileSync(join(home.desk, "runbook.md"), "utf8").split(
     "## Rollback procedure",
   );
+  expect(there + back).not.toMatch(/hunter2|sed -i|nft list/);
   return { there, back };
 }
 
-/** Pastes every block of a page into a shell, in order, and returns the output. */
-async function follow(page: string): Promise<string> {
-  const said: string[] = [];
-  for (const [, block = ""] of page.matchAll(/^```bash\n([\s\S]*?)^```$/gm)) {
-    const { code, stdout, stderr } = await home.atDesk(
-      ["env", `PATH=${bin}:${process.env["PATH"]}`, "bash", "-e"],
-      block,
-    );
-    expect(code, `${block}\n${stdout}${stderr}`).toBe(0);
-    said.push(stdout);
-  }
-  return said.join("");
+function follow(page: string): Promise<string> {
+  return followRunbook(page, {
+    paste: (script) => home.atDesk(["env", "FILE=key", "bash"], script),
+    sshConfig: home.sshConfig,
+    on: (host, script) => home.on(host, script),
+  });
 }
 
 /** Address and MTU of each host, and what it has as its default gateway. */
@@ -62,14 +51,9 @@ const OLD = ["10.7.0.11/24 10.7.0.1 1500", "10.7.0.12/24 10.7.0.1 1500", "10.7.0
 describe("an operator who has only the runbook", () => {
   it.each([
     {
-      change: "{ hosts: [n1, n2, n3], prefix: 16 }",
-      is: ["10.7.0.11/16 10.7.0.1 1500", "10.7.0.12/16 10.7.0.1 1500", "10.7.0.13/16 10.7.0.1 1500"],
-      says: "ok n1 -> 10.7.0.12",
-    },
-    {
-      change: "{ renumber: { n1: 10.7.0.21, n2: 10.7.0.22 } }",
-      is: ["10.7.0.21/24 10.7.0.1 1500", "10.7.0.22/24 10.7.0.1 1500", "10.7.0.13/24 10.7.0.1 1500"],
-      says: "ok n1 -> 10.7.0.22",
+      change: "{ renumber: { n1: 10.7.0.21 } }",
+      is: ["10.7.0.21/24 10.7.0.1 1500", "10.7.0.12/24 10.7.0.1 1500", "10.7.0.13/24 10.7.0.1 1500"],
+      says: "ok n2 -> 10.7.0.21",
     },
     {
       // In a lab ifupdown2 cannot set the MTU that n1 would boot with: it writes to /sys.
@@ -84,13 +68,36 @@ describe("an operator who has only the runbook", () => {
       const { there, back } = await write(change);
       const said = await follow(there);
       expect(said).toContain(says);
-      expect(said).not.toMatch(/FAILED|UNEXPECTED/);
       expect(await stateOf()).toEqual(is);
-      await home.reboot(HOSTS);
+      await home.reboot(HOSTS.filter((host) => change.includes(host)));
       expect(await stateOf()).toEqual(is);
-      expect(await follow(back)).not.toMatch(/FAILED|UNEXPECTED/);
+      await follow(back);
       expect(await stateOf()).toEqual(OLD);
       expect(await home.filesOf()).toEqual(files);
     },
   );
+
+  it("rolls back guarded steps after a failed check, tries again, and rolls them back after confirming", async () => {
+    const { there, back } = await write(`hosts: n2
+    files: [{ from: sysctl, to: /etc/sysctl.d/90-site.conf }]
+  - hosts: n2
+    files: [{ from: key, to: /etc/site/site.conf }]
+    activate: ip route add 10.9.0.0/16 via 10.7.0.1 && printf '%s\\n' "it's on" >/run/site
+    undo: rm /run/site
+    check: test -e /run/well`);
+    const read = () =>
+      home.on(
+        "n2",
+        "sysctl -n net.core.somaxconn; ip route | grep -c ^10.9; stat -c %a /etc/site/*; cat /etc/site/* /run/site; :",
+      );
+    const old = await read();
+    await expect(follow(there)).rejects.toThrow(/note test -e \/run\/well/);
+    await follow(back);
+    expect(await read()).toBe(old);
+    await home.on("n2", "touch /run/well");
+    await follow(there);
+    expect(await read()).toBe("777\n1\n600\npassword = hunter2\nit's on");
+    await follow(back);
+    expect(await read()).toBe(old);
+  });
 });

@@ -22,6 +22,7 @@
  * - `wording`: their messages.
  */
 
+export { batchesAfterRollback } from "./cluster/restart-again.js";
 export { contradictions } from "./compare-with-hosts.js";
 export { HostClient, type HostClientOptions } from "./host-client/host-client.js";
 export { tryArming } from "./host-client/subcommands.js";
@@ -62,18 +63,26 @@ export type {
 } from "./ports/ports.js";
 export type { RunEvent } from "./ports/run-event.js";
 export { type Armed, parseArmed, parseStatus, whyOf } from "./protocol/parse-answers.js";
-export { renderCommands, renderUpload, type StagedPersist, stagePersist } from "./protocol/stage-text.js";
+export {
+  listStagedRows,
+  renderCommands,
+  renderUpload,
+  type StagedPersist,
+  type StagedRow,
+  stagePersist,
+} from "./protocol/stage-text.js";
 export { resumeRun } from "./resume.js";
 export type { KeptStep, ReviewRollback, RollbackReview } from "./rollback/late-rollback.js";
 export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { isFinished, type RunSummary, statusOf } from "./status-of.js";
-export type { ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
-export { internalIps, isMove } from "./terms/cluster-batch.js";
+export type { BatchSide, ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
+export { internalIps, isMove, onlyAt } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
 export type { RunOutcome } from "./terms/outcome.js";
+export { phaseRecord } from "./terms/record-id.js";
 export { limitAfter, restartSeconds, START_SECONDS, waitSecondsOf } from "./terms/restart-time.js";
 export type {
   GuardedFile,
@@ -87,8 +96,16 @@ export type {
   SwitchTest,
 } from "./terms/run-program.js";
 export { rulesOfRun } from "./terms/run-rules.js";
+export {
+  type ManualTurn,
+  NEW_SYSTEM,
+  type RunbookPhase,
+  type RunbookProgram,
+  type RunbookRecord,
+  type RunbookTask,
+} from "./terms/runbook-program.js";
 export { stateFolderOf } from "./terms/state-folder.js";
-export { type FilePatch, filesOf, patchFiles, type StepFile, textOf } from "./terms/step-files.js";
+export { type FilePatch, filesOf, patchFiles, patchStep, type StepFile, textOf } from "./terms/step-files.js";
 export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";
 export { describeReadings } from "./wording/describe-readings.js";
 export { OUTCOME_WORDS, RECORD_STATES } from "./wording/states.js";

@@ -1,13 +1,24 @@
-import { readActivationScripts } from "#apply/prepare/index.js";
+import {
+  buildRunbookProgram,
+  type RunbookOptions,
+  readHostProgram,
+  replayWhole,
+} from "#apply/prepare/index.js";
 import { SECRET_MARK } from "#formats/secrets/index.js";
 import { isFromUtf16, need } from "#model/index.js";
-import { describeStaleFiles, type NewText, renderRunbook, viewPlan } from "#output/results/index.js";
 import {
+  describeStaleFiles,
+  type NewText,
+  type RunbookFile,
+  renderRunbook,
+  viewPlan,
+} from "#output/results/index.js";
+import {
+  guardedStepsOf,
   type PlanFile,
   type PlannedText,
   parsePlanFile,
   renderPlanFile,
-  replayPlan,
 } from "#plan/file/index.js";
 import { readGuardedTexts, readPlannedTexts } from "#workspace/index.js";
 
@@ -26,32 +37,59 @@ export function buildRunbook(plan: PlanFile, fleetFile: string): string {
 }
 
 /** The same, but also returns the warning separately. */
-export function buildWarnedRunbook(plan: PlanFile, fleetFile: string): Runbook {
-  const read = need(parsePlanFile(renderPlanFile(plan), ""));
+export function buildWarnedRunbook(plan: PlanFile, fleetFile: string, options: RunbookOptions = {}): Runbook {
+  const stored = renderPlanFile(plan);
+  const read = need(parsePlanFile(stored, ""));
   const { before, after } = read;
+  const ready = replayWhole(read, stored);
   const found = readPlannedTexts(plan, fleetFile, before);
-  const texts = new Map(found.ok ? found.value.map((one) => [`${one.file.host} ${one.file.path}`, one]) : []);
+  const files = listFiles(plan, found.ok ? found.value : [], readGuardedTexts(plan, fleetFile, before).texts);
   const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
-  const text = renderRunbook(viewPlan(read.plan, replayPlan(read)), {
+  const text = renderRunbook(viewPlan(read.plan, ready), {
+    program: buildRunbookProgram(ready, options),
+    hostProgramSha256: readHostProgram().sha256,
+    fileOf: (host, at) => files.get(`${host} ${at}`),
+    warning,
     before,
     after,
-    guardedTexts: readGuardedTexts(plan, fleetFile, before).texts,
-    scripts: readActivationScripts(),
-    ...(warning === null ? {} : { warning }),
-    textOf: ({ host, path }) => newTextOf(texts.get(`${host} ${path}`)),
   });
   return { text, warning };
 }
 
+/** Every file that the plan changes, by host and path. `guardedTexts` has only those without secrets. */
+function listFiles(
+  plan: PlanFile,
+  texts: readonly PlannedText[],
+  guardedTexts: ReadonlyMap<string, string>,
+): ReadonlyMap<string, RunbookFile> {
+  const known = new Map(texts.map((text) => [text.file, text]));
+  const files = new Map<string, RunbookFile>();
+  for (const file of plan.files) {
+    const found = known.get(file);
+    const content = newTextOf(file.path, found);
+    const mayBeMasked = found?.before?.includes(SECRET_MARK) ?? content.kind !== "whole";
+    files.set(`${file.host} ${file.at}`, { content, mayBeMasked });
+  }
+  for (const { host, files: written } of guardedStepsOf(plan))
+    for (const { at, source } of written) {
+      const config = files.get(`${host} ${at}`);
+      if (source === null || config?.content.kind === "marked") continue;
+      const text = guardedTexts.get(source.path);
+      const content: NewText =
+        text === undefined ? { kind: "hidden", source: source.path } : { kind: "whole", text };
+      files.set(`${host} ${at}`, { content, mayBeMasked: config?.mayBeMasked ?? text === undefined });
+    }
+  return files;
+}
+
 /** For a file with a secret, the runbook shows the lines to edit, if they describe the whole change. */
-function newTextOf(found: PlannedText | undefined): NewText {
-  if (found === undefined || found.after === null || isFromUtf16(found.after)) return { kind: "missing" };
+function newTextOf(source: string, found: PlannedText | undefined): NewText {
+  if (found === undefined || found.after === null || isFromUtf16(found.after))
+    return { kind: "hidden", source };
   const { before, after: text, hasNewSecret } = found;
   if (!text.includes(SECRET_MARK)) return { kind: "whole", text };
-  return hasNewSecret === true
-    ? { kind: "secret" }
-    : { kind: "marked", mark: SECRET_MARK, before: before ?? "", text };
+  return hasNewSecret || !before ? { kind: "hidden", source } : { kind: "marked", before, text };
 }
 
 const NO_TEXTS =
-  "The new config files were not found, so the runbook has no commands to write them. Pass `--fleet` with the fleet file of their checkout.";
+  "The new config files were not found, so the runbook asks you for them. Pass `--fleet` with the fleet file of their checkout.";

@@ -10,6 +10,7 @@ import { completeCaveats } from "./derive-caveats.js";
 interface ShowOptions {
   readonly json?: true;
   readonly runbook?: true;
+  readonly manualKubeadm?: true;
   readonly verbose?: true;
   readonly fleet?: string;
 }
@@ -23,6 +24,7 @@ export function registerShow(program: Command, context: CommandContext): void {
     .option("--verbose", "also show the diff, rollback commands and proof details")
     .option("--json", "print the plan file as JSON")
     .option("--runbook", "print the plan as a Markdown runbook, to follow by hand")
+    .option("--manual-kubeadm", "for the runbook: move kubeadm's nodes in manual steps")
     .option(
       "--fleet <file>",
       "for the runbook: where the new configuration files are found (default: the plan's, else `pointsman.yaml`)",
@@ -35,7 +37,7 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   const read = orFail(loadPlan(path));
   const plan = options.json === true ? read.plan : completeCaveats(read);
   if (options.runbook === true) {
-    const { text, warning } = buildWarnedRunbook(plan, fleet ?? locateEnds(plan, null).fleetFile);
+    const { text, warning } = buildWarnedRunbook(plan, fleet ?? locateEnds(plan, null).fleetFile, options);
     await context.printExact(text);
     if (warning !== null) context.note(`Warning: ${warning}\n`);
   } else if (options.json === true) await context.print(streamPlanFile(plan));

@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { gapLines, renderPlanVerdict, renderRunbook } from "#output/results/index.js";
+import { gapLines, renderPlanVerdict } from "#output/results/index.js";
 import { digestOf, type Gap, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
-import { withFiles } from "../../../test/builders/plan-files.js";
-import { viewOf } from "../../../test/builders/plan-view.js";
+import { runbookOf, withFiles } from "../../../test/builders/plan-files.js";
 import { planBetween } from "../../../test/builders/proved-plan.js";
 import { prove } from "../prove/prove.js";
 import { completeCaveats } from "./derive-caveats.js";
@@ -28,7 +27,7 @@ describe("The gaps of a plan", () => {
       expect.stringContaining("except for the gap below"),
       LINE,
     ]);
-    expect(renderRunbook(viewOf(plan))).toContain(`except for the gap below.\n\n> ${LINE}\n`);
+    expect(runbookOf(plan)).toContain(`except for the gap below.\n\n> ${LINE}\n`);
   });
 
   it("are derived again if the file omits them", () => {

@@ -1,11 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { type PinKind, renderScan, type Scan } from "#formats/pins/index.js";
-import { renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../test/builders/plan-files.js";
-import { viewOf } from "../../../test/builders/plan-view.js";
+import { runbookOf } from "../../../test/builders/plan-files.js";
 
 const link = (name: string, address: string): string =>
   `auto ${name}\niface ${name} inet static\n\taddress ${address}\n`;
@@ -136,7 +135,7 @@ describe("A plan from a snapshot", () => {
     const read = result.file === null ? null : parsePlanFile(renderPlanFile(result.file), "plan.json");
     if (read?.ok !== true || result.file === null) throw new Error("no plan file");
     expect(placesOf(result)).toHaveLength(4);
-    expect(renderRunbook(viewOf(result.file))).toMatch(
+    expect(runbookOf(result.file)).toMatch(
       /^### Before the change\n\n\*\*NFS exports\*\*: export .*\n\n(?:- \[ \] .*\n){3}- \[ \] `\/etc\/file:4` on `a`, `b` has `10.0.0.0\/28`$/m,
     );
   });

@@ -73,7 +73,7 @@ export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-r
 export { renderRunList, renderRunListJson } from "./run/render-run-list.js";
 export { describeChecks, renderRunText } from "./run/render-run-text.js";
 export { renderStatus } from "./run/render-status-text.js";
-export type { NewText } from "./runbook/facts.js";
+export type { NewText, RunbookFile } from "./runbook/facts.js";
 export { renderRunbook } from "./runbook/render-runbook.js";
 export { describeStaleFiles } from "./stale-files.js";
 export { colouredStyle, PLAIN, type TextStyle } from "./style-text.js";

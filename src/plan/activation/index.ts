@@ -11,7 +11,6 @@ export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from
 export { copyKubeVip, retireKubeVip } from "./kube-vip.js";
 export { changeObjects, type ObjectChange } from "./kubectl.js";
 export { NIXOS_ACTIVATION } from "./nixos.js";
-export { type ActivationScripts, withScripts } from "./scripts.js";
 export { startKeepalived } from "./services.js";
 export { removesSysctl } from "./sysctl.js";
 export {

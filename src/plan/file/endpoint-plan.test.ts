@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { manualLine } from "#plan/steps/index.js";
 import {
   type ControlPlane,
@@ -12,7 +12,7 @@ import {
   withChange,
 } from "../../../test/builders/control-plane.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
-import { checkFiles, planFiles } from "../../../test/builders/plan-files.js";
+import { checkFiles, planFiles, runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { reprovePlan } from "./reprove.js";
 import { reproveRollback } from "./reprove-rollback.js";
@@ -56,9 +56,9 @@ describe("The plan for a virtual address", () => {
   });
 
   it("has a server's own files written in the runbook only after every certificate has the address", () => {
-    const page = renderRunbook(viewOf(VIP.plan));
+    const page = runbookOf(VIP.plan);
     expect(page.indexOf("s2.yaml")).toBeGreaterThan(page.indexOf("### Phase 5 of 7"));
-    expect(page).toContain("/etc/keepalived/keepalived.conf for `s3`:");
+    expect(page).toContain("# The new /etc/keepalived/keepalived.conf\nssh s3 ");
   });
 
   it("has one step and one manifest for kube-vip", () => {

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type HostSketch, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
@@ -64,7 +65,7 @@ describe("A plan file with a flush", () => {
   it("is proved again from its text, and shown with its command", () => {
     expect(reprove(plan)).toMatchObject({ kind: "proved" });
     expect(renderPlanText(viewOf(plan))).toContain("ip route flush cache");
-    expect(renderRunbook(viewOf(plan))).toContain("ip route flush cache");
+    expect(runbookOf(plan)).toContain("ip route flush cache");
   });
 
   it("is refuted if the flush is in a phase in which the redirect is not yet stale", () => {

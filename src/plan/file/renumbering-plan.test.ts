@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { applyOperation, hostId, linkName } from "#model/index.js";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { manualLine } from "#plan/steps/index.js";
 import { ip } from "../../../test/builders/fleet-builder.js";
-import { planFiles } from "../../../test/builders/plan-files.js";
+import { planFiles, runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { type RenumberedCluster, renumberedCluster } from "../../../test/builders/renumbered-cluster.js";
 import { ROOT } from "../../../test/repository/root.js";
@@ -41,8 +41,7 @@ const BARE = planOf({ servers: 3, agents: 1, backend: "none" });
 const DROP_IN = "/etc/rancher/k3s/config.yaml.d/zz-pointsman.yaml";
 const RESTART = "transfer etcd leadership if this server is the leader, and run `systemctl restart k3s`";
 const HEALTHY = "every etcd member has a leader and sees all others";
-const URLS =
-  "without a restart (k3s has no etcdctl, so use the script in the runbook); check the member list";
+const URLS = "without a restart (etcdctl member update); check the member list";
 
 describe("The plan for renumbering k3s servers", () => {
   it("has the certificates first, then servers, then agents, and the old addresses go last", () => {
@@ -288,8 +287,8 @@ describe("A stored plan that leaves the k3s steps to the operator", () => {
     expect(reprovePlan(edited).kind).not.toBe("proved");
     expect(reprovePlan({ ...edited, isIntact: true }).kind).toBe("proved");
     const view = viewOf(edited.plan);
-    expect(renderRunbook(view)).toContain("Write `node-ip: 10.10.0.1`");
-    expect(renderRunbook(view) + renderPlanText(view)).not.toContain("the disk");
+    expect(runbookOf(edited.plan)).toContain("node-settings k3s 10.10.0.1");
+    expect(runbookOf(edited.plan) + renderPlanText(view)).not.toContain("the disk");
   });
 
   it.each(["reboot #", "#\\nreboot #"])("is refuted if a comment becomes the command %s", (command) => {

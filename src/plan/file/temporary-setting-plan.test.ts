@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
+import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
@@ -79,8 +80,6 @@ describe("A plan file with temporary settings", () => {
     const text = renderPlanText(viewOf(plan));
     expect(text).toContain("(1):\n  - r: 10.0.0.1/23");
     expect(text).toContain("    ip addr add 10.0.0.1/23 dev lan  # temporary");
-    expect(renderRunbook(viewOf(plan))).toContain(
-      "ip addr del 10.0.0.1/23 dev lan  # removes a temporary setting",
-    );
+    expect(runbookOf(plan)).toContain("ip addr del 10.0.0.1/23 dev lan  # removes a temporary setting");
   });
 });

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Snapshot } from "#model/index.js";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { at, buildSnapshot, net } from "../../../test/builders/fleet-builder.js";
+import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
@@ -113,12 +114,11 @@ describe("A plan that moves a switch port", () => {
   });
 
   it("has a runbook checklist item with services stopped around it, and no shell for the switch", () => {
-    const runbook = renderRunbook(viewOf(file));
+    const runbook = runbookOf(file);
     expect(runbook).toContain("- [ ] At the switch: Move the switch port of `e0` on `n1` to segment `new`.");
     expect(runbook).toContain("- [ ] At the switch: Move the switch port of `e0` on `n1` to segment `old`.");
     expect(runbook).not.toContain("port:n1");
-    const withoutTimers = runbook.replace(/<<'BACK'.*?^BACK/gms, "");
-    for (const half of withoutTimers.split("## Rollback procedure")) {
+    for (const half of runbook.split("## Rollback procedure")) {
       const order = half.match(/(?<=systemctl )(?:stop|start)(?= k3s)|(?<=At the )switch/g)?.join(" ");
       expect(order).toMatch(/^(stop start )*stop switch start( stop start)*$/);
     }

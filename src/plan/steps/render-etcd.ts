@@ -1,5 +1,4 @@
 import {
-  DISTRIBUTIONS,
   type EtcdOperation,
   type Host,
   K3S_DROP_IN,
@@ -23,7 +22,7 @@ export function describeEtcdStep(
     case "etcd-certificates":
       return describeCertificates(operation, program, isDualStack);
     case "etcd-urls":
-      return describeUpdate(operation, program);
+      return `set this server's ${describeUrls(operation)}, without a restart (etcdctl member update); check the member list`;
     case "etcd-restart":
       return describeMove(operation.ip, null, program, isDualStack);
   }
@@ -52,13 +51,6 @@ function describeCertificates(
   const [old, next] = [oldIp, newIp].map((ip) => (isIPv6(ip) ? `"${ip}"` : formatIp(ip)));
   const pin = isDualStack ? "" : `\`node-ip: ${old}\` and `;
   return `write ${pin}\`tls-san+: [${old}, ${next}]\` to ${dropInOf(program)}, ${restartOf(program)}; check that /var/lib/rancher/${program}/server/tls/etcd/peer-server-client.crt lists both addresses, and that ${IS_HEALTHY}`;
-}
-
-function describeUpdate(operation: UrlsOperation, program: NodeProgram): string {
-  const tool = DISTRIBUTIONS[program].embedsControlPlane
-    ? "k3s has no etcdctl, so use the script in the runbook"
-    : "use the script in the runbook";
-  return `set this server's ${describeUrls(operation)}, without a restart (${tool}); check the member list`;
 }
 
 type UrlsOperation = Extract<Operation, { kind: "etcd-urls" }>;

@@ -3,9 +3,10 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { check, type PlanResult, plan } from "#commands/index.js";
-import { renderPlanText, renderRunbook } from "#output/results/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { edit, type FleetSource } from "#workspace/index.js";
+import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { wrapped } from "../../../test/builders/wrapped.js";
 
@@ -99,7 +100,7 @@ describe("A cluster behind a router that allows no login", () => {
     expect(text).toMatch(
       wrapped("Manual steps (2):\n  - Phase 1: On `gw2`: add the address `10.0.0.2/24` to `lan`.\n"),
     );
-    const runbook = renderRunbook(viewOf(made.file));
+    const runbook = runbookOf(made.file);
     expect(runbook).toContain("- [ ] On `gw2`: add the address `10.0.0.2/24` to `lan`.");
     expect(runbook).toContain("- [ ] On `gw2`: add the address `10.0.0.3/24` to `lan`.");
     expect(runbook).not.toMatch(/ssh (?:\S+ )*(?:gw|nas)/);

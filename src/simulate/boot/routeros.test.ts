@@ -2,11 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { check, edit, type FleetSource, type PlanResult, plan, trace } from "#commands/index.js";
-import { renderRunbook } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
-import { withFiles } from "../../../test/builders/plan-files.js";
-import { viewOf } from "../../../test/builders/plan-view.js";
+import { runbookOf, withFiles } from "../../../test/builders/plan-files.js";
 
 const EXPORT = readFileSync(new URL("../../formats/routeros/fixtures/home.rsc", import.meta.url), "utf8");
 
@@ -125,8 +123,8 @@ describe("A change to a RouterOS router", () => {
       },
     ]);
     expect([file.files, file.hosts[0]?.device]).toEqual([[], true]);
-    expect(renderRunbook(viewOf(file))).toContain(`- [ ] On \`gw\`: run \`${ADD}\`.`);
-    expect(renderRunbook(viewOf(file))).not.toMatch(/ssh (?:\S+ )*gw/);
+    expect(runbookOf(file)).toContain(`- [ ] On \`gw\`: run \`${ADD}\`.`);
+    expect(runbookOf(file)).not.toMatch(/ssh (?:\S+ )*gw/);
     const read = parsePlanFile(renderPlanFile(file), "plan.json");
     expect(read.ok && reprovePlan(read.value).kind).toBe("proved");
   });

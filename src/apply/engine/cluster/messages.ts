@@ -53,7 +53,7 @@ export const say = {
   }),
   unmovable: (host: HostId, why: string) => ({
     why: `Cannot update kubeadm's files on \`${host}\`: ${why}.`,
-    hint: "Fix that and apply the plan again, or follow its runbook. See docs/reference/distributions.md.",
+    hint: "Fix that and apply the plan again, or follow `pointsman show PLAN --runbook --manual-kubeadm`. See docs/reference/distributions.md.",
   }),
   statedAddress: ({ host, unit }: NodeRestart, stated: readonly string[]) => ({
     why: `\`${unit}\` on \`${host}\` sets \`node-ip\` to ${quoted(stated)}, but the plan does not write the new address to any of its config files.`,

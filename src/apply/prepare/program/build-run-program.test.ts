@@ -14,10 +14,10 @@ import {
   sha256Of,
   UTF_16_MARK,
 } from "#model/index.js";
-import { renderRunbook, viewPlan } from "#output/results/index.js";
 import type { PlanFile, RunStep } from "#plan/file/index.js";
 import { loadFleet, openFolderTree } from "#workspace/index.js";
 import { ip, net } from "../../../../test/builders/fleet-builder.js";
+import { runbookOf } from "../../../../test/builders/plan-files.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   INCIDENT,
@@ -282,7 +282,7 @@ describe("Stopped services", () => {
       const program = buildRunProgram(own, { ...request, fleet: fleet.ok ? fleet.value.fleet : null });
       const hosts = new Set(program.ok ? program.value.services.map(({ host }) => host) : []);
       expect(hosts.size).toBeGreaterThan(0);
-      for (const half of renderRunbook(viewPlan(own.plan, own)).split("## Rollback procedure")) {
+      for (const half of runbookOf(own.plan).split("## Rollback procedure")) {
         expect(new Set(half.match(/nl-\w+-\d+(?=\S* 'systemctl stop)/g))).toEqual(hosts);
         expect(new Set(half.match(/nl-\w+-\d+(?=\S* 'systemctl start)/g))).toEqual(hosts);
       }

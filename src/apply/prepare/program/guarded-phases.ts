@@ -9,7 +9,6 @@ import {
   type Result,
 } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
-import { withScripts } from "#plan/activation/index.js";
 import {
   clustersOf,
   type GuardedStep,
@@ -18,7 +17,6 @@ import {
   switchesSystem,
 } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { readActivationScripts } from "./activation-scripts.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { readPlannedText } from "./persist-items.js";
@@ -47,7 +45,7 @@ export function buildGuardedPhases(
   for (const batch of plan.guarded.batches) {
     const steps: HostStep[] = [];
     for (const planned of batch) {
-      const step = buildStep(planned, tree.value, request);
+      const step = buildGuardedStep(planned, tree.value, request.systems);
       if (!step.ok) return step;
       steps.push(step.value);
     }
@@ -75,18 +73,18 @@ function hasSources(plan: PlanFile): boolean {
   return guardedStepsOf(plan).some(({ files }) => files.some(({ source }) => source !== null));
 }
 
-function buildStep(
+/** What the host program gets for a guarded step. Without a tree, the texts of its files stay empty. */
+export function buildGuardedStep(
   planned: GuardedStep,
   tree: ConfigurationTree | null,
-  { systems }: WriteRequest,
+  systems: WriteRequest["systems"],
 ): Result<HostStep, Failure> {
   const host = hostId(planned.host);
   const system = switchesSystem(planned) ? systems.get(host) : null;
   if (system === undefined) return err(say.systemsMissing([host]));
-  const scripts = readActivationScripts();
   const files: GuardedFile[] = [];
   for (const { at, source, diff: _, isPrivate, ...attributes } of planned.files) {
-    const text = source === null || tree === null ? ok(null) : readPlannedText(tree, { host, ...source });
+    const text = source === null ? ok(null) : readPlannedText(tree, { host, ...source });
     if (!text.ok) return text;
     files.push({ path: at, text: text.value, ...(isPrivate && { mode: "private" }), ...attributes });
   }
@@ -99,7 +97,7 @@ function buildStep(
     persist: system === null ? [] : [{ kind: "nixos-system", system }],
     guarded: {
       files,
-      activations: planned.activations.map((each) => withScripts(withSystem(each, system), scripts)),
+      activations: planned.activations.map((each) => withSystem(each, system)),
       checks: planned.checks,
       timeoutSeconds: planned.pass === "pools" ? POOL_SECONDS : ACTIVATION_SECONDS,
     },

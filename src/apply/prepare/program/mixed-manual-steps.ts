@@ -17,6 +17,12 @@ export function findMixedManualSteps(step: RunStep, strategy: Strategy | null): 
   return why === undefined ? null : `\`${host}\`: ${why}`;
 }
 
+/** Whether the host program has no command for an action, so that it is left to the operator. */
+export function lacksCommand(action: Action, change: HostChange, strategy: Strategy | null): boolean {
+  if (action.kind === "manual" || isUncheckedRenewal(action)) return true;
+  return action.kind === "service" && whyByHand(action.operation, change, strategy) !== null;
+}
+
 /** The host recognises a new lease by its gateways. */
 function isUncheckedRenewal(action: Action): boolean {
   return action.kind === "service" && isRenewal(action.operation) && kernelCommands(action).length === 0;

@@ -1,30 +1,28 @@
+import type { RunbookProgram } from "#apply/engine/index.js";
 import type { Snapshot } from "#model/index.js";
-import type { ActivationScripts } from "#plan/activation/index.js";
-import type { ChangedFile } from "#plan/file/index.js";
 
-/**
- * The new text of a file, or why it is not fully available: it is elsewhere, its secrets are masked, or it has a secret that the old
- * text lacks.
- */
+/** The new text of a file: all of it, an edit of a file whose secrets stay, or only its path in the target's config. */
 export type NewText =
   | { readonly kind: "whole"; readonly text: string }
-  | { readonly kind: "missing" }
-  | { readonly kind: "secret" }
-  | { readonly kind: "marked"; readonly mark: string; readonly before: string; readonly text: string };
+  | { readonly kind: "marked"; readonly before: string; readonly text: string }
+  | { readonly kind: "hidden"; readonly source: string };
+
+/** What is known about a file that the plan changes. */
+export interface RunbookFile {
+  readonly content: NewText;
+  /** The old file may have secrets, so the plan's digest may be that of a masked copy. */
+  readonly mayBeMasked: boolean;
+}
 
 /** What a runbook needs in addition to the plan. */
 export interface RunbookFacts {
-  readonly textOf: (file: ChangedFile) => NewText;
-  /** The texts that guarded steps write, by source path. Missing for one that has secrets or was not found. */
-  readonly guardedTexts?: ReadonlyMap<string, string>;
-  /** The scripts that guarded steps install. */
-  readonly scripts?: ActivationScripts;
-  /** What the reader must know first about the available files, if anything. */
-  readonly warning?: string;
-  /** The network before and after the change; null if unknown. */
-  readonly before: Snapshot | null;
-  readonly after: Snapshot | null;
+  readonly program: RunbookProgram;
+  readonly hostProgramSha256: string;
+  /** By its path on the host. Undefined for a file that Pointsman generates, whose text is in its step. */
+  readonly fileOf: (host: string, at: string) => RunbookFile | undefined;
+  /** What the reader must know first about the available files. */
+  readonly warning: string | null;
+  /** The network before and after the change. */
+  readonly before: Snapshot;
+  readonly after: Snapshot;
 }
-
-/** For when only the plan is available. */
-export const NO_FACTS: RunbookFacts = { textOf: () => ({ kind: "missing" }), before: null, after: null };

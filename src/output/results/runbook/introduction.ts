@@ -6,7 +6,6 @@ import { escapeMarkdown, markdownItem } from "../markdown.js";
 import { CAVEATS_ARE, caveatLines, describeStrategy, FINDINGS_ARE, findingLines } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
 import { isRoot, renderDestination } from "./logins.js";
-import { changedHosts } from "./members.js";
 
 /** What a runbook guarantees, and how to follow it. */
 export function introduction(plan: PlanView): string {
@@ -15,6 +14,8 @@ export function introduction(plan: PlanView): string {
     return [
       ...guarded,
       ...[...caveatLines(plan), ...findingLines(plan), `Plan digest: \`${plan.digest}\``].map(markdownItem),
+      "",
+      ...howToFollow(plan),
     ].join("\n");
   const states = plan.phases.map((phase) => phase.proof.states).join(" + ");
   const [caveats, findings] = [caveatLines(plan), findingLines(plan)];
@@ -39,14 +40,14 @@ export function introduction(plan: PlanView): string {
 
 function howToFollow(plan: PlanView): readonly string[] {
   const { operator = null } = plan;
-  const user = changedHosts(plan).find((host) => !isRoot(host));
+  const user = plan.hosts.find((host) => !isRoot(host));
   return [
-    `**How to use this runbook.** Paste the code blocks, one at a time and in order, into a shell ${operator === null ? "with `ssh` access to the hosts" : escapeMarkdown(`on \`${operator}\``)}. If a block fails or prints FAILED, stop and go to *Rollback procedure*.`,
+    `**How to use this runbook.** Paste the code blocks, one at a time and in order, into a shell ${operator === null ? "with `ssh` access to the hosts" : escapeMarkdown(`on \`${operator}\``)}. If a command fails, or prints FAILED or a line that starts with \`why\`, stop and go to *Rollback procedure*. If a timer is about to run out, paste its \`arm\` line again with \`extend\` in place of \`arm\`.`,
     ...(user === undefined
       ? []
       : [
           escapeMarkdown(
-            `If \`sudo\` asks for a password, log in first (\`ssh ${renderDestination(user)}\`, then \`sudo -i\`). Then paste only the lines between the two \`EOF\` markers.`,
+            `If \`sudo\` asks for a password, log in first (\`ssh ${renderDestination(user)}\`, then \`sudo -i\`). Then run each command there without \`ssh\` and its quotes.`,
           ),
         ]),
   ];

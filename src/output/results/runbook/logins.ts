@@ -1,17 +1,9 @@
-import {
-  type Address,
-  fixedIpv6,
-  hasRole,
-  hostId,
-  isContainerNetworkLink,
-  isOfCutover,
-  operationIn,
-} from "#model/index.js";
-import { formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { fixedIpv6, type Host, hasRole, hostId, isContainerNetworkLink } from "#model/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { sshTarget } from "#model/nodes/index.js";
 import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
-import { flowsOfPhase, type MarkedAction } from "#plan/file/index.js";
-import type { Action } from "#plan/steps/index.js";
+import { flowsOfPhase } from "#plan/file/index.js";
+import { listTrialAddresses } from "#plan/steps/index.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
 
@@ -22,21 +14,18 @@ export interface RunbookPage {
   readonly logins: RunbookLogins;
 }
 
-/** Commands that run in one login session. */
-export interface LoginPart {
-  /** Starts the root shell that reads the commands. */
-  readonly shell: string;
-  readonly commands: readonly MarkedAction[];
-  /** The commands cut off their own session, so the host must continue unattended. */
-  readonly endsItself: boolean;
+/** What a command does to its host's network. */
+interface NetworkChange {
+  /** The host afterwards, if that is known. */
+  readonly target: Host | undefined;
+  /** Says which addresses the operator reaches afterwards; undefined in a rollback. */
+  readonly phase: PhaseView | undefined;
+  /** It may cut a session even at an address that stays. */
+  readonly interrupts: boolean;
 }
 
-/** A host's addresses before and after its commands in a phase. The phase is null during rollback. */
-interface Move {
-  readonly before: ReadonlySet<string>;
-  readonly after: ReadonlySet<string>;
-  readonly phase: PhaseView | null;
-}
+/** Ends within seconds if the host stops answering. A shared connection would ignore that. */
+const IMPATIENT_SSH = "ssh -n -o ControlPath=none -o ServerAliveInterval=2";
 
 /**
  * Tracks how the operator logs in to each host: by name until the host gives up an address, then at an address that it keeps, using the
@@ -45,28 +34,22 @@ interface Move {
 export class RunbookLogins {
   readonly #plan: PlanView;
   readonly #first = new Map<string, ReadonlySet<string>>();
+  readonly #last = new Map<string, ReadonlySet<string>>();
   readonly #held = new Map<string, ReadonlySet<string>>();
   readonly #overIpv6 = new Set<string>();
   readonly #at = new Map<string, string>();
 
-  constructor(plan: PlanView, { before }: RunbookFacts) {
+  constructor(plan: PlanView, { before, after }: RunbookFacts) {
     this.#plan = plan;
     for (const { name, ssh } of plan.hosts) {
-      const state = before?.hosts.get(hostId(name));
+      const state = before.hosts.get(hostId(name));
       const isOverIpv6 =
         /:[\da-f]*:/i.test(ssh ?? "") || state?.addresses.every(({ scope }) => scope !== "global");
       if (isOverIpv6) this.#overIpv6.add(name);
-      const own = isOverIpv6 ? fixedIpv6(state) : (state?.addresses ?? []);
-      const held = new Set(
-        own
-          .filter(
-            ({ scope, link }) =>
-              scope === "global" && !isContainerNetworkLink(link) && !hasRole(link, "veth"),
-          )
-          .map(cidrOf),
-      );
+      const held = this.#addressesOf(name, state);
       this.#first.set(name, held);
       this.#held.set(name, held);
+      this.#last.set(name, this.#addressesOf(name, after.hosts.get(hostId(name))));
     }
   }
 
@@ -91,56 +74,66 @@ export class RunbookLogins {
     return this.#at.get(name) ?? null;
   }
 
-  /** Records a host's commands and splits them into sessions. If an address is removed, the remaining commands use a different one. */
-  carryOut(host: HostView, commands: readonly MarkedAction[], phase: PhaseView | null): readonly LoginPart[] {
-    const shell = this.rootShell(host);
-    const hasCutover = commands.some(({ operation }) => isOfCutover(operation));
-    const whole = [{ shell, commands, endsItself: hasCutover }];
-    const before = this.#held.get(host.name) ?? new Set();
-    const family = this.#overIpv6.has(host.name) ? IPV6 : IPV4;
-    const operations = commands.map(({ operation }) => operation && operationIn(operation, family));
-    const after = addressesAfter(before, operations);
+  /** Runs a command as root that changes the network. If that removes an address, this login and later ones use another. */
+  change(
+    host: HostView,
+    command: string,
+    { target, phase, interrupts }: NetworkChange,
+  ): { readonly line: string; readonly mayBeCut: boolean } {
+    if (this.#isHere(host)) return { line: this.runAsRoot(host, command), mayBeCut: false };
+    const before = this.#held.get(host.name) ?? new Set<string>();
+    const after = target === undefined ? before : this.#addressesOf(host.name, target);
     this.#held.set(host.name, after);
-    const lost = [...ipsOf(before)].filter((ip) => !ipsOf(after).has(ip));
-    const isAtLost =
-      lost.length > 0 && (!this.#at.has(host.name) || lost.includes(this.#at.get(host.name) ?? ""));
-    if (this.#isHere(host) || !isAtLost) return whole;
-    const next = this.#choose({ before, after, phase });
-    if (next === null) return [{ shell, commands, endsItself: true }];
-    this.#move(host, next);
-    const removed = operations.findIndex((operation) =>
-      deletedBy(operation).some(({ ip }) => lost.includes(formatIp(ip))),
+    const at = this.#at.get(host.name);
+    // A name may lead to any of the host's first addresses.
+    const used = at === undefined ? [...(this.#first.get(host.name) ?? [])] : [at];
+    const isLost = used.some((ip) => !after.has(ip));
+    const next = isLost ? this.#choose(host, after, phase) : undefined;
+    const movesFirst = next !== undefined && before.has(next);
+    if (movesFirst) this.#move(host, next);
+    if (!interrupts && (!isLost || movesFirst))
+      return { line: this.runAsRoot(host, command), mayBeCut: false };
+    // ssh exits 255 if it loses the connection.
+    const line = `${this.#ssh(host, IMPATIENT_SSH)} ${singleQuote(`${this.#sudo(host)}${command}`)} || [ $? = 255 ]`;
+    if (next !== undefined) this.#move(host, next);
+    return { line, mayBeCut: true };
+  }
+
+  /** A virtual address may lead to another host, and that of a trial is only lent. */
+  #addressesOf(name: string, state: Host | undefined): ReadonlySet<string> {
+    const lent = listTrialAddresses(this.#plan.switchSteps);
+    const own = this.#overIpv6.has(name) ? fixedIpv6(state) : (state?.addresses ?? []);
+    return new Set(
+      own
+        .filter(
+          ({ scope, link }) => scope === "global" && !isContainerNetworkLink(link) && !hasRole(link, "veth"),
+        )
+        .filter(({ ip }) => !state?.owners?.virtualAddresses.includes(ip))
+        .map(({ ip }) => formatIp(ip))
+        .filter((ip) => !lent.has(ip)),
     );
-    const added = operations.findIndex(
-      (operation) => operation?.kind === "address-add" && formatIp(operation.address.ip) === next,
-    );
-    if (added > removed || hasCutover) return [{ shell, commands, endsItself: true }];
-    return [
-      { shell, commands: commands.slice(0, removed), endsItself: false },
-      { shell: this.rootShell(host), commands: commands.slice(removed), endsItself: false },
-    ];
   }
 
   /** A host that has all its original addresses back is reachable by name again. */
   #move({ name }: HostView, next: string): void {
-    const now = ipsOf(this.#held.get(name) ?? new Set());
-    const isBack = [...ipsOf(this.#first.get(name) ?? new Set())].every((ip) => now.has(ip));
+    const isBack = [...(this.#first.get(name) ?? [])].every((ip) => this.#held.get(name)?.has(ip));
     if (isBack) this.#at.delete(name);
     else this.#at.set(name, next);
   }
 
-  /**
-   * Picks an address that the host keeps or gains. Prefers new addresses, and those guaranteed to be reachable from the operator's
-   * host.
-   */
-  #choose({ before, after, phase }: Move): string | null {
-    const { operator = null } = this.#plan;
-    const promised = (phase === null ? [] : flowsOfPhase(phase)).filter(
-      ({ from, after: end }) => from === operator && String(end) === "delivered",
+  /** Prefers the addresses that the operator is proved to reach. Among those, one that this direction of the change brings. */
+  #choose(
+    { name }: HostView,
+    addresses: ReadonlySet<string>,
+    phase: PhaseView | undefined,
+  ): string | undefined {
+    const promised = (phase === undefined ? [] : flowsOfPhase(phase)).filter(
+      ({ from, after }) => from === this.#plan.operator && String(after) === "delivered",
     );
-    const [reached, known] = [new Set(promised.map(({ to }) => to)), ipsOf(before)];
-    const all = [...ipsOf(after)].sort((a, b) => Number(known.has(a)) - Number(known.has(b)));
-    return all.find((ip) => reached.has(ip)) ?? all[0] ?? null;
+    const reached = new Set(promised.map(({ to }) => to));
+    const known = phase === undefined ? this.#last.get(name) : this.#first.get(name);
+    const all = [...addresses].sort((a, b) => Number(known?.has(a)) - Number(known?.has(b)));
+    return all.find((ip) => reached.has(ip)) ?? all[0];
   }
 
   /** Starts a root shell that reads a script from its input. */
@@ -179,30 +172,4 @@ export function renderDestination(host: HostView): string {
 export function isRoot({ ssh }: HostView): boolean {
   const user = /^(?:ssh:\/\/)?([^@]+)@/.exec(ssh ?? "")?.[1];
   return user === undefined || user === "root";
-}
-
-function addressesAfter(
-  before: ReadonlySet<string>,
-  operations: readonly Action["operation"][],
-): ReadonlySet<string> {
-  const after = new Set(before);
-  for (const operation of operations) {
-    if (operation?.kind === "address-add") after.add(cidrOf(operation.address));
-    for (const address of deletedBy(operation)) after.delete(cidrOf(address));
-  }
-  return after;
-}
-
-/** An address that is moved to the end disappears briefly and will soon be removed, so the login stops using it too. */
-function deletedBy(operation: Action["operation"]): readonly Pick<Address, "ip" | "length" | "link">[] {
-  if (operation?.kind === "address-last") return [operation.address];
-  return operation?.kind === "address-delete" ? [operation] : [];
-}
-
-function cidrOf({ ip, length, link }: Pick<Address, "ip" | "length" | "link">): string {
-  return `${formatIp(ip)}/${length} ${link}`;
-}
-
-function ipsOf(addresses: ReadonlySet<string>): ReadonlySet<string> {
-  return new Set([...addresses].map((address) => address.slice(0, address.indexOf("/"))));
 }

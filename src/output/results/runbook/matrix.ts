@@ -5,6 +5,7 @@ import { flowsOfPhase } from "#plan/file/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
 import type { HostView, PhaseView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
+import { callHost, hostsWithProgram } from "./host-program.js";
 import type { RunbookPage } from "./logins.js";
 import { block } from "./words.js";
 
@@ -55,10 +56,20 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: Phase
   return block(expected.every(isDelivered) ? lines : [...lines, AWAIT_ARP]);
 }
 
-/** The block that clears the neighbour cache of every host with a login. */
-export function flushCaches({ plan, logins }: RunbookPage): string {
-  const reachable = plan.hosts.filter(({ device }) => device !== true);
-  return block(reachable.map((host) => logins.runAsRoot(host, "ip neigh flush all")));
+/** The block that clears the neighbour and route caches of every host with a login. */
+export function flushCaches(page: RunbookPage): string {
+  const installed = hostsWithProgram(page);
+  const lines = page.plan.hosts
+    .filter(({ device }) => device !== true)
+    .flatMap((host) =>
+      installed.has(host.name)
+        ? callHost(page, host.name, "flush")
+        : // Nothing is installed on a host for this alone.
+          ["ip neigh flush all", "ip route flush cache"].map((command) =>
+            page.logins.runAsRoot(host, command),
+          ),
+    );
+  return block(lines);
 }
 
 function isDelivered({ after }: PhaseView["expected"][number]): boolean {
@@ -88,8 +99,8 @@ function bySize(
   family: Family,
 ): ReadonlyMap<number, readonly string[]> {
   const sizes = new Map<number, string[]>();
-  const own = after?.hosts.get(hostId(host.name));
-  if (before === null || after === null || own === undefined || host.os === "openwrt") return sizes;
+  const own = after.hosts.get(hostId(host.name));
+  if (own === undefined || host.os === "openwrt") return sizes;
   for (const { to } of flows) {
     const ends = findEnds(snapshotIn(after, family), viewOf(own, family), to);
     if (

@@ -1,5 +1,4 @@
 import { DISTRIBUTIONS, type Distribution, distributionOfService, k3sUnitOf } from "#model/index.js";
-import { needsNoFiles } from "#plan/steps/index.js";
 import type { HostView, PlanView } from "../plan-view.js";
 
 /** The hosts of all clusters. */
@@ -42,11 +41,4 @@ export function changedHosts(plan: PlanView): readonly HostView[] {
 /** Finds a host by name. A host that the plan does not describe is reached by that name. */
 export function hostOf(plan: PlanView, name: string): HostView {
   return plan.hosts.find((host) => host.name === name) ?? { name, role: "other", os: "other", ssh: null };
-}
-
-/** The hosts whose service restarts with the target's configuration files. */
-export function restarted({ phases }: Pick<PlanView, "phases">): readonly string[] {
-  return phases
-    .flatMap(({ steps }) => steps)
-    .flatMap(({ host, hasLastRestart, change }) => (hasLastRestart && !needsNoFiles(change) ? [host] : []));
 }

@@ -1,173 +1,130 @@
-import { isOfCutover } from "#model/index.js";
-import { oneLine } from "#model/text/index.js";
-import { type MarkedAction, orderSteps, type RunStep } from "#plan/file/index.js";
-import { type Action, forBusybox, inRunOrder, renderAction, shellAction } from "#plan/steps/index.js";
+import { batchesAfterRollback, isMove, type RunbookPhase } from "#apply/engine/index.js";
+import { orderSteps, type RunStep } from "#plan/file/index.js";
+import { isDuringTurn, isOfNode, renderQuorumPhase } from "#plan/steps/index.js";
 import { placedInstruction } from "../manual-steps.js";
-import { escapeMarkdown } from "../markdown.js";
-import type { HostView, PhaseView, PlanView } from "../plan-view.js";
-import { commentTemporarySetting } from "../temporary-setting-text.js";
-import { renderLines } from "./cutover.js";
-import type { LoginPart, RunbookPage } from "./logins.js";
-import { hostOf, unitOf } from "./members.js";
-import { renumberedServers } from "./renumbering.js";
-import { stoppedIn } from "./services.js";
-import { block, checkbox, hereDocument } from "./words.js";
+import type { PhaseView } from "../plan-view.js";
+import { expectations } from "../render-plan-text.js";
+import { checkClusters, checkConnections, disconnectApiClients, finishMoves } from "./cluster.js";
+import { listManualFiles } from "./files.js";
+import type { RunbookPage } from "./logins.js";
+import { flushCaches, measureMatrix } from "./matrix.js";
+import { applyRecords, confirmRecords, revertRecords } from "./records.js";
+import { renderStart, renderStop } from "./services.js";
+import { renderSwitchSteps, renderTrial } from "./switch.js";
+import { checkbox } from "./words.js";
 
-/** How long a host waits for the next phase before it rolls back the whole change. */
-export const MINUTES_A_PHASE = 15;
-
-/** The steps of a phase: each host's script, with its rollback set up first, and the manual steps as a checklist. */
-export function renderSteps(page: RunbookPage, phase: PhaseView, index: number): readonly string[] {
-  const steps = orderSteps(phase.steps, "forward");
-  const stopped = new Set(stoppedIn(page.plan, phase).map(({ name }) => name));
-  // A change at the switch may cut off the logins that the other steps need.
-  const atSwitch = ({ place }: RunStep): boolean => place === "switch";
-  return [...steps.filter((step) => !atSwitch(step)), ...steps.filter(atSwitch)].map((step) =>
-    step.place === "host"
-      ? renderStep(page, { step, phase, index, isStopped: stopped.has(step.host) })
-      : step.forward.map((action) => toTick(step, action)).join("\n"),
-  );
-}
-
-function toTick(step: RunStep, action: Action): string {
-  return checkbox(placedInstruction(step, action));
-}
-
-/** The rollback of one phase on one host, split into the sessions it needs. */
-export function renderRollback({ plan, logins }: RunbookPage, step: RunStep): string {
-  if (step.place !== "host") return step.rollback.map((action) => toTick(step, action)).join("\n");
-  if (step.lacksRollback)
-    return escapeMarkdown(
-      `\`${step.host}\` has no rollback commands. Before Step 8, reboot it. After Step 8, restore the old config with the host's own tools.`,
-    );
-  const parts = logins.carryOut(hostOf(plan, step.host), inRunOrder(step.rollback, plan.strategy), null);
-  return renderScripts(plan, step, parts, [DISARM]);
-}
-
-/** On the host's in-memory file system, so a reboot discards it along with the change. */
-const ROLLBACK = "/var/run/way-back";
-/** Cancels a host's pending rollback. */
-export const DISARM = `rm -f ${ROLLBACK}-*`;
-
-interface Placed {
-  readonly step: RunStep;
+/** A proved phase, as the plan has it and as the hosts get it. */
+export interface ProvedPhase {
   readonly phase: PhaseView;
-  readonly index: number;
-  /** The services of the host are stopped for this phase. */
-  readonly isStopped: boolean;
+  readonly run: RunbookPhase;
 }
 
-function renderStep({ plan, logins }: RunbookPage, { step, phase, index, isStopped }: Placed): string {
-  const host = hostOf(plan, step.host);
-  const isRolling = plan.strategy === "rolling-stop" && isStopped;
-  const service = (command: string): Action => shellAction(["systemctl", command, unitOf(plan, host)]);
-  const around = (actions: readonly Action[]): readonly Action[] =>
-    isRolling ? [service("stop"), ...actions, service("start")] : actions;
-  const parts = logins.carryOut(host, inRunOrder(step.forward, plan.strategy), phase);
-  const timer = (actions: readonly Action[], phases: number): readonly string[] => {
-    const lines = renderLines(host, around(actions), (action) => renderOn(host, action), true);
-    return planRollback(lines, index + 1, phases * MINUTES_A_PHASE * 60);
-  };
-  if (step.forward.every(isOfSettings)) return renderScripts(plan, step, parts, []);
-  if (renumberedServers(plan).length > 0)
-    return renderScripts(plan, step, parts, isGuarded(step) ? timer(step.rollback, 1) : []);
-  const back = rollbackFrom(plan, step.host, index);
-  return renderScripts(plan, step, parts, [DISARM, ...timer(back, plan.phases.length - index)]);
+/** The proved phases in order. */
+export function listProvedPhases({ plan, facts }: RunbookPage): readonly ProvedPhase[] {
+  return facts.program.phases.flatMap((run, index) => {
+    const phase = plan.phases[index];
+    return phase === undefined ? [] : { phase, run };
+  });
 }
 
-/** Whether an action changes the settings of a node. */
-export function isOfSettings({ operation }: Action): boolean {
-  return operation?.kind === "owner-acts" && operation.settings !== undefined;
-}
-
-/** Whether a host can roll back a step automatically while etcd is renumbered. It cannot undo the operator's changes to k3s or etcd. */
-export function isGuarded({ rollback }: RunStep): boolean {
-  return rollback.length > 0 && rollback.every(isScripted);
-}
-
-/** What `apply` would do to a service is the reader's job here. */
-function isScripted({ kind }: Action): boolean {
-  return kind === "shell" || kind === "automatic";
-}
-
-/**
- * All commands that return a host from this phase to its old state. If no commands can, a reboot does, since nothing has been written
- * yet.
- */
-function rollbackFrom({ phases }: PlanView, host: string, index: number): readonly Action[] {
-  const steps = phases
-    .slice(0, index + 1)
-    .reverse()
-    .flatMap((phase) => phase.steps.filter((step) => step.host === host));
-  return steps.some(({ lacksRollback }) => lacksRollback)
-    ? [shellAction(["reboot"])]
-    : steps.flatMap(({ rollback }) => rollback.filter(isScripted));
-}
-
-/** The timer outlives the session that started it, and does nothing once its file is gone. */
-function planRollback(commands: readonly string[], number: number, seconds: number): readonly string[] {
-  const file = `${ROLLBACK}-${number}`;
+/** One phase with its gate. Steps 6 to 8 test and close the last one. */
+export function renderPhase(page: RunbookPage, proved: ProvedPhase): readonly string[] {
+  const { plan } = page;
+  const { phase, run } = proved;
+  const index = run.number - 1;
+  const turnsAt = (isDue: (step: RunStep) => boolean): readonly string[] =>
+    phase.steps.filter(isDue).flatMap((step) => renderTurn(page, proved, step, "forward"));
+  // A change at the switch may cut off the logins that the other steps need, so it comes last.
+  const atSwitch = [
+    ...turnsAt(({ place }) => place === "switch"),
+    ...renderSwitchSteps(plan, index, "do", isDuringTurn),
+  ];
+  const work = [
+    `### Phase ${run.number} of ${plan.phases.length}`,
+    ...checkConnections(page, run),
+    ...renderQuorumPhase(plan, run.number, "forward").map(checkbox),
+    // Step 2 has stopped the services of `full-stop`.
+    ...(plan.strategy === "rolling-stop" ? renderStop(page, phase) : []),
+    ...renderSwitchSteps(plan, index, "do", (step) => !isDuringTurn(step)),
+    ...(plan.strategy === "full-stop" && index > 0 ? [flushCaches(page)] : []),
+    ...listManualFiles(page, phase, "forward"),
+    ...turnsAt(({ place }) => place !== "switch"),
+    ...applyRecords(page, run.records, { phase, atSwitch }),
+    // Wrong cache entries outlast an outage, and so does a MAC address whose announcement a switch port has dropped.
+    ...(plan.fix !== undefined || atSwitch.length > 0 ? [flushCaches(page)] : []),
+    ...(phase.isTrial ? renderTrial(page) : []),
+    ...checkClusters(page, run.turns ?? [], "after"),
+  ];
+  const gate = `${expectations(phase, plan)}, ${phase.gate.consecutive} times in a row`;
+  if (run.number === plan.phases.length)
+    return [...work, `Before you continue, run the test in Step 6: ${gate}.`];
   return [
-    ...hereDocument(`cat > ${file}`, commands, "BACK"),
-    `(trap '' HUP; sleep ${seconds}; [ ! -e ${file} ] || sh ${file}) </dev/null >/dev/null 2>&1 &`,
+    ...work,
+    `Before you continue, run this test: ${gate}.`,
+    measureMatrix(page, phase),
+    ...closePhase(page, run),
+    ...(plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
   ];
 }
 
-/** One host's actions in order: shell commands as scripts, and manual steps as checklist items. */
-function renderScripts(
-  plan: PlanView,
+/** What follows a test that has passed. */
+export function closePhase(page: RunbookPage, { records, turns = [] }: RunbookPhase): readonly string[] {
+  return [...confirmRecords(page, records), ...finishMoves(page, turns, "after")];
+}
+
+const ROLLBACK_GATE =
+  "Test connectivity. If the output contains FAILED or UNEXPECTED, try once more, then continue the rollback either way:";
+
+/** The rollback of one phase. Each stops its services itself, because a rollback can begin at any of them. */
+export function rollBackPhase(page: RunbookPage, proved: ProvedPhase): readonly string[] {
+  const { plan } = page;
+  const { phases } = page.facts.program;
+  const { phase, run } = proved;
+  const index = run.number - 1;
+  const earlier = plan.phases[index - 1];
+  const turnsAt = (isDue: (step: RunStep) => boolean): readonly string[] =>
+    orderSteps(phase.steps, "rollback")
+      .filter(isDue)
+      .flatMap((step) => renderTurn(page, proved, step, "rollback"));
+  const atSwitch = [
+    ...turnsAt(({ place }) => place === "switch"),
+    ...renderSwitchSteps(plan, index, "undo", isDuringTurn),
+  ];
+  const firstMove = phases.find(({ turns = [] }) => turns.some(({ restarts }) => restarts.some(isMove)));
+  return [
+    `### Roll back phase ${run.number}`,
+    ...renderStop(page, phase),
+    ...listManualFiles(page, phase, "rollback"),
+    ...revertRecords(page, run.records, { phase, atSwitch }),
+    ...turnsAt(({ place }) => place !== "switch"),
+    ...renderSwitchSteps(plan, index, "undo", (step) => !isDuringTurn(step)),
+    ...renderQuorumPhase(plan, run.number, "rollback").map(checkbox),
+    flushCaches(page),
+    ...(plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
+    ...checkClusters(page, run.turns ?? [], "before"),
+    ...finishMoves(page, batchesAfterRollback(phases, run), "before"),
+    ...(run === firstMove ? disconnectApiClients(page, "after") : []),
+    ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),
+  ];
+}
+
+const OWN_FILES = " Leave the files that this page uploads to the host program.";
+
+/** The manual actions of a step, and the commands between them. */
+function renderTurn(
+  page: RunbookPage,
+  { phase, run }: ProvedPhase,
   step: RunStep,
-  logins: readonly LoginPart[],
-  first: readonly string[],
-): string {
-  const host = hostOf(plan, step.host);
-  const parts: string[] = [];
-  const render = (action: MarkedAction): string =>
-    `${renderOn(host, action)}${commentTemporarySetting(action, plan.helpers)}`;
-  let head = first;
-  for (const { shell, commands, endsItself } of logins) {
-    let actions: MarkedAction[] = [];
-    const endScript = (): void => {
-      const script = [...head, ...renderLines(host, actions, render)];
-      if (script.length > 0)
-        parts.push(block(hereDocument(shell, endsItself ? goOnAlone(script, actions) : script)));
-      [head, actions] = [[], []];
-    };
-    for (const command of commands) {
-      if (isScripted(command)) {
-        actions.push(command);
-        continue;
-      }
-      endScript();
-      parts.push(toTick(step, command));
+  direction: "forward" | "rollback",
+): readonly string[] {
+  return (run.manual.get(step.host)?.[direction] ?? []).flatMap((task) => {
+    if (task.kind === "manual") {
+      const { operation } = task.action;
+      const note = step.hasLastRestart && operation !== null && isOfNode(operation) ? OWN_FILES : "";
+      return checkbox(`${placedInstruction(step, task.action)}${note}`);
     }
-    endScript();
-  }
-  return parts.join("\n\n");
-}
-
-function renderOn({ os }: HostView, action: Action): string {
-  // Any other action is a comment, which a line break would end.
-  if (action.kind !== "shell") return oneLine(renderAction(action));
-  const line = renderAction(os === "openwrt" ? forBusybox(action) : action);
-  const { operation } = action;
-  return operation?.kind === "ipv6" && operation.operation.kind === "route-cache-flush"
-    ? bounded(line)
-    : line;
-}
-
-/** `ip` tries for 30 s to delete a redirect that a more specific route hides. See `flush_ipv6_routes` in the host program. */
-function bounded(flush: string): string {
-  return `for _ in 1 2; do echo 1 >/proc/sys/net/ipv6/route/flush || :; done; timeout 2 ${flush} || [ $? != 127 ] || ${flush}`;
-}
-
-/** The commands would cut off their own session, so they start detached, after a short delay. */
-function goOnAlone(script: readonly string[], actions: readonly Action[]): readonly string[] {
-  const file = "/var/run/change";
-  // Half a cutover leaves the host unreachable, so it does not wait for its timer.
-  const orElse = actions.some(({ operation }) => isOfCutover(operation)) ? ` || sh ${ROLLBACK}-*` : "";
-  return [
-    ...hereDocument(`cat > ${file}`, script, "CHANGE"),
-    `(trap '' HUP; sleep 1; sh -e ${file}${orElse}) </dev/null >${file}.log 2>&1 &`,
-  ];
+    if (direction === "rollback") return revertRecords(page, [task], { phase });
+    // No timer may take away an address that the operator has restarted a service with. The new login is the test.
+    return [...applyRecords(page, [task], { phase }), ...confirmRecords(page, [task])];
+  });
 }

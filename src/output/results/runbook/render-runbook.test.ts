@@ -1,12 +1,17 @@
+import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { linkName, type Operation } from "#model/index.js";
-import { buildRunStep } from "#plan/file/index.js";
+import { buildRunbookProgram, replayWhole } from "#apply/prepare/index.js";
+import { applyOperation, type Host, linkName, need, type Operation } from "#model/index.js";
+import { buildRunStep, parsePlanFile, type RunStep, renderPlanFile } from "#plan/file/index.js";
 import { buildHost, buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
+import { planFiles } from "../../../../test/builders/plan-files.js";
 import { onE0, stepOf } from "../../../../test/builders/plan-view.js";
+import { renumberedCluster } from "../../../../test/builders/renumbered-cluster.js";
 import type { PlanView } from "../plan-view.js";
 import { renderGuideRunbook } from "../render-guide.js";
 import { renderPlanText } from "../render-plan-text.js";
-import { NO_FACTS } from "./facts.js";
+import type { RunbookFacts } from "./facts.js";
+
 import { renderRunbook } from "./render-runbook.js";
 
 const PLAN: PlanView = {
@@ -43,82 +48,114 @@ const PLAN: PlanView = {
   digest: "sha256:00",
 };
 
-describe("renderRunbook", () => {
-  const book = renderRunbook(PLAN);
+const REAL =
+  planFiles(renumberedCluster({ servers: 1, agents: 0, backend: "none" })).file ?? expect.unreachable();
+const READY = replayWhole(need(parsePlanFile(renderPlanFile(REAL), "")), "");
 
-  it("sets a rollback timer that stops and starts a member under `rolling-stop`", () => {
-    expect(book).toContain(`ssh root@n1.lan sh -e <<'EOF'
-rm -f /var/run/way-back-*
-cat > /var/run/way-back-1 <<'BACK'
-systemctl stop k3s
-ip route del 10.9.0.0/16
-systemctl start k3s
-BACK
-(trap '' HUP; sleep 900; [ ! -e /var/run/way-back-1 ] || sh /var/run/way-back-1) </dev/null >/dev/null 2>&1 &
-ip route add 10.9.0.0/16 via 10.0.0.2 dev e0
-EOF`);
-    expect(book).toContain("cat > /var/run/way-back-1 <<'BACK'\nreboot\nBACK");
+/** The runbook of a view. A real plan fills in the rest of its plan file. */
+function render(view: PlanView, facts: Partial<RunbookFacts> = {}): string {
+  const plan = {
+    ...REAL,
+    ...view,
+    hosts: [...view.hosts],
+    phases: view.phases.map((phase) => ({ ...phase, steps: [] })),
+  };
+  const ready = { ...READY, plan, changes: new Map(), steps: view.phases.map(({ steps }) => steps) };
+  return renderRunbook(view, {
+    program: buildRunbookProgram(ready, {}),
+    hostProgramSha256: "0",
+    fileOf: () => undefined,
+    warning: null,
+    before: buildSnapshot({}),
+    after: buildSnapshot({}),
+    ...facts,
+  });
+}
+
+const N1 = { links: { e0: { addresses: ["10.0.0.1/24"] } } };
+
+/** A phase in which `n1` runs these operations. */
+function phasesOf(...operations: readonly Operation[]): PlanView["phases"] {
+  let host: Host = { ...buildHost("n1", N1), etcdPeer: ip("10.0.0.1") };
+  const stages = [host];
+  for (const operation of operations) {
+    const applied = applyOperation(host, operation);
+    host = applied.ok ? applied.value : expect.unreachable();
+    stages.push(host);
+  }
+  const step = buildRunStep(
+    { host: host.id, fromStage: 0, toStage: operations.length },
+    { host: host.id, stages, operations },
+  );
+  return PLAN.phases.map((phase) => ({ ...phase, steps: [step] }));
+}
+
+describe("renderRunbook", () => {
+  const book = render(PLAN);
+
+  it("shows the plain commands of both directions", () => {
+    expect(book).toContain(
+      "[forward]\nip route add 10.9.0.0/16 via 10.0.0.2 dev e0\n[revert]\nip route del 10.9.0.0/16\n[end]",
+    );
+  });
+
+  it("keeps the host program of OpenWrt on its flash", () => {
+    expect(book).toContain("root@r 'sh /etc/pointsman/pointsman-host arm ");
+    expect(book).not.toMatch(/root@r .*\/var\/lib/);
   });
 
   it.each([
-    ["live", "flush add ping add ping", "del flush ping del flush"],
+    ["live", "flush switch ping confirm switch ping confirm", "revert flush ping revert flush"],
     [
       "rolling-stop",
-      "flush stop add ping start stop add ping start",
-      "stop del flush start ping stop del flush start",
+      "flush stop switch ping confirm start stop switch ping confirm start",
+      "stop revert flush start ping stop revert flush start",
     ],
-    ["full-stop", "stop flush add ping flush add ping start", "stop del flush ping stop del flush start"],
+    [
+      "full-stop",
+      "stop flush switch ping confirm flush switch ping confirm start",
+      "stop revert flush ping stop revert flush start",
+    ],
   ] as const)("stops, changes, checks and starts in order under `%s`", (strategy, forward, rollback) => {
-    const halves = renderRunbook({ ...PLAN, strategy, phases: [...PLAN.phases, ...PLAN.phases] })
-      .replace(/<<'BACK'.*?^BACK/gms, "")
-      .split("## Rollback procedure");
+    const halves = render({ ...PLAN, strategy, phases: [...PLAN.phases, ...PLAN.phases] }).split(
+      "## Rollback procedure",
+    );
     const onN1 =
-      /(?<=n1.lan '(?:systemctl|ip neigh) )(?:stop|start|flush)|(?<=^ip route )\w+|(?<=0.2; do )ping/gm;
+      /(?<=n1.lan '(?:systemctl|sh \S+) )(?:stop|start|flush|switch|confirm|revert)|(?<=0.2; do )ping/gm;
     expect(halves.map((half) => half.match(onN1)?.join(" "))).toEqual([forward, rollback]);
   });
 
   it("changes devices before hosts, and rolls them back last and in reverse", () => {
-    const up = (link: string): Operation[] => [{ kind: "link-up", link: linkName(link) }];
-    const devices = ["d1", "d2"].map((name) => ({
-      ...stepOf(name, up(name), up(name)),
-      place: "device" as const,
-      isManual: true,
-    }));
+    const devices = ["d1", "d2"].map((name): RunStep => {
+      const operation = { kind: "link-up", link: linkName(name) } as const;
+      const actions = [{ kind: "manual", operation, host: buildHost(name, N1) }] as const;
+      return { ...stepOf(name, []), forward: actions, rollback: actions, place: "device", isManual: true };
+    });
     const phases = PLAN.phases.map((phase) => ({ ...phase, steps: [...phase.steps, ...devices] }));
-    const found = renderRunbook({ ...PLAN, phases }).match(/\bd[12]\b|n1(?=.lan sh)/g);
+    const found = render({ ...PLAN, phases }).match(/\bd[12]\b|n1(?=.lan .* (?:switch|revert) )/g);
     expect(found).toEqual(["d1", "d2", "n1", "n1", "d2", "d1"]);
   });
 
-  it("has a checklist item for a host's manual step, between the scripts for its other commands", () => {
-    const [phase] = PLAN.phases;
-    if (phase === undefined) throw new RangeError("expected a phase");
-    const up = (link: string): Operation => ({ kind: "link-up", link: linkName(link) });
-    const operations = [up("e0"), { kind: "etcd-peer", ip: ip("10.0.0.1") } as const, up("e1")];
-    const steps = [stepOf("r", operations, operations)];
-    const own = renderRunbook({ ...PLAN, phases: [{ ...phase, steps }] });
-    const expected =
-      "ip link set dev e0 up\nEOF\n```\n\n- [ ] For `r`: Set the peer URL of this host's etcd member to https://10.0.0.1:2380 (etcdctl member update), restart it, and wait until all members are healthy.\n\n```bash\nssh root@r sh -e <<'EOF'\nip link set dev e1 up\nEOF\n```";
-    expect(own.split(expected)).toHaveLength(3);
+  it("has a manual step between two records of its host, in both directions", () => {
+    const phases = phasesOf(
+      onE0.addAddress("10.1.0.1", 24),
+      { kind: "etcd-peer", ip: ip("10.1.0.1") },
+      onE0.deleteAddress("10.0.0.1", 24),
+    );
+    expect(render({ ...PLAN, phases }).match(/(?:confirm|revert) runbook[\w-]+|[\d.]+:2380/g)).toEqual([
+      "confirm runbook-a25600-p1-r1",
+      "10.1.0.1:2380",
+      "confirm runbook-a25600-p1-r3",
+      "revert runbook-a25600-p1-r3",
+      "10.0.0.1:2380",
+      "revert runbook-a25600-p1-r1",
+    ]);
   });
 
-  it("deletes an address on OpenWrt in the form in which busybox heeds its prefix length", () => {
-    const [phase] = PLAN.phases;
-    if (phase === undefined) throw new RangeError("expected a phase");
-    const change = (from: number, to: number): readonly Operation[] => [
-      onE0.addAddress("10.0.0.1", to),
-      onE0.deleteAddress("10.0.0.1", from),
-    ];
-    const deletions = (host: string): ReadonlySet<string> => {
-      const own = renderRunbook({
-        ...PLAN,
-        phases: [{ ...phase, steps: [stepOf(host, change(24, 23), change(23, 24))] }],
-      });
-      return new Set(own.match(/(?<=^ip addr del ).*/gm));
-    };
-    expect(deletions("r")).toEqual(
-      new Set(["10.0.0.1 peer 10.0.0.1/23 dev e0", "10.0.0.1 peer 10.0.0.1/24 dev e0"]),
-    );
-    expect(deletions("n2")).toEqual(new Set(["10.0.0.1/23 dev e0", "10.0.0.1/24 dev e0"]));
+  it("escapes what would end a word, or what a shell would act on", () => {
+    const up: Operation[] = [{ kind: "link-up", link: linkName("#a'$b") }];
+    const phases = PLAN.phases.map((phase) => ({ ...phase, steps: [stepOf("n1", up, up)] }));
+    expect(render({ ...PLAN, phases })).toContain("\nip link set dev \\043a\\047\\044b up\n");
   });
 
   it("measures the cells that must fail as well", () => {
@@ -136,23 +173,18 @@ EOF`);
         flow.to === "10.0.0.9" ? { ...flow, after: [...either] } : flow,
       ),
     }));
-    expect(renderRunbook({ ...PLAN, phases })).not.toContain("for to in 10.0.0.9");
+    expect(render({ ...PLAN, phases })).not.toContain("for to in 10.0.0.9");
   });
 
   it("lets ARP time out after pings that must fail", () => {
     expect(book).toMatch(/lost as expected.*\nsleep 2\n```/);
   });
 
-  it("involves only the kernel if no service restarts", () => {
-    expect(book).toContain("a reboot restores the old network");
-    expect(book).toContain("nothing has been written");
-  });
-
   const flush = { kind: "route-cache-flush" } as const;
 
   it.each([
     ["ip route flush cache", flush],
-    ["timeout 2 ip -6 route flush cache", { kind: "ipv6", operation: flush }],
+    ["ip -6 route flush cache", { kind: "ipv6", operation: flush }],
   ] as const)("does not reboot a host to roll back a step that only runs `%s`", (command, operation) => {
     const state = buildHost("r", { links: {} });
     const change = {
@@ -161,23 +193,24 @@ EOF`);
       operations: [operation],
     } as const;
     const steps = [buildRunStep({ host: state.id, fromStage: 0, toStage: 1 }, change)];
-    const own = renderRunbook({ ...PLAN, phases: PLAN.phases.map((phase) => ({ ...phase, steps })) });
+    const own = render({ ...PLAN, phases: PLAN.phases.map((phase) => ({ ...phase, steps })) });
     expect(own).toContain(command);
-    expect(own).not.toMatch(/^reboot$|no rollback commands/m);
+    expect(own).not.toMatch(/^reboot|no rollback commands/m);
   });
 
   it("sends packets of the target's MTU only once the last phase is done", () => {
     const host = (address: string, mtu: number) => ({ links: { e0: { addresses: [address], mtu } } });
     const at = (mtu: number) => buildSnapshot({ n1: host("10.0.0.1/24", mtu), n2: host("10.0.0.2/24", mtu) });
     const phases = PLAN.phases.flatMap((phase) => [phase, { ...phase }]);
-    const own = renderRunbook({ ...PLAN, phases }, { ...NO_FACTS, before: at(1500), after: at(9000) });
+    const own = render({ ...PLAN, phases }, { before: at(1500), after: at(9000) });
     expect(own.split(/^## /m).filter((part) => part.includes("-M do -s 8972"))).toEqual([
       expect.stringMatching(/^Step 6/),
     ]);
   });
 
   it("says so if there are no rollback commands", () => {
-    expect(book).toContain("`r` has no rollback commands");
+    expect(book).toContain("no rollback commands for r.");
+    expect(book.match(/^reboot-if-stuck$/gm)).toHaveLength(1);
   });
 
   it("reaches a host without a destination for ssh by its name", () => {
@@ -187,8 +220,6 @@ EOF`);
 
 describe("A runbook for a user who is not root", () => {
   const hosts = [{ name: "n1", role: "node", os: "debian", ssh: "ssh://ops@n1.lan:2222" }];
-  const [phase] = PLAN.phases;
-  if (phase === undefined) throw new RangeError("expected a phase");
   const files: PlanView["files"] = [
     { host: "n1", dialect: "netplan", path: "a.yaml", at: "/etc/netplan/a.yaml", before: "0", after: "1" },
     {
@@ -201,45 +232,40 @@ describe("A runbook for a user who is not root", () => {
     },
   ];
   const plan: PlanView = { ...PLAN, strategy: "live", clusters: [], hosts, files };
-  const steps = [
-    stepOf(
-      "n1",
-      [onE0.deleteAddress("10.0.0.1", 24), onE0.addAddress("10.0.0.2", 24)],
-      [onE0.addAddress("10.0.0.1", 24), onE0.deleteAddress("10.0.0.2", 24)],
-    ),
-  ];
-  const network = buildSnapshot({ n1: { links: { e0: { addresses: ["10.0.0.1/24"] } } } });
 
-  it("uses `sudo` and writes files in full: existing ones keep their mode, new ones get their platform's", () => {
-    const text = "EOF\nnetwork: {}\n";
-    const book = renderRunbook(plan, { before: null, after: null, textOf: () => ({ kind: "whole", text }) });
-    expect(book).toContain("ssh -n ssh://ops@n1.lan:2222 'sudo ip neigh flush all'");
-    expect(book).toContain(
-      "ssh ssh://ops@n1.lan:2222 'sudo tee /etc/netplan/a.yaml >/dev/null' <<'EOFF'\nEOF\nnetwork: {}\nEOFF\n",
+  it("uses `sudo` and uploads files in full: existing ones keep their mode, new ones get their platform's", () => {
+    const content = { kind: "whole", text: "EOF\nnetwork: {}\n" } as const;
+    const book = render(plan, { fileOf: () => ({ content, mayBeMasked: false }) });
+    expect(book).toMatch(
+      /ssh ssh:\/\/ops@n1.lan:2222 'sudo sh .* file-1 \w{64}' <<'EOFF'\nEOF\nnetwork: {}\nEOFF\n/,
     );
-    expect(book).toContain("'sudo install -m 0644 /dev/null /etc/systemd/network/b.network'");
+    expect(book).toMatch(/a.yaml 0 file-1\n#.*chmod 0644 .*\nfile \S+b.network - file-2\ncheck netplan/);
   });
 
   it("tells the reader to keep a masked secret", () => {
-    const textOf = () =>
-      ({
-        kind: "marked",
-        mark: "no-secret",
-        before: "k: no-secret\nip: 1\n",
-        text: "k: no-secret\nip: 2\n",
-      }) as const;
-    expect(renderRunbook(plan, { before: null, after: null, textOf })).toContain(
-      "/root/before-etc-netplan-a.yaml'\n```\n\n- [ ] Edit `/etc/netplan/a.yaml` on `n1` as follows. `no-secret` hides a secret: keep its current value.\n\n  ```diff\n  @@ line 1\n   k: no-secret\n  -ip: 1\n  +ip: 2\n  ```",
+    const content = {
+      kind: "marked",
+      before: "k: secret-not-copied\nip: 1\n",
+      text: "k: secret-not-copied\nip: 2\n",
+    } as const;
+    const book = render(plan, { fileOf: () => ({ content, mayBeMasked: true }) });
+    expect(book).toContain("a.yaml any file-1");
+    expect(book).toContain(
+      "keep its current value.\n\n```diff\n@@ line 1\n k: secret-not-copied\n-ip: 1\n+ip: 2\n```",
     );
   });
 
-  it("detaches the commands if a host's session ends before another is possible, and continues at the new address", () => {
-    const facts = { before: network, after: null, textOf: () => ({ kind: "missing" }) as const };
-    const book = renderRunbook({ ...plan, phases: [{ ...phase, steps }] }, facts);
-    expect(book).toContain("cat > /var/run/change <<'CHANGE'\nrm -f /var/run/way-back-*\n");
-    expect(book).toContain(
-      "ssh -n -o HostName=10.0.0.2 -o 'HostKeyAlias=[n1.lan]:2222' ssh://ops@n1.lan:2222 'sudo rm -f /var/run/way-back-*'",
-    );
+  it("expects to lose a session whose address goes, and asks again at the new one", () => {
+    const phases = phasesOf(onE0.deleteAddress("10.0.0.1", 24), onE0.addAddress("10.0.0.2", 24));
+    const book = render({ ...plan, phases }, { before: buildSnapshot({ n1: N1 }) });
+    const impatient = " -o ControlPath=none -o ServerAliveInterval=2";
+    const moved = " -o HostName=10.0.0.2 -o 'HostKeyAlias=[n1.lan]:2222'";
+    expect(book.match(/(?<=^ssh -n).*(?= ssh:.* (?:switch|revert) )/gm)).toEqual([
+      impatient,
+      moved,
+      impatient + moved,
+      "",
+    ]);
   });
 });
 
@@ -280,7 +306,7 @@ describe("Text from users", () => {
   };
 
   it.each([
-    ["a plan", renderRunbook(plan, { ...NO_FACTS, warning: text })],
+    ["a plan", render(plan, { warning: text })],
     ["a guide", renderGuideRunbook({ title: text, warning: text, steps: [step] })],
   ])("is not markup in the runbook of %s", (_, book) => {
     const prose = book.replace(/^```bash\n.*?^```$/gms, "").replace(/\\.|`[^`\n]+`/g, "");
@@ -289,7 +315,27 @@ describe("Text from users", () => {
     expect(book).not.toContain("\u001b");
   });
 
+  it("is text in each command, if it is a host's name", () => {
+    const name = "tom's-$(nas)";
+    const phases = PLAN.phases.map((phase) => ({
+      ...phase,
+      steps: [stepOf(name, [onE0.addAddress("10.9.0.1", 16)])],
+      expected: phase.expected.map((flow) => ({ ...flow, from: name })),
+    }));
+    const book = render({
+      ...PLAN,
+      clusters: [],
+      hosts: [{ name, role: "other", os: "debian", ssh: null }],
+      phases,
+    });
+    const fakes = `sleep() { :; }; pointsman() { :; }; ssh() { [ "$1" != -n ] || shift; sh -nc "$2" && echo "$1"; }`;
+    const script = [fakes, ...(book.match(/(?<=^```bash\n).*?(?=^```)/gms) ?? [])].join("\n");
+    expect(new Set(execFileSync("sh", ["-ec", script], { encoding: "utf8" }).trim().split("\n"))).toEqual(
+      new Set([name]),
+    );
+  });
+
   it("is one list item, however many lines it has", () => {
-    expect(renderRunbook(plan)).toMatch(/^- \\<node\\>.*heading.*\(c\)\n- second$/m);
+    expect(render(plan)).toMatch(/^- \\<node\\>.*heading.*\(c\)\n- second$/m);
   });
 });

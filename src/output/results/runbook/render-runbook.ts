@@ -1,33 +1,26 @@
+import { holdsTarget } from "#model/difference/index.js";
 import { DISTRIBUTIONS } from "#model/index.js";
-import { quoted } from "#model/text/index.js";
-import { flowsOfPhase, orderSteps, provedFilesOf } from "#plan/file/index.js";
-import { renderQuorumPhase } from "#plan/steps/index.js";
+import { hostList, quoted } from "#model/text/index.js";
+import { flowsOfPhase } from "#plan/file/index.js";
+import { needsNoFiles } from "#plan/steps/index.js";
 import { escapeMarkdown } from "../markdown.js";
 import { caveatLines, hasOtherHosts, isClusterEvaluated, ONLY_OTHER_HOSTS } from "../plan-headline.js";
-import type { HostView, PhaseView, PlanView } from "../plan-view.js";
+import type { PlanView } from "../plan-view.js";
 import { applyChange } from "./apply-change.js";
-import { NO_FACTS, type RunbookFacts } from "./facts.js";
-import { loadUnits, restoreFiles, takeFilesOver, writeFiles } from "./files.js";
-import { renderGuardedSteps } from "./guarded.js";
+import { checkClusters, finishMoves, prepareClusters } from "./cluster.js";
+import type { RunbookFacts } from "./facts.js";
+import { listManualFiles } from "./files.js";
+import { renderGuardedSteps, rollBackGuardedSteps } from "./guarded.js";
+import { callHost, prepareHosts } from "./host-program.js";
 import { introduction } from "./introduction.js";
 import { RunbookLogins, type RunbookPage } from "./logins.js";
 import { flushCaches, measureMatrix } from "./matrix.js";
-import {
-  changedHosts,
-  distributionOf,
-  firstServerOf,
-  kubectlOf,
-  membersOf,
-  restarted,
-  unitOf,
-} from "./members.js";
-import { DISARM, renderRollback } from "./phase.js";
+import { changedHosts, distributionOf, firstServerOf, kubectlOf, membersOf, unitOf } from "./members.js";
+import { closePhase, listProvedPhases, rollBackPhase } from "./phase.js";
 import { listPins } from "./pins.js";
 import { concludeQuorums, prepareQuorums } from "./quorums.js";
-import { concludeRenumbering } from "./renumbering.js";
-import { clusterHealth, renderStart, renderStop } from "./services.js";
-import { renderSwitchSteps } from "./switch.js";
-import { block, checkbox } from "./words.js";
+import { clusterHealth, renderStart, renderStop, stoppedIn } from "./services.js";
+import { block, checkbox, section } from "./words.js";
 
 const STEPS = [
   preflight,
@@ -41,12 +34,8 @@ const STEPS = [
 ];
 
 /** The plan as Markdown for the operator to follow manually, in eight steps plus a rollback. */
-export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): string {
-  const page: RunbookPage = {
-    plan: { ...plan, files: [...provedFilesOf(plan)] },
-    facts,
-    logins: new RunbookLogins(plan, facts),
-  };
+export function renderRunbook(plan: PlanView, facts: RunbookFacts): string {
+  const page: RunbookPage = { plan, facts, logins: new RunbookLogins(plan, facts) };
   const title = `# Runbook: ${escapeMarkdown(`${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`)}`;
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
     const items = caveatLines(plan).map(checkbox);
@@ -55,19 +44,20 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts = NO_FACTS): s
   const hasProof = plan.guarded === undefined || plan.phases.length > 0;
   const sections = [
     title,
-    ...(facts.warning === undefined ? [] : [`> **Warning:** ${escapeMarkdown(facts.warning)}`]),
+    ...(facts.warning === null ? [] : [`> **Warning:** ${escapeMarkdown(facts.warning)}`]),
     introduction(plan),
     ...listPins(plan),
     ...prepareQuorums(page),
-    ...(hasProof ? STEPS.map((step) => step(page)) : []),
+    ...(hasProof ? STEPS.map((step) => step(page)) : ["## Pre-flight checks", ...prepareHosts(page)]),
     ...renderGuardedSteps(page),
     ...concludeQuorums(page),
-    ...(hasProof ? [rollback(page)] : []),
+    ...rollback(page),
   ];
   return `${sections.join("\n\n")}\n`;
 }
 
-function preflight({ plan, logins }: RunbookPage): string {
+function preflight(page: RunbookPage): string {
+  const { plan, logins } = page;
   const commands = changedHosts(plan).map((host) =>
     logins.run(host, `hostname; id -un; ${showNetwork(plan, host.name)}`),
   );
@@ -93,6 +83,7 @@ function preflight({ plan, logins }: RunbookPage): string {
       ...commands,
       ...clusterHealth({ plan, logins }),
     ]),
+    ...[...prepareHosts(page), ...prepareClusters(page)].flatMap((part) => ["", part]),
   ].join("\n");
 }
 
@@ -122,7 +113,7 @@ function clearCaches(page: RunbookPage): string {
   return [
     "## Step 3: Clear neighbour caches",
     "",
-    "This removes the ARP entries that the hosts have learnt. Permanent entries, such as flannel's, are kept.",
+    "This removes the ARP entries and redirects that the hosts have learnt. Permanent entries, such as flannel's, are kept.",
     "",
     flushCaches(page),
   ].join("\n");
@@ -153,42 +144,61 @@ function verifyMatrix(page: RunbookPage): string {
 }
 
 function startServices(page: RunbookPage): string {
+  const head = "## Step 7: Start cluster services";
   const start = renderStart(page, page.plan.phases.at(-1));
-  const text = start.length === 0 ? describeStarted(restarted(page.plan)) : start.join("\n\n");
-  return `## Step 7: Start cluster services\n\n${text}`;
+  if (start.length === 0) return `${head}\n\nNothing to start: no service is stopped.`;
+  // A timer must not change the network under services that had to stop for that.
+  return [head, ...closeLastPhase(page), ...start, ...settleAfterStop(page, "after")].join("\n\n");
+}
+
+function closeLastPhase(page: RunbookPage): readonly string[] {
+  const last = listProvedPhases(page).at(-1);
+  return last === undefined ? [] : ["Continue only if Step 6 passed.", ...closePhase(page, last.run)];
+}
+
+function settleAfterStop(page: RunbookPage, side: "before" | "after"): readonly string[] {
+  const { starts = [] } = page.facts.program;
+  return [...checkClusters(page, starts, side), ...finishMoves(page, starts, side)];
 }
 
 function persistAndWatch(page: RunbookPage): string {
   const { plan, logins } = page;
-  const hosts = changedHosts(plan);
-  const written = new Set(restarted(plan));
-  const files = hosts.flatMap((host) => [
-    ...(written.has(host.name) ? [] : writeFiles(page, host)),
-    ...takeFilesOver(page, host),
-  ]);
-  const moved = hosts.flatMap((host) => {
+  const isClosed = stoppedIn(plan, plan.phases.at(-1)).length > 0;
+  const moved = changedHosts(plan).flatMap((host) => {
     const at = logins.movedTo(host);
     return at === null
       ? []
-      : [
-          checkbox(
-            `\`${host.name}\` is now at \`${at}\`. Update its DNS names, and \`ssh\` in the fleet file.`,
-          ),
-        ];
+      : checkbox(
+          `\`${host.name}\` is now at \`${at}\`. Update its DNS names, and \`ssh\` in the fleet file.`,
+        );
   });
   return [
     "## Step 8: Make it permanent, and verify after the change",
-    "",
-    "Continue only if Step 6 passed. First cancel the rollback timers:",
-    "",
-    block(hosts.map((host) => logins.runAsRoot(host, DISARM))),
-    ...(files.length === 0
-      ? []
-      : ["", "Then write the config to disk, so that the change survives a reboot:", "", files.join("\n\n")]),
-    ...(moved.length === 0 ? [] : ["", ...moved]),
-    ...concludeRenumbering(plan),
+    ...(isClosed ? ["You have confirmed the change in Step 7."] : closeLastPhase(page)),
+    ...listManualFiles(page, null, "forward"),
+    ...listUnwritten(plan),
+    ...moved,
     ...watch(page),
-  ].join("\n");
+  ].join("\n\n");
+}
+
+/** `apply` refuses such a plan, unless it is a fix, which returns hosts to what their files say. */
+function listUnwritten({ phases, files, fix }: PlanView): readonly string[] {
+  const written = new Set(files.map(({ host }) => host));
+  const hosts = phases
+    .flatMap(({ steps }) => steps)
+    .flatMap(({ host, place, change }) => {
+      if (place !== "host" || written.has(host) || needsNoFiles(change)) return [];
+      const first = change.stages[0];
+      const last = change.stages.at(-1);
+      return first && last && !holdsTarget(first, last) ? host : [];
+    });
+  if (hosts.length === 0 || fix !== undefined) return [];
+  return [
+    checkbox(
+      `The plan has no files for ${hostList([...new Set(hosts)])}. Update the config or the DHCP server yourself, or a reboot undoes the change.`,
+    ),
+  ];
 }
 
 function watch({ plan, logins }: RunbookPage): readonly string[] {
@@ -199,76 +209,33 @@ function watch({ plan, logins }: RunbookPage): readonly string[] {
     logins.runAsRoot(first, `${kubectlOf(first)} get pods -A | grep -v Running`),
     logins.runAsRoot(first, `timeout 120 journalctl -u ${unitOf(plan, first)} -f --since "2 minutes ago"`),
   ];
-  return ["", block(commands)];
+  return [block(commands)];
 }
 
-function rollback(page: RunbookPage): string {
-  const { plan } = page;
-  const phases = [...plan.phases.entries()]
-    .reverse()
-    .map(([index, phase]) => rollBackPhase(page, phase, index));
-  const start = plan.strategy === "full-stop" ? renderStart(page, plan.phases[0]) : [];
-  const restored = restoredIn(plan, plan.phases);
-  const files = changedHosts(plan).flatMap((host) => [
-    ...(restored.includes(host) ? [] : restoreFiles(page, host)),
-    ...takeFilesOver(page, host),
+function rollback(page: RunbookPage): readonly string[] {
+  const { plan, facts } = page;
+  const records = facts.program.phases.flatMap(({ manual, records }) => [
+    ...[...manual.values()].flatMap(({ forward }) => forward.filter((task) => task.kind === "record")),
+    ...records,
   ]);
-  return [
+  const phases = [
     "## Rollback procedure",
-    "",
-    "Skip the phases that you did not start. If a host has already rolled back automatically, its commands will fail. Continue with the next host.",
-    describeReboot(restarted(plan)),
-    "",
-    phases.join("\n\n"),
-    ...(files.length === 0
-      ? []
-      : ["", "If you reached Step 8, also restore the files:", "", files.join("\n\n")]),
-    "",
+    "Skip the phases that you did not start, and the hosts that answer `no record`. A host that has not applied a phase, or has rolled it back by itself, is at its earlier address. After a rollback, you can follow this page again.",
+    ...section(
+      "Only if you had finished the change: check that no later change or edited file is in the way.",
+      records.toReversed().map(({ id, step }) => callHost(page, step.host, "recall", id)),
+    ),
+    ...listManualFiles(page, null, "rollback"),
+    ...rollBackGuardedSteps(page),
+    ...listProvedPhases(page)
+      .toReversed()
+      .flatMap((phase) => rollBackPhase(page, phase)),
     "Then test connectivity again.",
-    ...(start.length === 0 ? [] : ["", "### Start cluster services again", "", start.join("\n\n")]),
-  ].join("\n");
-}
-
-/** Each phase stops its services itself, because a rollback can begin at any of them. */
-function rollBackPhase(page: RunbookPage, phase: PhaseView, index: number): string {
-  const earlier = page.plan.phases[index - 1];
-  return [
-    `### Roll back phase ${index + 1}`,
-    ...renderStop(page, phase),
-    ...restoredIn(page.plan, [phase]).flatMap((host) => restoreFiles(page, host)),
-    ...loadUnits(page, phase),
-    ...orderSteps(phase.steps, "rollback").map((step) => renderRollback(page, step)),
-    ...renderSwitchSteps(page.plan, index, "undo"),
-    ...renderQuorumPhase(page.plan, index + 1, "rollback").map(checkbox),
-    flushCaches(page),
-    ...(page.plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
-    ...(earlier === undefined ? [] : [ROLLBACK_GATE, measureMatrix(page, earlier)]),
-  ].join("\n\n");
-}
-
-/** The hosts whose files these phases write for a restart. */
-function restoredIn(plan: PlanView, phases: readonly PhaseView[]): readonly HostView[] {
-  const names = new Set(restarted({ phases }));
-  return plan.hosts.filter(({ name }) => names.has(name));
-}
-
-const ROLLBACK_GATE =
-  "Test connectivity. If the output contains FAILED or UNEXPECTED, try once more, then continue the rollback either way:";
-
-/** What a reboot does while the change can still be rolled back. */
-function describeReboot(hosts: readonly string[]): string {
-  return hosts.length === 0
-    ? "Before Step 8, you can also roll back a host by rebooting it, because nothing has been written to disk."
-    : escapeMarkdown(
-        `First restore the old config files on ${quoted(hosts)}. The services read them when they restart.`,
-      );
-}
-
-/** If no service is stopped for the change: says which ones were restarted during it. */
-function describeStarted(hosts: readonly string[]): string {
-  return hosts.length === 0
-    ? "Nothing to start: the services were not stopped."
-    : escapeMarkdown(
-        `Nothing more to start. Check that you restarted the services on ${quoted(hosts)} in Step 4: the pod network on a node changes only with that restart.`,
-      );
+    ...facts.program.rebuilt.map((host) =>
+      checkbox(`Put the config from \`${plan.from}\` back in place on \`${host}\`.`),
+    ),
+  ];
+  const start = plan.strategy === "full-stop" ? renderStart(page, plan.phases[0]) : [];
+  if (start.length === 0) return phases;
+  return [...phases, "### Start cluster services again", ...start, ...settleAfterStop(page, "before")];
 }

@@ -1,73 +1,140 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { buildRunbook, type PlanRequest } from "#commands/index.js";
-import { planChangeFile } from "../../../../test/builders/plan-change-file.js";
-import { type Files, planFiles } from "../../../../test/builders/plan-files.js";
+import { buildRunProgram, replayWhole } from "#apply/prepare/index.js";
+import { need } from "#model/index.js";
+import { parsePlanFile } from "#plan/file/index.js";
+import { loadFleet, locateEnds, openPlannedTree } from "#workspace/index.js";
+import { type Files, planFiles, runbookOf } from "../../../../test/builders/plan-files.js";
 import { renumberedCluster } from "../../../../test/builders/renumbered-cluster.js";
+import { saveFiles } from "../../../../test/builders/saved-fleet.js";
+import { runHere } from "../../../../test/cli/in-process.js";
 import { filesWithChange } from "../../../../test/renumber-lab/fleet.js";
 
-function runbookOf(files: Files, strategy?: PlanRequest["strategy"]): string {
-  const { file } = planFiles(files, strategy);
-  return file === null ? "" : buildRunbook(file, "no-fleet-file.yaml");
+const SUBNET = "renumber: { from: 10.10.0.0/24, to: 10.20.0.0/24 }, gateway: 10.20.0.254, hosts: role=node";
+const AGENT = "hosts: a1, renumber: { from: 10.10.0.2, to: 10.10.0.9 }";
+const MTU = "hosts: role=node, mtu: 1400";
+const ONE = { servers: 1 } as const;
+
+function withKubeadm(entry: string): Files {
+  const files = filesWithChange({ distribution: "rke2" }, entry);
+  const fleet = String(files["pointsman.yaml"])
+    .replace("rke2", "kubeadm")
+    .replace(/, \{ k3s: .*? \}/g, "");
+  return { ...files, "pointsman.yaml": fleet };
 }
 
-const AGENT_MOVES = renumberedCluster({
-  servers: 1,
-  agents: 1,
-  backend: "vxlan",
-  after: (node) => (node === 1 ? "10.0.0.1" : "10.0.0.22"),
+async function write(files: Files, strategy = "auto", ...options: readonly string[]) {
+  const folder = saveFiles(files);
+  const planned = await runHere(folder, [
+    "plan",
+    "--change",
+    "change.yaml",
+    "--strategy",
+    strategy,
+    "-o",
+    "plan.json",
+  ]);
+  expect(planned.code, planned.stdout + planned.stderr).toBe(0);
+  const { stdout: book } = await runHere(folder, ["show", "plan.json", "--runbook", ...options]);
+  expect(book).not.toMatch(/sed -i|nft list|of-this-lab/);
+  const [there = "", back = ""] = book.split("## Rollback procedure");
+  return { folder, there, back };
+}
+
+describe("A runbook has the commands of `apply`, and reverts each record", () => {
+  it.each([
+    ["new addresses for k3s", filesWithChange({}, SUBNET), "live", "etcd-hand-over k3s"],
+    [
+      "new addresses for RKE2",
+      filesWithChange({ distribution: "rke2" }, SUBNET),
+      "live",
+      "node-restart rke2-agent",
+    ],
+    ["new addresses for kubeadm", withKubeadm(SUBNET), "live", "kubeadm-cluster 10.10.0.1 10.20.0.1"],
+    ["an agent that stops", filesWithChange(ONE, AGENT), "rolling-stop", "node-files old"],
+    ["a lower MTU", filesWithChange(ONE, MTU), "auto", "node-pods k3s 1350 cni0 flannel.1"],
+    [
+      "a lower MTU with downtime",
+      filesWithChange(ONE, MTU),
+      "full-stop",
+      "node-pods k3s 1450 cni0 flannel.1",
+    ],
+    ["a virtual IP", filesWithChange({}, "cluster: home, vip: 10.10.0.100"), "live", "activate 1 keepalived"],
+    [
+      "flags on NixOS",
+      filesWithChange({ ...ONE, isNixos: true }, "cluster: home, flannelBackend: host-gw"),
+      "auto",
+      "node-system k3s @NEW_NIXOS_SYSTEM@",
+    ],
+    ["an address on NixOS", filesWithChange({ ...ONE, isNixos: true }, AGENT), "live", "node-unit k3s old"],
+  ])("for %s", async (_, files, strategy, line) => {
+    const { folder, there, back } = await write(files, strategy);
+    const ready = replayWhole(need(parsePlanFile(readFileSync(join(folder, "plan.json"), "utf8"), "")), "");
+    const fleetFile = join(folder, "pointsman.yaml");
+    const { phases } = need(
+      buildRunProgram(ready, {
+        runId: "run",
+        policy: {},
+        fleet: need(loadFleet(fleetFile)).fleet,
+        systems: new Map(
+          ready.plan.hosts.flatMap(({ name, os }) => (os === "nixos" ? [[name, "@NEW_NIXOS_SYSTEM@"]] : [])),
+        ),
+        openTree: () => openPlannedTree({ ...locateEnds(ready.plan, fleetFile), start: ready.states[0] }),
+      }),
+    );
+    const applied = phases
+      .flatMap(({ steps }) => steps)
+      .flatMap(({ forward, revert }) => [...forward, ...revert]);
+    const printed = there
+      .match(/(?<=^\[(?:forward|revert)\]\n)[^[]*/gm)
+      ?.join("")
+      .replace(/ *#.*/g, "");
+    expect(printed?.split("\n").filter(Boolean)).toEqual(applied.map((words) => words.join(" ")));
+    expect(there).toContain(line);
+    const recordsOf = (half: string, subcommand: string) =>
+      new Set(
+        [...half.matchAll(new RegExp(`(\\S+) 'sh \\S+ ${subcommand} ([\\w-]+)`, "g"))].map(
+          ([, host, id]) => `${host} ${id}`,
+        ),
+      );
+    expect(recordsOf(there, "arm").size).toBeGreaterThan(0);
+    expect(recordsOf(there, "confirm")).toEqual(recordsOf(there, "arm"));
+    expect(recordsOf(back, "revert")).toEqual(recordsOf(there, "arm"));
+  });
 });
 
-describe("A runbook in which services restart", () => {
-  it("has the files written in the phase of the restart, and restored before the rollback", () => {
-    const book = runbookOf(AGENT_MOVES);
-    expect(book).toContain("On `a1`, write the new files");
-    expect(book.split(/^##/m).filter((part) => part.includes("Copy `"))).toEqual([
-      expect.stringMatching(/^# Phase .*Copy `.*systemctl restart k3s-agent/s),
+describe("A runbook in which nodes move", () => {
+  it("restarts k3s again in both directions, and waits for connections before the old address goes", async () => {
+    const { there, back } = await write(filesWithChange(ONE, AGENT));
+    expect(there).toMatch(
+      /node-restart.*InternalIP 10.10.0.9.* confirm .*k3s-agent restart.*connections 10.10.0.2.*HostName=10.10.0.9 [^\n]* switch /s,
+    );
+    expect(back).toMatch(/ revert .*InternalIP 10.10.0.2.*k3s-agent restart.*delete the pods/s);
+  });
+
+  it("has files without a known path copied before the restart, and restored before its rollback", () => {
+    const after = (node: number): string => (node === 1 ? "10.0.0.1" : "10.0.0.22");
+    const file =
+      planFiles(renumberedCluster({ servers: 1, agents: 1, backend: "vxlan", after })).file ??
+      expect.unreachable();
+    const parts = runbookOf({ ...file, files: file.files.map((each) => ({ ...each, at: null })) }).split(
+      /^##/m,
+    );
+    expect(parts.filter((part) => part.includes("`a1.yaml`"))).toEqual([
+      expect.stringMatching(/^# Phase .*Copy `a1.yaml`.*node-restart k3s-agent/s),
+      expect.stringMatching(/^# Roll back .*`a1.yaml`.* revert /s),
     ]);
-    expect(book).toMatch(/^First restore the old config files on `a1`/m);
+    expect(parts.find((part) => part.includes("Copy `a1.network`"))).toMatch(/^ Step 8/);
   });
 
-  it("restores the files of a node once, before the restart that reads them", () => {
-    const { file } = planFiles(AGENT_MOVES);
-    const files = file?.files.map((one) => ({ ...one, at: `/etc/${one.path}` })) ?? [];
-    const book = file === null ? "" : buildRunbook({ ...file, files }, "no-fleet-file.yaml");
-    const commands = book.split("## Rollback procedure")[1]?.match(/cp -p|systemctl restart k3s/g);
-    expect(files).not.toEqual([]);
-    expect(commands).toEqual([...files.map(() => "cp -p"), "systemctl restart k3s", "systemctl restart k3s"]);
-  });
-
-  it("restarts a node under `rolling-stop` after its network is rolled back, as `apply` does", () => {
-    const book = runbookOf(AGENT_MOVES, "rolling-stop");
-    const rollback = book.slice(book.indexOf("## Rollback procedure"));
-    expect(rollback).toMatch(/ip addr del 10.0.0.22.*systemctl restart k3s-agent/s);
-  });
-});
-
-describe("A runbook for k3s flags on NixOS", () => {
-  /** The lines that matter, before and in the rollback. */
-  function activations(entry: string) {
-    const planned = planChangeFile(filesWithChange({ isNixos: true, servers: 1 }, entry));
-    const book =
-      typeof planned === "string" || planned.file === null
-        ? ""
-        : buildRunbook(planned.file, "no-fleet-file.yaml");
-    return book
-      .split("## Rollback procedure")
-      .map((half) => half.match(/back in place|(?<=nixos-rebuild )\w+(?=[`'\n])|restart k3s/g));
-  }
-
-  it("switches the server's system in both directions, and then restarts the agent", () => {
-    const steps = ["switch", "restart k3s"];
-    const [forward, rollback] = activations("cluster: home, flannelBackend: host-gw");
-    expect([forward?.slice(0, 2), rollback?.slice(0, 3)]).toEqual([steps, ["back in place", ...steps]]);
-  });
-
-  it("builds the unit before a restart at a new address, and leaves the network to the next boot", () => {
-    const steps = ["build", "restart k3s", "restart k3s"];
-    const [forward, rollback] = activations("hosts: a1, renumber: { from: 10.10.0.2, to: 10.10.0.9 }");
-    expect([forward?.slice(0, 4), rollback?.slice(0, 4)]).toEqual([
-      [...steps, "boot"],
-      ["back in place", ...steps],
-    ]);
+  it("has kubeadm's steps by hand on request, each while no timer runs", async () => {
+    const { there, back } = await write(withKubeadm(SUBNET), "live", "--manual-kubeadm");
+    expect(there).not.toMatch(/^kubeadm-|^etcd-|movable/m);
+    expect(there).toMatch(/kubeadm init phase certs.*renumber files 10.10.0.4 10.20.0.4/s);
+    expect(back).toMatch(/renumber files 10.20.0.1 10.10.0.1.*old certificates/s);
+    const order = there.match(/(?<=pointsman-host )(?:arm|confirm|renumber)/g)?.join(" ");
+    expect(order).not.toContain("arm renumber");
+    expect(back.match(/-p\d+-r\d+'/g)?.length).toBeGreaterThan(0);
   });
 });

@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { expect, it } from "vitest";
-import { block, feedLines, quotePath } from "./words.js";
+import { block, feedText, quotePath } from "./words.js";
 
 function paste(markdown: string): string {
   expect(markdown).not.toMatch(/(?!\n)\p{Cc}/u);
@@ -8,10 +8,10 @@ function paste(markdown: string): string {
   return execFileSync("sh", ["-ec", script], { encoding: "utf8" });
 }
 
-it.each(["a\n```\nEOF\n$HOME", "# \u001b[31m 'red' \\c 100%\r\n\n\u202e1"])(
+it.each(["a\n```\nEOF\n$HOME\n", "", "no line feed", "# \u001b[31m 'red' \\c 100%\r\n\n\u202e1"])(
   "A pasted block writes %j unchanged",
   (text) => {
-    expect(paste(block(feedLines("cat", text.split("\n"))))).toBe(`${text}\n`);
+    expect(paste(block(feedText("cat", text)))).toBe(text);
   },
 );
 

@@ -13,13 +13,21 @@ export function hereDocument(command: string, lines: readonly string[], end = "E
     : [`${command} <<'${end}'`, ...lines, end];
 }
 
-/** Gives a command exactly these lines as input. Control characters cannot be pasted, so `printf` produces them. */
-export function feedLines(command: string, lines: readonly string[]): readonly string[] {
-  if (lines.every((line) => line.search(CONTROL_CHARACTERS) < 0)) return hereDocument(command, lines);
-  const words = lines.map((line) =>
-    singleQuote(line.replaceAll("\\", "\\\\").replace(CONTROL_CHARACTERS, octal)),
-  );
-  return ["printf '%b\\n' \\", ...words.map((word) => `  ${word} \\`), `  | ${command}`];
+/** A sentence and its block; nothing if there are no commands. */
+export function section(sentence: string, lines: readonly string[]): readonly string[] {
+  return lines.length === 0 ? [] : [escapeMarkdown(sentence), block(lines)];
+}
+
+/** Gives a command exactly this text as input. Control characters cannot be pasted, and a here-document ends in a line feed. */
+export function feedText(command: string, text: string): readonly string[] {
+  if (text === "") return [`${command} </dev/null`];
+  if (text.endsWith("\n") && text.search(CONTROL_CHARACTERS) < 0)
+    return hereDocument(command, text.slice(0, -1).split("\n"));
+  const escaped = text
+    .replaceAll("\\", "\\\\")
+    .replace(CONTROL_CHARACTERS, (character) => octal(character, 4));
+  const words = escaped.split(/(?<=\n)/).map((line) => singleQuote(line.replace("\n", "\\n")));
+  return ["printf %b \\", ...words.map((word) => `  ${word} \\`), `  | ${command}`];
 }
 
 /** A manual step, as an item of a checklist. */
@@ -31,12 +39,13 @@ export function checkbox(text: string): string {
 export function quotePath(path: string): string {
   return shellQuote(path).replace(
     CONTROL_CHARACTERS,
-    (character) => `'"$(printf %b '${octal(character)}')"'`,
+    (character) => `'"$(printf %b '${octal(character, 4)}')"'`,
   );
 }
 
-function octal(character: string): string {
+/** Each byte of a character as a backslash and octal digits. */
+export function octal(character: string, digits: number): string {
   return [...new TextEncoder().encode(character)]
-    .map((byte) => `\\${byte.toString(8).padStart(4, "0")}`)
+    .map((byte) => `\\${byte.toString(8).padStart(digits, "0")}`)
     .join("");
 }

@@ -193,7 +193,7 @@ describe("a larger MTU", () => {
 
   it("says that running pods get it too", () => {
     expect(messages(change({}, sized(9000)))).toContain(
-      "mtu: `apply` gives the running pods on `n1`, `n2` the new MTU. Recreate those that run in gVisor or a VM, or all if you follow the runbook (`kubectl rollout restart`).",
+      "mtu: `apply` gives the running pods on `n1`, `n2` the new MTU. Recreate those that run in gVisor or a VM (`kubectl rollout restart`).",
     );
   });
 

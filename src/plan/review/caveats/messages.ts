@@ -119,7 +119,7 @@ export const caveat = {
   }),
   podsResized: (hosts: readonly HostId[]): Caveat => ({
     kind: "mtu",
-    message: `\`apply\` gives the running pods on ${fewQuoted(hosts)} the new MTU. Recreate those that run in gVisor or a VM, or all if you follow the runbook (\`kubectl rollout restart\`).`,
+    message: `\`apply\` gives the running pods on ${fewQuoted(hosts)} the new MTU. Recreate those that run in gVisor or a VM (\`kubectl rollout restart\`).`,
   }),
   freed: (why: string, flows: readonly string[]): Caveat => ({
     kind: "freed",

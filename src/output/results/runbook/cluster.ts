@@ -1,0 +1,152 @@
+import {
+  type BatchSide,
+  type ClusterBatch,
+  internalIps,
+  isMove,
+  type NodeRestart,
+  onlyAt,
+  type RunbookPhase,
+} from "#apply/engine/index.js";
+import { DISTRIBUTIONS, factsOfService } from "#model/index.js";
+import { quoted } from "#model/text/index.js";
+import { callHost, hostsWithProgram, renderCall } from "./host-program.js";
+import type { RunbookPage } from "./logins.js";
+import { distributionOf, hostOf, kubectlOf } from "./members.js";
+import { block, checkbox, hereDocument, section } from "./words.js";
+
+/** What must hold before nodes restart. */
+export function prepareClusters(page: RunbookPage): readonly string[] {
+  const { phases, starts = [] } = page.facts.program;
+  const batches = phases.find(({ turns = [] }) => turns.length > 0)?.turns ?? starts;
+  const savesItself = phases.some(({ steps }) =>
+    steps.some(({ forward }) => forward.some(([name]) => name === "kubeadm-snapshot")),
+  );
+  return batches.flatMap((batch) => {
+    const [member] = batch.members;
+    const { command } = DISTRIBUTIONS[distributionOf(hostOf(page.plan, member ?? ""))].snapshots;
+    const snapshot =
+      member === undefined || savesItself ? "" : `Save a snapshot of etcd on \`${member}\`: \`${command}\`. `;
+    return [
+      checkbox(`${snapshot}Do not add, upgrade or delete nodes during the change.`),
+      ...checkEtcd(page, batch),
+    ];
+  });
+}
+
+/** What the gate of `apply` requires of the clusters on one side of a phase. */
+export function checkClusters(
+  page: RunbookPage,
+  batches: readonly ClusterBatch[],
+  side: BatchSide,
+): readonly string[] {
+  return batches.flatMap((batch) => {
+    const { servers, restarts, restartsBack = restarts, virtualAddress } = batch;
+    const holders =
+      side === "after" && virtualAddress !== undefined
+        ? servers.map(({ host }) => callHost(page, host, "holds", virtualAddress))
+        : [];
+    const nodes = (side === "after" ? restarts : restartsBack).map((restart) => describeNode(restart, side));
+    const server = hostOf(page.plan, servers[0]?.host ?? "");
+    return [
+      ...checkEtcd(page, batch),
+      ...section("Exactly one server must print `held`:", holders),
+      ...nodes,
+      ...(nodes.length === 0
+        ? []
+        : [block([page.logins.runAsRoot(server, `${kubectlOf(server)} get nodes -o wide`)])]),
+    ];
+  });
+}
+
+function checkEtcd(page: RunbookPage, { servers, members }: ClusterBatch): readonly string[] {
+  const asked = servers.filter(({ host }) => members.includes(host));
+  return section(
+    `Repeat this until each server prints \`etcd 1 ${asked.length - 1}\`, which means that it has a leader and sees all other members:`,
+    asked.map(({ host, unit }) => callHost(page, host, "node", unit)),
+  );
+}
+
+function describeNode(restart: NodeRestart, side: BatchSide): string {
+  const { announced, backend } = restart[side];
+  const flannel = [announced ?? [], backend ?? []].flat();
+  const annotations =
+    flannel.length === 0 ? "" : `, and flannel's annotations on its Node show ${quoted(flannel)}`;
+  return checkbox(
+    `Wait until \`${restart.host}\` is Ready with InternalIP ${internalIps(restart[side]).join(" and ")}${annotations}.`,
+  );
+}
+
+/** What `apply` does once nodes have arrived at their addresses of that side: second restarts, and new pods. */
+export function finishMoves(
+  page: RunbookPage,
+  batches: readonly ClusterBatch[],
+  side: BatchSide,
+): readonly string[] {
+  const moves = batches.flatMap(({ restarts }) => restarts).filter(isMove);
+  if (moves.length === 0) return [];
+  const again = batches.flatMap((batch) =>
+    batch.restarts
+      .filter((restart) => isMove(restart) && factsOfService(restart.unit).restartsTwice)
+      .flatMap((restart) => [
+        ...restartAgain(page, restart),
+        ...(batch.members.includes(restart.host) ? checkEtcd(page, batch) : []),
+        describeNode(restart, side),
+      ]),
+  );
+  const pods = `On ${quoted(moves.map(({ host }) => host))}, delete the pods that keep the former address, one at a time: the CNI's (Typha first), those with \`hostNetwork\` such as kube-proxy, and \`svclb-\` pods. With Cilium, restart all agents once the last node has moved.`;
+  return [...again, checkbox(pods)];
+}
+
+function restartAgain(page: RunbookPage, { host, unit }: NodeRestart): readonly string[] {
+  const kube = renderCall(page, host, "kube", page.facts.program.runId, unit);
+  // The subcommand hands etcd's leadership over, but does not wait. `start` joins the job that it has queued.
+  const lines = [
+    `${kube} restart "$(systemctl show -p InvocationID --value ${unit})"`,
+    `systemctl start ${unit}`,
+  ];
+  return section(
+    `Restart \`${host}\` again, or it enforces no network policy. For a server, first wait until the \`kubernetes\` endpoints show its address:`,
+    hereDocument(page.logins.rootShell(hostOf(page.plan, host)), lines),
+  );
+}
+
+/** What to check before a phase removes the addresses of nodes, since a connection that still uses one would hang. */
+export function checkConnections(page: RunbookPage, { steps, isGuarded }: RunbookPhase): readonly string[] {
+  const installed = hostsWithProgram(page);
+  const lines = steps.flatMap(({ host, released = [] }) => {
+    // A guarded step gives up a virtual address, which any server may have.
+    const cluster = isGuarded && page.plan.clusters.find(({ servers }) => servers.includes(host));
+    const holders = cluster?.servers.filter((server) => installed.has(server)) ?? [host];
+    return released.flatMap((address) =>
+      holders.map((holder) => callHost(page, holder, "connections", address)),
+    );
+  });
+  const released = steps.flatMap((step) => step.released ?? []);
+  return [
+    ...disconnectApiClients(page, "before", (address) => released.includes(address)),
+    ...section(
+      "Repeat this until it prints nothing. It lists the connections of addresses that this phase removes:",
+      lines,
+    ),
+  ];
+}
+
+/** Resets the connections to the API servers that have left their address of one side. */
+export function disconnectApiClients(
+  page: RunbookPage,
+  left: BatchSide,
+  isDue: (address: string) => boolean = () => true,
+): readonly string[] {
+  const { phases, runId } = page.facts.program;
+  const lines = phases
+    .flatMap(({ turns = [] }) => turns)
+    .flatMap(({ servers, restarts }) =>
+      restarts.filter(({ host }) => servers.some((each) => each.host === host)),
+    )
+    .flatMap((server) =>
+      onlyAt(server, left)
+        .filter(isDue)
+        .map((address) => callHost(page, server.host, "kube", runId, server.unit, "disconnect", address)),
+    );
+  return section("Make the clients of the API servers reconnect:", lines);
+}
