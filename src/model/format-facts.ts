@@ -153,6 +153,11 @@ export function isWrittenFormat(format: ConfigFormat): format is (typeof WRITTEN
   return FORMAT_FACTS[format].isWritten;
 }
 
+/** Whether an entry configures interfaces and routes, in a format that Pointsman writes. */
+export function isNetworkEntry({ dialect }: { readonly dialect: ConfigFormat }): boolean {
+  return FORMAT_FACTS[dialect].setsInterfaces && FORMAT_FACTS[dialect].isWritten;
+}
+
 /** A daemon that keeps the network as its files say, by the name of its systemd unit. */
 export type NetworkDaemon = "systemd-networkd" | "NetworkManager";
 

@@ -161,6 +161,7 @@ export {
   daemonsOf,
   FORMAT_FACTS,
   FORMAT_NAMES,
+  isNetworkEntry,
   isNetworkTool,
   isWrittenFormat,
   LISTED_FORMATS,

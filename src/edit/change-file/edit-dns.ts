@@ -1,10 +1,17 @@
 import type { DesiredDns, EditRefusal, SettingEdit } from "#formats/editing/index.js";
 import { findResolverFiles, type ResolverFiles } from "#formats/systemd/index.js";
 import { RESOLV_CONF } from "#model/dns/index.js";
-import { type ConfigurationFile, type ConfigurationTree, err, etcOf, ok, type Result } from "#model/index.js";
+import {
+  type ConfigurationFile,
+  type ConfigurationTree,
+  err,
+  etcOf,
+  isNetworkEntry,
+  ok,
+  type Result,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { readFormat } from "#simulate/boot/index.js";
-import { isNetworkEntry } from "./edit-hosts.js";
 import type { HostAim } from "./host-aim.js";
 import { editResolvConf, editResolvedConf, renumberResolverFile } from "./resolver-files.js";
 import { say } from "./setting-messages.js";

@@ -21,7 +21,7 @@ import {
   stepsOf,
   stepsOfLink,
 } from "#formats/editing/index.js";
-import { CONFIG_FORMATS } from "#formats/index.js";
+import type { CONFIG_FORMATS } from "#formats/index.js";
 import { watchSavedFiles } from "#formats/reading/index.js";
 import { maskTree } from "#formats/secrets/index.js";
 import {
@@ -37,6 +37,7 @@ import {
   hostEntries,
   isDefaultRoute,
   isFromUtf16,
+  isNetworkEntry,
   ok,
   overlayTree,
   type Result,
@@ -208,11 +209,6 @@ function shareSetting(edit: SettingEdit, parts: readonly FilePart[]): readonly (
       const links = edit.to.links.filter(({ link }) => mentionsLink(part.configuration, link));
       return links.length === 0 ? [] : [[part, { ...edit, to: { ...edit.to, links } }]];
     });
-}
-
-/** Whether an entry configures interfaces and routes, in a format that Pointsman writes. */
-export function isNetworkEntry({ dialect }: ConfigurationFile): boolean {
-  return CONFIG_FORMATS[dialect].writeLinks !== undefined;
 }
 
 type Test = (configuration: HostConfiguration) => boolean;

@@ -10,13 +10,13 @@ import {
   bareOperation,
   type ConfigurationFile,
   type ConfigurationTree,
+  isNetworkEntry,
   isSameButSource,
   MAIN_TABLE,
   type Operation,
 } from "#model/index.js";
 import { contains, findIps, formatIp, type Ip, networkPart, type Prefix, prefix } from "#model/ip/index.js";
 import { filesOfEntry, readFormat } from "#simulate/boot/index.js";
-import { isNetworkEntry } from "./edit-hosts.js";
 import { type HostAim, isInSubnet } from "./host-aim.js";
 
 /** The new value of each old one. No new value is also an old one. */

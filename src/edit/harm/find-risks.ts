@@ -1,11 +1,11 @@
 import { findLosses, findLostLinks, type LostLink } from "#edit/pins/index.js";
 import { findMissingHelpers } from "#formats/ifupdown/index.js";
-import { CONFIG_FORMATS } from "#formats/index.js";
 import {
   addressesOfLink,
   etcOf,
   type FleetHost,
   type HostId,
+  isNetworkEntry,
   type LinkName,
   linkOf,
   networkOf,
@@ -120,9 +120,7 @@ function findLeftPrefixes({ before, after }: NetworkEnds, hosts: readonly FleetH
   const isStale = (line: string): boolean =>
     findIps(line.replace(/#.*/, "")).some(({ ip }) => isIPv6(ip) && isAbandoned(ip));
   const paths = hosts
-    .flatMap(({ configuration }) =>
-      configuration.filter(({ dialect }) => CONFIG_FORMATS[dialect].writeLinks !== undefined),
-    )
+    .flatMap(({ configuration }) => configuration.filter(isNetworkEntry))
     .flatMap((entry) => filesOfEntry(tree, entry));
   const places = [...new Set(paths)].flatMap((path) =>
     (tree.read(path) ?? "").split("\n").flatMap((line, at) => (isStale(line) ? `${path}:${at + 1}` : [])),
