@@ -151,11 +151,11 @@ run_command() {
   trouble="\`$command_kind\` ($tool) $how_it_ended"
   return 1
 }
-# These daemons delete the routes that flannel has added to their links, even after the command has returned.
+# Some daemons delete the routes that flannel has added to their links, even after the command has returned.
 save_routes() {
   routes=''
   case $command_kind in activate | undo) ;; *) return ;; esac
-  case $tool in netplan | networkd | networkmanager) ip route save table all proto boot >"$R/routes" && routes=$R/routes ;; esac 2>/dev/null
+  if deletes_foreign_routes "$tool"; then ip route save table all proto boot >"$R/routes" && routes=$R/routes; fi 2>/dev/null
 }
 others_back() {
   if [ -n "$routes" ]; then ip route restore <"$routes" >/dev/null 2>&1; fi

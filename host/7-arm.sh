@@ -110,7 +110,7 @@ checked_item() {
         nix-store --realise "$(cat "$R/old-system")" --add-root "$S/gc/$ID-old" --indirect 2>&1 >/dev/null) || return ;;
     guarded) is_guarded || { trouble='the guarded change was not uploaded'; return 1; } ;;
     check)
-      case $target in ifupdown2 | netplan | networkd | networkmanager | uci) ;; *) trouble="there is no check \`$target\`"; return 1 ;; esac
+      is_checking_tool "$target" || { trouble="there is no check \`$target\`"; return 1; }
       [ "$target" != ifupdown2 ] || ! ifquery --help 2>/dev/null | grep -q -e --check || failing >"$R/failing"
       can_reapply && unchanged ;;
     *) trouble="persist line $n: expected \`file\`, \`file-delete\`, \`nixos-system\` or \`check\`, found \`$kind\`"; return 1 ;;
