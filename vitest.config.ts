@@ -1,6 +1,7 @@
 import { availableParallelism } from "node:os";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
+import { ProgressReporter } from "./tools/test-reporter.js";
 
 /** Tests that create hosts on this machine and mostly wait for them. Each file has its own namespaces. */
 const HOSTS = [
@@ -121,6 +122,7 @@ export default defineConfig({
       // Code that one file has warmed up is needed again many files later.
       "--no-flush-bytecode",
     ],
+    reporters: ["minimal", new ProgressReporter()],
     setupFiles: ["test/set-up.mjs"],
     sequence: { sequencer: LongFirst },
     // One more than vitest's default, because its main process mostly waits.
