@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, readdirSync, rmSync, symlinkSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import { expect } from "vitest";
 import type { runHere } from "../cli/in-process.js";
 import { type Fence, fences, pages } from "./markdown.js";
 import { ROOT } from "./root.js";
@@ -39,12 +40,52 @@ export function commands(fence: Fence): readonly Command[] {
   return found;
 }
 
-/** Copies the examples that some commands name into `top`. Copying all of them takes longer than most commands. */
-export function copyExamples(top: string, lines: readonly string[]): void {
+/** Runs the commands of a block in a fresh copy of the examples, under `scratch`. */
+export async function runBlock(block: Fence, program: Installed, scratch: string): Promise<Transcript> {
+  const transcript = [];
+  let cwd = freshExamples(scratch, block.lines);
+  // For the examples that import the library.
+  const packages = join(cwd, "node_modules");
+  mkdirSync(packages);
+  symlinkSync(program.home, join(packages, "pointsman"));
+  for (const command of commands(block)) {
+    const folder = /^cd (\S+)$/.exec(command.text)?.[1];
+    if (folder === undefined) {
+      const said = await runCommand(cwd, command.text, program);
+      transcript.push({ ...said, command });
+    } else {
+      cwd = join(cwd, folder);
+      expect(existsSync(cwd), `${block.page}:${block.line}: \`${command.text}\` leads to no folder`).toBe(
+        true,
+      );
+    }
+  }
+  return transcript;
+}
+
+/** Fails unless the checkout's program gave the exit codes and lines that the block shows. */
+export function expectAsShown(block: Fence, transcript: Transcript): void {
+  for (const { command, code, text } of transcript) {
+    const said = text.replaceAll(`See:   ${join(ROOT, "docs")}`, "See:   .../docs");
+    const message = `${block.page}:${block.line}: \`${command.text}\` printed:\n${said.slice(0, 4000)}`;
+    expect(code, message).toBe(command.exitCode);
+    expect(missingLine(said, command.output), message).toBeNull();
+  }
+}
+
+/** Replaces `work` under `scratch` with the examples that some commands name. Copying all of them takes longer than most commands. */
+export function freshExamples(scratch: string, lines: readonly string[]): string {
+  const top = join(scratch, "work");
+  rmSync(top, { recursive: true, force: true });
+  mkdirSync(top);
   for (const name of readdirSync(join(ROOT, "examples")))
     if (lines.some((line) => line.includes(name)))
       cpSync(join(ROOT, "examples", name), join(top, "examples", name), { recursive: true });
+  return top;
 }
+
+/** The commands of a block, each with its result. */
+export type Transcript = readonly (Said & { readonly command: Command })[];
 
 /** What a command printed, and its exit code. */
 interface Said {
@@ -56,7 +97,7 @@ interface Said {
 const PLAIN = /^pointsman [\w ./:=,@-]+$/;
 
 /** Runs a plain command of the program in this process, which takes a tenth of the time, and any other by `sh`. */
-export async function runCommand(cwd: string, command: string, { home, run }: Installed): Promise<Said> {
+async function runCommand(cwd: string, command: string, { home, run }: Installed): Promise<Said> {
   const text = command.replace(/\s+# exits \d+$/, "");
   if (PLAIN.test(text)) {
     const { code, stdout, stderr } = await run(cwd, text.split(/ +/).slice(1));

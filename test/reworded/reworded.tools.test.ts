@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createRequire } from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -6,8 +6,14 @@ import { pathToFileURL } from "node:url";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import * as engine from "#apply/engine/index.js";
 import { runHere } from "../cli/in-process.js";
-import { BLOCKS, commands, copyExamples, type Installed, runCommand } from "../repository/console-blocks.js";
-import type { Fence } from "../repository/markdown.js";
+import {
+  BLOCKS,
+  expectAsShown,
+  freshExamples,
+  type Installed,
+  runBlock,
+  type Transcript,
+} from "../repository/console-blocks.js";
 import { ROOT } from "../repository/root.js";
 import { buildProgram, Controller, FakeFleet } from "../rollout/fake-fleet.js";
 import { buildReworded, rewordModule, rewordScript, withoutMarks } from "./reword.js";
@@ -30,14 +36,6 @@ function install(home: string): Installed {
   return { home, run: (cwd, args) => runHere(cwd, args, {}, runCommandLine) };
 }
 
-function freshExamples(lines: readonly string[]): string {
-  const top = join(scratch, "work");
-  rmSync(top, { recursive: true, force: true });
-  mkdirSync(top);
-  copyExamples(top, lines);
-  return top;
-}
-
 /** The words of an output, without what depends on word length or time: wrapping, capitals, digests and times. */
 function wordsOf(text: string, { home }: Installed): string {
   return withoutMarks(text)
@@ -48,21 +46,12 @@ function wordsOf(text: string, { home }: Installed): string {
     .replace(/\s+/g, "\n");
 }
 
-async function transcriptOf(block: Fence, program: Installed) {
-  const transcript = [];
-  let cwd = freshExamples(block.lines);
-  // For the examples that import the library.
-  mkdirSync(join(cwd, "node_modules"));
-  symlinkSync(program.home, join(cwd, "node_modules", "pointsman"));
-  for (const { text: command } of commands(block)) {
-    const folder = /^cd (\S+)$/.exec(command)?.[1];
-    if (folder !== undefined) cwd = join(cwd, folder);
-    else {
-      const { code, text } = await runCommand(cwd, command, program);
-      transcript.push({ command, code, words: wordsOf(text, program) });
-    }
-  }
-  return transcript;
+function inWords(transcript: Transcript, program: Installed) {
+  return transcript.map(({ command, code, text }) => ({
+    command: command.text,
+    code,
+    words: wordsOf(text, program),
+  }));
 }
 
 describe("The rewording", () => {
@@ -87,7 +76,10 @@ describe("The rewording", () => {
 
 describe("A program with every message reworded", () => {
   it.each(BLOCKS)("gives the exit codes, results and advice of $page:$line", async (block) => {
-    expect(await transcriptOf(block, reworded)).toEqual(await transcriptOf(block, original));
+    const expected = await runBlock(block, original, scratch);
+    expectAsShown(block, expected);
+    const found = await runBlock(block, reworded, scratch);
+    expect(inWords(found, reworded)).toEqual(inWords(expected, original));
   });
 
   it.each([
@@ -98,7 +90,7 @@ describe("A program with every message reworded", () => {
   ])(
     "proves the saved plan of %s from %s for %s, and writes the same runbook",
     async (example, from, change) => {
-      const cwd = join(freshExamples([example]), "examples", example);
+      const cwd = join(freshExamples(scratch, [example]), "examples", example);
       const plan = ["plan", "--fleet", "pointsman.yaml", "--from", from, "--change", change, "-o"];
       await original.run(cwd, [...plan, "old.json"]);
       await reworded.run(cwd, [...plan, "new.json"]);

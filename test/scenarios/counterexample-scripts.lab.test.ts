@@ -6,7 +6,8 @@ import { readScenario, scenarioNames } from "./scenario.js";
 
 const WITH_COUNTEREXAMPLE = scenarioNames().flatMap((name) => {
   const scenario = readScenario(name);
-  if (scenario.notInKernel !== undefined) return [];
+  // A proved plan has no counterexample, and those plans take longest to make.
+  if (scenario.notInKernel !== undefined || scenario.expect.result === "proved") return [];
   const bad = findBadState(planScenario(scenario), scenario.after);
   return bad === null ? [] : [{ name, bad }];
 });
