@@ -1,6 +1,6 @@
 /**
  * The import rules of the source directories. Each rule gives its reason, and there are no exceptions.
- * `npm run check:arrows` enforces them, and forbids cycles. test/repository/arrows.test.ts checks that violations are detected.
+ * `npm run check:arrows` enforces them, and forbids cycles. test/repository/arrows.slow.test.ts checks that violations are detected.
  */
 
 const { readdirSync } = require("node:fs");

@@ -27,25 +27,13 @@ const HOSTS = [
   "verify",
 ].map((folder) => `test/${folder}/**/*.lab.test.ts`);
 
-/** The short comparison with the kernel, which tools/test.js adds to the quick tests if this machine can run it. */
-const COMPARISON =
-  process.env["POINTSMAN_COMPARISON"] === undefined
-    ? []
-    : ["test/lab/campaign.lab.test.ts", "test/lab/known-answers.lab.test.ts"];
-
 /** Tests that need a package of the system, such as another shell, or many processes. */
 const TOOLS = "{src,test}/**/*.tools.test.ts";
 
-/** These tests check more if `nix-instantiate` is installed. */
-const BETTER_WITH_NIX = [
-  "src/workspace/read-nixos-file.test.ts",
-  "src/formats/nixos/read-evaluated.property.test.ts",
-];
-
 /** Files that take a minute or more. Those that keep the CPUs busy are spread among those that mostly wait. */
 const LONG = [
-  "repository/docs-commands.test.ts",
-  "scenarios/scenarios.test.ts",
+  "repository/docs-commands.slow.test.ts",
+  "scenarios/scenarios.slow.test.ts",
   "reworded/reworded.tools.test.ts",
   "repository/release.tools.test.ts",
   "repository/benches.tools.test.ts",
@@ -134,7 +122,21 @@ export default defineConfig({
         test: {
           name: "unit",
           env: WITHOUT_CERTIFICATES,
-          include: ["{src,test}/**/!(*.lab|*.tools|*.campaign).test.ts", ...COMPARISON],
+          include: ["{src,test}/**/!(*.lab|*.tools|*.slow|*.campaign).test.ts"],
+        },
+      },
+      {
+        extends: true,
+        test: {
+          name: "slow",
+          env: WITHOUT_CERTIFICATES,
+          include: ["{src,test}/**/*.slow.test.ts"],
+          // vitest does not pass `--exclude` on to projects.
+          exclude: process.env["POINTSMAN_EXCLUDE"]?.split(" ") ?? [],
+          // CI runs them at a low priority.
+          testTimeout: 1_800_000,
+          hookTimeout: 1_800_000,
+          sequence: { groupOrder: 1 },
         },
       },
       {
@@ -143,7 +145,7 @@ export default defineConfig({
           // Tests of tools compute, and tests of the kernel often wait for it, so they run together.
           name: "system",
           env: WITHOUT_CERTIFICATES,
-          include: [TOOLS, ...BETTER_WITH_NIX, "test/**/*.lab.test.ts"],
+          include: [TOOLS, "test/**/*.lab.test.ts"],
           exclude: HOSTS,
           testTimeout: 600_000,
           disableConsoleIntercept: true,
@@ -164,7 +166,7 @@ export default defineConfig({
           // Node.js would parse these certificates at every start of the program.
           env: { NODE_EXTRA_CA_CERTS: "" },
           // Their rollback timers and timeouts are real. A CI machine may stall for longer than one of them, but hardly twice. Retried
-          // tests are printed with `retry`.
+          // tests are listed at the end.
           retry: process.env["CI"] === "true" ? 1 : 0,
           sequence: { groupOrder: 3 },
         },

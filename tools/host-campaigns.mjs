@@ -10,8 +10,12 @@ if (process.getuid?.() !== 0) {
 }
 await installKubernetes();
 const vitest = fileURLToPath(new URL("../node_modules/vitest/vitest.mjs", import.meta.url));
-const run = spawnSync(process.execPath, [vitest, "run", "--project=campaign", ...process.argv.slice(2)], {
-  cwd: fileURLToPath(new URL("..", import.meta.url)),
-  stdio: "inherit",
-});
+const run = spawnSync(
+  process.execPath,
+  [vitest, "run", "--project=campaign", "--reporter=default", ...process.argv.slice(2)],
+  {
+    cwd: fileURLToPath(new URL("..", import.meta.url)),
+    stdio: "inherit",
+  },
+);
 process.exitCode = run.status ?? 1;

@@ -25,7 +25,7 @@ export const BUSYBOX: ShellKind = {
 /** Each subcommand is tested under all of these. */
 export const SHELLS: readonly ShellKind[] = [DASH, BASH, BUSYBOX];
 
-/** Slow tests also run under all shells, except in `npm test`, which uses only the one that differs most. */
+/** Slow tests also run under all shells, except in `npm run test:hosts`, which uses only the one that differs most. */
 export const SHELLS_OF_LONG_TESTS: readonly ShellKind[] =
   process.env["POINTSMAN_LAB_SHELLS"] === "busybox" ? [BUSYBOX] : SHELLS;
 

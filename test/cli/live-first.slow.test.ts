@@ -16,7 +16,7 @@ let folder: string;
 beforeAll(() => {
   buildPointsman();
   folder = mkdtempSync(join(tmpdir(), "pointsman-live-first-"));
-}, 120_000);
+});
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("A command that is not told where the network is described", () => {

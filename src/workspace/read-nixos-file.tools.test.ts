@@ -41,7 +41,7 @@ function unknowns(use: "auto" | "never", from: ConfigurationTree): readonly stri
 }
 
 describe("A module that is not literal", () => {
-  // If nix is missing, read-evaluated.property.test.ts reports it, and fails in continuous integration.
+  // If nix is missing, read-evaluated.property.tools.test.ts reports it, and fails in continuous integration.
   it.skipIf(!HAS_NIX)("has the same rules with and without nix", () => {
     const options = `
   services = { openssh = { enable = true; ports = [ 2222 ]; }; samba.openFirewall = true; };
@@ -65,7 +65,7 @@ describe("A module that is not literal", () => {
     expect(readdirSync(tmpdir()), "the private store is removed").toEqual([]);
   });
 
-  // If nix is missing, read-evaluated.property.test.ts reports it, and fails in continuous integration.
+  // If nix is missing, read-evaluated.property.tools.test.ts reports it, and fails in continuous integration.
   it.skipIf(!HAS_NIX)("is read without nix if nix needs more than 1 GiB", () => {
     const doubled = `builtins.stringLength (builtins.foldl' (text: _: text + text) "x" (builtins.genList (n: n) 40))`;
     const from = tree(COMPUTED.replace(/\(builtins.fromTOML.*\).a/, doubled));

@@ -386,12 +386,11 @@ describe("No text makes the reader of fleet files throw", () => {
     ["ten megabytes of one line", `name: ${"x".repeat(10_000_000)}`],
     ["ten megabytes of keys", Array.from({ length: 700_000 }, (_, i) => `key${i}: 1`).join("\n")],
     ["binary", String.fromCharCode(...Array.from({ length: 4096 }, (_, i) => (i * 7919) % 256))],
-  ])(
-    "%s",
-    (_, text) => {
-      requireAnswer(text);
-      expect(parseFleet(text, "f").ok).toBe(false);
-    },
-    20_000,
-  );
+  ])("%s", (_, text) => {
+    const started = process.cpuUsage();
+    requireAnswer(text);
+    expect(parseFleet(text, "f").ok).toBe(false);
+    const { user, system } = process.cpuUsage(started);
+    expect((user + system) / 1_000_000, "seconds of CPU time").toBeLessThan(20);
+  });
 });

@@ -64,20 +64,16 @@ describe("A change file of the incident", () => {
   it.each([
     ["fixed", 0],
     ["wide", 3],
-  ])(
-    "is planned like the equivalent config directory `%s`",
-    async (target, expected) => {
-      const outcome = async (line: string): Promise<unknown> => {
-        const { code, stdout } = await run(`plan ${FROM} ${line} --json`);
-        const { result, phases, findings } = JSON.parse(stdout);
-        return { code, result, phases, rules: rulesOf(findings ?? []) };
-      };
-      const change = await outcome(`--change changes/${target}.yaml`);
-      expect(change).toMatchObject({ code: expected });
-      expect(change).toEqual(await outcome(`--to ${target}`));
-    },
-    90_000,
-  );
+  ])("is planned like the equivalent config directory `%s`", async (target, expected) => {
+    const outcome = async (line: string): Promise<unknown> => {
+      const { code, stdout } = await run(`plan ${FROM} ${line} --json`);
+      const { result, phases, findings } = JSON.parse(stdout);
+      return { code, result, phases, rules: rulesOf(findings ?? []) };
+    };
+    const change = await outcome(`--change changes/${target}.yaml`);
+    expect(change).toMatchObject({ code: expected });
+    expect(change).toEqual(await outcome(`--to ${target}`));
+  });
 
   it("is shown as a diff with --verbose", async () => {
     const { code, stdout } = await run(`plan ${FROM} --change changes/fixed.yaml -o plan.json --verbose`);
