@@ -34,6 +34,7 @@ const TOOLS = "{src,test}/**/*.tools.test.ts";
 const LONG = [
   "repository/docs-commands.slow.test.ts",
   "scenarios/scenarios.slow.test.ts",
+  "contract/formats.property.slow.test.ts",
   "reworded/reworded.tools.test.ts",
   "repository/release.tools.test.ts",
   "repository/benches.tools.test.ts",

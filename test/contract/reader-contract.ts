@@ -15,6 +15,10 @@ export interface ReaderCase {
   readonly tokens?: readonly string[];
   /** Long texts that are expensive to read in this language. */
   readonly heavy?: readonly HeavyText[];
+  /** A host need not have such a file. */
+  readonly isOptional?: boolean;
+  /** What it cannot read makes only the firewall unknown, and each such line is reported. */
+  readonly isFirewall?: true;
   /** For formats that include other files, as with `source`. */
   readonly treeOf?: (path: string, text: string) => ConfigurationTree;
 }
@@ -55,11 +59,15 @@ export function describeReader(given: ReaderCase): void {
     });
 
     it.each(paths.flatMap((at) => HEAVY.map(([text, build]) => [text, at, build] as const)))(
-      "reads %s at %s in bounded time, and truncates its issues",
+      "reads %s at %s in bounded time, with a bounded number of issues",
       (_, at, build) => {
-        const issues = readInBounds(at, build());
-        expect(issues.length).toBeLessThanOrEqual(MOST_ISSUES);
-        for (const { code } of issues) expect(code).toMatch(/^[a-z0-9]+\/[a-z0-9-]+$/);
+        const text = build();
+        const issues = readInBounds(at, text);
+        expect(issues.length).toBeLessThanOrEqual(
+          MOST_ISSUES + (given.isFirewall ? text.split("\n").length : 0),
+        );
+        for (const code of new Set(issues.map((issue) => issue.code)))
+          expect(code).toMatch(/^[a-z0-9]+\/[a-z0-9-]+$/);
       },
     );
 
@@ -69,10 +77,12 @@ export function describeReader(given: ReaderCase): void {
       expect(issues.length).toBeLessThanOrEqual(MOST_ISSUES + text.split("\n").length);
     });
 
-    it.each(paths)("reports that there is no file at %s", (at) => {
+    it.each(paths)("reports that there is no file at %s, unless it is optional", (at) => {
       const { issues, steps } = read({ read: () => null, list: () => [] }, at);
       expect(steps).toEqual([]);
-      expect(issues.map(({ severity, source }) => [severity, source?.line])).toEqual([["error", 1]]);
+      expect(issues.map(({ severity, source }) => [severity, source?.line])).toEqual(
+        given.isOptional ? [] : [[given.isFirewall ? "unmodelled" : "error", 1]],
+      );
     });
   });
 }
@@ -101,7 +111,7 @@ function isInside({ line, column }: Source, lines: readonly string[]): boolean {
 }
 
 /** A sample with some pieces cut out and others put in. */
-function damaged(given: ReaderCase): fc.Arbitrary<string> {
+export function damaged(given: Pick<ReaderCase, "samples" | "tokens">): fc.Arbitrary<string> {
   const piece = fc.oneof(fc.constantFrom(...wordsOf(given)), fc.string({ unit: "binary", maxLength: 6 }));
   const cut = fc.tuple(fc.nat(10_000), fc.nat(12), piece);
   return fc.tuple(fc.constantFrom(...given.samples), fc.array(cut, { maxLength: 8 })).map(([sample, cuts]) =>
@@ -119,7 +129,7 @@ function shuffled(given: ReaderCase): fc.Arbitrary<string> {
     .map((words) => words.join(""));
 }
 
-function wordsOf({ samples, tokens = [] }: ReaderCase): readonly string[] {
+function wordsOf({ samples, tokens = [] }: Pick<ReaderCase, "samples" | "tokens">): readonly string[] {
   const words = samples.flatMap((sample) => sample.split(/(\s+|[=:,;[\]{}()'"])/));
   return [...new Set([...words, ...tokens])].filter((word) => word !== "");
 }

@@ -1,9 +1,6 @@
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { refuseEdits } from "#formats/editing/index.js";
-import { type HostConfiguration, linkName } from "#model/index.js";
-import { formatIp, formatPrefix, ipv4 } from "#model/ip/index.js";
-import { runs } from "../../../test/builders/property-runs.js";
+import type { HostConfiguration } from "#model/index.js";
+import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { readDnsmasq } from "./index.js";
 
 const RANGE = "dhcp-range=set:lan,10.0.0.100,10.0.0.199,12h\n";
@@ -94,41 +91,5 @@ describe("The DHCP server of dnsmasq", () => {
       ["10.0.0.11"],
       ["missing-file"],
     ]);
-  });
-
-  it("refuses network edits", () => {
-    const edit = {
-      subject: "address",
-      link: linkName("eth0"),
-      from: null,
-      to: { address: ipv4(1), length: 8 },
-    } as const;
-    expect(refuseEdits({ read: () => "", list: () => [] }, "dnsmasq.conf", [edit]).ok).toBe(false);
-  });
-
-  it("never makes the reader throw", () => {
-    const words = [
-      RANGE,
-      HOST,
-      "dhcp-option=",
-      "dhcp-host=",
-      "conf-file=",
-      "tag-if=",
-      "3",
-      "121",
-      "tag:",
-      "10.0.0.1",
-      ",",
-      '"',
-      "#",
-      "\n",
-      "*",
-    ];
-    fc.assert(
-      fc.property(fc.array(fc.constantFrom(...words), { maxLength: 20 }), (parts) => {
-        expect(read(parts.join("")).steps).toEqual([]);
-      }),
-      { numRuns: runs(300) },
-    );
   });
 });

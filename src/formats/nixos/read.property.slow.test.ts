@@ -1,23 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { ConfigurationTree, HostConfiguration } from "#model/index.js";
-import { describeReader } from "../../../test/contract/reader-contract.js";
 import { readNixos } from "./index.js";
-
-const VALID = `{ config, lib, pkgs, ... }@args:
-let inherit (lib) mkIf; gw = "10.0.0.1"; f = { a ? 1, ... }: a; in rec {
-  imports = [ ./other.nix ] ++ lib.optional (!true) <nixpkgs/x>;
-  networking.interfaces."eth\${toString 0}" = { useDHCP = false; mtu = 9000;
-    ipv4.addresses = [ { address = "10.10.0.2"; prefixLength = 16; } ];
-    ipv4.routes = [ { address = "10.0.0.0"; prefixLength = 16; via = gw; options = { onlink = ""; }; } ]; };
-  networking.defaultGateway = { address = gw; interface = "eth0"; };
-  systemd.network.networks.x = { matchConfig.Name = "eth1"; address = [ "10.1.0.1/24" ]; extraConfig = ''
-      [Route]
-      Gateway=\${gw}
-    ''; };
-  services.k3s = { enable = true; extraFlags = ''--flannel-backend=host-gw "--node-ip \${gw}"''; };
-  boot.kernel.sysctl."net.ipv4.ip_forward" = 1; # comment
-  a = x: y: /* c */ if x -> y then assert 1 < 2; with pkgs; [ -1 1.5 ] else a.b or c ? d.e;
-}`;
 
 function read(text: string): HostConfiguration {
   const tree: ConfigurationTree = { read: (path) => (path === "a.nix" ? text : null), list: () => [] };
@@ -27,55 +10,6 @@ function read(text: string): HostConfiguration {
 function codes(text: string): readonly string[] {
   return read(text).issues.map((issue) => issue.code);
 }
-
-const TOKENS = [
-  "{",
-  "}",
-  "[",
-  "]",
-  "(",
-  ")",
-  ";",
-  "=",
-  ".",
-  "''",
-  '"',
-  "${",
-  "let ",
-  "in ",
-  "rec ",
-  "with ",
-  "if ",
-  "then ",
-  "else ",
-  "assert ",
-  "inherit ",
-  "config.",
-  "lib.mkIf ",
-  "lib.mkMerge ",
-  "builtins.",
-  "networking.",
-  "map ",
-  "toString ",
-  "import ./a.nix ",
-  "a ",
-  "x: ",
-  "{ a ? 1, ... }: ",
-  "1 ",
-  "++ ",
-  "// ",
-  "-> ",
-  "!",
-  "-",
-  "? ",
-  "or ",
-  "# c\n",
-  "/* c */",
-  "./a.nix ",
-  "<nixpkgs> ",
-];
-
-describeReader({ name: "nixos", read: readNixos, paths: ["a.nix"], samples: [VALID], tokens: TOKENS });
 
 describe("readNixos on any input", () => {
   it.each([

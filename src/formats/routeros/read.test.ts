@@ -1,4 +1,3 @@
-import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   bootHost,
@@ -10,7 +9,6 @@ import {
   routeText,
 } from "#model/index.js";
 import { formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js";
-import { runs } from "../../../test/builders/property-runs.js";
 import { readRouteros } from "./index.js";
 
 const LAN = "/ip address\nadd address=10.0.0.1/24 interface=ether2 network=10.0.0.0\n";
@@ -91,37 +89,6 @@ describe("An export", () => {
     [`${LAN}/system scheduler add on-event="/ip route disable 0"`, "changing-script"],
   ])("reports what is wrong or not modelled in %j", (text, code) => {
     expect(codesOf(read(text))).toEqual([code]);
-  });
-
-  it("never makes the reader throw", () => {
-    const words = [
-      "/ip route",
-      "/interface vlan",
-      "/interface bridge port",
-      "/interface list",
-      "add",
-      "set",
-      "name=a",
-      "interface=a",
-      "bridge=a",
-      "include=a",
-      "gateway=1.1.1.1",
-      "[",
-      "]",
-      '"',
-      "\\",
-      "\n",
-      "{",
-      "=",
-      "%",
-      "\ud800",
-    ];
-    fc.assert(
-      fc.property(fc.array(fc.constantFrom(...words), { maxLength: 30 }), (parts) => {
-        expect(read(parts.join(" ")).steps.length).toBeGreaterThan(0);
-      }),
-      { numRuns: runs(300) },
-    );
   });
 });
 

@@ -1,5 +1,4 @@
-import { describeReader } from "../../../test/contract/reader-contract.js";
-import { readK3s } from "./index.js";
+import type { FormatSamples } from "../format-contract.js";
 
 const SAMPLE = `node-ip: 10.10.0.2,fd00::2
 flannel-backend: host-gw
@@ -18,9 +17,9 @@ ExecStart=/usr/local/bin/k3s server \\
   --node-ip 10.10.0.2 '--flannel-backend=host-gw' --tls-san a,b
 `;
 
-describeReader({
-  name: "k3s",
-  read: readK3s,
-  paths: ["etc/rancher/k3s/config.yaml", "etc/systemd/system/k3s.service"],
-  samples: [SAMPLE, UNIT],
-});
+export const K3S: FormatSamples = {
+  reader: {
+    paths: ["etc/rancher/k3s/config.yaml", "etc/systemd/system/k3s.service"],
+    samples: [SAMPLE, UNIT],
+  },
+};
