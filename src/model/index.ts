@@ -154,7 +154,6 @@ export type {
 } from "./fleet.js";
 export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Exits, Flow, KeptMtus, MovingHost, Requirement } from "./flow.js";
-export { FOREIGN_RULES } from "./foreign-rules.js";
 export {
   CHECKING_TOOLS,
   type ConfigFormat,
