@@ -210,7 +210,7 @@ movable() {
   [ $# != 2 ] || has_manifest kube-apiserver || return 0 # where only workers move, `reset-connections` follows
   for server in $(api_addresses); do
     say "$server" | renumber >/dev/null || ! stays_behind "$server" "$1" "$2" ||
-      refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use the runbook"
+      refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use a runbook with --manual-kubeadm"
   done
   has_manifest kube-apiserver || return 0
   command -v kubectl >/dev/null || refuse 'kubectl is not installed'

@@ -15,11 +15,14 @@ renumber_by_hand() {
   open_notes "$@"
   if [ "$name" = files ]; then
     outdated=$(outdated_files "$1" "$2")
+    # shellcheck disable=SC2094 # note_listed writes a note, not the file
+    for file in $outdated; do renew_note "$file" && note_listed "$file" <"$file"; done
     rewrite_files "$1" "$2" || fail "\`$file\` cannot be written"
     for file in $outdated; do say "renumbered $file"; done
   else
     text=$(cat)
     [ -n "$text" ] || refuse 'standard input is empty'
+    renew_note "$name"
     say "$text" 2>/dev/null | note_listed "$name" # which may read nothing
     say "$text" | renumber "$name" || [ $? = 1 ] # 1: it has none of the addresses
   fi
@@ -36,6 +39,16 @@ open_notes() {
   if [ ! -d "$R" ]; then
     R=$(notes_of "$there") state=switching
     mkdir -p "$R" || refuse "the state directory \`$S\` cannot be written"
+  fi
+}
+# A rollback may be repeated, so its note stays. The next attempt takes a new one, because the file may have been edited by then.
+renew_note() {
+  local note
+  note=$(listed_in "$1")
+  if [ "$state" = reverting ]; then
+    empty "$note.spent"
+  elif [ -e "$note.spent" ]; then
+    rm -f "$note" "$note.spent"
   fi
 }
 notes_of() { say "$S/staged/renumber.$(say "$1" | sha256sum | cut -c 1-12)"; }

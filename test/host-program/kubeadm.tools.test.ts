@@ -229,6 +229,14 @@ describe("A move by hand", () => {
     expect(host.run("renumber a/c 10.0.0.1 10.1.0.1", "other\n")).toBe("0 other");
   });
 
+  it("restores a line that was added between two attempts", () => {
+    const host = openNode();
+    for (const text of ["a: 10.0.0.1", "a: 10.0.0.1\nb: 10.1.0.1"]) {
+      const moved = host.run("renumber a/b 10.0.0.1 10.1.0.1", text).slice("0 ".length);
+      expect(host.run("renumber a/b 10.1.0.1 10.0.0.1", moved)).toBe(`0 ${text}`);
+    }
+  });
+
   it.each(["renumber", "renumber files 10.0.0.1", "renumber files a b"])("rejects `%s`", (words) => {
     expect(openNode().run(words)).toMatch(/^64 /);
   });
