@@ -66,24 +66,38 @@ function listFiles(
   const files = new Map<string, RunbookFile>();
   for (const file of plan.files) {
     const found = known.get(file);
-    const content = newTextOf(file.path, found);
-    const mayBeMasked = found?.before?.includes(SECRET_MARK) ?? content.kind !== "whole";
+    const content = newTextOf(file, found);
+    const mayBeMasked = found?.before?.includes(SECRET_MARK) ?? content.kind === "hidden";
     files.set(`${file.host} ${file.at}`, { content, mayBeMasked });
   }
   for (const { host, files: written } of guardedStepsOf(plan))
     for (const { at, source } of written) {
-      const config = files.get(`${host} ${at}`);
-      if (source === null || config?.content.kind === "marked") continue;
-      const text = guardedTexts.get(source.path);
-      const content: NewText =
-        text === undefined ? { kind: "hidden", source: source.path } : { kind: "whole", text };
-      files.set(`${host} ${at}`, { content, mayBeMasked: config?.mayBeMasked ?? text === undefined });
+      if (source === null) continue;
+      const key = `${host} ${at}`;
+      files.set(key, guardedFileOf(source.path, guardedTexts.get(source.path), files.get(key)));
     }
   return files;
 }
 
+/** `config` is what is known of it as one of the host's config files. */
+function guardedFileOf(
+  source: string,
+  text: string | undefined,
+  config: RunbookFile | undefined,
+): RunbookFile {
+  if (config?.content.kind === "marked") return config;
+  if (text !== undefined)
+    return { content: { kind: "whole", text }, mayBeMasked: config?.mayBeMasked ?? false };
+  if (config?.content.kind === "missing") return config;
+  return { content: { kind: "hidden", source }, mayBeMasked: config?.mayBeMasked ?? true };
+}
+
 /** For a file with a secret, the runbook shows the lines to edit, if they describe the whole change. */
-function newTextOf(source: string, found: PlannedText | undefined): NewText {
+function newTextOf(
+  { path: source, after: sha256 }: PlanFile["files"][number],
+  found: PlannedText | undefined,
+): NewText {
+  if (found?.after == null && sha256 !== null) return { kind: "missing", source, sha256 };
   if (found === undefined || found.after === null || isFromUtf16(found.after))
     return { kind: "hidden", source };
   const { before, after: text, hasNewSecret } = found;

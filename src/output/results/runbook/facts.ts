@@ -5,7 +5,9 @@ import type { Snapshot } from "#model/index.js";
 export type NewText =
   | { readonly kind: "whole"; readonly text: string }
   | { readonly kind: "marked"; readonly before: string; readonly text: string }
-  | { readonly kind: "hidden"; readonly source: string };
+  | { readonly kind: "hidden"; readonly source: string }
+  /** The checkout lacks it, so only the plan's digest can vouch for what the operator uploads. */
+  | { readonly kind: "missing"; readonly source: string; readonly sha256: string };
 
 /** What is known about a file that the plan changes. */
 export interface RunbookFile {

@@ -24,6 +24,15 @@ export function stageFile(
       const command = feedHost(page, host, "stage", id, upload.name, sha256Of(content.text));
       return [block([`# The new ${oneLine(quotePath(file.path))}`, ...feedText(command, content.text)])];
     }
+    case "missing":
+      return [
+        checkbox(
+          `The new \`${file.path}\` was not found. Set \`FILE\` to the path of \`${content.source}\` after the change. The host accepts only the planned text. If the file has secrets, write the runbook again with \`--fleet\`:`,
+        ),
+        block([
+          `${feedHost(page, host, "stage", id, upload.name, content.sha256)} <"\${FILE:?}" && unset FILE`,
+        ]),
+      ];
     case "hidden":
       return [
         checkbox(

@@ -71,7 +71,7 @@ function warnOfOneWay(records: readonly RunbookRecord[]): readonly string[] {
     step.revert.some(([name]) => name === "reboot-if-stuck") ? step.host : [],
   );
   if (hosts.length === 0) return [];
-  const warning = `There are no rollback commands for ${hostList(hosts)}. If the timer cannot restore the saved state, it reboots the host. If \`revert\` fails, reboot it yourself.`;
+  const warning = `There are no rollback commands for ${hostList(hosts)}. If the timer or a failed \`switch\` cannot restore the saved state, the host reboots. It may then lose its earlier phases too, which no proof covers, so have its console ready. If \`revert\` fails, reboot it yourself.`;
   return [`> **Warning:** ${escapeMarkdown(warning)}`];
 }
 

@@ -233,6 +233,13 @@ describe("A runbook for a user who is not root", () => {
   ];
   const plan: PlanView = { ...PLAN, strategy: "live", clusters: [], hosts, files };
 
+  it("accepts only the planned text for a file that was not found", () => {
+    const content = { kind: "missing", source: "a.yaml", sha256: "c".repeat(64) } as const;
+    expect(render(plan, { fileOf: () => ({ content, mayBeMasked: false }) })).toMatch(
+      /file-1 c{64}' <"\$\{FILE/,
+    );
+  });
+
   it("uses `sudo` and uploads files in full: existing ones keep their mode, new ones get their platform's", () => {
     const content = { kind: "whole", text: "EOF\nnetwork: {}\n" } as const;
     const book = render(plan, { fileOf: () => ({ content, mayBeMasked: false }) });
