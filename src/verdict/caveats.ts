@@ -7,7 +7,7 @@ import {
   withNewRules,
 } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
-import { findRemainingVips } from "#plan/guarded/index.js";
+import { findAwakenedServers, findRemainingVips } from "#plan/guarded/index.js";
 import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import {
   findDnsCaveats,
@@ -38,6 +38,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
       ? describeLosses(underNewRules).map((loss) => ({ ...loss, kind: "rules" }))
       : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
+  awakenedDns: (change) => (change.outcome.kind === "proved" ? findAwakenedServers(change) : []),
   pins: ({ request, before, after, placed, outcome }) =>
     findPinCaveats(
       { ...placed, outcome, files: hasFile(outcome) ? findChangedFiles(before, after) : [] },

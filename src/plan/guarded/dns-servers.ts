@@ -26,6 +26,7 @@ const REASONS = {
   tls: "DNS over TLS is not tested",
   local: "a resolver on the host itself may only start with the change",
   "no-interface": "the interface of a link-local address is not known",
+  "no-step": "their lines do not change, and only come into effect",
   unread: "the value is not a valid server address, or cannot be evaluated",
 } as const;
 
@@ -61,6 +62,28 @@ export function findNewDnsServers(
     if (mayBeNew) skipped.push({ host: host.id, label: `${source.file}:${source.line}`, reason: "unread" });
   }
   return { queried: [...queried], skipped };
+}
+
+/** The caveat for servers that a proved line brings into use, such as `auto` for a stanza that has them. */
+export function findAwakenedServers({
+  before,
+  after,
+  lines,
+}: NetworkEnds & { readonly lines: AccountedLines }): readonly Caveat[] {
+  // These hosts get a guarded step, or a caveat for their lines.
+  const named = new Set([...lines.dns, ...lines.unmodelled].flatMap(({ hosts }) => hosts));
+  const skipped = [...after.configurations].flatMap(([host, { dns = [] }]) => {
+    const old = before.configurations.get(host);
+    if (old === undefined || named.has(host)) return [];
+    const added = listAdded(
+      old.dns ?? [],
+      dns.filter(({ role }) => role === "client"),
+    );
+    return added.map(
+      (server): SkippedServer => ({ host, label: formatDnsServer(server), reason: "no-step" }),
+    );
+  });
+  return describeSkippedServers(skipped);
 }
 
 function readUsedDns(

@@ -16,7 +16,7 @@ export {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "./caveats.js";
-export { isResolverFile } from "./dns-servers.js";
+export { findAwakenedServers, isResolverFile } from "./dns-servers.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
