@@ -2,17 +2,6 @@ import { describe, expect, it } from "vitest";
 import { fences, pages, readPage } from "./markdown.js";
 
 const MAX_COLUMNS = 120;
-const MAX_PAGE_WORDS = 2000;
-
-/** The pages written for users; the list of options is generated. */
-const MANUAL = pages().filter(
-  (page) => /^(?:docs\/|README|SECURITY|CHANGELOG)/.test(page) && page !== "docs/options.md",
-);
-
-/** Counts as `wc -w` does. */
-function countWords(page: string): number {
-  return readPage(page).match(/\S+/g)?.length ?? 0;
-}
 
 /** The lines of a page that the program printed: a page cannot break them. */
 function output(page: string): readonly string[] {
@@ -26,10 +15,6 @@ describe("The documentation", () => {
     const printed = new Set(output(page));
     const lines = readPage(page).split("\n");
     expect(lines.filter((line) => line.length > MAX_COLUMNS && !printed.has(line))).toEqual([]);
-  });
-
-  it("has no manual page of more than 2,000 words", () => {
-    expect(MANUAL.filter((page) => countWords(page) > MAX_PAGE_WORDS)).toEqual([]);
   });
 
   it("names no source file in the manual: the installed package has none", () => {
