@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { type DnsConfiguration, formatDnsServer } from "#model/dns/index.js";
-import { treeOf } from "#model/index.js";
+import { formatDnsServer } from "#model/dns/index.js";
+import { type DnsConfiguration, treeOf } from "#model/index.js";
 import { readDnsmasq } from "./dnsmasq/index.js";
 import { readIfupdown } from "./ifupdown/index.js";
 import { readNetplan } from "./netplan/index.js";

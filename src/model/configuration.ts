@@ -1,5 +1,5 @@
-import type { DnsConfiguration } from "#model/dns/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { DnsConfiguration } from "./dns-settings.js";
 import type { FlannelBackend } from "./fleet.js";
 import type { Address } from "./host.js";
 import type { LinkName } from "./identifiers.js";

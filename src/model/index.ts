@@ -88,6 +88,16 @@ export {
   serviceOfRole,
   servicesOf,
 } from "./distribution.js";
+export {
+  buildDns,
+  type DnsConfiguration,
+  type DnsWord,
+  dnsOnLinks,
+  listRemoteServers,
+  RESOLV_CONF,
+  readDnsServers,
+  statesDns,
+} from "./dns-settings.js";
 export { type EtcdMove, SET_ETCD_HOST } from "./etcd-state.js";
 export type { Failure, FailureKind } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";

@@ -1,11 +1,5 @@
-import {
-  buildDns,
-  type DnsConfiguration,
-  parsePlainServer,
-  parseSystemdServer,
-  RESOLV_CONF,
-  readDnsServers,
-} from "#model/dns/index.js";
+import { parsePlainServer, parseSystemdServer } from "#model/dns/index.js";
+import { buildDns, type DnsConfiguration, RESOLV_CONF, readDnsServers } from "./dns-settings.js";
 
 /**
  * Reads a resolv.conf(5). As in libc, a keyword starts its line, a carriage return is part of its word, and the last `search` or

@@ -77,6 +77,7 @@ export { ACTIVATION_SECONDS, DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan, replayWhole } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
 export { buildRunbookProgram, type RunbookOptions } from "./program/runbook-program.js";
+export { stateFoldersOf, withStateFolders } from "./program/state-folders.js";
 export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
 export { reviewHa } from "./quorums/review-ha.js";
 export { surveyQuorums } from "./quorums/survey-quorums.js";
@@ -105,7 +106,6 @@ export {
   START_NOTE,
   startSchema,
 } from "./start-note.js";
-export { stateFoldersOf, withStateFolders } from "./state-folders.js";
 export { makeFolder, replaceFile, unlessMissing } from "./store/durable-files.js";
 export { cutTornTail } from "./store/file-journal.js";
 export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";

@@ -29,9 +29,9 @@ import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
 import { buildRunProgram, fleetHosts } from "./program/build-run-program.js";
 import { findUnbuilt } from "./program/find-persist.js";
 import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
+import { stateFoldersOf } from "./program/state-folders.js";
 import type { ApplyRequest } from "./request.js";
 import { newRunId } from "./run-id.js";
-import { stateFoldersOf } from "./state-folders.js";
 import { buildSystems, STORE_PATH } from "./systems/build-systems.js";
 import { say as sayOfSystems } from "./systems/messages.js";
 

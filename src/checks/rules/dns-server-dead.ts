@@ -1,5 +1,5 @@
-import { dnsPortOf, formatDnsServer, listRemoteServers } from "#model/dns/index.js";
-import { distinctBy, type Host } from "#model/index.js";
+import { dnsPortOf, formatDnsServer } from "#model/dns/index.js";
+import { distinctBy, type Host, listRemoteServers } from "#model/index.js";
 import { contains, FAMILIES, familyOf, isIPv6, isOnEveryLink } from "#model/ip/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";

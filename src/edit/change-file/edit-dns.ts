@@ -1,6 +1,5 @@
 import type { DesiredDns, EditRefusal, SettingEdit } from "#formats/editing/index.js";
 import { findResolverFiles, type ResolverFiles } from "#formats/systemd/index.js";
-import { RESOLV_CONF } from "#model/dns/index.js";
 import {
   type ConfigurationFile,
   type ConfigurationTree,
@@ -8,6 +7,7 @@ import {
   etcOf,
   isNetworkEntry,
   ok,
+  RESOLV_CONF,
   type Result,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";

@@ -12,8 +12,7 @@ import {
   type UnitEntry,
   wordsOf,
 } from "#formats/systemd/index.js";
-import { RESOLV_CONF } from "#model/dns/index.js";
-import { parseResolvConf, treeOf } from "#model/index.js";
+import { parseResolvConf, RESOLV_CONF, treeOf } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 
 /** A resolv.conf(5) with these settings. Other lines stay. */

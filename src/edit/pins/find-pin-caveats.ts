@@ -1,7 +1,6 @@
 import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { listRemoteServers } from "#model/dns/index.js";
-import { bareOperation, type Host, type HostId, hasNoLogin } from "#model/index.js";
+import { bareOperation, type Host, type HostId, hasNoLogin, listRemoteServers } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";

@@ -2,13 +2,13 @@ import { listNixosStatements } from "#formats/nixos/index.js";
 import { type PinKind, type ScannedPlace, scanText } from "#formats/pins/index.js";
 import type { FileStatement } from "#formats/reading/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { listRemoteServers } from "#model/dns/index.js";
 import {
   attempt,
   type ConfigurationTree,
   cached,
   type FleetHost,
   groupBy,
+  listRemoteServers,
   ok,
   type Source,
   tryRead,

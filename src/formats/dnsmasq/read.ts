@@ -1,17 +1,14 @@
 import { cutIssues } from "#formats/reading/index.js";
+import { isDnsmasqForward, parseDnsmasqServer } from "#model/dns/index.js";
 import {
   buildDns,
-  type DnsConfiguration,
-  isDnsmasqForward,
-  parseDnsmasqServer,
-  readDnsServers,
-} from "#model/dns/index.js";
-import {
   type ConfigurationTree,
   type DhcpRange,
+  type DnsConfiguration,
   emptyConfiguration,
   type HostConfiguration,
   type Issue,
+  readDnsServers,
 } from "#model/index.js";
 import { formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { type Client, type DnsmasqRange, parseClient, parseOption, parseRange } from "./entries.js";

@@ -1,13 +1,14 @@
+import { type DnsEndpoint, formatDnsServer, parseSystemdServer } from "#model/dns/index.js";
 import {
+  bareOperation,
   type DnsConfiguration,
-  type DnsEndpoint,
-  formatDnsServer,
-  parseSystemdServer,
-} from "#model/dns/index.js";
-import { bareOperation, formatSource, type HostConfiguration, type LinkName } from "#model/index.js";
+  formatSource,
+  type HostConfiguration,
+  type LinkName,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { FactDifference } from "./configuration-facts.js";
-import type { DesiredDns } from "./dns.js";
+import type { DesiredDns } from "./desired-dns.js";
 import type { Edit } from "./edit.js";
 
 /** The part of `compareEdited` for DNS and sysctls: the edited settings have their new values, and all others are unchanged. */

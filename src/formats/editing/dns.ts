@@ -1,31 +1,17 @@
-import type { DnsConfiguration } from "#model/dns/index.js";
-import { type ConfigurationTree, distinctBy, formatSource, grouped, type LinkName } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  type DnsConfiguration,
+  distinctBy,
+  formatSource,
+  grouped,
+} from "#model/index.js";
 import { findIps, formatIp, type Ip } from "#model/ip/index.js";
+import type { LinkDns } from "./desired-dns.js";
 import type { EditObstacle } from "./rewrites.js";
 import { addEntries, dropEntry, type Section, type SectionEntry, setEntry } from "./sections.js";
 import { offsetOf, type Proposal, type Splice } from "./text.js";
 
-/** DNS servers and search domains. Null leaves a list as it is, and an empty list removes it. */
-export interface DnsSettings {
-  readonly servers: readonly string[] | null;
-  readonly search: readonly string[] | null;
-}
-
-/** The DNS settings of one interface. */
-export interface LinkDns extends DnsSettings {
-  readonly link: LinkName;
-  /** Whether the servers of its lease are used too. Null leaves that as it is. */
-  readonly usesLease: boolean | null;
-}
-
-/** DNS settings, and each interface's share of them. */
-export interface DesiredDns extends DnsSettings {
-  /** What they replace: the settings of the whole host, of some interfaces, or those that come or go with a lease. */
-  readonly scope: "host" | "links" | "lease";
-  readonly links: readonly LinkDns[];
-}
-
-/** Writes those of one interface in one config format. */
+/** Writes the DNS settings of one interface in one config format. */
 export type DnsWriter = (tree: ConfigurationTree, path: string, dns: LinkDns) => Proposal | EditObstacle;
 
 /** Replaces the `old` entries with one, or with none if the value is empty. Does nothing if the value is undefined. */

@@ -1,6 +1,6 @@
 import type { ConfigurationTree, LinkName, Result, Route, Source } from "#model/index.js";
 import type { Cidr, Ip, Prefix } from "#model/ip/index.js";
-import type { DesiredDns } from "./dns.js";
+import type { DesiredDns } from "./desired-dns.js";
 import type { EditedFile } from "./text.js";
 
 /** The replacement of one value in a host's files, in any config format. `from` is null for an addition, `to` for a removal. */

@@ -18,11 +18,9 @@ export {
   type FactDifference,
   fingerprint,
 } from "./configuration-facts.js";
+export type { DesiredDns, DnsSettings, LinkDns } from "./desired-dns.js";
 export {
-  type DesiredDns,
-  type DnsSettings,
   type DnsWriter,
-  type LinkDns,
   renumberDnsServers,
   replaceEntries,
 } from "./dns.js";

@@ -1,12 +1,14 @@
+import { parsePlainServer } from "#model/dns/index.js";
 import {
   buildDns,
   type DnsConfiguration,
   type DnsWord,
+  distinctBy,
   dnsOnLinks,
-  parsePlainServer,
+  formatSource,
+  linkName,
   readDnsServers,
-} from "#model/dns/index.js";
-import { distinctBy, formatSource, linkName } from "#model/index.js";
+} from "#model/index.js";
 import type { Boot } from "./boot-state.js";
 import type { InterfaceOption } from "./document.js";
 import { canonicalName, type Interface, linesOf } from "./interfaces.js";

@@ -1,10 +1,5 @@
-import {
-  buildDns,
-  type DnsConfiguration,
-  type DnsWord,
-  parseServerUri,
-  readDnsServers,
-} from "#model/dns/index.js";
+import { parseServerUri } from "#model/dns/index.js";
+import { buildDns, type DnsConfiguration, type DnsWord, readDnsServers } from "#model/index.js";
 import type { NetplanDevice } from "./document.js";
 import { booleanOf, type Fields, fieldsOf, textOf, textsOf } from "./fields.js";
 

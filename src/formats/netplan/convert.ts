@@ -16,8 +16,8 @@ import {
   rankRules,
   type UnrankedRule,
 } from "#formats/systemd/index.js";
-import { dnsOnLinks, statesDns } from "#model/dns/index.js";
 import {
+  dnsOnLinks,
   emptyConfiguration,
   type HostConfiguration,
   type HostFacts,
@@ -30,6 +30,7 @@ import {
   linkSysctlKey,
   MAIN_TABLE,
   mergeConfigurations,
+  statesDns,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
 import { attributesOf, portAttributesOf } from "./attributes.js";

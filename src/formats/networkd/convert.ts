@@ -13,9 +13,10 @@ import {
   type Placed,
   rankRules,
 } from "#formats/systemd/index.js";
-import { type DnsConfiguration, dnsOnLinks } from "#model/dns/index.js";
 import {
   DEFAULT_PORT_VLANS,
+  type DnsConfiguration,
+  dnsOnLinks,
   emptyConfiguration,
   groupBy,
   type HostConfiguration,

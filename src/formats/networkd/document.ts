@@ -6,8 +6,8 @@ import type {
   Placed,
   UnrankedRule,
 } from "#formats/systemd/index.js";
-import type { DnsConfiguration } from "#model/dns/index.js";
 import type {
+  DnsConfiguration,
   DynamicLink,
   HostFacts,
   Ipv6Daemon,

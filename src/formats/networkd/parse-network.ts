@@ -1,13 +1,7 @@
 import { readIn } from "#formats/reading/index.js";
 import { readBoolean, readUnitDns, wordsOf } from "#formats/systemd/index.js";
-import {
-  buildDns,
-  parsePlainServer,
-  parseSystemdServer,
-  readDnsServers,
-  statesDns,
-} from "#model/dns/index.js";
-import type { Source } from "#model/index.js";
+import { parsePlainServer, parseSystemdServer } from "#model/dns/index.js";
+import { buildDns, readDnsServers, type Source, statesDns } from "#model/index.js";
 import { type Family, IPV4, IPV6, isIPv6, isZeroIp } from "#model/ip/index.js";
 import type { Forwarding, NamedLink, NetworkDocument } from "./document.js";
 import {

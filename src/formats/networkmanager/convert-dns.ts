@@ -1,5 +1,4 @@
-import { type DnsConfiguration, dnsOnLinks, statesDns } from "#model/dns/index.js";
-import { groupBy } from "#model/index.js";
+import { type DnsConfiguration, dnsOnLinks, groupBy, statesDns } from "#model/index.js";
 import type { Profile } from "./profile.js";
 import type { ActiveProfile } from "./select.js";
 

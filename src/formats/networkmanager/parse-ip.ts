@@ -1,7 +1,7 @@
 import { MAX_U32, parseIpOf, readIn, wordSet } from "#formats/reading/index.js";
 import type { Placed } from "#formats/systemd/index.js";
-import { buildDns, type DnsConfiguration, parseServerUri, readDnsServers } from "#model/dns/index.js";
-import type { Issue } from "#model/index.js";
+import { parseServerUri } from "#model/dns/index.js";
+import { buildDns, type DnsConfiguration, type Issue, readDnsServers } from "#model/index.js";
 import { type Family, familyOf, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { say } from "./messages.js";
 import { entriesOfList, type ListItem, parseList, splitItem } from "./parse-list.js";

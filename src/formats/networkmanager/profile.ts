@@ -1,6 +1,5 @@
 import type { Placed } from "#formats/systemd/index.js";
-import type { DnsConfiguration } from "#model/dns/index.js";
-import type { Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
+import type { DnsConfiguration, Issue, LinkAttributes, Route, Rule, Source } from "#model/index.js";
 import type { Cidr, Ip, Mac } from "#model/ip/index.js";
 
 /** One profile that NetworkManager accepts, as it has normalised it. */

@@ -1,15 +1,13 @@
 import { parseResolvedConf, readResolvedDns, type UnitEntry, withTransport } from "#formats/systemd/index.js";
+import { isDnsmasqForward, parseDnsmasqServer, parseSystemdServer } from "#model/dns/index.js";
 import {
   buildDns,
   type DnsConfiguration,
   type DnsWord,
-  isDnsmasqForward,
-  parseDnsmasqServer,
-  parseSystemdServer,
+  formatSource,
   readDnsServers,
   statesDns,
-} from "#model/dns/index.js";
-import { formatSource } from "#model/index.js";
+} from "#model/index.js";
 import {
   child,
   children,

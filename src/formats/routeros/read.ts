@@ -1,14 +1,17 @@
 import { blindIpv6, sayOfRules } from "#formats/netfilter/index.js";
 import { cutIssues, newDraft, startOf } from "#formats/reading/index.js";
-import { buildDns, type DnsConfiguration, parsePlainServer, readDnsServers } from "#model/dns/index.js";
+import { parsePlainServer } from "#model/dns/index.js";
 import {
+  buildDns,
   type ConfigurationTree,
+  type DnsConfiguration,
   distinctBy,
   emptyConfiguration,
   type HostConfiguration,
   type Issue,
   type RouterosNames,
   type RuleCommand,
+  readDnsServers,
 } from "#model/index.js";
 import { convertAddresses } from "./addresses.js";
 import { convertDhcpClients, convertDhcpServers } from "./dhcp.js";

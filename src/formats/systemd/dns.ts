@@ -1,12 +1,5 @@
-import {
-  buildDns,
-  type DnsConfiguration,
-  type DnsEndpoint,
-  parseSystemdServer,
-  readDnsServers,
-  statesDns,
-} from "#model/dns/index.js";
-import type { Source } from "#model/index.js";
+import { type DnsEndpoint, parseSystemdServer } from "#model/dns/index.js";
+import { buildDns, type DnsConfiguration, readDnsServers, type Source, statesDns } from "#model/index.js";
 import { sinceReset, wordsOf } from "./entry-words.js";
 import { parseUnitFile, type UnitEntry } from "./unit-file.js";
 import { readBoolean } from "./values.js";

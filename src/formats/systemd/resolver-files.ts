@@ -1,6 +1,14 @@
 import { filesIn } from "#formats/reading/index.js";
-import { type DnsConfiguration, RESOLV_CONF } from "#model/dns/index.js";
-import { attempt, type ConfigurationTree, etcOf, type FleetHost, ok, parseResolvConf } from "#model/index.js";
+import {
+  attempt,
+  type ConfigurationTree,
+  type DnsConfiguration,
+  etcOf,
+  type FleetHost,
+  ok,
+  parseResolvConf,
+  RESOLV_CONF,
+} from "#model/index.js";
 import { parseResolvedConf, readResolvedDns, withTransport } from "./dns.js";
 
 /** The texts of resolv.conf, resolved.conf and its drop-ins, by their place on the host. No entry of the fleet file names them. */

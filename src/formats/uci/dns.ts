@@ -1,17 +1,19 @@
 import type { ConfigurationDraft } from "#formats/reading/index.js";
 import {
-  buildDns,
-  type DnsConfiguration,
   type DnsEndpoint,
-  type DnsWord,
-  dnsOnLinks,
   isDnsmasqForward,
   parseDnsmasqServer,
   parsePlainServer,
+} from "#model/dns/index.js";
+import {
+  buildDns,
+  type DnsConfiguration,
+  type DnsWord,
+  dnsOnLinks,
+  type LinkName,
   readDnsServers,
   statesDns,
-} from "#model/dns/index.js";
-import type { LinkName } from "#model/index.js";
+} from "#model/index.js";
 import { isFalse, optionValues, optionWords, type UciDocument, type UciSection } from "./document.js";
 import { say } from "./messages.js";
 import { protocolOf } from "./protocols.js";

@@ -1,9 +1,9 @@
 /**
- * A host's DNS settings, and the ways in which programs write the address of a server.
+ * The ways in which programs write the address of a DNS server.
  *
- * For: what every reader keeps of DNS, so that nothing else has to search a text for servers.
+ * For: readers, so that nothing else has to search a text for servers.
  * Not for: proofs, which know no names, or queries (`hosts/probe`).
- * Law: whatever is written in the place of a server is either a server or kept as unread.
+ * Law: a text that is not a server's address gives null, and never a guess.
  */
 export {
   addressOfDnsServer,
@@ -17,13 +17,3 @@ export {
   parseServerUri,
   parseSystemdServer,
 } from "./endpoint.js";
-export {
-  buildDns,
-  type DnsConfiguration,
-  type DnsWord,
-  dnsOnLinks,
-  listRemoteServers,
-  RESOLV_CONF,
-  readDnsServers,
-  statesDns,
-} from "./settings.js";

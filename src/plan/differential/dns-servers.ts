@@ -1,5 +1,5 @@
-import { type DnsEndpoint, dnsPortOf, listRemoteServers, parseSystemdServer } from "#model/dns/index.js";
-import { cached, type HostId } from "#model/index.js";
+import { type DnsEndpoint, dnsPortOf, parseSystemdServer } from "#model/dns/index.js";
+import { cached, type HostId, listRemoteServers } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { findLooseFiles, isResolverFile } from "#plan/guarded/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";

@@ -1,7 +1,13 @@
 import { originalTree } from "#formats/secrets/index.js";
 import { findResolverFiles, withResolverFiles } from "#formats/systemd/index.js";
-import { type DnsConfiguration, type DnsEndpoint, dnsPortOf, formatDnsServer } from "#model/dns/index.js";
-import { type FleetHost, grouped, type HostId, type RequestedFile } from "#model/index.js";
+import { type DnsEndpoint, dnsPortOf, formatDnsServer } from "#model/dns/index.js";
+import {
+  type DnsConfiguration,
+  type FleetHost,
+  grouped,
+  type HostId,
+  type RequestedFile,
+} from "#model/index.js";
 import { isLoopbackIp, isOnEveryLink } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";

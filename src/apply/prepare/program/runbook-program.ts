@@ -13,7 +13,6 @@ import { type CommandWords, factsOfService, type HostId, hostId, need } from "#m
 import { formatIp } from "#model/ip/index.js";
 import { buildRunStep, provedFilesOf, type RunStep } from "#plan/file/index.js";
 import { type Action, isOfNode } from "#plan/steps/index.js";
-import { stateFoldersOf } from "../state-folders.js";
 import { buildFileSteps, clusterFacts } from "./build-run-program.js";
 import { findBatches, touchesNodes } from "./cluster-batches.js";
 import { findUnbuilt, itemsByHost, type Persist } from "./find-persist.js";
@@ -23,6 +22,7 @@ import { withSwitchTurn } from "./manual-steps.js";
 import { lacksCommand } from "./mixed-manual-steps.js";
 import { findNewVips } from "./new-vip.js";
 import type { ReadyPlan } from "./ready-plan.js";
+import { stateFoldersOf } from "./state-folders.js";
 import { limitStep } from "./time-limits.js";
 
 /** How a runbook may differ from `apply`. */

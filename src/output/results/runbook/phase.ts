@@ -14,7 +14,7 @@ import { renderSwitchSteps, renderTrial } from "./switch.js";
 import { checkbox } from "./words.js";
 
 /** A proved phase, as the plan has it and as the hosts get it. */
-export interface ProvedPhase {
+interface ProvedPhase {
   readonly phase: PhaseView;
   readonly run: RunbookPhase;
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
-import { buildProgram } from "../../../test/rollout/fake-fleet.js";
+import { buildProgram } from "../../../../test/rollout/fake-fleet.js";
 import { stateFoldersOf, withStateFolders } from "./state-folders.js";
 
 const PROGRAM = { text: "", sha256: "" };

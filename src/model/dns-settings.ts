@@ -1,7 +1,7 @@
+import type { DnsEndpoint } from "#model/dns/index.js";
 import { isLoopbackIp } from "#model/ip/index.js";
-import type { LinkName } from "../identifiers.js";
-import type { Source } from "../issue.js";
-import type { DnsEndpoint } from "./endpoint.js";
+import type { LinkName } from "./identifiers.js";
+import type { Source } from "./issue.js";
 
 /** Where libc reads its DNS settings. */
 export const RESOLV_CONF = "/etc/resolv.conf";
