@@ -181,7 +181,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
   it("with the state directory full: arming is refused, and an armed change is still rolled back", async () => {
     const host = await open(shell);
     const state = join(host.dir, "state");
-    mountSmall(state, "size=300k");
+    mountSmall(state, "size=400k");
     const before = await host.dump();
     expect(await arm(host, [])).toBe("");
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
@@ -202,7 +202,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
   it("with the state directory read-only: the rollback timer still reverts, and reports that it could not record that", async () => {
     const host = await open(shell);
     const state = join(host.dir, "state");
-    mountSmall(state, "size=300k");
+    mountSmall(state, "size=400k");
     const before = await host.dump();
     expect(await arm(host, [])).toBe("");
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
