@@ -25,7 +25,6 @@ import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
 import { stanza } from "../builders/switch-sites.js";
 import { writeFiles } from "../cli/snapshot-files.js";
-import { buildPointsman } from "../repository/built.js";
 import { buildReworded } from "../reworded/reword.js";
 import { startController } from "../rollout-lab/kill-controller.js";
 import { makeScratch, planIncident, planSnapshots, planTrees, writePlan } from "./incident-plan.js";
@@ -176,8 +175,9 @@ describe("Seven hosts in namespaces", () => {
   });
 
   it("are consistent after a reworded program resumes a run whose controller was killed between the decision and the confirmations", async () => {
-    buildPointsman();
-    const { planPath: plan, ...rest } = request({ policy: QUICK });
+    // The hosts' timers must outlast the start of a second controller, so nothing is built while they run.
+    const home = buildReworded(scratch.path);
+    const { planPath: plan, ...rest } = request({ policy: { ...TRIAL, deadlineSeconds: 600 } });
     const told = {
       stateFolder,
       fleetPath: null,
@@ -193,7 +193,6 @@ describe("Seven hosts in namespaces", () => {
     const last = await runStatus({ ...LAST, asksHosts: false });
     expect(last.ok && last.value.entries.at(-1)).toMatchObject({ kind: "decision", decision: "confirm" });
     const resumed = { stateFolder, fleetPath: null, run: null, repairsJournal: false, reach: null };
-    const home = buildReworded(scratch.path);
     const end = await startController({ verb: "resume", request: resumed, kill: null, home }).end;
     expect(end).toMatchObject({ kind: "ended", outcome: { kind: "done" } });
     expect((await routes()).every(isNew)).toBe(true);
