@@ -9,20 +9,24 @@
 
 # Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The kernel state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed links wanted present at_rest='' code strays=''
+  local touched="$touched" managed links old_macs wanted present at_rest='' code strays=''
   find_daemon || return 0
   managed=$touched$NL$(daemon_links)
   links=$(link_names)
   watch_all_links
   wanted=$(with_dead_ends "$(view)")
-  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store reloading "$wanted"; } 2>/dev/null
+  old_macs=$(mac_addresses)
+  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && say "$old_macs" >"$R/old-macs" &&
+    store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
   present=$(with_dead_ends "${at_rest:-$(view)}")
   drop_new_links "$links"
+  restore_macs "$old_macs"
   if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1; fi
+  correct_neighbours
   rm -f "$R/reloading" 2>/dev/null
   [ "$code" = 0 ] || return "$code"
   if [ -z "$strays" ]; then
@@ -54,9 +58,21 @@ finish_reload() ( # of record $1
   watch_all_links
   until_calm
   drop_new_links "$links"
+  restore_macs "$(cat "$R/old-macs")"
   present=$(with_dead_ends "$(view)")
   undo_daemon
+  correct_neighbours
 )
+# Under a stray bridge, bond or MAC address, the host has answered ARP with a MAC address that is gone now. Neighbours
+# would keep sending there for most of a minute.
+correct_neighbours() {
+  local link
+  [ -n "$strays" ] || return 0
+  for link in $(of_managed "$wanted" | awk -F "$TAB" '$1 == 2 && !seen[$2]++ { print $2 }'); do
+    is_cni "$link" || set -- "$@" "$link"
+  done
+  announce "$@"
+}
 # Links of guests, pods and VPNs come and go at any time.
 daemon_links() {
   local link
@@ -90,13 +106,35 @@ drop_new_links() {
   local link created
   created=$(missing "$(link_names | grep -vE "$OTHERS_LINKS")" "$1")
   for link in $created; do
-    grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$link/uevent" || continue
+    is_virtual "$link" || continue
     if [ "$daemon" = netifd ] || networkctl status "$link" 2>/dev/null | grep -q 'Network File: /' ||
       within "$link" "$(daemon_links)"; then
       ip link del dev "$link" && strays="created \`$link\`"
     fi
   done
 }
+# Prints LINK=MAC. A bond sets the MAC addresses of its ports, so they are left out.
+mac_addresses() { ip -o link show | sed -n '/[<,]SLAVE[,>]/d; s,^[0-9]*: \([^:@]*\).* link/ether \([^ ]*\).*,\1=\2,p'; }
+# Gives the daemon's NICs the MAC addresses $1 back, because a cloud or a switch may admit no other. Facts lack them:
+# virtual links get new ones from their ports, their parent or udev at any time.
+restore_macs() {
+  local old link current
+  current=$(mac_addresses)
+  [ "$current" != "$1" ] || return 0
+  for old in $(missing "$1" "$current"); do
+    link=${old%=*}
+    case $NL$current in *"$NL$link="*) ;; *) continue ;; esac
+    if is_virtual "$link" || ! within "$link" "$(daemon_links)"; then continue; fi
+    strays="changed the MAC address of \`$link\`"
+    if ! ip link set dev "$link" address "${old##*=}" 2>/dev/null; then
+      # Some drivers take one only while they are down. The caller restores the routes that this costs.
+      ip link set dev "$link" down && ip link set dev "$link" address "${old##*=}"
+      ip link set dev "$link" up
+    fi
+    present=$(with_dead_ends "$(view)")
+  done
+}
+is_virtual() { grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$1/uevent"; }
 # Brings the kernel from facts $present back to $wanted, and adds what the daemon's files have changed to strays.
 undo_daemon() {
   local bulk='' before="$wanted" gone come

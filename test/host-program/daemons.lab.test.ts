@@ -140,11 +140,26 @@ const UNLOADED = [
   },
   {
     id: "net",
+    line: "another MAC address",
+    path: "/etc/systemd/network/10-main.network.d/old.conf",
+    text: "[Link]\nMACAddress=02:00:00:00:77:77",
+  },
+  {
+    id: "net",
     line: "a black hole",
     path: "/etc/systemd/network/10-main.network.d/old.conf",
     text: "[Route]\nDestination=10.9.0.1/32\nType=blackhole",
   },
 ] as const;
+
+/** Resolves an address again and again, until another MAC address answers. */
+function askUntilOther(address: string, mac: string): string {
+  return `seq 600 | while read -r _; do
+  ip neigh flush to ${address}; fping -q -r 0 -t 100 ${address}
+  ! ip neigh show ${address} | grep lladdr | grep -v ${mac} || break
+  sleep 0.2
+done`;
+}
 
 describe("A host whose files have a line that was never loaded", () => {
   it.each(UNLOADED)("fails the change, and ends in its saved state: $line", async ({ id, path, text }) => {
@@ -153,7 +168,13 @@ describe("A host whose files have a line that was never loaded", () => {
     const before = await networkOf(host);
     await host.stage("stray-p1", change(platformOf(id)));
     await must(host, "arm", "stray-p1", "900");
+    const { address } = platformOf(id);
+    const mac = (await host.sh("cat /sys/class/net/eth0/address")).trim();
+    const neighbour = hosts.host("deb");
+    await neighbour.sh('systemd-run -q --collect --unit asks sh -c "$(cat)"', askUntilOther(address, mac));
     const answer = await host.run(["switch", "stray-p1"]);
+    const learnt = await neighbour.sh(`systemctl stop asks || :; ip neigh show ${address}`);
+    expect(/lladdr (\S+)/.exec(learnt)?.[1] ?? mac).toBe(mac);
     expect(answer).toMatchObject({
       code: 4,
       stdout: expect.stringMatching(/from its files: .*; rolled back/),
