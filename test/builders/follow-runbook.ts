@@ -47,7 +47,7 @@ ${block}`;
 
 function isAsExpected(sentence: string, block: string, output: string): boolean {
   const [, each] = /each server prints `(.*?)`/.exec(sentence) ?? [];
-  if (each !== undefined) return output.split(each).length === block.split("\n").length;
+  if (each !== undefined) return output.split(each).length === block.split(/^ssh /m).length;
   return sentence.includes("prints nothing") ? output === "" : !/FAILED|UNEXPECTED/.test(output);
 }
 

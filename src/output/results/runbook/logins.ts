@@ -1,11 +1,12 @@
 import { fixedIpv6, type Host, hasRole, hostId, isContainerNetworkLink } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { sshTarget } from "#model/nodes/index.js";
-import { shellCommand, shellQuote, singleQuote } from "#model/text/index.js";
+import { shellCommand, singleQuote } from "#model/text/index.js";
 import { flowsOfPhase } from "#plan/file/index.js";
 import { listTrialAddresses } from "#plan/steps/index.js";
 import type { HostView, PhaseView, PlanView } from "../plan-view.js";
 import type { RunbookFacts } from "./facts.js";
+import { knownAs } from "./words.js";
 
 /** The state of the page as it is written from top to bottom. A host's login address can change during the plan. */
 export interface RunbookPage {
@@ -142,13 +143,10 @@ export class RunbookLogins {
   }
 
   #ssh(host: HostView, program = "ssh"): string {
-    const destination = host.ssh ?? host.name;
+    const destination = renderDestination(host);
     const at = this.#at.get(host.name);
-    if (at === undefined) return `${program} ${renderDestination(host)}`;
-    const [, ipv6, name = ipv6 ?? destination, port] =
-      /^(?:ssh:\/\/)?(?:[^@]*@)?(?:\[(.+)\]|([^/]*:.*:.*|[^:/]+))(?::(\d+))?/.exec(destination) ?? [];
-    const alias = port === undefined ? name : `[${name}]:${port}`;
-    return `${program} -o HostName=${at} -o ${shellQuote(`HostKeyAlias=${alias}`)} ${renderDestination(host)}`;
+    if (at === undefined) return `${program} ${destination}`;
+    return `${program} -o HostName=${at} -o "HostKeyAlias=${knownAs(destination)}" ${destination}`;
   }
 
   /** The login user is known only if the fleet file specifies it. A bare host name must log in as root. */

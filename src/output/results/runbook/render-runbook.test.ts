@@ -266,7 +266,7 @@ describe("A runbook for a user who is not root", () => {
     const phases = phasesOf(onE0.deleteAddress("10.0.0.1", 24), onE0.addAddress("10.0.0.2", 24));
     const book = render({ ...plan, phases }, { before: buildSnapshot({ n1: N1 }) });
     const impatient = " -o ControlPath=none -o ServerAliveInterval=2";
-    const moved = " -o HostName=10.0.0.2 -o 'HostKeyAlias=[n1.lan]:2222'";
+    const moved = ' -o HostName=10.0.0.2 -o "HostKeyAlias=$(known_as ssh://ops@n1.lan:2222)"';
     expect(book.match(/(?<=^ssh -n).*(?= ssh:.* (?:switch|revert) )/gm)).toEqual([
       impatient,
       moved,

@@ -1,9 +1,23 @@
 import { shellQuote, singleQuote } from "#model/text/index.js";
 import { CONTROL_CHARACTERS, codeBlock, escapeMarkdown } from "../markdown.js";
 
-/** Lines that are pasted into a shell. */
+const KNOWN_AS_CALL = "$(known_as ";
+
+/** The rule is that of sshd(8), SSH_KNOWN_HOSTS FILE FORMAT. */
+const KNOWN_AS = [
+  `known_as() { ssh -G -T "$@" | awk '{ s[$1] = $2 } END { h = s["hostname"]; p = s["port"]`,
+  `  print (("hostkeyalias" in s) ? s["hostkeyalias"] : p == 22 ? h : "[" h "]:" p) }'; }`,
+];
+
+/** Shell text for the name of a host's key. It depends on the SSH config of whoever follows the page, so their `ssh` is asked. */
+export function knownAs(destination: string): string {
+  return `${KNOWN_AS_CALL}${destination})`;
+}
+
+/** Lines that are pasted into a shell. A block defines what it calls, because a rollback may start in a new terminal. */
 export function block(lines: readonly string[]): string {
-  return codeBlock(lines, "bash");
+  const definitions = lines.some((line) => line.includes(KNOWN_AS_CALL)) ? KNOWN_AS : [];
+  return codeBlock([...definitions, ...lines], "bash");
 }
 
 /** Passes a text to a command as a here-document, with a delimiter that does not occur in it. */
