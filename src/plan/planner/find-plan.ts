@@ -17,7 +17,6 @@ import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { buildProved } from "./build-proved.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
-import { proveDraft } from "./draft-order.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
@@ -119,14 +118,6 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   );
 }
 
-const PROVED_LIVE: TriedStrategy = {
-  strategy: "live",
-  why: null,
-  witnesses: [],
-  helped: null,
-  outcome: "proved",
-};
-
 /** Rates the flows of a change, and searches for its phases. */
 function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
   const { before, after } = change;
@@ -163,11 +154,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
       classOf: (host) => `${rated.labels.get(host) ?? host} ${rated.ipv6?.labels.get(host)}`,
     },
   };
-  // A crowd keeps its proved flows, so that a draft that fails costs little.
-  const draft = rated.alike.crowd?.isLarge && proveDraft(asked, problem);
-  const outcome = draft
-    ? buildProved(change, { ...draft, strategy: "live", tried: [PROVED_LIVE] })
-    : conclude(change, planChange(problem), asked);
+  const outcome = conclude(change, planChange(problem), asked);
   return admitRefusedPeer(admitTouchedLease(outcome, asked), task.clusters);
 }
 

@@ -46,16 +46,13 @@ export function involveSwitches(asked: Asked, proved: ProvedOrder): SwitchedOrde
 }
 
 /** The uplinks that these hosts start to depend on. */
-export function listUplinks(ends: MeasuredChange, changes = ends.changes): readonly NewUplink[] {
+function listUplinks(ends: MeasuredChange, changes: ProvedOrder["changes"]): readonly NewUplink[] {
   const [before, after] = [resolveWiring(ends.before), resolveWiring(ends.after)];
   return changes.flatMap(({ host }) => findNewUplinks(before, after, host));
 }
 
 /** Puts a trial before the phases, and proves all of them; null if there is no trial or no proof. */
-export function proveWithTrial(
-  plan: Asked & PhasedChange,
-  uplinks: readonly NewUplink[],
-): SwitchedOrder | null {
+function proveWithTrial(plan: Asked & PhasedChange, uplinks: readonly NewUplink[]): SwitchedOrder | null {
   const tried = plan.mayTry && uplinks.length > 0 ? addTrial(plan, uplinks) : null;
   return tried && addSwitchSteps({ ...plan, ...tried }, uplinks, null);
 }

@@ -41,7 +41,7 @@ export {
   TEMPORARY_KINDS,
   type TemporaryKind,
 } from "./phases/temporary-setting.js";
-export { findChanges, type PlanProblem, planChange, searchFirst, type Tried } from "./plan-change.js";
+export { findChanges, type PlanProblem, planChange, type Tried } from "./plan-change.js";
 export { agentsAtOnce } from "./strategies/batch-order.js";
 export { type ClaimedBatches, checkBatches } from "./strategies/check-batches.js";
 export { peerInvariants, withPeers } from "./strategies/etcd-peers.js";

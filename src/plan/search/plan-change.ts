@@ -135,14 +135,6 @@ export function planChange<P, W extends WalkedCounterexample>(
   return tried;
 }
 
-/** Only the first search that `planChange` makes, if its strategy is `live`; otherwise null. */
-export function searchFirst<P, W extends WalkedCounterexample>(
-  problem: PlanProblem<P, W>,
-): Search<P, W> | null {
-  if (problem.strategies[0] !== "live" || refuseStrategy(problem, "live") !== null) return null;
-  return searchSideBySide(problem) ?? searchStrategy(problem, "live", problem.changes, problem);
-}
-
 function searchSideBySide<P, W extends WalkedCounterexample>(
   problem: PlanProblem<P, W>,
 ): Search<P, W> | null {
