@@ -163,7 +163,8 @@ export default defineConfig({
           testTimeout: 600_000,
           hookTimeout: 600_000,
           disableConsoleIntercept: true,
-          maxWorkers: 4,
+          // A lab's daemons use the CPU for as long as it is up, and more labs at once keep each other up for longer.
+          maxWorkers: 3,
           // Node.js would parse these certificates at every start of the program.
           env: { NODE_EXTRA_CA_CERTS: "" },
           // Their rollback timers and timeouts are real. A CI machine may stall for longer than one of them, but hardly twice. Retried

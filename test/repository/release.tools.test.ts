@@ -48,9 +48,14 @@ function packageFile(): string {
 }
 
 describe.each([
-  { how: "in a project from its file", source: packageFile, isGlobal: false },
-  { how: "globally from a git URL", source: () => `git+${pathToFileURL(ROOT).href}`, isGlobal: true },
-])("The package, installed $how,", ({ source, isGlobal }) => {
+  { how: "in a project from its file", source: packageFile, isGlobal: false, compiler: "typescript" },
+  {
+    how: "globally from a git URL",
+    source: () => `git+${pathToFileURL(ROOT).href}`,
+    isGlobal: true,
+    compiler: "typescript-native",
+  },
+])("The package, installed $how,", ({ source, isGlobal, compiler }) => {
   const prefix = mkdtempSync(join(folder, "home-"));
   const home = isGlobal ? join(prefix, "lib") : prefix;
   const commands = join(prefix, isGlobal ? "bin" : "node_modules/.bin");
@@ -118,9 +123,9 @@ describe.each([
     ];
     mkdirSync(join(home, "typed"));
     writeFileSync(join(home, "typed", "use.mts"), lines.join("\n"));
-    const tsc = [process.execPath, join(ROOT, "node_modules", "typescript", "bin", "tsc")];
+    const tsc = [process.execPath, join(ROOT, "node_modules", compiler, "bin", "tsc")];
     const types = ["--types", "node", "--typeRoots", join(ROOT, "node_modules", "@types")];
-    succeed(home, [...tsc, ...types, "--strict", "--module", "nodenext", "typed/use.mts"]);
+    succeed(home, [...tsc, ...types, "--strict", "--lib", "es2023", "--module", "nodenext", "typed/use.mts"]);
     expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("#!/bin/sh\n");
   });
 });
