@@ -55,8 +55,8 @@ export function describeNext(
   const next = (text: string): string => wrap(`Next:   ${text}`, style, 8);
   const isFound = fleet === undefined || normalize(fleet) === "pointsman.yaml";
   const files = `${shellQuote(output ?? "plan.json")}${isFound ? "" : ` --fleet ${shellQuote(fleet)}`}`;
+  if (runbook !== undefined) return next(`Follow the steps in \`${runbook}\`.`);
   if (plan.hosts.length === 0 || plan.caveats?.some(({ kind }) => kind === "runbook-only")) {
-    if (runbook !== undefined) return next(`Follow the steps in \`${runbook}\`.`);
     return output === undefined
       ? next("Add `--runbook runbook.md`, then follow the steps in that file.")
       : `Next:   pointsman show ${files} --runbook`;

@@ -42,7 +42,11 @@ function howToFollow(plan: PlanView): readonly string[] {
   const { operator = null } = plan;
   const user = plan.hosts.find((host) => !isRoot(host));
   return [
-    `**How to use this runbook.** Paste the code blocks, one at a time and in order, into a shell ${operator === null ? "with `ssh` access to the hosts" : escapeMarkdown(`on \`${operator}\``)}. If a command fails, or prints FAILED or a line that starts with \`why\`, stop and go to *Rollback procedure*. If a timer is about to run out, paste its \`arm\` line again with \`extend\` in place of \`arm\`.`,
+    `**How to use this runbook.** Paste the code blocks, one at a time and in order, into a shell ${operator === null ? "with `ssh` access to the hosts" : escapeMarkdown(`on \`${operator}\``)}. If a command fails, or prints FAILED or a line that starts with \`why\`, stop and go to *Rollback procedure*. Only \`why already armed\` is harmless.`,
+    "",
+    "To see a host's state and the seconds left on its timer, run its `pointsman-host` with `status`. For more time, paste its `arm` line again with `extend` in place of `arm`. A host is `armed` once its timer runs, `switched` once it has the change, and `reverted` after a rollback, also by the timer.",
+    "",
+    'The commands use your default SSH config. If you gave Pointsman `--ssh-config FILE`, first define `ssh() { command ssh -F FILE "$@"; }` in that shell.',
     ...(user === undefined
       ? []
       : [

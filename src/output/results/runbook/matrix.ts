@@ -39,7 +39,7 @@ export function measureMatrix({ plan, facts, logins }: RunbookPage, phase: Phase
       ...ping(
         host,
         bad.map(({ to }) => to),
-        { options: "", good: "UNEXPECTED", bad: "ok, lost as expected" },
+        { options: "", good: "UNEXPECTED", bad: "ok, lost as expected", isLost: true },
       ),
     ];
     const large = FAMILIES.flatMap((family) =>
@@ -76,15 +76,24 @@ function isDelivered({ after }: PhaseView["expected"][number]): boolean {
   return String(after) === "delivered";
 }
 
+interface Pings {
+  readonly options: string;
+  /** What to print with a reply, and without one. */
+  readonly good: string;
+  readonly bad: string;
+  /** The loss is expected, so the error message of `ping` would only alarm. */
+  readonly isLost?: true;
+}
+
 function ping(
   host: HostView,
   list: readonly string[],
-  { options, good, bad }: { readonly options: string; readonly good: string; readonly bad: string },
+  { options, good, bad, isLost }: Pings,
 ): readonly string[] {
   if (list.length === 0) return [];
   const name = oneLine(host.name).replace(/["$`\\]/g, "\\$&");
   return [
-    `for to in ${list.join(" ")}; do ping -c 1 -W 2 ${options}$to >/dev/null && echo "${good} ${name} -> $to" || echo "${bad} ${name} -> $to"; done`,
+    `for to in ${list.join(" ")}; do ping -c 1 -W 2 ${options}$to >/dev/null${isLost ? " 2>&1" : ""} && echo "${good} ${name} -> $to" || echo "${bad} ${name} -> $to"; done`,
   ];
 }
 

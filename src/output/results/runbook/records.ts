@@ -1,5 +1,5 @@
 import { type RunbookRecord, waitSecondsOf } from "#apply/engine/index.js";
-import { hostList } from "#model/text/index.js";
+import { hostList, oneLine, singleQuote } from "#model/text/index.js";
 import { escapeMarkdown } from "../markdown.js";
 import type { PhaseView } from "../plan-view.js";
 import { callHost, renderCall } from "./host-program.js";
@@ -51,9 +51,24 @@ export function applyRecords(
 /** Keeps records that were applied. */
 export function confirmRecords(page: RunbookPage, records: readonly RunbookRecord[]): readonly string[] {
   const writes = records.some(({ step }) => step.persist.length > 0) ? ", and writes the config to disk" : "";
+  return [
+    ...checkSwitched(page, records),
+    ...section(
+      `Confirm. This stops the rollback timers${writes}:`,
+      records.map(({ id, step }) => callHost(page, step.host, "confirm", id)),
+    ),
+  ];
+}
+
+/** Pings also pass on a host that was skipped or has rolled back. Its `confirm` would say so only after the others are confirmed. */
+function checkSwitched(page: RunbookPage, records: readonly RunbookRecord[]): readonly string[] {
+  if (records.length < 2) return [];
   return section(
-    `Confirm. This stops the rollback timers${writes}:`,
-    records.map(({ id, step }) => callHost(page, step.host, "confirm", id)),
+    "Check that every host has the change. `left` is the seconds on its timer:",
+    records.map(({ id, step: { host } }) => {
+      const failure = singleQuote(`FAILED: ${oneLine(host)} is not waiting for confirmation`);
+      return `${callHost(page, host, "status")} | grep '^record ${id} switched rebooted no' || echo ${failure}`;
+    }),
   );
 }
 

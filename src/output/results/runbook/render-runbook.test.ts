@@ -158,10 +158,23 @@ describe("renderRunbook", () => {
     expect(render({ ...PLAN, phases })).toContain("\nip link set dev \\043a\\047\\044b up\n");
   });
 
+  it.each([
+    ["switched rebooted no", 0],
+    ["switched rebooted yes", 2],
+    ["armed rebooted no", 2],
+    ["reverted rebooted no", 2],
+  ])("asks every host before it confirms any: of two that say `%s`, %i fail", (state, count) => {
+    const [before = "", id] = book.split(/ confirm ([^']+)/);
+    const checks = before.match(/^ssh .* status.*/gm)?.join("\n");
+    const script = `ssh() { echo record ${id} ${state}; }\n${checks}`;
+    const said = execFileSync("sh", ["-ec", script], { encoding: "utf8" });
+    expect(said.match(/^FAILED: (?:n1|r) /gm) ?? []).toHaveLength(count);
+  });
+
   it("measures the cells that must fail as well", () => {
     expect(book).toContain("for to in 10.0.0.2; do");
     expect(book).toContain(
-      'for to in 10.0.0.9; do ping -c 1 -W 2 $to >/dev/null && echo "UNEXPECTED n1 -> $to"',
+      'for to in 10.0.0.9; do ping -c 1 -W 2 $to >/dev/null 2>&1 && echo "UNEXPECTED n1 -> $to"',
     );
   });
 

@@ -3,9 +3,11 @@ import { DISTRIBUTIONS } from "#model/index.js";
 import { hostList, quoted } from "#model/text/index.js";
 import { flowsOfPhase } from "#plan/file/index.js";
 import { needsNoFiles } from "#plan/steps/index.js";
-import { escapeMarkdown } from "../markdown.js";
+import { codeBlock, escapeMarkdown } from "../markdown.js";
+import { listPlanChanges, renderPlanChanges } from "../plan-changes.js";
 import { caveatLines, hasOtherHosts, isClusterEvaluated, ONLY_OTHER_HOSTS } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
+import { PLAIN } from "../style-text.js";
 import { applyChange } from "./apply-change.js";
 import { checkClusters, finishMoves, prepareClusters } from "./cluster.js";
 import type { RunbookFacts } from "./facts.js";
@@ -46,6 +48,7 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts): string {
     title,
     ...(facts.warning === null ? [] : [`> **Warning:** ${escapeMarkdown(facts.warning)}`]),
     introduction(plan),
+    ...listChanges(plan),
     ...listPins(plan),
     ...prepareQuorums(page),
     ...(hasProof ? STEPS.map((step) => step(page)) : ["## Pre-flight checks", ...prepareHosts(page)]),
@@ -54,6 +57,12 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts): string {
     ...rollback(page),
   ];
   return `${sections.join("\n\n")}\n`;
+}
+
+function listChanges(plan: PlanView): readonly string[] {
+  if (plan.phases.length === 0) return [];
+  const lines = renderPlanChanges(listPlanChanges(plan, Number.POSITIVE_INFINITY), PLAIN);
+  return lines.length === 0 ? [] : ["What changes:", codeBlock(lines, "text")];
 }
 
 function preflight(page: RunbookPage): string {
@@ -78,11 +87,9 @@ function preflight(page: RunbookPage): string {
           ),
         ]),
     "",
-    block([
-      "# Check that the hosts are still in the state that the plan starts from",
-      ...commands,
-      ...clusterHealth({ plan, logins }),
-    ]),
+    "Check that the hosts still have the old addresses and routes, because no later command does. If one differs, take a new snapshot and plan again:",
+    "",
+    block([...commands, ...clusterHealth({ plan, logins })]),
     ...[...prepareHosts(page), ...prepareClusters(page)].flatMap((part) => ["", part]),
   ].join("\n");
 }
@@ -121,7 +128,7 @@ function clearCaches(page: RunbookPage): string {
 
 function verifyConfiguration({ plan, logins }: RunbookPage): string {
   const commands = changedHosts(plan).map((host) => logins.run(host, showNetwork(plan, host.name)));
-  return `## Step 5: Verify network configuration\n\n${block(commands)}`;
+  return `## Step 5: Verify network configuration\n\nCheck that the hosts have the new addresses and routes:\n\n${block(commands)}`;
 }
 
 function showNetwork({ ipv6 = [] }: RunbookPage["plan"], name: string): string {
@@ -140,7 +147,7 @@ function verifyMatrix(page: RunbookPage): string {
     flowsOfPhase(last).length > MAX_CELLS
       ? "The fleet is large, so this tests one flow from each group of equivalent flows."
       : "This tests every flow, including those that must fail.";
-  return `${head}\n\n${note} The output must not contain FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;
+  return `${head}\n\n${note} Run it ${last.gate.consecutive} times in a row. The output must not contain FAILED or UNEXPECTED.\n\n${measureMatrix(page, last)}`;
 }
 
 function startServices(page: RunbookPage): string {
@@ -207,9 +214,13 @@ function watch({ plan, logins }: RunbookPage): readonly string[] {
   const commands = [
     ...clusterHealth({ plan, logins }),
     logins.runAsRoot(first, `${kubectlOf(first)} get pods -A | grep -v Running`),
-    logins.runAsRoot(first, `timeout 120 journalctl -u ${unitOf(plan, first)} -f --since "2 minutes ago"`),
+    // `timeout` exits 124 when the time is up.
+    `${logins.runAsRoot(first, `timeout 120 journalctl -u ${unitOf(plan, first)} -f --since "2 minutes ago"`)} || [ $? = 124 ]`,
   ];
-  return [block(commands)];
+  return section(
+    "Check that the nodes are Ready and no pod has begun to fail. Then watch the log for two minutes, for timeouts and lost connections:",
+    commands,
+  );
 }
 
 function rollback(page: RunbookPage): readonly string[] {
@@ -221,8 +232,9 @@ function rollback(page: RunbookPage): readonly string[] {
   const phases = [
     "## Rollback procedure",
     "Skip the phases that you did not start, and the hosts that answer `no record`. A host that has not applied a phase, or has rolled it back by itself, is at its earlier address. After a rollback, you can follow this page again.",
+    "A host is done when it prints `reverted`, at any `level`. If `revert` prints `why`, do what that line says and paste the command again.",
     ...section(
-      "Only if you had finished the change: check that no later change or edited file is in the way.",
+      "Only if you had finished the change: check that no later change or edited file is in the way. This rolls nothing back yet.",
       records.toReversed().map(({ id, step }) => callHost(page, step.host, "recall", id)),
     ),
     ...listManualFiles(page, null, "rollback"),
@@ -230,7 +242,7 @@ function rollback(page: RunbookPage): readonly string[] {
     ...listProvedPhases(page)
       .toReversed()
       .flatMap((phase) => rollBackPhase(page, phase)),
-    "Then test connectivity again.",
+    "Then test connectivity again, with `pointsman verify` on the old config.",
     ...facts.program.rebuilt.map((host) =>
       checkbox(`Put the config from \`${plan.from}\` back in place on \`${host}\`.`),
     ),
