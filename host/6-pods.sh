@@ -2,7 +2,7 @@
 # --- running pods
 
 # node-pods UNIT MTU LINK...: gives the pods on the first link, a bridge, this MTU, and then the links themselves. The CNI sets a pod's MTU
-# only when it creates the pod, and older flannel releases leave that of an existing tunnel.
+# only when it creates the pod, and flannel leaves that of an existing tunnel.
 node_pods() {
   mtu=$1 subnet=/run/flannel/subnet.env
   shift

@@ -42,6 +42,14 @@ def report(node, lease, api):
         time.sleep(api["heartbeatSeconds"])
 
 
+def read_annotations(node, api):
+    """Those of this node's Node. Empty if it has not registered yet, or the API server does not answer."""
+    try:
+        return Client(api).get(f"/api/v1/nodes/{node.name}")["metadata"].get("annotations", {})
+    except (OSError, http.client.HTTPException):
+        return {}
+
+
 def announced_at(node):
     """When the node first started with its address: the cloud controller runs elsewhere, and later starts do not delay it."""
     path = "/run/standin-announced"
@@ -61,6 +69,9 @@ class Client:
         self._context.check_hostname = False
         self._context.verify_mode = ssl.CERT_NONE
 
+    def get(self, path):
+        return self._request("GET", path, "json", None)
+
     def apply(self, path, body):
         return self._patch(f"{path}?fieldManager=standin-node&force=true", "apply-patch+yaml", body)
 
@@ -69,10 +80,13 @@ class Client:
         return self._patch(f"{path}/status", "merge-patch+json", body)
 
     def _patch(self, path, kind, body):
+        return self._request("PATCH", path, kind, json.dumps(body))
+
+    def _request(self, method, path, kind, body):
         headers = {"Authorization": f"Bearer {self._api['token']}", "Content-Type": f"application/{kind}"}
         server = http.client.HTTPSConnection(self._api["address"], timeout=5, context=self._context)
         try:
-            server.request("PATCH", path, json.dumps(body), headers)
+            server.request(method, path, body, headers)
             answer = server.getresponse()
             text = answer.read()
         finally:

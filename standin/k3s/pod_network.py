@@ -7,6 +7,7 @@ import process
 from configuration import HERE, addresses_on
 
 ORDERS = "/run/k3s-standin/flannel"
+OVERWRITE = {4: "flannel.alpha.coreos.com/public-ip-overwrite", 6: "flannel.alpha.coreos.com/public-ipv6-overwrite"}
 
 
 class PodNetwork:
@@ -21,8 +22,11 @@ class PodNetwork:
         self._laid = {}
         self._checked = time.monotonic()
 
-    def start(self, leases):
-        """Lays the pod network, and gives the lease of this node. Its address is the link's first one now, until the next start."""
+    def start(self, leases, annotations):
+        """Lays the pod network, and gives the lease of this node. Its address is the link's first one now, until the next start.
+
+        An annotation of the Node changes only the address that the others are told (pkg/subnet/kube/kube.go, AcquireLease).
+        """
         node = self._node
         has_api = node.is_server and not node.is_set("disable-etcd")
         lease = {"name": node.name, "api": node.advertised if has_api else None, "backend": self._backend}
@@ -36,6 +40,7 @@ class PodNetwork:
         self._own.append(["address", address])
         self._laid = self._peers(leases)
         self._lay(self._laid, "all")
+        address = annotations.get(OVERWRITE[self._family]) or address
         process.log("info", f"flannel announces {address} of {link}, back end {self._backend}")
         own = {"subnet": node.fact(self._key("subnet")), "address": address, "vtep": vtep}
         return {**lease, **{self._key(key): value for key, value in own.items()}}
@@ -44,12 +49,21 @@ class PodNetwork:
         """Only what has changed: what somebody has moved by hand stays until the next start."""
         if self._backend is None:
             return
+        self._recreate_tunnel()
         peers = self._peers(leases)
         gone = self._gone(peers)
         changed = {subnet: way for subnet, way in peers.items() if self._laid.get(subnet) != way or subnet in gone}
         self._laid = peers
         if changed:
             self._lay(changed, "peers")
+
+    def _recreate_tunnel(self):
+        """Only on the link that it had at the start, once that has an address again. flannel watches the tunnel of IPv4 alone."""
+        if self._backend != "vxlan" or self._family != 4 or os.path.exists("/sys/class/net/flannel.1"):
+            return
+        self._write([words for words in self._own if words[0] != "address"])
+        if subprocess.call(["sh", f"{HERE}/flannel", ORDERS, "tunnel"]) != 0:
+            process.log("info", "flannel cannot recreate its tunnel, retrying")
 
     def _key(self, name):
         """Of a fact or in a lease."""
@@ -83,7 +97,9 @@ class PodNetwork:
         return [subnet for subnet in peers if subnet not in routed]
 
     def _lay(self, peers, part):
-        lines = self._own + [["peer", subnet, *way] for subnet, way in peers.items()]
-        process.keep(ORDERS, "".join(f"{' '.join(words)}\n" for words in lines))
+        self._write(self._own + [["peer", subnet, *way] for subnet, way in peers.items()])
         if subprocess.call(["sh", f"{HERE}/flannel", ORDERS, part]) != 0:
             raise process.Fatal("flannel exited: failed to set up its links")
+
+    def _write(self, lines):
+        process.keep(ORDERS, "".join(f"{' '.join(words)}\n" for words in lines))

@@ -88,10 +88,8 @@ export function buildScript(
         flows: number(inBatch.length === 0 ? asked : [...asked, ...steady], part),
         when: `${when}, after \`${text}\` on ${host}`,
       } as const;
-      // Lines that begin with `#` say what other software does. Of those, only a restart of the node's agent changes the kernel.
-      if (text.startsWith("#") && !RESTART.test(text))
-        return all[place - 1]?.inBatch.includes(host) ? [probe] : [];
-      return [{ kind: text.startsWith("#") ? "restart" : "command", host, text, when }, probe];
+      const actions = actionsOf(text).map((action) => ({ ...action, host, when }));
+      return actions.length > 0 || all[place - 1]?.inBatch.includes(host) ? [...actions, probe] : [];
     });
   };
 
@@ -179,6 +177,19 @@ function stepsOf(plan: Plan): readonly (readonly Step[])[] {
     }
   }
   return phases.map((steps, index) => steps.map((step) => withStart(step, plan, index)));
+}
+
+/** Lines that begin with `#` say what other software does. Of those, only a restart and a new MTU for pods change the kernel. */
+function actionsOf(text: string): readonly { readonly kind: "command" | "restart"; readonly text: string }[] {
+  if (!text.startsWith("#")) return [{ kind: "command", text }];
+  const mtu = /set the MTU of running pods to (\d+)/.exec(text)?.[1];
+  // flannel resizes none of these when it starts.
+  const resize = `ip -n standin-pod link set dev eth0 mtu ${mtu}; for link in veth-standin cni0 flannel.1; do
+    ! ip link show dev $link >/dev/null 2>&1 || ip link set dev $link mtu ${mtu} || exit; done`;
+  return [
+    ...(RESTART.test(text) ? [{ kind: "restart", text } as const] : []),
+    ...(mtu === undefined ? [] : [{ kind: "command", text: resize } as const]),
+  ];
 }
 
 /** A node that the strategy has stopped starts again when its step is over, or when the whole cluster does. */

@@ -81,6 +81,32 @@ describe("the stand-in for k3s", () => {
     },
   );
 
+  it("resizes no tunnel, recreates a deleted one only on its own link, and obeys the Node's annotation", async () => {
+    const lab = await boot({ servers: 1, agents: 1, api: true });
+    const mtus = "cat /sys/class/net/flannel.1/mtu /sys/class/net/cni0/mtu; grep MTU /run/flannel/subnet.env";
+    const tunnel = () => lab.sh("a1", "ip -d -o link show flannel.1 2>/dev/null || echo none");
+
+    await lab.sh("a1", "ip link set dev eth0 mtu 9000");
+    await lab.restart("a1");
+    expect((await lab.sh("a1", mtus)).split("\n")).toEqual(["1450", "1450", "FLANNEL_MTU=8950"]);
+
+    await lab.sh("a1", "ip link del flannel.1");
+    await expect.poll(tunnel).toContain("local 10.10.0.2 dev eth0");
+    expect(await lab.sh("a1", "ip route show dev flannel.1")).toBe("");
+
+    await kubectl(lab, "annotate", "node", "a1", "flannel.alpha.coreos.com/public-ip-overwrite=10.20.0.2");
+    await lab.restart("a1");
+    await expect.poll(() => lab.sh("s1", "bridge fdb show dev flannel.1")).toContain(" 10.20.0.2 ");
+    expect(await tunnel()).toContain("local 10.10.0.2 dev eth0");
+
+    await lab.sh("a1", "ip link add br7 up type bridge; ip addr add 10.77.0.2/24 dev br7");
+    await restartWith(lab, "a1", "node-ip: 10.10.0.2\nflannel-iface: br7");
+    await expect.poll(tunnel).toContain("dev br7");
+    await lab.sh("a1", "ip link del br7");
+    await expect.poll(journal(lab, "a1")).toContain("flannel cannot recreate its tunnel");
+    expect(await tunnel()).toBe("none");
+  });
+
   it("adds the flags of the host's own unit to the files, so that two node-ips are fatal", async () => {
     const unit =
       "[Service]\nType=notify\nKillMode=process\nExecStart=/usr/local/bin/k3s server --node-ip 10.10.0.1\n";
