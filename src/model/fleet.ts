@@ -125,6 +125,8 @@ export interface Cluster {
   readonly etcd?: readonly EtcdMember[];
   /** A member's configuration takes precedence over this. */
   readonly backend: FlannelBackend;
+  /** The distribution does not bring flannel, and the fleet file names a backend: so flannel runs in pods. */
+  readonly statesFlannel?: true;
   /** Both are IPv4's, and unused in a cluster without IPv4. */
   readonly podCidr: Prefix;
   readonly serviceCidr: Prefix;

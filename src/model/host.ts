@@ -3,6 +3,7 @@ import type { NodeComponent } from "./components.js";
 import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
+import type { FlannelObjects } from "./flannel/objects.js";
 import type { HostOwners } from "./host-owners.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
@@ -56,6 +57,8 @@ export interface Host extends FileFacts {
   readonly components?: readonly NodeComponent[];
   /** Missing unless its CNI config was read, and is that of a plain bridge. Plans do not store it. */
   readonly cni?: { readonly bridge: LinkName; readonly mtu?: number };
+  /** On the one server that was asked for its cluster's objects. Plans do not store them. */
+  readonly flannel?: FlannelObjects;
   /** The DNS servers that it used when it was read; missing if they were not queried. Plans do not store them. */
   readonly dnsServers?: readonly DnsServer[];
   /** Missing if it was not read. Plans do not store it. */

@@ -9,7 +9,8 @@
  * Folders:
  * - `kernel`: what the kernel does with one command or a whole boot, and when it refuses.
  * - `compare`: the one comparison of two hosts. Every field counts unless the caller ignores it.
- * - `flannel`: the table that represents the entries of all nodes; finds it in live state, and writes it out.
+ * - `flannel`: the table that represents the entries of all nodes; finds it in live state, and writes it out. Also
+ *   where flannel runs, and with which flags.
  * - `owners`: which parts of a host belong to other software.
  * - `software`: one record for each other program.
  * - `settings`: how each kind of `HostSetting` is changed, rolled back and checked.
@@ -141,6 +142,23 @@ export {
   rowOf,
 } from "./flannel/entries.js";
 export { foldOverlays } from "./flannel/fold.js";
+export {
+  findFlannels,
+  flagsOfK3s,
+  type NodeFlannel,
+  restartFlannelPod,
+} from "./flannel/node-flannel.js";
+export {
+  FLANNEL_ANNOTATION_PREFIX,
+  FLANNEL_ANNOTATIONS,
+  FLANNEL_FLAGS,
+  type FlannelDaemonSet,
+  type FlannelFlags,
+  type FlannelNode,
+  type FlannelObjects,
+  isFlannelPattern,
+  OWN_NODE_ADDRESS,
+} from "./flannel/objects.js";
 export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js";
 export type {
   Cluster,

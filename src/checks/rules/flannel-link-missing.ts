@@ -8,9 +8,12 @@ import {
   type Link,
   linkName,
   linksInUse,
+  type NodeFlannel,
+  restartFlannelPod,
 } from "#model/index.js";
 import { contains, FAMILIES, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { clustersOf, isFlannelVxlan, isOfNodeLink } from "../facts/cluster-view.js";
+import { flannelsOf, isLive } from "../facts/flannels.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import { hostOf } from "../facts/refusals.js";
 import { fewLines } from "../findings/evidence.js";
@@ -29,7 +32,7 @@ export const flannelLinkMissing = defineRule({
   families: FAMILIES,
   title: "A flannel interface is missing or broken",
   explanation:
-    "flannel needs an address on the interface set by `flannel-iface`, or else on that of the default route. With VXLAN, each node also needs `flannel.1`, and `flannel-v6.1` for IPv6. If k3s did not finish starting, that interface is missing: the node may be Ready while its pods are cut off from other nodes.",
+    "flannel needs an address on the interface set by `flannel-iface`, or else on that of the default route. With VXLAN, each node also needs `flannel.1`, and `flannel-v6.1` for IPv6. If flannel did not finish starting, that interface is missing: the node may be Ready while its pods are cut off from other nodes.",
   check: (input) => [
     ...input.issues.filter(isOfNodeLink).map((issue) => foundOfFiles(input, issue)),
     ...checkLive(input),
@@ -45,7 +48,7 @@ function foundOfFiles(input: CheckInput, issue: Issue): Found {
 
 function checkLive(input: CheckInput): readonly Found[] {
   // A cold boot from files has this link if flannel can create it, and reports the reason if not.
-  if (input.booted === null && input.configurations.size > 0) return [];
+  if (!isLive(input)) return [];
   const hosts = [...input.snapshot.hosts.values()].filter(({ addresses }) => addresses.length > 0);
   const slices = findSlices(hosts);
   const tunnelled = hosts.filter((host) =>
@@ -58,14 +61,16 @@ function checkLive(input: CheckInput): readonly Found[] {
     ),
   );
   const isInUse = tunnelled.some((host) => members.has(host.id));
+  const flannels = new Map(flannelsOf(input).map(({ host, flannel }) => [host.id, flannel]));
   return hosts.flatMap((host) => {
+    const flannel = flannels.get(host.id);
     const end = host.addresses.find(({ ip }) => ends.has(ip))?.ip;
     if (end === undefined)
       return isInUse && members.has(host.id)
-        ? checkNode(host, ["other nodes in the cluster have a flannel interface"])
+        ? checkNode(host, flannel, ["other nodes in the cluster have a flannel interface"])
         : [];
     const sends = ({ id }: Host): string => `\`${id}\` sends to the tunnel endpoint \`${formatIp(end)}\``;
-    return checkNode(host, fewLines(ends.get(end)?.map(sends) ?? []));
+    return checkNode(host, flannel, fewLines(ends.get(end)?.map(sends) ?? []));
   });
 }
 
@@ -86,15 +91,18 @@ function tunnelEnds(hosts: readonly Host[]): ReadonlyMap<Ip, readonly Host[]> {
   return ends;
 }
 
-function checkNode(host: Host, evidence: readonly string[]): readonly Found[] {
+function checkNode(
+  host: Host,
+  flannel: NodeFlannel | undefined,
+  evidence: readonly string[],
+): readonly Found[] {
   const tell = (severity: FindingSeverity, message: string): Found => ({
     severity,
     message,
     host: host.id,
     source: null,
     evidence,
-    wayOut:
-      "Check why flannel is stuck: run `journalctl -u k3s -u k3s-agent`, or read the flannel pod's log. A common cause is a webhook that rejects node updates. Fix the cause, then restart k3s on this node.",
+    wayOut: advise(flannel),
   });
   const link = host.links.find((link) => isFlannelVxlan(link, host));
   if (link === undefined)
@@ -113,6 +121,14 @@ function checkNode(host: Host, evidence: readonly string[]): readonly Found[] {
       `\`${host.id}\` has no \`${BRIDGE}\`: either no pod has run there yet, or pod networking cannot be set up.`,
     ),
   ];
+}
+
+function advise(flannel: NodeFlannel | undefined): string {
+  const causes = "Common causes are an interface that was deleted, and a webhook that rejects node updates.";
+  if (flannel?.runsIn === "pod")
+    return `Check why flannel is stuck: read the log of its pod on this node. ${causes} Fix the cause, then run \`${restartFlannelPod(flannel)}\` on a server.`;
+  const orPod = flannel === undefined ? ", or read the flannel pod's log" : "";
+  return `Check why flannel is stuck: run \`journalctl -u k3s -u k3s-agent\`${orPod}. ${causes} Fix the cause, then restart ${flannel === undefined ? "flannel" : "k3s"} on this node.`;
 }
 
 /** What a link lacks. */

@@ -26,6 +26,7 @@ export { duplicateMac } from "./duplicate-mac.js";
 export { etcdEvenMembers } from "./etcd-even-members.js";
 export { flannelLinkAmbiguous } from "./flannel-link-ambiguous.js";
 export { flannelLinkMissing } from "./flannel-link-missing.js";
+export { flannelNextStart } from "./flannel-next-start.js";
 export { forwardDropsPods } from "./forward-drops-pods.js";
 export { forwardingIgnoresRouters } from "./forwarding-ignores-routers.js";
 export { hostGwAcrossSegments } from "./host-gw-across-segments.js";

@@ -7,9 +7,10 @@ import {
   MAIN_TABLE,
   type Route,
 } from "#model/index.js";
-import { FAMILIES, formatIp, IPV4, IPV6, samePrefix } from "#model/ip/index.js";
+import { covers, FAMILIES, formatIp, IPV4, IPV6, samePrefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { describeRoute } from "#simulate/dataplane/index.js";
+import { flannelsOf } from "../facts/flannels.js";
 import { connectedLine, gatewayRoutes, isGatewayOnlink } from "../facts/next-hop.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
@@ -28,6 +29,7 @@ export const routeNotFromColdBoot = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
+  const isOfFlannel = findFlannelRoutes(input);
   return [...input.snapshot.hosts.values()].flatMap((host) => {
     const dead = gatewayRoutes(host)
       .filter(({ route, gateway, link }) => !route.isOnlink && !isGatewayOnlink(host, link, gateway))
@@ -42,10 +44,22 @@ function check(input: CheckInput): readonly Found[] {
     return [
       ...dead.map((route) => cannotReturn(host, route)),
       ...missing
-        .filter((route) => !dead.includes(route))
+        .filter((route) => !dead.includes(route) && !isOfFlannel(host, route))
         .map((route) => notConfigured(host, route, findRival(input, host, route))),
     ];
   });
+}
+
+/** At each start, flannel routes the pod subnet of each neighbour via that node. A cold boot has those routes only for k3s. */
+function findFlannelRoutes(input: CheckInput): (host: Host, route: Route) => boolean {
+  const nodes = input.booted === null ? [] : flannelsOf(input);
+  const direct = nodes.filter(({ flannel }) => flannel.runsIn === "pod" && flannel.routesDirectly);
+  const podCidrs = new Map(direct.map(({ host, podCidr }) => [host.id, podCidr]));
+  const peers = new Set(direct.flatMap(({ host }) => host.addresses.map(({ ip }) => ip)));
+  return ({ id }, { destination, gateway }) => {
+    const podCidr = podCidrs.get(id);
+    return podCidr !== undefined && covers(podCidr, destination) && gateway !== null && peers.has(gateway);
+  };
 }
 
 /** OpenWrt marks the routes of its delegated and local prefixes as `static`. */

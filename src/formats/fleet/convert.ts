@@ -162,14 +162,18 @@ function convertCluster(name: string, cluster: ClusterDocument, tree: YamlTree):
   const path: readonly PathStep[] = ["clusters", name];
   const members = (list: readonly MemberDocument[] | undefined, key: string): readonly ClusterMember[] =>
     (list ?? []).map((member, index) => convertMember(member, sourceAt(tree, [...path, key, index])));
+  const { distribution = "k3s", backend } = cluster;
+  const statesFlannel =
+    !DISTRIBUTIONS[distribution].hasFlannel && backend !== undefined && backend !== "none";
   const usual: Cluster = {
     name,
-    distribution: cluster.distribution ?? "k3s",
+    distribution,
     servers: members(cluster.servers, "servers"),
     agents: members(cluster.agents, "agents"),
-    backend: cluster.backend ?? "vxlan",
+    backend: backend ?? "vxlan",
+    ...(statesFlannel && { statesFlannel }),
     podCidr: parseChecked(parseNetwork, DEFAULT_POD_CIDR),
-    serviceCidr: parseChecked(parseNetwork, DISTRIBUTIONS[cluster.distribution ?? "k3s"].serviceCidr),
+    serviceCidr: parseChecked(parseNetwork, DISTRIBUTIONS[distribution].serviceCidr),
     vip: cluster.vip === undefined ? null : parseIp(cluster.vip),
     source: keySourceAt(tree, path),
   };

@@ -20,6 +20,7 @@ export {
   dnsSchema,
   etcdHealthSchema,
   etcdSchema,
+  flannelSchema,
   listeningSchema,
   ownersSchema,
   resolverSchema,

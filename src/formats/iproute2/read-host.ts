@@ -19,6 +19,7 @@ import {
   etcdHealthSchema,
   etcdSchema,
   fdbSchema,
+  flannelSchema,
   linkSchema,
   listeningSchema,
   ownersSchema,
@@ -98,10 +99,11 @@ function readFdbFile(reading: FolderReading, folder: string, links: readonly Lin
 function readClusterFiles(
   reading: FolderReading,
   folder: string,
-): Pick<Host, "listening" | "components" | "cni" | "etcdPeer" | "etcdHealth" | "resolver"> {
+): Pick<Host, "listening" | "components" | "cni" | "flannel" | "etcdPeer" | "etcdHealth" | "resolver"> {
   const listening = readJson(reading, `${folder}/listening.json`, listeningSchema);
   const components = readJson(reading, `${folder}/components.json`, componentsSchema);
   const cni = readJson(reading, `${folder}/cni.json`, cniSchema);
+  const flannel = readJson(reading, `${folder}/flannel.json`, flannelSchema);
   const etcd = readJson(reading, `${folder}/etcd.json`, etcdSchema);
   const resolver = readJson(reading, `${folder}/resolver.json`, resolverSchema);
   const etcdHealth = readJson(reading, `${folder}/etcd-health.json`, etcdHealthSchema);
@@ -109,6 +111,7 @@ function readClusterFiles(
     ...(listening && { listening: listening.tcp }),
     ...(components && { components }),
     ...(cni && { cni }),
+    ...(flannel && { flannel }),
     ...(etcd && { etcdPeer: etcd.peer }),
     ...(resolver && { resolver }),
     ...(etcdHealth && { etcdHealth }),

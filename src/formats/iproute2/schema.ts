@@ -1,5 +1,12 @@
 import { z } from "zod";
-import { COMPONENT_NAMES, COMPONENT_STATES, linkName } from "#model/index.js";
+import {
+  COMPONENT_NAMES,
+  COMPONENT_STATES,
+  FLANNEL_ANNOTATIONS,
+  FLANNEL_BACKENDS,
+  isFlannelPattern,
+  linkName,
+} from "#model/index.js";
 import { parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { nameLinkWord, nameRouteType } from "./numeric-names.js";
 import { hostSettingSchema } from "./settings-schema.js";
@@ -266,6 +273,37 @@ export const componentsSchema = z.array(
 
 /** `cni.json`. */
 export const cniSchema = z.object({ bridge: z.string().transform(linkName), mtu: z.int().exactOptional() });
+
+const flagValues = z.array(z.string().min(1)).exactOptional();
+
+/** `flannel.json`. */
+export const flannelSchema = z.object({
+  daemonSet: z
+    .object({
+      namespace: z.string(),
+      name: z.string(),
+      selector: z.string(),
+      flags: z
+        .object({
+          iface: flagValues,
+          "iface-regex": z.array(z.string().refine(isFlannelPattern)).exactOptional(),
+          "iface-can-reach": flagValues,
+          "public-ip": flagValues,
+          "public-ipv6": flagValues,
+        })
+        .exactOptional(),
+      backend: z.enum(FLANNEL_BACKENDS).exactOptional(),
+      routesDirectly: z.literal(true).exactOptional(),
+    })
+    .exactOptional(),
+  nodes: z.array(
+    z.object({
+      name: z.string(),
+      addresses: z.array(z.string()),
+      annotations: z.partialRecord(z.enum(FLANNEL_ANNOTATIONS), z.string()),
+    }),
+  ),
+});
 
 /** `resolver.json`. */
 export const resolverSchema = z.object({ isGenerated: z.boolean(), text: z.string() });

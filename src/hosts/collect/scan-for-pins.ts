@@ -1,7 +1,16 @@
+import { readFileSync } from "node:fs";
+import { packagePath } from "#disk/index.js";
 import { PINS_FILE, POOLS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
-import { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT, parsePins, parsePools } from "#hosts/discover/index.js";
+import {
+  ASK_KUBECTL,
+  CLUSTER_PINS_SCRIPT,
+  HOST_PINS_SCRIPT,
+  parsePins,
+  parsePools,
+} from "#hosts/discover/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
+import { parseFlannel } from "./parse-flannel.js";
 
 /** What to scan. */
 export interface PinsRequest {
@@ -22,10 +31,16 @@ export interface HostPins {
 const FILES_MS = 20_000;
 /** Eleven calls of kubectl, each with 8 s for a request. */
 const OBJECTS_MS = 100_000;
+/** Three more. */
+const FLANNEL_MS = 30_000;
+const FLANNEL_SCRIPT = packagePath("host/read/flannel.sh");
 const MAX_SERVERS = 3;
 const AT_ONCE = 16;
 
-/** Scans each host for hard-coded addresses and interfaces, and each cluster through its first server that responds. Never throws. */
+/**
+ * Scans each host for hard-coded addresses and interfaces, and each cluster through its first server that responds. That server
+ * also reads the address pools and flannel's settings. Never throws.
+ */
 export async function scanForPins({
   sessionOf,
   hosts,
@@ -43,13 +58,13 @@ export async function scanForPins({
       const scans = [look, ...ofClusters.flatMap((one) => (one?.host === host ? [one.look] : []))];
       const unread = scans.flatMap((one) => one.unread);
       const text = renderScan({ found: scans.flatMap((one) => one.found), unread });
-      const ofPools = scans.flatMap(({ pools }) => (pools === null ? [] : [[POOLS_FILE, pools] as const]));
-      return [host, { files: [[PINS_FILE, text], ...ofPools], isWhole: unread.length === 0 }];
+      const others = scans.flatMap(({ files }) => files);
+      return [host, { files: [[PINS_FILE, text], ...others], isWhole: unread.length === 0 }];
     }),
   );
 }
 
-type Answer = Scan & { readonly pools: string | null };
+type Answer = Scan & Pick<HostPins, "files">;
 
 const FILES = { script: HOST_PINS_SCRIPT, timeoutMs: FILES_MS, place: "all files" };
 const OBJECTS = { script: CLUSTER_PINS_SCRIPT, timeoutMs: OBJECTS_MS, place: "Kubernetes" };
@@ -61,7 +76,17 @@ async function askServers(
   if (host === undefined) return null;
   const look = await ask(sessionOf, host, OBJECTS);
   const isSilent = look.unread.some(({ place }) => place === OBJECTS.place);
-  return isSilent && others.length > 0 ? askServers(sessionOf, others) : { host, look };
+  if (isSilent) return others.length > 0 ? askServers(sessionOf, others) : { host, look };
+  return { host, look: await addFlannel(sessionOf, host, look) };
+}
+
+async function addFlannel(sessionOf: SessionOf, host: HostId, look: Answer): Promise<Answer> {
+  const script = [TOOL_PATH, ASK_KUBECTL, readFileSync(FLANNEL_SCRIPT, "utf8"), "print_flannel"].join("\n");
+  const answer = await askHost(sessionOf, host, { script, words: [], timeoutMs: FLANNEL_MS });
+  const objects = answer.ok ? parseFlannel(answer.value.stdout) : null;
+  if (objects === null)
+    return { ...look, unread: [...look.unread, { place: "flannel's settings", why: "failed" }] };
+  return { ...look, files: [...look.files, ["flannel.json", `${JSON.stringify(objects)}\n`]] };
 }
 
 async function ask(
@@ -71,8 +96,9 @@ async function ask(
 ): Promise<Answer> {
   const answer = await askHost(sessionOf, host, { script: `${TOOL_PATH}\n${script}`, words: [], timeoutMs });
   const stdout = answer.ok ? answer.value.stdout : "";
+  const pools = parsePools(stdout);
   return {
     ...(parsePins(stdout) ?? { found: [], unread: [{ place, why: "failed" }] }),
-    pools: parsePools(stdout),
+    files: pools === null ? [] : [[POOLS_FILE, pools]],
   };
 }

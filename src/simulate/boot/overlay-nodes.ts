@@ -2,13 +2,13 @@ import {
   type Cluster,
   familiesOfCluster,
   familyOfHost,
+  flagsOfK3s,
   flannelAddress,
   type Host,
   type HostConfiguration,
   type HostId,
   hidesOnlyRoutes,
   type Issue,
-  isDefaultRoute,
   isLeasedDefault,
   isMadeByVpn,
   isOwnDoubt,
@@ -24,6 +24,7 @@ import {
 } from "#model/index.js";
 import { contains, familyOf, IPV4, type Ip, isPrivateIp, type Prefix } from "#model/ip/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
+import { preferredDefaultRoute, startFlannel } from "./flannel-start.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
 
@@ -98,7 +99,7 @@ function findNode(
   const isLive = (link: LinkName): boolean =>
     configuration !== undefined && hasLeaseSteps(configuration, link);
   const placeOf = (flag: string): Source => k3s?.flagSources?.[flag] ?? source;
-  const name = k3s?.flannelLink ?? defaultLink(chooser);
+  const name = startFlannel(chooser, flagsOfK3s(k3s))?.link ?? k3s?.flannelLink ?? null;
   const address = flannelAddress(host, name)?.ip;
   // A router may advertise a prefix, whatever the files say.
   const mayBeAdvertised =
@@ -164,7 +165,7 @@ function findLeasedLink(
   isLive: (link: LinkName) => boolean = () => true,
 ): LinkName | null {
   const named = k3s?.flannelLink ?? null;
-  const metric = defaultRoute(host)?.metric ?? Number.POSITIVE_INFINITY;
+  const metric = preferredDefaultRoute(host)?.metric ?? Number.POSITIVE_INFINITY;
   const found = leasesOf(host).find(({ link, routes }) =>
     named === null
       ? routes.some((route) => isLeasedDefault(route) && route.metric <= metric)
@@ -176,11 +177,5 @@ function findLeasedLink(
 }
 
 function defaultLink(host: Host): LinkName | null {
-  return defaultRoute(host)?.link ?? null;
-}
-
-/** The default route that the kernel prefers. */
-function defaultRoute(host: Host): Route | undefined {
-  const defaults = host.routes.filter((route) => isDefaultRoute(route) && route.link !== null);
-  return defaults.sort((a, b) => a.metric - b.metric)[0];
+  return preferredDefaultRoute(host)?.link ?? null;
 }

@@ -1,6 +1,7 @@
 import {
   factsOfService,
   familyOfHost,
+  findFlannels,
   type Group,
   grouped,
   type Host,
@@ -12,6 +13,8 @@ import {
   operation,
   podLengthsOf,
   type Route,
+  restartFlannelPod,
+  roleOf,
   routeText,
 } from "#model/index.js";
 import {
@@ -58,10 +61,13 @@ export const suspectPodNetwork: Suspect = (scene, { symptoms }) =>
       .filter((owners) => !owners.some(({ id }) => scene.nodes.has(id)))
       .flatMap((owners) => owners.filter(isRead));
     const server = nodes.find(({ host, isServer }) => isServer === true && isRead(host))?.host;
+    const restartOn = findRestarts(scene, nodes[0].cluster, server);
     const whole = new Set(tunnels.map(({ host }) => host));
     const without = [...new Set([...hosts, ...named])].filter((host) => !whole.has(host));
     return [
-      ...(tunnels.length >= without.length ? without.map((host) => lacksTunnel(host, tunnels)) : []),
+      ...(tunnels.length >= without.length
+        ? without.map((host) => lacksTunnel(host, tunnels, restartOn(host)))
+        : []),
       ...grouped(gaps, ({ kind }) => kind).flatMap((same) => blame(same, peers.length, server)),
     ];
   });
@@ -271,7 +277,25 @@ function tunnelFacts({ host, tunnel, address }: End): readonly SceneFact[] {
     : [[host.id, "ip -d link", `${tunnel.name} has MAC ${tunnel.mac}, local ${formatIp(address)}`]];
 }
 
-function lacksTunnel({ id }: Host, others: readonly End[]): Hypothesis {
+/** For a node on which flannel is a pod: its restart, which creates the tunnel on the interface that it chooses now. */
+function findRestarts(scene: Scene, name: string, server?: Host): (host: Host) => Hypothesis["manual"] {
+  const cluster = scene.clusters.find((each) => each.name === name);
+  if (cluster === undefined || server === undefined) return () => undefined;
+  const members = scene.hosts
+    .filter(({ id }) => roleOf(cluster, id) !== null)
+    .map((host) => ({ host, backend: cluster.backend, k3s: null }));
+  const flannels = findFlannels(cluster, members);
+  return ({ id }) => {
+    const flannel = flannels.get(id);
+    if (flannel?.runsIn !== "pod") return undefined;
+    return {
+      summary: "Restart flannel's pod. It creates the tunnel again, or its log says why it cannot.",
+      commands: [{ host: server.id, command: restartFlannelPod(flannel) }],
+    };
+  };
+}
+
+function lacksTunnel({ id }: Host, others: readonly End[], manual: Hypothesis["manual"]): Hypothesis {
   const name = others[0]?.tunnel?.name ?? "flannel.1";
   return {
     class: "cni-link-missing",
@@ -280,6 +304,7 @@ function lacksTunnel({ id }: Host, others: readonly End[]): Hypothesis {
     standing: "fault",
     summary: `\`${id}\` has no \`${name}\` with an address, unlike ${some(others.map(({ host }) => host.id))}. Either flannel never created it, or it was deleted with its parent interface.`,
     evidence: [[id, "ip address", `no ${name}`]],
+    ...(manual && { manual }),
     mayLose: (flow) =>
       touches(flow, id) && flow.probe.kind !== "tcp" && !others.some(({ address }) => address === flow.to),
   };

@@ -201,6 +201,7 @@ function restText(
     etcdHealth: _,
     components: _components,
     cni: _cni,
+    flannel: _flannel,
     dnsServers: _dnsServers,
     traffic: _traffic,
     ipv6: _ipv6,

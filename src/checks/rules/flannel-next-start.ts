@@ -1,0 +1,202 @@
+import {
+  FLANNEL_ANNOTATION_PREFIX,
+  type FlannelFlags,
+  familyOfHost,
+  type Host,
+  holdsIp,
+  isIpv6Read,
+  linkOf,
+  type NodeFlannel,
+  networkOf,
+  OWN_NODE_ADDRESS,
+  restartFlannelPod,
+  viewOf,
+} from "#model/index.js";
+import { contains, familyOf, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import { nodeAddressOf } from "#model/nodes/index.js";
+import { quotedAnd, shellQuote } from "#model/text/index.js";
+import { type FlannelEnd, startFlannel } from "#simulate/boot/index.js";
+import { isOfNodeLink } from "../facts/cluster-view.js";
+import { type FlannelView, flannelsOf, isLive } from "../facts/flannels.js";
+import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
+
+/** Nodes on which flannel, if it started again, would fail or tell the other nodes something else. */
+export const flannelNextStart = defineRule({
+  name: "flannel-next-start",
+  title: "flannel fails or moves at its next start",
+  explanation:
+    "flannel chooses its interface and address only when it starts: by its flags, its Node's annotations, or else the default route. A fault there shows only after the next reboot, upgrade or eviction.",
+  check: (input) => flannelsOf(input).flatMap((member) => checkMember(input, member)),
+});
+
+/** A node, in the view of the family by which flannel chooses its interface. */
+interface Starting {
+  readonly member: FlannelView;
+  readonly host: Host;
+  /** The same host before the change, if there is one. */
+  readonly now: Host;
+  /** With the Node's annotations, and a guess in place of flags that were not read. */
+  readonly flags: FlannelFlags;
+}
+
+function checkMember(input: CheckInput, member: FlannelView): readonly Found[] {
+  const { flannel, families } = member;
+  // A cold boot has started k3s's flannel, and flannel-link-missing reports how that went.
+  if (flannel.runsIn === "unit" && !isLive(input)) return [];
+  const family = families.includes(IPV4) ? IPV4 : IPV6;
+  const host = viewOf(member.host, family);
+  const now = viewOf(member.now, family);
+  const starting = { member, host, now, flags: flagsOn(host, now, flannel) };
+  const stale = findStaleAddress(starting);
+  if (stale !== null) return [stale];
+  if (!isKnown(input, host)) return [];
+  const end = startFlannel(host, starting.flags);
+  const why = explainFailure(starting, end) ?? explainIpv6Failure(input, starting, end);
+  if (why !== null) return isReported(input, starting, end) ? [] : [fails(starting, why)];
+  return end === null || flannel.runsIn === "unit" ? [] : findMove(starting, end);
+}
+
+function flagsOn(host: Host, now: Host, { flags, node }: NodeFlannel): FlannelFlags {
+  if (flags === null) return guessFlags(now);
+  const own = node.addresses.flatMap((text) => parseIp(text) ?? []).find((ip) => holdsIp(host, ip));
+  const address = own ?? nodeAddressOf(host);
+  const fill = (value: string): string => (value === OWN_NODE_ADDRESS && address ? formatIp(address) : value);
+  const { "node-public-ip": ipv4, "node-public-ipv6": ipv6 } = node.annotations;
+  return {
+    ...Object.fromEntries(Object.entries(flags).map(([flag, values]) => [flag, values.map(fill)])),
+    ...(ipv4 && { "public-ip": [ipv4] }),
+    ...(ipv6 && { "public-ipv6": [ipv6] }),
+  };
+}
+
+/** A flannel that runs on another interface than that of the default route was told to. */
+function guessFlags(now: Host): FlannelFlags {
+  const running = now.owners?.announced;
+  const usual = startFlannel(now, {});
+  if (!running || usual === null || usual.link === running.link) return {};
+  const isInPlace = now.addresses.some(({ link, ip }) => link === running.link && ip === running.ip);
+  return isInPlace ? { iface: [running.link] } : {};
+}
+
+/** A lease, a router or a file that was not understood may give a host what it seems to lack. A device states only a few facts. */
+function isKnown(input: CheckInput, host: Host): boolean {
+  if (host.unmodelled.length > 0 || (host.isIpv6View && !(isLive(input) && isIpv6Read(host)))) return false;
+  const isDevice = input.fleet?.hosts.some(({ id, device }) => id === host.id && device !== undefined);
+  return !isDevice && host.addresses.some(({ scope }) => scope === "global");
+}
+
+/** For k3s, other checks report an interface that does not exist, and what a change does to its next boot. */
+function isReported({ issues }: CheckInput, { member, flags }: Starting, end: FlannelEnd | null): boolean {
+  if (member.flannel.runsIn !== "unit") return false;
+  const isOfBoot = issues.some((issue) => issue.severity === "error" && isOfNodeLink(issue));
+  return isOfBoot || (end === null && flags.iface !== undefined);
+}
+
+function explainFailure({ host, flags }: Starting, end: FlannelEnd | null): string | null {
+  if (end !== null) return end.address === null ? `its interface \`${end.link}\` has no address` : null;
+  const given = Object.entries(flags).flatMap(([flag, values]) => values.map((each) => `--${flag}=${each}`));
+  if (given.length > 0) return `no interface matches ${quotedAnd(given)}`;
+  return `the host has no default route${host.isIpv6View ? " for IPv6" : ""}`;
+}
+
+/** With both families, flanneld needs one interface for both; flannel, pkg/ipmatch/match.go. k3s has its own code for that. */
+function explainIpv6Failure(input: CheckInput, starting: Starting, end: FlannelEnd | null): string | null {
+  const { member, host, flags } = starting;
+  if (end === null || host.isIpv6View || !member.families.includes(IPV6)) return null;
+  const view = viewOf(member.host, IPV6);
+  if (member.flannel.runsIn === "unit" || !isLive(input) || !isIpv6Read(member.host)) return null;
+  if (view.unmodelled.length > 0) return null;
+  if (Object.keys(flags).length === 0 && startFlannel(view, {})?.link !== end.link)
+    return `the host has no default route for IPv6 on \`${end.link}\``;
+  const address = startFlannel(view, { iface: [end.link] })?.address;
+  return address ? null : `its interface \`${end.link}\` has no IPv6 address`;
+}
+
+function fails({ member: { host, source, flannel }, flags }: Starting, why: string): Found {
+  const isCertain = flannel.flags !== null;
+  const setting = flannel.runsIn === "unit" ? "`flannel-iface`" : "`--iface` in flannel's DaemonSet";
+  const fix =
+    Object.keys(flags).length === 0
+      ? `Give the host a default route, or first name the interface with ${setting}.`
+      : `Keep the interface and its address, or first change ${setting}.`;
+  const more = flannel.runsIn === "pod" ? " It may be repeated, and the first that matches counts." : "";
+  const read =
+    flannel.runsIn === "unit"
+      ? " If it is set, list the config of k3s in the fleet file."
+      : " If it is set, run `pointsman collect` and pass that snapshot.";
+  return {
+    severity: isCertain ? "error" : "warning",
+    message: `flannel on \`${host.id}\` ${isCertain ? "will" : "may"} fail at its next start: ${why}.`,
+    host: host.id,
+    source,
+    evidence: [
+      "its routes stay until the next reboot, but follow no other node",
+      ...(isCertain ? [] : ["its flags were not read"]),
+    ],
+    wayOut: fix + (isCertain ? more : read),
+  };
+}
+
+/** An annotation or flag that makes flannel announce an address which is the node's no longer. */
+function findStaleAddress({ member, host, flags }: Starting): Found | null {
+  const { flannel, source, now } = member;
+  const annotated = Object.entries(flannel.node.annotations).map(([key, text]) => ({ key, text }));
+  const given = [...(flannel.flags?.["public-ip"] ?? []), ...(flannel.flags?.["public-ipv6"] ?? [])];
+  for (const { key, text } of [...annotated, ...given.map((each) => ({ key: null, text: each }))]) {
+    const ip = parseIp(text);
+    if (ip === null || !isLost(ip, member.host, now)) continue;
+    const name = key === null ? "--public-ip" : FLANNEL_ANNOTATION_PREFIX + key;
+    const { "public-ip": _, "public-ipv6": _6, ...others } = flags;
+    const instead = familyOf(ip) === familyOfHost(host) ? startFlannel(host, others)?.address : null;
+    const remove =
+      key === null
+        ? "Remove the flag from flannel's DaemonSet"
+        : `Remove the annotation with \`${flannel.kubectl} annotate node ${shellQuote(flannel.node.name)} ${name}-\``;
+    return {
+      severity: "error",
+      message: `flannel on \`${host.id}\` is told to announce \`${formatIp(ip)}\`, which the host does not have: other nodes would send its pods' traffic there.`,
+      host: host.id,
+      source,
+      evidence: [`\`${name}\` is \`${formatIp(ip)}\``],
+      wayOut: `${remove}, and take a new snapshot.${instead ? ` flannel then announces \`${formatIp(instead)}\` from its next start on.` : ""}`,
+    };
+  }
+  return null;
+}
+
+/** An address that the host never had may be its public one behind NAT, unless it is in one of the host's own subnets. */
+function isLost(ip: Ip, host: Host, now: Host): boolean {
+  if (holdsIp(host, ip)) return false;
+  const { addresses } = viewOf(host, familyOf(ip));
+  return holdsIp(now, ip) || addresses.some((own) => contains(networkOf(own), ip));
+}
+
+/** No step restarts flannel's pod, unless its node leaves the address. */
+function findMove({ member, host, now }: Starting, next: FlannelEnd): readonly Found[] {
+  const { flannel, source } = member;
+  const running = now.owners?.announced;
+  const old = running
+    ? { link: running.link, address: running.ip }
+    : startFlannel(now, flagsOn(now, now, flannel));
+  if (!old?.address || next.address === null || !holdsIp(host, old.address)) return [];
+  // Under host-gw, no live state shows which of an interface's addresses flannel was told to take.
+  if (old.link === next.link && (old.address === next.address || flannel.routesDirectly)) return [];
+  const isSame = old.address === next.address;
+  const describe = (link: string, ip: Ip): string => `\`${link}\`${isSame ? "" : ` (\`${formatIp(ip)}\`)`}`;
+  const risk = linkOf(now, next.link)
+    ? ""
+    : `: if a rollback then removes \`${next.link}\`, the pods are cut off until flannel restarts again`;
+  const restart = `\`${restartFlannelPod(flannel)}\``;
+  return [
+    {
+      severity: "warning",
+      message: `flannel on \`${host.id}\` uses ${describe(old.link, old.address)}, but ${flannel.flags === null ? "may" : "will"} use ${describe(next.link, next.address)} after its next start${risk}.`,
+      host: host.id,
+      source,
+      evidence: flannel.flags === null ? ["its flags were not read"] : [],
+      wayOut: isSame
+        ? `Restart it while you can watch, with ${restart} on a server. Do that again if \`${next.link}\` is removed, as in a rollback: until then the pods are cut off.`
+        : `To keep the address, set it in the Node's annotation \`${FLANNEL_ANNOTATION_PREFIX}node-public-ip\`, or set \`--iface\` in flannel's DaemonSet. Otherwise check that all nodes reach the new one, and run ${restart} on a server.`,
+    },
+  ];
+}

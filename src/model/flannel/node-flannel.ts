@@ -1,0 +1,99 @@
+import { parseIp } from "#model/ip/index.js";
+import { shellQuote } from "#model/text/index.js";
+import { type K3sConfiguration, valuesOfFlag } from "../configuration.js";
+import { DISTRIBUTIONS } from "../distribution.js";
+import { holdsIp } from "../family-view.js";
+import type { Cluster, FlannelBackend } from "../fleet.js";
+import type { Host } from "../host.js";
+import type { HostId } from "../identifiers.js";
+import { hasOtherCni, linksInUse } from "../left-overs.js";
+import { isReservedBy } from "../link-role.js";
+import type { FlannelFlags, FlannelNode, FlannelObjects } from "./objects.js";
+
+/** flannel on one node, whichever distribution it belongs to. */
+export interface NodeFlannel {
+  /** k3s runs it in its own unit. Everywhere else it is a pod. */
+  readonly runsIn: "unit" | "pod";
+  /** null if they were not read. */
+  readonly flags: FlannelFlags | null;
+  /** Its Node. If that was not read, it has the host's name and no annotations. */
+  readonly node: FlannelNode;
+  /** Whether it routes to the pods of neighbours via their addresses, without a tunnel. */
+  readonly routesDirectly: boolean;
+  /** How root calls kubectl on a server. */
+  readonly kubectl: string;
+  /** The arguments of kubectl that select its pod. */
+  readonly pod: string;
+}
+
+/** A host of a cluster as it is now, with what its files say. */
+export interface FlannelMember {
+  readonly host: Host;
+  readonly backend: FlannelBackend;
+  readonly k3s: K3sConfiguration | null;
+}
+
+/** The members on which flannel runs. The cluster's objects count first, then the nodes' interfaces, then the fleet file. */
+export function findFlannels(
+  { distribution, statesFlannel }: Pick<Cluster, "distribution" | "statesFlannel">,
+  members: readonly FlannelMember[],
+): ReadonlyMap<HostId, NodeFlannel> {
+  const { hasFlannel, kubectl } = DISTRIBUTIONS[distribution];
+  const objects = members.find(({ host }) => host.flannel !== undefined)?.host.flannel;
+  const daemonSet = objects?.daemonSet;
+  const isInUnit = hasFlannel && daemonSet === undefined;
+  const isSeen = members.some(({ host }) =>
+    linksInUse(host).some(({ name }) => isReservedBy(name, "flannel")),
+  );
+  const isRunning = ({ host, backend }: FlannelMember): boolean =>
+    !hasOtherCni(host) &&
+    (isInUnit ? backend !== "none" : daemonSet !== undefined || isSeen || !!statesFlannel);
+  const nodeOf = indexNodes(objects);
+  // With this flag, k3s writes the annotations at each start; k3s, pkg/agent/run.go, updateAddressAnnotations.
+  const isRewritten = members.some(
+    ({ k3s }) => k3s && valuesOfFlag(k3s, "flannel-external-ip").includes("true"),
+  );
+  // An empty selector would select every pod.
+  const pods = daemonSet?.selector
+    ? `-n ${shellQuote(daemonSet.namespace)} -l ${shellQuote(daemonSet.selector)}`
+    : `-A -l ${distribution === "rke2" ? "k8s-app=canal" : "app=flannel"}`;
+  const describe = ({ host, backend, k3s }: FlannelMember): NodeFlannel => {
+    const node = nodeOf(host);
+    return {
+      runsIn: isInUnit ? "unit" : "pod",
+      flags: isInUnit ? k3s && flagsOfK3s(k3s) : (daemonSet?.flags ?? null),
+      node: isInUnit ? { ...node, annotations: isRewritten ? {} : onlyOverwrites(node) } : node,
+      routesDirectly: (daemonSet?.backend ?? backend) === "host-gw" || daemonSet?.routesDirectly === true,
+      kubectl,
+      pod: `${pods} --field-selector ${shellQuote(`spec.nodeName=${node.name}`)}`,
+    };
+  };
+  return new Map(members.filter(isRunning).map((member) => [member.host.id, describe(member)]));
+}
+
+/** The flags that k3s passes to its flannel. */
+export function flagsOfK3s(k3s: K3sConfiguration | null): FlannelFlags {
+  return k3s?.flannelLink ? { iface: [k3s.flannelLink] } : {};
+}
+
+/** The command that restarts flannel's pod on a node, for a server's root. */
+export function restartFlannelPod({ kubectl, pod }: NodeFlannel): string {
+  return `${kubectl} delete pod ${pod}`;
+}
+
+function indexNodes(objects: FlannelObjects | undefined): (host: Host) => FlannelNode {
+  const nodes = objects?.nodes ?? [];
+  const byAddress = new Map(nodes.flatMap((node) => node.addresses.map((text) => [parseIp(text), node])));
+  return (host) => {
+    const own = [...host.addresses, ...(host.ipv6?.addresses ?? [])].find(
+      ({ ip }) => byAddress.has(ip) && holdsIp(host, ip),
+    );
+    return (own && byAddress.get(own.ip)) ?? { name: host.id, addresses: [], annotations: {} };
+  };
+}
+
+/** Only flanneld's own `main` reads `node-public-ip`, and k3s does not run that. */
+function onlyOverwrites({ annotations }: FlannelNode): FlannelNode["annotations"] {
+  const { "node-public-ip": _, "node-public-ipv6": _6, ...overwrites } = annotations;
+  return overwrites;
+}

@@ -1,0 +1,59 @@
+import type { FlannelBackend } from "../fleet.js";
+
+/** What a cluster's objects say about flannel. Addresses are text, since people write anything into an annotation. */
+export interface FlannelObjects {
+  /** Missing if no DaemonSet runs flanneld. */
+  readonly daemonSet?: FlannelDaemonSet;
+  readonly nodes: readonly FlannelNode[];
+}
+
+/** The DaemonSet that runs flanneld, with its ConfigMap. */
+export interface FlannelDaemonSet {
+  readonly namespace: string;
+  readonly name: string;
+  /** The labels of its pods, as for `kubectl get pods -l`. */
+  readonly selector: string;
+  /** Missing if they are not known, as when a shell script starts flanneld. */
+  readonly flags?: FlannelFlags;
+  readonly backend?: FlannelBackend;
+  /** With `DirectRouting`, VXLAN routes to neighbours as `host-gw` does. */
+  readonly routesDirectly?: true;
+}
+
+/** The flags by which flanneld chooses its interface and address. */
+export const FLANNEL_FLAGS = ["iface", "iface-regex", "iface-can-reach", "public-ip", "public-ipv6"] as const;
+
+/** The values of each flag that is set, in the order of the command line. */
+export type FlannelFlags = { readonly [Flag in (typeof FLANNEL_FLAGS)[number]]?: readonly string[] };
+
+/** As the value of a flag: the kubelet fills in each node's own address. */
+export const OWN_NODE_ADDRESS = "status.hostIP";
+
+/** The prefix of flannel's annotations; flannel, pkg/subnet/kube/annotations.go. */
+export const FLANNEL_ANNOTATION_PREFIX = "flannel.alpha.coreos.com/";
+
+/** The annotations that people set on a Node and flanneld obeys, without that prefix. */
+export const FLANNEL_ANNOTATIONS = [
+  "node-public-ip",
+  "node-public-ipv6",
+  "public-ip-overwrite",
+  "public-ipv6-overwrite",
+] as const;
+
+/** A Node that flannel has run on. */
+export interface FlannelNode {
+  readonly name: string;
+  /** Those of type `InternalIP`. */
+  readonly addresses: readonly string[];
+  readonly annotations: { readonly [Key in (typeof FLANNEL_ANNOTATIONS)[number]]?: string };
+}
+
+/** Whether a value of `--iface-regex` means the same to JavaScript as to Go, whose flags and named classes it lacks. */
+export function isFlannelPattern(pattern: string): boolean {
+  if (/\(\?(?!:)|\[:|\\[AzpPQ]/.test(pattern)) return false;
+  try {
+    return new RegExp(pattern).source !== "";
+  } catch {
+    return false;
+  }
+}
