@@ -1,4 +1,5 @@
 import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
+import type { FlannelBackend } from "./flannel/objects.js";
 import type { ConfigFormat } from "./format-facts.js";
 import type { HostFacts } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";
@@ -8,10 +9,6 @@ import type { OperatingSystem } from "./platform.js";
 import type { Port } from "./snapshot.js";
 
 export type HostRole = "node" | "hypervisor" | "router" | "other";
-export type FlannelBackend = (typeof FLANNEL_BACKENDS)[number];
-
-/** The values of `--flannel-backend` that are modelled. */
-export const FLANNEL_BACKENDS = ["vxlan", "host-gw", "wireguard-native", "none"] as const;
 
 /** The inventory, `pointsman.yaml`: facts that no configuration file contains. */
 export interface Fleet {

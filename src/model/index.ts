@@ -151,7 +151,9 @@ export {
 export {
   FLANNEL_ANNOTATION_PREFIX,
   FLANNEL_ANNOTATIONS,
+  FLANNEL_BACKENDS,
   FLANNEL_FLAGS,
+  type FlannelBackend,
   type FlannelDaemonSet,
   type FlannelFlags,
   type FlannelNode,
@@ -169,7 +171,6 @@ export type {
   DeviceRoute,
   Distribution,
   EtcdMember,
-  FlannelBackend,
   Fleet,
   FleetHost,
   FleetSegment,
@@ -180,7 +181,6 @@ export type {
   NodeProgram,
   Zone,
 } from "./fleet.js";
-export { FLANNEL_BACKENDS } from "./fleet.js";
 export type { Exits, Flow, KeptMtus, MovingHost, Requirement } from "./flow.js";
 export {
   CHECKING_TOOLS,

@@ -15,7 +15,7 @@ import {
 import { contains, familyOf, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { quotedAnd, shellQuote } from "#model/text/index.js";
-import { type FlannelEnd, startFlannel } from "#simulate/boot/index.js";
+import { type FlannelEnd, startFlannel } from "#simulate/dataplane/index.js";
 import { isOfNodeLink } from "../facts/cluster-view.js";
 import { type FlannelView, flannelsOf, isLive } from "../facts/flannels.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";

@@ -1,4 +1,8 @@
-import type { FlannelBackend } from "../fleet.js";
+/** The values of `--flannel-backend` that are modelled. */
+export const FLANNEL_BACKENDS = ["vxlan", "host-gw", "wireguard-native", "none"] as const;
+
+/** One of them. */
+export type FlannelBackend = (typeof FLANNEL_BACKENDS)[number];
 
 /** What a cluster's objects say about flannel. Addresses are text, since people write anything into an annotation. */
 export interface FlannelObjects {

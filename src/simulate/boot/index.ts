@@ -13,7 +13,6 @@ export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
 export { collectedWithout, findDownHosts, setHostsAside } from "./down-hosts.js";
 export { tellEtcdMembers } from "./etcd-members.js";
 export { deriveFirewalls } from "./firewalls.js";
-export { type FlannelEnd, startFlannel } from "./flannel-start.js";
 export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";

@@ -23,8 +23,8 @@ import {
   viewOf,
 } from "#model/index.js";
 import { contains, familyOf, IPV4, type Ip, isPrivateIp, type Prefix } from "#model/ip/index.js";
+import { preferredDefaultRoute, startFlannel } from "#simulate/dataplane/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
-import { preferredDefaultRoute, startFlannel } from "./flannel-start.js";
 import { overlayIssue } from "./overlay-issues.js";
 import type { PodLease } from "./pod-leases.js";
 

@@ -7,7 +7,7 @@
  * Law: if this and the kernel differ, the kernel is right; `test/lab` compares the two.
  *
  * Folders:
- * - `routing`: one host's decisions: route and gateway, policy rules, source address, source validation, ARP replies.
+ * - `routing`: one host's decisions: route and gateway, policy rules, source address, source validation, ARP replies, flannel's interface.
  * - `layer2`: which links receive a frame: segments, bridges and VLANs.
  * - `cables`: follows single frames through a snapshot, for flows that misconnected bonds leave unknown in `layer2`.
  * - `memory`: old neighbour entries and redirects that a host may still hold.
@@ -73,6 +73,7 @@ export {
   type WorldHost,
 } from "./routing/compiled-host.js";
 export { describeRoute } from "./routing/describe-route.js";
+export { type FlannelEnd, preferredDefaultRoute, startFlannel } from "./routing/flannel-start.js";
 export { lookupOwnRoute, routeOutput } from "./routing/output-route.js";
 export { isFlowTarget } from "./routing/owners.js";
 export { lookupRoute, matchesRule } from "./routing/route-lookup.js";

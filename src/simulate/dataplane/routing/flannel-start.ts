@@ -7,7 +7,8 @@ import {
   type Route,
 } from "#model/index.js";
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
-import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
+import { compileHost } from "./compiled-host.js";
+import { routeOutput } from "./output-route.js";
 
 /** The interface that flannel takes, and its address there; null if it has none, and so cannot start. */
 export interface FlannelEnd {
