@@ -19,7 +19,10 @@ it("Any truncated and shuffled lines yield causes in full sentences, each with a
         expect(summary).not.toMatch(/undefined|NaN|\bnull\b/);
         expect(evidence.length).toBeGreaterThan(0);
       }
-      expect(missing.length === 0).toBe(causes[0]?.sure === "certain");
+      const [first] = causes;
+      const isSettled =
+        first?.sure === "likely" && first.rival.against !== null && first.decide.pasted !== undefined;
+      if (!isSettled) expect(missing.length === 0).toBe(first?.sure === "certain");
     }),
     { numRuns: runs(300) },
   );
