@@ -3,6 +3,7 @@ import { dirname, join } from "node:path";
 import {
   type BalancerManifest,
   findBalancers,
+  MANIFEST_NAME,
   POOLS_FILE,
   readManifest,
   readManifestTree,
@@ -41,7 +42,7 @@ function readOwnFiles({ tree, fleet }: Network): ReadonlyMap<string, string> {
   return tree === null ? new Map() : readManifestFiles(originalTree(tree), fleet);
 }
 
-const MAY_HAVE_POOLS = /\.(?:ya?ml|json|j2|tpl|env|tf|tfvars)$/;
+const VARIABLES_NAME = /\.(?:env|tf|tfvars)$/;
 
 /** The texts of the files that may be manifests or their values. One that cannot be opened must not stop a command that does not need it. */
 export function readManifestFiles(tree: ConfigurationTree, fleet: Fleet | null): ReadonlyMap<string, string> {
@@ -51,7 +52,8 @@ export function readManifestFiles(tree: ConfigurationTree, fleet: Fleet | null):
   const ofSnapshots = new Set(paths.filter((path) => path.endsWith("/addr.json")).map(dirname));
   return new Map(
     paths.flatMap((path) => {
-      if (!MAY_HAVE_POOLS.test(path) || known.has(path) || ofSnapshots.has(dirname(path))) return [];
+      const mayHavePools = MANIFEST_NAME.test(path) || VARIABLES_NAME.test(path);
+      if (!mayHavePools || known.has(path) || ofSnapshots.has(dirname(path))) return [];
       const text = attempt(() => ok(tree.read(path)));
       if (!text.ok || text.value === null) return [];
       // Other JSON, such as a plan, may quote a pool.

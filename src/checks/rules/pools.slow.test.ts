@@ -35,6 +35,15 @@ it.each([
   expect(findings.includes("error pool-covers-address")).toBe(covers);
 });
 
+it.each(["gotmpl", "tmpl", "jinja2", "erb", "tftpl", "in"])(
+  "A pool in a template *.yaml.%s is not passed over",
+  (end) => {
+    const inTemplate = (text: string) => found("", { ...site(), [`apps/pool.yaml.${end}`]: text });
+    expect(inTemplate(POOLS.metallb("10.0.0.10-10.0.0.20"))).toEqual(["error pool-covers-address"]);
+    expect(inTemplate(POOLS.metallb("<%= @range %>"))).toEqual(["warning pool-not-read"]);
+  },
+);
+
 describe.each(Object.entries(POOLS))("A pool of %s", (_, pool) => {
   it("is fine between the hosts and the DHCP range", () => {
     expect(found(pool("10.0.0.15-10.0.0.99"), withRouter(""))).toEqual([]);

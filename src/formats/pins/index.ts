@@ -28,7 +28,7 @@ export {
   scanJsonSchema,
   type UnreadPlace,
 } from "./look.js";
-export { readManifestTree } from "./manifest-tree.js";
+export { MANIFEST_NAME, readManifestTree } from "./manifest-tree.js";
 export { type BalancerManifest, readManifest, splitDocuments } from "./manifests.js";
 export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";

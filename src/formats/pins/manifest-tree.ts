@@ -12,6 +12,10 @@ type Texts = readonly (readonly [file: string, text: string])[];
 /** The lines that set each variable. */
 type Definitions = ReadonlyMap<string, readonly KeyedLine[]>;
 
+/** The name of a manifest, or of its template for Ansible, Salt, Puppet, Helm, helmfile, gomplate, Terraform or envsubst. */
+export const MANIFEST_NAME =
+  /\.(?:ya?ml(?:\.in)?|json|j2|jinja2?|erb|epp|(?:go)?tm?pl|tftpl|template|envsubst)$/;
+
 /** `${NAME}` and `${NAME:=DEFAULT}` of Flux, `{{ name }}` of Ansible, and `{{ .Values.name }}` of Helm. */
 const VARIABLE = /\$\{(\w+)(?::?[=-]([^}\n]{0,99}))?\}|\{\{ *(?:\.Values\.)?([\w.]+) *(?:\| *quote *)?\}\}/g;
 const ADDRESSES = /^(?=.*[.:])[\da-f.:,/ -]+$/i;
@@ -24,7 +28,7 @@ export function readManifestTree(files: ReadonlyMap<string, string>): ManifestTr
   const definitions = findDefinitions(texts, [...variables.keys()]);
   const read = texts.flatMap(([file, text]) =>
     splitDocuments(text).map((document) => {
-      const manifest = /\.(?:ya?ml|json|j2|tpl)$/.test(file) ? fillIn(document.text, definitions) : "";
+      const manifest = MANIFEST_NAME.test(file) ? fillIn(document.text, definitions) : "";
       return { file, ...document, ...readManifest(manifest, file, null, document.above) };
     }),
   );
