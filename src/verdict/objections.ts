@@ -1,7 +1,7 @@
 import { causesFirst } from "#checks/index.js";
 import { refuseHarm } from "#edit/harm/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
-import { findStrandedService } from "#plan/guarded/index.js";
+import { findSilencedPool, findStrandedService } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import {
   describeShrunkTunnel,
@@ -54,6 +54,12 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
     leadsTo: "refused",
     isCheck: true,
     find: (ends) => refuseIf(findStrandedService(ends)),
+  },
+  {
+    name: "silenced-pool",
+    leadsTo: "refused",
+    isCheck: true,
+    find: (ends) => refuseIf(findSilencedPool(ends)),
   },
   {
     name: "harmed-programs",

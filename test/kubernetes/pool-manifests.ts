@@ -12,6 +12,12 @@ export function ofMetalLb(kind: string, spec = "", name = "lan"): string {
   return manifest(`metallb.io/v1beta1 ${kind}`, `default/${name}`, `spec: { ${spec} }`);
 }
 
+/** A BGP peer of MetalLB, with more keys of its `spec`. */
+export function bgpPeer(more = "", name = "router"): string {
+  const spec = `spec: { myASN: 64501, peerASN: 4200000000, peerAddress: 10.0.0.1, ${more} }`;
+  return manifest("metallb.io/v1beta2 BGPPeer", `default/${name}`, spec);
+}
+
 /** A Service of type LoadBalancer, with more keys of its `spec`. */
 export function balancedService(name: string, more = ""): string {
   return manifest(

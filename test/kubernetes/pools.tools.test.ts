@@ -14,7 +14,7 @@ import { ApiServer } from "./api-server.js";
 import { placeOf } from "./options.js";
 import { definition } from "./pinning-objects.js";
 import { planGuarded, withManifests } from "./plan-guarded.js";
-import { balancedService, kubeVip, POOLS } from "./pool-manifests.js";
+import { balancedService, bgpPeer, kubeVip, ofMetalLb, POOLS } from "./pool-manifests.js";
 
 const server = new ApiServer();
 const folder = mkdtempSync(join(tmpdir(), "pools-"));
@@ -66,6 +66,8 @@ beforeAll(async () => {
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   const items = [
     definition("IPAddressPool", "metallb.io", "Namespaced", "v1beta1"),
+    definition("BGPPeer", "metallb.io", "Namespaced", "v1beta2"),
+    definition("BFDProfile", "metallb.io", "Namespaced", "v1beta1"),
     definition("CiliumLoadBalancerIPPool", "cilium.io", "Cluster", "v2"),
   ];
   sh(
@@ -96,6 +98,28 @@ it("A real API server's pools are read like their manifests, changed, and restor
   sh(undo);
   sh(undo);
   expect(collect()).toBe(before);
+});
+
+it("BGP peers are created, edited, deleted and restored, and their passwords stay in the cluster", () => {
+  const old = bgpPeer(`password: ${SECRET}, holdTime: 90s, sourceAddress: "fd00::"`);
+  const read = (): string =>
+    sh("kubectl get bgppeers,bfdprofiles -o 'jsonpath={range .items[*]}{.metadata.name} {.spec} {end}'");
+  sh("kubectl create --validate=false -f -", old);
+  const start = read();
+  const edited = old.replace("90s", "30s");
+  const added = bgpPeer("bfdProfile: fast, passwordSecret: { name: bgp }", "second");
+  const grow = activationOf(old, edited + added + ofMetalLb("BFDProfile", "", "fast"), collect());
+  sh(grow.save, "", 1);
+  sh(`kubectl create secret generic bgp --from-literal=password=${SECRET}`);
+  sh(`(${grow.save}) && (${grow.activate})`);
+  expect(read()).toMatch(new RegExp(`^router .*"30s".*${SECRET}.* second .*"name":"bgp".* fast `));
+  sh(grow.undo);
+  expect(read()).toBe(start);
+  const remove = activationOf(old, "", collect());
+  sh(`(${remove.save}) && (${remove.activate})`);
+  expect(read()).toBe("");
+  sh(remove.undo);
+  expect(read()).toBe(start);
 });
 
 it("A plan from files alone stops before it changes a pool that differs, or strands a Service", () => {

@@ -1,6 +1,7 @@
+import { sha256Of } from "#model/index.js";
 import type { BalancerObject, BalancerProgram } from "#model/pools/index.js";
 import { CUSTOM_RESOURCES } from "#model/software/index.js";
-import { fieldsAt, listAt, textAt, valueAt } from "./json-values.js";
+import { fieldsAt, hasFields, listAt, textAt, valueAt } from "./json-values.js";
 
 /** The name of the file in a server's snapshot directory that has its cluster's load balancer objects. */
 export const POOLS_FILE = "pools.yaml";
@@ -19,8 +20,20 @@ export const KUBE_VIP_VARIABLES = [
   ...["address", "vip_address", "svc_enable", "lb_class_only", "vip_arp", "bgp_enable", "vip_routingtable"],
 ];
 
+/** The keys of MetalLB's BGPPeer (api/v1beta2), other than `password`: those with a text, and the rest. */
+export const PEER_KEYS = {
+  texts: [
+    ...["peerAddress", "sourceAddress", "interface", "routerID", "dynamicASN", "vrf", "bfdProfile"],
+    ...["holdTime", "keepaliveTime", "connectTime"],
+  ],
+  others: [
+    ...["myASN", "peerASN", "localASN", "peerPort", "nodeSelectors", "passwordSecret", "ebgpMultiHop"],
+    ...["enableGracefulRestart", "disableMP", "dualStackAddressFamily"],
+  ],
+} as const;
+
 /** What is kept of an object. */
-type KeptPart = Pick<BalancerObject, "role" | "program" | "content">;
+type KeptPart = Pick<BalancerObject, "role" | "program" | "content" | "withheld">;
 
 /** The part of an object that concerns load balancers, or null. `parse` reads the YAML in a ConfigMap. */
 export function reduceObject(object: unknown, parse: (text: string) => unknown): KeptPart | null {
@@ -34,8 +47,29 @@ export function reduceObject(object: unknown, parse: (text: string) => unknown):
   )?.balancer;
   if (role === undefined) return null;
   const metadata = { labels: fieldsAt(object, "metadata", "labels") };
-  const content = role === "setting" ? { metadata, spec: fieldsAt(object, "spec") } : {};
-  return { role, program: PROGRAMS.get(group) ?? null, content };
+  const [program, spec] = [PROGRAMS.get(group) ?? null, fieldsAt(object, "spec")];
+  if (role === "setting") return { role, program, content: { metadata, spec } };
+  if (role === "evidence") return { role, program, content: {}, ...withhold(spec, []) };
+  const keys = [...PEER_KEYS.texts, ...PEER_KEYS.others];
+  return { role: "setting", program, content: { metadata, spec: pick(spec, keys) }, ...withhold(spec, keys) };
+}
+
+/** The digest of all but the kept keys. It does not depend on their order. */
+function withhold(value: unknown, kept: readonly string[]): Pick<KeptPart, "withheld"> {
+  const rest = pick(
+    value,
+    Object.keys(fieldsAt(value)).filter((key) => !kept.includes(key)),
+  );
+  const text = JSON.stringify(rest, (_, each) =>
+    hasFields(each)
+      ? Object.fromEntries(
+          Object.keys(each)
+            .sort()
+            .map((key) => [key, each[key]]),
+        )
+      : each,
+  );
+  return text === "{}" ? {} : { withheld: sha256Of(text) };
 }
 
 const PROGRAMS: ReadonlyMap<string, BalancerProgram> = new Map([
@@ -45,8 +79,15 @@ const PROGRAMS: ReadonlyMap<string, BalancerProgram> = new Map([
 
 function reduceConfigMap(object: unknown, parse: (text: string) => unknown): KeptPart | null {
   const config = textAt(object, "data", "config");
-  if (/^address-pools:/m.test(config))
-    return { role: "legacy-config", program: "MetalLB", content: pick(parse(config), ["address-pools"]) };
+  if (/^address-pools:/m.test(config)) {
+    const [parsed, keys] = [parse(config), ["address-pools"]];
+    return {
+      role: "legacy-config",
+      program: "MetalLB",
+      content: pick(parsed, keys),
+      ...withhold(parsed, keys),
+    };
+  }
   if (!/kube-?vip/.test(textAt(object, "metadata", "name"))) return null;
   const keys = Object.keys(fieldsAt(object, "data")).filter((key) => new RegExp(KUBE_VIP_KEY).test(key));
   return { role: "setting", program: "kube-vip", content: { data: pick(valueAt(object, "data"), keys) } };

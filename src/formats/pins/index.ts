@@ -11,11 +11,12 @@ export {
   ADDRESS_ANNOTATIONS,
   KUBE_VIP_KEY,
   KUBE_VIP_VARIABLES,
+  PEER_KEYS,
   POOL_ANNOTATIONS,
   POOLS_FILE,
 } from "./balancer-kinds.js";
 export { FILE_SOURCES, type FileSource, kindOfKey, OTHER_FILES, sourceOfPath } from "./files.js";
-export { applyMergePatch, findMergePatch, hasFields, valueAt } from "./json-values.js";
+export { applyMergePatch, findMergePatch, hasFields, listAt, textAt, valueAt } from "./json-values.js";
 export {
   type NamingLine,
   PIN_KINDS,

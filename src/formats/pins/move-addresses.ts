@@ -1,6 +1,6 @@
 import { groupBy } from "#model/index.js";
 import { contains, findIps, type Ip, moveIp, replaceIps, UNSPECIFIED } from "#model/ip/index.js";
-import type { BalancerObject, SubnetMove } from "#model/pools/index.js";
+import { type BalancerObject, isMetalLbPeer, type SubnetMove } from "#model/pools/index.js";
 import { fieldsAt } from "./json-values.js";
 import { readManifestTree } from "./manifest-tree.js";
 import { readManifest, splitDocuments } from "./manifests.js";
@@ -58,8 +58,10 @@ function replaceAddresses(document: string, replace: (ip: Ip) => Ip | undefined)
   return replaceIps(document, (ip) => (own.has(ip) ? replace(ip) : undefined));
 }
 
-function writableText({ role, content: { status: _, ...written } }: BalancerObject): string {
-  return JSON.stringify(role === "evidence" ? {} : written);
+/** A BGP session has another end, which a renumbering does not change. */
+function writableText(object: BalancerObject): string {
+  const { status: _, ...written } = object.content;
+  return JSON.stringify(object.role === "evidence" || isMetalLbPeer(object) ? {} : written);
 }
 
 /** An address that stays keeps its spelling. */

@@ -152,7 +152,7 @@ function findAnnouncers(
     ["kube-vip", hasKubeVip("vip_arp")],
     ["Cilium", hasCilium],
   ];
-  const hasSession = objects.some(({ role, kind }) => role === "evidence" && kind.includes("BGP"));
+  const hasSession = objects.some(({ kind }) => kind.includes("BGP") && kind !== "BGPAdvertisement");
   return {
     announcers: answers.flatMap(([program, does]) => (does ? program : [])),
     isRouted:

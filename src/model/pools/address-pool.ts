@@ -29,6 +29,8 @@ export interface BalancerObject {
   readonly name: string;
   /** As in the object's JSON, except that MetalLB's legacy ConfigMap has its parsed `address-pools` here. */
   readonly content: Readonly<Record<string, unknown>>;
+  /** A digest of the BGP settings in its manifest that `content` leaves out, such as a password. No plan writes those. */
+  readonly withheld?: string;
   /** The server that reported it; null for a manifest. */
   readonly server: HostId | null;
   readonly source: Source;
@@ -156,8 +158,19 @@ export function nameObject({ namespace, name }: BalancerObject): string {
   return namespace === "" ? name : `${namespace}/${name}`;
 }
 
+/** Whether an object is a BGP peer of MetalLB. Calico's have the same `kind`. */
+export function isMetalLbPeer({ program, kind }: BalancerObject): boolean {
+  return program === "MetalLB" && kind === "BGPPeer";
+}
+
 /** Whether two objects may be versions of one. A manifest leaves its cluster open, and sometimes its namespace. */
 export function isSameObject(one: BalancerObject, other: BalancerObject): boolean {
   const agree = (key: "namespace" | "server"): boolean => !one[key] || !other[key] || one[key] === other[key];
-  return one.name === other.name && one.kind === other.kind && agree("namespace") && agree("server");
+  return (
+    one.name === other.name &&
+    one.kind === other.kind &&
+    one.program === other.program &&
+    agree("namespace") &&
+    agree("server")
+  );
 }

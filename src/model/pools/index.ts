@@ -14,6 +14,7 @@ export {
   type Balancers,
   formatRanges,
   isInRange,
+  isMetalLbPeer,
   isSameObject,
   nameObject,
   namePool,

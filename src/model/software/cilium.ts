@@ -68,6 +68,7 @@ export const CILIUM = {
       scannedAs: "network-policy",
     },
     { name: "ciliumbgpadvertisements.cilium.io", kind: "CiliumBGPAdvertisement", balancer: "evidence" },
+    { name: "ciliumbgppeerconfigs.cilium.io", kind: "CiliumBGPPeerConfig", balancer: "evidence" },
   ],
   workloads: { names: /cilium/, scannedAs: "cilium" },
 } as const satisfies Software;

@@ -134,8 +134,8 @@ export interface CustomResource {
   readonly kind: string;
   /** If set, each `spec` is scanned for addresses and interface names. */
   readonly scannedAs?: ReferenceKind;
-  /** What it is to a load balancer. BGP sessions may hold passwords, so of `evidence` only the existence is read. */
-  readonly balancer?: "setting" | "evidence";
+  /** What it is to a load balancer. BGP sessions may hold passwords, so a `peer` is read key by key, and `evidence` is never written. */
+  readonly balancer?: "setting" | "peer" | "evidence";
 }
 
 /** Selects the advice for an old address in an object. Snapshots store these words; `metallb` is any load balancer's pool. */

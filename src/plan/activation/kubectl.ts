@@ -1,4 +1,4 @@
-import { findMergePatch, hasFields, valueAt } from "#formats/pins/index.js";
+import { findMergePatch, hasFields, textAt, valueAt } from "#formats/pins/index.js";
 import type { Activation } from "#model/index.js";
 import { findIps } from "#model/ip/index.js";
 import type { BalancerObject, ServiceMoves } from "#model/pools/index.js";
@@ -31,7 +31,7 @@ export function changeObjects(
   const lines = changes.map((change, index) => linesOf(change, `"$SAVED/${index}"`));
   const all = (when: keyof KubectlLines): readonly string[] => lines.map((each) => each[when]);
   const own = {
-    save: inTurn(...all("save")),
+    save: inTurn(...changes.map(needsSecret), ...all("save")),
     activate: inTurn(...all("activate")),
     undo: inTurn(...all("undo").toReversed()),
   };
@@ -43,6 +43,12 @@ export function changeObjects(
     activate: `${define}; ${activate === own.activate ? "" : `${RETRY}; `}${activate}`,
     undo: `${define}; ${RETRY}; retry k get --raw /readyz; ${undo}`,
   };
+}
+
+/** MetalLB's webhook accepts a peer whose Secret is missing, but then no new config is loaded (internal/config/validator.go). */
+function needsSecret({ object, to }: ObjectChange): string {
+  const name = textAt(to, "spec", "passwordSecret", "name");
+  return name === "" ? "" : `k get ${shellCommand([`secret/${name}`, "-n", object.namespace])} -o name`;
 }
 
 function linesOf({ object, from, to }: ObjectChange, file: string): KubectlLines {
@@ -69,7 +75,8 @@ function linesOf({ object, from, to }: ObjectChange, file: string): KubectlLines
   }
   if (to === null)
     return {
-      save: `k get ${it} -o json >${file}`,
+      // A BGP peer may have a password.
+      save: `(umask 077 && k get ${it} -o json >${file})`,
       activate: `k delete ${it}`,
       undo: `{ k get ${it} || k create -f ${file}; }`,
     };

@@ -5,6 +5,7 @@
  * Not for: the commands of each tool (`plan/activation`), or the order of hosts, which `plan/file` also checks.
  * Law: each difference that the proved phases leave gets a step or an obstacle. No step holds a secret.
  */
+export { findSilencedPool } from "./announcements.js";
 export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
 export {
   findGuardedCaveats,

@@ -6,7 +6,7 @@ import {
   withoutBalancers,
 } from "#formats/pins/index.js";
 import { err, grouped, isSameValue, ok, type Result } from "#model/index.js";
-import { type BalancerObject, isSameObject, nameObject } from "#model/pools/index.js";
+import { type BalancerObject, isMetalLbPeer, isSameObject, nameObject } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
@@ -16,6 +16,9 @@ import type { Obstacle } from "./refusals.js";
 import { addValueChanges, SEPARATELY } from "./value-changes.js";
 
 type Changes = Result<readonly ObjectChange[], Obstacle>;
+
+/** Why an object cannot be changed, and what to do if not to deploy it separately. */
+type Reason = readonly [why: string, hint?: string];
 
 /** What edited manifests or a renumbering do to the objects of load balancers. If the cluster was read, its objects are the start. */
 export function findObjectChanges({ before, after }: NetworkEnds): Changes {
@@ -35,7 +38,7 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
     !haveSameSettings(live, after.balancers.objects)
   )
     return err({
-      message: "The two snapshots have different address pools.",
+      message: "The two snapshots have different address pools or BGP peers.",
       hint: "Plan that change from manifests.",
     });
   if (lacksManifests({ before, after })) return ok([]);
@@ -127,7 +130,7 @@ function withNamespace(object: BalancerObject): BalancerObject {
   };
 }
 
-/** Services, workloads and BGP sessions are deployed by other tools, so only a change to one that stays counts. */
+/** Services and workloads are deployed by other tools, so only a change to one that stays counts. */
 function compareVersions(
   object: BalancerObject,
   ends: readonly (readonly BalancerObject[])[],
@@ -139,14 +142,15 @@ function compareVersions(
   const [old, young] = [leaveOut(was, is), leaveOut(is, was)];
   const [[from = null], [to = null]] = [old, young];
   const staysThere = was.length > 0 && is.length > 0;
-  if (isSameValue(old, young) || (["service", "evidence"].includes(object.role) && !staysThere))
-    return ok([]);
   const files = fewQuoted([...new Set(ends.flat().map(({ source }) => source.file))]);
   const refuse = (why: string, hint = SEPARATELY): Changes =>
     err({ message: `${identify(object)} in ${files} ${why}.`, hint });
   const [held, second] = (live ?? []).filter((each) => isSameObject(each, object));
-  const unwritable = explainUnwritable({ object, from, to });
-  if (unwritable !== null) return refuse(unwritable);
+  if (changesWithheld(ends, live && held !== undefined)) return refuse(...explainWithheld(object));
+  if (isSameValue(old, young) || (["service", "evidence"].includes(object.role) && !staysThere))
+    return ok([]);
+  const unwritable = explainUnwritable({ object, from, to }, held);
+  if (unwritable !== null) return refuse(...unwritable);
   if (second !== undefined || (Math.max(was.length, is.length) > 1 && !isInEffect([old, young], held)))
     return refuse("has several versions, and it is unknown which one is meant");
   if (held !== undefined) return ok([rebase({ object, from, to }, held)].filter(differs));
@@ -155,11 +159,38 @@ function compareVersions(
   return ok(to === null ? [] : [{ object: placeAmong(object, live), from, to }]);
 }
 
-function explainUnwritable({ object: { role }, from, to }: ObjectChange): string | null {
+/** Whether BGP settings differ that no step can write. `isHeld` says if the cluster has the object, and is null if that is unknown. */
+function changesWithheld(ends: readonly (readonly BalancerObject[])[], isHeld: boolean | null): boolean {
+  const [old = [], young = []] = ends;
+  const hasAny = (all: readonly BalancerObject[]): boolean =>
+    all.some(({ withheld }) => withheld !== undefined);
+  if (old.length === 0) return isHeld !== true && hasAny(young);
+  if (young.length === 0) return isHeld !== false && hasAny(old.filter(({ role }) => role === "evidence"));
+  const digests = (all: readonly BalancerObject[]) =>
+    [...new Set(all.map(({ withheld = "" }) => withheld))].sort();
+  return !isSameValue(digests(old), digests(young));
+}
+
+function explainWithheld(object: BalancerObject): Reason {
+  return isMetalLbPeer(object)
+    ? [
+        "changes a password or an unknown key, which a plan never holds",
+        "Use `passwordSecret` in a new peer, or deploy that file separately.",
+      ]
+    : ["changes BGP settings that `pointsman apply` does not deploy"];
+}
+
+function explainUnwritable(
+  { object: { role }, from, to }: ObjectChange,
+  held: BalancerObject | undefined,
+): Reason | null {
   if (role === "evidence" || (role === "legacy-config" && (from === null || to === null)))
-    return "is not an object that `pointsman apply` deploys";
+    return ["is not an object that `pointsman apply` deploys"];
+  // MetalLB requires this key, so a peer without it is from a snapshot that has only the names of peers.
+  if (held !== undefined && isMetalLbPeer(held) && valueAt(held.content, "spec", "myASN") === null)
+    return ["is not in the snapshot with its settings", "Run `pointsman collect` again."];
   const written = JSON.stringify(findMergePatch(from ?? {}, to ?? {}));
-  return /\$\{|\{\{/.test(written) ? "uses a variable whose value is unknown" : null;
+  return /\$\{|\{\{/.test(written) ? ["uses a variable whose value is unknown"] : null;
 }
 
 /** Whether just one version among a base and its overlays is edited, and the cluster has that one. */

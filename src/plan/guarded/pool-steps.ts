@@ -1,9 +1,10 @@
 import { type Cluster, configuredAddresses, DISTRIBUTIONS, err, groupBy, ok, roleOf } from "#model/index.js";
-import { formatRanges, namePool, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
+import { formatRanges, isMetalLbPeer, namePool, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { changeObjects, type ObjectChange } from "#plan/activation/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { findBgpRisks, refuseUntestedPeer } from "./announcements.js";
 import { findObjectChanges } from "./object-changes.js";
 import { balancersAt, findServiceGaps, findServiceMoves, rangesAt } from "./service-moves.js";
 import { commandStep, type FoundWork, joinWork } from "./work.js";
@@ -39,8 +40,9 @@ function findCluster(change: ObjectChange, { fleet, snapshot }: Network): Cluste
 function buildStep(
   cluster: Cluster | undefined,
   changes: readonly ObjectChange[],
-  { before, after }: NetworkEnds,
+  ends: NetworkEnds,
 ): FoundWork {
+  const { before, after } = ends;
   const host = changes[0]?.object.server ?? cluster?.servers[0]?.host;
   if (cluster === undefined || host === undefined)
     return err({
@@ -62,9 +64,9 @@ function buildStep(
       message: `\`${taker.object.name}\` takes addresses from another pool. Pools must never overlap, so their Services would lose them in between.`,
       hint: "Remove the addresses in one change, and add them in the next.",
     });
-  // A Service finds its new pool before it loses the old one.
-  const rank = ({ object, from, to }: ObjectChange): number =>
-    [from === null, to !== null && object.role !== "service", to !== null, true].indexOf(true);
+  const untested = refuseUntestedPeer(changes, ends);
+  if (untested !== null) return err(untested);
+  const services = before.balancers?.isCollected ? before.balancers.services : null;
   const { kubectl, ownKubectl } = DISTRIBUTIONS[cluster.distribution];
   const ordered = changes.toSorted((a, b) => rank(a) - rank(b));
   return ok({
@@ -75,8 +77,19 @@ function buildStep(
       kind: "request",
       message,
     })),
-    gaps: findServiceGaps(host, changes, before.balancers?.isCollected ? before.balancers.services : null),
+    gaps: findServiceGaps(host, changes, services, findBgpRisks(changes, ends)),
   });
+}
+
+/**
+ * A Service finds its new pool before it loses the old one. What other objects name comes first and goes last: MetalLB loads no config
+ * that lacks it (internal/config/config.go), and its webhook refuses to delete a BFD profile in use.
+ */
+function rank({ object, from, to }: ObjectChange): number {
+  const isNamed = object.kind === "BFDProfile" || object.kind === "Community";
+  if (from === null) return isNamed ? 0 : 1;
+  if (to === null) return isNamed ? 5 : 4;
+  return object.role === "service" ? 3 : 2;
 }
 
 const POOLS_FOLLOW =
@@ -97,6 +110,11 @@ function describeChanges(changes: readonly ObjectChange[]): readonly string[] {
   const names = fewQuoted(changes.map(({ object }) => `${object.kind}/${object.name}`));
   return [
     ...moves,
+    ...changes.flatMap(({ object, from }) =>
+      from === null && isMetalLbPeer(object)
+        ? `No gate tests the session of the new BGPPeer \`${object.name}\`. Check it on the router before Services depend on it.`
+        : [],
+    ),
     `The plan changes ${names} with kubectl. If Flux, Argo CD, Helm or k3s deploys that, update its source too, or it will undo the change.`,
   ];
 }

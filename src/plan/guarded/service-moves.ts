@@ -133,11 +133,12 @@ function findShortage(
     : `The change takes ${plural(needed, "address", "addresses")} from Services, but the pools would have only ${free} free. Make the new pool larger.`;
 }
 
-/** What the clients of Services notice. `services` is null if the cluster was not read. */
+/** What the clients of Services notice. `services` is null if the cluster was not read. `risks` join the same gap. */
 export function findServiceGaps(
   host: string,
   changes: readonly ObjectChange[],
   services: readonly BalancedService[] | null,
+  risks: readonly { readonly message: string; readonly addresses: readonly string[] }[],
 ): PlannedWork["gaps"] {
   const moves = findServiceMoves(changes);
   const edited = moves.edited.map(({ name }) => name);
@@ -154,7 +155,7 @@ export function findServiceGaps(
     return [{ addresses, message: `Services ${which} ${effect}` }];
   };
   const held = moves.carried.flatMap(({ range, offset }) => (offset === 0n ? range : []));
-  const parts = [...gap(moves.lost, edited, MOVED), ...gap(held, [], HELD)];
+  const parts = [...gap(moves.lost, edited, MOVED), ...gap(held, [], HELD), ...risks];
   if (parts.length === 0) return [];
   const addresses = [...new Set(parts.flatMap((part) => part.addresses))];
   const message = parts.map((part) => part.message).join(" ");

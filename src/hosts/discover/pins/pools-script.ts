@@ -2,6 +2,7 @@ import {
   ADDRESS_ANNOTATIONS,
   KUBE_VIP_KEY,
   KUBE_VIP_VARIABLES,
+  PEER_KEYS,
   POOL_ANNOTATIONS,
 } from "#formats/pins/index.js";
 import { CUSTOM_RESOURCES } from "#model/software/index.js";
@@ -31,6 +32,17 @@ const SERVICES = manifests(
   ...["status:", "  loadBalancer: {.status.loadBalancer}"],
 );
 
+const LABELS = "  labels: {.metadata.labels}";
+
+/** A password is never asked for. */
+const SESSIONS = manifests(
+  "*",
+  LABELS,
+  "spec:",
+  ...PEER_KEYS.texts.map((key) => `  ${key}: "{.spec.${key}}"`),
+  ...PEER_KEYS.others.map((key) => `  ${key}: {.spec.${key}}`),
+);
+
 const GO_HEAD =
   '{{printf "---\\nmetadata: {name: %q, namespace: %q}\\napiVersion: %s\\nkind: %s\\n" .metadata.name .metadata.namespace .apiVersion .kind}}';
 const VARIABLES = `{{range .env}}{{if and .value (eq .name "${KUBE_VIP_VARIABLES.join('" "')}")}}{{printf "{name: %s, value: %q}," .name .value}}{{end}}{{end}}`;
@@ -58,8 +70,8 @@ function resources(role: string): string {
 export const PRINT_POOLS = `
 list() { [ -z "$1" ] || ask --cache-dir=/dev/null get "$@" || printf '\\nfailed\\n'; }
 {
-  list "$(among ${resources("setting")})" -A -o ${manifests("*", "  labels: {.metadata.labels}", "spec: {.spec}")}
-  list "$(among ${resources("evidence")})" -A -o ${manifests("*")}
+  list "$(among ${resources("setting")})" -A -o ${manifests("*", LABELS, "spec: {.spec}")}
+  list "$(among ${resources("peer")} ${resources("evidence")})" -A -o ${SESSIONS} | grep -vE ': ("")?$'
   list services -A -o ${SERVICES} | grep -v ': ""$'
   for each in 'daemonsets -A' 'pods -n kube-system'; do list $each -o 'go-template=${WORKLOADS}'; done |
     awk '${OF_BALANCERS} || /^failed$/'
