@@ -122,6 +122,12 @@ it("BGP peers are created, edited, deleted and restored, and their passwords sta
   expect(read()).toBe(start);
 });
 
+it("The scan finds the interface that a Service chooses for kube-vip", () => {
+  expect(sh(CLUSTER_PINS_SCRIPT)).not.toContain("eth77");
+  sh("kubectl annotate service/shop kube-vip.io/serviceInterface=eth77");
+  expect(sh(CLUSTER_PINS_SCRIPT)).toContain("eth77");
+});
+
 it("A plan from files alone stops before it changes a pool that differs, or strands a Service", () => {
   const saveFrom = (tens: number): string =>
     sh(activationOf(POOLS.metallb(range(tens)), POOLS.metallb(range(12))).save, "", 1);

@@ -37,6 +37,20 @@ describe("An interface that loses its addresses", () => {
     );
   });
 
+  it("must be joined by the new one in an announcement beforehand, and replaced in kube-vip afterwards", () => {
+    const files = {
+      "apps/l2.yaml": "kind: L2Advertisement\nspec:\n  interfaces:\n    - eth0\n",
+      "apps/vip.yaml": "kind: DaemonSet\nenv:\n  - name: vip_interface\n    value: eth0\n",
+    };
+    const groups = planAsDiff({ entries: BOND, files, hasCluster: true })?.caveats.flatMap(
+      ({ pins }) => pins ?? [],
+    );
+    expect(groups).toMatchObject([
+      { when: "before", places: [{ key: "interfaces", names: [{ new: "bond0" }] }] },
+      { when: "afterwards", places: [{ key: "vip_interface", names: [{ new: "bond0" }] }] },
+    ]);
+  });
+
   it("is not reported where it does no harm", () => {
     const files = {
       [ZONE]: '<interface name="eth0"/>\n<interface name="bond0"/>\n',

@@ -29,6 +29,7 @@ export function findLinkCaveats(
 
 function adviceFor({ named, lost }: LinkUse): keyof typeof LINK_ADVICE {
   if (lost.to === null) return "removed";
+  if (named.kind === "metallb" && named.key === "interfaces") return "announced";
   return named.kind === "firewall" ? "rules" : "moved";
 }
 

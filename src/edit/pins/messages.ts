@@ -101,6 +101,10 @@ export const LINK_ADVICE = {
     "Firewall settings",
     "add the same for the new interface, and load them. Remove the old ones afterwards.",
   ),
+  announced: before(
+    "Load balancer announcements",
+    "add the new interface to the list, in a change of its own. Remove the old one afterwards.",
+  ),
   moved: afterwards(
     "Settings",
     "set the new interface, and restart the program. It may not work until then.",

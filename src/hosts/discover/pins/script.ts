@@ -61,7 +61,9 @@ const JSON_HEAD = '{range .items[*]}{"\\x01"}{.kind} {.metadata.namespace}/{.met
 const CONFIG_MAPS = `${GO_HEAD("ConfigMap")}{{range $key, $text := .data}}{{if ne $key "NodeHosts"}}{{$key}}: {{$text}}{{"\\n"}}{{end}}{{end}}{{end}}`;
 /** Only manually written ones: the endpoints of pods and API servers are updated automatically. */
 const ENDPOINTS = `${GO_HEAD("EndpointSlice")}{{if ne .metadata.name "kubernetes"}}{{range .endpoints}}{{if not .targetRef}}addresses: {{.addresses}}{{"\\n"}}{{end}}{{end}}{{end}}{{end}}`;
-const SPECS = `${JSON_HEAD}{.spec} {.specs} {.parameters} {.status.loadBalancer}{"\\n"}{end}`;
+/** A Service can choose the interface on which kube-vip holds its address. */
+const SERVICE_INTERFACE = "interface: {.metadata.annotations.kube-vip\\.io/serviceInterface}";
+const SPECS = `${JSON_HEAD}{.spec} {.specs} {.parameters} {.status.loadBalancer}{"\\n"}${SERVICE_INTERFACE}{"\\n"}{end}`;
 const CALICO_NODES = `${JSON_HEAD}projectcalico.org/IPv4Address: {.metadata.annotations.projectcalico\\.org/IPv4Address}{"\\n"}{end}`;
 const OF_JSON = words({ ...OBJECT_SYNTAX, comment: "" });
 
