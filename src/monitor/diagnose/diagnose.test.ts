@@ -60,6 +60,12 @@ describe("A diagnosis", () => {
     expect(diagnose(caseOf("vtep-mac-mismatch")).missing).toEqual([]);
   });
 
+  it("takes no address of a refused route for a destination", () => {
+    const paste =
+      "n1$ route add -net 10.9.0.0 gw 10.8.0.1 netmask 255.255.255.0\nSIOCADDRT: Network is unreachable";
+    expect(diagnose(paste).causes.map((cause) => cause.class)).toEqual(["gateway-not-onlink"]);
+  });
+
   it("asks only for missing output if it finds no cause", () => {
     const { causes, missing } = diagnose("n1$ ip route\ndefault via 10.1.0.254 dev eth0\n");
     expect(causes).toEqual([]);

@@ -107,3 +107,11 @@ export function described(evidence: Evidence, ...patterns: readonly RegExp[]): r
 export function settingsOf({ settings }: Evidence, key: RegExp, value = /./): readonly SettingFact[] {
   return settings.filter((each) => !each.line.piece.isGood && key.test(each.key) && value.test(each.value));
 }
+
+/** The rows of `calicoctl node status` whose peer does not accept the connection. One that refuses it has answered. */
+export function findSilentPeers(evidence: Evidence): readonly Line[] {
+  return logged(
+    evidence,
+    /^\| *[\d.]{7,15} *\|[^|]*\| *start *\|[^|]*\| *(?:Connect|Active)\b(?!.*Connection (?:refused|closed|reset))/,
+  );
+}

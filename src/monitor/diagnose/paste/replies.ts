@@ -72,8 +72,9 @@ export function parseFailures({ command, lines, isTold }: Piece): readonly Failu
   });
 }
 
-/** The target address of the `ping` or `traceroute` that printed a line. */
+/** The target address of the `ping` or `traceroute` that printed a line. A command that sets a route contacts none of its addresses. */
 export function targetOf({ piece }: Line): string | undefined {
+  if (/\b(?:route|ro?) (?:add|replace|change|del)/.test(piece.command)) return undefined;
   return (piece.lines[0]?.text.match(/^(?:PING|traceroute to) \S+ \(.*?\)/)?.[0] ?? piece.command)
     .match(/(?:\d{1,3}\.){3}\d{1,3}/g)
     ?.at(-1);

@@ -1,5 +1,5 @@
 import { contains, formatIp } from "#model/ip/index.js";
-import { described, type Evidence, logged, said } from "../paste/evidence.js";
+import { described, type Evidence, findSilentPeers, logged, said } from "../paste/evidence.js";
 import type { DropFact } from "../paste/firewalls.js";
 import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -91,8 +91,9 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
           ...(isListed(evidence, "6443") ? [] : logged(evidence, /failed to get CA certs/)),
         ]
       : [];
-  const failed = [...linesOf(dropped), ...rejected, ...silent];
-  const ends = [...dropped.map(endOf), ...[...rejected, ...silent].flatMap(contactedBy)];
+  const unanswered = [...rejected, ...silent, ...findSilentPeers(evidence)];
+  const failed = [...linesOf(dropped), ...unanswered];
+  const ends = [...dropped.map(endOf), ...unanswered.flatMap(contactedBy)];
   const pinged = logged(evidence, /bytes from [\d.]+:/).filter(({ text }) =>
     ends.some((end) => text.includes(` ${end.split(":")[0]}:`)),
   );
@@ -104,7 +105,7 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
       basis: dropped.length + firewalls.length + pinged.length > 0 ? "fault" : "sign",
       summary: `A host's firewall${nameFirewall(evidence)} blocks cluster traffic${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A REJECT rule causes an immediate `no route to host`." : ""}`,
       lines: [...failed.slice(0, 4), ...firewalls, ...pinged.slice(0, 1)],
-      ...fromClient(dropped[0], [...rejected, ...silent]),
+      ...fromClient(dropped[0], unanswered),
     })),
     ...findUnsent(evidence),
     ...given(isClosed ? lists : [], () => ({
@@ -139,7 +140,8 @@ function endOf({ to, port }: DropFact): string {
 
 function contactedBy({ text, piece }: Line): readonly string[] {
   if (text.includes("failed to get CA certs")) return ["SERVER:6443"];
-  if (text.includes("BGP not established")) return addressesIn(text).map((ip) => `${formatIp(ip)}:179`);
+  if (/BGP not established|\| *start *\|/.test(text))
+    return addressesIn(text).map((ip) => `${formatIp(ip)}:179`);
   const [, host, port] =
     /((?:\d+\.){3}\d+|(?<=\/\/|to )[a-z][\w.-]*)(?::| port | )(\d{2,5})\b(?!\S*@)/.exec(
       `${text} ${piece.command}`,

@@ -22,7 +22,8 @@ export const gatewayNotOnLink: PasteRule = (evidence) => {
       /\br\w* (?:add|replace) .*\b(?:via|gw) /,
       /RTNETLINK answers: (?:Network is|No route|No such process)/,
     ),
-  ];
+    // The pod network sets the routes of its tunnel itself, so one that is added by hand is an attempt at a cure.
+  ].filter(({ piece }) => kindOfLink(behind("dev", piece.command) ?? "") !== "tunnel");
   const unreachable = logged(evidence, /network is unreachable/i).slice(0, 3);
   const outside = [...byHost(suspect(evidence.gateways))].slice(0, 50).flatMap(([host, gateways]) => {
     const own: readonly NetworkFact[] = networks.get(host) ?? [];

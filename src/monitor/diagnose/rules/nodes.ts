@@ -1,6 +1,13 @@
 import { type Group, groupBy, grouped } from "#model/index.js";
-import { commonLength, type Ip, ipv4, networkPart } from "#model/ip/index.js";
-import { type AddressFact, described, type Evidence, logged, settingsOf } from "../paste/evidence.js";
+import { commonLength, type Ip, ipv4, isPublicIp, networkPart } from "#model/ip/index.js";
+import {
+  type AddressFact,
+  described,
+  type Evidence,
+  findSilentPeers,
+  logged,
+  settingsOf,
+} from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
 import type { NodeFact } from "../paste/nodes.js";
 import type { Line } from "../paste/pieces.js";
@@ -19,6 +26,7 @@ import {
   type PasteRule,
   type Suspicion,
   suspect,
+  withAddress,
 } from "./rule.js";
 
 /** The address of every guest on a VirtualBox or QEMU NAT link: 10.0.2.15. */
@@ -57,6 +65,7 @@ export const wrongNodeAddress: PasteRule = (evidence) => {
       }));
     }),
     ...findMisdetected(evidence),
+    ...findPublicPeers(evidence),
   ];
 };
 
@@ -132,6 +141,20 @@ function findMisdetected(evidence: Evidence): readonly Suspicion[] {
     basis: "fault",
     summary: `The node uses ${namedAll(gathered(lines, addressesIn))}${naming(" on", captured(detected, /interface ([^\s:]+)/))} as its address, which other nodes cannot reach. Set \`node-ip\` or Calico's \`IP_AUTODETECTION_METHOD\`.`,
     lines,
+  }));
+}
+
+/** Calico's mesh uses the addresses that the nodes have detected. On a cloud server, the first interface often has the public one. */
+function findPublicPeers(evidence: Evidence): readonly Suspicion[] {
+  const peers = withAddress(findSilentPeers(evidence)).filter(
+    ({ ip, line }) => isPublicIp(ip) && line.text.includes("mesh"),
+  );
+  return given(peers, () => ({
+    basis: "sign",
+    summary: `Calico's BGP session to ${namedAll(peers.map(by("ip")))} does not come up, and that is a public address. If the nodes have a private network, set Calico's \`IP_AUTODETECTION_METHOD\` to it.`,
+    lines: linesOf(peers),
+    command: "kubectl get nodes -o yaml | grep projectcalico.org/IPv4Address; ip -br address",
+    shows: "addresses that are not in the network that connects the nodes",
   }));
 }
 
