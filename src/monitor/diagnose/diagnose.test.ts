@@ -66,6 +66,27 @@ describe("A diagnosis", () => {
     expect(diagnose(paste).causes.map((cause) => cause.class)).toEqual(["gateway-not-onlink"]);
   });
 
+  it.each([
+    [
+      "device (eno2): state change: activated -> unavailable (reason 'carrier-changed')",
+      "device (eno2): carrier: link connected",
+    ],
+    ["systemd-networkd[7]: eno2: Lost carrier", "systemd-networkd[7]: eno2: Gained carrier"],
+    [
+      "kernel: e1000e 0000:00:1f.6 eno2: NIC Link is Down",
+      "kernel: e1000e 0000:00:1f.6 eno2: NIC Link is Up",
+    ],
+  ])("explains a missing default route by a carrier that was lost then: %s", (lost, back) => {
+    const missed = 'k3s: level=fatal msg="no default routes found"';
+    const commandFor = (...lines: string[]) =>
+      diagnose(["n1$ journalctl", ...lines].join("\n")).causes.find(
+        (cause) => cause.class === "no-default-route",
+      )?.decide.command;
+    expect(commandFor(lost, missed, back)).toContain("eno2");
+    for (const other of [[lost, back], [lost.replace("eno2", "veth12ab")], [lost, "n2$ journalctl"]])
+      expect(commandFor(...other, missed)).toBe("ip route show table all default");
+  });
+
   it("asks only for missing output if it finds no cause", () => {
     const { causes, missing } = diagnose("n1$ ip route\ndefault via 10.1.0.254 dev eth0\n");
     expect(causes).toEqual([]);

@@ -2,7 +2,7 @@ import { type Group, grouped, hasRole } from "#model/index.js";
 import { contains, type Ip, isLinkLocalIp, isLoopbackIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { type AddressFact, type Evidence, logged } from "../paste/evidence.js";
 import { kindOfLink } from "../paste/links.js";
-import { isWhole } from "../paste/pieces.js";
+import { isWhole, type Line } from "../paste/pieces.js";
 import type { RouteFact } from "../paste/routes.js";
 import { behind } from "../paste/words.js";
 import { named, namedAll, naming } from "./naming.js";
@@ -11,6 +11,7 @@ import {
   byHost,
   captured,
   conflicts,
+  distinct,
   given,
   hostOf,
   linesOf,
@@ -36,7 +37,7 @@ export const noDefaultRoute: PasteRule = (evidence) => {
   );
   const summary = (host: string, routes: readonly RouteFact[] = []): string =>
     `${named(host)} has no default route${naming(", so it cannot reach", lost.map(by("ip")))}${naming(". It only has routes on", routes.map(by("link")))}. Kubernetes needs a default route to detect the node IP and to route Service traffic.`;
-  return [
+  const found: readonly Suspicion[] = [
     ...tables.map(
       (routes): Suspicion => ({
         basis: complaints.length + unreachable.length > 0 ? "fault" : "sign",
@@ -56,7 +57,46 @@ export const noDefaultRoute: PasteRule = (evidence) => {
       lines: [first.line],
     })),
   ];
+  const events = listCarrierEvents(evidence);
+  return found.map((each) => withLostCarrier(each, events));
 };
+
+/** A line in which an interface loses its carrier or gets it back. */
+interface CarrierEvent {
+  readonly line: Line;
+  readonly link: string;
+  readonly isLost: boolean;
+}
+
+/** As NetworkManager, networkd and the kernel's drivers log it. */
+const CARRIER =
+  /([\w.-]{1,15})\)?: (?:(state change: activated -> unavailable \(reason 'carrier-changed'|Lost carrier|(?:NIC )?Link is Down)|carrier: link connected|Gained carrier|(?:NIC )?Link is Up)/;
+
+function listCarrierEvents(evidence: Evidence): readonly CarrierEvent[] {
+  return logged(evidence, CARRIER).flatMap((line) => {
+    const [, link = "", loss] = CARRIER.exec(line.text) ?? [];
+    return kindOfLink(link) === "wire" ? { line, link, isLost: loss !== undefined } : [];
+  });
+}
+
+/** The route comes back with the carrier, so only the log can confirm this, and the routing table cannot. */
+function withLostCarrier(suspicion: Suspicion, events: readonly CarrierEvent[]): Suspicion {
+  const [missed] = suspicion.lines;
+  const earlier = events.filter(
+    ({ line: { piece, number } }) =>
+      piece.host === missed?.piece.host && (piece !== missed.piece || number < missed.number),
+  );
+  const lost = distinct(earlier.toReversed(), by("link")).find(by("isLost"));
+  if (lost === undefined) return suspicion;
+  return {
+    ...suspicion,
+    summary: `${named(lost.link)} lost its carrier, which removes its routes: check the cable and the switch port. ${suspicion.summary}`,
+    lines: [lost.line, ...suspicion.lines],
+    command: "journalctl --grep 'INTERFACE.*(carrier|Link is)'",
+    shows: "that the interface had no carrier while the route was missing",
+    values: { INTERFACE: lost.link },
+  };
+}
 
 /** Among routes with equal metrics, the kernel uses the first: net/ipv4/fib_trie.c. */
 export const defaultRouteTie: PasteRule = (evidence) => [
