@@ -87,6 +87,15 @@ describe("A diagnosis", () => {
       expect(commandFor(...other, missed)).toBe("ip route show table all default");
   });
 
+  it.each([
+    ["10.43.0.1:443", "iptables-save -c; nft list ruleset"],
+    ["10.96.0.1:443", "iptables-save -c; nft list ruleset"],
+    ["10.1.0.2:6443", "ping -c 1 10.1.0.2; nc -vz 10.1.0.2 6443"],
+  ])("probes a rejected %s from the node only if it is not a Service", (end, command) => {
+    const paste = `n1$ kubectl logs coredns-1\ndial tcp ${end}: connect: no route to host\nn1$ iptables-save\n-A INPUT -j REJECT`;
+    expect(diagnose(paste).causes[0]?.decide.command).toBe(command);
+  });
+
   it("asks only for missing output if it finds no cause", () => {
     const { causes, missing } = diagnose("n1$ ip route\ndefault via 10.1.0.254 dev eth0\n");
     expect(causes).toEqual([]);

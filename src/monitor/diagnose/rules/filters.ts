@@ -5,7 +5,7 @@ import { kindOfLink } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
 import { APART, addressesIn, prefixesIn } from "../paste/words.js";
 import { namedAll, naming } from "./naming.js";
-import { rangesOf } from "./ranges.js";
+import { isOfService, rangesOf } from "./ranges.js";
 import { by, captured, gathered, given, linesOf, type PasteRule, type Suspicion } from "./rule.js";
 
 /** The ports of the API server, the RKE2 and MicroK8s supervisors, etcd, the kubelet, BGP, Typha, Cilium health, Weave and MetalLB. */
@@ -105,7 +105,7 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
       basis: dropped.length + firewalls.length + pinged.length > 0 ? "fault" : "sign",
       summary: `A host's firewall${nameFirewall(evidence)} blocks cluster traffic${naming(" to", ends)}${naming(" from", dropped.map(by("from")))}.${rejected.length > 0 ? " A REJECT rule causes an immediate `no route to host`." : ""}`,
       lines: [...failed.slice(0, 4), ...firewalls, ...pinged.slice(0, 1)],
-      ...fromClient(dropped[0], unanswered),
+      ...fromClient(evidence, dropped[0], unanswered),
     })),
     ...findUnsent(evidence),
     ...given(isClosed ? lists : [], () => ({
@@ -116,14 +116,21 @@ export const firewallDropsPorts: PasteRule = (evidence) => {
   ];
 };
 
-/** A blocked port is tested from the host that tried to connect. */
+/** A blocked port is tested from the host that tried to connect. A Service is not: it answers no ping, and a node's own packets take another path than a pod's. */
 function fromClient(
+  evidence: Evidence,
   drop: DropFact | undefined,
   failures: readonly Line[],
-): Pick<Suspicion, "runOn" | "values"> {
+): Pick<Suspicion, "runOn" | "values" | "command" | "shows"> {
   if (drop !== undefined) return { runOn: [drop.from], values: { ADDRESS: drop.to, PORT: drop.port } };
   const first = failures.slice(0, 1);
   const [address, port] = first.flatMap(contactedBy)[0]?.split(":") ?? [];
+  if (addressesIn(address ?? "").some((ip) => isOfService(evidence, ip)))
+    return {
+      command: "iptables-save -c; nft list ruleset",
+      shows:
+        "a counter on a REJECT or DROP rule that rises while the pod retries, on its node or on the one behind the Service",
+    };
   return { runOn: first.map(({ piece }) => piece.host), values: { ADDRESS: address, PORT: port } };
 }
 

@@ -1,5 +1,14 @@
 import { grouped, roleOfLink } from "#model/index.js";
-import { covers, type Ip, ipDistance, overlaps, type Prefix, prefix, samePrefix } from "#model/ip/index.js";
+import {
+  contains,
+  covers,
+  type Ip,
+  ipDistance,
+  overlaps,
+  type Prefix,
+  prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { described, type Evidence, logged, said } from "../paste/evidence.js";
 import { kindOfLink, type NetworkFact } from "../paste/links.js";
 import type { Line } from "../paste/pieces.js";
@@ -163,6 +172,13 @@ const DEFAULT_SERVICES = [
   [/kubeadm|podSubnet|pod-network-cidr/, "10.96.0.0/12"],
   [/k3s|rke2/, "10.43.0.0/16"],
 ] as const;
+
+/** Whether an address is in the Service range of the paste or, if it shows none, in a default one. */
+export function isOfService(evidence: Evidence, ip: Ip): boolean {
+  const shown = rangesOf(evidence, "services").map(by("prefix"));
+  const ranges = shown.length > 0 ? shown : DEFAULT_SERVICES.flatMap(([, range]) => prefixesIn(range));
+  return ranges.some((range) => contains(range, ip));
+}
 
 function findServices(evidence: Evidence): readonly Range[] {
   const stated = rangesOf(evidence, "services");
