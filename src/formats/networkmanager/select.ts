@@ -44,8 +44,7 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
   const active = wanted.filter((one) => !needsNic(one) || [...chosen.values()].includes(one));
   for (const profile of active.filter((one) => !needsNic(one) && isCalled(one, active))) {
     const link = madeLink(profile, lowerOf(profile));
-    if (link === null)
-      issues.push(say.unknownLinkName(profile.source, profile.id, "it sets no interface name"));
+    if (link === null) issues.push(unknownLink(profile, "it sets no interface name"));
     else take(profile, link, chosen, issues);
   }
   return [...chosen]
@@ -55,6 +54,11 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
       if (profile.controller !== null && controller === null) return [];
       return [{ link, profile, controller, lower: lowerOf(profile) }];
     });
+}
+
+/** With the MAC address that would settle it, for which `init` adds a NIC. */
+function unknownLink({ source, id, match: { mac } }: Profile, found: string): Issue {
+  return say.unknownLinkName(source, id, found, mac);
 }
 
 let collator: Intl.Collator | undefined;
@@ -128,8 +132,7 @@ function takeNic(profile: Profile, nics: readonly KnownPort[], chosen: Chosen, c
   const [sure, open] = [fitting(true).filter(isLeft), fitting(null).filter(isLeft)];
   const free = sure.filter(({ name }) => !chosen.has(name));
   const links = (free.length > 0 ? free : sure).map(({ name }) => name);
-  const unknown = (found: string): unknown =>
-    issues.push(say.unknownLinkName(profile.source, profile.id, found));
+  const unknown = (found: string): unknown => issues.push(unknownLink(profile, found));
   if (open.length > 0) unknown(`\`${open[0]?.name}\` may or may not match`);
   else if (free.length > 1 && !profile.isForSeveral)
     unknown(`both \`${links[0]}\` and \`${links[1]}\` match`);
