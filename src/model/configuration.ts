@@ -83,6 +83,8 @@ export interface DynamicLink {
   readonly metric?: number;
   /** The files refuse its default route. */
   readonly hasNoDefault?: true;
+  /** The client ignores the MTU that a lease offers. Missing: it may use it. */
+  readonly ignoresMtu?: true;
   /** The table for its routes; missing: `main`. */
   readonly table?: number;
   /** Its network is in `table` too, and rules of these priorities lead there: from its address, and to that network. */

@@ -1,7 +1,8 @@
-import { formatSource, type Group } from "#model/index.js";
+import { distinctBy, formatSource, type Group, type HostId, type Link } from "#model/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { findOddMtus } from "../facts/conflicts.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
+import { buildMtuDoubt, type MtuDoubt } from "../facts/unknown-mtus.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -16,46 +17,67 @@ export const mtuDiffers = defineRule({
 });
 
 function check(input: CheckInput): readonly Found[] {
-  // Routers from a change file, which does not give their MTU.
-  const stated = new Set(
-    input.fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? [id] : [])),
-  );
-  const differing = topologyOf(input.snapshot).domains.flatMap(
-    (members) =>
-      noteDevices(input, members) ??
-      findOddMtus(members, "smaller").flatMap(({ odd, usual }) =>
-        odd.map((one) => describeOdd(input, one, usual, stated.has(one.host.id))),
-      ),
-  );
-  return [...differing, ...checkSegments(input)];
+  const doubtOf = buildMtuDoubt(input);
+  const all = [
+    ...topologyOf(input.snapshot).domains.flatMap((members) => checkDomain(input, members, doubtOf)),
+    ...checkSegments(input, doubtOf),
+  ];
+  const notes = all.filter(({ severity }) => severity === "note");
+  return [
+    ...all.filter(({ severity }) => severity !== "note"),
+    ...distinctBy(notes, ({ host, subject }) => `${host} ${subject}`),
+  ];
 }
 
-/** The fleet file cannot state a device's MTU. Returns null if the hosts disagree too, or a change sets their MTU. */
-function noteDevices(
-  { fleet, today }: CheckInput,
+/** An MTU that is not known is only a note, unless a change sets an MTU on its segment or adds the device. */
+function checkDomain(
+  input: CheckInput,
   members: readonly DomainMember[],
-): readonly Found[] | null {
+  doubtOf: MtuDoubt,
+): readonly Found[] {
   if (members.every(({ link }) => link.mtu === members[0]?.link.mtu)) return [];
-  const devices = new Set(
-    fleet?.hosts.flatMap(({ id, device }) => (device && !device.isStatedByChange ? [id] : [])),
-  );
-  const [mtu, ...others] = new Set(
-    members.flatMap(({ host, link }) => (devices.has(host.id) ? [] : link.mtu)),
-  );
+  const { fleet, today } = input;
+  const added = new Set(fleet?.hosts.flatMap(({ id, device }) => (device?.isStatedByChange ? id : [])));
   const isKept = ({ host, link }: DomainMember): boolean =>
     today?.hosts.get(host.id)?.links.find(({ name }) => name === link.name)?.mtu === link.mtu;
-  if (mtu === undefined || others.length > 0 || (today !== undefined && !members.every(isKept))) return null;
-  return members
-    .filter(({ link }) => link.mtu !== mtu)
-    .map(({ host, link }) => ({
-      severity: "note",
-      subject: `unknown ${link.name}`,
-      message: `The MTU of \`${link.name}\` on the device \`${host.id}\` is not known. The hosts on its segment use ${mtu}.`,
-      host: host.id,
-      source: link.source,
-      evidence: [`the simulation assumes MTU ${link.mtu}`],
-      wayOut: `Check that the device uses MTU ${mtu} too.`,
-    }));
+  const isChanged = today !== undefined && !members.every(isKept);
+  const isCompared = ({ host, link }: DomainMember): boolean =>
+    isChanged || added.has(host.id) || doubtOf(host.id, link) === null;
+  const compared = members.filter(isCompared);
+  const [mtu, ...others] = new Set(compared.map(({ link }) => link.mtu));
+  if (others.length > 0)
+    return findOddMtus(compared, "smaller").flatMap(({ odd, usual }) =>
+      odd.map((one) =>
+        describeOdd(input, one, usual, added.has(one.host.id) || doubtOf(one.host.id, one.link) === "lease"),
+      ),
+    );
+  return members.flatMap(({ host, link }) =>
+    mtu === undefined || link.mtu === mtu
+      ? []
+      : noteUnknown(host.id, link, doubtOf, { mtu, reason: `The hosts on its segment use ${mtu}.` }),
+  );
+}
+
+function noteUnknown(
+  host: HostId,
+  link: Link,
+  doubtOf: MtuDoubt,
+  { mtu, reason }: { readonly mtu: number; readonly reason: string },
+): Found {
+  const isDevice = doubtOf(host, link) === "device";
+  return {
+    severity: "note",
+    subject: `unknown ${link.name}`,
+    message: isDevice
+      ? `The MTU of \`${link.name}\` on the device \`${host}\` is not known. ${reason}`
+      : `The MTU of \`${link.name}\` on \`${host}\` is not known, because its DHCP lease can set it. ${reason}`,
+    host,
+    source: link.source,
+    evidence: [`the simulation assumes MTU ${link.mtu}`],
+    wayOut: isDevice
+      ? `Check that the device uses MTU ${mtu} too.`
+      : `Pass \`--snapshot\` to check the real MTU. If the lease sets none, set MTU ${mtu} in the config files.`,
+  };
 }
 
 function describeOdd(
@@ -94,11 +116,14 @@ function describeOdd(
 }
 
 /** Checks against the switches' MTU in the fleet file. */
-function checkSegments(input: CheckInput): readonly Found[] {
+function checkSegments(input: CheckInput, doubtOf: MtuDoubt): readonly Found[] {
   return (input.fleet?.segments ?? []).flatMap((segment) =>
-    segment.ports.flatMap(({ host, link: port }) => {
+    segment.ports.flatMap(({ host, link: port }): readonly Found[] => {
       const link = input.snapshot.hosts.get(host)?.links.find((one) => one.name === port);
       if (link === undefined || segment.mtu === null || link.mtu <= segment.mtu) return [];
+      const reason = `Segment \`${segment.id}\` supports ${segment.mtu}.`;
+      if (doubtOf(host, link) !== null)
+        return [noteUnknown(host, link, doubtOf, { mtu: segment.mtu, reason })];
       return [
         {
           severity: "error",

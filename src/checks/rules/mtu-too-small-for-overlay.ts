@@ -1,5 +1,7 @@
 import { type Host, type Link, vxlanBytesOf } from "#model/index.js";
+import { isFlannelVxlan } from "../facts/cluster-view.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
+import { buildMtuDoubt, type MtuDoubt } from "../facts/unknown-mtus.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** VXLAN links whose encapsulated packets do not fit the lower link. */
@@ -9,13 +11,18 @@ export const mtuTooSmallForOverlay = defineRule({
   title: "The underlay MTU is too small for VXLAN",
   explanation:
     "VXLAN adds 50 bytes to each packet, or 70 over IPv6. If the underlay has no room for them, full-size pod packets are fragmented, or dropped by a peer or switch with a smaller MTU. Small requests work, but large responses hang.",
-  check: (input) => [...input.snapshot.hosts.values()].flatMap((host) => checkHost(input, host)),
+  check: (input) => {
+    const doubtOf = buildMtuDoubt(input);
+    return [...input.snapshot.hosts.values()].flatMap((host) => checkHost(input, host, doubtOf));
+  },
 });
 
-function checkHost(input: CheckInput, host: Host): readonly Found[] {
+function checkHost(input: CheckInput, host: Host, doubtOf: MtuDoubt): readonly Found[] {
   return host.links.flatMap((link) => {
     const lower = lowerOf(host, link);
     if (lower === null) return [];
+    // flannel sizes its interface by the MTU that the lease really sets.
+    if (isFlannelVxlan(link, host) && doubtOf(host.id, lower) === "lease") return [];
     const segment = input.fleet?.segments.find((one) =>
       one.ports.some((port) => port.host === host.id && port.link === lower.name),
     );

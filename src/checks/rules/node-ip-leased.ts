@@ -26,9 +26,10 @@ function checkMember(input: CheckInput, member: MemberView): readonly Found[] {
   if (steps.some(({ operation }) => operation.kind === "address-add" && operation.address.ip === ip))
     return [];
   const held = host.addresses.find((each) => each.ip === ip);
-  const [lease] = held
+  const leases = held
     ? dynamicLinks.filter((each) => isOfIpv4(each) && each.link === held.link)
     : nodeCandidates(input, member).leased;
+  const lease = leases.find(({ link }) => link === k3s?.flannelLink) ?? leases[0];
   if (lease === undefined || host.reserved?.some(({ link }) => link === lease.link)) return [];
   const flag = ip === k3s?.nodeIp ? "node-ip" : "bind-address";
   return [

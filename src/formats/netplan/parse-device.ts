@@ -67,6 +67,7 @@ function parseDynamic({ kind, fields }: Definition): readonly NetplanDynamic[] {
     metric:
       numberOf(overrides, "route-metric")?.value ?? LEASE_METRIC[kind === "wifis" ? "wireless" : "wired"],
     ...(booleanOf(overrides, "use-routes") === false ? ({ hasNoDefault: true } as const) : {}),
+    ...(booleanOf(overrides, "use-mtu") === false ? ({ ignoresMtu: true } as const) : {}),
   };
   const switched = (key: string, dynamic: Omit<NetplanDynamic, "source">): readonly NetplanDynamic[] => {
     const isOn = parsedOf(fields, key, parseBoolean);

@@ -236,10 +236,10 @@ describe("DHCP", () => {
     ["[Route]|Gateway=_dhcp4|Table=9", [{ metric: 1024 }, { metric: 1024, table: 9 }]],
   ])("has the options of the client: %s", (lines, expected) => {
     const { dynamicLinks, codes } = boot(eth0(`[Network]|DHCP=ipv4|${lines}`));
-    expect([dynamicLinks.map(({ link, protocol, source, ...options }) => options), codes]).toEqual([
-      expected,
-      [],
-    ]);
+    expect([
+      dynamicLinks.map(({ link, protocol, source, ignoresMtu, ...options }) => options),
+      codes,
+    ]).toEqual([expected, []]);
   });
 
   it("keeps static leases for their clients, and masquerades the network of a link with IPMasquerade=", () => {

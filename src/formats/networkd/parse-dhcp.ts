@@ -60,7 +60,7 @@ export function isForFamily(text: string, family: "ipv4" | "ipv6"): boolean {
   return readBoolean(text) ?? (text === family || text === "both");
 }
 
-/** `UseGateway=` defaults to the value of `UseRoutes=`. */
+/** `UseGateway=` defaults to the value of `UseRoutes=`, and `UseMTU=` to no. */
 function parseClient(
   client: Settings | null,
 ): Omit<NetworkDocument["dynamic"][number], "protocol" | "source"> {
@@ -68,11 +68,13 @@ function parseClient(
   const table = takeTable(client, "RouteTable")?.value ?? MAIN_TABLE;
   const usesRoutes = takeBoolean(client, "UseRoutes")?.value ?? true;
   const usesGateway = takeBoolean(client, "UseGateway")?.value ?? usesRoutes;
+  const usesMtu = takeBoolean(client, "UseMTU")?.value ?? false;
   closeSettings(client, DHCP_CLIENT_KEYS);
   return {
     metric,
     ...(table === MAIN_TABLE ? {} : { table }),
     ...(usesGateway ? {} : { hasNoDefault: true }),
+    ...(usesMtu ? {} : { ignoresMtu: true }),
   };
 }
 

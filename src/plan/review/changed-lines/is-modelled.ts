@@ -131,8 +131,8 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     // No step switches ARP on or off.
     noArpLinks: undefined,
     steps: steps.filter((step) => isHeld(step, hasIpv6)).map((step) => ({ ...step, unit: "" })),
-    // No plan starts or stops what sends or takes router advertisements.
-    dynamicLinks: dynamicLinks.filter(isOfIpv4),
+    // No plan starts or stops what sends or takes router advertisements, or knows the MTU of a lease.
+    dynamicLinks: dynamicLinks.filter(isOfIpv4).map(({ ignoresMtu: _, ...client }) => client),
     ipv6Daemons: undefined,
     // No proof covers name resolution, or a sysctl that is not also a step.
     dns: undefined,
