@@ -1,4 +1,4 @@
-import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { Cidr, Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { DnsConfiguration } from "./dns-settings.js";
 import type { FlannelBackend } from "./flannel/objects.js";
 import type { Address } from "./host.js";
@@ -30,6 +30,8 @@ export interface HostConfiguration {
   readonly statedSysctls?: readonly StatedSysctl[];
   /** Links that the boot leaves with IFF_NOARP. */
   readonly noArpLinks?: readonly LinkName[];
+  /** The tunnels of wg-quick, which no step creates. Missing or empty if there are none. */
+  readonly tunnels?: readonly StatedTunnel[];
   /** Missing unless the files are an export of RouterOS. */
   readonly routeros?: RouterosNames;
   /** null if the files do not mention k3s. */
@@ -55,6 +57,14 @@ export interface BootStep {
   readonly becomes?: Operation;
   /** The platform adds such routes or rules in no defined order. With `priority`, that order also gives each rule its priority. */
   readonly byChance?: "order" | "priority";
+}
+
+/** An interface that a VPN creates after the boot, with the addresses that its file gives it. */
+export interface StatedTunnel {
+  readonly link: LinkName;
+  readonly addresses: readonly Cidr[];
+  /** It may get others, from a command or a value that was not understood. */
+  readonly isOpen: boolean;
 }
 
 /** A sysctl by its full, dotted name. `value` is null if it cannot be evaluated. */
@@ -210,6 +220,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
   const dns = parts.flatMap((part) => part.dns ?? []);
   const statedSysctls = parts.flatMap((part) => part.statedSysctls ?? []);
+  const tunnels = parts.flatMap((part) => part.tunnels ?? []);
   const routeros = parts.find((part) => part.routeros !== undefined)?.routeros;
   return {
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
@@ -217,6 +228,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
     ...(ipv6Daemons.length === 0 ? {} : { ipv6Daemons }),
     ...(dns.length === 0 ? {} : { dns }),
     ...(statedSysctls.length === 0 ? {} : { statedSysctls }),
+    ...(tunnels.length === 0 ? {} : { tunnels }),
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),

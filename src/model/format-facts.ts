@@ -142,7 +142,7 @@ export const LISTED_FORMATS = namesWith(FORMATS, "isListed");
 /** The formats whose files a plan can hold. */
 export const WRITTEN_FORMATS = namesWith(FORMATS, "isWritten");
 
-/** The `privateFiles` of all formats, and the files of wg-quick, which no format reads. */
+/** The `privateFiles` of all formats, and the files of wg-quick, which are no format. */
 export const PRIVATE_FILES: readonly string[] = [
   ...Object.values(FORMAT_FACTS).flatMap(({ privateFiles }) => privateFiles),
   "/etc/wireguard/*",

@@ -69,6 +69,7 @@ export {
   statedIpv6,
   statesIpv6,
   valuesOfFlag,
+  type StatedTunnel,
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";
 export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";

@@ -86,11 +86,16 @@ export function isFlannelVxlanName(name: string, family: Family = IPV4): boolean
   return (family === IPV4 ? /^flannel\.\d+$/ : /^flannel-v6\.\d+$/).test(name);
 }
 
-/** Whether a VPN's daemon may create this link, which the files do not show. If they have one like it, the name is a mistake. */
+/**
+ * Whether a VPN may create this link, which a boot does not show: it is one of the host's `tunnels`, or has a VPN's name. If the host
+ * has another like it, the name is a mistake.
+ */
 export function isMadeByVpn(
   { links }: { readonly links: readonly { readonly name: string }[] },
   name: string | null,
+  tunnels: readonly { readonly link: string }[] = [],
 ): boolean {
+  if (tunnels.some(({ link }) => link === name)) return true;
   return (
     hasRole(name, "vpn", "mesh-vpn") && !links.some((link) => roleOfLink(link.name) === roleOfLink(name))
   );

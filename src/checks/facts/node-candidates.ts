@@ -1,10 +1,12 @@
 import {
   type DynamicLink,
   distinctBy,
+  type Host,
   isMadeByVpn,
   isOfIpv4,
   type LinkName,
   networkOf,
+  type StatedTunnel,
 } from "#model/index.js";
 import { contains, formatIp, type Ip, parsePrefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
@@ -35,10 +37,20 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
 /** Where Tailscale and NetBird take their addresses from; RFC 6598. */
 const SHARED_SPACE = parsePrefix("100.64.0.0/10");
 
-/** Whether a VPN may provide an address that a member uses and that is in no file. A snapshot would show it. */
-export function mayBeOfVpn({ booted }: CheckInput, { host, k3s }: MemberView, ip: Ip): boolean {
-  if (booted !== null || host.addresses.some((own) => contains(networkOf(own), ip))) return false;
-  return isMadeByVpn(host, k3s?.flannelLink ?? null) || (SHARED_SPACE !== null && contains(SHARED_SPACE, ip));
+/** The tunnels that a host has only in its files. A snapshot shows which are up. */
+export function tunnelsOf({ booted, configurations }: CheckInput, { id }: Host): readonly StatedTunnel[] {
+  return booted === null ? (configurations.get(id)?.tunnels ?? []) : [];
+}
+
+/** Whether a VPN provides an address that a member uses and that a boot does not give it, or may do so. A snapshot would show it. */
+export function mayBeOfVpn(input: CheckInput, { host, k3s }: MemberView, ip: Ip): boolean {
+  const tunnels = tunnelsOf(input, host);
+  if (tunnels.some(({ addresses }) => addresses.some(({ address }) => address === ip))) return true;
+  if (input.booted !== null || host.addresses.some((own) => contains(networkOf(own), ip))) return false;
+  const named = k3s?.flannelLink ?? null;
+  if (tunnels.some(({ isOpen }) => isOpen)) return true;
+  if (tunnels.some(({ link }) => link === named)) return false;
+  return isMadeByVpn(host, named) || (SHARED_SPACE !== null && contains(SHARED_SPACE, ip));
 }
 
 /** The candidates that k3s may choose by accident. Some addresses are used only if set explicitly. */

@@ -7,6 +7,7 @@ import {
   candidateLines,
   type NodeCandidates,
   nodeCandidates,
+  tunnelsOf,
   withoutSpecial,
 } from "../facts/node-candidates.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -43,7 +44,7 @@ function checkMember(
     const isThere = host.links.some((link) => link.name === k3s.flannelLink);
     const isUnknown =
       !host.unmodelled.every(hidesOnlyRoutes) ||
-      (input.booted === null && isMadeByVpn(host, k3s.flannelLink));
+      (input.booted === null && isMadeByVpn(host, k3s.flannelLink, tunnelsOf(input, host)));
     if (!isThere) return isUnknown ? [] : [missing(member, k3s.flannelLink, links)];
     const why = whyK3sDoesNotStart(host, k3s);
     return why === null ? [] : [unable(member, why, candidates)];

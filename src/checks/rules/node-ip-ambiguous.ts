@@ -1,5 +1,5 @@
-import { hidesOnlyRoutes, nodeIpsOf } from "#model/index.js";
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { hidesOnlyRoutes, nodeIpsOf, type StatedTunnel } from "#model/index.js";
+import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
 import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
@@ -10,6 +10,7 @@ import {
   mayBeOfVpn,
   type NodeCandidates,
   nodeCandidates,
+  tunnelsOf,
   withoutSpecial,
 } from "../facts/node-candidates.js";
 import { privateAddresses } from "../facts/private-links.js";
@@ -42,9 +43,8 @@ function checkMember(
   if (k3s.nodeIp !== null) {
     const isOwn = candidates.placed.some(({ address }) => address.ip === k3s.nodeIp);
     if (isOwn || !host.unmodelled.every(hidesOnlyRoutes) || mayBeOfVpn(input, member, k3s.nodeIp)) return [];
-    const wanted = formatIp(k3s.nodeIp);
-    const found = notOwn(member, wanted, candidates);
-    return [atLinkLeftDown(input, found, wanted)];
+    const found = notOwn(member, k3s.nodeIp, candidates, tunnelsOf(input, host));
+    return [atLinkLeftDown(input, found, formatIp(k3s.nodeIp))];
   }
   // If a link is specified for flannel, its address is the node's. `flannel-link-ambiguous` reports problems with it.
   if (k3s.flannelLink !== null || nodeIpsOf(k3s).length > 0) return [];
@@ -71,18 +71,30 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
   };
 }
 
-function notOwn(member: MemberView, wanted: string, candidates: NodeCandidates): Found {
+function notOwn(
+  member: MemberView,
+  ip: Ip,
+  candidates: NodeCandidates,
+  tunnels: readonly StatedTunnel[],
+): Found {
   const { host } = member;
+  const wanted = formatIp(ip);
+  const inTunnels = tunnels.flatMap(({ link, addresses }) => addresses.map((cidr) => ({ link, ...cidr })));
+  // A different address would move the node off its VPN.
+  const near = inTunnels.find(({ address, length }) => contains(prefix(address, length), ip));
   return {
     severity: "error",
     message: `k3s on \`${host.id}\` uses \`--node-ip=${wanted}\`, but the host does not have that address.`,
     host: host.id,
     source: placeOfFlag(member, "node-ip"),
-    evidence: fewLines(candidateLines(candidates)),
+    evidence: fewLines([
+      ...candidateLines(candidates),
+      ...inTunnels.map(({ link, address, length }) => `\`${formatIp(address)}/${length}\` on \`${link}\``),
+    ]),
     wayOut:
-      candidates.placed.length === 0
+      candidates.placed.length === 0 && near === undefined
         ? `Assign \`${wanted}\` to the host. It currently has no address.`
-        : `Set \`--node-ip\` to one of the host's addresses, such as \`${first(candidates)}\`, or assign \`${wanted}\` to the host.`,
+        : `Set \`--node-ip\` to one of the host's addresses, such as \`${near ? formatIp(near.address) : first(candidates)}\`, or assign \`${wanted}\` to the host.`,
   };
 }
 

@@ -1,6 +1,7 @@
-import { hidesOnlyRoutes, opaqueSetting, statedIpv6 } from "#model/index.js";
+import { type Host, hidesOnlyRoutes, opaqueSetting, statedIpv6 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { tunnelsOf } from "../facts/node-candidates.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -11,7 +12,10 @@ export const statedAddressMissing = defineRule({
   explanation:
     "k3s cannot start if it cannot bind to `bind-address`, and a node is unreachable at a `node-ip` that it does not have. IPv6 addresses are compared with the static ones in the config files.",
   check: (input) => {
-    const all = new Set([...input.configurations.values()].flatMap(statedIpv6).map(({ ip }) => formatIp(ip)));
+    const all = new Set([
+      ...[...input.configurations.values()].flatMap(statedIpv6).map(({ ip }) => formatIp(ip)),
+      ...[...input.snapshot.hosts.values()].flatMap((host) => tunnelAddresses(input, host)),
+    ]);
     return clustersOf(input).flatMap(({ members }) =>
       members.flatMap((each) => checkMember(input, each, all)),
     );
@@ -30,7 +34,7 @@ function checkMember(
   const configuration = input.configurations.get(host.id);
   if (k3s === null || configuration === undefined) return [];
   const ipv6 = statedIpv6(configuration).map(({ ip }) => formatIp(ip));
-  const own = [...host.addresses.map(({ ip }) => formatIp(ip)), ...ipv6];
+  const own = [...host.addresses.map(({ ip }) => formatIp(ip)), ...ipv6, ...tunnelAddresses(input, host)];
   // Without a static address, or with a lease, the files do not say which IPv6 addresses a host has.
   const isIpv6Known =
     ipv6.length > 0 && !configuration.dynamicLinks.some(({ protocol }) => LEASED.test(protocol));
@@ -54,6 +58,10 @@ function checkMember(
           wayOut: `Keep \`${address}\` assigned until k3s has restarted with a new address in \`--${key}\`.`,
         })),
     );
+}
+
+function tunnelAddresses(input: CheckInput, host: Host): readonly string[] {
+  return tunnelsOf(input, host).flatMap(({ addresses }) => addresses.map(({ address }) => formatIp(address)));
 }
 
 const LEASED = /^(?:dhcpv6|slaac|ra)$/;

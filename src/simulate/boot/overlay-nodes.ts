@@ -108,7 +108,7 @@ function findNode(
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
   if (link === undefined)
-    return { issues: explainNoLink(host, k3s?.flannelLink ?? null, placeOf("flannel-iface")) };
+    return { issues: explainNoLink(host, configuration, placeOf("flannel-iface")) };
   if (address === undefined)
     return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
   const nodeIp = nodeIpIn(k3s, familyOfHost(host));
@@ -132,9 +132,10 @@ function isOutOfReach({ cluster, hosts }: OverlayMembers, node: HostId, ip: Ip):
 }
 
 /** `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then. */
-function explainNoLink(host: Host, named: LinkName | null, source: Source): readonly Issue[] {
+function explainNoLink(host: Host, configuration: HostConfiguration | undefined, source: Source): readonly Issue[] {
+  const named = configuration?.k3s?.flannelLink ?? null;
   if (named === null) return [overlayIssue.noNodeLink(source, host.id)];
-  return isMadeByVpn(host, named) ? [overlayIssue.vpnNodeLink(source, host.id, named)] : [];
+  return isMadeByVpn(host, named, configuration?.tunnels) ? [overlayIssue.vpnNodeLink(source, host.id, named)] : [];
 }
 
 /**

@@ -3,6 +3,7 @@ import { deviceConfiguration } from "#formats/fleet/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
 import { type KeptReading, recallReading } from "#formats/reading/index.js";
 import { readUfw } from "#formats/ufw/index.js";
+import { readWgQuick } from "#formats/wg-quick/index.js";
 import {
   attempt,
   bareOperation,
@@ -10,6 +11,7 @@ import {
   type ConfigurationTree,
   emptyConfiguration,
   err,
+  etcOf,
   type Failure,
   type Fleet,
   type FleetHost,
@@ -107,9 +109,16 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
   }));
   const listed = joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration);
   // ufw starts before the network.
-  const network = mergeConfigurations([readUfw(host, tree), ...listed]);
+  const network = mergeConfigurations([readUfw(host, tree), ...listed, readUnlisted(host, tree)]);
   const sysctls = hostEntries(host).find(({ dialect }) => dialect === "sysctl");
   return sysctls === undefined ? network : withSysctls(network, readFile(tree, sysctls));
+}
+
+/** The files of other programs in the host's copy of /etc, which need no line in the fleet file. */
+function readUnlisted(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
+  const etc = etcOf(host);
+  if (etc === null) return emptyConfiguration();
+  return { ...emptyConfiguration(), tunnels: readWgQuick(tree, etc) };
 }
 
 /**

@@ -71,6 +71,7 @@ export function deriveSnapshot(
   const issues = booted.flatMap((each) => [...each.issues]);
   const devices = fleet.hosts.filter(({ device }) => device !== undefined && !device.isStatedByChange);
   const partlyRead = [...hosts.values()].filter(({ unmodelled }) => unmodelled.some(isOwnDoubt));
+  const tunnelled = fleet.hosts.filter(({ id }) => configurations.get(id)?.tunnels?.length);
   const assumptions = [
     ...fleet.assumptions,
     ...assumeOf(devices, assume.devices),
@@ -81,6 +82,7 @@ export function deriveSnapshot(
     ...assumedFilters(hosts, configurations),
     ...assumedMacs(fleet),
     ...assumedLeases([...hosts.values()]),
+    ...assumeOf(tunnelled, assume.tunnels),
     ...(hasIpv6 ? [assume.advertisements()] : []),
   ];
   for (const cluster of clusters) {
