@@ -65,11 +65,11 @@ export {
   type K3sSetting,
   k3sLists,
   mergeConfigurations,
+  type StatedTunnel,
   sourceOfFlag,
   statedIpv6,
   statesIpv6,
   valuesOfFlag,
-  type StatedTunnel,
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";
 export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
@@ -360,6 +360,6 @@ export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
 export type { Listener, Traffic, UsedConnection } from "./traffic.js";
-export { hidesOnlyRoutes, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
+export { hidesOnlyRoutes, isOfUnsupportedFile, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";

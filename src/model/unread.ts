@@ -22,6 +22,11 @@ export function hidesOnlyRoutes({ code }: Issue): boolean {
   return code === "routing/run-time-routes";
 }
 
+/** Whether an issue is about a network file whose format has no reader. */
+export function isOfUnsupportedFile({ code }: Issue): boolean {
+  return code === "unsupported/file";
+}
+
 /** Whether an issue is about a module that was not read, as opposed to a setting that was read and is not modelled. */
 export function isUnreadModule({ code }: Issue): boolean {
   return code === "nixos/missing-import" || code === "nixos/not-a-module" || code === "nixos/host-not-found";

@@ -1,4 +1,5 @@
-import { type ConfigFormat, DISTRIBUTIONS, factsOfService } from "#model/index.js";
+import { findUnsupportedSetting, isUnsupportedFile } from "#formats/unsupported/index.js";
+import { type ConfigFormat, DISTRIBUTIONS, factsOfService, treeOf } from "#model/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** One entry of `configuration`, with its path on the host. */
@@ -157,14 +158,20 @@ function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly st
   const { unread, os } = survey;
   const profiles = [...survey.networkManager].filter(
     ([, path]) =>
-      !survey.files.has(path) &&
+      (!survey.files.has(path) || isUnsupportedFile(path)) &&
       !unread.some((place) => isWithin(path, place)) &&
       !path.includes("/netplan-"),
   );
   const others = [...survey.networkd].filter(([, path]) => /^\/(?:usr\/)?lib\//.test(path));
   const early = [...survey.files.keys()].filter((path) => /^\/(?:run|lib)\/netplan\//.test(path));
+  const unsupported = [...survey.files.keys()].filter(
+    (path) =>
+      findUnsupportedSetting(treeOf(survey.files), path) !== null &&
+      !profiles.some(([, own]) => own === path),
+  );
   return [
     ...profiles.map(([link, path]) => say.networkManager(link, path)),
+    ...(unsupported.length > 0 ? [say.unsupported(unsupported)] : []),
     ...(unread.length > 0 ? [say.unread(unread)] : []),
     ...(early.length > 0 ? [say.early(early)] : []),
     ...(others.length > 0 && chosen.length === 0 ? [say.defaults(others.map(([link]) => link))] : []),
@@ -180,6 +187,8 @@ const say = {
     `Also present, but not used for any interface: ${files.join(" and ")}.`,
   networkManager: (link: string, file: string): string =>
     `NetworkManager configures ${link} from ${file || "a profile without a file"}, which Pointsman does not read. ${file.includes("/ifcfg-") ? "`nmcli connection migrate`" : "`nmcli connection modify NAME autoconnect yes`"} saves it as a keyfile in ${KEYFILES}.`,
+  unsupported: (files: readonly string[]): string =>
+    `In use, but in a format that is not read: ${files.join(", ")}. Without a snapshot, this host is unknown.`,
   unread: (files: readonly string[]): string =>
     `Not read (permission denied, or too large): ${files.join(", ")}. Log in as root or with passwordless sudo.`,
   early: (files: readonly string[]): string =>

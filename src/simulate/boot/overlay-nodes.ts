@@ -11,6 +11,7 @@ import {
   type Issue,
   isLeasedDefault,
   isMadeByVpn,
+  isOfUnsupportedFile,
   isOwnDoubt,
   type K3sConfiguration,
   type LinkName,
@@ -79,7 +80,9 @@ export function findOverlayNodes(
 }
 
 function mayHideSettings(issue: Issue): boolean {
-  return issue.severity === "error" || (isOwnDoubt(issue) && !hidesOnlyRoutes(issue));
+  return (
+    issue.severity === "error" || isOfUnsupportedFile(issue) || (isOwnDoubt(issue) && !hidesOnlyRoutes(issue))
+  );
 }
 
 type Found =
@@ -107,8 +110,7 @@ function findNode(
   const leased = findLeasedLink(chooser, k3s, isLive) ?? (mayBeAdvertised ? name : null);
   if (leased !== null) return { issues: [overlayIssue.leasedNodeLink(host.id, leased, { source, podCidr })] };
   const link = host.links.find((each) => each.name === name);
-  if (link === undefined)
-    return { issues: explainNoLink(host, configuration, placeOf("flannel-iface")) };
+  if (link === undefined) return { issues: explainNoLink(host, configuration, placeOf("flannel-iface")) };
   if (address === undefined)
     return { issues: [overlayIssue.noNodeAddress(placeOf("flannel-iface"), host.id, link.name)] };
   const nodeIp = nodeIpIn(k3s, familyOfHost(host));
@@ -132,10 +134,16 @@ function isOutOfReach({ cluster, hosts }: OverlayMembers, node: HostId, ip: Ip):
 }
 
 /** `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then. */
-function explainNoLink(host: Host, configuration: HostConfiguration | undefined, source: Source): readonly Issue[] {
+function explainNoLink(
+  host: Host,
+  configuration: HostConfiguration | undefined,
+  source: Source,
+): readonly Issue[] {
   const named = configuration?.k3s?.flannelLink ?? null;
   if (named === null) return [overlayIssue.noNodeLink(source, host.id)];
-  return isMadeByVpn(host, named, configuration?.tunnels) ? [overlayIssue.vpnNodeLink(source, host.id, named)] : [];
+  return isMadeByVpn(host, named, configuration?.tunnels)
+    ? [overlayIssue.vpnNodeLink(source, host.id, named)]
+    : [];
 }
 
 /**

@@ -3,6 +3,7 @@ import { deviceConfiguration } from "#formats/fleet/index.js";
 import { sayOfRules } from "#formats/netfilter/index.js";
 import { type KeptReading, recallReading } from "#formats/reading/index.js";
 import { readUfw } from "#formats/ufw/index.js";
+import { readUnsupported } from "#formats/unsupported/index.js";
 import { readWgQuick } from "#formats/wg-quick/index.js";
 import {
   attempt,
@@ -118,7 +119,7 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
 function readUnlisted(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
   const etc = etcOf(host);
   if (etc === null) return emptyConfiguration();
-  return { ...emptyConfiguration(), tunnels: readWgQuick(tree, etc) };
+  return { ...emptyConfiguration(), tunnels: readWgQuick(tree, etc), issues: readUnsupported(tree, etc) };
 }
 
 /**

@@ -50,6 +50,7 @@ export interface SkippedFile {
     | "unused"
     | "firewall"
     | "unreadable"
+    | "unsupported"
     | "bad-name"
     | "not-evaluated"
     | "too-many";

@@ -138,7 +138,9 @@ function addressesOf(devices: KnownFleet["hosts"]): readonly Ip[] {
 function assumeUnused(skipped: readonly SkippedFile[]): readonly string[] {
   const faulty = skipped.filter(({ reason }) => reason === "same-address" || reason === "unreadable");
   const rules = skipped.flatMap(({ reason, path }) => (reason === "firewall" ? path : []));
+  const unsupported = skipped.flatMap(({ reason, path }) => (reason === "unsupported" ? path : []));
   return [
+    ...(unsupported.length === 0 ? [] : [say.unsupported(unsupported)]),
     ...(faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))]),
     ...(rules.length === 0 ? [] : [say.unreadRules(rules)]),
   ];

@@ -1,6 +1,7 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { baseName, filesIn } from "#formats/reading/index.js";
 import { ROUTE_SOURCE } from "#formats/routing/index.js";
+import { findUnsupportedSetting, isUnsupportedFile } from "#formats/unsupported/index.js";
 import {
   type ConfigFormat,
   FORMAT_FACTS,
@@ -40,6 +41,8 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
   const skipped: Sighting[] = [];
   const files = paths.flatMap((path): readonly SignedFile[] => {
     if (NO_CONFIG.test(path)) return [];
+    if (isUnsupportedFile(path) && !isExample(path) && findUnsupportedSetting(tree, path) !== null)
+      skipped.push({ path, reason: isTemplate(path, matches) ? "template" : "unsupported" });
     const dialect = findFormat(path, matches);
     if (dialect === undefined) return [];
     const reason = whySkipped({ dialect, path }, matches);

@@ -29,6 +29,8 @@ export const say = {
   wholeModules: "NixOS hosts without a flake or hive have only the listed modules and their imports.",
   cluster: "Guessed from the server that each node joins.",
   assumption: GUESSED_SEGMENTS,
+  unsupported: (paths: readonly string[]): string =>
+    `These files are in a format that is not read, and any host that only they describe is not on this network: ${list(paths, 8)}.`,
   unused: (names: readonly string[]): string =>
     `Skipped for errors or duplicate addresses, and not on this network: ${list(names, 8)}.`,
 } as const;
@@ -39,6 +41,7 @@ export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
     "Its address or gateway is another host's (an alternative, another site, or a conflict to fix)",
   alternative: "An alternative for a host",
   unreadable: "Has errors (fix them, and run `pointsman init` again)",
+  unsupported: "Sets an address or a route in a format that is not read (its host is unknown, or missing)",
   "not-evaluated": "May have systems that only nix can list",
   template: "A template (render it first)",
   example: "An example, test or old copy (to use it, run `pointsman init` in its directory)",

@@ -1,7 +1,9 @@
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { matchesGlob } from "#formats/reading/index.js";
+import { readUnsupported } from "#formats/unsupported/index.js";
 import {
   type ConfigurationTree,
+  emptyConfiguration,
   type HostConfiguration,
   hostId,
   type KnownPort,
@@ -25,11 +27,14 @@ const USUAL_NAMES = ["eth0", "eth1", "eth2", "eth3", "enp1s0", "enp2s0", "ens3",
 /** Reads a candidate's files. A NIC that they find by MAC address, driver or pattern gets a name that fits. */
 export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate): ReadCandidate {
   const { name, os, entries } = candidate;
+  const etc = /^(?:.*?\/)??etc(?=\/)/.exec(candidate.path)?.[0];
+  const unsupported = etc === undefined || os === "nixos" ? [] : readUnsupported(tree, etc);
   const read = (ports: readonly KnownPort[]): HostConfiguration => {
     const host = { id: hostId(name), os, versions: {}, ports, entries };
-    return mergeConfigurations(
-      entries.map(({ dialect, path }) => CONFIG_FORMATS[dialect].read({ ...tree, host }, path)),
-    );
+    return mergeConfigurations([
+      ...entries.map(({ dialect, path }) => CONFIG_FORMATS[dialect].read({ ...tree, host }, path)),
+      { ...emptyConfiguration(), issues: unsupported },
+    ]);
   };
   const first = read([]);
   const legs = findLegs(first, os === "openwrt");
@@ -50,8 +55,10 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
   for (const [label, id] of labels)
     if (used.has(label) || parseMac(label) !== null)
       unnamed.push(portFor(label, id, [...named, ...unnamed.map((port) => port.name)]));
-  // NixOS runs DHCP on whatever NIC it has.
-  if (os === "nixos" && unnamed.length + named.length === 0) unnamed.push(portFor("*", undefined, []));
+  const unread = unsupported.flatMap(({ about = [] }) => about.filter(isLinkName).map(linkName));
+  // NixOS runs DHCP on whatever NIC it has, and so does dhcpcd.
+  if ((os === "nixos" || unsupported.length > 0) && unnamed.length + named.length + unread.length === 0)
+    unnamed.push(portFor("*", undefined, []));
 
   const configuration =
     unnamed.length + labels.size === 0
@@ -59,7 +66,7 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
       : read([...named.map((nic) => ({ name: nic, mac: null, driver: null })), ...unnamed]);
   const found = findLegs(configuration, os === "openwrt").filter(({ ports }) => ports.every(isLinkName));
   // Without a port, a host whose addresses were not read would count as unplugged.
-  const idle = [...unnamed.map((port) => port.name), ...(os === "nixos" ? named : [])]
+  const idle = [...unnamed.map((port) => port.name), ...unread, ...(os === "nixos" ? named : [])]
     .slice(0, 1)
     .map((link) => ({ link, tag: null, ports: [link], nics: [link], addresses: [], routes: [] }));
   const isWired = found.some(({ nics }) => nics.length > 0);

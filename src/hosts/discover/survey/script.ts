@@ -32,6 +32,7 @@ const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].
  * - `Driver=` matches udev's `ID_NET_DRIVER` (systemd.network(5)); without udev, the device's driver is used instead.
  * - netplan and ifupdown2 do not always print their version, so the package is queried.
  * - NetworkManager's loaded keyfiles are copied, except for VPNs and unused Wi-Fi networks.
+ * - Network files without a reader are copied only while their program uses them, since a copy makes its host unknown.
  * - ifupdown records active links in `/run/network/ifstate`, ifupdown2 in `ifstatenew`.
  * - Excerpts get a path of their own, so that no plan takes one for the host's file.
  * - Other distributions set their networks in control plane flags: static pods, or the MicroK8s argument files.
@@ -65,6 +66,7 @@ done
     [ -z "$name" ] || ! fact "$connected" | grep -qxF -- "$name" || fact networkmanager "$name" "$file"
     case $type:$name in 802-11-wireless: | vpn:*) continue ;; esac
     case $file in /etc/NetworkManager/system-connections/*) copy "$file" ;; esac
+    case $name:$file in ?*:/etc/sysconfig/network-scripts/ifcfg-*) copy "$file" ;; esac
   done
 ) 2>/dev/null
 links=$(ip link 2>/dev/null)
@@ -87,6 +89,12 @@ done
 copy /etc/netplan/*.yaml /run/netplan/*.yaml /lib/netplan/*.yaml
 copy /etc/network/interfaces /etc/network/interfaces.d/*
 copy /etc/systemd/network/*.network /etc/systemd/network/*.netdev /etc/systemd/network/*.link /etc/systemd/network/*.d/*.conf
+if grep -qsE '^[[:space:]]*(static|inform)[[:space:]]' /etc/dhcpcd.conf && grep -qsx dhcpcd /proc/[0-9]*/comm; then copy /etc/dhcpcd.conf; fi
+for folder in /etc/sysconfig/network-scripts /etc/sysconfig/network; do
+  [ -d "$folder" ] || continue
+  case $(systemctl show -p Id network.service 2>/dev/null) in *NetworkManager*) continue ;; esac
+  [ "$(systemctl is-active network 2>/dev/null)" != active ] || copy "$folder"/ifcfg-* "$folder"/route* "$folder"/rule* "$folder"/ifroute-* "$folder"/ifrule-*
+done
 copy /etc/config/network /etc/config/dhcp /etc/config/firewall /etc/config/wireless /etc/nftables.d/*.nft
 if [ -r /etc/ufw/user.rules ] || grep -qsi '^ENABLED=.*yes' /etc/ufw/ufw.conf; then copy /etc/default/ufw /etc/ufw/*.conf /etc/ufw/*.rules; fi
 if [ ! -e /etc/NIXOS ] && [ ! -d /etc/nixos ]; then
