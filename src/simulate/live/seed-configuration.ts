@@ -1,5 +1,6 @@
 import {
   type BootStep,
+  DEFAULT_MTU,
   type DynamicLink,
   type Host,
   type HostConfiguration,
@@ -8,6 +9,7 @@ import {
   isSameDestination,
   type LinkName,
   leasedPart,
+  linkOf,
   MAIN_TABLE,
   networkOf,
   type Operation,
@@ -194,9 +196,24 @@ function learntOperations(
     (a, b) => Number(a.gateway !== null) - Number(b.gateway !== null),
   );
   return [
+    ...(addresses.length === 0 ? [] : learntMtu(host, dynamic, stated)),
     ...addresses.map((address) => ({ kind: "address-add", address }) as const),
     ...inOrder.map((route) => ({ kind: "route-append", route }) as const),
   ];
+}
+
+/** The MTU of a NIC whose files set none. A link that the files create may have its own from the links below it. */
+function learntMtu(
+  host: Host,
+  { link, protocol, ignoresMtu }: DynamicLink,
+  stated: readonly Operation[],
+): readonly Operation[] {
+  const mtu = linkOf(host, link)?.mtu ?? DEFAULT_MTU;
+  if (protocol !== "dhcp" || ignoresMtu || mtu === DEFAULT_MTU) return [];
+  const isStated = stated.some(
+    (each) => (each.kind === "link-mtu" || each.kind === "link-add") && isAboutLink(each, link),
+  );
+  return isStated ? [] : [{ kind: "link-mtu", link, mtu }];
 }
 
 /** Protocols of routes that come with a dynamic address; /etc/iproute2/rt_protos. */
