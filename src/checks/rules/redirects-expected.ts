@@ -1,5 +1,6 @@
-import { groupBy } from "#model/index.js";
-import { FAMILIES, IPV6 } from "#model/ip/index.js";
+import { addressesOfLink, groupBy, type HostId } from "#model/index.js";
+import { FAMILIES, hostPrefix, IPV6 } from "#model/ip/index.js";
+import { topologyOf } from "#simulate/dataplane/index.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -16,7 +17,10 @@ export const redirectsExpected = defineRule({
 function check(input: CheckInput): readonly Found[] {
   const icmp = input.family === IPV6 ? "ICMPv6" : "ICMP";
   const redirects = input.flows().flatMap((flow) => flow.redirects ?? []);
-  return [...groupBy(redirects, ({ host }) => host)].map(([sender, sent]) => ({
+  const senders = [...groupBy(redirects, ({ host }) => host)].filter(
+    ([host]) => !isRoutedFabric(input, host),
+  );
+  return senders.map(([sender, sent]) => ({
     severity: "warning",
     message: `\`${sender}\` will send ${icmp} redirects: it forwards packets back out of the incoming interface.`,
     host: sender,
@@ -30,6 +34,18 @@ function check(input: CheckInput): readonly Found[] {
     },
     wayOut: fixOn(input, `\`${sender}\``),
   }));
+}
+
+/** A device whose hosts all have single addresses stands for a provider's routed network, where no direct route would work. */
+function isRoutedFabric({ snapshot, fleet }: CheckInput, id: HostId): boolean {
+  const devices = new Set(fleet?.hosts.flatMap((host) => (host.device ? host.id : [])));
+  if (!devices.has(id)) return false;
+  const addresses = topologyOf(snapshot)
+    .domains.filter((members) => members.some(({ host }) => host.id === id))
+    .flat()
+    .flatMap(({ host, link }) => (devices.has(host.id) ? [] : addressesOfLink(host, link.name)))
+    .filter(({ scope }) => scope === "global");
+  return addresses.length > 0 && addresses.every(({ ip, length }) => length === hostPrefix(ip).length);
 }
 
 function fixOn({ family }: CheckInput, hosts: string): string {
