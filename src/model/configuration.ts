@@ -1,6 +1,6 @@
 import type { Cidr, Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { DnsConfiguration } from "./dns-settings.js";
-import type { FlannelBackend } from "./flannel/objects.js";
+import type { FlannelBackend } from "./flannel-objects.js";
 import type { Address } from "./host.js";
 import type { LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";

@@ -3,7 +3,7 @@ import type { NodeComponent } from "./components.js";
 import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
-import type { FlannelObjects } from "./flannel/objects.js";
+import type { FlannelObjects } from "./flannel-objects.js";
 import type { HostOwners } from "./host-owners.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";

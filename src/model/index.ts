@@ -149,6 +149,7 @@ export {
   type NodeFlannel,
   restartFlannelPod,
 } from "./flannel/node-flannel.js";
+export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js";
 export {
   FLANNEL_ANNOTATION_PREFIX,
   FLANNEL_ANNOTATIONS,
@@ -161,8 +162,7 @@ export {
   type FlannelObjects,
   isFlannelPattern,
   OWN_NODE_ADDRESS,
-} from "./flannel/objects.js";
-export { writeOut, writeOutPart, writeOutSnapshot } from "./flannel/write-out.js";
+} from "./flannel-objects.js";
 export type {
   Cluster,
   ClusterMember,

@@ -3,12 +3,12 @@ import { shellQuote } from "#model/text/index.js";
 import { type K3sConfiguration, valuesOfFlag } from "../configuration.js";
 import { DISTRIBUTIONS } from "../distribution.js";
 import { holdsIp } from "../family-view.js";
+import type { FlannelBackend, FlannelFlags, FlannelNode, FlannelObjects } from "../flannel-objects.js";
 import type { Cluster } from "../fleet.js";
 import type { Host } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { hasOtherCni, linksInUse } from "../left-overs.js";
 import { isReservedBy } from "../link-role.js";
-import type { FlannelBackend, FlannelFlags, FlannelNode, FlannelObjects } from "./objects.js";
 
 /** flannel on one node, whichever distribution it belongs to. */
 export interface NodeFlannel {
