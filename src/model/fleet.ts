@@ -1,5 +1,6 @@
 import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
 import type { FlannelBackend } from "./flannel-objects.js";
+import type { FileOwner } from "./file-owners.js";
 import type { ConfigFormat } from "./format-facts.js";
 import type { HostFacts } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";
@@ -42,6 +43,8 @@ export interface FleetHost {
   readonly console?: string;
   /** Relative to the config directory (`--from`, `--to`). */
   readonly configuration: readonly ConfigurationFile[];
+  /** Whether a program writes its network files, whatever their marks say; missing if not stated. */
+  readonly fileOwners?: Readonly<Partial<Record<FileOwner, boolean>>>;
   /** The known MAC addresses of physical links. */
   readonly macs: ReadonlyMap<LinkName, Mac>;
   /** Sysctls of the platform below `net.ipv4.`, before its configuration is applied. */

@@ -119,6 +119,13 @@ export {
   withView,
   withWholeView,
 } from "./family-view.js";
+export {
+  CLOUD_INIT_WRITES_NETWORK,
+  disablesCloudInit,
+  FILE_OWNERS,
+  type FileOwner,
+  findMarkedOwners,
+} from "./file-owners.js";
 export { findPlug, indexSockets, type Plug, plugText, type Sockets } from "./find-plug.js";
 export type {
   BaseChain,

@@ -1,4 +1,5 @@
 import { findRisks } from "#edit/harm/index.js";
+import { findOldPeers, findOwnerCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import {
   describeLosses,
@@ -26,6 +27,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   remarks: ({ after }) =>
     (after.remarks ?? []).map((message) => ({ kind: "request", message, isRemark: true })),
   whole: (change) => (hasFile(change.outcome) && !change.isGuarded ? listWholeCaveats(change) : []),
+  oldPeers: (change) => (change.outcome.kind === "unknown" ? findOldPeers(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
   losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
   unwritten: (change) =>
@@ -53,6 +55,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
 /** The caveats that follow from the two states of the whole change. The proved part of a guarded plan may lack the hosts in question. */
 const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat[]>> = {
   risks: (ends) => findRisks(ends),
+  owners: (ends) => findOwnerCaveats(ends),
   interfaces: ({ request: { ports }, before, after }) =>
     findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),
 };

@@ -39,13 +39,13 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.2.1": {
-    plan: "252932b76447",
+    plan: "c2c16f469590",
     run: "685b73c990d5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "28985f417f37",
     pins: "9d3565cde72f",
-    fleet: "8950ecfd592f",
+    fleet: "508af1fbedbe",
     change: "9df8343b9a6e",
   },
 };

@@ -29,6 +29,7 @@ async function carry(
       caveats: [
         { kind: "rules", message: "x" },
         { kind: "backend", message: "x" },
+        { kind: "owner", message: "Set it." },
       ],
     }),
   });
@@ -52,17 +53,17 @@ async function carry(
 }
 
 it.each<[RunOutcome, string | null, object]>([
-  [{ kind: "done" }, null, { workLeft: ["backend", "rules"] }],
+  [{ kind: "done" }, null, { workLeft: ["backend", "rules"], forOwners: ["Set it."] }],
   [{ kind: "rolled-back", why: "" }, null, {}],
   [{ kind: "kept", phases: 1, why: "" }, null, {}],
   [{ kind: "refused", why: "", hint: "" }, null, { logins: ["denied"] }],
   [{ kind: "left", armed: [] }, "text", {}],
 ])("A run that ends as %j keeps the text %s, and reports %j", async (outcome, text, expected) => {
   const {
-    report: { workLeft, logins, notes },
+    report: { workLeft, forOwners, logins, notes },
     folder,
   } = await carry(outcome);
-  expect([keptText(folder, DIGEST), { workLeft, logins }, notes]).toEqual([text, expected, []]);
+  expect([keptText(folder, DIGEST), { workLeft, forOwners, logins }, notes]).toEqual([text, expected, []]);
 });
 
 it.each<[string[], Partial<RunProgram>]>([

@@ -74,6 +74,8 @@ export async function carryOut(
   await webhook?.settle();
   const read = outcome.kind === "done" ? readPlanOfRun(folder) : null;
   const workLeft = read === null ? [] : findWorkLeft(read.plan.caveats ?? [], read);
+  const forOwners =
+    read?.plan.caveats?.flatMap(({ kind, message }) => (kind === "owner" ? message : [])) ?? [];
   return {
     runId: program.runId,
     folder: folder.path,
@@ -83,6 +85,7 @@ export async function carryOut(
     entries: journal.entries(),
     notes,
     ...(workLeft.length === 0 ? {} : { workLeft }),
+    ...(forOwners.length === 0 ? {} : { forOwners }),
     ...(outcome.kind === "refused" && { logins: run.hosts.failedLogins?.() ?? [] }),
   };
 }

@@ -88,6 +88,7 @@ const TOLD: readonly string[] = [
   "loss",
   "cut-off",
   "pins",
+  "owner",
   "unsupported",
   "policy-gap",
   "failed-starts",

@@ -92,6 +92,7 @@ function convertHost(name: string, host: HostDocument, tree: YamlTree): FleetHos
     configuration: (host.configuration ?? []).flatMap((entry, index) =>
       convertConfiguration(entry, keySourceAt(tree, [...path, "configuration", index])),
     ),
+    ...(host.fileOwners && { fileOwners: host.fileOwners }),
     macs: new Map(
       Object.entries(host.macs ?? {}).flatMap(([link, text]) => {
         const mac = parseMac(text);

@@ -37,6 +37,7 @@ export const EXAMPLES = {
   configuration: "[{ netplan: n1/netplan }]",
   at: "/etc/netplan",
   macs: '{ eth0: "52:54:00:12:34:56" }',
+  fileOwners: "{ cloud-init: false }",
   drivers: "{ eth0: virtio_net }",
   versions: "{ systemd: 252 }",
   sysctls: "{ net.ipv4.ip_forward: 1 }",

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
-import { FLANNEL_BACKENDS, LISTED_FORMATS, PROGRAMS } from "#model/index.js";
+import { FILE_OWNERS, FLANNEL_BACKENDS, LISTED_FORMATS, PROGRAMS } from "#model/index.js";
 import { parseIp, parseMac } from "#model/ip/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
 import { parseHostAddress } from "./host-address.js";
@@ -92,6 +92,10 @@ const host = z.strictObject({
     .describe(
       "Files or directories relative to the config directory (--from, --to), in the order the platform applies them.",
     ),
+  fileOwners: z
+    .partialRecord(z.enum(FILE_OWNERS), z.boolean())
+    .optional()
+    .describe("Whether a program writes the host's network files. Overrides their names and comments."),
   macs: z.record(link, ethernet).optional().describe("MAC addresses of physical interfaces."),
   drivers: z
     .record(link, line)

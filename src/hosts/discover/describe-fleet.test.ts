@@ -42,6 +42,15 @@ describe("A host with the files of a cluster", () => {
   });
 });
 
+it.each([
+  ["file /etc/netplan/50-cloud-init.yaml\ndisowned cloud-init\n", true],
+  ["file /etc/netplan/50-cloud-init.yaml\n", false],
+  ["file /etc/netplan/60-site.yaml\ndisowned cloud-init\n", false],
+])("A host that says %j is noted as free of cloud-init: %s", (said, isNoted) => {
+  const { tree } = summarise(host("a", NODE, said)).described;
+  expect(JSON.stringify(tree).includes('"fileOwners":{"cloud-init":false}')).toBe(isNoted);
+});
+
 describe("A host without a default route", () => {
   it.each([
     ["10.0.0.1/24", 1, "router"],

@@ -1,6 +1,7 @@
 import {
   FORMAT_FACTS,
   factsOfService,
+  findMarkedOwners,
   groupBy,
   type HostId,
   type HostRole,
@@ -86,11 +87,18 @@ function describeHost(host: FoundHost, role: HostRole, known: KnownFleet): TreeM
     ssh: host.ssh ?? undefined,
     configuration:
       files.length === 0 ? undefined : files.map(({ dialect, at }) => ({ [dialect]: copyOf(host.id, at) })),
+    fileOwners: unlessEmpty(describeFormerOwners(host)),
     macs: unlessEmpty(Object.fromEntries(host.macs)),
     drivers: unlessEmpty(describeDrivers(host)),
     versions: unlessEmpty(describeVersions(host, files)),
     sysctls: unlessEmpty(sysctlsOf(host, stoppedUnitOf(host, known.clusters))),
   });
+}
+
+/** `fileOwners` of a host: the programs that have left their marks on its files, but are turned off. */
+function describeFormerOwners({ survey: { files, disowned = [] } }: FoundHost): TreeMap {
+  const marked = new Set<string>([...files].flatMap(([path, text]) => findMarkedOwners(path, text)));
+  return Object.fromEntries(disowned.filter((owner) => marked.has(owner)).map((owner) => [owner, false]));
 }
 
 /** Sysctls that packages and installers set without any network configuration. The kernel's default is 0. */

@@ -159,12 +159,15 @@ const caveat = z.strictObject({
     "quorum-moves",
     "cut-off",
     "loss",
+    "owner",
   ]),
   message: z.string().min(1),
   /** It only says how a change file was applied, and has no bearing on the verdict. */
   isRemark: z.literal(true).exactOptional(),
   /** For kind `pins`: all locations. The message names only the first. */
   pins: pinGroup.exactOptional(),
+  /** For kind `owner`: all values to set in the sources of generated files. The message has only the first. */
+  values: z.array(z.string()).exactOptional(),
   /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */
   notCovered: z.string().min(1).exactOptional(),
   /** The fleet file accepts that, so `--strict` does too. */

@@ -35,6 +35,8 @@ export interface RunReport {
   readonly notes: readonly string[];
   /** Work that the plan leaves to the operator after a successful run, if any. */
   readonly workLeft?: readonly WorkLeft[];
+  /** After a successful run: what to set in the programs that generate its files, as the plan says it. */
+  readonly forOwners?: readonly string[];
   /** Of a run that was refused: the logins that failed. */
   readonly logins?: readonly LoginFailure[];
 }

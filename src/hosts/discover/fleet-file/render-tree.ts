@@ -2,7 +2,7 @@ import { stringify } from "yaml";
 import { isTreeList, isTreeMap, type Tree, type TreeComment, type TreeMap } from "./described.js";
 
 /** Mappings that are easy to read on a single line. */
-const IN_ONE_LINE = /^(?:macs|drivers|versions|sysctls|links|routes)$/;
+const IN_ONE_LINE = /^(?:fileOwners|macs|drivers|versions|sysctls|links|routes)$/;
 const WIDTH = 110;
 
 /** The position of an entry: its key path and indentation. */

@@ -10,6 +10,8 @@ export interface HostSurvey {
   /** Versions of the installed programs, as digits and dots. */
   readonly versions: HostFacts["versions"];
   readonly isProxmox: boolean;
+  /** The programs that leave its network files alone, although these may have their marks; missing if there are none. */
+  readonly disowned?: readonly string[];
   /** The queried systemd units that are running. */
   readonly active: ReadonlySet<string>;
   /** Units of k3s and RKE2 that start at boot. */

@@ -31,6 +31,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     osVersion,
     versions: readVersions([...all("version").map(splitOnce), [id, osVersion]]),
     isProxmox: parts.some(({ key }) => key === "proxmox"),
+    ...(all("disowned").length > 0 && { disowned: all("disowned") }),
     active: new Set(all("active")),
     enabled: new Set(all("enabled")),
     hardware: new Set(all("hardware")),

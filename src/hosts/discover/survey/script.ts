@@ -1,5 +1,6 @@
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import {
+  CLOUD_INIT_WRITES_NETWORK,
   DISTRIBUTIONS,
   IS_RESOLV_CONF_GENERATED,
   NODE_PROGRAMS,
@@ -53,6 +54,8 @@ systemctl --version 2>/dev/null | sed -n '1s/^systemd /version systemd /p'
 dpkg-query -W -f '\${Status} \${Package} \${Version}\\n' netplan.io netplan-generator ifupdown ifupdown2 2>/dev/null | sed -n 's/^[a-z]* ok installed /version /p'
 [ ! -d /etc/netplan ] || rpm -q --qf 'version netplan %{VERSION}\\n' netplan 2>/dev/null | grep '^version '
 [ ! -d /etc/pve ] || fact proxmox
+${CLOUD_INIT_WRITES_NETWORK} || fact disowned cloud-init
+[ ! -f /etc/network/.pve-ignore.interfaces ] && [ ! -f /etc/systemd/network/.pve-ignore.eth0.network ] || fact disowned proxmox-container
 for unit in systemd-networkd NetworkManager networking ${NODE_PROGRAMS.flatMap(servicesOf).join(" ")} snap.microk8s.daemon-kubelite kubelet keepalived; do
   [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || fact active "$unit"
 done

@@ -215,6 +215,12 @@ describe("The report of a run", () => {
     );
   });
 
+  it("repeats what to set in the owner of a file", () => {
+    const run = { runId: RUN, folder: "/R", program: exampleProgram({}), checks: [], notes: [], entries: [] };
+    const text = renderRunText({ ...run, outcome: { kind: "done" }, forOwners: ["Set it in Ansible."] });
+    expect(text).toContain("Next: Set it in Ansible.");
+  });
+
   it("names neither phases nor a journal if the run never started", () => {
     const run = {
       runId: RUN,

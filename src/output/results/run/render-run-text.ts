@@ -24,6 +24,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
   const didNothing = outcome.kind === "done" && run.program.phases.length === 0;
   const next = [
     ...say.workLeftLines(run),
+    ...(run.forOwners ?? []),
     ...(didNothing ? [] : say.nextLines(outcome, runId, isRollbackAsked(entries))),
   ];
   return joinBlocks([

@@ -1,5 +1,5 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
-import type { HostId } from "#model/index.js";
+import { CLOUD_INIT_WRITES_NETWORK, type HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, failed, warning } from "./finding.js";
 import { say } from "./messages.js";
@@ -10,13 +10,8 @@ import { say } from "./messages.js";
  */
 const AT_EVERY_BOOT = /^(?:azure|gce|hetzner|scaleway|smartos|rbx|aliyun)/;
 
-/**
- * Prints cloud-init's data source, or nothing if it does not run or leaves the network alone. `network: {config: disabled}` may be
- * written on one line or two.
- */
-const SCRIPT = `[ -e /run/cloud-init/enabled ] || exit 0
-! grep -q network-config=disabled /proc/cmdline || exit 0
-! cat /etc/cloud/cloud.cfg /etc/cloud/cloud.cfg.d/*.cfg 2>/dev/null | grep -v '^ *#' | tr -d ' \\n{}"' | grep -q network:config:disabled || exit 0
+/** Prints cloud-init's data source, or nothing if it does not run or leaves the network alone. */
+const SCRIPT = `${CLOUD_INIT_WRITES_NETWORK} || exit 0
 cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
 
 /** No file that is written belongs to cloud-init, which would undo the change with a later boot. */
@@ -34,7 +29,7 @@ export const cloudInit: PreflightRule = {
         if (source === "") return [];
         return AT_EVERY_BOOT.test(source)
           ? [failed(say.cloudInitAlways(source), say.cloudInitHint)]
-          : [warning(say.cloudInit, say.cloudInitHint)];
+          : [warning(say.cloudInit, say.cloudInitSource)];
       },
     }),
 };

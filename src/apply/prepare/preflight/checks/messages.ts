@@ -62,6 +62,8 @@ export const say = {
     `cloud-init rewrites the changed files at every boot (data source \`${source}\`). A reboot would undo the change.`,
   cloudInit:
     "cloud-init manages the changed files. It rewrites them if the instance ID changes, for example after you edit the cloud-init settings.",
+  cloudInitSource:
+    "After the run, set the same values in its source, such as Terraform. If you cannot, write `network: {config: disabled}` to /etc/cloud/cloud.cfg.d/99-disable-network-config.cfg on the host.",
   cloudInitHint:
     "Write `network: {config: disabled}` to /etc/cloud/cloud.cfg.d/99-disable-network-config.cfg on the host.",
   networkManagerWell: "No changed interface has a conflicting NetworkManager profile.",
