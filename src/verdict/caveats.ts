@@ -1,5 +1,5 @@
 import { findRisks } from "#edit/harm/index.js";
-import { findOldPeers, findOwnerCaveats } from "#edit/owners/index.js";
+import { findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import {
   describeLosses,
@@ -56,6 +56,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
 const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat[]>> = {
   risks: (ends) => findRisks(ends),
   owners: (ends) => findOwnerCaveats(ends),
+  sources: (ends) => findSourceCaveats(ends),
   interfaces: ({ request: { ports }, before, after }) =>
     findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),
 };

@@ -1,5 +1,6 @@
 import { causesFirst } from "#checks/index.js";
 import { refuseHarm } from "#edit/harm/index.js";
+import { stopAtSources } from "#edit/owners/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
 import { findSilencedPool, findStrandedService } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
@@ -145,6 +146,12 @@ export const TO_REST: readonly Objection<ReviewedChange>[] = [
     name: "unmodelled-lines",
     leadsTo: "guardable",
     find: ({ outcome, lines }) => stopAtLines(outcome, lines),
+  },
+  {
+    name: "unrendered-sources",
+    leadsTo: "guardable",
+    isCheck: true,
+    find: (change) => (hasFile(change.outcome) ? stopAtSources(change) : null),
   },
 ];
 

@@ -141,3 +141,49 @@ it.each<[string, Site]>([
 ])("A file that %s has no owner", async (_, site) => {
   expect((await plan(site)).text).toMatch(/^Proved safe/);
 });
+
+describe("An edit to the sources of generated files", () => {
+  const VARS = "group_vars/all.yml";
+  const edit = (path: string, from: string, to: string, own: Files = { [SITE]: netplan(ANSIBLE) }): Site => ({
+    old: { ...own, [path]: `${from}\n` },
+    edits: { [path]: `${to}\n` },
+  });
+  const variable = (mtu: number): string => `variable "mtu" {\n  default = ${mtu}\n}`;
+
+  it.each([
+    edit(VARS, "gateway: 10.5.0.1", "gateway: 10.9.9.9"),
+    edit(VARS, "gateway: 10.5.0.1", ""),
+    edit(VARS, "node_mtu: 1500", "node_mtu: 9000"),
+    edit(VARS, "nic: eth0", "nic: ens18"),
+    edit(VARS, "a:\n  ip: 10.5.0.11\nb:\n  ip: 10.5.0.12", "a:\n  ip: 10.5.0.12\nb:\n  ip: 10.5.0.11"),
+    edit("templates/netplan.j2", "- {{ ip }}/24", "- {{ ip }}/16"),
+    edit("vm.tf", variable(1500), variable(9000), { [CLOUD]: netplan() }),
+  ])("is unknown if it changes a network value: $edits", async (site) => {
+    const { code, text } = await plan(site);
+    expect(text).toMatch(/^Unknown.*Network values change in [\w/.]+:\d/);
+    expect(code).toBe(3);
+  });
+
+  it.each([
+    edit(VARS, "gateway: 10.5.0.1\nversion: 1.2", "version: 1.3\ngateway: 10.5.0.1 # was 10.5.0.9"),
+    edit(VARS, "gateway: 10.5.0.1", "gateway: 10.9.9.9", { [SITE]: netplan() }),
+    edit("dns.tf", 'a = "10.5.0.1"', 'a = "10.9.9.9"'),
+  ])("is nothing to do without such a value, or without files of that program: $edits", async (site) => {
+    expect((await plan(site)).text).toMatch(/^Nothing to do/);
+  });
+
+  it.each([
+    ["10.5.0.2", /^Proved: /],
+    ["10.9.9.9", /^Unknown/],
+  ])("to %s, beside a rendering with 10.5.0.2, gives %s", async (gateway, verdict) => {
+    const { old, edits } = edit(VARS, "gateway: 10.5.0.1", `gateway: ${gateway}`);
+    const { text } = await plan({ old, edits: { ...edits, [SITE]: netplan(ANSIBLE, "10.5.0.2") } });
+    expect(text).toMatch(verdict);
+  });
+
+  it("is named as not covered with --override-check", async () => {
+    const { code, text } = await plan(edit(VARS, "ntp: 10.5.0.1", "ntp: 10.9.9.9"), "--override-check");
+    expect(text).toContain("Not covered: changed variables or templates");
+    expect(code).toBe(0);
+  });
+});

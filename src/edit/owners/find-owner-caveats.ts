@@ -1,19 +1,12 @@
 import { findLosses } from "#edit/pins/index.js";
-import { type FileOwner, findMarkedOwners, type Group, grouped, type HostId } from "#model/index.js";
+import { findMarkedOwners, type Group, grouped, type HostId } from "#model/index.js";
 import { findIps, formatIp } from "#model/ip/index.js";
 import { hostList } from "#model/text/index.js";
-import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { compareValues, listValues, renderProxmoxOptions } from "./changed-values.js";
-import { findOwner } from "./find-owner.js";
+import { findEditedFiles, type OwnedFile } from "./edited-files.js";
 import { say } from "./messages.js";
-
-interface OwnedFile {
-  readonly owner: FileOwner;
-  readonly host: HostId;
-  readonly path: string;
-  readonly at: string | null;
-}
 
 /** One caveat for each program that would write the old values back, with the values to set in its sources. */
 export function findOwnerCaveats(ends: NetworkEnds): readonly Caveat[] {
@@ -27,28 +20,6 @@ export function findOwnerCaveats(ends: NetworkEnds): readonly Caveat[] {
     return [{ kind: "owner", message: say.owned(files[0].owner, places, values), values }];
   });
   return [...edited, ...findOldPeers(ends)];
-}
-
-/** The files with an owner in which more than comments change. */
-function findEditedFiles({ before, after }: NetworkEnds): readonly OwnedFile[] {
-  const [old, young] = [before.tree, after.tree];
-  if (old === null || young === null) return [];
-  const hosts = new Map(after.fleet?.hosts.map((host) => [`${host.id}`, host]));
-  return findChangedFiles(before, after).flatMap((file) => {
-    const { path, at } = file;
-    const host = hosts.get(file.host);
-    const [was, is] = [old.read(path), young.read(path)];
-    if (host === undefined || withoutComments(was) === withoutComments(is)) return [];
-    const owner = findOwner(host, { ...file, text: was ?? is ?? "" }, young);
-    return owner === null ? [] : { owner, host: host.id, path, at };
-  });
-}
-
-function withoutComments(text: string | null): string {
-  return (text ?? "")
-    .split("\n")
-    .filter((line) => !/^\s*(?:[#;]|$)/.test(line))
-    .join("\n");
 }
 
 function describeHost(

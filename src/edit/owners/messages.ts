@@ -78,6 +78,11 @@ export const say = {
     const index = /^eth(\d+)$/.exec(link)?.[1];
     return owner === "cloud-init" && index !== undefined ? [`\`ipconfig${index} = "${options}"\``] : [];
   },
+  sources: (owners: readonly FileOwner[], places: readonly string[]): string =>
+    `Network values change in ${fewQuoted(places)}. The files that ${owners.map((owner) => (owner === "other" ? "another program" : OWNERS[owner].title)).join(" or ")} generates do not show that, so its effect is unknown.`,
+  render:
+    "Render the hosts' files on both sides, and plan between them. If these lines do not reach those files, pass `--override-check`.",
+  sourcesLeftOut: "changed variables or templates",
   peer: (from: string, to: string | null): string => (to === null ? `remove ${from}` : `${from} -> ${to}`),
   oldPeers: (values: readonly string[]): string =>
     `Proxmox SDN's tunnels use addresses that the change removes, so guests on different nodes would lose contact. Add the new addresses in a change of their own. Then update \`peers\` in \`/etc/pve/sdn/zones.cfg\` (for EVPN, \`controllers.cfg\`): ${listValues(values)}. Run ${APPLY_SDN} and \`pointsman init\`, and remove the old addresses last.`,
