@@ -24,11 +24,13 @@ import { FLEET_FILE } from "#workspace/index.js";
 import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
 import { initFleet } from "./init.js";
 import { initFromFiles, isFleetOfFiles } from "./init-from-files.js";
+import { readInventory } from "./read-inventory.js";
 import { renderInitJson } from "./render-init.js";
 
 interface InitOptions extends HostOptions {
   readonly measure?: true;
   readonly files?: true;
+  readonly inventory?: string;
   readonly remove?: string;
   readonly json?: true;
   readonly sudoers?: string;
@@ -48,6 +50,7 @@ export function registerInit(program: Command, context: CommandContext): void {
     .argument("[hosts...]", "[user@]host[:port] (default: search the files, or refresh pointsman.yaml)");
   addMeasureOption(addHostOptions(command))
     .option("--files", "search the config files, even if pointsman.yaml did not come from them")
+    .option("--inventory <file>", "also log in to the hosts of this Ansible inventory")
     .option("--remove <names>", "remove these hosts from pointsman.yaml (comma-separated)")
     .addOption(noNixOption())
     .option("--json", "print JSON")
@@ -65,6 +68,11 @@ async function runInit(
   context: CommandContext,
 ): Promise<void> {
   const { sudoers, hostProgram: program, output, guarded = false } = options;
+  if (options.inventory !== undefined && (options.files ?? sudoers ?? program) !== undefined)
+    throw usageFailure(
+      "`--inventory` does not work with `--files`, `--sudoers` or `--host-program`.",
+      "Pass only one of them.",
+    );
   if (guarded && sudoers === undefined)
     throw usageFailure("`--guarded` works only with `--sudoers`.", "Add `--sudoers USER`, or remove it.");
   if (sudoers === undefined && program === undefined) return findFleet(hosts, options, context);
@@ -94,12 +102,25 @@ async function findFleet(
       "`--output` works only with `--sudoers` or `--host-program`.",
       "Remove it. `pointsman init HOST` writes several files to the current directory.",
     );
-  if (options.files ?? (hosts.length === 0 && isFleetOfFiles(".")))
+  const { inventory } = options;
+  if (options.files ?? (hosts.length === 0 && inventory === undefined && isFleetOfFiles(".")))
     return searchFiles(hosts, options, context);
   const reach = readHostOptions(options, context);
   const note = (text: string): void => context.note(`${text}\n`);
   const remove = options.remove?.split(",").map((name) => name.trim()) ?? [];
-  const result = orFail(await initFleet({ hosts, remove, folder: ".", reach, now: new Date(), note }));
+  const listed = inventory === undefined ? [] : [...orFail(await readInventory(inventory, note))];
+  const names = new Map(listed.map(([name, ssh]) => [ssh, name]));
+  const result = orFail(
+    await initFleet({
+      hosts: [...hosts, ...names.keys()],
+      names,
+      remove,
+      folder: ".",
+      reach,
+      now: new Date(),
+      note,
+    }),
+  );
   checkPlaces(result.files);
   keepSettings(options, context);
   const state = new Map<string, string>();
@@ -180,6 +201,7 @@ Examples:
   pointsman init root@node-1
   pointsman init root@node-1 root@router --accept-new-host-keys
   pointsman init
+  pointsman init --inventory inventory.ini
   pointsman init --remove node-4
   pointsman init --sudoers ops
   pointsman init --host-program -o pointsman-host

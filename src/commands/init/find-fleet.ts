@@ -31,6 +31,8 @@ export interface SearchRequest {
   readonly logins: InitLogins;
   /** The hosts named by the user and those in the fleet file. */
   readonly seeds: readonly SshDestination[];
+  /** The preferred names of hosts, by SSH destination. */
+  readonly names?: ReadonlyMap<string, string> | undefined;
   readonly known: OpenFleetFile["known"];
   /** Whether a neighbour is a router whose export the fleet file refers to. Such a router is neither queried nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
@@ -217,7 +219,7 @@ function withDomain(name: string, like: SshDestination): readonly string[] {
 }
 
 function nameAll(
-  { known, logins }: SearchRequest,
+  { known, logins, names }: SearchRequest,
   machines: readonly Machine[],
   strangers: readonly (Stranger & NoLogin)[],
 ): Pick<SearchResult, "fleet" | "states"> {
@@ -232,6 +234,7 @@ function nameAll(
     [
       ...hosts.map(({ state, survey, destination, macs }) => ({
         names: [
+          names?.get(destination.ssh) ?? "",
           ...nodeNameOf(inBothFamilies(state).addresses.map(({ ip }) => ip)),
           destination.host,
           survey.hostname,

@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   describeRepository,
+  findInventory,
   renderGatewayChange,
   renderRepositorySummary,
   type SkippedFile,
@@ -48,7 +49,8 @@ export function initFromFiles(folder: string): Result<FilesResult, Failure> {
   const last = stored === null || file.known.hosts.length === 0 ? null : { skipped: [], ...stored };
   const found = describeRepository(repository.value, file.known, last);
   const { fleet, skipped } = found;
-  if (found.hosts.length === 0) return err(say.nothingFound(skippedLines(skipped)));
+  if (found.hosts.length === 0)
+    return err(say.nothingFound(skippedLines(skipped), findInventory(repository.value.paths)));
   const { text, changes } = file.update(fleet, last?.fleet ?? null);
   const problems = problemsOf(text);
   if (isSpoilt(file.text, text)) return err(say.wouldSpoil(join(folder, FLEET_FILE), problems, true));

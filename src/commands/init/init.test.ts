@@ -1,8 +1,9 @@
-import { mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { type Failure, type Result, sha256Of } from "#model/index.js";
+import { runHere } from "../../../test/cli/in-process.js";
 import { compareCopies } from "./compare-copies.js";
 import { isSpoilt } from "./fleet-problems.js";
 import { type InitResult, initFleet } from "./init.js";
@@ -43,6 +44,28 @@ describe("initFleet", () => {
     expect(await init(["127.0.0.1:1"])).toMatchObject({
       error: { kind: "unreadable", where: expect.any(String) },
     });
+  });
+});
+
+describe("In an Ansible repository, init", () => {
+  it("takes no role for a host, and suggests the inventory", async () => {
+    for (const name of ["tasks", "files"]) mkdirSync(join(folder, "roles/base", name), { recursive: true });
+    writeFileSync(join(folder, "inventory.ini"), "n1\n");
+    writeFileSync(join(folder, "roles/base/tasks/main.yml"), "[]\n");
+    const netplan = "network:\n  version: 2\n  ethernets:\n    eth0: { dhcp4: true }\n";
+    writeFileSync(join(folder, "roles/base/files/50-cloud-init.yaml"), netplan);
+    const { code, stderr } = await runHere(folder, ["init", "--no-nix"]);
+    expect([code, stderr.replace(/\s+/g, " ")]).toEqual([
+      64,
+      expect.stringContaining("init --inventory inventory.ini"),
+    ]);
+  });
+
+  it("says that --inventory needs Ansible", async () => {
+    const { code, stderr } = await runHere(folder, ["init", "--inventory", "inventory.ini"], {
+      PATH: folder,
+    });
+    expect([code, stderr]).toEqual([64, expect.stringContaining("is not installed")]);
   });
 });
 

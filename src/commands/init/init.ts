@@ -37,6 +37,8 @@ import { type FleetFile, type UpdatedFleet, updateFleet } from "./update-fleet.j
 export interface InitRequest {
   /** The hosts as the user names them. If empty, those in the existing fleet file. */
   readonly hosts: readonly string[];
+  /** The names that new hosts get, by SSH destination. Others get their own. */
+  readonly names?: ReadonlyMap<string, string>;
   /** The names of the hosts to remove from the fleet file. */
   readonly remove?: readonly string[];
   /** The working directory, in which the fleet file exists or is created. */
@@ -82,9 +84,9 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   const seeds = findSeeds(request.hosts, { ...file.known, hosts: staying });
   if (!seeds.ok) return seeds;
   return closeAfter(openLogins(request.reach), async (logins) => {
-    const { note } = request;
+    const { note, names } = request;
     const isExported = buildIsExported(request.folder, file.known);
-    const found = await findFleet({ logins, seeds: seeds.value, known: file.known, isExported, note });
+    const found = await findFleet({ logins, seeds: seeds.value, names, known: file.known, isExported, note });
     return found.fleet.hosts.length === 0
       ? err(say.nobodyAnswered(found.silent))
       : write(request, file, found);

@@ -1,6 +1,6 @@
-import type { SilentHost } from "#hosts/discover/index.js";
+import type { Inventory, SilentHost } from "#hosts/discover/index.js";
 import { fails } from "#model/index.js";
-import { plural } from "#model/text/index.js";
+import { plural, shellQuote } from "#model/text/index.js";
 
 /** All messages of this directory. */
 export const say = {
@@ -42,11 +42,27 @@ export const say = {
     message: "No hosts were given, and no `pointsman.yaml` in this directory lists any.",
     hint: "Pass one host that you can log in to: `pointsman init root@node-1`. The other nodes are discovered from there.",
   })),
-  nothingFound: fails("usage", (skipped: readonly string[]) => ({
+  nothingFound: fails("usage", (skipped: readonly string[], inventory: string | undefined) => ({
     message: `No hosts were given, and none was found in the files below this directory.${skipped.length > 0 ? " Some files were skipped." : ""}`,
-    hint: "Run this in a repository with NixOS, netplan, ifupdown, UCI, networkd or NetworkManager files. Or pass one host that you can log in to: `pointsman init root@node-1`.",
+    hint:
+      inventory === undefined
+        ? "Run this in a repository with NixOS, netplan, ifupdown, UCI, networkd or NetworkManager files. Or pass one host that you can log in to: `pointsman init root@node-1`."
+        : `To log in to the hosts of your Ansible inventory, run \`pointsman init --inventory ${shellQuote(inventory)}\`.`,
     more: skipped,
   })),
+  noAnsible: fails("usage", () => ({
+    message: "`ansible-inventory` is not installed. It is needed to read an inventory.",
+    hint: "Install ansible-core, or pass the hosts: `pointsman init root@node-1`.",
+  })),
+  badInventory: fails("unreadable", (path: string, why: string) => ({
+    message: `Cannot use the inventory: ${why}`,
+    where: path,
+    hint: `Check it with \`ansible-inventory -i ${shellQuote(path)} --list\`. Nothing was written.`,
+  })),
+  skippedInInventory: ({ name, why }: Inventory["skipped"][number]): string =>
+    why === "connection"
+      ? `Skipped ${name}: Ansible does not reach it by SSH.`
+      : `Skipped ${name}: its address, user or port is a template, encrypted or invalid. Pass it as an argument.`,
   tooManyFiles: fails("usage", (most: number) => ({
     message: `This directory has more than ${plural(most, "file")}, so it was not searched.`,
     hint: "Run `pointsman init` in the subdirectory with the hosts' config files, or pass a host.",

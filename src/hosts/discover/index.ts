@@ -36,6 +36,7 @@ export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { hasOwnSettings, removeHost } from "./fleet-file/remove-hosts.js";
 export { type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";
 export type { FoundDevice, FoundFleet, FoundHost, NoLogin, SilentHost } from "./found.js";
+export { findInventory, type Inventory, parseInventory } from "./inventory.js";
 export { parsePins } from "./pins/parse-pins.js";
 export { parsePools } from "./pins/pools-script.js";
 export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";

@@ -41,6 +41,7 @@ export interface SkippedFile {
   readonly reason:
     | "template"
     | "example"
+    | "role"
     | "image"
     | "container"
     | "alternative"

@@ -12,14 +12,7 @@ import {
   type OperatingSystem,
 } from "#model/index.js";
 import { formatPrefix, prefix } from "#model/ip/index.js";
-import {
-  folderOf,
-  type HostCandidate,
-  isExample,
-  type Repository,
-  type Sighting,
-  type SkippedFile,
-} from "./candidate.js";
+import { folderOf, isExample, type Repository, type Sighting, type SkippedFile } from "./candidate.js";
 import { say } from "./messages.js";
 import { homeOf, nameByPath } from "./name-files.js";
 
@@ -57,12 +50,13 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
   const hosts = grouped(files, ({ dialect, path }) => `${dialect} ${folderOf(path)}`).flatMap((group) => {
     const [{ dialect }] = group;
     const sets = splitFolder(repository, group);
-    return sets.map(([path = "", ...more]): HostCandidate => {
+    return sets.map(([path = "", ...more]): Sighting => {
       const named = nameByPath(
         repository,
         tree.read(path) === null ? folderOf(group[0].path) : path,
         sets.length === 1,
       );
+      if (isRole(repository, named)) return { path, reason: "role" };
       const others = (named.home === undefined ? [] : (extras.get(named.home) ?? []))
         .filter((one) => !matches(one, TEMPLATE_TEXT))
         .map((one) => ({ dialect: extraFormat(one, matches) ?? dialect, path: one }))
@@ -79,6 +73,11 @@ export function findFileHosts(repository: Repository): readonly Sighting[] {
     });
   });
   return [...hosts, ...skipped];
+}
+
+/** Whether a host would be named after an Ansible role. A role may also have a file or directory for each host. */
+function isRole({ paths }: Repository, { name, home = "" }: ReturnType<typeof nameByPath>): boolean {
+  return `/${home}`.endsWith(`/roles/${name}/`) && paths.some((path) => path.startsWith(`${home}tasks/`));
 }
 
 function findFormat(path: string, matches: Repository["matches"]): ConfigFormat | undefined {

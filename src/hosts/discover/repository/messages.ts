@@ -45,6 +45,7 @@ export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
   "not-evaluated": "May have systems that only nix can list",
   template: "A template (render it first)",
   example: "An example, test or old copy (to use it, run `pointsman init` in its directory)",
+  role: "A file of an Ansible role, not of one host (use `pointsman init --inventory FILE`)",
   image: "An installer or image",
   container: "A NixOS container on the LAN (to check its address, add it as a device)",
   firewall:

@@ -1,0 +1,28 @@
+import { type Inventory, parseInventory } from "#hosts/discover/index.js";
+import { runProcess } from "#hosts/process/index.js";
+import { err, type Failure, ok, type Result } from "#model/index.js";
+import { oneLine, truncate } from "#model/text/index.js";
+import { say } from "./messages.js";
+
+/** A dynamic inventory may ask a slow API. */
+const TIMEOUT_MS = 120_000;
+
+/** Asks Ansible for the hosts of an inventory, and notes those that are skipped. Fails if none is left. */
+export async function readInventory(
+  path: string,
+  note: (text: string) => void,
+): Promise<Result<Inventory["hosts"], Failure>> {
+  const { error, code, isLate, stdout, stderr } = await runProcess(
+    ["ansible-inventory", `--inventory=${path}`, "--list"],
+    // By default, an inventory that cannot be parsed is only a warning.
+    { timeoutMs: TIMEOUT_MS, drainMs: 1000, environment: { ANSIBLE_INVENTORY_UNPARSED_FAILED: "true" } },
+  );
+  if (error?.code === "ENOENT") return err(say.noAnsible());
+  if (code !== 0) {
+    const why = isLate ? "it timed out" : truncate(oneLine(error?.message ?? stderr), 400);
+    return err(say.badInventory(path, why));
+  }
+  const { hosts, skipped } = parseInventory(stdout);
+  for (const host of skipped) note(say.skippedInInventory(host));
+  return hosts.size === 0 ? err(say.badInventory(path, "it has no host with an SSH login")) : ok(hosts);
+}
