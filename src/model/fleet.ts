@@ -1,6 +1,6 @@
 import type { Ip, Mac, OfIpv6, Prefix } from "#model/ip/index.js";
-import type { FlannelBackend } from "./flannel-objects.js";
 import type { FileOwner } from "./file-owners.js";
+import type { FlannelBackend } from "./flannel-objects.js";
 import type { ConfigFormat } from "./format-facts.js";
 import type { HostFacts } from "./host-facts.js";
 import type { AddressHolder } from "./host-setting.js";

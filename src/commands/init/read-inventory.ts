@@ -1,7 +1,6 @@
 import { type Inventory, parseInventory } from "#hosts/discover/index.js";
 import { runProcess } from "#hosts/process/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
-import { oneLine, truncate } from "#model/text/index.js";
 import { say } from "./messages.js";
 
 /** A dynamic inventory may ask a slow API. */
@@ -12,14 +11,15 @@ export async function readInventory(
   path: string,
   note: (text: string) => void,
 ): Promise<Result<Inventory["hosts"], Failure>> {
-  const { error, code, isLate, stdout, stderr } = await runProcess(
+  const { error, code, isLate, stdout } = await runProcess(
     ["ansible-inventory", `--inventory=${path}`, "--list"],
     // By default, an inventory that cannot be parsed is only a warning.
     { timeoutMs: TIMEOUT_MS, drainMs: 1000, environment: { ANSIBLE_INVENTORY_UNPARSED_FAILED: "true" } },
   );
   if (error?.code === "ENOENT") return err(say.noAnsible());
   if (code !== 0) {
-    const why = isLate ? "it timed out" : truncate(oneLine(error?.message ?? stderr), 400);
+    // Ansible quotes the line that it cannot parse, and that may hold a password.
+    const why = isLate ? "it timed out" : (error?.message ?? "Ansible cannot find or parse it");
     return err(say.badInventory(path, why));
   }
   const { hosts, skipped } = parseInventory(stdout);
