@@ -22,6 +22,7 @@ export interface FlannelDaemonSet {
   readonly backend?: FlannelBackend;
   /** With `DirectRouting`, VXLAN routes to neighbours as `host-gw` does. */
   readonly routesDirectly?: true;
+  readonly enablesIpv6?: true;
 }
 
 /** The flags by which flanneld chooses its interface and address. */

@@ -46,13 +46,20 @@ invariants: [{ flow: { from: n2, to: 0.0.0.0/0 }, expect: free, why: it may lose
   });
 }
 
+/** As in flannel's own manifest. */
+export const FLANNEL_DAEMON_SET = {
+  namespace: "kube-flannel",
+  name: "kube-flannel-ds",
+  selector: "app=flannel",
+};
+
 /** What `collect` finds in a cluster with flannel's usual manifest, but for these flags and the annotations of `n2`. */
 export function flannelObjects(
   flags: NonNullable<FlannelObjects["daemonSet"]>["flags"] = {},
   annotations: FlannelObjects["nodes"][number]["annotations"] = {},
 ): FlannelObjects {
   return {
-    daemonSet: { namespace: "kube-flannel", name: "kube-flannel-ds", selector: "app=flannel", flags },
+    daemonSet: { ...FLANNEL_DAEMON_SET, flags },
     nodes: [
       { name: "one.example", addresses: ["10.0.0.1"], annotations: {} },
       { name: "two.example", addresses: ["10.0.0.2"], annotations },

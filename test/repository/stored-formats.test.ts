@@ -43,7 +43,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "685b73c990d5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
-    snapshot: "28985f417f37",
+    snapshot: "4d751d79d98d",
     pins: "9d3565cde72f",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",

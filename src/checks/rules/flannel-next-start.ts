@@ -1,7 +1,6 @@
 import {
   FLANNEL_ANNOTATION_PREFIX,
   type FlannelFlags,
-  familyOfHost,
   type Host,
   holdsIp,
   isIpv6Read,
@@ -15,9 +14,10 @@ import {
 import { contains, familyOf, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { quotedAnd, shellQuote } from "#model/text/index.js";
-import { type FlannelEnd, startFlannel } from "#simulate/dataplane/index.js";
+import { type FlannelEnd, preferredDefaultRoute, startFlannel } from "#simulate/dataplane/index.js";
 import { isOfNodeLink } from "../facts/cluster-view.js";
 import { type FlannelView, flannelsOf, isLive } from "../facts/flannels.js";
+import { hostOf } from "../facts/refusals.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Nodes on which flannel, if it started again, would fail or tell the other nodes something else. */
@@ -51,7 +51,7 @@ function checkMember(input: CheckInput, member: FlannelView): readonly Found[] {
   if (stale !== null) return [stale];
   if (!isKnown(input, host)) return [];
   const end = startFlannel(host, starting.flags);
-  const why = explainFailure(starting, end) ?? explainIpv6Failure(input, starting, end);
+  const why = explainFailure(starting, end) ?? explainRoutes(starting, end);
   if (why !== null) return isReported(input, starting, end) ? [] : [fails(starting, why)];
   return end === null || flannel.runsIn === "unit" ? [] : findMove(starting, end);
 }
@@ -86,9 +86,11 @@ function isKnown(input: CheckInput, host: Host): boolean {
 }
 
 /** For k3s, other checks report an interface that does not exist, and what a change does to its next boot. */
-function isReported({ issues }: CheckInput, { member, flags }: Starting, end: FlannelEnd | null): boolean {
+function isReported(input: CheckInput, { member, flags }: Starting, end: FlannelEnd | null): boolean {
   if (member.flannel.runsIn !== "unit") return false;
-  const isOfBoot = issues.some((issue) => issue.severity === "error" && isOfNodeLink(issue));
+  const isOfBoot = input.issues
+    .filter((issue) => issue.severity === "error" && isOfNodeLink(issue))
+    .some((issue) => (hostOf(input, issue) ?? member.host.id) === member.host.id);
   return isOfBoot || (end === null && flags.iface !== undefined);
 }
 
@@ -99,17 +101,17 @@ function explainFailure({ host, flags }: Starting, end: FlannelEnd | null): stri
   return `the host has no default route${host.isIpv6View ? " for IPv6" : ""}`;
 }
 
-/** With both families, flanneld needs one interface for both; flannel, pkg/ipmatch/match.go. k3s has its own code for that. */
-function explainIpv6Failure(input: CheckInput, starting: Starting, end: FlannelEnd | null): string | null {
-  const { member, host, flags } = starting;
-  if (end === null || host.isIpv6View || !member.families.includes(IPV6)) return null;
+/** What else flannel needs of default routes, if they choose its interface; flannel, pkg/ip/iface.go and pkg/ipmatch/match.go. */
+function explainRoutes({ member, host, flags }: Starting, end: FlannelEnd | null): string | null {
+  if (end === null || Object.keys(flags).length > 0) return null;
+  // The kernel names no interface for such a route.
+  if ((preferredDefaultRoute(host)?.nextHops?.length ?? 0) > 1)
+    return "the default route has several next hops";
+  if (!member.flannel.enablesIpv6 || host.isIpv6View || !isIpv6Read(member.host)) return null;
   const view = viewOf(member.host, IPV6);
-  if (member.flannel.runsIn === "unit" || !isLive(input) || !isIpv6Read(member.host)) return null;
-  if (view.unmodelled.length > 0) return null;
-  if (Object.keys(flags).length === 0 && startFlannel(view, {})?.link !== end.link)
-    return `the host has no default route for IPv6 on \`${end.link}\``;
-  const address = startFlannel(view, { iface: [end.link] })?.address;
-  return address ? null : `its interface \`${end.link}\` has no IPv6 address`;
+  return view.unmodelled.length > 0 || startFlannel(view, {})?.link === end.link
+    ? null
+    : `the host has no default route for IPv6 on \`${end.link}\``;
 }
 
 function fails({ member: { host, source, flannel }, flags }: Starting, why: string): Found {
@@ -117,7 +119,7 @@ function fails({ member: { host, source, flannel }, flags }: Starting, why: stri
   const setting = flannel.runsIn === "unit" ? "`flannel-iface`" : "`--iface` in flannel's DaemonSet";
   const fix =
     Object.keys(flags).length === 0
-      ? `Give the host a default route, or first name the interface with ${setting}.`
+      ? `Give the host one default route for each family, or first name the interface with ${setting}.`
       : `Keep the interface and its address, or first change ${setting}.`;
   const more = flannel.runsIn === "pod" ? " It may be repeated, and the first that matches counts." : "";
   const read =
@@ -138,30 +140,49 @@ function fails({ member: { host, source, flannel }, flags }: Starting, why: stri
 }
 
 /** An annotation or flag that makes flannel announce an address which is the node's no longer. */
-function findStaleAddress({ member, host, flags }: Starting): Found | null {
-  const { flannel, source, now } = member;
-  const annotated = Object.entries(flannel.node.annotations).map(([key, text]) => ({ key, text }));
-  const given = [...(flannel.flags?.["public-ip"] ?? []), ...(flannel.flags?.["public-ipv6"] ?? [])];
-  for (const { key, text } of [...annotated, ...given.map((each) => ({ key: null, text: each }))]) {
+function findStaleAddress(starting: Starting): Found | null {
+  const { flannel, source, now, families, host } = starting.member;
+  const { annotations } = flannel.node;
+  const stated = [
+    ...Object.entries(annotations).map(([key, text]) => [FLANNEL_ANNOTATION_PREFIX + key, text] as const),
+    ...(["public-ip", "public-ipv6"] as const).map(
+      (flag) =>
+        [`--${flag}`, annotations[`node-${flag}`] ? "" : (flannel.flags?.[flag]?.at(-1) ?? "")] as const,
+    ),
+  ];
+  for (const [name, text] of stated) {
     const ip = parseIp(text);
-    if (ip === null || !isLost(ip, member.host, now)) continue;
-    const name = key === null ? "--public-ip" : FLANNEL_ANNOTATION_PREFIX + key;
-    const { "public-ip": _, "public-ipv6": _6, ...others } = flags;
-    const instead = familyOf(ip) === familyOfHost(host) ? startFlannel(host, others)?.address : null;
-    const remove =
-      key === null
-        ? "Remove the flag from flannel's DaemonSet"
-        : `Remove the annotation with \`${flannel.kubectl} annotate node ${shellQuote(flannel.node.name)} ${name}-\``;
+    if (ip === null || !families.includes(familyOf(ip)) || !isLost(ip, host, now)) continue;
     return {
       severity: "error",
       message: `flannel on \`${host.id}\` is told to announce \`${formatIp(ip)}\`, which the host does not have: other nodes would send its pods' traffic there.`,
       host: host.id,
       source,
       evidence: [`\`${name}\` is \`${formatIp(ip)}\``],
-      wayOut: `${remove}, and take a new snapshot.${instead ? ` flannel then announces \`${formatIp(instead)}\` from its next start on.` : ""}`,
+      wayOut: adviseRemoval(starting, name, ip),
     };
   }
   return null;
+}
+
+/** Without that address flannel chooses by itself, and may then leave the nodes' network. */
+function adviseRemoval({ member: { flannel }, host, now, flags }: Starting, name: string, ip: Ip): string {
+  const { "public-ip": _, "public-ipv6": _6, ...others } = flags;
+  const instead = startFlannel(now, others);
+  const link = now.addresses.find((own) => own.ip === ip || contains(networkOf(own), ip))?.link;
+  const setting = flannel.runsIn === "unit" ? "flannel-iface" : "--iface";
+  const remove = name.startsWith("--")
+    ? "the flag from flannel's DaemonSet"
+    : `the annotation with \`${flannel.kubectl} annotate node ${shellQuote(flannel.node.name)} ${name}-\``;
+  const restart = flannel.runsIn === "unit" ? "k3s there" : `it with \`${restartFlannelPod(flannel)}\``;
+  return [
+    link === undefined || instead?.link === link
+      ? `Remove ${remove}.`
+      : `First set \`${setting}\` to \`${link}\` on \`${host.id}\`, or flannel would leave that interface. Then remove ${remove}.`,
+    // Until a change takes the address, what the others were told is right.
+    ...(holdsIp(now, ip) ? [] : [`flannel reads that only when it starts, so restart ${restart}.`]),
+    "Then take a new snapshot.",
+  ].join(" ");
 }
 
 /** An address that the host never had may be its public one behind NAT, unless it is in one of the host's own subnets. */
@@ -178,7 +199,9 @@ function findMove({ member, host, now }: Starting, next: FlannelEnd): readonly F
   const old = running
     ? { link: running.link, address: running.ip }
     : startFlannel(now, flagsOn(now, now, flannel));
-  if (!old?.address || next.address === null || !holdsIp(host, old.address)) return [];
+  if (!old?.address || next.address === null) return [];
+  // A renumbering is meant to move it, but not to an address that the node has had all along.
+  if (!holdsIp(host, old.address) && (old.link === next.link || !holdsIp(now, next.address))) return [];
   // Under host-gw, no live state shows which of an interface's addresses flannel was told to take.
   if (old.link === next.link && (old.address === next.address || flannel.routesDirectly)) return [];
   const isSame = old.address === next.address;
@@ -196,7 +219,7 @@ function findMove({ member, host, now }: Starting, next: FlannelEnd): readonly F
       evidence: flannel.flags === null ? ["its flags were not read"] : [],
       wayOut: isSame
         ? `Restart it while you can watch, with ${restart} on a server. Do that again if \`${next.link}\` is removed, as in a rollback: until then the pods are cut off.`
-        : `To keep the address, set it in the Node's annotation \`${FLANNEL_ANNOTATION_PREFIX}node-public-ip\`, or set \`--iface\` in flannel's DaemonSet. Otherwise check that all nodes reach the new one, and run ${restart} on a server.`,
+        : `To keep it there, make \`--iface=${old.link}\` the first such flag in flannel's DaemonSet. Otherwise check that all nodes reach the new address, and run ${restart} on a server.`,
     },
   ];
 }

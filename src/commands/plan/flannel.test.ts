@@ -1,5 +1,9 @@
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { FlannelObjects } from "#model/index.js";
 import {
+  FLANNEL_DAEMON_SET,
   type FlannelCluster,
   flannelObjects,
   writeFlannelCluster,
@@ -114,6 +118,20 @@ describe("A node's new address", () => {
   });
 });
 
+describe("A new address on the second NIC, where flannel runs", () => {
+  const cluster = { link: "eth1", change: "renumber: { n2: 10.1.0.22/24 }, link: eth1" } as const;
+
+  it("is refused with the advice to name that NIC before the annotation goes", async () => {
+    const objects = flannelObjects({}, { "node-public-ip": "10.1.0.2" });
+    expect((await plan({ ...cluster, objects })).text).toMatch(/First set `?--iface`? to `?eth1/);
+  });
+
+  it("gets a warning if flannel would then take the first NIC", async () => {
+    const objects = flannelObjects({ "iface-regex": ["^10\\.1\\.0\\.[12]$", "^eth0$"] });
+    expect((await plan({ ...cluster, objects })).text).toContain("but will use eth0 (10.0.0.2)");
+  });
+});
+
 describe("A NIC that joins a bridge", () => {
   const change = "hosts: n2, bridge: { name: br0, ports: [eth0] }";
 
@@ -138,9 +156,8 @@ describe("check", () => {
   });
 
   it("takes the backend from flannel's ConfigMap, and only then knows the routes as flannel's", async () => {
-    const { daemonSet, nodes } = flannelObjects();
-    const objects = daemonSet && { nodes, daemonSet: { ...daemonSet, backend: "host-gw" as const } };
-    expect(await check({ backend: "host-gw", ...(objects && { objects }) })).toEqual([]);
+    const objects = { nodes: [], daemonSet: { ...FLANNEL_DAEMON_SET, backend: "host-gw" as const } };
+    expect(await check({ backend: "host-gw", objects })).toEqual([]);
     expect(await check({ backend: "host-gw" })).toContain("warning route-not-from-cold-boot");
   });
 
@@ -150,6 +167,51 @@ describe("check", () => {
     ["warning", { cluster: "distribution: k3s" }],
   ])("has an %s for a live node without a default route, with %j", async (severity, cluster) => {
     expect(await check({ ...cluster, alter: withoutDefault })).toContain(`${severity} flannel-next-start`);
+  });
+
+  it("finds a default route with several next hops, unless a flag names the interface", async () => {
+    const nexthops = ["10.0.0.254", "10.0.0.253"].map((gateway) => ({ gateway, dev: "eth0", weight: 1 }));
+    const textWith = async (objects: FlannelObjects): Promise<string> => {
+      const folder = writeFlannelCluster({ objects, alter: withoutDefault });
+      const file = join(folder, "state/hosts/n2/route.json");
+      writeFileSync(
+        file,
+        JSON.stringify([...JSON.parse(readFileSync(file, "utf8")), { dst: "default", nexthops }]),
+      );
+      return (await runHere(folder, "check --snapshot state --fleet pointsman.yaml".split(" "))).stdout;
+    };
+    expect(await textWith(flannelObjects())).toMatch(/several\s+next\s+hops/);
+    expect(await textWith(flannelObjects({ iface: ["eth0"] }))).not.toContain("flannel-next-start");
+  });
+
+  it("wants a default route for IPv6 only if flannel's ConfigMap turns IPv6 on", async () => {
+    const alter = (node: HostSketch): HostSketch => ({
+      ...node,
+      links: { ...node.links, eth0: { ...node.links?.["eth0"], ipv6: ["fd00::2/64"] } },
+    });
+    const usual = flannelObjects();
+    const objects = { ...usual, daemonSet: { ...FLANNEL_DAEMON_SET, flags: {}, enablesIpv6: true as const } };
+    expect(await check({ alter, objects })).toContain("error flannel-next-start");
+    expect(await check({ alter, objects: usual })).not.toContain("error flannel-next-start");
+  });
+
+  it("matches Nodes that share an address by their names", async () => {
+    const nodeOf = (own: number, announced: string) => ({
+      name: `n${own}.example`,
+      addresses: ["10.0.0.1", "10.0.0.2"],
+      annotations: { "public-ip-overwrite": announced },
+    });
+    const withNodes = (last: string) => ({
+      objects: { ...flannelObjects(), nodes: [nodeOf(1, "10.0.0.1"), nodeOf(2, last)] },
+    });
+    expect(await check(withNodes("10.0.0.2"))).toEqual([]);
+    expect(await check(withNodes("10.0.0.77"))).toEqual(["error flannel-next-start"]);
+  });
+
+  it("ignores an annotation for a family that the cluster lacks, and a flag that an annotation overrides", async () => {
+    const annotations = { "node-public-ip": "10.0.0.2", "public-ipv6-overwrite": "fd00::2" };
+    const objects = flannelObjects({ "public-ip": ["10.0.0.1"] }, annotations);
+    expect(await check({ objects })).toEqual([]);
   });
 
   it("finds a flannel that runs elsewhere than its next start would", async () => {

@@ -294,6 +294,7 @@ export const flannelSchema = z.object({
         .exactOptional(),
       backend: z.enum(FLANNEL_BACKENDS).exactOptional(),
       routesDirectly: z.literal(true).exactOptional(),
+      enablesIpv6: z.literal(true).exactOptional(),
     })
     .exactOptional(),
   nodes: z.array(

@@ -64,7 +64,7 @@ function readNode([head, ...lines]: readonly Line[]): readonly FlannelNode[] {
 function readDaemonSet(own: readonly Line[], all: readonly Line[]): FlannelDaemonSet {
   const [namespace = "", name = "", labels = ""] = own[0]?.words ?? [];
   const volumes = own.flatMap(({ kind, words }) => (kind === "volume" ? words : []));
-  const [, type, direct] =
+  const [, type, ...options] =
     all.find(({ kind, words }) => kind === "net-conf" && volumes.includes(words[0] ?? ""))?.words ?? [];
   const backend = FLANNEL_BACKENDS.find(
     (each) => each === (type === "wireguard" ? "wireguard-native" : type),
@@ -76,7 +76,8 @@ function readDaemonSet(own: readonly Line[], all: readonly Line[]): FlannelDaemo
     selector: labels.replace(/,$/, ""),
     ...(flags && { flags }),
     ...(backend && { backend }),
-    ...(direct !== undefined && { routesDirectly: true }),
+    ...(options.includes("direct") && { routesDirectly: true }),
+    ...(options.includes("ipv6") && { enablesIpv6: true }),
   };
 }
 

@@ -86,7 +86,7 @@ beforeAll(async () => {
   writeKubectl();
   const backend = { Type: "vxlan", DirectRouting: true, PSK: SECRET };
   const data = {
-    "net-conf.json": JSON.stringify({ Backend: backend }, null, 2),
+    "net-conf.json": JSON.stringify({ EnableIPv6: true, Backend: backend }, null, 2),
     link: "eth1",
     none: "",
     SECRET,
@@ -131,6 +131,7 @@ describe("flannel's settings in a real API server", () => {
       flags: {},
       backend: "vxlan",
       routesDirectly: true,
+      enablesIpv6: true,
     });
   });
 

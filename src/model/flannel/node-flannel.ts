@@ -2,13 +2,14 @@ import { parseIp } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { type K3sConfiguration, valuesOfFlag } from "../configuration.js";
 import { DISTRIBUTIONS } from "../distribution.js";
-import { holdsIp } from "../family-view.js";
+import { configuredAddresses } from "../family-view.js";
 import type { FlannelBackend, FlannelFlags, FlannelNode, FlannelObjects } from "../flannel-objects.js";
 import type { Cluster } from "../fleet.js";
 import type { Host } from "../host.js";
 import type { HostId } from "../identifiers.js";
 import { hasOtherCni, linksInUse } from "../left-overs.js";
 import { isReservedBy } from "../link-role.js";
+import { groupBy } from "../maps.js";
 
 /** flannel on one node, whichever distribution it belongs to. */
 export interface NodeFlannel {
@@ -20,6 +21,8 @@ export interface NodeFlannel {
   readonly node: FlannelNode;
   /** Whether it routes to the pods of neighbours via their addresses, without a tunnel. */
   readonly routesDirectly: boolean;
+  /** Its ConfigMap was read, and turns IPv6 on. */
+  readonly enablesIpv6: boolean;
   /** How root calls kubectl on a server. */
   readonly kubectl: string;
   /** The arguments of kubectl that select its pod. */
@@ -64,6 +67,7 @@ export function findFlannels(
       flags: isInUnit ? k3s && flagsOfK3s(k3s) : (daemonSet?.flags ?? null),
       node: isInUnit ? { ...node, annotations: isRewritten ? {} : onlyOverwrites(node) } : node,
       routesDirectly: (daemonSet?.backend ?? backend) === "host-gw" || daemonSet?.routesDirectly === true,
+      enablesIpv6: daemonSet?.enablesIpv6 === true,
       kubectl,
       pod: `${pods} --field-selector ${shellQuote(`spec.nodeName=${node.name}`)}`,
     };
@@ -81,14 +85,21 @@ export function restartFlannelPod({ kubectl, pod }: NodeFlannel): string {
   return `${kubectl} delete pod ${pod}`;
 }
 
+/** An address that several Nodes have, such as that of each guest behind VirtualBox's NAT, identifies none. The name then does. */
 function indexNodes(objects: FlannelObjects | undefined): (host: Host) => FlannelNode {
   const nodes = objects?.nodes ?? [];
-  const byAddress = new Map(nodes.flatMap((node) => node.addresses.map((text) => [parseIp(text), node])));
+  const byAddress = groupBy(
+    nodes.flatMap((node) => node.addresses.map((text) => ({ ip: parseIp(text), node }))),
+    ({ ip }) => ip,
+  );
+  const byName = groupBy(nodes, ({ name }) => name.split(".")[0]);
   return (host) => {
-    const own = [...host.addresses, ...(host.ipv6?.addresses ?? [])].find(
-      ({ ip }) => byAddress.has(ip) && holdsIp(host, ip),
-    );
-    return (own && byAddress.get(own.ip)) ?? { name: host.id, addresses: [], annotations: {} };
+    const own = configuredAddresses(host)
+      .map(({ ip }) => byAddress.get(ip))
+      .find((same) => same?.length === 1);
+    const named = byName.get(host.id.split(".")[0]);
+    const found = own?.[0].node ?? (named?.length === 1 ? named[0] : undefined);
+    return found ?? { name: host.id, addresses: [], annotations: {} };
   };
 }
 

@@ -37,7 +37,7 @@ export const SEND_BY_WIREGUARD: Activation = {
   undo: `! ${HAS_VXLAN} || sed 's/.*/route replace & dev flannel.1/' "$SAVED/routes" | ip -batch -`,
 };
 
-/** flannel would create the link again only at a restart, and without the nodes that still use WireGuard. So the undo does that. */
+/** Under WireGuard, flannel would create the link again only at a restart, and without the nodes that still use WireGuard. So the undo does that. */
 export const REMOVE_VXLAN: Activation = {
   tool: "flannel",
   save: inTurn(

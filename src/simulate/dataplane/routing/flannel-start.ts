@@ -36,7 +36,7 @@ export function startFlannel(host: Host, flags: FlannelFlags): FlannelEnd | null
   return link ? endOn(host, link) : null;
 }
 
-/** The default route that the kernel lists first. flannel cannot use one with several next hops. */
+/** The default route that the kernel lists first. */
 export function preferredDefaultRoute(host: Host): Route | undefined {
   const defaults = host.routes.filter((route) => isDefaultRoute(route) && route.link !== null);
   return defaults.sort((a, b) => a.metric - b.metric)[0];
