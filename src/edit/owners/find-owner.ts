@@ -1,18 +1,15 @@
 import {
-  type ConfigFormat,
   type ConfigurationTree,
   disablesCloudInit,
   FILE_OWNERS,
   type FileOwner,
   type FleetHost,
+  FORMAT_FACTS,
   findMarkedOwners,
   homesOf,
   tryRead,
 } from "#model/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
-
-/** The formats that describe interfaces. An owner that the fleet file states has all such files of its host. */
-const OF_INTERFACES: readonly ConfigFormat[] = ["netplan", "networkd", "networkmanager", "ifupdown", "uci"];
 
 /** The program that writes a host's file with this text, or null. `tree` has the copies of the host's other files. */
 export function findOwner(
@@ -24,7 +21,7 @@ export function findOwner(
   const marked = findMarkedOwners(at ?? path, text);
   const owners = [
     ...marked.filter((owner) => owner !== "other"),
-    ...FILE_OWNERS.filter((owner) => fileOwners[owner] === true && OF_INTERFACES.includes(dialect)),
+    ...FILE_OWNERS.filter((owner) => fileOwners[owner] === true && FORMAT_FACTS[dialect].setsInterfaces),
     ...(at === "/etc/network/interfaces" && isContainer(host, tree) ? (["proxmox-container"] as const) : []),
   ];
   const isActive = (owner: FileOwner): boolean =>
