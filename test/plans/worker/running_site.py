@@ -2,6 +2,7 @@
 
 import contextlib
 import itertools
+from pathlib import Path
 
 from machine import Machine, switch_off_offloads
 from netlink import Caches
@@ -79,7 +80,8 @@ class RunningSite:
         for listener in listeners:
             if listener["host"] in namespaces:
                 self._held.listen(listener["host"], "", listener["port"])
-        return self._held.exchange(packets, PATIENT[:3])
+        with self._without_redirects():
+            return self._held.exchange(packets, PATIENT[:3])
 
     def survey(self, packets, waits=HASTY):
         """Sends the packets with empty caches, and leaves them empty: all namespaces share one limit for neighbour entries."""
@@ -89,7 +91,8 @@ class RunningSite:
         for is_upward in (True, False):
             half = {number: each for number, each in enumerate(packets) if (each["from"] < each["to"]) == is_upward}
             self._forget()
-            sources.update(zip(half, survey(self._namespaces(), list(half.values()), waits)))
+            with self._without_redirects():
+                sources.update(zip(half, survey(self._namespaces(), list(half.values()), waits)))
             if None in sources.values():
                 # All links have had the time to get their carrier.
                 waits = waits[:3]
@@ -128,6 +131,21 @@ class RunningSite:
     def _namespaces(self):
         pods = {f"{name}/pod": pod for name, pod in self._pod_network.pods.items()}
         return {name: machine.net for name, machine in self.machines.items()} | pods
+
+    @contextlib.contextmanager
+    def _without_redirects(self):
+        """A redirect takes a retry past its router's firewall. The kernel limits their rate, so that would work only by chance."""
+        with contextlib.ExitStack() as undo:
+            for namespace in self._namespaces().values():
+                with namespace:
+                    paths = Path("/proc/sys/net").glob("ipv4/conf/*/send_redirects")
+                    keys = [path.relative_to("/proc/sys/net") for path in paths if path.read_text() == "1\n"]
+                # The default would be copied to the interfaces that have no value of their own.
+                for key in (key for key in keys if key.parent.name != "default"):
+                    namespace.write(key, 0)
+                    undo.callback(namespace.write, key, 1)
+                namespace.write("ipv4/route/flush", 1)
+            yield
 
     def _forget(self):
         self._flush(has_routes=False)
