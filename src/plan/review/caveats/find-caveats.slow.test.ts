@@ -197,6 +197,13 @@ describe("a larger MTU", () => {
     );
   });
 
+  it.each(["vxlan", "host-gw"])("says that a rollback loses large packets under %s", (backend) => {
+    const cluster = `{ servers: [n1], agents: [n2], backend: ${backend} }`;
+    const kindsFor = (mtu: number) => change({}, sized(mtu), { cluster }).caveats.map(({ kind }) => kind);
+    expect(kindsFor(9000)).toContain("way-back");
+    expect(kindsFor(1500)).not.toContain("way-back");
+  });
+
   it("names none up to the size that every Ethernet carries", () => {
     const result = change(sized(1400), sized(1500));
     expect([result.outcome.kind, ...ofSwitches(result)]).toEqual(["proved"]);

@@ -121,6 +121,10 @@ export const caveat = {
     kind: "mtu",
     message: `\`apply\` gives the running pods on ${fewQuoted(hosts)} the new MTU. Recreate those that run in gVisor or a VM (\`kubectl rollout restart\`).`,
   }),
+  podsShrinkLate: (hosts: readonly HostId[]): Caveat => ({
+    kind: "way-back",
+    message: `A rollback lowers the MTU of ${fewQuoted(hosts)} before that of their pods. Large packets to and from a node's pods are lost until k3s has restarted there.`,
+  }),
   freed: (why: string, flows: readonly string[]): Caveat => ({
     kind: "freed",
     message: `The invariant "${why}" allows these flows to break: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}.`,

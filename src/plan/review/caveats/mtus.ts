@@ -21,17 +21,19 @@ type State = Pick<Network, "snapshot">;
 export function findMtuCaveats(before: Network, after: Network): readonly Caveat[] {
   const clusters = (after.fleet ?? before.fleet)?.clusters ?? [];
   const nodes = findNewPodMtus(before, after);
-  const kept =
-    nodes.length === 0 ? [] : findKeptPodMtus({ snapshot: tellOwners(before.snapshot, clusters) }, after);
+  const told = nodes.length === 0 ? before : { snapshot: tellOwners(before.snapshot, clusters) };
+  const kept = nodes.length === 0 ? [] : findKeptPodMtus(told, after);
   const resized = nodes.filter((node) => !kept.includes(node));
   const tooLarge = [...findNodes(before.snapshot.hosts, clusters)].flatMap(([id, { host }]) =>
     !nodes.includes(id) && shrinksBelowPods(host, after.snapshot.hosts.get(id) ?? host) ? id : [],
   );
+  const exposed = resized.filter((id) => growsWithoutTunnel(id, told, after));
   return [
     ...(tooLarge.length === 0 ? [] : [caveat.podsTooLarge(tooLarge)]),
     ...findUnstatedSwitches(before, after),
     ...(kept.length === 0 ? [] : [caveat.podMtu(kept)]),
     ...(resized.length === 0 ? [] : [caveat.podsResized(resized)]),
+    ...(exposed.length === 0 ? [] : [caveat.podsShrinkLate(exposed)]),
   ];
 }
 
@@ -41,6 +43,20 @@ export function findKeptPodMtus(before: State, after: State): readonly HostId[] 
     const [old, next] = [before.snapshot.hosts.get(id), after.snapshot.hosts.get(id)];
     return !(old && next && (plannedPodMtu(next) ?? findPodResize(old, next.links)));
   });
+}
+
+/**
+ * A rollback lowers the node's MTU so that flannel reads it, and only then that of the pods. The proof finds that loss at a tunnel, but
+ * not under `host-gw`: the model's pods are addresses of their node, and so send with its MTU.
+ */
+function growsWithoutTunnel(id: HostId, before: State, after: State): boolean {
+  const [old, next] = [before.snapshot.hosts.get(id), after.snapshot.hosts.get(id)];
+  const resize = old && next && findPodResize(old, next.links);
+  if (!resize) return false;
+  return (
+    resize.links.length === 1 &&
+    resize.links.every((link) => resize.mtu > (mtuOf(before, id, link) ?? resize.mtu))
+  );
 }
 
 function shrinksBelowPods(old: Host, next: Host): boolean {
