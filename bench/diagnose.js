@@ -1,8 +1,7 @@
-import { mkdirSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { cpus } from "node:os";
-import { dirname, join } from "node:path";
-import { renderSnapshot } from "#formats/iproute2/index.js";
-import { openNetwork } from "#workspace/index.js";
+import { join } from "node:path";
+import { writeSnapshot } from "./fleets/busy-cluster.js";
 import { writeCluster } from "./fleets/cluster.js";
 import { inScratchFolder, timeMedian } from "./parts/command.js";
 
@@ -12,16 +11,9 @@ const SIZES = process.env["BENCH_SMOKE"] === undefined ? [30, 200] : [4];
 const results = SIZES.map((nodes) =>
   inScratchFolder((folder) => {
     writeCluster(folder, { nodes, backend: "vxlan", kinds: [] });
-    const booted = openNetwork({
-      kind: "fleet",
-      file: join(folder, "pointsman.yaml"),
-      tree: join(folder, "before"),
-    });
-    if (!booted.ok) throw new Error(booted.error.message);
-    for (const [path, text] of renderSnapshot(booted.value.snapshot)) {
-      mkdirSync(dirname(join(folder, "state", path)), { recursive: true });
-      writeFileSync(join(folder, "state", path), path === "hosts/n2/route.json" ? withoutTunnel(text) : text);
-    }
+    writeSnapshot(folder);
+    const routes = join(folder, "state/hosts/n2/route.json");
+    writeFileSync(routes, withoutTunnel(readFileSync(routes, "utf8")));
     return {
       nodes,
       ...timeMedian("diagnose --fleet pointsman.yaml --tree before --snapshot state", folder, 3),

@@ -16,22 +16,34 @@ const TELL_USAGE =
  * @param {string} [program] Another build's `bin/pointsman`.
  */
 export function timeCommand(command, cwd, program = PROGRAM) {
+  const { printed: _, ...timed } = runCommand(command, cwd, program);
+  return timed;
+}
+
+/**
+ * Like `timeCommand`, and also returns what the command printed.
+ *
+ * @param {string} command
+ * @param {string} cwd
+ */
+export function runCommand(command, cwd, program = PROGRAM) {
   const before = performance.now();
-  const { status, stderr } = spawnSync(
-    process.execPath,
-    ["--import", TELL_USAGE, program, ...command.split(" ")],
-    {
-      cwd,
-      encoding: "utf8",
-      stdio: ["ignore", "ignore", "pipe"],
-      timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
-    },
-  );
+  const {
+    status,
+    stdout: printed,
+    stderr,
+  } = spawnSync(process.execPath, ["--import", TELL_USAGE, program, ...command.split(" ")], {
+    cwd,
+    encoding: "utf8",
+    stdio: ["ignore", "pipe", "pipe"],
+    maxBuffer: 2 ** 28,
+    timeout: Number(process.env["BENCH_SECONDS"] ?? 600) * 1000,
+  });
   const ms = Math.round(performance.now() - before);
-  if (status === null) return { failed: "was ended", ms, cpuMs: Number.NaN, peakMiB: Number.NaN };
+  if (status === null) return { exit: null, printed, ms, cpuMs: Number.NaN, peakMiB: Number.NaN };
   const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(stderr.slice(stderr.lastIndexOf("\n")));
   const cpuMs = Math.round((userCPUTime + systemCPUTime) / 1000);
-  return { exit: status, ms, cpuMs, peakMiB: Math.round(maxRSS / 1024) };
+  return { exit: status, printed, ms, cpuMs, peakMiB: Math.round(maxRSS / 1024) };
 }
 
 /**

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
-import { chain } from "../../../bench/fleets/chain.js";
+import { chain } from "../../../test/builders/chain.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import { reprovePlan } from "./reprove.js";

@@ -1,17 +1,31 @@
 import { describe, expect, it } from "vitest";
-import { chain } from "../../../bench/fleets/chain.js";
-import { fatTree } from "../../../bench/fleets/fat-tree.js";
-import { timePlanAndBack } from "../../../bench/parts/plan.js";
+import type { Snapshot } from "#model/index.js";
+import { chain } from "../../../test/builders/chain.js";
+import { fatTree } from "../../../test/builders/fat-tree.js";
 import { type Row, rowOfRouters } from "../../../test/builders/row-of-routers.js";
 import { findPlan } from "./find-plan.js";
+import { evaluateRollback, rateMeasured } from "./index.js";
 
 const LIVE = { clusters: [], invariants: [], strategies: ["live"] } as const;
 
-describe("the benchmarks of routed networks", () => {
-  it("plan a chain at the first attempt, with one proof for each phase and no walk", () => {
-    const counts = timePlanAndBack({ before: chain(16, "left"), after: chain(16, "right") });
+function planAndCount(ends: Readonly<Record<"before" | "after", Snapshot>>) {
+  let proofs = 0;
+  const observe = (): void => {
+    proofs += 1;
+  };
+  const outcome = findPlan({ ...LIVE, ...ends, observe });
+  if (outcome.kind !== "proved") throw new Error(`expected a plan, found ${outcome.kind}`);
+  const { change, phases, strategy, attempts } = outcome;
+  const rated = rateMeasured({ ...change, clusters: [], invariants: [] });
+  const problems = evaluateRollback({ ...change, clusters: [], operator: null, phases, strategy, rated });
+  const walks = phases.reduce((sum, { effort }) => sum + effort.walks, 0);
+  return { phases: phases.length, attempts, proofs, walks, backProblems: problems.length };
+}
+
+describe("findPlan, for routed networks", () => {
+  it("plans a chain at the first attempt, with one proof for each phase and no walk", () => {
+    const counts = planAndCount({ before: chain(16, "left"), after: chain(16, "right") });
     expect(counts).toMatchObject({
-      result: "proved",
       phases: 16,
       attempts: 1,
       proofs: 17,
@@ -20,10 +34,10 @@ describe("the benchmarks of routed networks", () => {
     });
   });
 
-  it("plan a fat tree in one phase without a walk", () => {
+  it("plans a fat tree in one phase without a walk", () => {
     const after = fatTree(4, { coreOf: (_, pod) => (pod + 1) % 2 });
-    const counts = timePlanAndBack({ before: fatTree(4), after });
-    expect(counts).toMatchObject({ result: "proved", phases: 1, attempts: 1, walks: 0, backProblems: 0 });
+    const counts = planAndCount({ before: fatTree(4), after });
+    expect(counts).toMatchObject({ phases: 1, attempts: 1, walks: 0, backProblems: 0 });
   });
 });
 

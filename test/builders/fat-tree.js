@@ -1,4 +1,4 @@
-import { bootFleet } from "./boot.js";
+import { bootFleet } from "./boot-fleet.js";
 
 /**
  * A fat tree of arity k (Al-Fares, Loukissas and Vahdat, SIGCOMM 2008) of Linux routers: k pods of k/2 edge and k/2 aggregation

@@ -1,7 +1,4 @@
-import { hostId } from "#model/index.js";
-import { ipv4, prefix } from "#model/ip/index.js";
-import { MAX_HOPS } from "#simulate/dataplane/index.js";
-import { bootFleet } from "./boot.js";
+import { bootFleet } from "./boot-fleet.js";
 
 /**
  * Snowcap's chain gadget as a static network: `size` routers in a row between two gateways to 192.0.2.0/24, which contains a server.
@@ -45,28 +42,6 @@ export function chain(size, side) {
     routes: [{ to: 0, length: 0, via: SERVERS + 1 }],
   };
   return bootFleet([...routers, server]);
-}
-
-/**
- * The TTL is 64. In a longer chain, the leftmost routers reach the server and both gateways before the change but not after it, and
- * `plan` refuses such a target unless these flows are exempt. Flows to the rest of that network are not exempt, so there is still only
- * one safe order.
- *
- * @param {number} size
- * @returns {readonly import("#model/index.js").Invariant[]}
- */
-export function freeFarFlows(size) {
-  const free = /** @type {const} */ ({
-    expect: "free",
-    why: "too far",
-    source: { file: "bench", line: 1, column: 1 },
-  });
-  return Array.from({ length: Math.max(0, size + 2 - MAX_HOPS) }, (_, index) =>
-    hostId(`r${index + 1}`),
-  ).flatMap((host) => [
-    { ...free, from: { kind: "host", host }, to: { kind: "prefix", prefix: prefix(ipv4(SERVERS), 28) } },
-    { ...free, from: { kind: "host", host: hostId("server") }, to: { kind: "host", host } },
-  ]);
 }
 
 /** 192.0.2.0. */
