@@ -76,6 +76,7 @@ export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./co
 export { configurationIn } from "./configuration-view.js";
 export { hasNoLogin, isDescribedByFacts, isDevice, isUnstatedWay, loginsOf, UNSTATED_WAY } from "./device.js";
 export { canonicalJson, fnv1a, sha256Of, sha256OfJson } from "./digest.js";
+export { DisjointSets } from "./disjoint-sets.js";
 export {
   DISTRIBUTIONS,
   type DistributionFacts,
@@ -374,3 +375,4 @@ export type { Listener, Traffic, UsedConnection } from "./traffic.js";
 export { hidesOnlyRoutes, isOfUnsupportedFile, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";
 export type { WireguardLink, WireguardPeer } from "./wireguard.js";
+export type { WorkMeter } from "./work-meter.js";

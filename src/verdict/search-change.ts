@@ -14,11 +14,13 @@ import {
   findPlan,
   findUnforwarded,
   keepFilters,
+  newWorkBudget,
   noteSettings,
   type PhaseGuard,
   type PlanIntent,
   type PlanOutcome,
   planIntent,
+  type WorkBudget,
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
 import type { Strategy } from "#plan/search/index.js";
@@ -82,7 +84,7 @@ type Found = Pick<OrderedChange, "outcome" | "packets">;
  */
 export function findOrder(search: Search, invariants?: PlanIntent["invariants"]): Found {
   const stated = planIntent(search.before, search.after);
-  const intent = { ...stated, invariants: invariants ?? stated.invariants };
+  const intent = { ...stated, invariants: invariants ?? stated.invariants, budget: newWorkBudget() };
   const { outcome, packets } = compareWith(planFlows(search, intent), search, intent);
   const interrupted = outcome.kind === "proved" ? findInterruptions(outcome, packets.watched, intent) : [];
   if (outcome.kind !== "proved" || interrupted.length === 0) return { outcome, packets };
@@ -109,7 +111,7 @@ function compareWith(outcome: PlanOutcome, { before, after }: Search, intent: Pl
 
 function planFlows(
   { request, before, after, measured }: Search,
-  intent: PlanIntent,
+  intent: PlanIntent & { readonly budget: WorkBudget },
   guard?: PhaseGuard,
 ): PlanOutcome {
   const unforwarded = findUnforwarded(before, after, intent.invariants);

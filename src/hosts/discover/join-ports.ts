@@ -1,4 +1,4 @@
-import { addTo, grouped, type Port } from "#model/index.js";
+import { addTo, DisjointSets, grouped, type Port } from "#model/index.js";
 
 /** One end of an observed exchange of frames: a NIC or the NICs of a bond, and the frames' tag there (0: none). */
 export interface TaggedEnd {
@@ -63,22 +63,19 @@ function findUntaggedVlans(contacts: readonly Contact[], untagged: Groups): Read
 /** A union-find over ports. */
 class Groups {
   readonly #ports = new Map<string, Port>();
-  readonly #parents = new Map<string, string>();
+  readonly #sets = new DisjointSets();
 
   join(ports: readonly Port[]): void {
     const first = this.rootOf(ports);
     for (const port of ports) {
       this.#ports.set(`${port.host} ${port.link}`, port);
-      const root = this.rootOf([port]);
-      if (root !== first) this.#parents.set(root, first);
+      this.#sets.join(this.rootOf([port]), first);
     }
   }
 
   /** The name of the first port's group. */
   rootOf([port]: readonly Port[]): string {
-    let root = `${port?.host} ${port?.link}`;
-    for (let up = this.#parents.get(root); up !== undefined; up = this.#parents.get(root)) root = up;
-    return root;
+    return this.#sets.find(`${port?.host} ${port?.link}`);
   }
 
   all(): readonly (readonly Port[])[] {

@@ -1,5 +1,6 @@
 import type { Host } from "../host.js";
 import { type LinkName, linkName } from "../identifiers.js";
+import { memoized } from "../memoized.js";
 import { ownedPart } from "../owners/owned-part.js";
 import { linkSysctl, readSysctl } from "../sysctl.js";
 
@@ -21,11 +22,11 @@ export function sysctlValue({ sysctls }: Host, key: string): number {
 }
 
 /** The link that a key belongs to, or null for host-wide keys. */
-export function linkOfSysctl(key: string): LinkName | null {
+export const linkOfSysctl = memoized((key: string): LinkName | null => {
   const [, owner] = LINK_KEY.exec(key) ?? [];
   if (owner === undefined || owner === "all" || owner === "default") return null;
   return linkName(owner.replaceAll("/", "."));
-}
+});
 
 /** Keys that may differ: those set on either side, except for links that the target lacks or other software owns. */
 export function sysctlKeys(host: Host, after: Host): readonly string[] {

@@ -20,7 +20,7 @@ import {
   type World,
 } from "#simulate/dataplane/index.js";
 import { evaluateBounded, openEnd } from "./evaluate-at-end.js";
-import { joinRoutes } from "./join-routes.js";
+import { joinStages } from "./independent/join-stages.js";
 import { segmentsIn, stagedIn } from "./one-family.js";
 import type { ExpectedFlow, PlannedPhase } from "./plan-outcome.js";
 import type { ProvedPhaseProof } from "./proof.js";
@@ -98,7 +98,7 @@ function expectModelled(
   const needed = hosts.filter(({ id }) => sample?.has(id) !== false);
   // A redirect may keep a flow alive that the routes have lost. Stored IPv4 matrices assume empty caches, and `prove` must find the same.
   const hasCaches = family === IPV6;
-  const past = hasCaches ? joinRoutes({ hosts: needed, whole: needed }).hosts : needed;
+  const past = hasCaches ? joinStages({ hosts: needed, whole: needed, segments }).hosts : needed;
   const last = past.map(({ way, ...host }) =>
     narrow(hasCaches && way ? { ...host, way } : host, host.stages.length - 1, host.stages.length - 1),
   );

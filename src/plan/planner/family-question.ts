@@ -2,7 +2,7 @@ import { type HostId, isSameList, memoized, type StagedHost } from "#model/index
 import { type Family, IPV4 } from "#model/ip/index.js";
 import type { Counterexample } from "#plan/proof/index.js";
 import type { PhaseCounterexample, PhaseQuestion } from "#plan/search/index.js";
-import { type JoinedHosts, numberJoined } from "./join-routes.js";
+import { type JoinedHosts, numberJoined } from "./independent/join-stages.js";
 import { numberStages, segmentsIn, stagedIn } from "./one-family.js";
 
 type Widen = NonNullable<PhaseCounterexample["widen"]>;
@@ -30,35 +30,42 @@ export function questionIn(question: PhaseQuestion, family: Family): PhaseQuesti
   };
 }
 
-/** Renumbers a counterexample to `questionIn` and `joinRoutes` by the stages of the whole hosts. */
+/** Renumbers a counterexample to `questionIn` and `joinStages` by the stages of the whole hosts. */
 export function inAllStages(
   found: Counterexample,
   hosts: readonly StagedHost[],
   family: Family,
-  { joinings }: JoinedHosts,
+  { joinings, hosts: proved }: JoinedHosts,
 ): Counterexample & Pick<PhaseCounterexample, "widen"> {
-  const byId = new Map(hosts.map((host) => [host.id, host]));
+  const [starts, startsInProof] = [indexStarts(hosts), indexStarts(proved)];
   const inFamily = indexNumbers(hosts, family);
   const joined = new Map(
     [...joinings].map(([host, joining]) => {
-      const numbers = numberJoined(joining, found.flow.to);
-      return [host, inFamily(host).map((stage) => numbers[stage] ?? 0)];
+      const { real, joined: ofProof } = numberJoined(joining, found.flow.to);
+      return [host, { ofProof, ofHost: inFamily(host).map((stage) => real[stage] ?? 0) }];
     }),
   );
-  const numbersOf = (host: HostId): readonly number[] => joined.get(host) ?? inFamily(host);
+  const numbersOf = (host: HostId): readonly number[] => joined.get(host)?.ofHost ?? inFamily(host);
+  const numberOf = (host: HostId, stage: number): number => joined.get(host)?.ofProof[stage] ?? stage;
   const first = (host: HostId, own: number): number => numbersOf(host).indexOf(own);
   const last = (host: HostId, own: number): number => numbersOf(host).lastIndexOf(own);
   const ownOf = (host: HostId, stage: number): number => numbersOf(host)[stage] ?? 0;
   const stages = found.stages.map(({ host, stage }) => {
-    const start = byId.get(host)?.way?.left.length ?? 0;
-    return { host, stage: Math.max(0, first(host, ownOf(host, start) + stage) - start) };
+    const own = numberOf(host, (startsInProof.get(host) ?? 0) + stage);
+    return { host, stage: Math.max(0, first(host, own) - (starts.get(host) ?? 0)) };
   });
-  const memories = found.memories.map((memory) => ({
-    ...memory,
-    learntIn: { from: first(memory.host, memory.learntIn.from), to: last(memory.host, memory.learntIn.to) },
-    until: last(memory.host, memory.until),
-    stage: first(memory.of, memory.stage),
-  }));
+  const memories = found.memories.map((memory) => {
+    const { host, learntIn, until, of, stage } = memory;
+    return {
+      ...memory,
+      learntIn: {
+        from: first(host, numberOf(host, learntIn.from)),
+        to: last(host, numberOf(host, learntIn.to)),
+      },
+      until: last(host, numberOf(host, until)),
+      stage: first(of, numberOf(of, stage)),
+    };
+  });
   // A lesson carries over to another host by the numbers of its stages.
   const alike = [...found.alike].map(
     ([host, others]) =>
@@ -75,7 +82,7 @@ export function inAllStages(
 /** Renumbers stages of one family's `whole` likewise. */
 export function buildRenumber(whole: readonly StagedHost[], family: Family): Widen {
   const numbersOf = indexNumbers(whole, family);
-  const starts = new Map(whole.map(({ id, way }) => [id, way?.left.length ?? 0]));
+  const starts = indexStarts(whole);
   return ({ host, from, to }) => {
     const numbers = numbersOf(host).slice(starts.get(host));
     const [base = 0] = numbers;
@@ -83,20 +90,22 @@ export function buildRenumber(whole: readonly StagedHost[], family: Family): Wid
   };
 }
 
-/** The same for the `whole` of `joinRoutes`. The result includes the stages that were left out on either side. */
+/** The same for the `whole` of `joinStages`. The result includes the stages that were left out on either side. */
 export function buildUnjoin({ whole, joinings }: JoinedHosts): Widen {
-  const starts = new Map(whole.map(({ id, way }) => [id, way?.left.length ?? 0]));
+  const starts = indexStarts(whole);
   return (range) => {
-    const kept = joinings.get(range.host)?.kept.slice(starts.get(range.host));
-    if (kept === undefined) return range;
-    const [base = 0, before = base - 1, last = base, after = last + 1] = [
-      0,
-      range.from - 1,
-      range.to,
-      range.to + 1,
-    ].map((at) => kept[at]);
-    return { host: range.host, from: before + 1 - base, to: after - 1 - base };
+    const rounds = joinings.get(range.host)?.rounds;
+    if (rounds === undefined) return range;
+    const start = starts.get(range.host) ?? 0;
+    const base = rounds.slice(0, start + 1).flat().length - 1;
+    const from = Math.max(base, rounds[start + range.from]?.[0] ?? base);
+    const to = (rounds[start + range.to + 1]?.at(-1) ?? rounds.flat().length) - 1;
+    return { host: range.host, from: from - base, to: Math.max(from, to) - base };
   };
+}
+
+function indexStarts(hosts: readonly StagedHost[]): ReadonlyMap<HostId, number> {
+  return new Map(hosts.map(({ id, way }) => [id, way?.left.length ?? 0]));
 }
 
 function indexNumbers(hosts: readonly StagedHost[], family: Family): (host: HostId) => readonly number[] {

@@ -35,10 +35,11 @@ import {
   buildForesee,
   buildProve,
   inWholeChange,
-  newWalkBudget,
+  newWorkBudget,
   type PhaseGuard,
   type PlanCounterexample,
   type ProvedPhaseProof,
+  type WorkBudget,
   withGuard,
 } from "./proof.js";
 import type { ChangeToRate, RatedChange } from "./rate-flows.js";
@@ -66,6 +67,8 @@ export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unl
   /** For programs that change something outside the model. It gets a phase even if nothing else changes. */
   readonly changesBeside?: boolean;
   readonly guard?: PhaseGuard | undefined;
+  /** Shared by all searches for this change. By default, each has its own. */
+  readonly budget?: WorkBudget;
   /** Called before each proof with the number of proofs and walks so far. */
   readonly observe?: (proofs: number, walks: number) => void;
 }
@@ -127,13 +130,12 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
   const atEnds = refuseEnds(asked, rated);
   if (atEnds !== null)
     return needsFullStop(atEnds, asked) ? findToldPlan({ ...task, strategies: ["full-stop"] }) : atEnds;
-  const budget = newWalkBudget();
-  const all = budget.left;
+  const { budget = newWorkBudget() } = task;
   let proofs = 0;
   const observed =
     (prove: ReturnType<typeof buildProve>): ReturnType<typeof buildProve> =>
     (question) => {
-      task.observe?.(proofs++, all - budget.left);
+      task.observe?.(proofs++, budget.walks);
       return withGuard(prove, task.guard)(question);
     };
   const problem: PlanProblem<ProvedPhaseProof, PlanCounterexample> = {
@@ -142,7 +144,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
     changes: change.changes,
     rate: rated.rate,
     prove: observed(buildProve(rated, budget)),
-    foresee: buildForesee(rated),
+    foresee: buildForesee(rated, budget),
     helpers: {
       after,
       kinds: task.helpers ?? TEMPORARY_KINDS,

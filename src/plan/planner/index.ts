@@ -48,7 +48,13 @@ export type {
   UnknownOutcome,
 } from "./plan-outcome.js";
 export { refused, unproved } from "./plan-outcome.js";
-export { buildProve, type PhaseGuard, type PlanCounterexample } from "./proof.js";
+export {
+  buildProve,
+  newWorkBudget,
+  type PhaseGuard,
+  type PlanCounterexample,
+  type WorkBudget,
+} from "./proof.js";
 export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
 export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";

@@ -2,6 +2,7 @@ import {
   type Address,
   cached,
   type Flow,
+  grouped,
   type Host,
   type HostId,
   linkOf,
@@ -95,10 +96,21 @@ export interface HostFlow {
  * moves.
  */
 export function findHostFlows(rated: Rated, { from, to }: Flow): readonly Flow[] {
-  const known = hostFlowsOf(rated.rate);
-  return (rated.moves.byAnyIp.get(to) ?? []).flatMap(({ oldIp }) =>
-    cached(known, `${from} ${oldIp}`, () => followAll(rated, { from, to: oldIp })),
-  );
+  return (rated.moves.byAnyIp.get(to) ?? []).flatMap(({ oldIp }) => recallHostFlows(rated, from, oldIp));
+}
+
+/** The groups of addresses that such flows try in turn. Of two equivalent senders, at least one is not the target itself. */
+export function listFollowed(
+  rated: Rated & { readonly labels: ReadonlyMap<HostId, string> },
+): readonly (readonly Ip[])[] {
+  const senders = grouped(rated.labels, ([, label]) => label).flatMap((alike) => alike.slice(0, 2));
+  return [...rated.moves.byOldIp.keys()]
+    .flatMap((oldIp) => senders.flatMap(([from]) => recallHostFlows(rated, from, oldIp)))
+    .map(({ follows }) => follows?.addresses ?? []);
+}
+
+function recallHostFlows(rated: Rated, from: HostId, to: Ip): readonly Flow[] {
+  return cached(hostFlowsOf(rated.rate), `${from} ${to}`, () => followAll(rated, { from, to }));
 }
 
 /** Cached, because every phase of every candidate plan asks again. */

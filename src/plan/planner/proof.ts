@@ -1,5 +1,5 @@
 import { findWayBetween } from "#model/difference/index.js";
-import type { Host, HostId, Segment } from "#model/index.js";
+import type { Host, HostId, Segment, WorkMeter } from "#model/index.js";
 import { type Family, IPV4, IPV6 } from "#model/ip/index.js";
 import {
   type Counterexample,
@@ -15,8 +15,8 @@ import { renderSteps } from "#plan/steps/index.js";
 import { alikeInPhase } from "./alike-hosts.js";
 import { buildRenumber, buildUnjoin, inAllStages, questionIn } from "./family-question.js";
 import { foreseeMoves } from "./foresee-moves.js";
-import { joinRoutes } from "./join-routes.js";
-import { findHostFlows } from "./moving-hosts.js";
+import { joinStages } from "./independent/join-stages.js";
+import { findHostFlows, listFollowed } from "./moving-hosts.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
 
@@ -46,16 +46,17 @@ export interface CounterexampleState {
   readonly segments: readonly Segment[];
 }
 
-/** Limits the number of walks, at some ten microseconds each, so that a search terminates and reports that it hit the limit. */
-export interface WalkBudget {
+/** Limits a search by its work, not by the clock, so that every machine gives the same answer. */
+export interface WorkBudget extends WorkMeter {
+  /** The rest remains for other strategies. */
   readonly perPhase: number;
-  /** Shared by all remaining proofs. */
-  left: number;
+  /** How many packets its proofs have simulated. */
+  walks: number;
 }
 
-/** About a minute for one phase, and a few minutes for a plan including all attempts. */
-export function newWalkBudget(): WalkBudget {
-  return { perPhase: 5_000_000, left: 15_000_000 };
+/** docs/reference/limits.md states these numbers. */
+export function newWorkBudget(): WorkBudget {
+  return { perPhase: 10_000_000, left: 30_000_000, walks: 0 };
 }
 
 /** What the proof needs of a rated change, and whether its verdicts will be read. */
@@ -64,7 +65,7 @@ type Proving = RatedChange & Pick<PhaseProblem, "mayOverstate">;
 /** The proof in the form in which `plan` asks for it. */
 export function buildProve(
   rated: Proving,
-  budget = newWalkBudget(),
+  budget = newWorkBudget(),
 ): Prove<ProvedPhaseProof, PlanCounterexample> {
   const ipv6 = rated.ipv6 && { ...rated.ipv6, mayOverstate: rated.mayOverstate === true };
   return (question) => {
@@ -117,13 +118,13 @@ export function withGuard(
 /** The same for IPv6 alone, given its own rating. */
 export function buildProveIpv6(
   rated: Proving,
-  budget: WalkBudget,
+  budget: WorkBudget,
 ): Prove<ProvedPhaseProof, PlanCounterexample> {
   return (question) => answer(question, IPV6, rated, budget);
 }
 
 /** Predicts a change's hazards from the graphs, if so few hosts are equivalent that the proof builds graphs anyway. */
-export function buildForesee(rated: RatedChange): Foresee {
+export function buildForesee(rated: RatedChange, work = newWorkBudget()): Foresee {
   return (asked) =>
     familiesOf(rated).flatMap(([family, own]) => {
       const { kinds, alike } = own;
@@ -131,10 +132,10 @@ export function buildForesee(rated: RatedChange): Foresee {
       const question = questionIn({ ...asked, hosts: [], moving: new Set() }, family);
       const { whole, segments, demandOf } = question;
       const renumber = buildRenumber(asked.whole, family);
-      const joined = joinRoutes({ hosts: whole, whole });
+      const joined = joinStages({ hosts: whole, whole, segments }, () => listFollowed(own));
       const unjoin = buildUnjoin(joined);
       const foreseen = [
-        ...foreseeHazards({ hosts: joined.whole, segments, kinds, demandOf }).map((ranges) =>
+        ...foreseeHazards({ hosts: joined.whole, segments, kinds, demandOf, work }).map((ranges) =>
           ranges.map(unjoin),
         ),
         ...foreseeMoves(own, question),
@@ -143,22 +144,24 @@ export function buildForesee(rated: RatedChange): Foresee {
     });
 }
 
-const TOO_MANY = "the proof reached its limit of simulated packets";
+const TOO_MANY = "the proof reached its limit of work";
 
 function answer(
   asked: PhaseQuestion,
   family: Family,
   rated: Proving,
-  budget: WalkBudget,
+  budget: WorkBudget,
 ): PhaseAnswer<ProvedPhaseProof, PlanCounterexample> {
   const question = questionIn(asked, family);
-  const joined = joinRoutes(question);
+  const joined = joinStages(question, () => listFollowed(rated));
   const { hosts, segments, demandOf, moving, whole } = { ...question, ...joined };
   const { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
   const moved = new Map(
     [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
   );
   if (budget.left <= 0) return { kind: "gave-up", why: TOO_MANY };
+  const allowed = Math.min(budget.perPhase, budget.left);
+  const work = { left: allowed };
   const proof = provePhase({
     hosts,
     segments,
@@ -172,9 +175,11 @@ function answer(
     labels: moved,
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
     ...alikeInPhase(alike, question, joined.joinings),
-    maxWalks: Math.min(budget.perPhase, budget.left),
+    maxWalks: allowed,
+    work,
   });
-  budget.left -= proof.effort.walks;
+  budget.left -= allowed - work.left;
+  budget.walks += proof.effort.walks;
   const inChange = (own: Counterexample, conditions: readonly HostId[]): PlanCounterexample => {
     const found = hosts === asked.hosts ? own : inAllStages(own, asked.hosts, family, joined);
     return {

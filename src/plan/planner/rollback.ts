@@ -23,7 +23,7 @@ import {
 import { classifyHosts, describePackets } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
 import { changesIn, numberStages, stagedIn } from "./one-family.js";
-import { buildProve, buildProveIpv6, newWalkBudget, type PlanCounterexample } from "./proof.js";
+import { buildProve, buildProveIpv6, newWorkBudget, type PlanCounterexample } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
 import { revertOperations } from "./undo-step.js";
@@ -52,7 +52,7 @@ export interface BackProblem {
 export function evaluateRollback(way: ProvedWay): readonly BackProblem[] {
   const { clusters, strategy, rated } = way;
   const forward = stageChange(way, rated.rate);
-  const budget = newWalkBudget();
+  const budget = newWorkBudget();
   const stagings = listStagings(way);
   const families = familiesOf(rated).map(([family, own]) => {
     const steps = stagings

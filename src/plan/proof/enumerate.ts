@@ -27,7 +27,7 @@ export function enumerateFlow(
 ): boolean {
   const chooser = buildChooser();
   do {
-    if (budget.left <= 0) return false;
+    if (budget.left <= 0 || world.work.left <= 0) return false;
     budget.left -= 1;
     const walk = startWalk(world, chooser, false);
     if (visit(walkFlow(walk, key), walk)) return true;

@@ -1,4 +1,4 @@
-import type { Flow, HostId, Requirement, Segment, StagedHost } from "#model/index.js";
+import type { Flow, HostId, Requirement, Segment, StagedHost, WorkMeter } from "#model/index.js";
 import {
   buildChooser,
   buildWorld,
@@ -22,14 +22,15 @@ export interface Outlook {
   readonly segments: readonly Segment[];
   readonly kinds: readonly { readonly flow: Flow; readonly key: FlowKey }[];
   readonly demandOf: (flow: Flow) => Requirement | null;
+  readonly work?: WorkMeter;
 }
 
 /**
  * Finds, in one pass over the graphs of a whole change, the shortest loops and dead ends that requests may hit. Each is confirmed by a
  * walk. They are hints for the search and prove nothing: the list may be incomplete.
  */
-export function foreseeHazards({ hosts, segments, kinds, demandOf }: Outlook): readonly Foreseen[] {
-  const world = buildWorld(hosts, segments, []);
+export function foreseeHazards({ hosts, segments, kinds, demandOf, work }: Outlook): readonly Foreseen[] {
+  const world = buildWorld(hosts, segments, [], work);
   const bounds = openBounds({ world, hosts: [] }, segments);
   const found = new Map<string, Foreseen>();
   for (const { key, demand, bound } of bounds === null

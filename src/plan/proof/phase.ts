@@ -1,4 +1,12 @@
-import type { Flow, HostId, Recollection, Requirement, Segment, StagedHost } from "#model/index.js";
+import type {
+  Flow,
+  HostId,
+  Recollection,
+  Requirement,
+  Segment,
+  StagedHost,
+  WorkMeter,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { ClusterFlows, ConnectionsOf, FleetClasses, Hop, Verdict } from "#simulate/dataplane/index.js";
 
@@ -40,6 +48,8 @@ export interface PhaseProblem {
   readonly mayOverstate?: boolean;
   /** How many walks may be made before the answer is `gave-up`. */
   readonly maxWalks: number;
+  /** The answer is also `gave-up` when this runs out. */
+  readonly work?: WorkMeter;
 }
 
 /** The bystanders of a change, and the results that its phases share. All of them must have the same segments and `mayOverstate`. */

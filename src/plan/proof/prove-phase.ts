@@ -93,7 +93,7 @@ function hasFewStates(hosts: readonly StagedHost[], { bystanders }: Crowd): bool
 
 function openFleet(problem: PhaseProblem, classes: FleetClasses, isGraphed: boolean): PhaseEvaluator {
   const { hosts, segments, crowd } = problem;
-  const world = buildWorld(hosts, segments);
+  const world = buildWorld(hosts, segments, null, problem.work);
   const given = { ...problem, world, relation: buildRelation(hosts, segments) };
   const isShared = crowd?.isLarge === false && hosts.length - crowd.bystanders.size <= FEW_HOSTS;
   return {

@@ -21,7 +21,7 @@ export function openSample(phase: CrowdedPhase, { kinds, toHosts }: PhaseFlows):
   const hosts = phase.hosts.filter((_, host) => needed.has(host) || !crowd.bystanders.has(host));
   const evaluate = shareResults(phase, () => ({
     ...phase,
-    world: buildWorld(hosts, segments),
+    world: buildWorld(hosts, segments, null, phase.work),
     relation: buildRelation(hosts, segments),
   }));
   return { hosts, bounds: null, evaluate };

@@ -148,7 +148,7 @@ function eachWalk(world: World, host: number, exploring: Exploring, work: (walk:
 function eachChoice(world: World, { learnable, budget }: Exploring, work: (walk: Walk) => boolean): boolean {
   const chooser = buildChooser();
   do {
-    if (budget.left <= 0) return false;
+    if (budget.left <= 0 || world.work.left <= 0) return false;
     budget.left -= 1;
     const walk = startWalk(world, chooser, false);
     // Firewall queries are compared during flow enumeration.

@@ -106,7 +106,7 @@ function walkStage(world: World, { handing, stage, link }: Staged, walked: Walke
     walk.stageOf[host] = stage;
     const packet = { source, destination: nextHop, isError: false };
     const carried = carryPacket(walk, { host, link, nextHop, packetSource: source }, packet);
-    if (walk.questions.length > 0 || walk.hasMetRules) return false;
+    if (walk.questions.length > 0 || walk.hasMetRules || world.work.left <= 0) return false;
     if (carried.kind === "arrived") walked.places.push(carried);
     else if (carried.kind === "lost") walked.mayBeLost = true;
     else return false;

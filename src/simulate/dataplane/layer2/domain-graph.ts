@@ -1,5 +1,6 @@
 import {
   cached,
+  DisjointSets,
   type HostId,
   isIsolated,
   type Link,
@@ -59,7 +60,7 @@ export interface DomainMarks {
  * while one `Layer2` is built, and then serves its lookups.
  */
 export class DomainGraph {
-  readonly #parents = new Map<string, string>();
+  readonly #sets = new DisjointSets();
   readonly #wires = new Map<string, Segment>();
   readonly #untagged = new Map<string, Port>();
   readonly #edges = new Map<string, DomainEdge[]>();
@@ -89,14 +90,7 @@ export class DomainGraph {
   }
 
   find(node: string): string {
-    let root = node;
-    for (let up = this.#parents.get(root); up !== undefined; up = this.#parents.get(root)) root = up;
-    for (let at = node; at !== root; ) {
-      const up = this.#parents.get(at) ?? root;
-      this.#parents.set(at, root);
-      at = up;
-    }
-    return root;
+    return this.#sets.find(node);
   }
 
   readonly isWired = (host: HostId, link: LinkName): boolean => this.#wires.has(`${host} ${link}`);
@@ -237,7 +231,7 @@ export class DomainGraph {
       this.#unknown.set(inside, `frames can loop through \`${port}\`: spanning tree is not modelled`);
       return;
     }
-    this.#parents.set(from, to);
+    this.#sets.join(from, to);
     const traits = { ...(isIsolated(link) && { isIsolated: true as const }), ...bond };
     cached(this.#edges, inside, (): DomainEdge[] => []).push({ to: outside, port, ...traits });
     cached(this.#edges, outside, (): DomainEdge[] => []).push({ to: inside, port: null, ...traits });

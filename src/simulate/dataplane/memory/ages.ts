@@ -1,4 +1,11 @@
-import { type HostId, memoized, type StagedHost, type StagedWay } from "#model/index.js";
+import {
+  cached,
+  type HostId,
+  memoized,
+  type Operation,
+  type StagedHost,
+  type StagedWay,
+} from "#model/index.js";
 import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { type Cache, forgets } from "./forget.js";
 
@@ -6,8 +13,8 @@ import { type Cache, forgets } from "./forget.js";
  * Describes a host's history apart from its stages: when each phase began, and when the host forgets. Contains link names but no
  * addresses.
  */
-export function describeWay({ operations, starts }: StagedWay): string {
-  return starts.join() + describeFlushes(operations);
+export function describeWay(way: StagedWay): string {
+  return way.starts.join() + describeFlushes(roundsOf(way));
 }
 
 /** The same without the phases in which the host waited. */
@@ -15,22 +22,34 @@ export function describeSteps(way: StagedWay): string {
   return describeWay({ ...way, starts: [...new Set(way.starts)] });
 }
 
-const describeFlushes = memoized((operations: StagedWay["operations"]): string => {
-  const flushes = operations.flatMap((operation, index) => {
-    switch (operation.kind) {
-      case "neighbour-flush":
-      case "fdb-flush":
-        return [`${index} ${operation.kind} ${operation.link}`];
-      case "cutover-end":
-        return [`${index} ${operation.kind} ${operation.links.join()}`];
-      case "route-cache-flush":
-        return [`${index} ${operation.kind}`];
-      default:
-        return [];
-    }
-  });
-  return ["", ...flushes].join(" ");
-});
+/** The commands that lead to each stage but the first. */
+type Rounds = NonNullable<StagedWay["joined"]>;
+
+function roundsOf({ joined, operations }: StagedWay): Rounds {
+  return joined ?? oneByOne(operations);
+}
+
+const oneByOne = memoized((operations: readonly Operation[]): Rounds => operations.map((each) => [each]));
+
+const describeFlushes = memoized((rounds: Rounds): string =>
+  rounds
+    .flatMap((round, index) => round.flatMap(describeFlush).map((flush) => ` ${index} ${flush}`))
+    .join(""),
+);
+
+function describeFlush(operation: Operation): readonly string[] {
+  switch (operation.kind) {
+    case "neighbour-flush":
+    case "fdb-flush":
+      return [`${operation.kind} ${operation.link}`];
+    case "cutover-end":
+      return [`${operation.kind} ${operation.links.join()}`];
+    case "route-cache-flush":
+      return [operation.kind];
+    default:
+      return [];
+  }
+}
 
 /** Restricts a host to stages `from` to `to`, inclusive. Earlier stages become its past. */
 export function narrow<T extends StagedHost>(host: T, from: number, to: number): T {
@@ -72,18 +91,23 @@ export function keepingOf({ ways }: Ages, host: number, stage: number, cache: Ca
   const way = ways[host];
   if (way === undefined) return { phase: 0, from: 0, until: 0 };
   const { operations, starts } = way;
-  const flushed = operations.findLastIndex((operation, index) => index < stage && forgets(operation, cache));
-  const next = operations.findIndex((operation, index) => index >= stage && forgets(operation, cache));
-  const from = flushed + 1;
+  const rounds = roundsOf(way);
+  const clearing = cached(clearingOf(rounds), Object.values(cache).join(), () =>
+    rounds.flatMap((round, index) => (round.some((operation) => forgets(operation, cache)) ? index : [])),
+  );
+  const from = (clearing.findLast((index) => index < stage) ?? -1) + 1;
   return {
     from,
-    until: next < 0 ? operations.length : next,
+    until: clearing.find((index) => index >= stage) ?? operations.length,
     phase: Math.max(
       0,
       starts.findLastIndex((start) => start < from),
     ),
   };
 }
+
+/** The rounds that clear each cache. */
+const clearingOf = memoized((_rounds: Rounds) => new Map<string, readonly number[]>());
 
 /** The stage in which a host began a phase. */
 export function stageAtStart({ ways }: Ages, host: number, phase: number): number {

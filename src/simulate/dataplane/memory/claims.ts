@@ -17,9 +17,9 @@ export interface AddressClaim extends HostAge {
 
 /** What others may have learnt of an address. */
 export interface Claims {
-  /** All claims that the host may have received, in any stage and on any segment; empty if they cannot have changed. */
-  readonly of: (asker: number, ip: Ip) => readonly AddressClaim[];
-  /** The same, whether or not they changed. */
+  /** Includes all claims that a link may have received in any stage; empty if they cannot have changed. */
+  readonly of: (asker: LinkOf, ip: Ip) => readonly AddressClaim[];
+  /** The claims of all other hosts, on any segment and whether or not they changed. */
   readonly all: (asker: number, ip: Ip) => readonly AddressClaim[];
 }
 
@@ -45,22 +45,40 @@ export function buildClaims({ stages }: Ages, past: PastLayer2): Claims {
     const mayClaimItself = proxies.length > 0 || ownersOf(ip).includes(asker);
     return mayClaimItself ? found.filter(({ host }) => host !== asker) : found;
   };
+  const hasManyLinks = (host: number): boolean =>
+    stages[host]?.some((stage) => stage.host.links.length > FEW_LINKS) === true;
+  const heardBy = (asker: LinkOf, ip: Ip): readonly AddressClaim[] =>
+    cached(known, `${asker.host} ${asker.link} ${ip}`, () =>
+      [...new Set([...ownersOf(ip), ...proxies])]
+        .filter((host) => host !== asker.host)
+        .flatMap((host) =>
+          collect(stages, past, { asker: asker.host, ip, host, links: past.linksMet(asker, host) }),
+        ),
+    );
   return {
     all,
-    of: (asker, ip) => (past.isVarying || hasVaryingProxies || isVolatile(ip) ? all(asker, ip) : []),
+    of: (asker, ip) => {
+      if (!past.isVarying && !hasVaryingProxies && !isVolatile(ip)) return [];
+      return ownersOf(ip).some(hasManyLinks) ? heardBy(asker, ip) : all(asker.host, ip);
+    },
   };
 }
+
+/** A host claims an address on all its links. With so few, that costs less than to find those that the asker has met. */
+const FEW_LINKS = 8;
 
 interface Asked {
   readonly asker: number;
   readonly ip: Ip;
   readonly host: number;
+  /** Defaults to all of the host's. */
+  readonly links?: ReadonlySet<LinkName>;
 }
 
 function collect(
   stages: Ages["stages"],
   past: PastLayer2,
-  { asker, ip, host }: Asked,
+  { asker, ip, host, links }: Asked,
 ): readonly AddressClaim[] {
   const own = stages[host] ?? [];
   const asking = own.some(mayAnswerForOthers) ? (stages[asker] ?? []) : [];
@@ -72,7 +90,8 @@ function collect(
   const findOuter = (link: LinkName): LinkOf | null => (past.isInner({ host, link }) ? null : { host, link });
   const claims: AddressClaim[] = [];
   own.forEach((state, stage) => {
-    for (const link of state.links) {
+    const asked = links && [...links].flatMap((name) => state.linkByName.get(name) ?? []);
+    for (const link of asked ?? state.links) {
       const { mac } = link.link;
       const by = mac && cached(outer, link.name, findOuter);
       if (mac && by && (mayClaim(state, link, ip) || isProxy(state, link)))

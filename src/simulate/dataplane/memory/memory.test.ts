@@ -218,10 +218,10 @@ describe("An old neighbour entry", () => {
     const hostsOf = (found: readonly AddressClaim[]) => [...new Set(found.map(({ host }) => host))];
     expect(
       [
-        claims.of(0, ip("10.0.0.2")),
+        claims.of({ host: 0, link: linkName("e0") }, ip("10.0.0.2")),
         claims.all(0, ip("10.0.0.2")),
         claims.all(2, ip("10.0.0.2")),
-        claims.of(0, ip("10.0.0.9")),
+        claims.of({ host: 0, link: linkName("e0") }, ip("10.0.0.9")),
       ].map(hostsOf),
     ).toEqual([[], [1, 2], [1], [1, 2]]);
   });
@@ -501,7 +501,9 @@ it.each([
   ["10.0.0.2", "b: e0 mac=9", "e0"],
 ])("For %s, the change `%s` brings up the claims of `%s`", (address, change, expected) => {
   const { claims } = remembering([fleet(PAIR, "b: e1"), fleet(PAIR, "b: e1", change)]).known;
-  expect([...new Set(claims.of(0, ip(address)).map(({ link }) => link))].join()).toEqual(expected);
+  expect(
+    [...new Set(claims.of({ host: 0, link: linkName("e0") }, ip(address)).map(({ link }) => link))].join(),
+  ).toEqual(expected);
 });
 
 it.each([

@@ -10,6 +10,8 @@ export interface PastLayer2 {
   readonly isVarying: boolean;
   /** Whether a link is known never to have reached another host. */
   readonly isInner: (link: LinkOf) => boolean;
+  /** Includes all links of a host that have ever shared a domain with this one. */
+  readonly linksMet: (one: LinkOf, host: number) => ReadonlySet<LinkName>;
   /** Whether two links may have shared a domain while each host was in one of its stages `from(host)` to `to(host)`. */
   readonly haveMet: (one: LinkOf, other: LinkOf, span: StageSpan) => boolean;
 }
@@ -39,11 +41,12 @@ export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segmen
   const shaped = new Map<number, readonly string[]>();
   const shapes: Shaped["shapes"] = (host) =>
     cached(shaped, host, () => stages[host]?.map(isVarying.has(host) ? layer2Shape : () => "") ?? []);
-  let joined: ReturnType<typeof joinAll> | null = null;
-  const couldMeet = (one: LinkOf, other: LinkOf): boolean => {
+  let joined: PastLayer2["linksMet"] | null = null;
+  const linksMet: PastLayer2["linksMet"] = (one, host) => {
     joined ??= joinAll({ stages, shapes, segments });
-    return joined(one, other);
+    return joined(one, host);
   };
+  const couldMeet = (one: LinkOf, other: LinkOf): boolean => linksMet(one, other.host).has(other.link);
   let joining: readonly number[] | null = null;
   const hosts = ids.map((id, host) => ({ id, stages: stages[host] ?? [] }));
   let leaves: Leaves | null = null;
@@ -51,13 +54,14 @@ export function buildPastLayer2({ ids, stages }: Ages, segments: readonly Segmen
   let layout: Layout | null = null;
   /** The domains with some hosts in the chosen stages, and all others in their first. */
   const layer2Of = (chosen: ReadonlyMap<number, number>): Layer2 => {
-    layout ??= layOut(hosts, segments, varying, leavesOf);
+    layout ??= layOut(hosts, segments, varying, { leavesOf });
     return layout((host) => chosen.get(host) ?? 0);
   };
   const known = new Map<string, boolean>();
   return {
     isVarying: varying.length > 0,
     isInner: ({ host, link }) => varying.length > 0 && leavesOf().isInner(host, link),
+    linksMet,
     haveMet: (one, other, span) => {
       joining ??= varying.filter((host) => !leavesOf().hosts.has(host));
       if (joining.length > 0 && !couldMeet(one, other)) return false;
@@ -97,8 +101,8 @@ function combine(
   return all;
 }
 
-/** Whether two links are joined if every host is in all its stages at once: an over-approximation. */
-function joinAll({ stages, shapes, segments }: Shaped): (one: LinkOf, other: LinkOf) => boolean {
+/** The links that are joined if every host is in all its stages at once: an over-approximation. */
+function joinAll({ stages, shapes, segments }: Shaped): PastLayer2["linksMet"] {
   const numbers: number[][] = [];
   const states: CompiledHost[] = [];
   stages.forEach((own, host) => {
@@ -110,12 +114,15 @@ function joinAll({ stages, shapes, segments }: Shaped): (one: LinkOf, other: Lin
     }
   });
   const layer2 = buildLayer2(states, segments);
-  return (one, other) =>
-    (numbers[one.host] ?? []).some((here) =>
-      (numbers[other.host] ?? []).some((there) =>
-        areJoined(layer2, { host: here, link: one.link }, { host: there, link: other.link }),
-      ),
-    );
+  const known = new Map<string, ReadonlySet<LinkName>>();
+  return (one, host) =>
+    cached(known, `${one.host} ${one.link} ${host}`, () => {
+      const domains = new Set(numbers[one.host]?.map((here) => layer2.domainOf(here, one.link)));
+      const legs = [...domains].flatMap((domain) =>
+        (numbers[host] ?? []).flatMap((there) => domain?.byHost.get(there) ?? []),
+      );
+      return new Set(legs.map(({ link }) => link));
+    });
 }
 
 function areJoined(layer2: Layer2, one: LinkOf, other: LinkOf): boolean {

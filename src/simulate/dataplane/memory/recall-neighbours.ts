@@ -18,7 +18,7 @@ import {
 export function recallNeighbours(known: Known, asked: AskedNeighbour, stageOf: StageOf): Recalled {
   const { host, link, ip } = asked;
   if (known.only !== null) return recallGivenNeighbour(known, asked, stageOf);
-  const claims = known.claims.of(host, ip);
+  const claims = known.claims.of(asked, ip);
   if (claims.length === 0) return [];
   const present = taughtNow(claims, asked, stageOf);
   if (claims.every(({ mac }) => present.has(mac))) return [];

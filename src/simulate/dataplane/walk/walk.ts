@@ -118,6 +118,7 @@ export interface ArpAnnouncement {
 
 /** Starts a walk with nothing learnt. */
 export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Walk {
+  world.work.left -= world.stepsPerWalk;
   return {
     world,
     chooser,

@@ -9,6 +9,7 @@ import {
   type Segment,
   type Snapshot,
   type StagedHost,
+  type WorkMeter,
 } from "#model/index.js";
 import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { Cabling } from "../cables/cabling.js";
@@ -64,6 +65,9 @@ export interface World extends HostIndex {
   readonly memory: Memory | null;
   /** The addresses that a host, by index, announces to the other overlay nodes for its pods. */
   readonly announced: (host: number) => AnnouncedAddresses;
+  /** Walks and broadcast domains are paid from it. Whoever enumerates states stops when it runs out. */
+  readonly work: WorkMeter;
+  readonly stepsPerWalk: number;
   /** Called when a packet goes to all hosts of a segment, so that its fate may depend on any of them. */
   readonly onBroadcast?: () => void;
 }
@@ -93,9 +97,14 @@ export function buildWorld(
   staged: readonly StagedHost[],
   segments: readonly Segment[],
   only: readonly Recollection[] | null = null,
+  work: WorkMeter = { left: Number.POSITIVE_INFINITY },
 ): World {
   const { hosts, indexOf, owners } = indexHosts(staged);
   const layer2Varying = hosts.flatMap((host, index) => (variesInLayer2(host.stages) ? [index] : []));
+  const longest = staged.reduce(
+    (most, { way, stages }) => Math.max(most, (way?.left.length ?? 0) + stages.length),
+    1,
+  );
   const family = hosts[0]?.stages[0]?.family ?? IPV4;
   return {
     family,
@@ -112,7 +121,7 @@ export function buildWorld(
       host.stages.some(({ leases }) => leases.length > 0) ? [index] : [],
     ),
     layer2Varying,
-    layer2: layOut(hosts, segments, layer2Varying),
+    layer2: layOut(hosts, segments, layer2Varying, { work }),
     hasFilteredBridges: hosts.some(({ stages }) => stages.some(filtersBridges)),
     hasStaticBonds: staged.some(({ stages }) => stages.some(({ links }) => links.some(isStaticBond))),
     hasRules: staged.some(({ stages }) => stages.some(({ firewall }) => firewall !== undefined)),
@@ -121,8 +130,13 @@ export function buildWorld(
       new Set(staged[host] && everyStage(staged[host]).map((stage) => linkOf(stage, link)?.mtu)).size > 1,
     memory: buildMemory(staged, segments, only),
     announced: indexAnnounced(staged),
+    work,
+    stepsPerWalk: Math.ceil(longest / STAGES_PER_STEP),
   };
 }
+
+/** A walk searches the earlier stages of its hosts for what their caches may hold. */
+const STAGES_PER_STEP = 4;
 
 /** The part of a world that lists its flows. */
 export function indexHosts(staged: readonly StagedHost[]): HostIndex {

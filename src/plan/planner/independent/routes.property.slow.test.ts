@@ -12,16 +12,16 @@ import {
   startWalk,
   walkFlow,
 } from "#simulate/dataplane/index.js";
-import { allStates, buildEvaluator } from "../../../test/builders/brute-force.js";
-import { filtersOf } from "../../../test/builders/firewall-builder.js";
-import { buildSnapshot, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
-import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
-import { runs } from "../../../test/builders/property-runs.js";
-import { findPlan } from "./find-plan.js";
-import { joinRoutes, numberJoined } from "./join-routes.js";
-import { stagedIn } from "./one-family.js";
-import { findOutsideAddresses } from "./outside-addresses.js";
-import { stageHosts } from "./rate-flows.js";
+import { allStates, buildEvaluator } from "../../../../test/builders/brute-force.js";
+import { filtersOf } from "../../../../test/builders/firewall-builder.js";
+import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
+import { runs } from "../../../../test/builders/property-runs.js";
+import { findPlan } from "../find-plan.js";
+import { stagedIn } from "../one-family.js";
+import { findOutsideAddresses } from "../outside-addresses.js";
+import { stageHosts } from "../rate-flows.js";
+import { joinStages, numberJoined } from "./join-stages.js";
 
 /** The arguments of `ip route append`, by host. */
 type Routes = Readonly<Record<string, readonly string[]>>;
@@ -108,15 +108,16 @@ function expectSameWays(
   network: Snapshot,
   targets: readonly Ip[],
 ): number {
-  const joined = phase && joinRoutes(phase);
+  const joined = phase && joinStages({ ...phase, segments: network.segments });
   const [own, fewer, joining] = [phase?.hosts[0], joined?.hosts[0], joined?.joinings.get(hostId("a"))];
   if (!phase || !joined || !own?.way || !fewer?.way || !joining)
     throw new RangeError("expected joined routes");
   for (const to of targets) {
     const ways = fewer.stages.map((_, stage) => waysTo(to, joined.hosts, stage, network));
     const first = fewer.way.left.length;
-    const numbers = numberJoined(joining, to).slice(own.way.left.length);
-    expect(numbers.map((number) => ways[number - first])).toEqual(
+    const { real, joined: numbered } = numberJoined(joining, to);
+    const numbers = real.slice(own.way.left.length);
+    expect(numbers.map((number) => ways[numbered.lastIndexOf(number) - first])).toEqual(
       numbers.map((_, stage) => waysTo(to, phase.hosts, stage, network)),
     );
   }
@@ -152,7 +153,7 @@ const tangled = fc.array(
 
 const BEHIND_A = { c: ["10.0.0.0/8 via 10.0.0.1 src 10.1.1.3"], d: ["10.0.0.0/8 via 10.0.0.1 src 10.1.3.4"] };
 
-describe("joinRoutes against brute force over all stages", () => {
+describe("joinStages against brute force over all stages", () => {
   it.each([IPV4, IPV6])(
     "leaves out only stages that no $name flow can tell from one that remains",
     (family) => {

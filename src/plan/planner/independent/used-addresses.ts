@@ -1,6 +1,15 @@
 import { type FilterExpression, type FilterValue, ipOfValue, type Statement } from "#model/filter/index.js";
-import { distinctRoutes, type Firewall, type Host, hasRole, linkOf, type Route } from "#model/index.js";
-import { FAMILIES, hostPrefix, type Ip, type Prefix, parseIpPrefix, prefix } from "#model/ip/index.js";
+import { distinctRoutes, type Firewall, type Host, hasRole, mayHaveRole, type Route } from "#model/index.js";
+import {
+  FAMILIES,
+  hostPrefix,
+  type Ip,
+  overlaps,
+  type Prefix,
+  parseIpPrefix,
+  prefix,
+} from "#model/ip/index.js";
+import { inAnyStage } from "./tie-links.js";
 
 /** Link-local, multicast and broadcast addresses, which packets have without any host naming them. */
 const SPECIAL = ["fe80::/10", "ff00::/8", "224.0.0.0/4", "255.255.255.255"]
@@ -8,8 +17,8 @@ const SPECIAL = ["fe80::/10", "ff00::/8", "224.0.0.0/4", "255.255.255.255"]
   .concat(FAMILIES.flatMap(({ unspecified, loopback }) => [unspecified, loopback].map(hostPrefix)));
 
 /**
- * All that a walk through these stages may look up in a routing table, apart from its flow's destination: sources, next hops, tunnel
- * ends and the results of NAT. Null if a rule computes an address, so that it may be any.
+ * What the walk of any flow may look up in a routing table, apart from the addresses and next hops of the links that it takes: pods,
+ * tunnel ends and the results of NAT. Null if a rule computes an address, so that it may be any.
  */
 export function findUsedAddresses(stages: readonly Host[]): readonly Prefix[] | null {
   const distinct = <T>(partOf: (host: Host) => T | undefined): readonly T[] =>
@@ -20,14 +29,11 @@ export function findUsedAddresses(stages: readonly Host[]): readonly Prefix[] | 
   const nodes = distinct(({ overlay }) => overlay?.table.nodes).flat();
   const ips = new Set([
     ...translated,
-    ...routes.flatMap(namedByRoute),
     ...nodes.map(({ address }) => address),
     ...distinct(({ owners }) => owners?.announced?.ip),
-    ...distinct(({ addresses }) => addresses).flatMap((all) => all.flatMap(({ ip, peer }) => [ip, peer])),
-    ...distinct(({ neighbours }) => neighbours).flatMap((all) => all.map(({ ip }) => ip)),
-    ...distinct(({ fdb }) => fdb).flatMap((all) => all.map(({ remote }) => remote)),
-    ...distinct(({ links }) => links).flatMap((all) =>
-      all.map(({ type }) => (type.kind === "vxlan" ? type.local : null)),
+    ...inAnyStage(stages, ({ fdb }) => fdb).map(({ remote }) => remote),
+    ...inAnyStage(stages, ({ links }) => links).map(({ type }) =>
+      type.kind === "vxlan" ? type.local : null,
     ),
     ...distinct(({ wireguard }) => wireguard)
       .flatMap((all) => all.flatMap(({ peers }) => peers))
@@ -41,7 +47,9 @@ export function findUsedAddresses(stages: readonly Host[]): readonly Prefix[] | 
     ...routes
       .filter(({ link }) => hasRole(link, "pod", "veth", "pod-gateway"))
       .map(({ destination }) => destination),
-    ...stages.filter(({ addresses }, at) => addresses !== stages[at - 1]?.addresses).flatMap(bridgedNetworks),
+    ...stages
+      .filter(({ addresses }, at) => addresses !== stages[at - 1]?.addresses)
+      .flatMap(podBridgeNetworks),
   ];
 }
 
@@ -79,7 +87,8 @@ function firstValuesOf(expression: FilterExpression): readonly (FilterValue | nu
   }
 }
 
-function namedByRoute({
+/** The addresses that a route gives to packets, or to its host. */
+export function namedByRoute({
   type,
   destination,
   gateway,
@@ -90,8 +99,12 @@ function namedByRoute({
   return [own, gateway, preferredSource, ...nextHops.map((hop) => hop.gateway)];
 }
 
-function bridgedNetworks(host: Host): readonly Prefix[] {
+function podBridgeNetworks(host: Host): readonly Prefix[] {
   return host.addresses
-    .filter(({ link }) => linkOf(host, link)?.type.kind === "bridge")
-    .map(({ ip, length }) => prefix(ip, length));
+    .map(({ link, ip, length }) => ({ link, network: prefix(ip, length) }))
+    .filter(
+      ({ link, network }) =>
+        mayHaveRole(link, "pod-bridge") || host.owners?.podNetworks.some((pods) => overlaps(pods, network)),
+    )
+    .map(({ network }) => network);
 }
