@@ -1,5 +1,6 @@
 import { cpus } from "node:os";
 import { CONNECTION_CASES, RULE_CASES, SERVICE_CASES } from "./fleets/busy-cluster.js";
+import { HYPERVISOR_CASES } from "./fleets/hypervisors.js";
 import { ENTRY_CASES, HOST_CASES, ROUTE_CASES } from "./fleets/large-cluster.js";
 import { inScratchFolder, runCommand } from "./parts/command.js";
 
@@ -19,6 +20,7 @@ import { inScratchFolder, runCommand } from "./parts/command.js";
 const CASES = [
   ...HOST_CASES,
   ...ROUTE_CASES,
+  ...HYPERVISOR_CASES,
   ...RULE_CASES,
   ...CONNECTION_CASES,
   ...SERVICE_CASES,
