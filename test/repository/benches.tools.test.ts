@@ -37,6 +37,7 @@ describe("The benches", () => {
   it("growth.js proves the selected cases", () => {
     const names = [
       "routes-added",
+      "vlans-add",
       "rules-prefix",
       "connections-gateway",
       "services-gateway",
