@@ -39,7 +39,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     fleet: "71c5b25227ed",
     change: "9df8343b9a6e",
   },
-  "0.2.1": {
+  "0.3.0": {
     plan: "9d4857eae0f0",
     run: "3a8c8120b67f",
     rollback: "94b4e522941c",

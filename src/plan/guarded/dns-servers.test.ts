@@ -146,7 +146,7 @@ describe("A new DNS server", () => {
 
   it.each([
     ["0.2.0", []],
-    ["0.2.1", ["files"]],
+    ["0.3.0", ["files"]],
   ])("that a stored plan of %s lacks is a difference in %j", (version, parts) => {
     const again = plan("networkd", "DNS=10.0.0.53:53");
     const steps = guardedStepsOf(again).map(({ newDnsServers: _, ...step }) => step);
