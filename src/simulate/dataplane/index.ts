@@ -64,6 +64,7 @@ export type { Leg } from "./layer2/leg.js";
 export { findStrayCables } from "./layer2/stray-cables.js";
 export { describeSteps, describeWay, narrow } from "./memory/ages.js";
 export { type ProbedSide, probeDiscovery, probeTooBig } from "./netfilter/icmpv6-probes.js";
+export { indexConditions } from "./netfilter/range-index.js";
 export { probeVrrp } from "./netfilter/vrrp-probe.js";
 export { answerArp } from "./routing/arp-answer.js";
 export {

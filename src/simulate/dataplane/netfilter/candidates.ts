@@ -1,64 +1,50 @@
-import { type FilterPattern, type FilterRule, type FilterValue, valueOfIp } from "#model/filter/index.js";
+import { type FilterRule, type Test, valueOfIp } from "#model/filter/index.js";
 import { memoized } from "#model/index.js";
 import type { Tuple } from "../walk/header.js";
+import { destinationPortOf } from "./fields.js";
+import { indexConditions, type RangeCondition } from "./range-index.js";
 
 /** Scanning a short chain is faster than finding its index. */
 const ALL_OF_FEW = [[], [0], [0, 1], [0, 1, 2], [0, 1, 2, 3]];
 
-const placesOf = memoized((rules: readonly FilterRule[]): Places => buildPlaces(rules.map(onlyAddressOf)));
+/** A larger set has an index of its own. */
+const MAX_ELEMENTS = 16;
 
-/**
- * The positions of the rules that a packet between these addresses can match, in order: only one or two in a chain with a rule per
- * Service or pod.
- */
-export function findCandidates(
-  rules: readonly FilterRule[],
-  { source, destination }: Tuple,
-): readonly number[] {
-  const all = ALL_OF_FEW[rules.length];
-  if (all !== undefined) return all;
-  const places = placesOf(rules);
-  const to = places.single.get(valueOfIp(destination));
-  const from = source === destination ? undefined : places.single.get(valueOfIp(source));
-  return (to ?? from) === undefined
-    ? places.others
-    : [...(to ?? []), ...(from ?? []), ...places.others].sort((a, b) => a - b);
+/** No rule changes these without ending its base chain. */
+const INDEXED_FIELDS = ["source", "destination", "destination-port"] as const;
+
+type Condition = RangeCondition<(typeof INDEXED_FIELDS)[number]>;
+
+const indexOf = memoized((rules: readonly FilterRule[]) => indexConditions(rules.map(listConditions)));
+
+/** The positions of the rules that a packet can match, in order: only a few in a chain with a rule per Service, network or port. */
+export function findCandidates(rules: readonly FilterRule[], tuple: Tuple): readonly number[] {
+  return (
+    ALL_OF_FEW[rules.length] ??
+    indexOf(rules)((field) => [
+      field === "destination-port" ? destinationPortOf(tuple) : valueOfIp(tuple[field]),
+    ])
+  );
 }
 
-/** An address that one end of the packet has to have. */
-function onlyAddressOf({ statements }: FilterRule): FilterValue | null {
+/** What a packet needs before the rule does anything. */
+function listConditions({ statements }: FilterRule): readonly Condition[] {
+  const conditions: Condition[] = [];
   for (const statement of statements) {
-    if (statement.kind !== "test") return null;
-    const { test } = statement;
-    if (test.kind !== "in" || test.isNegated || test.elements.length !== 1 || test.key.kind !== "field")
-      continue;
-    const value = onlyValueOf(test.elements[0]?.key[0]);
-    if (value !== null && (test.key.field === "destination" || test.key.field === "source")) return value;
+    if (statement.kind !== "test") break;
+    conditions.push(...conditionsOf(statement.test));
   }
-  return null;
+  return conditions;
 }
 
-/** The only value that matches a pattern, or null. */
-function onlyValueOf(pattern: FilterPattern | undefined): FilterValue | null {
-  if (pattern === undefined) return null;
-  if ("from" in pattern) return pattern.from === pattern.to ? pattern.from : null;
-  return pattern.isPrefix ? null : pattern.name;
-}
-
-/** Positions in a list: those that match a single value, keyed by that value, and the rest. */
-interface Places {
-  readonly single: ReadonlyMap<FilterValue | undefined, readonly number[]>;
-  readonly others: readonly number[];
-}
-
-/** Groups positions by value; null means many values. */
-function buildPlaces(values: readonly (FilterValue | null)[]): Places {
-  const single = new Map<FilterValue, number[]>();
-  const others: number[] = [];
-  values.forEach((value, place) => {
-    const list = value === null ? others : (single.get(value) ?? []);
-    if (value !== null) single.set(value, list);
-    list.push(place);
-  });
-  return { single, others };
+function conditionsOf(test: Test): readonly Condition[] {
+  if (test.kind === "all") return test.tests.flatMap(conditionsOf);
+  if (test.kind !== "in" || test.isNegated || test.elements.length > MAX_ELEMENTS) return [];
+  const { key, elements } = test;
+  const field = INDEXED_FIELDS.find((each) => key.kind === "field" && key.field === each);
+  if (field === undefined) return [];
+  const patterns = elements.map((element) => element.key[0]);
+  return patterns.every((pattern) => pattern !== undefined && "from" in pattern)
+    ? [{ field, ranges: patterns }]
+    : [];
 }

@@ -40,7 +40,11 @@ export interface Outcomes {
  * Follows a packet through a base chain, taking both branches of any rule that is not understood. If both end alike, that rule does not
  * matter.
  */
-export function evaluateChain(held: Held, station: Station, base: Base): Outcomes {
+export function evaluateChain(
+  held: Held,
+  station: Station,
+  base: Base,
+): Outcomes & { readonly rulesTried: number } {
   const chooser = buildChooser();
   const marks = {
     mark: held.mark,
@@ -60,10 +64,12 @@ export function evaluateChain(held: Held, station: Station, base: Base): Outcome
     hasFailedReversePath: false,
     forks: null,
     steps: 0,
+    rulesTried: 0,
     depth: 0,
   };
   const chain = base.table.chain(base.chain.name);
-  return follow(search, chain && enter(search, chain, null, null));
+  const { fates, doubt } = follow(search, chain && enter(search, chain, null, null));
+  return { fates, doubt, rulesTried: search.rulesTried };
 }
 
 interface Search extends Inspection {
@@ -72,6 +78,7 @@ interface Search extends Inspection {
   /** The outcomes of each fork, so that branches that rejoin are followed once. */
   forks: Map<string, Outcomes> | null;
   steps: number;
+  rulesTried: number;
   /** The nesting depth of forks. */
   depth: number;
 }
@@ -120,6 +127,7 @@ function scan(
     const { marks } = search;
     if (rule === undefined) continue;
     search.hasGuessed = false;
+    search.rulesTried += 1;
     const ruling = applyRule(search, rule);
     const isFork = search.chooser.advance();
     if (ruling.kind === "continue" && !isFork) continue;

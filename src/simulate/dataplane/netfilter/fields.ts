@@ -9,7 +9,7 @@ import {
 } from "#model/filter/index.js";
 import { isPlaceholder } from "#model/index.js";
 import { isIPv6, isMulticastIp } from "#model/ip/index.js";
-import { type Header, isDiscovery } from "../walk/header.js";
+import { type Header, isDiscovery, type Tuple } from "../walk/header.js";
 import type { Held, Inspection } from "../walk/held.js";
 
 /** The value is unknown. */
@@ -27,6 +27,11 @@ export function unknown(inspection: Inspection, what: string): typeof UNKNOWN {
 /** Reads a field of the current packet for a rule. */
 export function readField(inspection: Inspection, field: PacketField): FieldReading {
   return inspection.held.type === "arp" && !OF_FRAME.has(field) ? null : FIELDS[field](inspection);
+}
+
+/** What a rule reads as the destination port. For a ping, that is its identifier. */
+export function destinationPortOf({ destinationPort, sourcePort }: Tuple): number {
+  return destinationPort || sourcePort;
 }
 
 const OF_FRAME: ReadonlySet<PacketField> = new Set([
@@ -72,7 +77,7 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldRead
     held.tuple.protocol === PROTOCOL.icmp
       ? (icmpTypeOf(held) ?? 0) * 256 + (icmpCodeOf(held) ?? 0)
       : held.tuple.sourcePort,
-  "destination-port": ({ held: { tuple } }) => tuple.destinationPort || tuple.sourcePort,
+  "destination-port": ({ held }) => destinationPortOf(held.tuple),
   "tcp-flags": ({ held }) => FLAGS[held.type] ?? null,
   "icmp-type": ({ held }) => icmpTypeOf(held),
   "icmp-code": ({ held }) => icmpCodeOf(held),

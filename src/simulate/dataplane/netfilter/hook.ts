@@ -99,7 +99,9 @@ function passStep(passage: FirewallPassage, step: HookStep): HookResult {
 function passChain(passage: FirewallPassage, base: Base): boolean {
   const { walk, held, station } = passage;
   if (base.chain.type === "nat" && held.connection?.isBound[sideAt(station)] !== false) return true;
-  const outcome = chooseOutcome(passage, base, evaluateChain(held, station, base));
+  const outcomes = evaluateChain(held, station, base);
+  walk.rulesTried += outcomes.rulesTried;
+  const outcome = chooseOutcome(passage, base, outcomes);
   if (outcome === undefined) return true;
   const { ending, marks, place } = outcome;
   const before = held.tuple;

@@ -316,7 +316,7 @@ it("A rule's candidates leave out only those that need another address", () => {
   expect([between(1, 2), between(2, 2), between(5, 6)]).toEqual([
     [2, 3, 4, 5, 6, 7, 8],
     [2, 3, 5, 6, 7, 8],
-    [2, 5, 6, 7, 8],
+    [5, 6, 7, 8],
   ]);
 });
 

@@ -271,7 +271,7 @@ it.each([
   ],
 ])("The chains `%s` drop: %s", (rules, expected) => expect(dropped(rules.split("; "))).toBe(expected));
 
-it("A long chain is searched without the rules for other single addresses, in its order", () => {
+it("A long chain is searched without the rules for other addresses, in its order", () => {
   const matches = [
     "-s 10.0.0.1",
     "-d 10.0.0.9",
@@ -294,8 +294,8 @@ it("A long chain is searched without the rules for other single addresses, in it
       destinationPort: 1,
     }).join("");
   expect([find("10.0.0.1", "10.0.0.2"), find("10.0.0.1", "10.0.0.1"), find("10.0.0.3", "10.0.0.4")]).toEqual([
-    "02356",
-    "0235",
-    "235",
+    "0256",
+    "025",
+    "25",
   ]);
 });

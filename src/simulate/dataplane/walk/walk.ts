@@ -79,6 +79,8 @@ export interface Walk {
   writtenSets: ReadonlyMap<number, number> | null;
   /** Choices that hold for all packets of the flow. */
   chosen: Map<string, number> | null;
+  /** How many firewall rules were evaluated, as a measure of work. */
+  rulesTried: number;
   /** null if no explanation was requested. */
   hops: Hop[] | null;
   /** Only for an exchange: its hops so far, and the pod that its node masquerades without a rule. */
@@ -148,6 +150,7 @@ export function startWalk(world: World, chooser: Chooser, isTraced: boolean): Wa
     hasMetRules: false,
     isDroppedByRule: false,
     ways: 1,
+    rulesTried: 0,
     connections: [],
     isCut: false,
     tunnels: [],
