@@ -4,7 +4,7 @@ import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
-import { comparePackets } from "#plan/differential/index.js";
+import { comparePackets, findInterruptions } from "#plan/differential/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
@@ -79,6 +79,16 @@ function planSite(before: string, after: string, site: Site = {}): PlanResult {
       } as const;
     };
     return need(plan({ from: open("before"), to: open("after"), guarded: site.rules?.[1] !== undefined }));
+  });
+}
+
+function compareSite(files: Files) {
+  return withFiles(files, (folder) => {
+    const open = (tree: string) =>
+      need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
+    const ends = { before: open("before"), after: open("after") };
+    const intent = planIntent(ends.before, ends.after);
+    return { ...comparePackets(ends, intent), intent };
   });
 }
 
@@ -330,16 +340,29 @@ describe("Among hosts that change alike,", () => {
   });
 
   it("the states between are tried in both directions between the first and the last, and not for every pair", () => {
-    const { watched } = withFiles(writeSite(SITE, BRIDGED, { more: 10 }), (folder) => {
-      const open = (tree: string) =>
-        need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
-      const ends = { before: open("before"), after: open("after") };
-      return comparePackets(ends, planIntent(ends.before, ends.after));
-    });
+    const { watched } = compareSite(writeSite(SITE, BRIDGED, { more: 10 }));
     const pairs = watched.map(({ host, owner }) => `${host} ${owner}`);
     expect(pairs).toEqual(expect.arrayContaining(["n0 n1", "n0 n9", "n9 n0"]));
     expect(pairs).not.toContain("n4 n5");
   });
+});
+
+it("Without work left for the states between, connections are still tried, and other classes are named", () => {
+  const after = eth0("", "10.0.0.N/24", "10.0.0.4");
+  const { outcome } = planSite(eth0(), after);
+  const { watched, intent } = compareSite(writeSite(eth0(), after, {}));
+  if (outcome.kind !== "proved") throw new Error(`expected a plan, found ${outcome.kind}`);
+  const use = { kind: "connection", port: { protocol: "tcp", number: 80 } } as const;
+  const harmsOf = (classes: typeof watched, maxHops?: number) =>
+    new Set(findInterruptions(outcome, classes, intent, maxHops).map(({ harm }) => harm.kind));
+  expect(harmsOf(watched)).toEqual(new Set());
+  expect(harmsOf(watched, 0)).toEqual(new Set(["unmodelled"]));
+  expect(
+    harmsOf(
+      watched.map((each) => ({ ...each, use })),
+      0,
+    ),
+  ).toEqual(new Set());
 });
 
 it("An invariant for the whole network lets `--strict` pass", () => {

@@ -1,5 +1,5 @@
-import { ipOfValue } from "#model/filter/index.js";
-import { cached, clustersIn, grouped, type Host, leasesOf, type Route } from "#model/index.js";
+import { type FilterRange, ipOfValue } from "#model/filter/index.js";
+import { cached, clustersIn, distinctBy, grouped, type Host, leasesOf, type Route } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
   contains,
@@ -9,6 +9,7 @@ import {
   type Ip,
   isLinkLocalIp,
   isLoopbackIp,
+  isPublicIp,
   isUnicastIp,
   type LongestPrefixMatch,
   networksBetween,
@@ -16,7 +17,9 @@ import {
   prefixKey,
 } from "#model/ip/index.js";
 import { clusterNetwork, pickInside } from "#plan/planner/index.js";
+import { PART_OF_INTERNET } from "./negligible.js";
 import type { AddressClass } from "./packet-class.js";
+import { buildNeedsBothEnds } from "./paired-rules.js";
 import { readRules } from "./rule-terms.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
@@ -26,6 +29,8 @@ export interface AddressSpace {
   readonly outside: readonly AddressClass[];
   /** Whether the change may matter to packets from or to an address. */
   readonly isTouched: (address: Ip) => boolean;
+  /** Joins the targets that only rules for other senders tell apart. The sender is one of `outside`. */
+  readonly joinFor: (sender: AddressClass, targets: readonly AddressClass[]) => readonly AddressClass[];
 }
 
 /** All that the two sides say about one prefix. */
@@ -35,6 +40,8 @@ interface Mention {
   readonly routes: Map<string, Record<"before" | "after", string>>;
   /** The lists of other settings that hold it, by index. */
   readonly lists: number[];
+  /** The rules that hold it and need both ends of a packet, by index. */
+  readonly pairs: { readonly rule: number; readonly end: number }[];
 }
 
 /** Splits the addresses by what these hosts and the fleet file name. */
@@ -50,12 +57,18 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   );
   const touchesAll = sides.hosts.some(({ change }) => change === "more");
   const touched = new Map<Ip, boolean>();
-  return {
-    outside: alike.map((same) => ({
+  const outside = alike.map(
+    (same): AddressClass => ({
       kind: "others",
       sample: same[0].sample,
       networks: same.map(({ prefix }) => prefix),
-    })),
+    }),
+  );
+  return {
+    outside,
+    joinFor: mentions.some(({ pairs }) => pairs.length > 0)
+      ? buildJoin(outside, table)
+      : (_, targets) => targets,
     isTouched: (address) =>
       touchesAll || cached(touched, address, () => hasOtherRoute(listAround(table, address))),
   };
@@ -73,7 +86,7 @@ export function listClusterNetworks({ intent, networks, family }: ComparedSides)
 function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): readonly Mention[] {
   const mentions = new Map<number | string, Mention>();
   const mentionOf = (prefix: Prefix): Mention =>
-    cached(mentions, prefixKey(prefix), () => ({ prefix, routes: new Map(), lists: [] }));
+    cached(mentions, prefixKey(prefix), () => ({ prefix, routes: new Map(), lists: [], pairs: [] }));
   mentionOf(defaultPrefix(sides.family));
   for (const host of hosts)
     for (const side of ["before", "after"] as const)
@@ -84,9 +97,15 @@ function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): read
         }));
         slot[side] += describeRoute(route);
       }
-  for (const [index, list] of listNamed(sides, hosts).entries())
-    for (const prefix of list.filter(({ address }) => familyOf(address) === sides.family))
-      mentionOf(prefix).lists.push(index);
+  const mentionsOf = (list: readonly Prefix[]): readonly Mention[] =>
+    list.filter(({ address }) => familyOf(address) === sides.family).map(mentionOf);
+  const { singles, pairs } = listInRules(sides, hosts);
+  for (const [index, list] of [...listNamed(sides, hosts), ...singles].entries())
+    for (const mention of mentionsOf(list)) mention.lists.push(index);
+  pairs.forEach((lists, rule) => {
+    for (const [end, list] of lists.entries())
+      for (const mention of mentionsOf(list)) mention.pairs.push({ rule, end });
+  });
   return [...mentions.values()];
 }
 
@@ -104,11 +123,11 @@ function describeRoute({
   return `${type} ${from && prefixKey(from)} ${gateway} ${link} ${metric} ${preferredSource} ${others} ${isDead};`;
 }
 
-function describeMention({ prefix, routes, lists }: Mention): string {
-  return JSON.stringify([routes.size > 0 && prefix.length, [...routes], lists]);
+function describeMention({ prefix, routes, lists, pairs }: Mention): string {
+  return JSON.stringify([routes.size > 0 && prefix.length, [...routes], lists, pairs]);
 }
 
-/** What is named outside of routes. The prefixes of one list are treated alike. */
+/** What is named outside of routes and firewalls. The prefixes of one list are treated alike. */
 function listNamed(sides: ComparedSides, hosts: readonly HostPair[]): readonly (readonly Prefix[])[] {
   const { intent, networks } = sides;
   const states = hosts.flatMap(({ before, after }) => [before, after]);
@@ -117,16 +136,36 @@ function listNamed(sides: ComparedSides, hosts: readonly HostPair[]): readonly (
     ...intent.invariants.flatMap(({ to }) => (to.kind === "prefix" ? to.prefix : [])),
     ...states.flatMap(namedByHost),
   ];
-  const rules = grouped(states.map(readRules), ({ text }) => text).flatMap(([{ addresses }]) => addresses);
   return [
     ...singles.map((each) => [each]),
     ...(networks.before.balancers?.pools ?? []).map(({ ranges }) =>
       ranges.flatMap(({ first, last }) => networksBetween(first, last)),
     ),
-    ...rules.map((ranges) =>
-      ranges.flatMap(({ from, to }) => networksBetween(ipOfValue(from), ipOfValue(to))),
-    ),
   ];
+}
+
+type Lists = readonly (readonly Prefix[])[];
+
+function listInRules(
+  sides: ComparedSides,
+  hosts: readonly HostPair[],
+): { readonly singles: Lists; readonly pairs: readonly Lists[] } {
+  const terms = distinctBy(
+    hosts.flatMap(({ before, after }) => [before, after]).map(readRules),
+    ({ text }) => text,
+  );
+  const pairs = terms.flatMap((each) => each.pairs);
+  const needsBothEnds = buildNeedsBothEnds(sides);
+  const singles = [
+    ...terms.flatMap(({ addresses }) => addresses),
+    ...pairs.filter((pair) => !needsBothEnds(pair)).flat(),
+  ];
+  const networksOf = (ranges: readonly FilterRange[]): readonly Prefix[] =>
+    ranges.flatMap(({ from, to }) => networksBetween(ipOfValue(from), ipOfValue(to)));
+  return {
+    singles: singles.map(networksOf),
+    pairs: pairs.filter(needsBothEnds).map((pair) => pair.map(networksOf)),
+  };
 }
 
 function namedByHost(host: Host): readonly Prefix[] {
@@ -160,6 +199,33 @@ function listOwn({ addresses, routes }: Host): readonly Ip[] {
     ...addresses.map(({ ip }) => ip),
     ...routes.flatMap(({ type, destination }) => (type === "broadcast" ? destination.address : [])),
   ];
+}
+
+/** If no rule names both of two classes, their packets pass the rules that need both ends as if those were not there. */
+function buildJoin(
+  outside: readonly AddressClass[],
+  table: LongestPrefixMatch<Mention>,
+): AddressSpace["joinFor"] {
+  const keys = new Map<string, number>();
+  const describe = ({ sample, networks }: AddressClass) => {
+    const around = listAround(table, sample);
+    const rest = around
+      .filter(({ routes, lists }) => routes.size + lists.length > 0)
+      .map((each) => describeMention({ ...each, pairs: [] }));
+    const isLarge = networks.some(({ length }) => length <= PART_OF_INTERNET);
+    return {
+      key: cached(keys, `${isPublicIp(sample)} ${isLarge} ${rest}`, () => keys.size),
+      rules: around.flatMap(({ pairs }) => pairs.map(({ rule }) => rule)),
+    };
+  };
+  const described = new Map(outside.map((each) => [each, describe(each)]));
+  return (sender, targets) => {
+    const own = new Set(described.get(sender)?.rules);
+    return grouped(targets, (target) => {
+      const known = described.get(target);
+      return known === undefined || known.rules.some((rule) => own.has(rule)) ? target : known.key;
+    }).map((same) => ({ ...same[0], networks: same.flatMap(({ networks }) => networks) }));
+  };
 }
 
 /** The longest first. */

@@ -1,9 +1,11 @@
-import { grouped } from "#model/index.js";
+import { cached, grouped, memoized } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
 import { isClusterLink, WORKLOAD_PORT } from "#model/nodes/index.js";
-import { type Trial, tryClass } from "./find-harm.js";
+import { TOO_MANY_PATHS, type Trial, tryClass } from "./find-harm.js";
 import type { Harm, PacketClass, PortClass } from "./packet-class.js";
-import { readRules, splitPorts } from "./rule-terms.js";
-import { sendAll, type Walked } from "./send.js";
+import { buildSplitPorts, type SplitPorts } from "./port-classes.js";
+import { readRules } from "./rule-terms.js";
+import { listOutcomes, type Walked } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
 /** What a change does to one class of packets, over all ports. */
@@ -13,9 +15,14 @@ export interface ClassResult {
   /** A ping is among them. */
   readonly losesPing: boolean;
   /** The ports that work on both sides, if they are in use or their path changes. */
-  readonly watched: readonly { readonly ports: PortClass; readonly trial: Trial }[];
+  readonly watched: readonly TriedPorts[];
   /** How many hops were simulated. */
   readonly hops: number;
+}
+
+interface TriedPorts {
+  readonly ports: PortClass;
+  readonly trial: Trial;
 }
 
 const ANY_PORT: PortClass = { sample: { protocol: "tcp", number: WORKLOAD_PORT }, ranges: [] };
@@ -26,16 +33,18 @@ export function buildCompare(sides: ComparedSides): (packets: PacketClass) => Cl
   const bridging = sides.hosts.filter(
     (host) => host.change === "more" && hasRulesOfItsOwn(host) && hasOwnBridge(host),
   );
-  const portsOf = (packets: PacketClass): readonly PortClass[] => {
+  const splitPorts = buildSplitPorts();
+  const tryAll = (packets: PacketClass): readonly TriedPorts[] => {
     const { port } = packets.use ?? {};
-    if (port !== undefined) return [{ sample: port, ranges: [{ from: port.number, to: port.number }] }];
-    return hasRules ? splitOnPath(sides, packets, bridging) : [ANY_PORT];
+    if (port !== undefined)
+      return [tryPorts(sides, packets, { sample: port, ranges: [{ from: port.number, to: port.number }] })];
+    return hasRules ? tryOnPath(sides, packets, bridging, splitPorts) : [tryPorts(sides, packets, ANY_PORT)];
   };
-  return (packets) =>
-    summarise(
-      packets,
-      portsOf(packets).map((ports) => ({ ports, trial: tryClass(sides, packets, ports.sample) })),
-    );
+  return (packets) => summarise(packets, tryAll(packets));
+}
+
+function tryPorts(sides: ComparedSides, packets: PacketClass, ports: PortClass): TriedPorts {
+  return { ports, trial: tryClass(sides, packets, ports.sample) };
 }
 
 function hasRulesOfItsOwn({ before, after }: HostPair): boolean {
@@ -47,15 +56,18 @@ function hasOwnBridge({ after }: HostPair): boolean {
   return after.links.some((link) => link.type.kind === "bridge" && !isClusterLink(link));
 }
 
-/** The ports of a class, as the rules on its path split them. One stands for all if all rules see the same packets on both sides, and steer none. */
-function splitOnPath(
+/** Tries the ports of a class, as the rules on its path split them. One stands for all if all rules see the same packets on both sides, and steer none. */
+function tryOnPath(
   sides: ComparedSides,
-  { exchanges, to }: PacketClass,
+  packets: PacketClass,
   bridging: readonly HostPair[],
-): readonly PortClass[] {
+  splitPorts: SplitPorts,
+): readonly TriedPorts[] {
+  const { exchanges, to } = packets;
   const isMasqueraded = to.kind !== "pods";
-  const before = [...sendAll(sides.before.routing, { ...exchanges.before, isMasqueraded })];
-  const after = [...sendAll(sides.after.routing, { ...exchanges.after, isMasqueraded })];
+  const before = listOutcomes(sides.before.routing, { ...exchanges.before, isMasqueraded });
+  const after = listOutcomes(sides.after.routing, { ...exchanges.after, isMasqueraded });
+  if (before === null || after === null) return [{ ports: ANY_PORT, trial: TOO_MANY_PATHS }];
   const met = [...before, ...after].flatMap(({ transfers }) =>
     transfers.flatMap(({ receiver }) => receiver?.host ?? []),
   );
@@ -75,7 +87,7 @@ function splitOnPath(
   const isSamePath =
     exchanges.before.incoming === exchanges.after.incoming && describePaths(before) === describePaths(after);
   const isSameForAll = isSamePath && !isForwarded && !ruled.some(mayDiffer) && !ruled.some(hasOtherPorts);
-  if (isSameForAll || ruled.length === 0) return [ANY_PORT];
+  if (isSameForAll || ruled.length === 0) return [tryPorts(sides, packets, ANY_PORT)];
   const terms = ruled.flatMap((host) => [readRules(host.before), readRules(host.after)]);
   // A host on the path may masquerade the packet.
   const addresses = [
@@ -84,18 +96,40 @@ function splitOnPath(
     ),
     ...onPath.flatMap((host) => [...host.before.addresses, ...host.after.addresses].map(({ ip }) => ip)),
   ];
-  return splitPorts(terms, terms.some(({ redirects }) => redirects) ? null : addresses);
+  return trySplit(sides, packets, (known) => splitPorts(terms, known), new Set(addresses));
+}
+
+/**
+ * A rule for other addresses tells no ports apart. But NAT may give the packets such an address, so the ports are split again until no
+ * trial shows a new one.
+ */
+function trySplit(
+  sides: ComparedSides,
+  packets: PacketClass,
+  split: (addresses: readonly Ip[]) => readonly PortClass[],
+  addresses: Set<Ip>,
+): readonly TriedPorts[] {
+  const trials = new Map<string, Trial>();
+  const tryOnce = ({ sample }: PortClass): Trial =>
+    cached(trials, `${sample?.protocol} ${sample?.number}`, () => tryClass(sides, packets, sample));
+  for (;;) {
+    const known = [...addresses];
+    const tried = split(known).map((ports) => ({ ports, trial: tryOnce(ports) }));
+    for (const { walk } of tried.flatMap(({ trial }) => [...trial.before, ...trial.after]))
+      for (const { reply } of walk.connections) addresses.add(reply.source).add(reply.destination);
+    if (addresses.size === known.length) return tried;
+  }
 }
 
 /** Rules may name the ports of a bridge. */
-function hasOtherPorts({ before, after, change }: HostPair): boolean {
+const hasOtherPorts = memoized(({ before, after, change }: HostPair): boolean => {
   const portsOf = ({ links }: typeof before): string =>
     links
       .flatMap(({ name, master }) => (master === null ? [] : `${name} ${master}`))
       .sort()
       .join();
   return change === "more" && portsOf(before) !== portsOf(after);
-}
+});
 
 function describePaths(outcomes: readonly Walked[]): string {
   const hopsOf = ({ transfers }: Walked): readonly string[] =>
@@ -111,10 +145,7 @@ function isMost(ports: PortClass): boolean {
   return ports === ANY_PORT || ports.ranges.reduce((sum, { from, to }) => sum + to - from, 0) > 2 ** 15;
 }
 
-function summarise(
-  { use }: PacketClass,
-  tried: readonly { readonly ports: PortClass; readonly trial: Trial }[],
-): ClassResult {
+function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassResult {
   const harmed = tried.flatMap(({ ports, trial: { result } }) =>
     typeof result === "string" ? [] : { ports, harm: result },
   );
@@ -129,8 +160,6 @@ function summarise(
     watched: kept.filter(
       ({ trial }) => use?.kind === "connection" || describePaths(trial.before) !== describePaths(trial.after),
     ),
-    hops: tried
-      .flatMap(({ trial }) => [...trial.before, ...trial.after])
-      .reduce((sum, { transfers }) => sum + 1 + transfers.length, 0),
+    hops: tried.reduce((sum, { trial }) => sum + trial.hops, 0),
   };
 }

@@ -8,7 +8,6 @@ import { buildCompare, type ClassResult } from "./compare-class.js";
 import { listClasses } from "./list-classes.js";
 import { listUses } from "./list-uses.js";
 import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
-import { readRules } from "./rule-terms.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
 
@@ -38,8 +37,6 @@ const FEW_HOSTS = 8;
 const LISTED_HOSTS = 32;
 /** Some ten seconds for each family. */
 const MAX_HOPS = 2_000_000;
-/** So many firewall rules cost as much as a hop. */
-const RULES_PER_HOP = 50;
 
 /** Sends one packet of each class before and after a change. Both networks must have the same hosts. */
 export function comparePackets(networks: NetworkEnds, intent: PlanIntent): PacketComparison {
@@ -92,10 +89,9 @@ function compareGroups(
     return result.hops;
   };
   for (const packets of listUses(sides, senders)) add(packets);
-  const rules = Math.max(...hosts.map(({ after }) => readRules(after).count));
   let hops = 0;
   for (const packets of listClasses(sides, splitAddresses(sides, hosts), { senders, hosts })) {
-    if (hops * (1 + rules / RULES_PER_HOP) > MAX_HOPS) return { losses, watched, isComplete: false };
+    if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
     if (isAsked(packets)) hops += add(packets, members.get(packets.host));
   }
   return { losses, watched, isComplete: true };

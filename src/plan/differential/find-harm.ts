@@ -4,30 +4,48 @@ import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder } from "./borders.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
-import { explainEnd, sendAll, stateIn, type Walked } from "./send.js";
+import { countHops, explainEnd, listOutcomes, stateIn, type Walked } from "./send.js";
 import type { ComparedSides, Side } from "./sides.js";
 
 /** One class of packets to one port, on both sides. */
 export interface Trial extends BothSides<readonly Walked[]> {
   /** `idle`: they do not work now, or nothing shows that their address exists. */
   readonly result: Harm | "kept" | "idle";
+  /** The work that it took. */
+  readonly hops: number;
 }
+
+/** The trial of packets whose outcomes cannot all be listed. */
+export const TOO_MANY_PATHS: Trial = {
+  before: [],
+  after: [],
+  result: { kind: "unmodelled", why: () => "it has too many paths to try" },
+  hops: countHops(null),
+};
 
 /** Sends one packet of a class before and after the change, and compares what becomes of it. */
 export function tryClass(sides: ComparedSides, packets: PacketClass, port: Exchange["port"]): Trial {
   const exchange = { ...packets.exchanges.after, port };
-  const before = [...sendAll(sides.before.world, { ...packets.exchanges.before, port })];
+  const before = listOutcomes(sides.before.world, { ...packets.exchanges.before, port });
+  if (before === null) return TOO_MANY_PATHS;
   const working = before.filter((outcome) => mayWork(packets, outcome));
-  if (working.length === 0) return { before, after: [], result: "idle" };
-  const after = [...sendAll(sides.after.world, exchange)];
+  if (working.length === 0) return { before, after: [], result: "idle", hops: countHops(before) };
+  const after = listOutcomes(sides.after.world, exchange);
+  if (after === null) return TOO_MANY_PATHS;
   const results = after.map((later) => {
-    const all = working.map((now) => judge({ sides, packets, exchange, before: now, after: later }));
-    return all.find((result) => typeof result === "string") ?? all[0] ?? "idle";
+    let first: Harm | undefined;
+    for (const now of working) {
+      const result = judge({ sides, packets, exchange, before: now, after: later });
+      if (typeof result === "string") return result;
+      first ??= result;
+    }
+    return first ?? "idle";
   });
   const harm = results.find((result) => typeof result !== "string");
   // What works only by the kernel's choice is no worse off as long as some choice works.
   const isAsBefore = working.length < before.length && results.includes("kept");
-  return { before, after, result: isAsBefore ? "idle" : (harm ?? results[0] ?? "idle") };
+  const hops = countHops(before) + countHops(after);
+  return { before, after, hops, result: isAsBefore ? "idle" : (harm ?? results[0] ?? "idle") };
 }
 
 function mayWork({ use, to }: PacketClass, { verdict, request }: Walked): boolean {

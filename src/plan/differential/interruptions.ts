@@ -5,20 +5,32 @@ import { allowedStages, type PhaseQuestion } from "#plan/search/index.js";
 import { buildWorld, type World } from "#simulate/dataplane/index.js";
 import type { WatchedClass } from "./compare-packets.js";
 import type { PacketLoss } from "./packet-class.js";
-import { listBorders, sendAll, type Walked } from "./send.js";
+import { countHops, listBorders, sendAll, type Walked } from "./send.js";
 
 type PhaseStates = Pick<PhaseQuestion, "hosts" | "segments">;
+
+/** For one class in one phase. */
+const MAX_STATES = 20_000;
+/** For all phases of a plan, and again for all that a search proposes. */
+const MAX_HOPS = 10_000_000;
+
+/** The work that is left for traffic which is neither in use nor needed. */
+interface Budget {
+  hops: number;
+}
 
 /** The classes that work before and after a plan, and are not shown to work in all states between. A stopped node is owed nothing. */
 export function findInterruptions(
   { change, phases, strategy }: Extract<PlanOutcome, { kind: "proved" }>,
   watched: readonly WatchedClass[],
   { clusters }: PlanIntent,
+  maxHops = MAX_HOPS,
 ): readonly PacketLoss[] {
   const isRunning = (host: HostId): boolean =>
     strategy === "live" || clusters.every((each) => roleOf(each, host) === null);
   const owed = watched.filter(({ path }) => path.every(isRunning));
   const staging = { hosts: [...change.before.hosts.values()], changes: change.changes };
+  const budget = { hops: maxHops };
   const failures = phases.flatMap(({ steps }, index) => {
     const met = selectMet(owed, new Set(steps.map(({ host }) => host)));
     return met.length === 0
@@ -27,6 +39,7 @@ export function findInterruptions(
           ...findFailures(
             { hosts: allowedStages(staging, phases, index), segments: change.before.segments },
             met,
+            budget,
           ),
         ];
   });
@@ -41,8 +54,9 @@ export function findInterruptions(
 
 /** Lets the search avoid the states in which one of these classes fails. */
 export function guardPhase(watched: readonly WatchedClass[]): PhaseGuard {
+  const budget = { hops: MAX_HOPS };
   return (question) => {
-    for (const { packets, failed } of findFailures(question, selectMet(watched, question.moving))) {
+    for (const { packets, failed } of findFailures(question, selectMet(watched, question.moving), budget)) {
       if (failed === null) continue;
       const { support, stageOf } = failed.walk;
       const idsOf = (hosts: readonly number[]): readonly HostId[] =>
@@ -57,7 +71,10 @@ export function guardPhase(watched: readonly WatchedClass[]): PhaseGuard {
         path: idsOf(failed.path),
         failsIn: (state) => {
           const hosts = state.map((host) => ({ id: host.id, stages: [host] }));
-          return [...findFailures({ hosts, segments: question.segments }, [packets])].length > 0;
+          return (
+            [...findFailures({ hosts, segments: question.segments }, [packets], { hops: MAX_HOPS })].length >
+            0
+          );
         },
       };
     }
@@ -69,13 +86,11 @@ function selectMet(watched: readonly WatchedClass[], moving: ReadonlySet<HostId>
   return watched.filter(({ path }) => path.some((host) => moving.has(host)));
 }
 
-/** For one class in one phase. */
-const MAX_STATES = 20_000;
-
 /** `failed` is null for a class with too many states. */
 function* findFailures(
   { hosts, segments }: PhaseStates,
   watched: readonly WatchedClass[],
+  budget: Budget,
 ): Generator<{ readonly packets: WatchedClass; readonly failed: Walked | null }, void> {
   for (const [family, classes] of groupBy(watched, (each) => each.family)) {
     const staged = hosts.map(
@@ -83,7 +98,8 @@ function* findFailures(
     );
     const world = buildWorld(staged, segments);
     for (const packets of classes) {
-      const failed = findFailure(narrowTo(world, packets), packets);
+      const isTried = packets.use !== undefined || budget.hops > 0;
+      const failed = isTried ? findFailure(narrowTo(world, packets), packets, budget) : null;
       if (failed !== undefined) yield { packets, failed };
     }
   }
@@ -118,9 +134,14 @@ function narrowTo(world: World, { path, addresses }: WatchedClass): World {
   return { ...world, hosts };
 }
 
-function findFailure(world: World, { exchange, borders }: WatchedClass): Walked | null | undefined {
+function findFailure(
+  world: World,
+  { exchange, borders }: WatchedClass,
+  budget: Budget,
+): Walked | null | undefined {
   let states = 0;
   for (const outcome of sendAll(world, exchange)) {
+    budget.hops -= countHops([outcome]);
     const { verdict } = outcome;
     const isAstray = listBorders(outcome).some((border) => !borders.has(border));
     if (isAstray || (verdict !== "delivered" && verdict !== "unknown")) return outcome;

@@ -1,4 +1,4 @@
-import { distinctBy, hasRole, isDefaultRoute, isDevice, networkOf } from "#model/index.js";
+import { cached, distinctBy, hasRole, isDefaultRoute, isDevice, networkOf } from "#model/index.js";
 import { contains, hostPrefix, IPV4, type Ip, isPublicIp, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
 import { ownAddresses, routeTo } from "#plan/planner/index.js";
@@ -34,8 +34,18 @@ export function* listClasses(
     yield* sendTo(sides, fromHost(host), targetsOf(own).filter(isAsked));
     if (pods !== null) yield* sendTo(sides, fromPod(host, pods), targetsOf([pods, ...own]));
   }
-  for (const host of senders.filter(({ change, before }) => change !== "none" || readRules(before).redirects))
-    for (const others of space.outside) yield* listEntering(sides, host, others, targetsOf([others]));
+  for (const host of senders.filter(
+    ({ change, before }) => change !== "none" || readRules(before).redirects,
+  )) {
+    const sorted = new Map<readonly AddressClass[], HostTargets>();
+    for (const others of space.outside)
+      yield* listEntering(
+        sides,
+        host,
+        others,
+        cached(sorted, targetsOf([others]), (targets) => sortTargets(sides, space, host, targets)),
+      );
+  }
 }
 
 /** The classes from one origin. An address that its host gives up is followed to the new one, and left out if there is none. */
@@ -158,27 +168,56 @@ function hasAddress(
   );
 }
 
+/** The destinations that others may reach at one host, or through it. */
+interface HostTargets {
+  readonly own: readonly AddressClass[];
+  readonly routedFor: (others: AddressClass) => readonly AddressClass[];
+}
+
+/** Sources that the host reaches by the same next hop share their list, so not every pair of networks is looked up. */
+function sortTargets(
+  sides: ComparedSides,
+  space: AddressSpace,
+  host: HostPair,
+  targets: readonly AddressClass[],
+): HostTargets {
+  const state = stateIn(sides.before.world, host.index);
+  const isOwn = ({ sample }: AddressClass): boolean => state.ownAddresses.has(sample);
+  const beyond = targets.filter((to) => to.kind !== "pods" && !isOwn(to));
+  const lists = new Map<string, readonly AddressClass[]>();
+  return {
+    own: isDevice(host.before) ? [] : targets.filter(isOwn),
+    routedFor: (others) => {
+      const inward = routeTo(state, others.sample);
+      // Only a forwarded port leads from the internet to a private address.
+      const hidesPrivate = readRules(host.before).redirects && isPublicIp(others.sample);
+      const routed = cached(lists, `${inward?.link} ${inward?.gateway} ${hidesPrivate}`, () =>
+        beyond
+          .filter(({ sample }) => !hidesPrivate || isPublicIp(sample))
+          .filter(buildIsRouted(sides, host, inward)),
+      );
+      return space.joinFor(
+        others,
+        routed.filter((to) => to !== others),
+      );
+    },
+  };
+}
+
 /** The packets of others to a changed host, and those that it routes for them. */
 function* listEntering(
   sides: ComparedSides,
   host: HostPair,
   others: AddressClass,
-  targets: readonly AddressClass[],
+  { own, routedFor }: HostTargets,
 ): Generator<PacketClass, void> {
-  const { ownAddresses: own } = stateIn(sides.before.world, host.index);
-  for (const target of isDevice(host.before) ? [] : targets.filter(({ sample }) => own.has(sample))) {
+  for (const target of own) {
     const origin = fromOutside(sides, host, others, target.sample);
     if (origin !== null) yield* sendTo(sides, origin, [target]);
   }
-  const origin = targets.length === 0 ? null : fromOutside(sides, host, others);
-  if (origin === null) return;
-  // Only a forwarded port leads from the internet to a private address.
-  const isHidden = ({ sample }: AddressClass): boolean =>
-    readRules(host.before).redirects && isPublicIp(others.sample) && !isPublicIp(sample);
-  const beyond = targets.filter(
-    (to) => to !== others && to.kind !== "pods" && !own.has(to.sample) && !isHidden(to),
-  );
-  yield* sendTo(sides, origin, beyond.filter(buildIsRouted(sides, host, origin)));
+  const beyond = routedFor(others);
+  const origin = beyond.length === 0 ? null : fromOutside(sides, host, others);
+  if (origin !== null) yield* sendTo(sides, origin, beyond);
 }
 
 /**
@@ -188,10 +227,9 @@ function* listEntering(
 function buildIsRouted(
   sides: ComparedSides,
   host: HostPair,
-  { from }: Origin,
+  inward: ReturnType<typeof routeTo>,
 ): (to: AddressClass) => boolean {
   const state = stateIn(sides.before.world, host.index);
-  const inward = from && routeTo(state, from.sample);
   const link = inward?.link;
   if (!link || !state.linkByName.get(link)?.forwards) return () => false;
   const isNode = sides.networks.before.fleet?.hosts.find(({ id }) => id === host.id)?.role === "node";

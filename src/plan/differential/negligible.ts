@@ -15,7 +15,7 @@ export interface Compared extends BothSides<Walked> {
 /** VPNs replace the default route by its two halves. */
 const HALF = 1;
 /** A public network of this size is in use, whether or not a file names it. */
-const PART_OF_INTERNET = 8;
+export const PART_OF_INTERNET = 8;
 
 /** Nothing shows that an unused address exists if only default routes cover it, so a new subnet or route may take it. */
 export function isNegligible(harm: Harm, compared: Compared): boolean {

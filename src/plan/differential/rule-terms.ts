@@ -1,16 +1,7 @@
-import type {
-  Element,
-  FilterExpression,
-  FilterRange,
-  FilterRule,
-  Statement,
-  Test,
-} from "#model/filter/index.js";
-import { valueOfIp } from "#model/filter/index.js";
+import type { Element, FilterExpression, FilterRange, Statement, Test } from "#model/filter/index.js";
 import { type Firewall, grouped, type Host, type IpSet, memoized } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
 import { firewallPattern } from "#model/software/index.js";
-import type { PortClass } from "./packet-class.js";
+import { isListOf, joinPortRules } from "./join-port-rules.js";
 
 /** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
 export interface RuleTerms {
@@ -18,8 +9,11 @@ export interface RuleTerms {
   readonly text: string;
   /** The ranges of one list are treated alike by the test that names them. */
   readonly addresses: readonly (readonly FilterRange[])[];
+  /** The lists of the rules that need both a source and a destination. They are not in `addresses`. */
+  readonly pairs: readonly AddressPair[];
+  /** The addresses that NAT rules state; null for one that is not a constant. */
+  readonly translations: readonly (FilterRange["from"] | null)[];
   readonly ports: readonly PortTerm[];
-  readonly count: number;
   /** A rule marks packets, so their route may depend on their port. */
   readonly marks: boolean;
   /** A rule forwards a port. */
@@ -27,6 +21,9 @@ export interface RuleTerms {
   /** A rule replaces the source address, which the routes alone do not show. */
   readonly masquerades: boolean;
 }
+
+/** The addresses between which a rule matches. */
+export type AddressPair = readonly [sources: readonly FilterRange[], destinations: readonly FilterRange[]];
 
 /** Ports that a rule names. They matter only to a packet that has an address in each list of `needs`. */
 interface PortTerm {
@@ -37,8 +34,9 @@ interface PortTerm {
 const NO_TERMS: RuleTerms = {
   text: "",
   addresses: [],
+  pairs: [],
+  translations: [],
   ports: [],
-  count: 0,
   marks: false,
   redirects: false,
   masquerades: false,
@@ -47,32 +45,6 @@ const NO_TERMS: RuleTerms = {
 /** The terms of a host's firewall in the family of that view. */
 export function readRules({ firewall }: Pick<Host, "firewall">): RuleTerms {
   return firewall === undefined ? NO_TERMS : findTerms(firewall);
-}
-
-const LAST_PORT = 65_535;
-
-/** A ping, and the ports of TCP and UDP as these rules split them for packets with some of these addresses; null: with any. */
-export function splitPorts(
-  terms: readonly RuleTerms[],
-  addresses: readonly Ip[] | null,
-): readonly PortClass[] {
-  const values = addresses?.map(valueOfIp);
-  const isMet = (ranges: readonly FilterRange[]): boolean =>
-    values?.some((value) => ranges.some(({ from, to }) => from <= value && value <= to)) ?? true;
-  const lists = [...new Set(terms)]
-    .flatMap(({ ports }) => ports)
-    .filter(({ needs }) => needs.every(isMet))
-    .map(({ ranges }) => ranges);
-  const cuts = new Set([1, ...lists.flat().flatMap(({ from, to }) => [Number(from), Number(to) + 1])]);
-  const starts = [...cuts].filter((port) => port >= 1 && port <= LAST_PORT).sort((a, b) => a - b);
-  const alike = grouped(
-    starts.map((from, at) => ({ from, to: (starts[at + 1] ?? LAST_PORT + 1) - 1 })),
-    ({ from: port }) =>
-      lists.flatMap((list, at) => (list.some(({ from, to }) => from <= port && port <= to) ? at : [])).join(),
-  );
-  const classesOf = (protocol: "tcp" | "udp"): readonly PortClass[] =>
-    alike.map((ranges) => ({ sample: { protocol, number: ranges[0].from }, ranges }));
-  return [{ ranges: [] }, ...classesOf("tcp"), ...classesOf("udp")];
 }
 
 const FOREIGN_CHAIN = new RegExp(`^(?!${firewallPattern("operatorChains")})${firewallPattern("chains")}`);
@@ -100,18 +72,46 @@ const findTerms = memoized(({ tables, ipsets }: Firewall): RuleTerms => {
     ),
     ...terms.map(({ ranges }) => ranges.map(({ from, to }) => `${from}-${to}`).join()),
   ];
+  const addressesOf = (some: readonly Statement[]): RuleTerms["addresses"] =>
+    some
+      .flatMap((each) => termsOf(each, ipsets))
+      .flatMap(({ of, ranges }) => (of === "address" ? [ranges] : []));
+  const split = all.map((rule) => splitEnds(rule.statements));
   return {
     text: lines.join("\n"),
-    addresses: terms.filter(({ of }) => of === "address").map(({ ranges }) => ranges),
-    ports: all.flatMap((rule) => portsOf(rule, ipsets)),
-    count: all.length,
+    addresses: addressesOf(split.flatMap(({ rest }) => rest)),
+    pairs: split.flatMap(({ ends }) => {
+      const [sources, destinations] = addressesOf(ends);
+      return sources && destinations ? [[sources, destinations] as const] : [];
+    }),
+    translations: statements.flatMap(translationsOf),
+    ports: chains.flatMap(({ rules }) => joinPortRules(rules)).flatMap((rule) => portsOf(rule, ipsets)),
     marks: statements.some((each) => each.kind === "set" && each.field === "mark"),
     redirects: statements.some((each) => each.kind === "translate" && each.side === "destination"),
     masquerades: statements.some((each) => each.kind === "translate" && each.side === "source"),
   };
 });
 
-function portsOf({ statements }: FilterRule, ipsets: Firewall["ipsets"]): readonly PortTerm[] {
+/** `ends` are the tests of source and destination, if the rule does nothing unless both match. */
+function splitEnds(
+  statements: readonly Statement[],
+): Readonly<Record<"ends" | "rest", readonly Statement[]>> {
+  const tests = statements.slice(0, statements.findIndex(({ kind }) => kind !== "test") + 1);
+  const ends = ["source", "destination"].flatMap(
+    (field) => tests.find((each) => each.kind === "test" && isListOf(field, each.test)) ?? [],
+  );
+  if (ends.length < 2) return { ends: [], rest: statements };
+  return { ends, rest: statements.filter((each) => !ends.includes(each)) };
+}
+
+function translationsOf(statement: Statement): RuleTerms["translations"] {
+  if (statement.kind !== "translate") return [];
+  const { address } = statement;
+  if (address === null || address === "own") return [];
+  return [address.kind === "constant" && typeof address.value !== "string" ? address.value : null];
+}
+
+function portsOf(statements: readonly Statement[], ipsets: Firewall["ipsets"]): readonly PortTerm[] {
   const needs = statements.flatMap((statement) => {
     if (statement.kind !== "test" || statement.test.kind !== "in" || statement.test.isNegated) return [];
     const terms = termsOf(statement, ipsets).filter(({ of }) => of === "address");

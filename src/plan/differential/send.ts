@@ -6,6 +6,7 @@ import {
   type Exchange,
   type ExchangeOutcome,
   HOP_RULE,
+  MAX_HOPS,
   type PacketEnd,
   startWalk,
   type Walk,
@@ -26,6 +27,29 @@ export function* sendAll(world: World, exchange: Exchange, isTraced = false): Ge
     const outcome = walkExchange(walk, exchange);
     if (!walk.questions.some(({ answer }) => answer)) yield { walk, ...outcome };
   } while (chooser.advance());
+}
+
+/** The choices of routers and load balancers multiply along a path. */
+const MAX_PATHS = 4096;
+
+/** The outcomes of `sendAll`; null if there are too many. */
+export function listOutcomes(world: World, exchange: Exchange, isTraced = false): readonly Walked[] | null {
+  const outcomes: Walked[] = [];
+  for (const outcome of sendAll(world, exchange, isTraced))
+    if (outcomes.push(outcome) > MAX_PATHS) return null;
+  return outcomes;
+}
+
+/** So many firewall rules cost as much as a hop. */
+const RULES_PER_HOP = 50;
+
+/** The work of simulating these outcomes, in hops. Too many to list count as paths of the greatest length. */
+export function countHops(outcomes: readonly Walked[] | null): number {
+  if (outcomes === null) return MAX_PATHS * MAX_HOPS;
+  return outcomes.reduce(
+    (sum, { transfers, walk }) => sum + 1 + transfers.length + walk.rulesTried / RULES_PER_HOP,
+    0,
+  );
 }
 
 /** Where the request ends, with the kernel's first choices. */
@@ -49,7 +73,7 @@ export function listBorders({ request, reply, transfers }: Walked): readonly str
 
 /** The host and the reason at which an exchange fails or becomes unknown. */
 export function explainEnd(world: World, exchange: Exchange): string {
-  const outcomes = [...sendAll(world, exchange, true)];
+  const outcomes = listOutcomes(world, exchange, true) ?? [];
   const failed = outcomes.find(({ verdict }) => verdict !== "delivered") ?? outcomes[0];
   if (failed?.verdict === "loop") return "the packets loop";
   const hop = failed?.walk.hops?.findLast(({ decision }) => decision === "drop" || decision === "unknown");

@@ -8,7 +8,7 @@ import {
   unproved,
 } from "#plan/planner/index.js";
 import type { World } from "#simulate/dataplane/index.js";
-import { sendAll } from "./send.js";
+import { listOutcomes } from "./send.js";
 
 /** Objects to a change after which a VXLAN tunnel that stays no longer reaches one of its peers; otherwise null. */
 export function findLostTunnelPeer(ends: NetworkEnds): UnknownOutcome | null {
@@ -53,7 +53,9 @@ function buildFindPeers(snapshot: Snapshot): (host: Host, tunnel: Link) => reado
       port,
     };
     if (
-      [...sendAll(world, exchange)].every(({ request, verdict }) => request === null && verdict !== "unknown")
+      listOutcomes(world, exchange)?.every(
+        ({ request, verdict }) => request === null && verdict !== "unknown",
+      )
     )
       return null;
     const owner = world.hosts[world.owners.get(remote)?.[0] ?? -1]?.stages[0]?.host;
