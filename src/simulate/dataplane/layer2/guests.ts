@@ -57,7 +57,7 @@ export function cableIsolatedGuests(hosts: HostStates, segments: readonly Segmen
   );
 }
 
-/** The guests among these hosts, by their indexes. The list may have holes. */
+/** The guests among these hosts, by their indexes. The list may have holes, and several stages of one host. */
 export function findGuests(
   hosts: HostStates,
   isWired: (host: HostId, link: LinkName) => boolean,
@@ -77,16 +77,14 @@ export function findGuests(
   );
   return learnt.flatMap(({ hypervisor, tap, mac }) => {
     const found = owners.get(mac) ?? [];
-    const host = found[0]?.host;
-    if (host === undefined || host === hypervisor || found.some((owner) => owner.host !== host)) return [];
-    return [
-      {
-        hypervisor,
-        tap,
-        host,
-        links: found.filter(({ link }) => link.master === null).map(({ link }) => link.name),
-      },
-    ];
+    const ids = new Set(found.map(({ host }) => hosts[host]?.host.id));
+    if (ids.size !== 1 || ids.has(hosts[hypervisor]?.host.id)) return [];
+    return [...groupBy(found, ({ host }) => host)].map(([host, own]) => ({
+      hypervisor,
+      tap,
+      host,
+      links: own.filter(({ link }) => link.master === null).map(({ link }) => link.name),
+    }));
   });
 }
 
