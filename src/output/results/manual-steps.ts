@@ -1,4 +1,4 @@
-import { grouped } from "#model/index.js";
+import { consecutiveRuns, grouped } from "#model/index.js";
 import { capitalize, few } from "#model/text/index.js";
 import type { RunStep } from "#plan/file/index.js";
 import {
@@ -33,23 +33,37 @@ export function placedInstruction({ host, place }: RunStep, action: Action): str
 
 const MOST_PORTS = 6;
 
-/** What the switches must do, when, and how `apply` finds out. Steps that differ only in their host and phase are listed once. */
-export function listSwitchSteps({ switchSteps = [] }: PlanView, isVerbose: boolean): readonly string[] {
-  const groups = grouped(switchSteps, (step) =>
-    !isVerbose && (step.bond || isDuringTurn(step)) ? `${step.need} ${step.vlan}` : step,
-  );
+/** What the switches must do, when, and how `apply` finds out. Steps that differ only in their VLAN, or host and phase, are listed once. */
+export function listSwitchSteps(
+  { switchSteps = [] }: Pick<PlanView, "switchSteps">,
+  isVerbose: boolean,
+): readonly string[] {
+  const groups = grouped(switchSteps, (step) => (isVerbose ? step : sameAs(step)));
   return groups.map(([step, ...others]) => {
     const when = isDuringTurn(step) ? "during" : "before";
     const turns = others.map(
       ({ ports, beforePhase }) => `\`${ports[0]?.host}\` ${when} phase ${beforePhase}`,
     );
+    const more = step.need === "vlan" ? describeVlans(others) : few(turns);
     return [
       `${capitalize(when)} phase ${step.beforePhase}, ${describeSwitchStep(step, "do", isVerbose ? undefined : MOST_PORTS)}.`,
-      ...(turns.length === 0 ? [] : [`Do the same for ${few(turns)}.`]),
+      ...(turns.length === 0 ? [] : [`Do the same for ${more}.`]),
       describeTest(step),
       ...(isVerbose ? [`Rollback: ${wordSwitchStep(step).undo} the same ports.`] : []),
     ].join(" ");
   });
+}
+
+function sameAs(step: SwitchStep): unknown {
+  if (step.need === "vlan")
+    return JSON.stringify([step.segment, step.ports, step.beforePhase, step.probes.length > 0]);
+  return step.bond || isDuringTurn(step) ? `${step.need} ${step.vlan}` : step;
+}
+
+function describeVlans(steps: readonly SwitchStep[]): string {
+  const ids = steps.flatMap(({ vlan }) => vlan ?? []).toSorted((a, b) => a - b);
+  const runs = consecutiveRuns(ids).map(([first, last]) => (first === last ? first : `${first}-${last}`));
+  return `${ids.length === 1 ? "VLAN" : "VLANs"} ${runs.join(", ")}`;
 }
 
 function describeTest({ need, probes }: SwitchStep): string {
