@@ -233,8 +233,11 @@ function factsOf(configuration: HostConfiguration): ReadonlyMap<string, Fact> {
 }
 
 function withMove(configuration: HostConfiguration, move: LinkEditOf<"move">): HostConfiguration {
-  const rename = <T>(fact: T): T =>
-    JSON.parse(JSON.stringify(fact), (_, value: unknown) => (value === move.link ? move.to : value));
+  const rename = <T>(fact: T): T => {
+    const text = JSON.stringify(fact);
+    if (!text.includes(JSON.stringify(move.link))) return fact;
+    return JSON.parse(text, (_, value: unknown) => (value === move.link ? move.to : value));
+  };
   const { steps, dynamicLinks, ipv6Daemons = [], dhcpRanges } = configuration;
   return {
     ...configuration,

@@ -1,4 +1,4 @@
-import { addTo, type Group, type Issue } from "#model/index.js";
+import { addTo, type Group, type Issue, memoized } from "#model/index.js";
 import type { IfaceStanza, InterfaceOption, Stanza, Word } from "./document.js";
 import type { IfupdownDraft } from "./draft.js";
 import { say } from "./messages.js";
@@ -23,17 +23,15 @@ export interface Interfaces {
 
 /** The option's name with dashes for underscores (`bridge_ports` is `bridge-ports`); only helper scripts are case-insensitive. */
 export function canonicalName({ name }: InterfaceOption): string {
-  return COMMANDS.has(name.text) ? name.text : respell(name.text);
+  return respell(name.text);
 }
 
-/** A stanza may have thousands of these, and each search for an option passes them. */
-const COMMANDS: ReadonlySet<string> = new Set(["pre-up", "up", "post-up", "pre-down", "down", "post-down"]);
-
-function respell(written: string): string {
+/** Each search for an option passes all lines of its stanza. */
+const respell = memoized((written: string): string => {
   const text = written.replaceAll("_", "-");
   const name = /^(?:bridge|bond|vlan|ovs|wpa|wireless|dns)-/i.test(text) ? text.toLowerCase() : text;
   return name === "slaves" || name === "bond-ports" ? "bond-slaves" : name;
-}
+});
 
 /** The first line of that canonical name, or null. */
 export function optionOf(options: readonly InterfaceOption[], name: string): InterfaceOption | null {

@@ -21,15 +21,15 @@ import type { Difference } from "./difference.js";
 export function withLifetimes(way: Difference, isNew: (ip: Ip) => boolean): Difference {
   if (way.kind !== "found" || !way.operations.some(({ kind }) => kind === "ipv6")) return way;
   const [start, target] = [way.stages[0], way.stages.at(-1)];
-  // A cutover must be short.
-  if (!start || !target || isDevice(start) || findCutLinks(way.stages).length > 0) return way;
+  if (!start || !target || isDevice(start)) return way;
   const coming = onlyOn(target, start).filter(({ ip }) => isNew(ip));
   // The `ip` of busybox cannot deprecate an address.
   const going =
     start.hasGuessedProtocols || staticOn(target).length === 0
       ? []
       : onlyOn(start, target).filter(({ isDeprecated }) => !isDeprecated);
-  if (coming.length + going.length === 0) return way;
+  // A cutover must be short.
+  if (coming.length + going.length === 0 || findCutLinks(way.stages).length > 0) return way;
   const operations = deprecate(detect(way.operations, coming, going.length > 0), going);
   const later = applyAll(start, operations);
   return later === null ? way : { kind: "found", operations, stages: [start, ...later] };

@@ -1,6 +1,7 @@
 import {
   type Address,
   applyAll,
+  groupBy,
   type Host,
   isDevice,
   isOfEtcd,
@@ -10,6 +11,7 @@ import {
   linkOf,
   linksBelow,
   mayHaveRole,
+  memoized,
   type Operation,
   ownerOfLink,
   portsOfLink,
@@ -109,7 +111,9 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   const heirs = ownAddresses(last).flatMap(({ ip, link }) => (old.has(ip) ? [] : link));
   const addressed = [...old].flatMap((ip) => {
     const holders = (stage: Host): readonly LinkName[] =>
-      viewOf(stage, familyOf(ip)).addresses.flatMap((address) => (address.ip === ip ? address.link : []));
+      indexByIp(viewOf(stage, familyOf(ip)).addresses)
+        .get(ip)
+        ?.map(({ link }) => link) ?? [];
     const passes =
       (test: typeof receives) =>
       (stage: Host): boolean =>
@@ -125,6 +129,8 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
   );
   return [...new Set([...addressed, ...bridges, ...resized, ...findNewMacs(first, last)])];
 }
+
+const indexByIp = memoized((addresses: readonly Address[]) => groupBy(addresses, ({ ip }) => ip));
 
 function ownAddresses({ addresses, ipv6 }: Host): readonly Address[] {
   return ipv6 === undefined ? addresses : [...addresses, ...ipv6.addresses.filter(({ origin }) => !origin)];
