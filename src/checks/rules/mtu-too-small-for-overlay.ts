@@ -62,6 +62,6 @@ function describe(input: CheckInput, host: Host, { link, lower, room }: Tunnel):
       `\`${link.name}\`: MTU ${link.mtu}`,
       `\`${lower.name}\`: MTU ${lower.mtu}, usable on its segment: ${room}`,
     ],
-    wayOut: `Set MTU ${fit}${room - overhead} or less on \`${link.name}\`, or ${other}. flannel derives its MTU from the underlay at startup.`,
+    wayOut: `Set MTU ${fit}${room - overhead} or less on \`${link.name}\`, or ${other}. Restarting flannel does not resize an existing tunnel.`,
   };
 }

@@ -92,7 +92,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
     .optionsGroup("Exit code, for CI:")
     .option(
       "--strict",
-      "also exit 3 for a guarded plan, a new warning, a cut-off subnet, a hard-coded old address, or an unknown effect on the cluster",
+      "also exit 3 for a guarded plan, a new warning, a possible loss, a hard-coded old address or interface, or an unknown effect on the cluster",
     )
     .option("--allow-guarded", "let a guarded plan pass --strict")
     .option("--detailed-exitcode", "exit 2 if the plan has changes")

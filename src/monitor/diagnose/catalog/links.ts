@@ -97,6 +97,7 @@ export const LINK_FAULTS = {
   },
   "vrrp-blocked": {
     title: "VRRP advertisements are blocked",
+    checks: ["vrrp-blocked"],
     rival: "The routers ignore each other because their `virtual_router_id` or passwords differ.",
     decide: [
       "tcpdump -ni any ip proto 112; iptables-save -c",
