@@ -21,7 +21,7 @@ export interface StagedWay {
   /** Of the whole change: operation i, counted from 1, leads from stage i-1 to stage i. */
   readonly operations: readonly Operation[];
   /** If several commands lead to one stage: all of them. `operations` then has the last of each. */
-  readonly joined?: readonly (readonly Operation[])[];
+  readonly rounds?: readonly (readonly Operation[])[];
   /** The stages before those that it may be in, oldest first. */
   readonly left: readonly Host[];
   /** The stage in which it began each phase so far, this one included; stages are numbered from 0 over the whole change. */

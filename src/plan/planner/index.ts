@@ -7,6 +7,7 @@
  *
  * Folders:
  * - `guests`: what a host's unlisted guests can reach, and what they lose in a change.
+ * - `independent`: the interfaces and routes that no flow meets together, whose stages the proof may join.
  * - `switch`: what a change needs of the switches, and the trial that tests it first.
  */
 

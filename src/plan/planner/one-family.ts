@@ -2,8 +2,6 @@ import {
   everyStage,
   type Host,
   isDescribedByFacts,
-  isSameList,
-  isSameValue,
   mapHosts,
   memoized,
   type Operation,
@@ -17,6 +15,7 @@ import {
 import { type Family, IPV4 } from "#model/ip/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { buildSnapshotWorld, type World } from "#simulate/dataplane/index.js";
+import { hasSameFields } from "./independent/touched.js";
 
 const stagesWith = memoized((_routes: Host["routes"]) => memoized((_links: Host["links"]): Host[] => []));
 
@@ -30,7 +29,7 @@ const buildStage = memoized((family: Family) =>
   memoized((host: Host): Host => {
     const { ipv6: _, ...view } = viewOf(isFullyStated(host) ? startIpv6(host) : host, family);
     const similar = stagesWith(view.routes)(view.links);
-    const same = similar.find((other) => hasSameParts(view, other));
+    const same = similar.find((other) => hasSameFields(view, other));
     if (same === undefined) similar.push(view);
     return same ?? view;
   }),
@@ -48,18 +47,6 @@ export function buildWorldIn(state: Snapshot, family: Family): World {
 /** Whether a host has no IPv6 but what is stated, so that there is nothing to read. */
 export function isFullyStated(host: Host): boolean {
   return host.ipv6 === undefined && (isWiringHost(host.id) || isDescribedByFacts(host));
-}
-
-/** Whether two views consist of the very same values. */
-export function hasSameParts({ unmodelled, owners, ...one }: Host, other: Host): boolean {
-  const { unmodelled: doubts, owners: told, ...rest } = other;
-  const parts = Object.entries(one);
-  return (
-    parts.length === Object.keys(rest).length &&
-    parts.every(([key, part]) => part === Reflect.get(rest, key)) &&
-    isSameList(unmodelled, doubts) &&
-    isSameValue(owners, told)
-  );
 }
 
 const copyForIpv6 = memoized((segments: readonly Segment[]): readonly Segment[] => [...segments]);

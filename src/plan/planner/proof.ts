@@ -144,7 +144,7 @@ export function buildForesee(rated: RatedChange, work = newWorkBudget()): Forese
     });
 }
 
-const TOO_MANY = "the proof reached its limit of work";
+const OUT_OF_WORK = "the proof reached its limit of work";
 
 function answer(
   asked: PhaseQuestion,
@@ -159,7 +159,7 @@ function answer(
   const moved = new Map(
     [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
   );
-  if (budget.left <= 0) return { kind: "gave-up", why: TOO_MANY };
+  if (budget.left <= 0) return { kind: "gave-up", why: OUT_OF_WORK };
   const allowed = Math.min(budget.perPhase, budget.left);
   const work = { left: allowed };
   const proof = provePhase({
@@ -202,7 +202,7 @@ function answer(
     case "unknown":
       return { kind: "unknown", witness: inChange(proof.witness, []) };
     case "gave-up":
-      return { kind: "gave-up", why: TOO_MANY };
+      return { kind: "gave-up", why: OUT_OF_WORK };
   }
 }
 

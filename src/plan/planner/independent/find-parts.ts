@@ -22,7 +22,8 @@ import {
   type Prefix,
   prefix,
 } from "#model/ip/index.js";
-import { inAnyStage, isOfOneLink, memberOf, memberOfVlan, SHARED, tieLinks } from "./tie-links.js";
+import { isOfOneLink } from "./find-lenders.js";
+import { inAnyStage, memberOf, memberOfVlan, SHARED, tieLinks } from "./tie-links.js";
 import { findTouched } from "./touched.js";
 import { findUsedAddresses, namedByRoute } from "./used-addresses.js";
 
@@ -143,7 +144,7 @@ function listChangedRoutes(host: StagedHost): readonly Holding[] {
 
 const MANY_NETWORKS = 4;
 
-/** A network around many others, or the link of many changed routes, would make one part of them all. It is better shared. */
+/** A network around many others, or the link of many changed routes, counts as shared, so that those stay independent. */
 function findHubs(served: readonly Holding[], changed: readonly Holding[]): readonly Holding[] {
   const subnets = served.filter(({ network }) => network.length < familyOf(network.address).bits);
   const all = [...subnets, ...changed].map(({ network }) => network);

@@ -1,8 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { mapHosts, type Snapshot } from "#model/index.js";
+import { IPV6 } from "#model/ip/index.js";
 import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
+import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
 import { findPlan, type PlanTask } from "../find-plan.js";
+import { stagedIn } from "../one-family.js";
 import { stageHosts } from "../rate-flows.js";
 import { findParts } from "./find-parts.js";
 
@@ -58,6 +61,35 @@ describe("findParts", () => {
     ["a VLAN inside one", "a-c", ["link add link v2 name inner type vlan id 9"]],
   ])("divides three VLANs with %s as `%s`", (_, letters, lines) => {
     expect(lettersOf(site([...vlans(3), ...lines]))).toBe(letters);
+  });
+
+  it.each([
+    ["nothing else", false, []],
+    ["a rule for one source", true, ["-6 rule add from fd00:8::/48 lookup 9 pref 9"]],
+    [
+      "a link that has borrowed its source before",
+      true,
+      ["-6 route add fd00:1::/64 dev v1", "-6 route del fd00:1::/64 dev v1"],
+    ],
+  ])("with %s, shares a VLAN that gets an IPv6 address: %s", (_, isShared, lines) => {
+    const before = withIpv6(site(vlans(3)), { h1: ["addr fd00:9::1/64 dev e0"] });
+    const changes = [...before.hosts.values()]
+      .slice(0, 1)
+      .map((host) => runIpLines(host, [...lines, "addr add fd00:2::1/64 dev v2 nodad"]));
+    const parts = findParts(stagedIn(stageHosts(before, changes), IPV6), before.segments, []);
+    expect(parts?.ofAddress(ip("fd00:2::1")) === null).toBe(isShared);
+  });
+
+  it("shares all IPv6 addresses of a host that has a route for one source", () => {
+    const network = withIpv6(site(vlans(3)), {
+      h1: [
+        "addr fd00:9::1/64 dev e0",
+        "addr fd00:2::1/64 dev v2",
+        "route fd00:7::/48 from fd00:8::/48 via fd00:9::2 dev e0",
+      ],
+    });
+    const parts = findParts(stagedIn(stageHosts(network, []), IPV6), network.segments, []);
+    expect(parts?.ofAddress(ip("fd00:2::1"))).toBeNull();
   });
 
   it("joins the addresses that one flow tries", () => {

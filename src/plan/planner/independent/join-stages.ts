@@ -29,7 +29,7 @@ interface Joining {
 }
 
 /** A host that changes fewer links and routes costs too little to search the fleet for its parts. */
-const MANY = 5;
+const MIN_CHANGED = 5;
 
 /**
  * Lets a host run consecutive commands for independent parts in rounds: the first command of each part, then the second, and so on. Only
@@ -44,7 +44,7 @@ export function joinStages(
 ): JoinedHosts {
   const joinings = new Map<HostId, Joining>();
   const unjoined = { hosts, whole, joinings };
-  if (!whole.some(isBusy) || !hosts.every((host, index) => isPartOf(host, whole[index]))) return unjoined;
+  if (!whole.some(isBusy) || !hosts.every((host, index) => isPhaseOf(host, whole[index]))) return unjoined;
   const known = partsOf(whole);
   if (known.value === undefined) known.value = findParts(whole, segments, listTogether());
   const parts = known.value;
@@ -83,18 +83,18 @@ export function numberJoined(
 
 function isBusy(host: StagedHost): boolean {
   const stages = everyStage(host);
-  if (stages.length <= MANY) return false;
+  if (stages.length <= MIN_CHANGED) return false;
   const touched = stages.flatMap((stage, at) => findTouched(stages[at - 1] ?? stage, stage) ?? []);
   return (
     new Set(
       touched.flatMap(
         ({ tags, links, routes }) => tags?.[0] ?? links[0] ?? routes[0]?.destination.address ?? [],
       ),
-    ).size >= MANY
+    ).size >= MIN_CHANGED
   );
 }
 
-function isPartOf(host: StagedHost, life: StagedHost | undefined): boolean {
+function isPhaseOf(host: StagedHost, life: StagedHost | undefined): boolean {
   if (life?.id !== host.id) return false;
   const own = everyStage(host);
   return isSameList(own, (host.way ? everyStage(life) : life.stages).slice(0, own.length));
@@ -179,6 +179,12 @@ function inRounds(host: StagedHost, all: readonly Host[], { rounds }: Joining): 
   return {
     id,
     stages: stages.slice(first),
-    way: { ...way, operations, joined, starts: way.starts.map(roundAt), left: stages.slice(0, first) },
+    way: {
+      ...way,
+      operations,
+      rounds: joined,
+      starts: way.starts.map(roundAt),
+      left: stages.slice(0, first),
+    },
   };
 }

@@ -42,6 +42,8 @@ const ENTANGLING = [
   ["route add 10.0.0.0/28 dev vV"],
   ["addr del 10.0.0.H/24 dev e0", "route add 10.0.0.0/24 dev e0"],
   [...BRIDGE, "link set vW master bV"],
+  ["addr del 10.V.0.H/24 dev vV", "route add 10.V.0.0/24 dev vV"],
+  ["rule add from 10.V.0.0/24 lookup 9 pref 9", "route add default via 10.0.0.2 table 9"],
   ["link set e0 mtu 1300"],
   ["link set e1 up"],
   ["vlan add dev e0 vid 1V pvid untagged"],
@@ -77,7 +79,7 @@ function inFamily(text: string, family: Family): string {
   return text
     .replace(/10\.(\d)\.0\.(\d)/g, "fd00:$1::$2")
     .replace(/\/(\d+)/, (_, length) => `/${96 + Number(length)}`)
-    .replace(/^(route|neigh)/, "-6 $1")
+    .replace(/^(route|rule|neigh)/, "-6 $1")
     .replace(/^addr add.*/, "$& nodad");
 }
 

@@ -11,11 +11,11 @@ import {
 import type { FleetPart, FleetParts } from "./find-parts.js";
 
 /** Each phase and its rollback ask again, and the simulator keeps its tables by the identity of a stage. */
-const mixesOf = memoizedSlot<Host, { readonly from: readonly Host[]; readonly stage: Host }>();
+const mixesOf = memoizedSlot<Host, { readonly from: readonly (FleetPart | Host)[]; readonly stage: Host }>();
 
 /** A host in which these parts are as in their own stages, and all else as in `rest`. */
 export function mixStages(rest: Host, stages: ReadonlyMap<FleetPart, Host>, parts: FleetParts): Host {
-  const [known, from] = [mixesOf(rest), [...stages.values()]];
+  const [known, from] = [mixesOf(rest), [...stages].flat()];
   if (known.value === undefined || !isSameList(known.value.from, from))
     known.value = { from, stage: mix(rest, stages, parts) };
   return known.value.stage;

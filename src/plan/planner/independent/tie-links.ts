@@ -8,12 +8,11 @@ import {
   type Link,
   type LinkName,
   leasesOf,
-  memoized,
   type Route,
   type Segment,
   type StagedHost,
 } from "#model/index.js";
-import { isIPv6, isLinkLocalIp } from "#model/ip/index.js";
+import { findLenders } from "./find-lenders.js";
 
 /** The member that stands for everything that any flow may meet. */
 export const SHARED = "shared";
@@ -49,7 +48,7 @@ export function tieLinks(hosts: readonly StagedHost[], segments: readonly Segmen
     const ties = [
       ...inAnyStage(stages, ({ links }) => links).flatMap((link) => tiesOfLink(host.id, link, cabled)),
       ...[...distinctRoutes(stages)].flatMap((route) => tiesOfRoute(host.id, route)),
-      ...[...inAnyStage(stages, leasesOf).map(({ link }) => link), ...inAnyStage(stages, findLenders)].map(
+      ...[...inAnyStage(stages, leasesOf).map(({ link }) => link), ...findLenders(stages)].map(
         (link): Tie => [memberOf(host.id, link), SHARED],
       ),
     ];
@@ -109,31 +108,3 @@ function tiesOfRoute(host: HostId, { link, type, protocol, from, nextHops = [] }
   const others = [...nextHops.map((hop) => hop.link), ...(isSpecial ? [null] : [])];
   return others.map((other) => [memberOf(host, link), memberOf(host, other)]);
 }
-
-/** Each link has these IPv6 addresses for itself. */
-export function isOfOneLink({ address }: Route["destination"]): boolean {
-  return isIPv6(address) && isLinkLocalIp(address);
-}
-
-/**
- * A link that has routes but no usable address borrows its source address: in IPv4 from the first link that has one, in IPv6 from any.
- * Returns the links that may lend one, or all links if none is sure to.
- */
-const findLenders = memoized(({ links, addresses, routes, isIpv6View }: Host): readonly LinkName[] => {
-  const usable = addresses.filter((each) => each.scope === "global" && !each.isDeprecated && !each.dad);
-  const supplied = new Set(usable.map(({ link }) => link));
-  const borrows = (link: LinkName | null): boolean => link !== null && !supplied.has(link);
-  const hasBorrower = routes.some(
-    ({ type, link, nextHops, destination }) =>
-      (borrows(link) || nextHops?.some((hop) => borrows(hop.link))) &&
-      type === "unicast" &&
-      !isOfOneLink(destination),
-  );
-  if (!hasBorrower) return [];
-  const first = links.findIndex(
-    ({ name, master, type }) => supplied.has(name) && !master && type.kind !== "vrf",
-  );
-  if (first < 0) return links.map(({ name }) => name);
-  const asked = new Set(links.slice(0, isIpv6View ? undefined : first + 1).map(({ name }) => name));
-  return addresses.filter(({ link, scope }) => scope !== "link" && asked.has(link)).map(({ link }) => link);
-});

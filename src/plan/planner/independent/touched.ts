@@ -1,5 +1,6 @@
 import {
   type Host,
+  isSameList,
   isSameValue,
   type Link,
   type LinkName,
@@ -9,7 +10,6 @@ import {
   type Route,
   soleRouteChange,
 } from "#model/index.js";
-import { hasSameParts } from "../one-family.js";
 
 /** What one command changes on a host. */
 interface Touched {
@@ -29,7 +29,7 @@ const remembered = memoized((before: Host) => memoized((after: Host) => compare(
 
 function compare(before: Host, after: Host): Touched | null {
   const { links, addresses, routes, neighbours, fdb, sysctls } = after;
-  if (!hasSameParts({ ...before, links, addresses, routes, neighbours, fdb, sysctls }, after)) return null;
+  if (!hasSameFields({ ...before, links, addresses, routes, neighbours, fdb, sysctls }, after)) return null;
   const entries = [
     ...inOneOf(before.addresses, addresses),
     ...inOneOf(before.neighbours, neighbours),
@@ -53,6 +53,18 @@ function compare(before: Host, after: Host): Touched | null {
     change.added.every((route) => actsOnlyByLookups(route, before)) &&
     change.removed.every((route) => actsOnlyByLookups(route, after));
   return isPlain ? { links: [], routes: [...change.removed, ...change.added] } : null;
+}
+
+/** Whether two views consist of the very same values. */
+export function hasSameFields({ unmodelled, owners, ...one }: Host, other: Host): boolean {
+  const { unmodelled: doubts, owners: told, ...rest } = other;
+  const parts = Object.entries(one);
+  return (
+    parts.length === Object.keys(rest).length &&
+    parts.every(([key, part]) => part === Reflect.get(rest, key)) &&
+    isSameList(unmodelled, doubts) &&
+    isSameValue(owners, told)
+  );
 }
 
 function findTags([old, next]: readonly Link[]): readonly number[] | null {

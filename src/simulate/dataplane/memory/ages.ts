@@ -23,10 +23,10 @@ export function describeSteps(way: StagedWay): string {
 }
 
 /** The commands that lead to each stage but the first. */
-type Rounds = NonNullable<StagedWay["joined"]>;
+type Rounds = NonNullable<StagedWay["rounds"]>;
 
-function roundsOf({ joined, operations }: StagedWay): Rounds {
-  return joined ?? oneByOne(operations);
+function roundsOf({ rounds, operations }: StagedWay): Rounds {
+  return rounds ?? oneByOne(operations);
 }
 
 const oneByOne = memoized((operations: readonly Operation[]): Rounds => operations.map((each) => [each]));
