@@ -62,6 +62,12 @@ fail() { say "why $(plain "$*")"; exit 4; }
 usage() { say "why $(plain "$*")"; exit 64; }
 pause() { sleep 0.1 2>/dev/null || sleep 1; } # not every busybox sleeps for less than a second
 empty() { printf '' >"$1"; }
+remove() { # like `rm -f`, but starts no process if there is nothing to remove
+  local path
+  for path; do
+    if [ -e "$path" ] || [ -h "$path" ]; then rm -f "$@"; return; fi
+  done
+}
 note() { { plain "$*" >"$R/note"; } 2>/dev/null || :; }
 add_note() { noted=$(cat "$R/note" 2>/dev/null); note "${noted:+$noted; }$*"; }
 within() { case "$NL$2$NL" in *"$NL$1$NL"*) ;; *) return 1 ;; esac; } # is $1 one of the lines of $2
@@ -80,7 +86,11 @@ now() { read -r up _ </proc/uptime; up=${up%%.*}; } # sets up, which is monotoni
 # Sets paths to those that match pattern $1, which is in the state directory and so has no spaces.
 list() { set +f && set -- $1 && set -f && paths=$* && { [ "$#" != 1 ] || [ -h "$1" ] || [ -e "$1" ] || paths=''; }; }
 # Prints the names in directory $1 that start with $2, without that prefix.
-names() { (cd "$1" 2>/dev/null && set +f && for name in "$2"*; do [ ! -h "$name" ] && [ ! -e "$name" ] || say "${name#"$2"}"; done); }
+names() {
+  local start="$1/$2" path
+  set +f && set -- "$start"* && set -f
+  for path; do [ ! -h "$path" ] && [ ! -e "$path" ] || say "${path#"$start"}"; done
+}
 # Calls $2 with the words of each line of file $1, and stops at the first failure. n is the line number, and out is its output.
 each_line() {
   n=0

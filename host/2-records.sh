@@ -15,19 +15,20 @@ persisted_of() { for persisted in no failed yes; do [ ! -e "$R/persisted.$persis
 persisted_is() { persisted_of; [ "$persisted" = "$1" ] || mv -f "$R/persisted.$persisted" "$R/persisted.$1"; }
 # Syncs each file of record $R. Syncing only the directory saves the names, and leaves new files empty after a power cut (fsync(2)).
 to_disk() { (cd "$R" && set +f && for f in *; do [ -h "$f" ] || set -- "$@" "./$f"; done && sync "$@" . ..) 2>/dev/null || sync; }
-# Prints saved facts. An earlier version saved a word that `ip` rejects, and mistook all neighbours that busybox lists for proxy entries.
-saved() {
+# Sets got to saved facts. An earlier version saved a word that `ip` rejects, and mistook all neighbours that busybox lists for proxy entries.
+get_saved() {
   got=$(cat "$R/$1") || return
-  case $got in *'[detached]'* | *"proxy${TAB}proxy"*) ;; *) [ -z "$got" ] || say "$got"; return ;; esac
-  sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1"
+  case $got in *'[detached]'* | *"proxy${TAB}proxy"*) ;; *) return 0 ;; esac
+  got=$(sed -e "s/$TAB\[detached\]//" -e "$(has_iproute2 || say "s/proxy${TAB}proxy\$/-${TAB}proxy/")" "$R/$1")
 }
+saved() { get_saved "$1" && { [ -z "$got" ] || say "$got"; }; }
 open_record() { # opens record $ID, allowing for a reboot
   R=$S/records/$ID
   state_of || refuse "no record \`$ID\` on this host"
   settle_boot
   deadline_of
   scope_of
-  before=$(saved before)
+  before='' && get_saved before && before=$got
 }
 deadline_of() { get "$R/deadline"; deadline=$got; }
 scope_of() { get "$R/keep"; keep=$got; get "$R/touched"; touched=$got; }

@@ -2,9 +2,9 @@
 
 status() {
   now
-  claim=$(readlink "$S/claim" 2>/dev/null) || claim=-
+  [ -h "$S/claim" ] && claim=$(readlink "$S/claim" 2>/dev/null) || claim=-
   say 'host pointsman-host 2' && say "boot $boot" && say "uptime $up" && say "claim $claim"
-  by_age n "$S/records" | while IFS= read -r ID; do
+  for ID in $(by_age n "$S/records"); do
     R=$S/records/$ID
     state_of || continue
     settle_boot
@@ -23,7 +23,11 @@ status() {
         fi ;;
       confirmed)
         L=$R
-        if held; then [ "$persisted" = yes ] || persisted=no; else over || { persisted=failed && note=${note:-'not fully written to disk: confirm again, or revert'}; }; fi ;;
+        if [ "$persisted" != yes ] && held; then
+          persisted=no
+        elif ! over; then
+          persisted=failed note=${note:-'not fully written to disk: confirm again, or revert'}
+        fi ;;
     esac
     ! at_whole || note='the boot configuration is being written, which may take minutes'
     say "record $ID $state rebooted $rebooted left $left persisted $persisted note${note:+ $note}"
@@ -42,7 +46,7 @@ claim() {
     refuse "the state directory \`$S\` cannot be written: no space, or read-only"
   }
   if [ -n "$by" ]; then
-    rm -f "$S/claims/new"
+    remove "$S/claims/new"
     { ln -s "$ID@$by" "$S/claims/new" && mv -f "$S/claims/new" "$S/claims/last"; } 2>/dev/null || refuse "the state directory \`$S\` cannot be written"
   fi
   say "claimed $ID"
@@ -98,8 +102,9 @@ to_history() {
   local other
   beside_down
   rm -f "$S/gc/$ID-new" "$S/gc/$ID-old" "$R/program" # its rollback timer has ended, and routers have little space
-  rm -rf "$S/history/$ID"
+  [ ! -e "$S/history/$ID" ] || rm -rf "$S/history/$ID"
   mv "$R" "$S/history/$ID" || refuse "the state directory \`$S\` cannot be written"
-  by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
+  list "$S/history/*" && set -- $paths
+  [ $# -le 20 ] || by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
 }
 

@@ -39,6 +39,15 @@ function without_routers(  i, own, count, rest) {
   if ($0 ~ / onlink/) sub(/metric [0-9]+/, "& onlink", rest)
   if (count == 1) $0 = "default via " own rest
 }
+# A route of the network daemon without an interface. netifd keeps one for each delegated IPv6 prefix, which does not count.
+function print_dead_end(  words) {
+  if (daemon == "netifd" ? of : $0 !~ / proto static/) return
+  words = (of ? "5 " of " " : "5 ") $0
+  sub(/ error -?[0-9]+/, "", words)
+  sub(/ +$/, "", words)
+  gsub(/ +/, "\t", words)
+  print words
+}
 /^\001/ { part = substr($1, 2); of = $2; mixed = part == "mixed"; next }
 mixed { part = $1 !~ /^[0-9]+:$/ ? "routes" : $3 ~ /^inet6?$/ ? "addresses" : $3 ~ /^</ ? "" : "rules" }
 part == "keep" && /\// { pods[network_bits($0)]; next }
@@ -80,11 +89,13 @@ part == "addresses" {
   if (rank == "primary" && !v6) print "3\t" link "\t" $4
 }
 part == "routes" {
+  is_dead_end = $1 ~ /^(blackhole|unreachable|prohibit|throw)$/
+  if (is_dead_end && daemon) print_dead_end()
   if (/^default proto (ra|static) .*nexthop via fe80:/) without_routers()
   if ((" " $0 " ") ~ / (table local|cache) /) next
   if (is_of_pods($1) && !(pod_routes && ($0 ~ / proto static / || ("named", plain($1)) in set))) next # flannel moves its own when nodes restart
   if (of && (" " $0 " ") ~ / (expires|proto ra|proto dhcp|fe80::\/64|ff00::\/8) /) next # managed by routers, DHCP or the kernel
-  ours = $1 ~ /^(blackhole|unreachable|prohibit|throw)$/ && (guarded || ("named", plain($2)) in set)
+  ours = is_dead_end && (guarded || ("named", plain($2)) in set)
   if (guarded && (/ proto / && !/ proto (kernel|static) / || $1 in passing || ("keep", $1) in set)) next # of routing daemons and virtual addresses
   words = of ? "5\t" of : "5"; by_object = 0
   for (i = 1; i <= NF; i++) {
@@ -143,7 +154,9 @@ entries() {
     sed -e '/^33:33:[0-9a-f:]* self/d' -e '/^01:00:5e:[0-9a-f:]* self/d' -e 's/ self permanent/ self static/'
   bridge vlan show dev "$1"
 }
-view() { # [with_virtual]
+# Prints the facts and the daemon's routes without an interface, which facts include only if a command names them.
+daemon_view() { view '' "$daemon"; }
+view() { # [with_virtual [DAEMON]]
   macs='' families='' own_only='' pod_routes='' guarded='' asks=''
   ! is_guarded || guarded=1
   [ ! -e "$R/own-only" ] || [ -n "${1:-}" ] || own_only=1 # records of older versions include leases and virtual addresses
@@ -164,7 +177,7 @@ view() { # [with_virtual]
     [ -z "$families" ] || { part mixed -6 && show_all -6 addr $rules route; }
     [ ! -e "$R/bridges" ] || say "$touched" | while IFS= read -r link; do part entries "$link" && entries "$link"; done
     part end
-  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" "$FACTS") || return
+  } 2>/dev/null | awk -v macs="$macs" -v own_only="$own_only" -v pod_routes="$pod_routes" -v guarded="$guarded" -v daemon="${2:-}" "$FACTS") || return
   {
     [ -z "$facts" ] || say "$facts"
     each_line "$R/forward" view_sysctl
@@ -185,7 +198,13 @@ show_all() {
 $queries
 END
 }
-neighbours() { case $2 in proxy) ip neigh show proxy dev "$1" | grep -w proxy ;; *) ip neigh show dev "$1" | grep PERMANENT ;; esac 2>/dev/null; }
+# Prints the permanent and proxy entries of the links in $touched: LINK ADDRESS permanent|proxy.
+fixed_neighbours() {
+  { part touched && say "$touched" && part permanent && ip neigh show; part proxy && ip neigh show proxy; } 2>/dev/null | awk -v OFS="$TAB" '
+    /^\001/ { part = substr($1, 2); next }
+    part == "touched" { touched[$0]; next }
+    $2 == "dev" && $3 in touched && (part == "proxy" ? / proxy( |$)/ : /PERMANENT/) { print $3, $1, part }'
+}
 asked_neighbour() { # the neighbour entry that a command will change
   [ "${2:-}" != -6 ] || { shift 2 && set -- ip "$@"; }
   case $1:${2:-}:${3:-} in

@@ -4,7 +4,8 @@
 # with its own. Other additions are ignored, because VPNs, virtual addresses and CNIs keep running before confirmation. Sets came and away.
 as_switched() {
   ! is_guarded || { as_activated; return; }
-  after=$(saved after) came='' away=''
+  get_saved after
+  after=$got came='' away=''
   present=$(view) || { trouble='the network cannot be read'; return 1; }
   [ "$present" != "$after" ] || return 0
   gone=$(missing "$after" "$present") came=$(missing "$present" "$after")

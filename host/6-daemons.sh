@@ -86,7 +86,7 @@ keep_in() {
       [ ! -f "$part" ] || [ "$part" = "$folder/zz-pointsman.conf" ] || sources=$sources$part$NL
     done
     sources="$sources>$folder/zz-pointsman.conf$NL"
-    set -- "$@" "$folder"
+    [ -d "$folder" ] || set -- "$@" "$folder"
   done
   [ $# = 0 ] || mkdir -p "$@"
   printf %s "$sources" | awk -F '[ \t]*=[ \t]*' '
@@ -138,7 +138,10 @@ netplan_trial() {
   for file in $paths; do case $file in */\*.yaml) ;; *) within "$file" "$places" || return 0 ;; esac; done
   find -L /lib/netplan /etc/netplan /run/netplan -name '*.yaml' -exec sha256sum {} + 2>/dev/null
 }
-is_as_tried() { grep -qs /netplan/ "$R/tried" && [ "$(netplan_trial)" = "$(cat "$R/tried")" ]; }
+is_as_tried() {
+  get "$R/tried" 2>/dev/null || return
+  case $got in */netplan/*) [ "$got" = "$(netplan_trial)" ] ;; *) return 1 ;; esac
+}
 is_netplan_item() {
   case $kind:$target in
     file*:/etc/netplan/*/*) return 1 ;;
@@ -148,7 +151,8 @@ is_netplan_item() {
 # Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told
 # to leave them and the links in $hidden alone, until it next reads its files.
 restart_networkd() {
-  ports=$(ip -o link show type bond_slave 2>/dev/null | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }')
+  ports=$(ip -o link show type bond_slave 2>/dev/null)
+  [ -z "$ports" ] || ports=$(say "$ports" | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }')
   [ -z "$ports" ] || networkctl --version | awk '{ exit $2 >= 257 }' || ports=''
   set -- $ports ${hidden:-}
   [ $# != 0 ] || [ -e "$N/00-0pointsman.network" ] || { systemctl restart systemd-networkd; return; }
@@ -176,7 +180,7 @@ until_calm() { # daemons answer before they are done; sets at_rest to the facts,
     case $(daemon_state) in
       *initialized* | *' pending'*) calm=0 seen='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
-        present=$(view)
+        present=$(daemon_view)
         if [ "$present" = "$seen" ]; then at_rest=$present; else sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); fi
         seen=$present ;;
     esac

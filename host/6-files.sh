@@ -6,7 +6,7 @@ beside_up() { # [MODE|private]
   [ ! -h "$target" ] && { [ -f "$target" ] || [ ! -e "$target" ]; } || { trouble="\`$target\` is not a regular file"; return 1; }
   sum_of "$target"
   [ "$s" = "$was" ] || { trouble="\`$target\` has changed since the plan was made: expected SHA-256 \`$was\`, found \`$s\`"; return 1; }
-  rm -f "$new" "$old"
+  remove "$new" "$old"
   trouble=$({
     case $target in */config.yaml.d/*) make_directory "${target%/*}" ;; esac # the installer of k3s creates none
     if [ "$was" != - ]; then ln "$target" "$old" && cp -p "$target" "$R/old-$item"; fi &&
@@ -37,7 +37,10 @@ with_secrets() {
       }
       printf "%s", rest }' >"$text.own" && mv -f "$text.own" "$text"
 }
-same_text() { sum_of "$1" && want=$s && sum_of "$2" && [ "$s" = "$want" ]; }
+same_text() {
+  cmp -s "$1" "$2" 2>/dev/null && return # not every host has it
+  sum_of "$1" && want=$s && sum_of "$2" && [ "$s" = "$want" ]
+}
 unchanged() { # before anything of it is written
   case $kind in
     file*) [ -n "$early" ] || { sum_of "$target" && { [ "$s" = "$was" ] || trouble="\`$target\` was changed by another process"; }; } ;;

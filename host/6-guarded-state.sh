@@ -1,7 +1,8 @@
 
 # --- the state that a guarded change is rolled back to: facts of all the host's own links, sysctls and the firewall
 
-link_names() { ip -o link show "$@" | sed -e 's/^[0-9]*: //' -e 's/[@:].*//'; }
+link_names() { ip -o link show "$@" | names_of_links; }
+names_of_links() { sed -e 's/^[0-9]*: //' -e 's/[@:].*//'; }
 # A link that a changed network file names is the host's own, whatever it is called.
 own_links() { all_links=$(link_names) && missing "$all_links" "$(missing "$(say "$all_links" | grep -E "$OTHERS_LINKS")" "$(cat "$R/stated")")"; }
 texts_of() { pattern=$1 && each_file both_texts; } # prints the old and new text of the files whose path matches $1

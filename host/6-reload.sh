@@ -9,22 +9,25 @@
 
 # Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The kernel state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed links old_macs wanted present at_rest='' code strays=''
+  local touched="$touched" managed listing links old_macs wanted present at_rest='' code strays=''
   find_daemon || return 0
   managed=$touched$NL$(daemon_links)
-  links=$(link_names)
+  listing=$(ip -o link show)
+  links=$(say "$listing" | names_of_links)
   watch_all_links
-  wanted=$(with_dead_ends "$(view)")
-  old_macs=$(mac_addresses)
+  wanted=$(daemon_view)
+  old_macs=$(say "$listing" | mac_addresses)
   { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && say "$old_macs" >"$R/old-macs" &&
     store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
-  present=$(with_dead_ends "${at_rest:-$(view)}")
-  drop_new_links "$links"
-  restore_macs "$old_macs"
+  present=${at_rest:-$(daemon_view)}
+  if [ "$(ip -o link show)" != "$listing" ]; then
+    drop_new_links "$links"
+    restore_macs "$old_macs"
+  fi
   if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1; fi
   correct_neighbours
   rm -f "$R/reloading" 2>/dev/null
@@ -59,7 +62,7 @@ finish_reload() ( # of record $1
   until_calm
   drop_new_links "$links"
   restore_macs "$(cat "$R/old-macs")"
-  present=$(with_dead_ends "$(view)")
+  present=$(daemon_view)
   undo_daemon
   correct_neighbours
 )
@@ -85,22 +88,6 @@ daemon_links() {
     is_cni "${link%%@*}" || say "${link%%@*}"
   done
 }
-# Prints facts $1 and the daemon's routes without an interface, which facts include only if a command names them.
-with_dead_ends() {
-  local family
-  {
-    [ -z "$1" ] || say "$1"
-    for family in -4 -6; do
-      [ "$daemon:$family" != netifd:-6 ] || continue # netifd keeps one for each delegated prefix
-      ip "$family" route show table all 2>/dev/null | awk -v OFS="$TAB" -v family="$family" -v daemon="$daemon" '
-        /^(blackhole|unreachable|prohibit|throw) / && (/ proto static/ || daemon == "netifd") {
-          sub(/ error -?[0-9]+/, "")
-          $1 = family == "-6" ? 5 OFS family OFS $1 : 5 OFS $1
-          print
-        }'
-    done
-  } | sort -u
-}
 # Deletes the bridges, bonds and VLANs that the daemon has created beyond links $1. One may have taken a NIC's address.
 drop_new_links() {
   local link created
@@ -113,13 +100,13 @@ drop_new_links() {
     fi
   done
 }
-# Prints LINK=MAC. A bond sets the MAC addresses of its ports, so they are left out.
-mac_addresses() { ip -o link show | sed -n '/[<,]SLAVE[,>]/d; s,^[0-9]*: \([^:@]*\).* link/ether \([^ ]*\).*,\1=\2,p'; }
+# Turns `ip -o link show` into LINK=MAC. A bond sets the MAC addresses of its ports, so they are left out.
+mac_addresses() { sed -n '/[<,]SLAVE[,>]/d; s,^[0-9]*: \([^:@]*\).* link/ether \([^ ]*\).*,\1=\2,p'; }
 # Gives the daemon's NICs the MAC addresses $1 back, because a cloud or a switch may admit no other. Facts lack them:
 # virtual links get new ones from their ports, their parent or udev at any time.
 restore_macs() {
   local old link current
-  current=$(mac_addresses)
+  current=$(ip -o link show | mac_addresses)
   [ "$current" != "$1" ] || return 0
   for old in $(missing "$1" "$current"); do
     link=${old%=*}
@@ -131,7 +118,7 @@ restore_macs() {
       ip link set dev "$link" down && ip link set dev "$link" address "${old##*=}"
       ip link set dev "$link" up
     fi
-    present=$(with_dead_ends "$(view)")
+    present=$(daemon_view)
   done
 }
 is_virtual() { grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$1/uevent"; }
@@ -145,7 +132,7 @@ undo_daemon() {
   strays=${strays:-$(describe_facts "$gone" "$come")}
   for _ in 1 2 3; do
     take_all "$come"
-    present=$(with_dead_ends "$(view)")
+    present=$(daemon_view)
     add_lost_facts
     compare_with_wanted && return
   done
@@ -158,7 +145,7 @@ add_lost_facts() {
   lost=$(of_managed "$(missing "$wanted" "$present")")
   [ -n "$lost" ] || return 0
   each_fact "$(missing "$lost" "$(moved "$lost")")" add_back
-  present=$(with_dead_ends "$(view)")
+  present=$(daemon_view)
 }
 compare_with_wanted() { # sets gone and come
   gone=$(of_daemon "$(of_managed "$(unlike "$wanted" "$present")")")

@@ -120,7 +120,7 @@ disarm() { # cleans up after an incomplete `arm`
   R=$S/arming.$1
   [ -d "$R" ] || return 0
   ID=$1
-  timer=$(cat "$R/timer" 2>/dev/null) && stop_timer "$timer"
+  get "$R/timer" 2>/dev/null && stop_timer "$got"
   [ ! -e "$R/persist" ] || beside_down
   rm -rf "$R" "$S/gc/$ID-new" "$S/gc/$ID-old"
 }
@@ -185,9 +185,7 @@ prepare() {
   sort -u "$R/links" | while IFS= read -r link; do is_cni "$link" || say "$link"; done >"$R/touched"
   ! is_guarded || say lo >>"$R/touched"
   scope_of
-  while IFS= read -r link; do
-    for kind in permanent proxy; do neighbours "$link" "$kind" | while read -r ip _; do say "$link$TAB$ip$TAB$kind"; done; done
-  done <"$R/touched" >"$R/neighbours" || return
+  fixed_neighbours >"$R/neighbours" || return
   while IFS= read -r link; do ipv6_settings "$link"; done <"$R/touched" >"$R/ipv6" || return
   each_item checked_item || return
   if [ "$verb" = armable ]; then return 0; fi
