@@ -47,6 +47,7 @@ $lines"
 fi
 echo read
 for words do
+  case $said in *"$words"*) ;; *) echo "0 $words"; continue ;; esac
   printf '%s %s\\n' "$(printf '%s\\n' "$said" | grep -c -F -e "$words")" "$words"
 done
 `;

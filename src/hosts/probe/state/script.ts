@@ -10,6 +10,7 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  * Prints the live state of one host. Each part has a header line, `file NAME`, `missing NAME` or `raw NAME`, followed by its text
  * indented by one space.
  *
+ * - The shell indents a text by itself, unless splitting it would lose empty lines.
  * - Without `ip -j`, plain output is used, as busybox prints it. Busybox's `ip neigh show proxy` shows other entries and is not run.
  * - iproute2 before 4.17 accepts `-j` but prints JSON only for links.
  * - Sysctls are read as files: unreadable ones (some are secrets) are skipped, and sysctl(8) may be missing.
@@ -34,7 +35,14 @@ const SCRIPT = `
 ${TOOL_PATH}
 nl='
 '
-show() { printf '%s\\n' "$2"; case $1 in *"$nl"*) printf '%s\\n' "$1" | sed 's/^/ /' ;; *) printf ' %s\\n' "$1" ;; esac; }
+spaces=$IFS
+show() {
+  printf '%s\\n' "$2"
+  case $nl$1 in
+    *"$nl$nl"*) printf '%s\\n' "$1" | sed 's/^/ /' ;;
+    *) set -f; IFS=$nl; printf ' %s\\n' $1; IFS=$spaces; set +f ;;
+  esac
+}
 keep() {
   file=$1; shift
   if out=$("$@" 2>/dev/null); then show "$out" "file $file"; else echo "missing $file"; fi
