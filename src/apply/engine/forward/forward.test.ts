@@ -32,7 +32,7 @@ scenes(
       {},
       {
         result: STOPPED,
-        story: "quorum, health, health-before, probe m0, quorum, gate 0 passed, unclaim, end refused",
+        story: "health, health-before, probe m0, quorum, gate 0 passed, unclaim, end refused",
       },
     ],
     "checks neither for a fix": [
@@ -91,6 +91,10 @@ scenes(
     "checks everything again": [
       {},
       { result: DONE, story: "health, health, probe m1, quorum, final-matrix, unclaim, end done" },
+    ],
+    "repeats the last gate's measurement after a light change": [
+      { program: { light: { endsWatchEarly: true } } },
+      { result: DONE, story: expect.stringContaining("probe m1 repeated") },
     ],
     "rolls back if services do not start": [
       { past: `${past}, ${applied("services")}`, answers: { "h2 revert": [FAILED, ""] } },

@@ -44,12 +44,16 @@ async function measureBaseline(run: RunContext): Promise<string | null> {
   return answer.passed ? null : messages.baselineDiffers(answer.what);
 }
 
-/** While no services are stopped, etcd must have quorum. */
+/**
+ * While no services are stopped, etcd must have quorum. In a light change, the pre-flight check or the last gate has just measured the
+ * same cells, and nothing has started since.
+ */
 function measureWhole(
   run: RunContext,
   ask: Pick<SingleAsk, "phase" | "cells" | "withinSeconds">,
 ): Promise<GateAnswer> {
-  return agreeOnce(run, { ...ask, withQuorum: true, endsOnAbort: true });
+  const isRepeated = run.program.light !== undefined;
+  return agreeOnce(run, { ...ask, isRepeated, withQuorum: true, endsOnAbort: true });
 }
 
 /** Runs all phases from this one on and ends the run, whatever the outcome. */

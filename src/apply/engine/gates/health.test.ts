@@ -21,7 +21,10 @@ scenes(
     "is noted": [{}, { notes: ["healthy"], data: [before(true)] }],
     "may be unknown": [{ health: [BLIND] }, { notes: ["not measured: blind"], data: [before(false)] }],
     "must not be bad": [{ health: [ILL] }, { result: UNHEALTHY }],
-    "must include a measured quorum": [{ quorum: [BLIND] }, { result: messages.noQuorum(BLIND) }],
+    "must include a measured quorum": [
+      { health: [BLIND], quorum: [BLIND] },
+      { result: messages.noQuorum(BLIND) },
+    ],
   },
 );
 

@@ -17,9 +17,9 @@ const HEALTH_BEFORE = "health-before";
  * @returns null, or why the run must not begin.
  */
 export async function inspectHealth(run: RunContext): Promise<string | null> {
-  const quorum = await run.ports.health("quorum");
-  if (quorum.kind !== "healthy") return messages.noQuorum(quorum);
   const all = await run.ports.health("all");
+  const quorum = all.kind === "healthy" ? all : await run.ports.health("quorum");
+  if (quorum.kind !== "healthy") return messages.noQuorum(quorum);
   if (all.kind === "unhealthy") return messages.unhealthy(all.what);
   const detail = all.kind === "healthy" ? "healthy" : `not measured: ${all.why}`;
   await note(run, HEALTH_BEFORE, detail, { kind: HEALTH_BEFORE, isMeasured: all.kind === "healthy" });

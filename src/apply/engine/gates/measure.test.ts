@@ -47,7 +47,15 @@ scenes(
       { phases: [{ gate: gate(30, 12) }], probes: ["lost", "delivered"] },
       { result: times(4), seconds: 20 },
     ],
-    "pauses at least 250 ms": [{ phases: [{ gate: gate(0.5, 0, 3) }] }, { result: times(3), seconds: 0.5 }],
+    "does not pause after a slow agreement": [{ takes: { probe: 2 } }, { result: times(3), seconds: 6 }],
+    "pauses after a slow disagreement": [
+      { takes: { probe: 2 }, probes: ["lost", "delivered"] },
+      { result: times(3), seconds: 8.25 },
+    ],
+    "measures at most every 250 ms": [
+      { phases: [{ gate: gate(0.5, 0, 3) }] },
+      { result: times(3), seconds: 0.5 },
+    ],
     "fails at its limit": [{ probes: ["lost"] }, { result: UNREACHED, seconds: 30 }],
     "does not count a late agreement": [
       { phases: [{}], takes: { probe: 2 } },

@@ -19,6 +19,8 @@ export interface GateAsk {
   readonly failsAtMs?: number;
   /** Whether agreement reached after `untilMs` counts. By default it does not, since a rollback timer is running. */
   readonly mayBeLate?: true;
+  /** Another measurement of the same cells has just agreed, so that a ping that must fail needs no second timeout. */
+  readonly isRepeated?: boolean;
   /** Whether etcd, corosync and Ceph must have their quorums each time. */
   readonly withQuorum: boolean;
   /** Whether an abort request ends it. During rollback that request is already being honoured, and the network needs time. */
@@ -61,7 +63,7 @@ export function patienceOf(phase: RunPhase | undefined): number {
   return phase?.gate.timeoutSeconds ?? WITHOUT_PHASE_SECONDS;
 }
 
-const SHORTEST_PAUSE_MS = 250;
+const SHORTEST_INTERVAL_MS = 250;
 const LONGEST_PAUSE_MS = 5000;
 /** The maximum number of cells listed; the rest are counted. */
 const MOST_NAMED = 8;
@@ -90,7 +92,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
       await noteGone(run, readings);
       return { passed: true, what: [messages.agreed(agreements)], disagreements };
     }
-    const pauseMs = pauseOf(ask, nowMs - startedMs);
+    const pauseMs = pauseOf(ask, nowMs - startedMs, agreements);
     if (nowMs + pauseMs > endOf(ask, agreements) || isChanged || isAborted(run, ask)) {
       return { passed: false, what: what.length > 0 ? what : [messages.tooLate()], disagreements };
     }
@@ -121,10 +123,11 @@ function isAborted(run: RunContext, { endsOnAbort }: GateAsk): boolean {
   return endsOnAbort && run.ports.control.wish() === "abort";
 }
 
-/** The time that a measurement took is part of the settling time. */
-function pauseOf({ consecutive, settleSeconds }: GateAsk, tookMs: number): number {
-  const even = (settleSeconds * 1000) / Math.max(1, consecutive - 1);
-  return Math.min(LONGEST_PAUSE_MS, Math.max(SHORTEST_PAUSE_MS, even - tookMs));
+/** The time that a measurement took is part of the settling time. After a failure, the network always gets a moment. */
+function pauseOf({ consecutive, settleSeconds }: GateAsk, tookMs: number, agreements: number): number {
+  const intervalMs = Math.max(SHORTEST_INTERVAL_MS, (settleSeconds * 1000) / Math.max(1, consecutive - 1));
+  const leastMs = agreements > 0 ? 0 : SHORTEST_INTERVAL_MS;
+  return Math.min(LONGEST_PAUSE_MS, Math.max(leastMs, intervalMs - tookMs));
 }
 
 interface Inspection {
@@ -139,8 +142,9 @@ interface Inspection {
 
 async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promise<Inspection> {
   const cells = findMeasurable(run, ask.cells);
+  const { isRepeated = ask.consecutive > 1 } = ask;
   const [readings, quorum, faults = [], change] = await Promise.all([
-    cells.length === 0 ? [] : run.ports.measure(cells, { isRepeated: ask.consecutive > 1 }),
+    cells.length === 0 ? [] : run.ports.measure(cells, { isRepeated }),
     ask.withQuorum ? run.ports.health("quorum") : ({ kind: "healthy" } as const),
     ask.withQuorum ? run.ports.quorums?.findFaults(ask.phase) : [],
     count < ask.consecutive ? null : (ask.findChange?.() ?? null),

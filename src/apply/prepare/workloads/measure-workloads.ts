@@ -32,7 +32,7 @@ const PROBES: Readonly<Record<WorkloadTarget["kind"], PathProbe["by"]>> = {
   "load-balancer": "tcp",
 };
 
-const AT_ONCE = 32;
+const AT_ONCE = 64;
 
 /**
  * Measures all cells of a run, in their order. One of workloads takes the path on which it last worked. Pods and Services are looked up
@@ -48,15 +48,15 @@ export function buildMeasure(sessions: SessionOf): MeasureCells {
     });
     if (ofWorkloads.length === 0) return measureCells(sessions, cells, options);
     const sessionOf = giveUpOnSilence(sessions);
-    const plain = await measureCells(
-      sessionOf,
-      cells.filter(({ to }) => readWorkloadTarget(to) === null),
-      options,
-    );
-    const outcomes = new Map<string, Outcome>(plain.map((reading) => [nameOfCell(reading.cell), reading]));
+    const outcomes = new Map<string, Outcome>();
     const view = viewWorkloads(sessionOf, ofWorkloads);
-    await inParallel([...groupBy(ofWorkloads, ({ from }) => from)], AT_ONCE, async ([host, own]) => {
-      for (const [cell, outcome] of await measureFrom(sessionOf, host, own, view)) {
+    const bySender = groupBy(ofWorkloads, ({ from }) => from);
+    // No node waits for the timeouts of another host's pings.
+    await inParallel([...groupBy(cells, ({ from }) => from)], AT_ONCE, async ([host, own]) => {
+      const plain = own.filter(({ to }) => readWorkloadTarget(to) === null);
+      for (const reading of await measureCells(sessionOf, plain, options))
+        outcomes.set(nameOfCell(reading.cell), reading);
+      for (const [cell, outcome] of await measureFrom(sessionOf, host, bySender.get(host) ?? [], view)) {
         outcomes.set(nameOfCell(cell), outcome);
         if (outcome.path !== undefined) learnt.set(nameOfCell(cell), outcome.path);
       }
