@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { HostStep } from "#apply/engine/index.js";
-import { type HostReach, ok } from "#model/index.js";
+import { type HostReach, type HostSession, ok } from "#model/index.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import { runStep } from "../../../../../test/run/run-parts.js";
 import { commands, guardable } from "./armable.js";
@@ -42,6 +42,16 @@ it("A host is asked once about the commands of all its phases, and its refusal f
   expect(findings).toMatchObject([{ outcome: "failed", host: "a", detail: "no iproute2." }]);
   expect(requests).toEqual(["a stage", "a armable", "a close"]);
   expect(uploaded).toContain(String.raw`ip\tfirst\nip\tlast\n`);
+});
+
+it("A host gets the time of one request for each of its steps, and the hint names the option", async () => {
+  const run: HostSession["run"] = async ({ timeoutMs }) => ({ kind: "timed-out", afterMs: timeoutMs });
+  const open: HostReach["open"] = async (host) => ok({ host, run, close: async () => undefined });
+  const steps = ["a", "b", "b"].map((host) => runStep(host, ["ip first"]));
+  const [once, twice] = await runCheck(commands, steps, { reach: { open } });
+  const secondsIn = (detail = "") => Number(/\d+/.exec(detail)?.[0] ?? -1);
+  expect(secondsIn(twice?.detail)).toBe(2 * secondsIn(once?.detail));
+  expect(once?.hint).toContain("--request-timeout");
 });
 
 it("All activations of a host are tried, without a file that a proved phase writes first", async () => {

@@ -43,14 +43,17 @@ async function askEach(
   ask: Question,
 ): Promise<readonly PreflightFinding[]> {
   if (hostProgram === undefined) throw new TypeError("a run with steps needs `hostProgram`");
-  const { requestTimeoutMs } = program.policy;
   const found = await inParallel([...groupBy(steps, ({ host }) => host)], 32, async ([host, own]) => {
     // This installs the host program. If that fails, the check `host-program` says so.
     if (!(await firstStatusOf(host)).ok) return [];
+    // One request does the work of arming all these steps.
+    const requestTimeoutMs = program.policy.requestTimeoutMs * own.length;
     const client = new HostClient({ host, reach, hostProgram, requestTimeoutMs });
     const reply = await ask(client, own);
     await client.renew();
-    return reply.kind === "done" ? [] : [{ ...failed(`${reply.why}.`, hint), host }];
+    if (reply.kind === "done") return [];
+    const hasAnswered = reply.kind === "refused" || reply.kind === "failed";
+    return [{ ...failed(`${reply.why}.`, hasAnswered ? hint : say.noAnswerHint), host }];
   });
   return found.flat();
 }

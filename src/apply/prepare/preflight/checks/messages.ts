@@ -9,6 +9,7 @@ export const say = {
     `Cannot run the host program on ${quoted(hosts)}: ${clause(why)}.`,
   commands: "Each host accepts the commands and files of all its phases.",
   commandsHint: "The host would refuse a phase for this reason. Correct it, and run `apply` again.",
+  noAnswerHint: "Run `apply` again. If the host is slow or busy, raise `--request-timeout`.",
   guardable: "Each host allows its guarded change, has what it needs, and can undo it at boot.",
   notGuardableHint:
     "Fix that on the host, then apply the plan again. `pointsman docs activation` and `pointsman docs host-program` say what a guarded change needs.",
