@@ -15,8 +15,8 @@ import {
   viewPlan,
 } from "#output/results/index.js";
 import { orFail, type RunWatch, sayOfRun } from "#output/terminal/index.js";
-import { replayPlan } from "#plan/file/index.js";
-import { findStages } from "#plan/story/index.js";
+import { type Gap, replayPlan } from "#plan/file/index.js";
+import { findStages, type NamedStage } from "#plan/story/index.js";
 import { loadPlan } from "#workspace/index.js";
 import { deriveGaps } from "../show/derive-caveats.js";
 
@@ -44,10 +44,12 @@ export function consent({
     const { progress } = watch;
     if (watch.isInterrupted()) return false;
     const shown = loadPlan(path);
-    const plan = viewChecked(shown, program);
-    if (plan !== null) sayChanges(plan, watch, style);
+    const gaps = shown.ok ? deriveGaps(shown.value) : [];
+    const plan = viewChecked(shown, gaps, program);
+    const stages = plan === null ? [] : findStages(plan);
+    if (plan !== null) sayChanges(plan, stages, watch, style);
     for (const line of describeChecks(checks, style)) progress.say(line);
-    sayCaveats(shown, watch);
+    sayCaveats(shown, gaps, watch);
     sayRisks(program, watch);
     if (isGiven) return true;
     if (plan === null) {
@@ -55,28 +57,43 @@ export function consent({
       progress.say(sayOfRun.planChanged());
       return false;
     }
-    const stages = renderStages(plan, findStages(plan), style);
-    if (stages !== "") progress.print(`\n${stages}\n`);
-    progress.say(sayOfRun.blastRadius(describeBlastRadius(plan, program.hosts.length), plan.digest));
-    if (!(await askDigest(plan.digest, watch))) return false;
-    return (
-      program.tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes"
-    );
+    return askOperator(program, { plan, stages }, { watch, style });
   };
 }
 
 /** Null if the file no longer holds the plan that was checked. */
-function viewChecked(shown: ReturnType<typeof loadPlan>, { planDigest }: RunProgram): PlanView | null {
+function viewChecked(
+  shown: ReturnType<typeof loadPlan>,
+  gaps: readonly Gap[],
+  { planDigest }: RunProgram,
+): PlanView | null {
   return shown.ok && shown.value.plan.digest === planDigest
-    ? viewPlan({ ...shown.value.plan, gaps: [...deriveGaps(shown.value)] }, replayPlan(shown.value))
+    ? viewPlan({ ...shown.value.plan, gaps: [...gaps] }, replayPlan(shown.value))
     : null;
 }
 
-function sayChanges(plan: PlanView, { progress }: ConsentOptions["watch"], style: TextStyle): void {
-  progress.expect(findStages(plan));
+function sayChanges(
+  plan: PlanView,
+  stages: readonly NamedStage[],
+  { progress }: ConsentOptions["watch"],
+  style: TextStyle,
+): void {
+  progress.expect(stages);
   const changes = renderPlanChanges(listPlanChanges(plan), style);
   if (changes.length > 0) progress.print(["", ...changes, ""].join("\n"));
   if (plan.guarded !== undefined) progress.print(`${renderGuardedText(plan, style, true)}\n`);
+}
+
+async function askOperator(
+  { hosts, tightClusters }: RunProgram,
+  { plan, stages }: { readonly plan: PlanView; readonly stages: readonly NamedStage[] },
+  { watch, style }: Pick<ConsentOptions, "watch" | "style">,
+): Promise<boolean> {
+  const outline = renderStages(plan, stages, style);
+  if (outline !== "") watch.progress.print(`\n${outline}\n`);
+  watch.progress.say(sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length), plan.digest));
+  if (!(await askDigest(plan.digest, watch))) return false;
+  return tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes";
 }
 
 async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promise<boolean> {
@@ -101,12 +118,16 @@ const TOLD: readonly string[] = [
   "quorum-moves",
 ];
 
-function sayCaveats(shown: ReturnType<typeof loadPlan>, { progress }: ConsentOptions["watch"]): void {
+function sayCaveats(
+  shown: ReturnType<typeof loadPlan>,
+  gaps: readonly Gap[],
+  { progress }: ConsentOptions["watch"],
+): void {
   if (!shown.ok) return;
   const { caveats = [] } = shown.value.plan;
   for (const line of fixLines(shown.value.plan)) progress.say(line);
   for (const line of notCoveredLines(shown.value.plan)) progress.say(line);
-  for (const line of gapLines({ gaps: deriveGaps(shown.value) })) progress.say(line);
+  for (const line of gapLines({ gaps })) progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }
 
