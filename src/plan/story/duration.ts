@@ -1,11 +1,17 @@
 import { groupBy } from "#model/index.js";
-import { isLightChange, LIGHT_SETTLE_SECONDS } from "./light-change.js";
+import { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
 import type { PhaseEffects } from "./phase-effects.js";
 import type { Restart } from "./restarts.js";
 import type { SteppedPlan } from "./stepped-plan.js";
 
 /** How long `apply` watches a cluster's logs after the last phase, by default. */
 export const LOG_WATCH_SECONDS = 120;
+
+/**
+ * How long a node stays `Ready` after it is cut off: kube-controller-manager's `node-monitor-grace-period` is 40 s (50 s in newer
+ * releases), and it checks every 5 s.
+ */
+export const NODE_MONITOR_SECONDS = 60;
 
 /** Typical times in seconds. `bench/duration.js` compares their sum with real runs. */
 const USUAL = {
@@ -15,11 +21,8 @@ const USUAL = {
   /** Starting the timers, running the commands, and confirming. */
   phase: 3,
   phasePerHost: 0.15,
-  settling: 5,
   /** A reload, and reading the host afterwards. */
   activation: 8,
-  /** Kubernetes needs this long to notice that the first guarded host is broken. */
-  soak: 60,
   /** Stopping Kubernetes, and waiting until it is healthy again. */
   stop: 30,
   /** A kubelet renews its Lease this often. */
@@ -35,18 +38,20 @@ const RESTART_SECONDS: Readonly<Record<Restart["kind"], number>> = {
 
 /** Returns the estimate for each phase of a plan, in seconds. */
 export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => number {
-  const gate = isLightChange(plan) ? LIGHT_SETTLE_SECONDS : USUAL.settling;
-  const always = USUAL.phase + USUAL.phasePerHost * countHosts(plan) + gate;
+  const isLight = isLightChange(plan);
+  const always = USUAL.phase + USUAL.phasePerHost * countHosts(plan);
   const soaks = plan.clusters.length > 0 && (plan.guarded?.batches.length ?? 0) > 1;
   return ({ number, guarded, restarts, stopped }) => {
+    const settling = plan.phases[number - 1]?.gate?.settleSeconds ?? SETTLE_SECONDS;
     const startsNodes =
       stopped.length > 0 && (plan.strategy !== "full-stop" || number === plan.phases.length);
     return (
       always +
+      (isLight ? shortenSettling(settling) : settling) +
       longestRestarts(restarts) +
       (startsNodes ? USUAL.stop : 0) +
       (guarded.length > 0 ? USUAL.activation : 0) +
-      (soaks && number === plan.phases.length + 1 ? USUAL.soak : 0)
+      (soaks && number === plan.phases.length + 1 ? NODE_MONITOR_SECONDS : 0)
     );
   };
 }
@@ -68,7 +73,7 @@ export function estimateRun(
 
 function finalWaitOf(plan: SteppedPlan): number {
   if (plan.clusters.length === 0) return 0;
-  if (plan.fix !== undefined) return USUAL.soak;
+  if (plan.fix !== undefined) return NODE_MONITOR_SECONDS;
   return isLightChange(plan) ? USUAL.heartbeat : LOG_WATCH_SECONDS;
 }
 

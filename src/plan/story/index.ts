@@ -6,8 +6,8 @@
  * Law: all of it is derived from a plan file and none is stored, so plans of older releases have it too.
  */
 
-export { estimateRun, LOG_WATCH_SECONDS } from "./duration.js";
+export { estimateRun, LOG_WATCH_SECONDS, NODE_MONITOR_SECONDS } from "./duration.js";
 export { findStages, type NamedStage } from "./find-stages.js";
-export { isLightChange, LIGHT_SETTLE_SECONDS } from "./light-change.js";
+export { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
 export type { Interruption, PhaseEffects } from "./phase-effects.js";
 export { findRecreatedPods } from "./recreated-pods.js";

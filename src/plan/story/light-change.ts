@@ -6,8 +6,16 @@ import { leadsAlike } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { SteppedPlan } from "./stepped-plan.js";
 
+/** How long a gate lets the network settle, unless its phase says otherwise. */
+export const SETTLE_SECONDS = 5;
+
 /** A route takes effect with the next packet. This is for daemons that react to it. */
-export const LIGHT_SETTLE_SECONDS = 1;
+const LIGHT_SETTLE_SECONDS = 1;
+
+/** The settling time of a gate in a light change. One that differs from the usual time is kept. */
+export function shortenSettling(seconds: number): number {
+  return seconds === SETTLE_SECONDS ? LIGHT_SETTLE_SECONDS : seconds;
+}
 
 /**
  * Whether a plan only changes routes, and none by which members of a cluster reach its servers or these virtual IPs. Every other change
@@ -21,6 +29,7 @@ export function isLightChange(plan: SteppedPlan, vips: readonly string[] = []): 
   const changes = [...new Set(steps.map(({ change }) => change))];
   return (
     steps.every(({ isManual }) => !isManual) &&
+    (plan.quorums ?? []).every(({ movesIn }) => movesIn === undefined) &&
     changes.every(({ operations }) => operations.every(isOfRoutes)) &&
     keepsClusterPaths(plan, ends.before, changes, vips)
   );

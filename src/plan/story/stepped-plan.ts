@@ -7,7 +7,9 @@ export interface SteppedPlan
     "strategy" | "clusters" | "quorums" | "guarded" | "gaps" | "caveats" | "switchSteps" | "fix"
   > {
   readonly ends?: Pick<Ways["ends"], "before">;
-  readonly phases: readonly (Pick<PlanFilePhase, "isTrial"> & { readonly steps: readonly RunStep[] })[];
+  readonly phases: readonly (Partial<Pick<PlanFilePhase, "isTrial" | "gate">> & {
+    readonly steps: readonly RunStep[];
+  })[];
 }
 
 /** A phase of a run. It has either proved or guarded steps. */

@@ -1,14 +1,9 @@
 import type { HealthReading } from "#apply/engine/index.js";
 import type { Cluster } from "#model/index.js";
+import { NODE_MONITOR_SECONDS } from "#plan/story/index.js";
 import type { HealthBaseline, Unready } from "./baseline.js";
 import { countWell, type KubernetesView, type PodHealth } from "./kubernetes.js";
 import { say } from "./messages.js";
-
-/**
- * How long a node stays `Ready` after it is cut off: kube-controller-manager's `node-monitor-grace-period` is 40 s (50 s in newer
- * releases), and it checks every 5 s.
- */
-const NODE_MONITOR_SECONDS = 60;
 
 /**
  * Whether nodes and pods are as they were. A missing node is not ready. Anything unhealthy before is ignored.

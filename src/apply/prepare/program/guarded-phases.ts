@@ -18,6 +18,7 @@ import {
   switchesSystem,
 } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
+import { SETTLE_SECONDS } from "#plan/story/index.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { readPlannedText } from "./persist-items.js";
@@ -25,7 +26,7 @@ import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
 /** Shorter than the timeout of a proved phase, because a harmful change stays in effect until its gate gives up. */
-export const GUARDED_GATE = { consecutive: 3, settleSeconds: 5, timeoutSeconds: 45 };
+export const GUARDED_GATE = { consecutive: 3, settleSeconds: SETTLE_SECONDS, timeoutSeconds: 45 };
 
 /** The rollback of a pool waits for the API server and the controller, and makes two requests for each Service. */
 const POOL_SECONDS = 300;

@@ -7,6 +7,7 @@ import {
   verifyJournal,
 } from "#apply/engine/index.js";
 import type { Operation } from "#model/index.js";
+import type { PlanFile } from "#plan/file/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
@@ -75,18 +76,16 @@ describe("A change", () => {
   it("is not light in a run that does more, or moves a path to a virtual address", () => {
     const ready = readyBetween(network(), network({ near: GATEWAY }));
     const { light: _, ...program } = programOf(ready);
-    const handwork = { hosts: [], steps: [], undo: [], expected: [] };
-    const phases = [{ isGuarded: true as const }, { turns: [] }, { handwork }].map((more) => ({
-      phases: program.phases.flatMap((phase) => [phase, { ...phase, ...more }]),
-    }));
-    const runs: readonly Partial<RunProgram>[] = [
+    const plans: readonly Partial<PlanFile>[] = [
       {},
       { strategy: "full-stop" },
-      { fix: { keepsQuorum: true } },
-      { movingAddresses: ["10.0.1.99"] },
-      ...phases,
+      { guarded: { batches: [] } },
+      { quorums: [{ ...quorumOf({ s: "10.0.0.10" }), movesIn: 1 }] },
     ];
-    expect(runs.filter((more) => shortenIfLight({ ...program, ...more }, ready, {}).light)).toEqual([{}]);
+    const isLight = (more: Partial<PlanFile>) =>
+      shortenIfLight(program, { ...ready, plan: { ...ready.plan, ...more } }, {}).light;
+    expect(plans.filter(isLight)).toEqual([{}]);
+    expect(shortenIfLight({ ...program, movingAddresses: ["10.0.1.99"] }, ready, {}).light).toBeUndefined();
   });
 
   it("that is light can be read back from its journal", () => {
