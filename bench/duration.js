@@ -1,13 +1,12 @@
-import { execFile } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
-import { join, resolve } from "node:path";
-import { promisify } from "node:util";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { labDown, labNetworkWords, labWords, openLab } from "#hosts/lab/index.js";
 import { need } from "#model/index.js";
 import { viewPlan } from "#output/results/index.js";
 import { parsePlanFile, replayPlan } from "#plan/file/index.js";
 import { estimateRun, findStages } from "#plan/story/index.js";
+import { PROGRAM, printDocument, readJournal, run } from "./parts/booted-lab.js";
 import "./typescript/register.js";
 
 /**
@@ -19,12 +18,7 @@ const { writeFiles } = await import("../test/cli/snapshot-files.js");
 
 const SIZES = process.env["SIZES"]?.split(",").map(Number) ?? [5, 30];
 const KINDS = process.env["KINDS"]?.split(",") ?? ["subnet", "larger-mtu", "smaller-mtu"];
-const PROGRAM = resolve(import.meta.dirname, "../bin/pointsman");
 const LAB = `duration-${process.pid}`;
-/** Thirty hosts on two cores cannot all answer within the default limit. */
-const PATIENCE = ["--request-timeout", "90"];
-const interrupt = new AbortController();
-process.on("SIGINT", () => interrupt.abort());
 
 /**
  * @param {number} size
@@ -41,18 +35,9 @@ async function measure(size, kind) {
       await run(desk, [PROGRAM, "plan", "--change", `../site/${kind}.yaml`, "-o", "plan.json"]),
     );
     const begun = Date.now();
-    const answer = await atDesk(desk, [
-      "apply",
-      "plan.json",
-      "--yes",
-      "--json",
-      "--state",
-      "../state",
-      ...PATIENCE,
-    ]);
+    const answer = await atDesk(desk, ["apply", "plan.json", "--yes", "--json", "--state", "../state"]);
     const seconds = Math.round((Date.now() - begun) / 1000);
-    const journal = readFileSync(resolve(desk, JSON.parse(answer).folder, "journal.ndjson"), "utf8");
-    return { nodes: size, kind, seconds, ...compare(join(desk, "plan.json"), journal) };
+    return { nodes: size, kind, seconds, ...compare(join(desk, "plan.json"), readJournal(desk, answer)) };
   } finally {
     await labDown(LAB);
     rmSync(folder, { recursive: true, force: true });
@@ -79,15 +64,11 @@ async function boot(desk, size) {
  * The stated seconds of a plan, and for each stage also the time from the gate before it to its last one.
  *
  * @param {string} file
- * @param {string} journal
+ * @param {ReturnType<typeof readJournal>} entries
  */
-function compare(file, journal) {
+function compare(file, entries) {
   const read = need(parsePlanFile(readFileSync(file, "utf8"), file));
   const plan = viewPlan(read.plan, replayPlan(read));
-  const entries = journal
-    .trim()
-    .split("\n")
-    .map((line) => JSON.parse(line));
   const gateOf = (number = 0) =>
     Date.parse(entries.findLast(({ kind, phase }) => kind === "gate" && phase === number).time) / 1000;
   const stages = findStages(plan);
@@ -115,16 +96,6 @@ function atDesk(desk, words) {
   );
 }
 
-/**
- * @param {string} cwd
- * @param {readonly [string, ...string[]]} words
- */
-async function run(cwd, [program, ...words]) {
-  const running = promisify(execFile)(program, words, { cwd, maxBuffer: 2 ** 28, signal: interrupt.signal });
-  running.child.stdin?.end();
-  return (await running).stdout;
-}
-
 const results = [];
 for (const size of process.env["BENCH_SMOKE"] === undefined ? SIZES : []) {
   for (const kind of KINDS) {
@@ -132,5 +103,4 @@ for (const size of process.env["BENCH_SMOKE"] === undefined ? SIZES : []) {
     process.stderr.write(`${JSON.stringify(results.at(-1))}\n`);
   }
 }
-const machine = { cpu: cpus()[0]?.model ?? "", cores: cpus().length, node: process.version };
-process.stdout.write(`${JSON.stringify({ id: "B18", bench: "duration", machine, results }, null, 2)}\n`);
+printDocument({ id: "B18", bench: "duration", results });
