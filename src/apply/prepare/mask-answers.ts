@@ -33,5 +33,5 @@ function maskAnswer(answer: HostAnswer): HostAnswer {
     FREE_TEXT,
     (_, head: string, text: string) => head + maskOutput(maskLines(text)),
   );
-  return { ...answer, stdout, stderr: maskOutput(answer.stderr) };
+  return { ...answer, stdout, stderr: answer.stderr && maskOutput(answer.stderr) };
 }

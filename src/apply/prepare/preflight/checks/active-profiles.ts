@@ -4,7 +4,8 @@ import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Prints each link that has an active profile, then a colon and its file. Links set up by other software are `connected (externally)`. */
-const SCRIPT = `export LC_ALL=C
+const SCRIPT = `[ -d /run/NetworkManager ] || exit 0
+export LC_ALL=C
 nmcli -t -e no -f STATE,DEVICE device 2>/dev/null | sed -n 's/^connected://p' | while read -r link; do
   echo "$link:$(nmcli -t -e no -f DEVICE,FILENAME connection show --active | sed -n "s|^$link:||p")"
 done`;
