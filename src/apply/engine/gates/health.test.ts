@@ -107,6 +107,7 @@ const beat = (renewals: string, failed: Record<string, number> = {}, probeSecond
   failedProbes: new Map(Object.entries(failed)),
   probeSeconds,
 });
+const loaded = (what: string) => ({ kind: "unhealthy", what: [what], isOnlyLoad: true }) as const;
 const SLOW = { seconds: 180 };
 const policy = { logWatchSeconds: 10 };
 
@@ -148,6 +149,14 @@ scenes(
     "watches logs with errors, and then checks again": [
       { policy, logs: [ILL] },
       { seconds: 110, story: "health, logs, logs, logs-unhealthy, health" },
+    ],
+    "ends the watch when complaints about load have stopped": [
+      { policy: { logWatchSeconds: 60 }, logs: [loaded("2 lines")] },
+      { seconds: 113, story: "health, logs, logs, logs-unhealthy, health" },
+    ],
+    "watches in full if they go on": [
+      { policy: { logWatchSeconds: 60 }, logs: [loaded("2 lines"), loaded("3 lines")] },
+      { seconds: 160, notes: ["3 lines"] },
     ],
     "checks again after an aborted watch": [
       { policy, logs: [ILL], wish: "abort", wishFrom: "logs" },

@@ -1,5 +1,6 @@
+import { isSameValue } from "#model/index.js";
 import { notesIn } from "../journal/where-it-stood.js";
-import type { Heartbeats, RunControl } from "../ports/ports.js";
+import type { HealthReading, Heartbeats, RunControl } from "../ports/ports.js";
 import type { RunEvent } from "../ports/run-event.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { rulesOfRun } from "../terms/run-rules.js";
@@ -103,29 +104,46 @@ function hasNewFailure(first: Heartbeats, now: Heartbeats): boolean {
 
 /**
  * Watches the service logs for the time set by the policy, unless they cannot be read. With `endsEarly`, clean logs since the start of
- * the run suffice. Log messages prove nothing: they are noted, and the cluster and the matrix are measured afterwards.
+ * the run suffice, and so do complaints about load that have stopped. Log messages prove nothing: they are noted, and the cluster and the
+ * matrix are measured afterwards.
  *
  * @param watchedMs the part of that time that has passed already.
  * @returns whether it has waited.
  */
 async function watchLogs(run: RunContext, watchedMs: number, endsEarly: boolean): Promise<boolean> {
-  const { health } = run.ports;
+  const { clock, health } = run.ports;
   if (run.program.policy.logWatchSeconds === 0) return false;
   const first = await health("logs");
   const isHopeless = first.kind === "not-measured" && first.isHopeless === true;
   const waits = !isHopeless && !(endsEarly && first.kind === "healthy");
-  if (waits && !(await waitForLogs(run, watchedMs))) return true;
-  const logs = waits ? await health("logs") : first;
+  const startedMs = clock.monotonicMs() - watchedMs;
+  const waitsInFull = waits && !(endsEarly && (await hasLoadPassed(run, first)));
+  if (waitsInFull && !(await waitForLogs(run, startedMs))) return true;
+  const logs = waitsInFull ? await health("logs") : first;
   const detail =
     logs.kind === "healthy" ? "nothing" : logs.kind === "unhealthy" ? logs.what.join("; ") : logs.why;
   await note(run, `logs-${logs.kind}`, detail);
   return waits;
 }
 
+/** Twice the election timeout of k3s: by then, the followers of a leader that is still stuck have complained. */
+const QUIET_MS = 10_000;
+
+/**
+ * The run's own work can slow down etcd, if many hosts share a disk. That ends with the work, unlike the trouble of a network disk whose
+ * route has changed.
+ */
+async function hasLoadPassed(run: RunContext, logs: HealthReading): Promise<boolean> {
+  const { clock, health } = run.ports;
+  if (logs.kind !== "unhealthy" || !logs.isOnlyLoad) return false;
+  const hasWaited = await waitUntil(run, clock.monotonicMs() + QUIET_MS, { for: messages.watchingLogs() });
+  return hasWaited && isSameValue(await health("logs"), logs);
+}
+
 /** Returns false if the operator wants everything rolled back. A stop request ends the watch early, as no gate remains to stop after. */
-async function waitForLogs(run: RunContext, watchedMs: number): Promise<boolean> {
+async function waitForLogs(run: RunContext, startedMs: number): Promise<boolean> {
   const { clock, control } = run.ports;
-  const [startedMs, seconds] = [clock.monotonicMs() - watchedMs, run.program.policy.logWatchSeconds];
+  const seconds = run.program.policy.logWatchSeconds;
   const what = { for: messages.watchingLogs(), reason: "log-watch" } as const;
   if (await waitUntil(run, startedMs + seconds * 1000, what, ["abort", "after-gate"])) return true;
   if (control.wish() === "abort") return false;

@@ -30,11 +30,12 @@ export type MeasureCells = (
 
 /**
  * The cluster's health; `not-measured` never counts as healthy. `isHopeless`: it cannot be measured later either. `lagSeconds`: how
- * long the cluster may report a host as healthy after it is cut off.
+ * long the cluster may report a host as healthy after it is cut off. `isOnlyLoad`: all logs were read, and complain of nothing but a slow
+ * disk or CPU.
  */
 export type HealthReading =
   | { readonly kind: "healthy"; readonly lagSeconds?: number }
-  | { readonly kind: "unhealthy"; readonly what: readonly string[] }
+  | { readonly kind: "unhealthy"; readonly what: readonly string[]; readonly isOnlyLoad?: boolean }
   | { readonly kind: "not-measured"; readonly why: string; readonly isHopeless?: boolean };
 
 /**
