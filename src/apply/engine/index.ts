@@ -84,7 +84,13 @@ export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js
 export type { HostReply } from "./terms/host-reply.js";
 export type { RunOutcome } from "./terms/outcome.js";
 export { phaseRecord } from "./terms/record-id.js";
-export { limitAfter, restartSeconds, START_SECONDS, waitSecondsOf } from "./terms/restart-time.js";
+export {
+  limitAfter,
+  REQUEST_MS_PER_HOST,
+  restartSeconds,
+  START_SECONDS,
+  waitSecondsOf,
+} from "./terms/restart-time.js";
 export type {
   GuardedFile,
   HostServices,

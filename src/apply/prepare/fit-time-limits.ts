@@ -1,4 +1,4 @@
-import type { RunPolicy, RunProgram } from "#apply/engine/index.js";
+import { REQUEST_MS_PER_HOST, type RunPolicy, type RunProgram } from "#apply/engine/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { DISTRIBUTIONS } from "#model/index.js";
 import { deadlineBudget } from "./program/deadline.js";
@@ -43,17 +43,12 @@ export async function fitTimeLimits(
   return given.requestTimeoutMs === undefined ? withPatienceForMany(fitted) : fitted;
 }
 
-const REQUEST_SECONDS_PER_HOST = 0.5;
-
-/**
- * The hosts of a phase work at the same moment, and virtual ones may share their CPUs and disks. Their requests get what the rollback
- * timer has to spare: it never grows for this.
- */
+/** The requests of a large phase get what the rollback timer has to spare: it never grows for this. */
 function withPatienceForMany(program: RunProgram): RunProgram {
   const { phases, policy } = program;
   const hosts = Math.max(0, ...phases.map(({ steps }) => steps.length));
   for (
-    let ms = Math.floor(hosts * REQUEST_SECONDS_PER_HOST) * 1000;
+    let ms = Math.floor((hosts * REQUEST_MS_PER_HOST) / 1000) * 1000;
     ms > policy.requestTimeoutMs;
     ms -= 1000
   ) {

@@ -10,7 +10,7 @@ import { firstFailure, goRound } from "../rounds/round.js";
 import { withCueForSwitch } from "../rounds/switch-turn.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import { phaseRecord } from "../terms/record-id.js";
-import { patienceMsOf } from "../terms/restart-time.js";
+import { answerMsOf, patienceMsOf } from "../terms/restart-time.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { filesOf } from "../terms/step-files.js";
@@ -57,12 +57,14 @@ export async function applyTogether(
   run: RunContext,
   { record, phase, steps }: RoundTrial,
 ): Promise<Halt | null> {
+  const patienceMs = patienceMsOf(phase);
+  const answerMs = answerMsOf(phase, run.program.policy.requestTimeoutMs);
   const replies = await withCueForSwitch(run, { phase: phase.number, way: "there", steps }, (hear) =>
     goRound(run, {
       verb: "switch",
       record,
       hosts: steps.map(({ host }) => host),
-      act: (to, host) => hear(host, applyPhase(to, record, patienceMsOf(phase))),
+      act: (to, host) => hear(host, applyPhase(to, record, patienceMs, answerMs)),
     }),
   );
   return haltFor(firstFailure(replies, messages.notSwitched));

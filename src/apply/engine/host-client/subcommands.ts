@@ -102,8 +102,12 @@ export function applyPhase(
   to: Speaking,
   record: string,
   patienceMs?: number,
+  answerMs = patienceMs,
 ): Promise<HostReply<OrderEvidence>> {
-  return ask(to, ["switch", record], (status) => effectOfSwitch(recordOf(status, record)), { patienceMs });
+  return ask(to, ["switch", record], (status) => effectOfSwitch(recordOf(status, record)), {
+    patienceMs,
+    answerMs,
+  });
 }
 
 /**
@@ -204,9 +208,11 @@ function ask(
   { client, clock, onWork }: Speaking,
   words: readonly string[],
   effect: Order["effect"],
-  how: Pick<Order, "looksBehindRefusal" | "patienceMs" | "workMs"> = {},
+  how: Pick<Order, "looksBehindRefusal" | "patienceMs" | "workMs"> & {
+    readonly answerMs?: number | undefined;
+  } = {},
 ): Promise<HostReply<OrderEvidence>> {
-  const send = (): Promise<HostReply<string>> => client.tell(words, "", how.patienceMs);
+  const send = (): Promise<HostReply<string>> => client.tell(words, "", how.answerMs ?? how.patienceMs);
   return carryOut(client, { ...how, send, effect, onWork }, clock);
 }
 

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { limitAfter, patienceMsOf } from "./restart-time.js";
+import { answerMsOf, limitAfter, patienceMsOf } from "./restart-time.js";
 
 it.each([
   ["node-restart kubeadm-move kubeadm-certify etcd-urls", 190_000],
@@ -33,3 +33,15 @@ it("A step at the switch adds two minutes to the usual start", () => {
     }),
   ).toBe((180 + 60 + 120) * 1000);
 });
+
+it.each([
+  [5, 45_000],
+  [120, 60_000],
+  [1000, 90_000],
+])(
+  "With 45 s for a request, each of %i hosts has %i ms to answer that it has applied",
+  (length, expected) => {
+    const steps = Array.from({ length }, () => ({ forward: [], revert: [] }));
+    expect(answerMsOf({ steps }, 45_000)).toBe(expected);
+  },
+);

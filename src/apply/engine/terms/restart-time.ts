@@ -61,3 +61,15 @@ export function patienceMsOf(phase: TimedPhase): number | undefined {
   const seconds = waitSecondsOf(phase) + (activates ? RESTORE_SECONDS : 0);
   return seconds > 0 ? seconds * 1000 : undefined;
 }
+
+/** The hosts of a phase work at the same moment, and virtual ones may share their CPUs and disks. */
+export const REQUEST_MS_PER_HOST = 500;
+
+/**
+ * How long to wait for the answer of a host that applies a phase. After a timeout, it would be polled over a new login for as long again.
+ * In a large phase that slows all hosts down, so the request itself may take that time.
+ */
+export function answerMsOf(phase: TimedPhase, requestTimeoutMs: number): number {
+  const neededMs = Math.max(requestTimeoutMs, phase.steps.length * REQUEST_MS_PER_HOST);
+  return patienceMsOf(phase) ?? Math.min(neededMs, 2 * requestTimeoutMs);
+}
