@@ -83,7 +83,7 @@ function inFamily(text: string, family: Family): string {
     .replace(/^addr add.*/, "$& nodad");
 }
 
-/** The second of two phases on three routers. The switch has the first VLAN untagged on the `e1` of the last. */
+/** The second of two phases on three hosts that forward IPv4. The switch has the first VLAN untagged on the `e1` of the last. */
 function secondPhase(lines: readonly (readonly string[])[], cut: number, family: Family, filter: number) {
   const router = (address: string): HostSketch => ({
     links: { e0: { on: "lan", addresses: [address], ipv6: [inFamily(address, IPV6)] }, e1: { on: "lan" } },
@@ -94,7 +94,7 @@ function secondPhase(lines: readonly (readonly string[])[], cut: number, family:
     b: router("10.0.0.2/24"),
     c: router("10.0.0.3/24"),
   });
-  const site = withIpv6(bare, { c: ["sysctl conf.all.forwarding 1"] });
+  const site = withIpv6(bare, {});
   const hosts = [...site.hosts.values()];
   const changes = hosts.map((host, at) => {
     const own = ["link set e1 down", "route add default via 10.0.0.3 metric 2000", ...(lines[at] ?? [])];
