@@ -156,7 +156,7 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
       harm: same[0].harm,
       ports: isAll && same.length === harmed.length ? null : same.map(({ ports }) => ports),
     })),
-    losesPing: harmed.some(({ ports, harm }) => ports.ranges.length === 0 && harm.kind !== "new-source"),
+    losesPing: harmed.some(({ ports, harm }) => ports.ranges.length === 0 && !("was" in harm)),
     watched: kept.filter(
       ({ trial }) => use?.kind === "connection" || describePaths(trial.before) !== describePaths(trial.after),
     ),

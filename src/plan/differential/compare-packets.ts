@@ -110,12 +110,12 @@ function isLeftToPlanner(
 /** A server may admit its clients by address. The cluster uses certificates, and the class of a DNS server is named anyway. */
 function matters(sides: ComparedSides, { to, use }: PacketClass, harm: Harm): boolean {
   const { world } = sides.before;
-  if (harm.kind !== "new-source" && harm.kind !== "taken") return true;
+  if (!("was" in harm) && harm.kind !== "taken") return true;
   if (to.kind === "pods") {
     // flannel's backend decides whether a node sends from its address in the pod network.
     const isOfHost = (ip: Ip): boolean =>
       !listClusterNetworks(sides).some((network) => contains(network, ip));
-    return use === undefined && harm.kind === "new-source" && isOfHost(harm.was) && isOfHost(harm.is);
+    return use === undefined && "was" in harm && isOfHost(harm.was) && isOfHost(harm.is);
   }
   if (use?.kind !== "connection") return use === undefined;
   const ports = (world.owners.get(to.sample) ?? [])

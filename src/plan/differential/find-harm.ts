@@ -1,5 +1,5 @@
 import { type Address, isDefaultRoute, networkOf } from "#model/index.js";
-import { contains, type Ip } from "#model/ip/index.js";
+import { contains, type Ip, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder } from "./borders.js";
 import { type Compared, isNegligible } from "./negligible.js";
@@ -96,7 +96,17 @@ function findNewSource({
   if (isRenumbered || sides.moves.byOldIp.has(was) || sides.moves.byOldIp.has(before.packet.destination))
     return null;
   const isOfRouter = source === chosen && before.nextHop !== null && !isSameBorder(sides, { before, after });
-  return isOfRouter && is !== chosen ? null : { kind: "new-source", was, is };
+  if (isOfRouter && is !== chosen) return null;
+  return { kind: hasWayBack(sides.after, after, was) ? "new-source" : "no-way-back", was, is };
+}
+
+/** Replies are simulated only inside the fleet. A private machine beyond it is known to reach its own subnet, and that of the old source. */
+function hasWayBack({ world }: Side, { nextHop, packet }: PacketEnd, was: Ip): boolean {
+  const { source, destination } = packet;
+  if (nextHop === null || (nextHop !== destination && isPublicIp(destination))) return true;
+  return (world.owners.get(source) ?? [])
+    .flatMap((owner) => stateIn(world, owner).host.addresses)
+    .some((own) => own.ip === source && [was, destination].some((ip) => contains(networkOf(own), ip)));
 }
 
 /** Machines outside the fleet do not follow their router to another address. */

@@ -62,7 +62,7 @@ function isInternet({ sample, networks }: AddressClass, { use }: PacketClass): b
  */
 function keepsInternet(harm: Harm, { sides, packets: { to }, before, after }: Compared): boolean {
   const isKnownOutside = (ip: Ip): boolean => isPublicIp(ip) && !isIPv6(ip);
-  if (harm.kind === "new-source")
+  if ("was" in harm)
     return !isKnownOutside(harm.was) && (harm.was === before.source || harm.is !== after.source);
   const replyLink = after.transfers.find(({ packet }) => packet.source === to.sample)?.link.name;
   const repliesElsewhere =

@@ -52,7 +52,8 @@ export type Harm =
   | { readonly kind: "other-router"; readonly router: string }
   /** The router through which they enter the fleet gives up its address on their wire. */
   | { readonly kind: "no-gateway"; readonly gateway: Ip }
-  | { readonly kind: "new-source"; readonly was: Ip; readonly is: Ip }
+  /** `no-way-back`: a machine outside the fleet needs another route to answer the new source. */
+  | { readonly kind: "new-source" | "no-way-back"; readonly was: Ip; readonly is: Ip }
   | { readonly kind: "unmodelled"; readonly why: () => string }
   /** They are lost in a state between, or until the new firewall rules are loaded. */
   | { readonly kind: "interrupted" | "old-rules" };

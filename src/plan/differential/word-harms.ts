@@ -23,6 +23,7 @@ export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
   unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
   "new-source": { effect: "new-source", words: "will get another source address" },
+  "no-way-back": { effect: "unsure", words: "will get another source address, and may be lost" },
   "old-rules": { effect: "interrupted", words: "will be interrupted" },
   interrupted: { effect: "interrupted", words: "may be interrupted during the change" },
 };
@@ -48,6 +49,7 @@ export function explainHarm(harm: Harm): string {
     case "no-gateway":
       return `machines that use \`${formatIp(harm.gateway)}\` as their gateway need another one`;
     case "new-source":
+    case "no-way-back":
       return `new connections will come from \`${formatIp(harm.is)}\` instead of \`${formatIp(harm.was)}\``;
     case "old-rules":
       return "it needs the new firewall rules, which are loaded last";
@@ -63,6 +65,8 @@ const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
   "other-router":
     "If it does, list the network under `routers` in the change file, or under the device's `routes` in the fleet file.",
   "new-source": "Check the servers and firewalls that admit the old one, such as NFS exports.",
+  "no-way-back":
+    "Check that the servers have a route to the new one, and that their firewalls and NFS exports admit it.",
   interrupted: "Split the change into smaller ones.",
 };
 
