@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
-import type { SwitchStep } from "#plan/steps/index.js";
 import { listSwitchSteps } from "./manual-steps.js";
+import type { PlanView } from "./plan-view.js";
 
-function allow(vlan: number, host: string): SwitchStep {
+function allow(vlan: number, host: string): NonNullable<PlanView["switchSteps"]>[number] {
   return { need: "vlan", vlan, beforePhase: 1, segment: "lan", ports: [{ host, link: "e0" }], probes: [] };
 }
 
