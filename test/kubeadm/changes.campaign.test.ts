@@ -24,6 +24,8 @@ interface Change {
   readonly gone?: RegExp;
   /** Whether it deletes an address that stays. The kernel then forgets the masqueraded connections, such as those of pods to the API. */
   readonly resets?: true;
+  /** The MTU that it gives to the pods. */
+  readonly podMtu?: number;
 }
 
 const MTU_UP: Change = {
@@ -48,11 +50,11 @@ const CHANGES: readonly Change[] = [
   { name: "gateway", entry: "hosts: role=node, gateway: 10.10.0.2", edit: "s/0\\.1$/0.2/" },
   { name: "prefix", entry: "hosts: role=node, prefix: 23", edit: "s,/24],/23],", resets: true },
   MTU_UP,
-  // Below the MTU of the pods.
   {
     name: "MTU down",
     entry: MTU_UP.entry.replace("9000", "1400"),
     edit: MTU_UP.edit.replace("9000", "1400"),
+    podMtu: 1400,
   },
 ];
 
@@ -68,6 +70,7 @@ beforeAll(async () => {
     "w1",
     "echo KUBELET_EXTRA_ARGS=--node-ip=10.10.0.21 >/etc/default/kubelet && systemctl restart kubelet",
   );
+  await site.on("w1", "sed -i /mtu/d /etc/cni/net.d/10-pods.conflist");
   await site.sh(`sed -i -E 's/10.10(.0.[12][1-9])/&,10.20\\1/; s/10.10.0.11/&,10.10.0.31/' "$KNOWN_HOSTS"`);
   await site.init();
   await site.awaitHealthy();
@@ -132,6 +135,22 @@ async function expectNoOutage(
   await site.awaitHealthy();
 }
 
+/** All interfaces of the nodes and their pods, among them a new pod on each node, have this MTU. */
+async function expectMtu(mtu: number): Promise<void> {
+  for (const nodeName of site.nodes) {
+    const overrides = JSON.stringify({ spec: { nodeName } });
+    await site.kubectl(
+      `run ${nodeName}-${mtu} --image localhost/lab/busybox:1 --overrides '${overrides}' --command sleep 86400`,
+    );
+  }
+  await site.awaitHealthy();
+  const links = "ip -o link show up; for pod in /run/netns/*; do nsenter --net=$pod ip -o link show up; done";
+  for (const node of site.nodes) {
+    const mtus = await site.on(node, `{ ${links}; } | grep -v LOOPBACK | grep -o 'mtu [0-9]*' | sort -u`);
+    expect.soft(mtus.trim(), node).toBe(`mtu ${mtu}`);
+  }
+}
+
 describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
   it.each(CHANGES)("applies and rolls back: $name", async (change) => {
     const before = await readState();
@@ -142,7 +161,9 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     const after = await readState();
     expect(after).not.toBe(before);
     if (change.gone) expect.soft(after).not.toMatch(change.gone);
+    if (change.podMtu) await expectMtu(change.podMtu);
     await expectNoOutage(`${change.name}, rollback`, change, rollBack);
+    if (change.podMtu) await expectMtu(1500);
     expect(await readState()).toBe(before);
   });
 
