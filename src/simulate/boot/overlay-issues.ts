@@ -67,8 +67,8 @@ export const overlayIssue = {
     message: `flannel 0.28 and later may announce \`${formatIp(other)}\` for \`${host}\` instead of \`${formatIp(leased)}\`: it prefers a permanent address to a DHCP lease.`,
     hint: "Make the node's address static (`dhcp: false` in a change file) before flannel restarts.",
   })),
-  unroutedAnnounced: error("lease-outranked", (host: HostId, other: Ip) => ({
-    message: `The pods on \`${host}\` may be cut off at its next boot: \`${formatIp(other)}\` comes up before the DHCP lease, so flannel announces it, and no other host has a route to it.`,
+  unroutedAnnounced: error("lease-outranked", (host: HostId, other: Ip, peer: HostId) => ({
+    message: `The pods on \`${host}\` may be cut off at its next boot: \`${formatIp(other)}\` comes up before the DHCP lease, so flannel announces it, and \`${peer}\` is not known to reach it.`,
     hint: "First make the node's address static (`dhcp: false` in a change file), or put the second address on another interface.",
   })),
   refused: error("refused", (host: HostId, what: string, refusal: Refusal) => ({

@@ -17,14 +17,11 @@ import {
   type Link,
   type LinkName,
   leasesOf,
-  networkOf,
   nodeIpIn,
-  type Route,
-  roleOf,
   type Source,
   viewOf,
 } from "#model/index.js";
-import { contains, familyOf, IPV4, type Ip, isPrivateIp, type Prefix } from "#model/ip/index.js";
+import { familyOf, IPV4, type Ip, type Prefix } from "#model/ip/index.js";
 import { preferredDefaultRoute, startFlannel } from "#simulate/dataplane/index.js";
 import { hasLeaseSteps } from "#simulate/live/index.js";
 import { overlayIssue } from "./overlay-issues.js";
@@ -80,7 +77,8 @@ export function findOverlayNodes(
   return { nodes, issues, leased };
 }
 
-function mayHideSettings(issue: Issue): boolean {
+/** Whether an issue means that the host may have settings that were not read. */
+export function mayHideSettings(issue: Issue): boolean {
   return (
     issue.severity === "error" || isOfUnsupportedFile(issue) || (isOwnDoubt(issue) && !hidesOnlyRoutes(issue))
   );
@@ -91,12 +89,11 @@ type Found =
   | { readonly issues: readonly Issue[] };
 
 function findNode(
-  members: OverlayMembers,
+  { cluster, configurations }: OverlayMembers,
   { host, chooser }: Readonly<Record<"host" | "chooser", Host>>,
   lease: PodLease,
   podCidr: Prefix,
 ): Found {
-  const { cluster, configurations } = members;
   const configuration = configurations.get(host.id);
   const k3s = configuration?.k3s ?? null;
   const source = k3s?.source ?? cluster.source;
@@ -117,12 +114,7 @@ function findNode(
   const node = { ...lease, link: link.name, address, mtu: mtuOn(link, cluster), source };
   if (nodeIp !== null && nodeIp !== address)
     return { node, issues: [overlayIssue.nodeIpElsewhere(placeOf("node-ip"), host.id, nodeIp, address)] };
-  const other = findPreferred(cluster, host, link.name, isLive(link.name));
-  if (other === null) return { node, issues: [] };
-  const issue = isOutOfReach(members, host.id, other)
-    ? overlayIssue.unroutedAnnounced(source, host.id, other)
-    : overlayIssue.leaseOutranked(source, host.id, address, other);
-  return { node, issues: [issue] };
+  return { node, issues: [] };
 }
 
 /** k3s can name only an interface. The flags of a pod may also name one of its addresses. */
@@ -143,14 +135,6 @@ function mtuOn({ mtu }: Link, { backend, flannelPods }: Cluster): number {
   return backend === "vxlan" ? Math.min(mtu, flannelPods?.mtu ?? mtu) : mtu;
 }
 
-/** Whether a node has peers, and only default routes lead to this private address of it. */
-function isOutOfReach({ cluster, hosts }: OverlayMembers, node: HostId, ip: Ip): boolean {
-  if (!isPrivateIp(ip) || ip === cluster.vip || cluster.servers.length + cluster.agents.length < 2)
-    return false;
-  const leadsThere = ({ destination }: Route): boolean => destination.length > 0 && contains(destination, ip);
-  return ![...hosts.values()].some(({ id, routes }) => id !== node && routes.some(leadsThere));
-}
-
 /** `flannel-link-ambiguous` reports a named link that does not exist; the default route is irrelevant then. */
 function explainNoLink(
   host: Host,
@@ -162,20 +146,6 @@ function explainNoLink(
   return isMadeByVpn(host, named, configuration?.tunnels)
     ? [overlayIssue.vpnNodeLink(source, host.id, named)]
     : [];
-}
-
-/**
- * A permanent address that the link of a node with a leased address has, or may get. Since 0.28 flannel prefers it (pkg/ip/iface.go,
- * compareAddrs), and the files do not tell the version.
- */
-function findPreferred(cluster: Cluster, host: Host, link: LinkName, hasLiveLease: boolean): Ip | null {
-  const isReserved = host.reserved?.some((each) => each.link === link) === true;
-  if (host.isIpv6View || (!isReserved && !hasLiveLease)) return null;
-  const [first, second] = host.addresses.filter((each) => each.link === link && each.scope === "global");
-  const { vip } = cluster;
-  const mayHold =
-    first && vip !== null && roleOf(cluster, host.id) === "server" && contains(networkOf(first), vip);
-  return second?.ip ?? (mayHold ? vip : null);
 }
 
 /** The first global address of the link that a node chooses, or null. */

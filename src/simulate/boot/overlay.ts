@@ -9,6 +9,7 @@ import {
   type Host,
   type HostId,
   type Issue,
+  type Snapshot,
   tellNetworks,
   viewOf,
   withWholeView,
@@ -16,11 +17,14 @@ import {
 import { FAMILIES, type Family } from "#model/ip/index.js";
 import { assume } from "./assumptions.js";
 import type { MacSource } from "./mac.js";
+import { findOutrankedLeases } from "./outranked-leases.js";
 import { setUpHostGateway } from "./overlay-host-gateway.js";
 import { overlayIssue } from "./overlay-issues.js";
 import { findOverlayNodes, type OverlayMembers, type StartedNode } from "./overlay-nodes.js";
 import { setUpVxlan } from "./overlay-vxlan.js";
 import { assignLeases } from "./pod-leases.js";
+
+type WiredMembers = OverlayMembers & Pick<Snapshot, "segments">;
 
 /** The hosts of a cluster with the pod network that flannel makes when it starts. */
 export interface BootedOverlay {
@@ -33,7 +37,7 @@ export interface BootedOverlay {
  * Adds flannel's state to a cluster's booted hosts: the links and addresses that the kernel accepts, and one table for their routes,
  * neighbours and forwarding entries. A member with no usable address is unchanged. Hosts outside the cluster are not returned.
  */
-export function deriveOverlay(members: OverlayMembers, macOf: MacSource): BootedOverlay {
+export function deriveOverlay(members: WiredMembers, macOf: MacSource): BootedOverlay {
   const { cluster } = members;
   const none = (why: string, issues: readonly Issue[] = []): BootedOverlay => ({
     hosts: new Map(),
@@ -67,10 +71,11 @@ export function deriveOverlay(members: OverlayMembers, macOf: MacSource): Booted
 }
 
 /** Returns the views of the hosts. */
-function deriveInFamily(members: OverlayMembers, laying: Omit<Laying, "nodes">): BootedOverlay {
+function deriveInFamily(members: WiredMembers, laying: Omit<Laying, "nodes">): BootedOverlay {
   const { cluster } = members;
   const leases = assignLeases(cluster, cluster.podCidr);
   const found = findOverlayNodes(members, leases.leases, cluster.podCidr);
+  const outranked = findOutrankedLeases({ ...members, backend: laying.backend }, found.nodes);
   const laid = setUpAll(members, { ...laying, nodes: found.nodes });
   const doubts = found.issues
     .flatMap((issue) => overlayIssue.leasedPeer(issue, flannelTunnelOf(laying.family)))
@@ -81,7 +86,7 @@ function deriveInFamily(members: OverlayMembers, laying: Omit<Laying, "nodes">):
     hosts: new Map(
       [...found.leased, ...laid.map(({ host }) => withDoubt(host))].map((host) => [host.id, host]),
     ),
-    issues: [...leases.issues, ...found.issues, ...laid.flatMap((each) => each.issues)],
+    issues: [...leases.issues, ...found.issues, ...outranked, ...laid.flatMap((each) => each.issues)],
     assumptions: leases.isGuessed ? [assume.podLeases(cluster.name, leases.leases)] : [],
   };
 }

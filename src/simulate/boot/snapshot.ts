@@ -86,7 +86,7 @@ export function deriveSnapshot(
     ...(hasIpv6 ? [assume.advertisements()] : []),
   ];
   for (const cluster of clusters) {
-    const overlay = deriveOverlay({ cluster, hosts, configurations }, macOf);
+    const overlay = deriveOverlay({ cluster, hosts, configurations, segments }, macOf);
     hosts = new Map([...hosts, ...overlay.hosts]);
     hosts = new Map([...hosts, ...deriveEtcdMembers({ cluster, hosts, configurations })]);
     issues.push(...overlay.issues);

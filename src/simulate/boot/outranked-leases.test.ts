@@ -57,3 +57,44 @@ it.each([
     { severity },
   ]);
 });
+
+it.each([
+  ["a host outside the cluster", ["nas"], "vxlan", "error"],
+  ["one of two other nodes", ["a1"], "vxlan", "error"],
+  ["both other nodes", ["a1", "a2"], "vxlan", "warning"],
+  ["both other nodes", ["a1", "a2"], "host-gw", "warning"],
+  ["the router", ["gw"], "vxlan", "warning"],
+  ["the router", ["gw"], "host-gw", "error"],
+])("If the second subnet is also on %s (%j), %s gives a %s", (_, holders, backend, severity) => {
+  const others = ["gw", "a1", "a2", "nas"].map((host, index) => {
+    const role = host === "gw" ? "IPForward=yes\nIPv4Forwarding=yes" : "Gateway=10.0.0.11";
+    const second = holders.includes(host) ? `Address=10.5.0.${11 + index}/24` : "";
+    return [
+      `${host}.network`,
+      `[Match]\nName=e0\n[Network]\nAddress=10.0.0.${11 + index}/24\n${second}\n${role}\n`,
+    ];
+  });
+  writeFiles(scratch.path, {
+    ...Object.fromEntries(others),
+    "pointsman.yaml": `version: 1
+name: home
+hosts:
+  s1: { role: node, os: debian, configuration: [{ networkd: s1.network }] }
+  a1: { role: node, os: debian, configuration: [{ networkd: a1.network }] }
+  a2: { role: node, os: debian, configuration: [{ networkd: a2.network }] }
+  nas: { role: other, os: debian, configuration: [{ networkd: nas.network }] }
+  gw: { role: router, os: debian, configuration: [{ networkd: gw.network }, { dnsmasq: dnsmasq.conf }] }
+segments:
+  lan: { ports: [${["s1", "a1", "a2", "nas", "gw"].map((host) => `{ host: ${host}, link: e0 }`)}] }
+clusters:
+  home: { servers: [s1], agents: [a1, a2], backend: ${backend} }
+`,
+    "s1.network": "[Match]\nName=e0\n[Network]\nDHCP=ipv4\nAddress=10.5.0.2/24\n",
+    "dnsmasq.conf": "interface=e0\ndhcp-range=10.0.0.100,10.0.0.200\ndhcp-host=s1,10.0.0.2\n",
+  });
+  const opened = openNetwork({ kind: "fleet", file: join(scratch.path, "pointsman.yaml"), tree: null });
+  if (!opened.ok) throw new Error(JSON.stringify(opened.error));
+  expect(opened.value.issues.filter(({ code }) => code === "overlay/lease-outranked")).toMatchObject([
+    { severity },
+  ]);
+});
