@@ -6,8 +6,8 @@ import {
   closeAfter,
   collectSnapshot,
   collectTraffic,
+  type EndedRun,
   openReachTo,
-  type ProbedPeer,
   probeSessions,
   readCollected,
   scanForPins,
@@ -62,7 +62,7 @@ export async function collect(request: CollectRequest): Promise<Result<CollectRe
 export async function collectFrom(
   fleet: Fleet,
   sessionOf: SessionOf,
-  probed: readonly ProbedPeer[] = [],
+  run?: EndedRun,
 ): Promise<CollectResult> {
   const collected = await collectSnapshot({
     sessionOf,
@@ -74,7 +74,7 @@ export async function collectFrom(
   const traffic = await collectTraffic(
     sessionOf,
     reading.ok ? [...reading.value.snapshot.hosts.values()] : [],
-    probed,
+    run,
   );
   const ofTraffic = [...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text] as const);
   const pins = await scanForPins({

@@ -38,6 +38,15 @@ export async function findMovedLogins(
   return logins;
 }
 
+/** The addresses of all hosts, before and after a plan. */
+export function listPlanAddresses(read: ReadPlan): ReadonlySet<string> {
+  const held = [...read.before.hosts.keys()].flatMap((id) => [
+    ...addressesAt(read, id, "before"),
+    ...addressesAt(read, id, "after"),
+  ]);
+  return new Set(held.map(({ address }) => address));
+}
+
 /** A plan's networks have only the addresses of its proved part. */
 function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddress[] {
   const host = replayPlan(read).ends[end].hosts.get(id);

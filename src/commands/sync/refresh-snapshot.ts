@@ -11,6 +11,7 @@ import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 import { askMachine } from "../init/machine.js";
+import { listPlanAddresses } from "./follow-addresses.js";
 
 interface RefreshRequest {
   readonly fleet: Fleet;
@@ -36,8 +37,9 @@ export async function refreshSnapshot(
   if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
   const startMs = Date.now();
   const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
+  const run = { peers: read.plan.peersInUse ?? [], addresses: listPlanAddresses(read) };
   const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {
-    const collected = await collectFrom(fleet, sessionOf, read.plan.peersInUse);
+    const collected = await collectFrom(fleet, sessionOf, run);
     const isUsable = isComplete({
       ...collected,
       hosts: collected.hosts.filter(

@@ -5,7 +5,7 @@ import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/ind
 import { type Host, type HostId, withDefinitions } from "#model/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
-import { type ProbedPeer, summarizeTraffic } from "./summarize-traffic.js";
+import { type EndedRun, summarizeTraffic } from "./summarize-traffic.js";
 
 const SCRIPT = packagePath("host/read/traffic.sh");
 /** Of each table: about 4 MB for the largest. */
@@ -18,7 +18,7 @@ const AT_ONCE = 16;
 export async function collectTraffic(
   sessionOf: SessionOf,
   hosts: readonly Host[],
-  probed: readonly ProbedPeer[] = [],
+  run?: EndedRun,
 ): Promise<ReadonlyMap<HostId, string>> {
   const script = `${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`;
   const fleet = indexAddresses(hosts);
@@ -32,7 +32,7 @@ export async function collectTraffic(
     const tables = answer.ok ? parseTables(answer.value.stdout) : null;
     return tables === null
       ? []
-      : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet, probed))] as const];
+      : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet, run))] as const];
   });
   return new Map(texts.flat());
 }

@@ -114,3 +114,17 @@ describe("The traffic of a host", () => {
     expect(parseTables("order l\n")).toBeNull();
   });
 });
+
+it.each([
+  ["a probe of a node port", tracked(CLOSED, "10.0.0.1", "10.20.0.2", 30080), 0],
+  ["a DNS query", tracked(UDP, "10.0.0.1", "10.20.0.2", 53), 0],
+  ["a request from such an address", tracked(CLOSED, "10.20.0.2", "10.0.0.1", 9100), 0],
+  ["an open connection", "socket tcp 0100000A:9C40 0200140A:0801 01 0", 1],
+  ["a query to an address that stays", tracked(UDP, "10.0.0.1", "10.0.0.2", 53), 1],
+  ["a request to another machine", tracked(CLOSED, "10.0.0.1", "10.20.0.5", 30080), 1],
+])("An address that a run has just removed is not in use, unless it is connected: %s", (_, row, count) => {
+  const tables = parseTables(`${row}\nend`) ?? expect.unreachable();
+  const run = { peers: [], addresses: new Set(["10.0.0.2", "10.20.0.2"]) };
+  expect(summarize(row).connections).toHaveLength(1);
+  expect(summarizeTraffic(tables, NODE, indexAddresses([NODE, OTHER]), run).connections).toHaveLength(count);
+});

@@ -20,11 +20,12 @@ const MAX_LISTED = 500;
 const PROBED_PORTS = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
 const DIRECTIONS: readonly UsedConnection["direction"][] = ["out", "through", "in"];
 
-/** A peer that the gates of a run have just tested for a host that uses it. */
-export interface ProbedPeer {
-  readonly host: string;
-  readonly address: string;
-  readonly port: number;
+/** A run that has just ended, and whose traces are still in the tables. */
+export interface EndedRun {
+  /** The peers that its gates have tested, each with a host that uses it. */
+  readonly peers: readonly { readonly host: string; readonly address: string; readonly port: number }[];
+  /** The hosts' addresses before and after its change. */
+  readonly addresses: ReadonlySet<string>;
 }
 
 /** What a snapshot keeps of a host's tables. The order does not depend on the kernel's. */
@@ -32,11 +33,15 @@ export function summarizeTraffic(
   tables: TrafficTables,
   host: Host,
   fleet: FleetAddresses,
-  probed: readonly ProbedPeer[] = [],
+  run: EndedRun = { peers: [], addresses: new Set() },
 ): Traffic {
   const own = new Set(ownIps(host));
   const rows = joinTables(tables, own).filter(
-    (row) => leavesHost(row, own) && !mayBeProbe(row, fleet) && !isOfControl(row, host, probed),
+    (row) =>
+      leavesHost(row, own) &&
+      !mayBeProbe(row, fleet) &&
+      !isOfControl(row, host, run) &&
+      !isOfRemovedAddress(row, fleet, run),
   );
   const all = groupRows(rows, own);
   const named = all.filter((each) => mayBeNamed(each, fleet));
@@ -71,11 +76,17 @@ function mayBeProbe({ protocol, client, server, isClosed }: TrackedRow, fleet: F
 }
 
 /** Gates also connect from hosts that do not use a peer, to compare. That must not make them its users. */
-function isOfControl({ server, isClosed }: TrackedRow, { id }: Host, probed: readonly ProbedPeer[]): boolean {
+function isOfControl({ server, isClosed }: TrackedRow, { id }: Host, { peers }: EndedRun): boolean {
   if (!isClosed) return false;
   const ip = formatIp(server.ip);
-  const users = probed.filter(({ address, port }) => port === server.port && address === ip);
+  const users = peers.filter(({ address, port }) => port === server.port && address === ip);
   return users.length > 0 && users.every(({ host }) => host !== id);
+}
+
+/** An address that the run or its rollback has removed would look like another machine. Only an open connection may really lead to one. */
+function isOfRemovedAddress(row: TrackedRow, { hostOf }: FleetAddresses, { addresses }: EndedRun): boolean {
+  if (row.protocol === "tcp" && !row.isClosed) return false;
+  return [row.client, row.server].some(({ ip }) => hostOf(ip) === undefined && addresses.has(formatIp(ip)));
 }
 
 function isWithin({ hostOf, isHosted }: FleetAddresses, ...ends: readonly Ip[]): boolean {
