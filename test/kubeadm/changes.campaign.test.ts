@@ -176,6 +176,8 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     await site.reboot("cp1");
     expect((await running).code).toBe(ROLLED_BACK);
     await site.awaitHealthy();
+    // For two minutes, a request that reuses the port of an unanswered one would go to the rebooted pod's old address.
+    for (const node of site.nodes) await site.attempt(node, "conntrack -D -p tcp --state SYN_SENT");
     expect(await readState()).toBe(before);
   });
 
