@@ -16,6 +16,9 @@ import threading
 import time
 from ipaddress import ip_address
 
+# Host numbers that get no ARP reply, as if a switch filtered them. No plan can know that.
+FILTERED = range(230, 240)
+
 announced = set()
 blocks = {"metallb": [], "cilium": []}
 
@@ -83,7 +86,7 @@ def answer_arp():
     wire.bind(("eth0", 0x0806))
     mac = wire.getsockname()[4]
     while frame := wire.recv(64):
-        if frame[21] == 1 and socket.inet_ntoa(frame[38:42]) in announced:
+        if frame[21] == 1 and frame[41] not in FILTERED and socket.inet_ntoa(frame[38:42]) in announced:
             wire.send(frame[6:12] + mac + frame[12:21] + b"\2" + mac + frame[38:42] + frame[22:32])
 
 

@@ -139,9 +139,9 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
     expect([await readObjects(), site.read("pools.yaml")]).toEqual([before, OLD + L2]);
   });
 
-  it("are rolled back by the gate if nothing announces the new addresses", async () => {
+  it("are rolled back by the gate if the new addresses get no ARP reply", async () => {
     const before = await readObjects();
-    await planEdit(OLD.replace(range(100, 109), range(230, 239)));
+    await planEdit(OLD.replace(range(100, 109), range(230, 239)) + L2);
     const { code, stdout, stderr } = await site.attempt("operator", `${APPLY} --gate-timeout 20`);
     expect([code, stdout + stderr]).toEqual([ROLLED_BACK, expect.stringContaining("default/metallb-a")]);
     await expectServices();
