@@ -32,6 +32,7 @@ describe("applyOperation and the kernel", () => {
         operations += done;
         expect(found, `seed ${seed}`).toBeNull();
       }
+      console.log(`Compared ${operations} ${family.name} commands.`);
       expect(operations).toBeGreaterThanOrEqual(sequences);
     },
   );
