@@ -30,7 +30,7 @@ describe("applyOperation and the kernel", () => {
       for (let seed = firstSeed; seed < firstSeed + sequences; seed += 1) {
         const { operations: done, found } = runSequence(seed, family);
         operations += done;
-        expect(found, `seed ${seed}`).toBeNull();
+        expect.soft(found, `seed ${seed}`).toBeNull();
       }
       console.log(`Compared ${operations} ${family.name} commands.`);
       expect(operations).toBeGreaterThanOrEqual(sequences);

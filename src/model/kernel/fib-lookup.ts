@@ -1,4 +1,12 @@
-import { contains, familyOf, type Ip, isMulticastIp, isZeroIp, LIMITED_BROADCAST } from "#model/ip/index.js";
+import {
+  contains,
+  familyOf,
+  type Ip,
+  isIPv6,
+  isMulticastIp,
+  isZeroIp,
+  LIMITED_BROADCAST,
+} from "#model/ip/index.js";
 import {
   DEFAULT_RULES,
   DEFAULT_TABLE,
@@ -62,13 +70,19 @@ export function lookUpTable(draft: Draft, table: number, query: FibQuery): Outco
     route.from === undefined &&
     contains(route.destination, query.address) &&
     scopeNumber(route.scope) >= query.scope &&
-    (isDiscard(route.type) || (!route.isDead && (query.link === null || query.link === route.link)));
+    fitsLink(route, query);
   for (const near of routesAround(draft, tables, query.address)) {
     const [route] = near.filter(fits).sort(byPrecedence);
     if (route?.type === "throw") return null;
     if (route !== undefined) return isDiscard(route.type) ? "error" : route;
   }
   return null;
+}
+
+/** A discarding route has no link in IPv4. In IPv6 it is on `lo`, so a lookup for another link skips it (net/ipv6/route.c, rt6_score_route). */
+function fitsLink(route: Route, { address, link }: FibQuery): boolean {
+  if (isDiscard(route.type)) return !isIPv6(address) || link === null || link === "lo";
+  return !route.isDead && (link === null || link === route.link);
 }
 
 function byPrecedence(a: Route, b: Route): number {
