@@ -31,9 +31,9 @@ const SCARCITIES: Readonly<Record<Scarce, Scarcity>> = {
   "full state directory": { host: "nl-k8s-01", path: "/var/lib/pointsman", options: "size=8m" },
   "read-only store": { host: "nl-k8s-02", path: "/nix" },
   // Profiles and what the stand-in boots are symbolic links: they need no block, but an inode.
-  "full profile": { host: "nl-k8s-03", path: "/nix/var/nix/profiles", options: "size=256k,nr_inodes=40" },
+  "full profile": { host: "nl-k8s-03", path: "/nix/var/nix/profiles", options: "size=8m,nr_inodes=40" },
   "read-only /boot": { host: "nl-k8s-04", path: "/boot" },
-  "full /boot": { host: "nl-k8s-01", path: "/boot", options: "size=256k,nr_inodes=40" },
+  "full /boot": { host: "nl-k8s-01", path: "/boot", options: "size=8m,nr_inodes=40" },
   "read-only /etc": { host: "nl-pve-01", path: "/etc" },
 };
 
@@ -74,6 +74,7 @@ export function scarce(what: Scarce, when: "before" | Moment): Work {
     if (scarcity.options !== undefined)
       await lab.must(scarcity.host, "sh", "-c", MAKE_SMALL, "sh", scarcity.path, scarcity.options);
     if (when === "before") await strike(lab, scarcity);
+    const earlier = JSON.stringify(lastRun(lab.stateFolder));
     const begun = performance.now();
     const applying = lab.apply(plan, systems);
     if (when !== "before") {
@@ -85,7 +86,9 @@ export function scarce(what: Scarce, when: "before" | Moment): Work {
     await lift(lab, scarcity);
     const whole = wholeOf(await fleetFacts(lab), ends);
     const seconds = since(begun);
-    const isSwitched = lastRun(lab.stateFolder)?.some(({ verb }) => verb === "switch") ?? false;
+    const journal = lastRun(lab.stateFolder);
+    // A run that the pre-flight checks refuse has no journal, so the last one may be an earlier trial's.
+    const isSwitched = JSON.stringify(journal) !== earlier && journal?.some(({ verb }) => verb === "switch");
     const isNew = ended.code === 0;
     const own = [
       ...(when === "before" ? expectCode(ended, 3, 4, 9) : expectCode(ended, 0, 3, 4)),
