@@ -79,3 +79,10 @@ describe("One flow for each kind of pair", () => {
     ).toContain("x 10.10.1.3");
   });
 });
+
+it("Flows that would not fit in memory are refused before they are walked", () => {
+  const snapshot = flat(2_000);
+  const unlike = [...snapshot.hosts.values()].map((host) => [host] as const);
+  expect(() => representativeFlows(snapshot, unlike)).toThrow(/2,001 different kinds of host .* hops/);
+  expect(representativeFlows(snapshot)).toHaveLength(8);
+});

@@ -16,6 +16,7 @@ import {
   evaluateMatrix,
   type FlowKey,
   type FlowResult,
+  limitSize,
   ownedAddresses,
   topologyOf,
   type World,
@@ -54,11 +55,23 @@ export function representativeFlows(
   const targets = ownedAddresses(classes.flatMap((hosts) => hosts.slice(0, 2))).filter((to) => !left.has(to));
   const isMany = classes.length * targets.length >= world.hosts.length;
   const evaluator = isMany ? buildEvaluator?.(world, snapshot.segments) : undefined;
-  return classes.flatMap(([sender]) => {
-    const host = world.indexOf.get(sender.id);
-    if (host === undefined) return [];
-    return targets.map((to) => evaluator?.({ host, to }) ?? evaluateFlow(world, { host, to }, true));
+  const evaluate = (key: FlowKey): FlowResult => evaluator?.(key) ?? evaluateFlow(world, key, true);
+  const senders = classes.flatMap(([{ id }]) => world.indexOf.get(id) ?? []);
+  limitSize(estimateHops(senders, targets, evaluate), "hops", classes.length);
+  return senders.flatMap((host) => targets.map((to) => evaluate({ host, to })));
+}
+
+/** Extrapolates from one flow of each sender. Targets are taken from the end, so that few senders ping themselves. A flow counts as a hop too. */
+function estimateHops(
+  senders: readonly number[],
+  targets: readonly Ip[],
+  evaluate: (key: FlowKey) => FlowResult,
+): number {
+  const sample = senders.flatMap((host, index) => {
+    const to = targets.at(-1 - Math.floor((index * targets.length) / senders.length));
+    return to === undefined ? [] : evaluate({ host, to });
   });
+  return targets.length * sample.reduce((sum, { hops }) => sum + hops.length + 1, 0);
 }
 
 /** Addresses that exist only on links left over from an earlier pod network. */

@@ -31,6 +31,7 @@ export {
 } from "./classes/flow-ports.js";
 export { type FlowKind, type FoldedFlows, foldFlows, labelClasses } from "./classes/fold.js";
 export { addFullSize, hasMixedMtus } from "./classes/full-size.js";
+export { limitSize } from "./classes/limit-size.js";
 export { type Exchange, type ExchangeOutcome, type PacketEnd, walkExchange } from "./flows/exchange.js";
 export {
   evaluateExits,

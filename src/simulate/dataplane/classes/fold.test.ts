@@ -37,6 +37,16 @@ describe("foldFlows", () => {
     expect([folded(4).kinds.length, folded(40).kinds.length]).toEqual([5, 5]);
   });
 
+  it("refuses more kinds of flow than fit in memory", () => {
+    const snapshot = buildSnapshot(flat(199));
+    const alike = classesOf(snapshot);
+    const outside = Array.from({ length: 3_000 }, (_, index) => ip(`172.16.${index >> 8}.${index & 255}`));
+    const input = { world: buildSnapshotWorld(snapshot), outside, demandOf: () => "any" };
+    const unlike = { ...alike, names: [...snapshot.hosts.keys()] };
+    expect(() => foldFlows({ ...input, classes: unlike })).toThrow("need about 640,000 flows");
+    expect(foldFlows({ ...input, classes: alike }).kinds).toHaveLength(6_005);
+  });
+
   it("counts the flows that each represents, which add up to all pairs of host and address", () => {
     for (const nodes of [2, 9]) {
       const total = folded(nodes).kinds.reduce((sum, { count }) => sum + count, 0);

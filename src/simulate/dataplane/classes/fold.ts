@@ -5,6 +5,7 @@ import { isFlowTarget } from "../routing/owners.js";
 import type { HostIndex } from "../walk/world.js";
 import type { FleetClasses } from "./classes.js";
 import { buildNumbers } from "./fact-words.js";
+import { limitSize } from "./limit-size.js";
 
 /** One flow that represents all that differ from it by an exchange of interchangeable hosts. */
 export interface FlowKind<D> {
@@ -41,6 +42,7 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
   const targetOf = nameTargets(world, classes, new Set(outside));
   const all = [...world.owners.keys(), ...outside].map(targetOf).filter((target) => target !== null);
   const targets = distinctBy(all, ({ group }) => group);
+  limitSize(groups.size * targets.length, "flows", groups.size);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
   const add = (name: string, target: Target, { from, count }: Sender): void => {
