@@ -56,15 +56,20 @@ export interface Reboot {
 export function rebooted({ node, moment, how, after }: Reboot): Work {
   return async (ready) => {
     const { lab, ends } = ready;
-    const applying = lab.apply(ready.plan, ready.systems);
-    await applying.says(PROGRESS[moment]);
-    const struck = performance.now();
-    if (after !== "controller alive") applying.kill();
-    if (how === "told to") await lab.reboot(node);
-    else {
+    let struck = 0;
+    const strike = async (run: Started): Promise<void> => {
+      struck = performance.now();
+      if (after !== "controller alive") run.kill();
+      if (how === "told to") return lab.reboot(node);
       await lab.cutPower(node);
       await lab.givePower(node);
-    }
+    };
+    // A reboot leaves nothing to undo, but one that came too late must not split the fleet either.
+    const undo = async (): Promise<void> => {
+      if (after === "controller alive" && wholeOf(await fleetFacts(lab), ends) === "mixed")
+        throw new Error("a reboot during the confirmation left the fleet mixed");
+    };
+    const applying = await struckInWindow(ready, { moment, options: [], strike, undo });
     const up = differencesFrom(ends.old, await fleetFacts(lab, [node]));
     const isInWindow = after === "controller alive" || (await bootedWithRecord(ready, node));
     const ended = await applying.ended;
