@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Invariant, mapHosts, type Snapshot } from "#model/index.js";
 import { readInvariants } from "#plan/review/index.js";
+import { limitSize } from "#simulate/dataplane/index.js";
 import { twoNodes, withRules } from "../../../../test/builders/firewall-builder.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
 import { cellNamed, lanOf, onLan } from "../../../../test/run/run-parts.js";
@@ -38,6 +39,17 @@ function learn(before: Snapshot, now: Snapshot, invariants: readonly Invariant[]
 const closing = (port: number): string => `-A INPUT -p tcp -m tcp --dport ${port} -j DROP`;
 
 describe("What a run learns from its first host", () => {
+  it("fails the gate if the checks meet the limit of size", () => {
+    const now = cluster();
+    const findStated: Lesson["findStated"] = (from, to) => {
+      limitSize(20_000_000, "hops", 900);
+      return readInvariants([], now)(from, to);
+    };
+    expect(findFaults({ before: now, now, later: now, failed: [], ahead: [], findStated })).toEqual([
+      expect.stringContaining("too large to simulate"),
+    ]);
+  });
+
   it("includes rules that block the VRRP peers of the plan", () => {
     const now = cluster({ n2: ["-A INPUT -p 112 -j DROP"] });
     const vrrp = [SERVER, AGENT].map((host) => ({

@@ -1,6 +1,6 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
-import { grouped, type HostId, type Snapshot } from "#model/index.js";
+import { attempt, grouped, type HostId, ok, type Snapshot } from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
 import { type Cell, readCellTarget } from "#model/probes/index.js";
@@ -29,6 +29,13 @@ const MAX_LINES = 3;
 
 /** The faults that a phase has brought, or else those that the following phases would bring. */
 export function findFaults(lesson: Lesson): readonly string[] {
+  const found = attempt(() => ok(compareStates(lesson)));
+  if (found.ok) return found.value;
+  // Hosts have changed by now, so a fleet that is too large to check must fail the gate, and not end the program.
+  return lesson.failed.length > 0 ? [] : [found.error.message.replace(/\.$/, "")];
+}
+
+function compareStates(lesson: Lesson): readonly string[] {
   const { before, now, later, failed, ahead } = lesson;
   const known = new Set(findErrors(before, lesson).map(identityOf));
   const newIn = (state: Snapshot): readonly Finding[] =>

@@ -5,6 +5,8 @@ import {
   foldOverlays,
   type Host,
   type HostId,
+  InputError,
+  need,
   type Snapshot,
   tellOwners,
 } from "#model/index.js";
@@ -77,14 +79,13 @@ async function simulateRollback(
     const unread = collected.hosts.filter(({ outcome }) => outcome !== "whole").map(({ host }) => host);
     const needed = unread.filter((host) => steps.some((step) => step.host === host));
     if (needed.length > 0) return untested(`the state of ${fewQuoted(needed)} could not be read`);
-    const reading = readCollected(collected, "");
-    if (!reading.ok) return untested(reading.error.message.replace(/\.$/, ""));
-    const { snapshot } = reading.value;
+    const { snapshot } = need(readCollected(collected, ""));
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
     return evaluateRollback({ read, program, steps, failing }, { ...snapshot, hosts: live });
   } catch (error) {
+    if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
   }
 }
