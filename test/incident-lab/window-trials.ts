@@ -18,23 +18,32 @@ export interface Strike {
   /** Options for `apply`. */
   readonly options: readonly string[];
   readonly strike: (applying: Started) => Promise<void>;
-  readonly undo: () => Promise<void>;
+  readonly undo?: () => Promise<void>;
 }
 
 /** How often a fault may be injected too late on a busy machine. */
 const MOST_TRIES = 3;
 
 /** Injects the fault before the controller has decided anything. If the run was faster, it is undone and a new one started. */
-export async function struckInWindow({ lab, plan, systems }: ReadyLab, given: Strike): Promise<Started> {
+export async function struckInWindow(
+  { lab, plan, systems, ends }: ReadyLab,
+  given: Strike,
+): Promise<Started> {
   for (let tries = 0; tries < MOST_TRIES; tries += 1) {
     const applying = lab.apply(plan, systems, ...given.options);
     await applying.says(PROGRESS[given.moment]);
     await given.strike(applying);
     if (lastRun(lab.stateFolder)?.some(({ decision }) => decision === "confirm") !== true) return applying;
-    await applying.ended;
-    await given.undo();
+    const { code } = await applying.ended;
+    process.stdout.write(
+      `A fault came after the decision to confirm (exit code ${code}), and is repeated.\n`,
+    );
+    await given.undo?.();
     await lab.waitForEtcd();
+    const atNew = code === 0 ? await problemsAt(lab, ends.new) : [];
     await lab.rollback().ended;
+    const problems = [...atNew, ...differencesFrom(ends.old, await fleetFacts(lab))];
+    if (problems.length > 0) throw new Error(`after a late fault: ${problems.join("; ")}`);
   }
   throw new Error(`${MOST_TRIES} runs had decided before they were struck`);
 }
@@ -64,12 +73,7 @@ export function rebooted({ node, moment, how, after }: Reboot): Work {
       await lab.cutPower(node);
       await lab.givePower(node);
     };
-    // A reboot leaves nothing to undo, but one that came too late must not split the fleet either.
-    const undo = async (): Promise<void> => {
-      if (after === "controller alive" && wholeOf(await fleetFacts(lab), ends) === "mixed")
-        throw new Error("a reboot during the confirmation left the fleet mixed");
-    };
-    const applying = await struckInWindow(ready, { moment, options: [], strike, undo });
+    const applying = await struckInWindow(ready, { moment, options: [], strike });
     const up = differencesFrom(ends.old, await fleetFacts(lab, [node]));
     const isInWindow = after === "controller alive" || (await bootedWithRecord(ready, node));
     const ended = await applying.ended;
