@@ -59,6 +59,9 @@ describe("A kubeadm cluster gets a new IPv6 prefix, and gives it back", () => {
         await expectNoOutage(site, options, `pointsman rollback ${RUN}`, ROLLED_BACK);
         expect(await readState(site)).toBe(before);
       }
+    } catch (error) {
+      await site.dump();
+      throw error;
     } finally {
       await site.remove();
     }
