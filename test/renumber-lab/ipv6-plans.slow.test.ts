@@ -136,6 +136,36 @@ describe("A new IPv6 prefix for a cluster", () => {
   });
 });
 
+describe("The rollback of a change to etcd members that use IPv6", () => {
+  it("has no temporary address to add again, which would become the source", () => {
+    const entry = `hosts: role=node, ${NEW_PREFIX}, gateway: "2001:db8:20::254"`;
+    const files = ofKubeadm({ families: [6] }, entry);
+    files["gw/interfaces"] += "iface lan inet6 static\n  address 2001:db8:20::254/64\n";
+    const { back } = commandsOf(planChangeFile(files));
+    expect([...new Set(back.match(/addr add \S+/g))]).toEqual(["addr add 2001:db8:10::1/64"]);
+  });
+
+  const SPARE = '"2001:db8:10::99/64"';
+  const removeSpare = (spare: string, names = "[]"): string => {
+    const files = filesOf({ families: [6] }, `hosts: s1, addresses: { remove: [${SPARE}] }`, (text) =>
+      text.replace('"2001:db8:10::1/64"', `${spare}, $&`),
+    );
+    files["s1/config.yaml"] += `tls-san: ${names}\n`;
+    return whyOf(planLiveChange(files));
+  };
+
+  it("refuses the removal of an older address, which would come back as the source", () => {
+    expect(removeSpare(SPARE)).toMatch(
+      /^In a rollback, etcd on `s2` would reject `s1`.* from `2001:db8:10::99`/,
+    );
+  });
+
+  it("allows that if the address is deprecated or in the certificates", () => {
+    expect(removeSpare(`{ ${SPARE}: { lifetime: 0 } }`)).toBe("proved");
+    expect(removeSpare(SPARE, '["2001:db8:10::99"]')).toBe("proved");
+  });
+});
+
 describe("An IPv6 virtual IP", () => {
   const ENTRY = 'cluster: home, vip: "2001:db8:10::101"';
 

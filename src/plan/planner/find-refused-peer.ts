@@ -1,21 +1,32 @@
-import { type Cluster, type Host, type HostId, type StagedHost, viewOf } from "#model/index.js";
+import { type Cluster, type Host, type HostId, isRestart, type StagedHost, viewOf } from "#model/index.js";
 import { familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
-import { allowedStages, type ClaimedBatches, findEtcdMembers, type HostChange } from "#plan/search/index.js";
+import {
+  allowedStages,
+  type ClaimedBatches,
+  findEtcdMembers,
+  type HostChange,
+  type Phase,
+  type Staging,
+} from "#plan/search/index.js";
 import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
+import { goBack } from "./rollback.js";
 
 /**
  * Describes an etcd member that connects to a peer from an address missing from its certificates while servers are renumbered; null if
  * there is none. etcd refuses such a peer (pkg/transport/listener_tls.go, checkCertSAN), and no packet shows it. The plan gives moving
  * members both addresses, but a member that stays and has an interface in the new subnet connects from that interface. In IPv6, any
- * additional address may become the source.
+ * additional address may become the source, and so may one that a rollback adds again.
  */
 export function findRefusedPeer(claimed: ClaimedBatches): string | null {
-  const isAtRisk = ({ etcdMove, etcdPeer }: Host): boolean =>
-    etcdMove !== undefined || (etcdPeer !== undefined && isIPv6(etcdPeer));
+  const isAtRisk = (host: Host): boolean => host.etcdMove !== undefined || hasIpv6Peer(host);
   if (!claimed.changes.some(({ stages }) => stages.some(isAtRisk))) return null;
   return (
     claimed.clusters.map((cluster) => findInCluster(cluster, claimed)).find((why) => why !== null) ?? null
   );
+}
+
+function hasIpv6Peer({ etcdPeer }: Host): boolean {
+  return etcdPeer !== undefined && isIPv6(etcdPeer);
 }
 
 function findInCluster(
@@ -35,17 +46,45 @@ function findInCluster(
     (staging.changes.find(({ host }) => host === from)?.stages ?? [before.hosts.get(from)]).some(
       (stage) => stage?.etcdPeer === source,
     );
+  const findRefused = (states: readonly Members[]): Connection | undefined =>
+    states.flatMap(listConnections).find((connection) => !isCertified(connection));
+  const own = phases.filter(({ steps }) => steps.some(({ host }) => members.includes(host)));
   const passing = new Set(staging.changes.flatMap(listPassingStages));
-  for (let phase = 0; phase <= phases.length; phase += 1) {
-    // A stopped member makes no connections until its phase is over.
-    const running = allowedStages(staging, phases, phase).map(({ id, stages }) => ({
+  // A stopped member makes no connections until its phase is over.
+  const running = [...own.keys(), own.length].map((phase) =>
+    allowedStages(staging, own, phase).map(({ id, stages }) => ({
       id,
       stages: strategy === "live" ? lastingStages(stages, passing) : stages.slice(0, 1),
-    }));
-    const refused = listConnections(running).find((connection) => !isCertified(connection));
-    if (refused !== undefined) return describe(refused);
-  }
-  return null;
+    })),
+  );
+  const forward = findRefused(running);
+  if (forward !== undefined) return describe(forward);
+  // An IPv4 rollback restores the primary address.
+  if (!staging.hosts.some(hasIpv6Peer)) return null;
+  const back = findRefused(own.flatMap((_, last) => listRollbackStates(staging, own.slice(0, last + 1))));
+  return back === undefined
+    ? null
+    : `In a rollback, ${describe(back)}. Or deprecate the address in its config file first`;
+}
+
+/** The members, each with the stages that it can be in at one time. */
+type Members = readonly StagedHost[];
+
+/** Where the members rest while these phases are rolled back: after each phase, and when one of them restarts in it. */
+function listRollbackStates(staging: Staging, done: readonly Phase[]): readonly Members[] {
+  let members: Members = allowedStages(staging, done, done.length);
+  return [...done.keys()].reverse().map((phase) => {
+    members = allowedStages(staging, done, phase).map(({ id, stages: forward }, member) => {
+      const back = goBack(id, forward, members[member]?.stages.at(-1));
+      return { id, stages: back === null ? forward.slice(0, 1) : restingStages(back) };
+    });
+    return members;
+  });
+}
+
+function restingStages({ operations, stages }: HostChange): readonly Host[] {
+  const restarted = operations.flatMap((each, index) => (isRestart(each) ? (stages[index + 1] ?? []) : []));
+  return [...restarted, ...stages.slice(-1)];
 }
 
 /** Each address of a subnet needs such a command of its own. */
@@ -74,7 +113,7 @@ interface Connection {
   readonly source: Ip;
 }
 
-function listConnections(members: readonly StagedHost[]): readonly Connection[] {
+function listConnections(members: Members): readonly Connection[] {
   const peers = members.flatMap(({ id, stages }) =>
     [...new Set(stages.flatMap(({ etcdPeer }) => etcdPeer ?? []))].map((peer) => ({ to: id, peer })),
   );

@@ -208,7 +208,8 @@ function stageBack(
   };
 }
 
-function goBack(host: HostId, forward: readonly Host[], start: Host | undefined): HostChange | null {
+/** The rollback of one step, from `start` or else from its last stage; null if it has none. */
+export function goBack(host: HostId, forward: readonly Host[], start: Host | undefined): HostChange | null {
   const operations = revertOperations(forward);
   const stages = start === undefined ? forward.slice(-1) : [start];
   for (const operation of operations) {
