@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { openNetwork, type PlanResult } from "#commands/index.js";
-import { hostId, mapHosts } from "#model/index.js";
+import { type Host, hostId, mapHosts } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { guardedStepsOf, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
 import { type Network, noteMoves } from "#simulate/boot/index.js";
 import { storedPlan } from "../builders/control-plane.js";
@@ -57,6 +58,29 @@ function commandsOf(planned: PlanResult | string): { readonly forward: string; r
   };
 }
 
+/** The target of a kubeadm server that has another address, and what runs on it now. */
+function moveWithSecondAddress(
+  families: Ipv6Case["families"],
+  address: string,
+  running: Partial<Host>,
+): Host | undefined {
+  const open = (prefix: string): Network => {
+    const texts = Object.entries(ofKubeadm({ families, servers: 1 }, PREFIX)).map(([path, text]) => [
+      path,
+      text.replace('"2001:db8:10::1/64"', `$&,"${address}"`).replaceAll("2001:db8:10:", prefix),
+    ]);
+    const opened = withFiles(Object.fromEntries(texts), (tree) =>
+      openNetwork({ kind: "fleet", file: `${tree}/pointsman.yaml`, tree }),
+    );
+    if (!opened.ok) throw new Error(opened.error.message);
+    return opened.value;
+  };
+  const before = open("2001:db8:10:");
+  const snapshot = mapHosts(before.snapshot, (host) => (host.id === "s1" ? { ...host, ...running } : host));
+  const { after } = noteMoves({ before: { ...before, snapshot }, after: open("2001:db8:20:") });
+  return after.snapshot.hosts.get(hostId("s1"));
+}
+
 describe("A new IPv6 prefix for a cluster", () => {
   it.each<Ipv6Case>([{ families: [6, 4], backend: "host-gw" }, { families: [6] }])(
     "moves etcd if it uses IPv6: %j",
@@ -100,25 +124,18 @@ describe("A new IPv6 prefix for a cluster", () => {
     ["2001:db8:10::1", { oldIp: "2001:db8:10::1", newIp: "2001:db8:20::1" }],
     ["fd00:10::1", undefined],
   ])("moves a kubelet only if its own address is in the old one: %s", (nodeIpv6, second) => {
-    const open = (prefix: string): Network => {
-      const texts = Object.entries(ofKubeadm({ families: [4, 6], servers: 1 }, PREFIX)).map(
-        ([path, text]) => [
-          path,
-          text.replace('"2001:db8:10::1/64"', '$&,"fd00:10::1/64"').replaceAll("2001:db8:10:", prefix),
-        ],
-      );
-      const opened = withFiles(Object.fromEntries(texts), (tree) =>
-        openNetwork({ kind: "fleet", file: `${tree}/pointsman.yaml`, tree }),
-      );
-      if (!opened.ok) throw new Error(opened.error.message);
-      const components = [{ name: "kubelet", state: "running", nodeIpv6 }] as const;
-      return {
-        ...opened.value,
-        snapshot: mapHosts(opened.value.snapshot, (host) => ({ ...host, components })),
-      };
-    };
-    const { before } = noteMoves({ before: open("2001:db8:10:"), after: open("2001:db8:20:") });
-    expect(before.snapshot.hosts.get(hostId("s1"))?.owners?.moves?.second).toEqual(second);
+    const running = { components: [{ name: "kubelet", state: "running", nodeIpv6 }] } as const;
+    const moved = moveWithSecondAddress([4, 6], "fd00:10::1/64", running);
+    expect(moved?.owners?.moves?.second).toEqual(second);
+  });
+
+  it("moves an etcd member with its kubelet, although another address is listed first", () => {
+    const nodeIpv6 = "2001:db8:10::1";
+    const moved = moveWithSecondAddress([6], "2001:db8:10::99/64", {
+      components: [{ name: "kubelet", state: "running", nodeIpv6 }],
+      etcdPeer: parseIp(nodeIpv6) ?? expect.unreachable(),
+    });
+    expect([moved?.etcdPeer, moved?.owners?.moves?.own.newIp]).toEqual(["2001:db8:20::1", "2001:db8:20::1"]);
   });
 
   it("takes the virtual IP and the pools along", () => {

@@ -4,6 +4,7 @@ import {
   configuredAddresses,
   DISTRIBUTIONS,
   type Fleet,
+  factsOfService,
   familiesOfCluster,
   familyOfHost,
   type Host,
@@ -83,9 +84,13 @@ function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
       const given = componentOf(live, "kubelet")?.nodeIpv6;
       const stated = statedAddress(view, own, other) ?? followKubelet(given, live?.ipv6?.addresses, view);
       const nodeIp = addressOf(view, stated);
-      return nodeIp && view.owners
-        ? withWholeView(host, { ...view, owners: { ...view.owners, nodeIp } })
-        : host;
+      if (!nodeIp || !view.owners) return host;
+      const whole = withWholeView(host, { ...view, owners: { ...view.owners, nodeIp } });
+      // The same edit of kubeadm's files moves a kubelet and an etcd member that share an address.
+      const isShared = given !== undefined && live?.etcdPeer === given;
+      return isShared && factsOfService(host.owners?.service).storesAddresses
+        ? { ...whole, etcdPeer: nodeIp }
+        : whole;
     });
     return withHosts(own, noted);
   };
