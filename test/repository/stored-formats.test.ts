@@ -49,6 +49,16 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",
   },
+  "0.4.0": {
+    plan: "9d4857eae0f0",
+    run: "3a8c8120b67f",
+    rollback: "94b4e522941c",
+    watch: "d9af436dab4e",
+    snapshot: "609235efb663",
+    pins: "9d3565cde72f",
+    fleet: "508af1fbedbe",
+    change: "9df8343b9a6e",
+  },
 };
 
 const version = readPackageVersion();
