@@ -29,7 +29,7 @@ import { findClaims } from "./run-at-work.js";
 export interface InspectionRequest
   extends Pick<
     PreflightContext,
-    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "ofQuorums"
+    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "accepted" | "ofQuorums"
   > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan">;
   /** The hosts as they are. */

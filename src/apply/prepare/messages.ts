@@ -153,7 +153,9 @@ export const say = {
   checksFailed: fails("refused", (checks: readonly PreflightCheck[]) => {
     const [first, ...rest] = checks;
     const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");
-    const skips = checks.map(({ name }) => `--skip-check ${name}`).join(" ");
+    const skips = checks
+      .flatMap(({ name, waivers }) => waivers?.map((one) => `--accept ${one}`) ?? `--skip-check ${name}`)
+      .join(" ");
     // A host checks its guarded change again when it is armed.
     if (checks.every(({ name }) => name !== "guarded"))
       hints.push(`To apply anyway, pass \`${skips}\`; the journal records this.`);

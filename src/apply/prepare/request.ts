@@ -65,6 +65,8 @@ export interface ApplyRequest extends RunSurroundings {
   /** Whether a fix may pin an ARP entry on a neighbour, to reach a lost host. */
   readonly mayPinArp?: boolean;
   readonly skippedChecks: readonly string[];
+  /** The names of single findings of the checks that do not stop the run. Missing: none. */
+  readonly accepted?: readonly string[];
   /** A maintenance window such as `Sat 22:00-23:30`: the run must end before it does; null: any time. */
   readonly window: string | null;
   /** Reports what is being checked before the run can begin, which may take a while. */

@@ -26,6 +26,7 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly allPairs?: true;
   readonly drain?: true;
   readonly skipCheck?: readonly string[];
+  readonly accept?: readonly string[];
   readonly window?: string;
   readonly stopUnit?: readonly string[];
   readonly pinArp?: true;
@@ -54,6 +55,11 @@ export function addApplyOptions(command: Command): Command {
     )
     .option("--all-pairs", "test all pairs of hosts (default: a sample above 16 hosts)")
     .option("--skip-check <name>", "skip a pre-flight check; the journal records this", gather)
+    .option(
+      "--accept <name>",
+      "accept one thing that stopped the run, by the name that the stop printed",
+      gather,
+    )
     .optionsGroup("What is written to the hosts:")
     .addOption(
       new Option(
@@ -90,6 +96,7 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
     stopUnits: options.stopUnit ?? [],
     mayPinArp: options.pinArp === true,
     skippedChecks: options.skipCheck ?? [],
+    accepted: options.accept ?? [],
     window: options.window ?? null,
   };
 }

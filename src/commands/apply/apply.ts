@@ -159,9 +159,16 @@ async function inspection(
   });
   const prepared = { ...given, ...evaluated.value, program: quorums.program };
   request.tell?.(say.inspectionsBefore());
-  const { skippedChecks: skipped, clock } = request;
+  const { skippedChecks: skipped, accepted = [], clock } = request;
   const checks = await inspectBefore(
-    { ...prepared, skipped, ofQuorums: quorums.findings, live: fits.value.snapshot, now: clock.now },
+    {
+      ...prepared,
+      skipped,
+      accepted,
+      ofQuorums: quorums.findings,
+      live: fits.value.snapshot,
+      now: clock.now,
+    },
     hosts,
   );
   if (!checks.ok) return checks;

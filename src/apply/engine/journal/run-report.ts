@@ -15,6 +15,8 @@ export interface PreflightCheck {
   readonly hint: string;
   /** `no-host`: skipped because it does not concern this plan. */
   readonly reason?: "no-host";
+  /** What `--accept` takes: one name for each thing that was found. */
+  readonly waivers?: readonly string[];
 }
 
 /** Work that a plan names and no run does, by the kind of its caveat. */

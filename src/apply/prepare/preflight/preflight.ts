@@ -4,6 +4,7 @@ import { quoted } from "#model/text/index.js";
 import type { CheckContext, PreflightContext, PreflightFinding, PreflightRule } from "./checks/check.js";
 import { failed } from "./checks/finding.js";
 import { CHECKS, OF_WORKING_NETWORK } from "./checks.js";
+import { listUnusedWaivers, waive } from "./waivers.js";
 
 /** Names of all checks, in the order in which they are made. */
 export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.map(({ name }) => name);
@@ -21,7 +22,7 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
     (check) => context.program.fix === undefined || !OF_WORKING_NETWORK.includes(check),
   );
   for (const check of checks) results.push(...(await inspect(check, shared)));
-  return results;
+  return [...results, ...listUnusedWaivers(results, context.accepted ?? [])];
 }
 
 function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {
@@ -40,7 +41,7 @@ async function inspect(check: PreflightRule, context: CheckContext): Promise<rea
         hint: "",
       },
     ];
-  const findings = await inspectSafely(check, context);
+  const findings = (await inspectSafely(check, context)).map((found) => waive(found, context.accepted ?? []));
   return WORST_FIRST.flatMap((outcome) => told(name, outcome, findings));
 }
 
@@ -68,5 +69,7 @@ function told(
     return hosts.length === 0 ? same[0].detail : `On ${quoted(hosts)}: ${same[0].detail}`;
   });
   const hint = [...new Set(own.flatMap((finding) => finding.hint || []))].join(" ");
-  return [{ name, outcome, detail: details.join(" "), hint, ...(first.reason && { reason: first.reason }) }];
+  const waivers = [...new Set(own.flatMap(({ waiver }) => waiver ?? []))];
+  const more = { ...(first.reason && { reason: first.reason }), ...(waivers.length > 0 && { waivers }) };
+  return [{ name, outcome, detail: details.join(" "), hint, ...more }];
 }

@@ -38,6 +38,8 @@ export interface PreflightContext {
   readonly nowMs: () => number;
   /** Names of checks that the operator does not want. */
   readonly skipped: readonly string[];
+  /** Names of findings that the operator accepts. Missing: none. */
+  readonly accepted?: readonly string[];
 }
 
 /** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */
@@ -74,7 +76,9 @@ export interface PreflightRule {
 }
 
 /** A check's finding, on one host or overall; a check's findings are reported together, worst first. */
-export type PreflightFinding = Omit<PreflightCheck, "name"> & {
+export type PreflightFinding = Omit<PreflightCheck, "name" | "waivers"> & {
+  /** The name by which `--accept` lets this failure pass. It names one thing, never a kind, and needs no quotes in a shell. */
+  readonly waiver?: string;
   /** Set if `detail` omits the host, so that hosts with the same finding can share it. */
   readonly host?: HostId;
 };
