@@ -232,7 +232,8 @@ ${invariants}
     });
 
   it.each([
-    ["unknown", "up ip route add 10.5.0.0/24 via 10.0.0.1"],
+    ["proved", "up ip route add 10.5.0.0/24 via 10.0.0.1"],
+    ["unknown", "up ip route add 10.9.0.2/32 via 10.0.0.1"],
     ["refused", "up ip route add blackhole 10.0.0.12"],
   ])("a plan is %s for `%s`", (kind, line) => {
     expect(change({ "after/a": host(11, 12, line) }).outcome.kind).toBe(kind);

@@ -37,10 +37,6 @@ describe("Unknown flows to another site", () => {
       "the site is public and the new gateway leads to the internet",
       { far: "203.0.113", forwards: "default" },
     ],
-    [
-      "only a route to another network is added",
-      { change: "routes: { add: [10.7.0.0/24 via 10.0.0.1] }", forwards: "" },
-    ],
   ])("are a caveat if %s", (_, site) => {
     expect(plan(site)).toMatchObject({
       outcome: { kind: "proved" },
@@ -51,6 +47,13 @@ describe("Unknown flows to another site", () => {
           notCovered: "traffic beyond `r1`, `r2`",
         },
       ]),
+    });
+  });
+
+  it("are not mentioned if only a route to another network is added", () => {
+    expect(plan({ change: "routes: { add: [10.7.0.0/24 via 10.0.0.1] }", forwards: "" })).toMatchObject({
+      outcome: { kind: "proved" },
+      caveats: [],
     });
   });
 

@@ -173,13 +173,19 @@ describe("A host with an unread module", () => {
     ["becomes the gateway", "gateway: 10.0.0.2", "", "unknown"],
     ["gets another route", "routes: { add: [10.0.0.2/32 via 10.0.0.8] }", "", "unknown"],
     ["sees another MTU", "mtu: 1400", "", "unknown"],
-    ["is the operator's", "gateway: 10.0.0.8", "operator: b", "unknown"],
+    ["is the operator's", "gateway: 10.0.0.8", "operator: b", "proved"],
+    [
+      "is the operator's, and is rerouted",
+      "routes: { add: [10.0.0.2/32 via 10.0.0.8] }",
+      "operator: b",
+      "unknown",
+    ],
     ["is a node", "gateway: 10.0.0.8", "clusters: { c: { servers: [a], agents: [b] } }", "unknown"],
     [
       "is named by an invariant",
       "gateway: 10.0.0.8",
       "invariants: [{ flow: { from: b, to: a }, expect: delivered, why: x }]",
-      "unknown",
+      "proved",
     ],
   ])("that %s", (_, change, fleet, kind) => {
     const result = planBeside(change, fleet, "10.0.0.9");
@@ -398,22 +404,28 @@ it.each([
 });
 
 it.each([
-  ["a", "proved"],
-  ["b", "unknown"],
-])("With a tunnel between `b` and `c`, a new gateway for `%s` is %s", (changed, kind) => {
-  const host = (last: number) => `{ networking = { defaultGateway = "10.0.0.9";
+  ["a", false],
+  ["b", true],
+])(
+  "With a tunnel between `b` and `c`, a new gateway for `%s` leaves the tunnel out: %s",
+  (changed, isLeftOut) => {
+    const host = (last: number) => `{ networking = { defaultGateway = "10.0.0.9";
     interfaces.eth0.ipv4.addresses = [{ address = "10.0.0.${last}"; prefixLength = 24; }];
     ${last === 1 ? "" : `wireguard.interfaces.wg0.ips = [ "10.7.0.${last}/24" ];`} }; }`;
-  const result = planChangeFile({
-    "pointsman.yaml": `${site("")["pointsman.yaml"]}`
-      .replace("flake", "a")
-      .replace("flake.nix }] }", "b.nix }] }\n  c: { os: nixos, configuration: [{ nixos: c.nix }] }")
-      .replace("ports: [", "ports: [{ host: c, link: eth0 }, "),
-    ...{ "a.nix": host(1), "b.nix": host(2), "c.nix": host(3) },
-    "change.yaml": `version: 1\nchanges: [{ hosts: ${changed}, gateway: 10.0.0.8 }]\n`,
-  });
-  expect(result).toMatchObject({ outcome: { kind } });
-});
+    const result = planChangeFile({
+      "pointsman.yaml": `${site("")["pointsman.yaml"]}`
+        .replace("flake", "a")
+        .replace("flake.nix }] }", "b.nix }] }\n  c: { os: nixos, configuration: [{ nixos: c.nix }] }")
+        .replace("ports: [", "ports: [{ host: c, link: eth0 }, "),
+      ...{ "a.nix": host(1), "b.nix": host(2), "c.nix": host(3) },
+      "change.yaml": `version: 1\nchanges: [{ hosts: ${changed}, gateway: 10.0.0.8 }]\n`,
+    });
+    expect(result).toMatchObject({ outcome: { kind: "proved" } });
+    expect(typeof result !== "string" && result.file?.notCovered?.includes("the tunnel `wg0`")).toBe(
+      isLeftOut,
+    );
+  },
+);
 
 it("An unknown value in a shared module names every host that it makes unknown", () => {
   expect(notesOf(site("networking.interfaces.eth0.mtu = inputs.board.mtu;"))).toMatchObject([

@@ -8,6 +8,7 @@
  * Folders:
  * - `guests`: what a host's unlisted guests can reach, and what they lose in a change.
  * - `independent`: the interfaces and routes that no flow meets together, whose stages the proof may join.
+ * - `reach`: which flows a change can affect, if the model follows them only in part.
  * - `switch`: what a change needs of the switches, and the trial that tests it first.
  */
 
@@ -60,10 +61,12 @@ export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
 export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";
 export { familiesOf, isExplained, type MeasuredFlow, rateMeasured, rateNetwork } from "./rate-measured.js";
+export { type FlowReach, findReach } from "./reach/find-reach.js";
+export { findOtherTreatment } from "./reach/same-treatment.js";
+export { leadsAlike } from "./reach/ways.js";
 export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { describeBackProblem, evaluateRollback } from "./rollback.js";
 export { podLifeUnder } from "./running-pods.js";
-export { findOtherTreatment, leadsAlike } from "./same-treatment.js";
 export { settleEnds } from "./settle-ends.js";
 export { listExpiring } from "./settle-leases.js";
 export { surveyUnknown } from "./survey-unknown.js";

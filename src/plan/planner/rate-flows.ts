@@ -239,6 +239,18 @@ export function stageHosts(before: Snapshot, changes: readonly HostChange[]): re
   return [...before.hosts.values()].map((host) => ({ id: host.id, stages: stages.get(host.id) ?? [host] }));
 }
 
+/** The same with each host's target as its last stage, because a reboot may leave it in another state than the commands do. */
+export function stageWithTarget({
+  before,
+  after,
+  changes,
+}: Pick<ChangeToRate, "before" | "after" | "changes">): readonly StagedHost[] {
+  return stageHosts(before, changes).map(({ id, stages }) => ({
+    id,
+    stages: [...stages, after.hosts.get(id) ?? []].flat(),
+  }));
+}
+
 /** Whether a flow is delivered whatever the kernel chooses. */
 export function isDelivered(verdicts: readonly Verdict[] | undefined): boolean {
   return verdicts?.length === 1 && verdicts[0] === "delivered";

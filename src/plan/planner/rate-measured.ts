@@ -13,7 +13,6 @@ import {
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
-import { findDeviceReplies } from "./device-replies.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
@@ -25,9 +24,10 @@ import {
   type RatedChange,
   rateFlows,
   stageHosts,
+  stageWithTarget,
 } from "./rate-flows.js";
-import { findOtherTreatment } from "./same-treatment.js";
-import { findUnaffectedFlows, isPartlyKnown } from "./unaffected-flows.js";
+import { findBlockingHost } from "./reach/blocking-host.js";
+import { findOtherTreatment } from "./reach/same-treatment.js";
 
 /** A measured flow that does not behave as modelled. */
 export interface MeasuredFlow extends Flow {
@@ -57,15 +57,8 @@ export function rateMeasured(change: MeasuredChange): RatedChange {
 
 function rateIpv4(change: MeasuredChange): RatedChange {
   const rated = rateFamily(change);
-  if (![...change.before.hosts.values()].some(isPartlyKnown)) return rated;
-  let isLeftAlone: ((flow: Flow) => boolean) | undefined;
-  let isDeviceReply: ((flow: Flow) => boolean) | undefined;
-  return leaveOut(rated, (flow) => {
-    if (!isUnknown(rated, flow, "before") || rated.invariantOf(flow) !== null) return false;
-    isDeviceReply ??= findDeviceReplies(change);
-    isLeftAlone ??= findUnaffectedFlows(change, rated.outside);
-    return isLeftAlone(flow) || isDeviceReply(flow);
-  });
+  const findBlocking = findBlockingHost(change, rated);
+  return leaveOut(rated, (flow) => isUnknown(rated, flow, "before") && findBlocking(flow) === null);
 }
 
 /** Rates a network as it is, in IPv6 too if some host's was read. */
@@ -169,16 +162,17 @@ interface Corrected {
 }
 
 function buildEvaluator(
-  { alike: { staged } }: RatedChange,
-  { after }: ChangeToRate,
+  rated: RatedChange,
+  change: ChangeToRate,
 ): (flow: Flow, seen: MeasuredFlow["observed"], modelled: EndVerdicts) => Corrected {
-  const withTarget = staged.map(({ id, stages }) => ({
-    id,
-    stages: [...stages, after.hosts.get(id) ?? []].flat(),
-  }));
-  const findOther = findOtherTreatment(withTarget);
+  const findOther = findOtherTreatment(stageWithTarget(change));
+  const findBlocking = findBlockingHost(change, rated);
   const known = new Map<string, HostId | null>();
-  const findTouching = (flow: Flow): HostId | null => cached(known, nameOf(flow), () => findOther(flow));
+  // If the model has no path at all, the flow may take any.
+  const findTouching = (flow: Flow): HostId | null =>
+    isUnknown(rated, flow, "before")
+      ? findBlocking(flow)
+      : cached(known, nameOf(flow), () => findOther(flow));
   return (flow, seen, modelled) => {
     if (seen === "lost") return { ends: { ...modelled, before: ["lost"] }, rating: { worksBefore: false } };
     // If the kernel has a choice, the flow is already at risk: only a target that leaves it no path makes things worse.

@@ -24,9 +24,10 @@ import {
   stageIn,
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
-import { findUnstatedExit, findUnstatedFlows } from "#simulate/boot/index.js";
+import { findUnstatedFlows } from "#simulate/boot/index.js";
 import { evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
 import { caveat } from "./messages.js";
+import { findUnprovedFlows } from "./unproved-flows.js";
 
 /** The fields that a plan file also stores. */
 type Expected = Pick<ExpectedFlow, "to" | "during" | "after"> & { readonly from: string };
@@ -61,22 +62,8 @@ export function findFreedFlows(
   return [
     ...clusters.flatMap((cluster) => partedMembers(cluster, freed)),
     ...byInvariant(freed),
-    ...findOtherSites(plan),
+    ...findUnprovedFlows(plan),
   ];
-}
-
-/** A proved plan has unknown flows to other sites only if it left them out. */
-function findOtherSites({ change, phases }: FlowsOfPlan): readonly Caveat[] {
-  const unknown = phases[0]?.expected.filter(({ during }) => during.includes("unknown")) ?? [];
-  if (unknown.length === 0) return [];
-  const world = buildWorldIn(change.before, IPV4);
-  const isUnasked = findUnstatedFlows(stageHosts(change.before, []), change.before.segments);
-  const exits = unknown.flatMap((line) => {
-    const to = parseIp(line.to);
-    const flow = to === null ? null : { from: hostId(line.from), to };
-    return flow === null || isUnasked(flow) ? [] : (findUnstatedExit(world, flow) ?? []);
-  });
-  return exits.length === 0 ? [] : [caveat.unstatedRoutes([...new Set(exits)])];
 }
 
 function listFreed(

@@ -21,6 +21,11 @@ export const caveat = {
     message: `Traffic beyond ${fewHosts(hosts)} is not proved where it takes a tunnel, or a route that the fleet file does not state.`,
     notCovered: `traffic beyond ${fewHosts(hosts)}`,
   }),
+  tunnel: (tunnel: string, hosts: readonly HostId[]): Caveat => ({
+    kind: "partly-read",
+    message: `Traffic through \`${tunnel}\` on ${fewHosts(hosts)} is not proved. The change affects the network under that tunnel, and the model cannot follow its packets.`,
+    notCovered: `the tunnel \`${tunnel}\``,
+  }),
   podNetwork: (cluster: string, distribution: string, cni: string | null): Caveat => ({
     kind: "distribution",
     message: `Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,

@@ -5,8 +5,9 @@ import { type ExpectedFlow, findIpv6Standing } from "#plan/planner/index.js";
 import { type HostChange, isWiringHost } from "#plan/search/index.js";
 import { ownedAddresses } from "#simulate/dataplane/index.js";
 import { caveat } from "./messages.js";
+import { listAffected } from "./unproved-flows.js";
 
-/** What a change may do to IPv6 without a proof: all of it, or the flows to hosts that are unknown. */
+/** What a change may do to IPv6 without a proof: all of it, or the unknown flows to hosts that it can affect. */
 export function findIpv6Caveats(
   { before, changes }: { readonly before: Snapshot; readonly changes: readonly HostChange[] },
   phases: readonly {
@@ -24,7 +25,7 @@ export function findIpv6Caveats(
     );
     return [caveat.ipv6(touched.map(({ host }) => host))];
   }
-  const owned = new Set(ownedAddresses(snapshotIn(before, IPV6).hosts.values()).map(formatIp));
-  const unknown = flows.find(({ to, during }) => owned.has(to) && during.includes("unknown"));
-  return unknown === undefined ? [] : [caveat.unknownIpv6(unknown.from, unknown.to)];
+  const owned = new Set(ownedAddresses(snapshotIn(before, IPV6).hosts.values()));
+  const unknown = listAffected({ before, changes }, flows, IPV6).find(({ to }) => owned.has(to));
+  return unknown === undefined ? [] : [caveat.unknownIpv6(unknown.from, formatIp(unknown.to))];
 }

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
-import { buildHost, type HostSketch, ip } from "../../../test/builders/fleet-builder.js";
+import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { findOtherTreatment } from "./same-treatment.js";
 
 const link = (...addresses: string[]): NonNullable<HostSketch["links"]> => ({
@@ -41,12 +41,20 @@ describe("findOtherTreatment", () => {
     expect(other(then, to)).toBe(found);
   });
 
-  it("assumes that a host whose rules match more than addresses treats every flow differently", () => {
-    const rules = [{ ...buildHost("a", NOW).rules[0], mark: { value: 1, mask: 1 } }] as Host["rules"];
-    const [now, then] = [["default via 10.0.0.8"], ["default via 10.0.0.9"]].map((routes) =>
-      buildHost("a", { ...NOW, routes, rules: [...buildHost("a", NOW).rules, ...rules] }),
+  it.each([
+    ["10.9.0.0/24", "a"],
+    ["10.8.0.0/24", null],
+  ])("follows a rule for marked packets into a table whose route to %s changes", (network, found) => {
+    const { rules } = buildHost("a", NOW);
+    const action = { kind: "lookup", table: 7, suppressPrefixLength: null } as const;
+    const marked = rules
+      .slice(0, 1)
+      .map((rule) => ({ ...rule, priority: 9, mark: { value: 1, mask: 1 }, action }));
+    const stages = ["10.0.0.8", "10.0.0.9"].map((gateway) =>
+      buildHost("a", { ...NOW, routes: [`${network} via ${gateway} table 7`], rules: [...rules, ...marked] }),
     );
-    const staged = [{ id: hostId("a"), stages: [now, then].filter((stage) => stage !== undefined) }];
-    expect(findOtherTreatment(staged)({ from: hostId("a"), to: ip("10.0.0.7") })).toBe("a");
+    expect(findOtherTreatment([{ id: hostId("a"), stages }])({ from: hostId("a"), to: ip("10.9.0.7") })).toBe(
+      found,
+    );
   });
 });
