@@ -15,6 +15,7 @@ import { renderSteps } from "#plan/steps/index.js";
 import { alikeInPhase } from "./alike-hosts.js";
 import { buildRenumber, buildUnjoin, inAllStages, questionIn } from "./family-question.js";
 import { foreseeMoves } from "./foresee-moves.js";
+import { findIdleHosts } from "./independent/idle-hosts.js";
 import { joinStages } from "./independent/join-stages.js";
 import { findHostFlows, listFollowed } from "./moving-hosts.js";
 import type { RatedChange } from "./rate-flows.js";
@@ -173,6 +174,8 @@ function answer(
     mayOverstate,
     mayPause: (flow) => rated.rate(flow).stated !== "delivered",
     labels: moved,
+    // A large crowd has too few flows to repay the search for them.
+    ...(alike.crowd?.isLarge !== true && { idleFor: findIdleHosts(question, () => listFollowed(rated)) }),
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
     ...alikeInPhase(alike, question, joined.joinings),
     maxWalks: allowed,

@@ -1,4 +1,4 @@
-import type { Recollection, Requirement, StagedHost } from "#model/index.js";
+import { type HostId, memoized, type Recollection, type Requirement, type StagedHost } from "#model/index.js";
 import { isIPv6 } from "#model/ip/index.js";
 import {
   type FlowKind,
@@ -22,7 +22,7 @@ import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
 /** A world, and what it is compared with if it contains unknown firewalls. */
-export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate"> {
+export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate" | "idleFor"> {
   readonly world: World;
   readonly relation: Relation | null;
 }
@@ -66,7 +66,7 @@ export function evaluateFlowOverStates(
   budget: ProofBudget,
 ): EvaluatedFlow {
   const { bound } = kind;
-  if (bound?.verdicts == null) return evaluateAroundGaps(given, kind, budget);
+  if (bound?.verdicts == null) return evaluateWithoutIdle(given, kind, budget);
   const isGood = isGoodOverApproximation(given.world, kind, bound);
   if (isGood && isShownByEnds(bound)) return { ...DELIVERED, verdicts: new Set(bound.verdicts) };
   const world = narrowWorld(given.world, bound.trail);
@@ -118,6 +118,27 @@ function widen(hazard: RawCounterexample, narrow: World, whole: World): RawCount
   const still = [...narrow.hosts.keys()].filter((host) => narrow.hosts[host]?.stages.length === 1);
   return { ...hazard, stages, shown: new Map([...still.map((host) => [host, 0] as const), ...stages]) };
 }
+
+/** A host whose commands the flow cannot meet stays in its first stage. A counterexample is sought among all stages, to be the smallest. */
+function evaluateWithoutIdle(
+  given: Related,
+  kind: FlowKind<Requirement>,
+  budget: ProofBudget,
+): EvaluatedFlow {
+  const idle = given.idleFor?.(kind.key.to);
+  if (idle === undefined || idle.size === 0) return evaluateAroundGaps(given, kind, budget);
+  const short = evaluateAroundGaps({ ...given, world: holdStill(given.world)(idle) }, kind, budget);
+  return (short.hazard ?? short.unknown) === null ? short : evaluateAroundGaps(given, kind, budget);
+}
+
+const holdStill = memoized((world: World) =>
+  memoized(
+    (idle: ReadonlySet<HostId>): World => ({
+      ...world,
+      hosts: world.hosts.map((host) => (idle.has(host.id) ? { ...host, only: [0] } : host)),
+    }),
+  ),
+);
 
 /**
  * Any outcome is allowed while an end of the flow is in its cutover, and these are most states. They are searched only for one loss,

@@ -25,6 +25,8 @@ export interface PhaseProblem {
   readonly demandOf: (flow: Flow) => Requirement | null;
   /** Whether a flow may be lost while a host that it depends on is in a cutover. By default none may. */
   readonly mayPause?: (flow: Flow) => boolean;
+  /** The hosts whose commands in this phase no flow to an address can meet. By default there are none. */
+  readonly idleFor?: (to: Ip) => ReadonlySet<HostId>;
   /** Destinations that no host owns; each represents all addresses in the same prefixes. */
   readonly outside?: readonly Ip[];
   /** Also checks flows with full-size packets; needed if MTUs differ. */

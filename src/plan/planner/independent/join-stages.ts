@@ -39,15 +39,13 @@ const MIN_CHANGED = 5;
  * @param listTogether Gives the groups of addresses that one flow tries in turn.
  */
 export function joinStages(
-  { hosts, whole, segments }: Pick<PhaseQuestion, "hosts" | "whole" | "segments">,
+  question: Pick<PhaseQuestion, "hosts" | "whole" | "segments">,
   listTogether: () => readonly (readonly Ip[])[] = () => [],
 ): JoinedHosts {
+  const { hosts, whole } = question;
   const joinings = new Map<HostId, Joining>();
   const unjoined = { hosts, whole, joinings };
-  if (!whole.some(isBusy) || !hosts.every((host, index) => isPhaseOf(host, whole[index]))) return unjoined;
-  const known = partsOf(whole);
-  if (known.value === undefined) known.value = findParts(whole, segments, listTogether());
-  const parts = known.value;
+  const parts = whole.some(isBusy) ? openParts(question, listTogether) : null;
   if (parts === null) return unjoined;
   const pairs = whole.map((life, index) => {
     const host = hosts[index] ?? life;
@@ -62,6 +60,17 @@ export function joinStages(
   });
   if (joinings.size === 0) return unjoined;
   return { hosts: pairs.map(({ host }) => host), whole: pairs.map(({ life }) => life), joinings };
+}
+
+/** The independent parts of a question's fleet; null if it has none, or if its phase has stages that the whole change lacks. */
+export function openParts(
+  { hosts, whole, segments }: Pick<PhaseQuestion, "hosts" | "whole" | "segments">,
+  listTogether: () => readonly (readonly Ip[])[],
+): FleetParts | null {
+  if (!hosts.every((host, index) => isPhaseOf(host, whole[index]))) return null;
+  const known = partsOf(whole);
+  if (known.value === undefined) known.value = findParts(whole, segments, listTogether());
+  return known.value;
 }
 
 /** All phases of one order have the same list. */
@@ -100,7 +109,8 @@ function isPhaseOf(host: StagedHost, life: StagedHost | undefined): boolean {
   return isSameList(own, (host.way ? everyStage(life) : life.stages).slice(0, own.length));
 }
 
-function listChanged(host: StagedHost, parts: FleetParts): readonly FleetPart[] {
+/** For each stage of a host, the part that the command before it changes. */
+export function listChanged(host: StagedHost, parts: FleetParts): readonly FleetPart[] {
   return everyStage(host).map((stage, at, all) => {
     const [before, operation] = [all[at - 1], host.way?.operations[at - 1]];
     const [first = null, ...others] = before && operation ? listParts(before, operation, stage, parts) : [];
