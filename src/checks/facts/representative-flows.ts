@@ -92,7 +92,7 @@ export function classesOf(
 ): readonly Group<Host>[] {
   const hosts = [...foldOverlays(snapshot).hosts.values()];
   const staged = hosts.map((host) => ({ id: host.id, stages: [host] }));
-  const { names } = classifyHosts(staged, snapshot.segments);
+  const { names } = classifyHosts(staged, snapshot.segments, [], []);
   const nameOf = new Map(hosts.map(({ id }, index) => [id, names[index]]));
   return grouped(snapshot.hosts.values(), ({ id }) => `${nameOf.get(id)} ${labelOf(id)}`);
 }

@@ -25,3 +25,8 @@ export function withoutNewDnsServers(plan: PlanFile): PlanFile {
   const batches = plan.guarded.batches.map((steps) => steps.map(({ newDnsServers: _, ...step }) => step));
   return { ...plan, guarded: { ...plan.guarded, batches } };
 }
+
+/** Whether a plan's matrices come from a version whose classes told hosts with routes to different networks apart. */
+export function tellsRoutesApart({ tool }: PlanFile): boolean {
+  return /^0\.[1-3]\./.test(tool.version);
+}

@@ -40,6 +40,7 @@ import {
   type ReadPlan,
   sshPortsOf,
 } from "./read.js";
+import { tellsRoutesApart } from "./released-plans.js";
 import { type Replay, replayPlan, simulatedIn } from "./replay.js";
 import type { PlanFilePhase } from "./schema.js";
 import { findUntrueSwitchStep } from "./switch-steps.js";
@@ -114,6 +115,7 @@ function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: r
     invariants: invariantsOf(read.plan),
     measured: measuredOf(read.plan),
     pods: podLifeUnder([read.plan.strategy ?? "live"]),
+    tellsRoutesApart: tellsRoutesApart(read.plan),
   };
   const rated = rateMeasured(asked);
   const strategy = read.plan.strategy ?? "live";

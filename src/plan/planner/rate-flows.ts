@@ -4,6 +4,7 @@ import {
   type Host,
   type HostId,
   type Invariant,
+  networksOf,
   roleOf,
   type Snapshot,
   type StagedHost,
@@ -112,6 +113,8 @@ export interface ChangeToRate {
   readonly unlike?: ReadonlySet<HostId>;
   /** Defaults to `running`. */
   readonly pods?: PodLife;
+  /** Hosts with routes to different networks are never equivalent, as in the matrices that earlier versions stored. */
+  readonly tellsRoutesApart?: boolean;
 }
 
 /**
@@ -206,11 +209,12 @@ function statedOf(flow: Flow, invariant: Invariant | null): "delivered" | "lost"
 
 /** The classes of the change. A host's target state counts as an extra stage if it differs from the last one. */
 function classify(
-  { before, after, clusters, invariants, operator, sshPorts = new Map(), changes, unlike }: ChangeToRate,
+  change: ChangeToRate,
   staged: readonly StagedHost[],
   reaches: ReadonlySet<HostId>,
   { nodes, quorums }: { nodes: ReadonlyMap<HostId, ClusterNode> | null; quorums: QuorumFlows },
 ): FleetClasses {
+  const { before, after, clusters, invariants, operator, sshPorts = new Map(), changes, unlike } = change;
   const operationsOf = new Map(changes.map(({ host, operations }) => [host, operations]));
   const withTarget = staged.map(({ id, stages }) => {
     const target = after.hosts.get(id);
@@ -229,7 +233,17 @@ function classify(
       `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${ports.join()} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
     ];
   });
-  const classes = classifyHosts(withTarget, before.segments, [...sshPorts.values(), ...quorums.ports]);
+  const ofClusters = clusters.flatMap((cluster) => [
+    ...networksOf(cluster, "podCidr"),
+    ...networksOf(cluster, "serviceCidr"),
+  ]);
+  const special = change.tellsRoutesApart ? null : [...prefixesOf(invariants), ...ofClusters];
+  const classes = classifyHosts(
+    withTarget,
+    before.segments,
+    [...sshPorts.values(), ...quorums.ports],
+    special,
+  );
   return labelClasses(classes, staged, new Map(parts));
 }
 

@@ -6,6 +6,7 @@ import {
   type Segment,
   type StagedHost,
 } from "#model/index.js";
+import type { Prefix } from "#model/ip/index.js";
 import { buildNumbers, type FactsContext } from "./fact-words.js";
 import { findFixedNetworks } from "./fixed-networks.js";
 import { findHomes, type Homes } from "./homes.js";
@@ -30,19 +31,21 @@ export interface FleetClasses {
  * Groups interchangeable hosts. Exchanging two hosts of a group, with the names homed on them, maps the fleet onto itself, so a flow's
  * verdicts depend only on the groups of its ends. All hosts of a group have the same facts about themselves, and a host's fact about
  * another holds for that one's entire group: for every node of a full mesh, or for none. `ports` are the flows' ports other than
- * cluster ports and 22.
+ * cluster ports and 22. If the caller lists all networks that are `special` to it, hosts may also differ in networks that only they have
+ * a route to.
  */
 export function classifyHosts(
   hosts: readonly StagedHost[],
   segments: readonly Segment[],
   ports: readonly number[] = [],
+  special: readonly Prefix[] | null = null,
 ): FleetClasses {
   const rules = areAllUnlike(hosts) ? null : findRuleFacts(hosts.flatMap(everyStage), ports);
   if (rules === null) {
     const names = hosts.map((_, host) => `c${host}`);
     return { names, twins: names, homes: findHomes([]), named: new Set(hosts.keys()) };
   }
-  const homes = findHomes(hosts);
+  const homes = findHomes(hosts, special);
   const inRules = [...rules.values()].flatMap(({ names }) => names);
   const overlays = findOverlayTables(hosts);
   const subnets = [...overlays.tables.keys()].flatMap(({ nodes }) =>

@@ -3,6 +3,7 @@ import {
   cached,
   everyStage,
   firstPlace,
+  groupBy,
   type Host,
   rowOf,
   type StagedHost,
@@ -25,6 +26,7 @@ import {
   wideBitsOf,
 } from "#model/ip/index.js";
 import { isMacName, type Name, networkName, networkOfName, prefixOfName } from "./names.js";
+import { findRoutedNetworks } from "./routed-networks.js";
 
 /** The host that a name belongs to, by index, and which of that host's names it is. */
 export interface Home {
@@ -34,18 +36,30 @@ export interface Home {
 
 /**
  * The owners of a fleet's names. A name has a home if exactly one host claims it (its address, a MAC, or its address's network if no
- * other host has an address there), or if it is in a network that has a home. Exchanging two hosts exchanges the names homed on them,
+ * other host has an address there, or a network that only it has a route to), or if it is in a network that has a home. Exchanging two hosts exchanges the names homed on them,
  * position by position, and leaves all others unchanged.
  */
 export interface Homes {
   readonly homeOf: (name: Name) => Home | null;
   /** The homed network that contains an address or network, with the offset from its start, or null. */
   readonly placeInNetwork: (name: Name) => string | null;
+  /** The networks that are homed on a host because of its routes. */
+  readonly routedBy: (host: number) => readonly Prefix[];
 }
 
-/** Collects the claims of all hosts in all stages. */
-export function findHomes(hosts: readonly StagedHost[]): Homes {
+/**
+ * Collects the claims of all hosts in all stages.
+ *
+ * @param special The networks that the caller tells from others. If null, it may tell any apart, so routes claim none.
+ */
+export function findHomes(hosts: readonly StagedHost[], special: readonly Prefix[] | null = null): Homes {
   const claims = collectClaims(hosts);
+  const routed =
+    special === null ? [] : findRoutedNetworks(hosts, () => [...special, ...listClaimed(claims)]);
+  const routedBy = groupBy(routed, ({ host }) => host);
+  for (const [host, own] of routedBy)
+    for (const [place, { network }] of own.entries())
+      claims.set(networkName(network), { host, place: `route ${place}`, last: host });
   const networks = keepOwnNetworks(claims);
   const inside = new Map<Name, Home | null>();
   const homeOf = (name: Name): Home | null => {
@@ -57,7 +71,12 @@ export function findHomes(hosts: readonly StagedHost[]): Homes {
   return {
     homeOf,
     placeInNetwork: (name) => (networks === null ? null : (lieIn(networks, name)?.place ?? null)),
+    routedBy: (host) => routedBy.get(host)?.map(({ network }) => network) ?? [],
   };
+}
+
+function listClaimed(claims: ReadonlyMap<Name, Claim>): readonly Prefix[] {
+  return [...claims.keys()].flatMap((name) => (isMacName(name) ? [] : prefixOfName(name)));
 }
 
 /** A claimed name; `host` is SEVERAL if more than one host claims it. */
@@ -69,7 +88,7 @@ interface Claim {
 
 const SEVERAL = -1;
 
-function collectClaims(hosts: readonly StagedHost[]): ReadonlyMap<Name, Claim> {
+function collectClaims(hosts: readonly StagedHost[]): Map<Name, Claim> {
   const claims = new Map<Name, Claim>();
   hosts.forEach((host, index) => {
     let place = 0;

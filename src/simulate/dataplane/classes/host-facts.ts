@@ -15,6 +15,7 @@ import {
   vlansKey,
   type WireguardLink,
 } from "#model/index.js";
+import { isPublicIp } from "#model/ip/index.js";
 import { type FactsContext, FactWords, type Mention, word } from "./fact-words.js";
 import { narrowestAround } from "./fixed-networks.js";
 import { eachClaim } from "./homes.js";
@@ -54,7 +55,7 @@ export function buildFactsReader(context: FactsContext): (host: StagedHost, self
     const words = new FactWords(context, self);
     const lists = new HostLists(words, readers);
     const stages = everyStage(host).map((stage) => lists.read(stage));
-    const [claims, way] = [readClaims(context, host), wayText(words, host)];
+    const [claims, way] = [readClaims(context, host, self), wayText(words, host)];
     const key = [claims, way, rowsText(words, host.id), stages.join(";"), ...lists.texts].join("\n");
     const members = everyStage(host).map(({ etcdPeer, etcdMove }, stage) =>
       etcdPeer === undefined ? "" : `${stage} ${words.ordered(etcdPeer)} ${etcdMove?.isListed};`,
@@ -89,10 +90,14 @@ function entryText(words: FactWords, entry: Pick<Neighbour, "link" | "ip">): str
 }
 
 /** The host's own names: shared ones literally, the others by the network that contains them. */
-function readClaims({ homes, fixed }: FactsContext, host: StagedHost): string {
+function readClaims({ homes, fixed }: FactsContext, host: StagedHost, self: number): string {
   let text = "";
   const names = new Set<Name>();
   eachClaim(host, (name) => names.add(name));
+  for (const network of homes.routedBy(self)) {
+    names.add(networkName(network));
+    text += isPublicIp(network.address) ? " public" : " private";
+  }
   for (const name of names) {
     if (homes.homeOf(name) === null) text += ` ${name}`;
     else if (isMacName(name)) text += " mac";
