@@ -55,6 +55,7 @@ export {
 } from "./ipv6.js";
 export { buildLongestPrefixMatch, type LongestPrefixMatch } from "./longest-prefix-match.js";
 export { BROADCAST_MAC, linkLocalOf, type Mac, mac, parseMac } from "./mac.js";
+export { pickInside } from "./pick-inside.js";
 export {
   type Cidr,
   comparePrefixes,

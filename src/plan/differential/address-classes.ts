@@ -14,9 +14,10 @@ import {
   type LongestPrefixMatch,
   networksBetween,
   type Prefix,
+  pickInside,
   prefixKey,
 } from "#model/ip/index.js";
-import { clusterNetwork, pickInside } from "#plan/planner/index.js";
+import { clusterNetwork } from "#plan/planner/index.js";
 import { PART_OF_INTERNET } from "./negligible.js";
 import type { AddressClass } from "./packet-class.js";
 import { buildNeedsBothEnds } from "./paired-rules.js";

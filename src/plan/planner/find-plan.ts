@@ -184,6 +184,8 @@ function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOut
   const { changes } = outcome.change;
   const why = findTouchedLease(outcome.change, changes) ?? findLostRouteOption(changes);
   if (why !== null) return unproved(why);
+  const unknown = changes === asked.changes ? [] : findUnknownFlows(rateMeasured({ ...asked, changes }));
+  if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const risk = tryLeases({ ...asked, changes }, outcome);
   return risk === null ? outcome : unproved(risk.why, risk.flows);
 }

@@ -38,7 +38,7 @@ export { type AddressMoves, findAddressMoves, ownAddresses } from "./moving-host
 export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
 export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
 export { putOneHostFirst } from "./one-host-first.js";
-export { findOutsideAddresses, pickInside } from "./outside-addresses.js";
+export { findOutsideAddresses } from "./outside-addresses.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type {
   BrokenFlow,

@@ -79,7 +79,15 @@ function requireReach(text: string): readonly Invariant[] {
   const from = { kind: "host", host: hostId("n1") } as const;
   return prefix === null
     ? []
-    : [{ from, to: { kind: "prefix", prefix }, expect: "delivered", why: "backups" }];
+    : [
+        {
+          from,
+          to: { kind: "prefix", prefix },
+          expect: "delivered",
+          why: "backups",
+          source: { file: "pointsman.yaml", line: 1, column: 1 },
+        },
+      ];
 }
 
 it("Exchanging nodes together with the networks that only they route to changes no result", () => {

@@ -49,8 +49,8 @@ import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
 import { findQuorumFlows, type QuorumFlows } from "./quorum-flows.js";
+import { holdsTheSame } from "./reach/same-host.js";
 import type { PodLife } from "./running-pods.js";
-import { holdsTheSame } from "./same-host.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {

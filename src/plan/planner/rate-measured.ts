@@ -13,6 +13,7 @@ import {
 import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
+import { findBlockingHost } from "./blocking-host.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
@@ -26,7 +27,6 @@ import {
   stageHosts,
   stageWithTarget,
 } from "./rate-flows.js";
-import { findBlockingHost } from "./reach/blocking-host.js";
 import { findOtherTreatment } from "./reach/same-treatment.js";
 
 /** A measured flow that does not behave as modelled. */

@@ -17,7 +17,7 @@ import {
 import { defaultPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
-import { holdsTheSame } from "../same-host.js";
+import { holdsTheSame } from "./same-host.js";
 
 /** What the stages of one host differ in, by the packets that can tell. */
 export interface ReachOfHost {

@@ -5,9 +5,9 @@ import {
   type Ip,
   isOnEveryLink,
   isPublicIp,
+  pickInside,
   prefixKey,
 } from "#model/ip/index.js";
-import { pickInside } from "../outside-addresses.js";
 import type { ReachOfHost } from "./host-reach.js";
 import { findWay, listKeys } from "./ways.js";
 

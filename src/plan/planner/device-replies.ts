@@ -12,8 +12,8 @@ import {
 } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, packetsOf } from "#simulate/dataplane/index.js";
-import { type ChangeToRate, stageHosts } from "../rate-flows.js";
-import { isRouter } from "./routers.js";
+import { type ChangeToRate, stageHosts } from "./rate-flows.js";
+import { isRouter } from "./reach/routers.js";
 
 /**
  * Finds the flows from another subnet to a device with one interface and no stated route, such as a guest, that need not stop a plan.

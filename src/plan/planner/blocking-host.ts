@@ -1,10 +1,10 @@
 import { cached, type Flow, type HostId, roleOf } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
-import { type ChangeToRate, type RatedChange, stageWithTarget } from "../rate-flows.js";
 import { findDeviceReplies } from "./device-replies.js";
-import { findFarFlows } from "./far-flows.js";
-import { findReach } from "./find-reach.js";
+import { type ChangeToRate, type RatedChange, stageWithTarget } from "./rate-flows.js";
+import { findFarFlows } from "./reach/far-flows.js";
+import { findReach } from "./reach/find-reach.js";
 
 /**
  * For a flow that is unknown now, finds the host whose change makes that doubt stop the plan. Null if the change cannot affect the flow,
