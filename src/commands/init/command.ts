@@ -107,14 +107,13 @@ async function findFleet(
     return searchFiles(hosts, options, context);
   const reach = readHostOptions(options, context);
   const note = (text: string): void => context.note(`${text}\n`);
-  const remove = options.remove?.split(",").map((name) => name.trim()) ?? [];
   const listed = inventory === undefined ? [] : [...orFail(await readInventory(inventory, note))];
   const names = new Map(listed.map(([name, ssh]) => [ssh, name]));
   const result = orFail(
     await initFleet({
       hosts: [...hosts, ...names.keys()],
       names,
-      remove,
+      remove: namesToRemove(options),
       folder: ".",
       reach,
       now: new Date(),
@@ -141,6 +140,10 @@ async function findFleet(
     await keepMeasurement({ directory: result.snapshot, fleet: FLEET_FILE, reach }, context);
 }
 
+function namesToRemove({ remove }: InitOptions): readonly string[] {
+  return remove?.split(",").map((name) => name.trim()) ?? [];
+}
+
 /** A link that leads outside stops `init` before its first file, so that the files never disagree. */
 function checkPlaces(files: ReadonlyMap<string, string>): void {
   for (const path of files.keys()) resolveInside(".", path);
@@ -164,17 +167,12 @@ async function searchFiles(
 ): Promise<void> {
   if (hosts.length > 0)
     throw usageFailure(`\`--files\` takes no hosts, but \`${hosts[0]}\` was given.`, "Remove one of them.");
-  if (options.remove !== undefined)
-    throw usageFailure(
-      "`--remove` needs a fleet that was found over SSH, but this run only searches files.",
-      "Delete the host's config files, and run `pointsman init` again.",
-    );
   if (options.measure)
     throw usageFailure(
       "`--measure` needs hosts, but this run only searches files.",
       "Remove it, and run `pointsman verify` afterwards.",
     );
-  const result = orFail(initFromFiles("."));
+  const result = orFail(initFromFiles(".", namesToRemove(options)));
   checkPlaces(result.files);
   keepSettings(options, context);
   for (const [path, text] of result.files) await writeOutputFile(path, [text], { tree: "." });

@@ -10,6 +10,7 @@ import {
   isAddress,
   isNode,
   isSameMachine,
+  matchHosts,
   type NoLogin,
   type OpenFleetFile,
   realMacs,
@@ -25,6 +26,7 @@ import { withOperator } from "./find-operator.js";
 import type { InitLogins } from "./logins.js";
 import { askMachine, inspect, type Machine, withPins, withTraffic } from "./machine.js";
 import { say } from "./messages.js";
+import type { OwnHosts } from "./search-files.js";
 
 /** The input of a search. */
 export interface SearchRequest {
@@ -36,6 +38,8 @@ export interface SearchRequest {
   readonly known: OpenFleetFile["known"];
   /** Whether a neighbour is a router whose export the fleet file refers to. Such a router is neither queried nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
+  /** Looks for the operator's own config files. Called once, when the hosts are known. */
+  readonly findOwnHosts: (hasNixos: boolean) => OwnHosts;
   readonly note: (text: string) => void;
 }
 
@@ -46,6 +50,7 @@ export interface SearchResult {
   readonly states: ReadonlyMap<HostId, ReadonlyMap<string, string>>;
   /** Named hosts to which login failed, with the reason. */
   readonly silent: readonly SilentHost[];
+  readonly own?: OwnHosts;
 }
 
 /** Alternative destinations for one host that is not yet known. */
@@ -218,11 +223,17 @@ function withDomain(name: string, like: SshDestination): readonly string[] {
   return dot === -1 || name.includes(".") ? [] : [`${name}${like.host.slice(dot)}`];
 }
 
-function nameAll(
-  { known, logins, names }: SearchRequest,
+/** What naming takes from a search. */
+interface NamingRequest extends Pick<SearchRequest, "known" | "names" | "findOwnHosts"> {
+  readonly logins: Pick<InitLogins, "sshOf" | "isHere">;
+}
+
+/** Gives the machines and their neighbours the names that they have, or get, in the fleet file. */
+export function nameAll(
+  { known, logins, names, findOwnHosts }: NamingRequest,
   machines: readonly Machine[],
   strangers: readonly (Stranger & NoLogin)[],
-): Pick<SearchResult, "fleet" | "states"> {
+): Omit<SearchResult, "silent"> {
   const leases = new Map(
     machines.flatMap(({ survey }) => survey.leases.map(({ mac, name }) => [mac, name] as const)),
   );
@@ -230,10 +241,15 @@ function nameAll(
   const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
   const nodeNameOf = (ips: readonly Ip[]): readonly string[] =>
     nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
+  const own = findOwnHosts(machines.some(({ survey }) => survey.os === "nixos"));
+  const described = findDescribed(machines, strangers, own);
   const ids = chooseNames(
     [
-      ...hosts.map(({ state, survey, destination, macs }) => ({
+      ...hosts.map(({ state, survey, destination, macs }, index) => ({
         names: [
+          described[index] ?? "",
+          // nixos-rebuild selects the system of a flake by this name.
+          survey.files.has("/etc/nixos/flake.nix") ? survey.hostname : "",
           names?.get(destination.ssh) ?? "",
           ...nodeNameOf(inBothFamilies(state).addresses.map(({ ip }) => ip)),
           destination.host,
@@ -243,8 +259,9 @@ function nameAll(
         ip: inBothFamilies(state).addresses.find(({ scope }) => scope === "global")?.ip ?? null,
         isDevice: false,
       })),
-      ...strangers.map(({ mac, addresses, isGateway }) => ({
+      ...strangers.map(({ mac, addresses, isGateway }, index) => ({
         names: [
+          described[hosts.length + index] ?? "",
           ...nodeNameOf(addresses.map(({ ip }) => ip)),
           ...(mac === null ? [] : [leases.get(mac) ?? ""]),
           ...(isGateway ? ["gateway"] : []),
@@ -271,5 +288,27 @@ function nameAll(
   return {
     fleet: withOperator(found, devices, logins.isHere),
     states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
+    own,
   };
+}
+
+/** The names that the operator's own files have for the machines, and then for the neighbours. */
+function findDescribed(
+  machines: readonly Machine[],
+  strangers: readonly Stranger[],
+  own: OwnHosts,
+): readonly (string | undefined)[] {
+  const seen = [
+    ...machines.map(({ survey, destination, state }) => ({
+      hostname: survey.hostname,
+      name: destination.host,
+      addresses: inBothFamilies(state).addresses.map(({ ip }) => ip),
+    })),
+    ...strangers.map(({ addresses }) => ({
+      hostname: null,
+      name: null,
+      addresses: addresses.map(({ ip }) => ip),
+    })),
+  ];
+  return matchHosts(seen, own.hosts).map((host) => host?.name);
 }

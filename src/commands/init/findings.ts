@@ -2,7 +2,7 @@ import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import type { DescribedFleet, SkippedFile } from "#hosts/discover/index.js";
-import { tryParseJson } from "#model/index.js";
+import { tryParseJson, tryRead } from "#model/index.js";
 
 /** The findings of one run, stored with its snapshot. A later run uses them to tell what has changed and what the operator wrote. */
 export interface InitFindings {
@@ -36,7 +36,15 @@ export function renderFindings(findings: InitFindings): string {
 /** The findings that are committed with the fleet file. They let a checkout without snapshots tell edits from what `init` wrote. */
 export const SHARED_FINDINGS = ".pointsman-found.json";
 
-/** What earlier runs found, in this checkout or in another. The shared digests are committed with the copies, so they win. */
+/** The findings of the last search of the files, with what was measured. There is no snapshot to keep them in. */
+export const FILE_FINDINGS = ".pointsman-init.json";
+
+/** Reads them; null if they are missing or damaged. */
+export function findFileFindings(folder: string): InitFindings | null {
+  return parseFindings(tryRead(() => readFileSync(join(folder, FILE_FINDINGS), "utf8")) ?? "");
+}
+
+/** What earlier runs over SSH found, in this checkout or in another. The shared digests are committed with the copies, so they win. */
 export function findKnownFindings(folder: string): InitFindings | null {
   const own = findLastFindings(folder)?.findings ?? null;
   const shared = findSharedFindings(folder);
@@ -66,7 +74,7 @@ export function findLastFindings(
 }
 
 /** Reads what `renderFindings` wrote; null for any other text. */
-export function parseFindings(text: string): InitFindings | null {
+function parseFindings(text: string): InitFindings | null {
   const parsed = schema.safeParse(tryParseJson(text));
   return parsed.success ? (parsed.data as InitFindings) : null;
 }

@@ -4,7 +4,6 @@ import { type CollectReach, closeAfter, renderWiring } from "#hosts/collect/inde
 import {
   compareStates,
   copyOf,
-  describeState,
   type OpenFleetFile,
   openFleetFile,
   parseDestination,
@@ -26,11 +25,19 @@ import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.j
 import { type ComparedCopies, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
-import { findKnownFindings, type InitFindings, renderFindings, SHARED_FINDINGS } from "./findings.js";
+import {
+  FILE_FINDINGS,
+  findFileFindings,
+  findKnownFindings,
+  type InitFindings,
+  renderFindings,
+  SHARED_FINDINGS,
+} from "./findings.js";
 import { ignoreSnapshots } from "./ignore-snapshots.js";
 import { inheritBehind } from "./inherit-behind.js";
 import { openLogins } from "./logins.js";
 import { say } from "./messages.js";
+import { findOwnHosts } from "./search-files.js";
 import { type FleetFile, type UpdatedFleet, updateFleet } from "./update-fleet.js";
 
 /** What `init` is asked to do. */
@@ -86,7 +93,15 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   return closeAfter(openLogins(request.reach), async (logins) => {
     const { note, names } = request;
     const isExported = buildIsExported(request.folder, file.known);
-    const found = await findFleet({ logins, seeds: seeds.value, names, known: file.known, isExported, note });
+    const found = await findFleet({
+      logins,
+      seeds: seeds.value,
+      names,
+      known: file.known,
+      isExported,
+      note,
+      findOwnHosts: (hasNixos) => findOwnHosts(request.folder, file, hasNixos),
+    });
     return found.fleet.hosts.length === 0
       ? err(say.nobodyAnswered(found.silent))
       : write(request, file, found);
@@ -132,12 +147,9 @@ export function write(
   const last = findKnownFindings(folder);
   const updated = updateFleet({ folder, file, found: all, last, remove: request.remove ?? [] });
   if (!updated.ok) return updated;
-  const { found, fleet, text, described, example } = updated.value;
+  const { found, fleet, text, described, example, states, combined } = updated.value;
   const copies = updateCopies(folder, updated.value, last?.digests ?? {});
   const snapshot = newSnapshotFolder(FLEET_FILE, request.now.getTime());
-  // A host's data survives a run in which it does not answer.
-  const seen = Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)]));
-  const states = { ...last?.states, ...seen };
   const findings = { fleet: described, digests: { ...copies.digests, [EXAMPLE]: sha256Of(example) }, states };
   const examples = compareCopies(folder, [{ path: EXAMPLE, text: example }], last?.digests ?? {}).written;
   const state = [
@@ -150,6 +162,14 @@ export function write(
     // An operator who deletes the rule wants to commit snapshots.
     ...(existsSync(join(folder, SHARED_FINDINGS)) ? [] : ignoreSnapshots(folder, last === null)),
     [SHARED_FINDINGS, renderFindings({ ...findings, states: {} })],
+    ...(combined === null
+      ? []
+      : [
+          [
+            FILE_FINDINGS,
+            renderFindings({ digests: {}, ...findFileFindings(folder), states: {}, ...combined }),
+          ] as const,
+        ]),
     ...state.map(([path, content]) => [`${snapshot}/${path}`, content] as const),
     [`${snapshot}/found.json`, renderFindings(findings)],
   ]);

@@ -1,3 +1,5 @@
+import { readFileSync } from "node:fs";
+import { packagePath } from "#disk/index.js";
 import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import { collectSnapshot, collectTraffic, readCollected, scanForPins } from "#hosts/collect/index.js";
 import {
@@ -28,10 +30,11 @@ export interface Machine {
 /** A host with a slow disk or a large cluster; kubectl alone may wait for 8 s several times. */
 const SURVEY_MS = 90_000;
 const OPENING_MS = 120_000;
+const FLAKE_FUNCTIONS = packagePath("host/read/flake.sh");
 
 /** Asks a host what it is and how it is configured. */
 export async function askMachine(sessionOf: SessionOf, key: HostId): Promise<Result<HostSurvey, NoSession>> {
-  const script = `${TOOL_PATH}\n${SURVEY_SCRIPT}`;
+  const script = `${TOOL_PATH}\n${readFileSync(FLAKE_FUNCTIONS, "utf8")}${SURVEY_SCRIPT}`;
   const answer = await askHost(sessionOf, key, {
     script,
     words: [],

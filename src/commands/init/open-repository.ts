@@ -1,5 +1,5 @@
 import { readdirSync } from "node:fs";
-import { join } from "node:path";
+import { basename, join, resolve } from "node:path";
 import { maskTree } from "#formats/secrets/index.js";
 import type { Repository } from "#hosts/discover/index.js";
 import { cached, err, type Failure, ok, type Result, tryRead } from "#model/index.js";
@@ -47,4 +47,12 @@ function walk(root: string, most: number): readonly string[] {
     }
   }
   return found.map((path) => path.slice("./".length));
+}
+
+/** The directory's name, if it is a valid fleet name. */
+export function nameOf(folder: string): string {
+  const name = basename(resolve(folder))
+    .replaceAll(/[^A-Za-z0-9_.-]+/g, "-")
+    .replace(/^[^A-Za-z0-9]+/, "");
+  return /[A-Za-z]/.test(name) ? name.slice(0, 63) : "home";
 }

@@ -1,7 +1,8 @@
-import { basename, join, resolve } from "node:path";
+import { join } from "node:path";
 import {
   type DescribedFleet,
   describeFleet,
+  describeState,
   type FleetChange,
   type FoundFleet,
   type KnownFleet,
@@ -10,6 +11,7 @@ import {
   openFleetFile,
   renderExampleChange,
   stoppedUnitOf,
+  withOwnFiles,
 } from "#hosts/discover/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { FLEET_FILE } from "#workspace/index.js";
@@ -18,7 +20,9 @@ import type { SearchResult } from "./find-fleet.js";
 import type { InitFindings } from "./findings.js";
 import { isSpoilt, problemsOf } from "./fleet-problems.js";
 import { say } from "./messages.js";
+import { nameOf } from "./open-repository.js";
 import { removeHosts } from "./remove-hosts.js";
+import { withMeasured } from "./search-files.js";
 import { setSilentHostsAside } from "./silent-hosts.js";
 
 /** A directory's fleet file. */
@@ -46,6 +50,9 @@ export interface UpdatedFleet {
   /** Its fleet as it was described. */
   readonly fleet: FoundFleet;
   readonly described: DescribedFleet;
+  readonly states: InitFindings["states"];
+  /** The same with what only the operator's files describe; null unless the fleet came from those. */
+  readonly combined: Pick<InitFindings, "fleet" | "skipped"> | null;
   /** The SSH destinations of the hosts that are down. */
   readonly down: readonly string[];
   /** The text of the example change file. */
@@ -75,7 +82,8 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
   if (!opened.ok) return err(say.stillNamed(path, problemsOf(removed.text)));
   const file = opened.value;
   const { known } = file;
-  const found = withoutSilent(request.found, old.known, removed.names);
+  const all = withoutSilent(request.found, old.known, removed.names);
+  const found = { ...all, fleet: withOwnFiles(all.fleet, all.own?.hosts ?? [], known) };
   const { fleet: answered, hints, down } = setSilentHostsAside(found, known);
   const { fleet, keptCopies } = fillFromCopies(folder, answered);
   const fresh = describeFleet(fleet, known, file.name ?? nameOf(folder));
@@ -83,12 +91,19 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
     stoppedUnitOf(host, known.clusters) === null ? [] : [host.id],
   );
   const { described, absent } = keepAbsent(fresh, last?.fleet ?? null, known, stopped);
-  const { text, changes } = file.update(described, last?.fleet ?? null);
+  // A host's data survives a run in which it does not answer.
+  const states = {
+    ...last?.states,
+    ...Object.fromEntries(fleet.hosts.map((host) => [host.id, describeState(host)])),
+  };
+  const search = found.own?.search ?? null;
+  const whole = search === null ? described : withMeasured(search, { fleet: described, states });
+  const { text, changes } = file.update(whole, search?.last ?? last?.fleet ?? null);
   const problems = problemsOf(text);
   if (isSpoilt(old.text, text))
     return err(asked.length > 0 ? say.stillNamed(path, problems) : say.wouldSpoil(path, problems));
   const updated = openFleetFile(text);
-  const all = [...changesOf("removed", removed.names), ...changes, ...changesOf("missing", absent)];
+  const noted = [...changesOf("removed", removed.names), ...changes, ...changesOf("missing", absent)];
   return ok({
     text,
     listed: updated.ok ? updated.value.known.hosts.map(({ name }) => name) : [],
@@ -96,11 +111,13 @@ export function updateFleet(request: UpdateRequest): Result<UpdatedFleet, Failur
     found,
     fleet,
     described,
+    states,
+    combined: search && { fleet: whole, skipped: search.found.skipped },
     down,
     example: renderExampleChange(found.fleet, fresh.tree),
     summary: {
       known: known.clusters,
-      changes: old.known.hosts.length === 0 ? [] : all,
+      changes: old.known.hosts.length === 0 ? [] : noted,
       hints,
       removals: removed.notes,
       keptCopies,
@@ -122,14 +139,7 @@ function withoutSilent(found: SearchResult, known: KnownFleet, removed: readonly
   };
 }
 
-function changesOf(kind: FleetChange["kind"], hosts: readonly string[]): readonly FleetChange[] {
+/** The same change for each of these hosts. */
+export function changesOf(kind: FleetChange["kind"], hosts: readonly string[]): readonly FleetChange[] {
   return hosts.map((host) => ({ kind, path: ["hosts", host], from: "", to: "" }));
-}
-
-/** The directory's name, if it is a valid fleet name. */
-export function nameOf(folder: string): string {
-  const name = basename(resolve(folder))
-    .replaceAll(/[^A-Za-z0-9_.-]+/g, "-")
-    .replace(/^[^A-Za-z0-9]+/, "");
-  return /[A-Za-z]/.test(name) ? name.slice(0, 63) : "home";
 }

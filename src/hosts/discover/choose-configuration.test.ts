@@ -138,7 +138,7 @@ describe("The files that configure a host", () => {
       "lie elsewhere on a NixOS that is built from afar",
       "os nixos\n",
       [],
-      /^Its NixOS modules are not on the host/,
+      /^Its NixOS modules are neither in/,
     ],
   ])("%s", (_, survey, files, note) => {
     const chosen = choose(survey);

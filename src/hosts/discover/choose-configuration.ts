@@ -19,6 +19,9 @@ export interface ChosenConfiguration {
 const KEYFILES = "/etc/NetworkManager/system-connections";
 const INTERFACES = "/etc/network/interfaces";
 
+/** In the order of nixos-rebuild. */
+const NIXOS_TOPS = ["/etc/nixos/flake.nix", "/etc/nixos/configuration.nix"];
+
 interface Candidate {
   readonly file: ChosenFile;
   /** A daemon or a state file says that this configures a link now. */
@@ -28,23 +31,24 @@ interface Candidate {
 /**
  * Chooses the files that actually configure a host: those that a daemon reports using for a link, or that a tool has recorded as
  * applied. Without such evidence, falls back to the files that exist and notes that this is a guess. If one of the chosen files was not
- * read, none is listed: the rest would pass for the host's whole configuration.
+ * read, none is listed: the rest would pass for the host's whole configuration. `hasOwnFiles`: the operator's directory describes its
+ * interfaces.
  */
-export function chooseConfiguration(survey: HostSurvey): ChosenConfiguration {
+export function chooseConfiguration(survey: HostSurvey, hasOwnFiles = false): ChosenConfiguration {
   const candidates = [...networkCandidates(survey)];
   const proved = candidates.filter(({ isProved }) => isProved);
   const chosen = (proved.length > 0 ? proved : candidates).map(({ file }) => file);
   const left = candidates.filter(({ file }) => !chosen.includes(file)).map(({ file }) => file.at);
   const isGuessed = proved.length === 0 && chosen.length > 0 && !isWholePlatform(chosen);
   const isWhole = !chosen.some((file) => hasUnreadPart(survey, file));
-  const k3s = k3sFiles(survey);
+  const k3s = k3sFiles(survey, survey.os === "nixos" && (hasOwnFiles || chosen.length > 0));
   const isK3sWhole = !survey.unread.some((path) => K3S_SETTINGS.test(path));
   return {
     files: [...(isWhole ? chosen : []), ...firewallFiles(survey), ...(isK3sWhole ? k3s : [])],
     notes: [
       ...(isGuessed && isWhole ? [say.guessed(chosen.map(({ at }) => at))] : []),
       ...(left.length > 0 ? [say.leftOut(left)] : []),
-      ...notesOf(survey, chosen),
+      ...notesOf(survey, hasOwnFiles || chosen.length > 0),
     ],
   };
 }
@@ -78,8 +82,8 @@ function* networkCandidates(survey: HostSurvey): Iterable<Candidate> {
     return;
   }
   if (survey.os === "nixos") {
-    if (has(/^\/etc\/nixos\/configuration\.nix$/))
-      yield { file: { dialect: "nixos", at: "/etc/nixos/configuration.nix" }, isProved: true };
+    const at = NIXOS_TOPS.find((top) => paths.includes(top));
+    if (at !== undefined) yield { file: { dialect: "nixos", at }, isProved: true };
     return;
   }
   const isByNetplan = daemonFiles.some((path) => /\/\d*-?netplan-/.test(path));
@@ -129,8 +133,7 @@ function firewallFiles({ files }: HostSurvey): readonly ChosenFile[] {
 }
 
 /** The unit comes first, because the command line overrides `config.yaml`. On NixOS the module defines everything. */
-function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFile[] {
-  const isInModule = os === "nixos" && files.has("/etc/nixos/configuration.nix");
+function k3sFiles({ files, active, enabled }: HostSurvey, isInModule: boolean): readonly ChosenFile[] {
   const installed = [...files.keys()].filter((path) =>
     /^\/etc\/systemd\/system\/k3s[^/]*\.service$/.test(path),
   );
@@ -154,7 +157,7 @@ function k3sFiles({ files, os, active, enabled }: HostSurvey): readonly ChosenFi
   }));
 }
 
-function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly string[] {
+function notesOf(survey: HostSurvey, hasFiles: boolean): readonly string[] {
   const { unread, os } = survey;
   const profiles = [...survey.networkManager].filter(
     ([, path]) =>
@@ -174,9 +177,9 @@ function notesOf(survey: HostSurvey, chosen: readonly ChosenFile[]): readonly st
     ...(unsupported.length > 0 ? [say.unsupported(unsupported)] : []),
     ...(unread.length > 0 ? [say.unread(unread)] : []),
     ...(early.length > 0 ? [say.early(early)] : []),
-    ...(others.length > 0 && chosen.length === 0 ? [say.defaults(others.map(([link]) => link))] : []),
-    ...(os === "nixos" && chosen.length === 0 ? [say.noModules] : []),
-    ...(chosen.length === 0 && os !== "nixos" ? [say.nothing] : []),
+    ...(others.length > 0 && !hasFiles ? [say.defaults(others.map(([link]) => link))] : []),
+    ...(os === "nixos" && !hasFiles ? [say.noModules] : []),
+    ...(!hasFiles && os !== "nixos" ? [say.nothing] : []),
   ];
 }
 
@@ -196,6 +199,6 @@ const say = {
   defaults: (links: readonly string[]): string =>
     `${links.join(", ")}: configured by the defaults of systemd-networkd, which are not read.`,
   noModules:
-    "Its NixOS modules are not on the host. Add `nixos: PATH` under `configuration`, relative to this file.",
+    "Its NixOS modules are neither in /etc/nixos nor below this directory. Run `pointsman init` in the directory of its flake, or add `nixos: PATH` under `configuration`, relative to this file.",
   nothing: "No config file in a supported format was found.",
 } as const;

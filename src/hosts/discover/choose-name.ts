@@ -1,6 +1,6 @@
 import { type HostId, hostId } from "#model/index.js";
 import { formatIp, type Ip, type Mac, parseIPv4 } from "#model/ip/index.js";
-import type { KnownFleet } from "./fleet-file/known-fleet.js";
+import type { KnownFleet, KnownHost } from "./fleet-file/known-fleet.js";
 
 /** Candidate names for a host, best first, and the data needed to find its existing name. */
 export interface Nameable {
@@ -11,15 +11,18 @@ export interface Nameable {
 }
 
 /**
- * Names hosts and devices in order. Each gets the fleet file's name for the owner of one of its MAC addresses, or else the first unused
- * name that is valid in a fleet file. Domains are stripped.
+ * Names hosts and devices in order. Each gets the fleet file's name for the owner of one of its MAC addresses, or for a device that was
+ * listed only by its address, or else the first unused name that is valid in a fleet file. Domains are stripped.
  */
 export function chooseNames(all: readonly Nameable[], known: KnownFleet): readonly HostId[] {
   const taken = new Set<string>();
-  const kept = all.map(({ macs }) => {
-    const host = known.hosts.find(
-      (one) => !taken.has(one.name) && one.macs.some((mac) => macs.includes(mac)),
-    );
+  const kept = all.map(({ macs, ip, isDevice }) => {
+    const free = known.hosts.filter(({ name }) => !taken.has(name));
+    const hasAddress = ({ addresses }: KnownHost): boolean =>
+      isDevice && ip !== null && addresses.some((text) => text.startsWith(`${formatIp(ip)}/`));
+    const host =
+      free.find((one) => one.macs.some((mac) => macs.includes(mac))) ??
+      free.find((one) => one.macs.length === 0 && hasAddress(one));
     if (host !== undefined) taken.add(host.name);
     return host?.name ?? null;
   });

@@ -1,5 +1,7 @@
 import {
+  type ConfigFormat,
   FORMAT_FACTS,
+  FORMAT_NAMES,
   factsOfService,
   findMarkedOwners,
   groupBy,
@@ -12,19 +14,21 @@ import {
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { inBothFamilies } from "./both-families.js";
 import { cablesOf } from "./cables.js";
-import { type ChosenFile, chooseConfiguration } from "./choose-configuration.js";
+import { chooseConfiguration } from "./choose-configuration.js";
 import { describeDevice, noteOfDevice } from "./describe-device.js";
 import { type FoundCluster, type FoundMember, findClusters, hostsOf } from "./find-clusters.js";
 import { type FoundSegment, findSegments } from "./find-segments.js";
 import {
   compact,
   type DescribedFleet,
+  mapOf,
   mapTrees,
   type Tree,
   type TreeComment,
   type TreeMap,
   unlessEmpty,
 } from "./fleet-file/described.js";
+import { joinConfiguration } from "./fleet-file/join-configuration.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "./found.js";
 import { findGuestTags } from "./guest-tags.js";
@@ -79,18 +83,30 @@ export function copyOf(host: HostId, path: string): string {
   return `hosts/${host}${path}`;
 }
 
+/** A host's `configuration`. */
+export function configurationOf({ id, survey, ownFiles }: FoundHost): readonly Tree[] {
+  const { files } = chooseConfiguration(survey, ownFiles !== undefined);
+  const copies = files.map(({ dialect, at }) => ({ [dialect]: copyOf(id, at) }));
+  return ownFiles === undefined ? copies : joinConfiguration(ownFiles, copies);
+}
+
+/** The config formats of a `configuration`, each once. */
+export function formatsOf(configuration: readonly Tree[]): readonly ConfigFormat[] {
+  const keys = new Set(configuration.flatMap((entry) => Object.keys(mapOf(entry))));
+  return [...keys].flatMap((key) => FORMAT_NAMES.filter((format) => format === key));
+}
+
 function describeHost(host: FoundHost, role: HostRole, known: KnownFleet): TreeMap {
-  const { files } = chooseConfiguration(host.survey);
+  const configuration = configurationOf(host);
   return compact({
     role,
     os: platformOf(host.survey),
     ssh: host.ssh ?? undefined,
-    configuration:
-      files.length === 0 ? undefined : files.map(({ dialect, at }) => ({ [dialect]: copyOf(host.id, at) })),
+    configuration: configuration.length === 0 ? undefined : configuration,
     fileOwners: unlessEmpty(describeFormerOwners(host)),
     macs: unlessEmpty(Object.fromEntries(host.macs)),
     drivers: unlessEmpty(describeDrivers(host)),
-    versions: unlessEmpty(describeVersions(host, files)),
+    versions: unlessEmpty(describeVersions(host, configuration)),
     sysctls: unlessEmpty(sysctlsOf(host, stoppedUnitOf(host, known.clusters))),
   });
 }
@@ -125,10 +141,10 @@ function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMa
 }
 
 function notesOfHost(
-  { id, survey, state }: FoundHost,
+  { id, survey, state, ownFiles }: FoundHost,
   missed: readonly MissedNode[],
 ): readonly TreeComment[] {
-  const { notes } = chooseConfiguration(survey);
+  const { notes } = chooseConfiguration(survey, ownFiles !== undefined);
   const idle = cablesOf(state, survey).filter(
     ({ name, hasCarrier }) => !hasCarrier || isSpareNic(state, name),
   );
@@ -201,8 +217,10 @@ function notesOfCluster(name: string, cluster: FoundCluster): readonly TreeComme
 }
 
 /** `versions` of a host: those of the programs that read its files. */
-function describeVersions({ survey }: FoundHost, files: readonly ChosenFile[]): TreeMap {
-  const programs = new Set<string>(files.flatMap(({ dialect }) => FORMAT_FACTS[dialect].programs));
+function describeVersions({ survey }: FoundHost, configuration: readonly Tree[]): TreeMap {
+  const programs = new Set<string>(
+    formatsOf(configuration).flatMap((format) => FORMAT_FACTS[format].programs),
+  );
   return Object.fromEntries(Object.entries(survey.versions).filter(([program]) => programs.has(program)));
 }
 

@@ -1,5 +1,6 @@
 import type { Host, HostId, LinkName, NoSession } from "#model/index.js";
 import type { Ip, Mac } from "#model/ip/index.js";
+import type { TreeMap } from "./fleet-file/described.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
 /** A host that was logged in to. */
@@ -12,6 +13,8 @@ export interface FoundHost {
   readonly state: Host;
   /** The permanent MAC addresses of its cables, even if a bond or a setting hides them. */
   readonly macs: ReadonlyMap<LinkName, Mac>;
+  /** The entries of `configuration` for the operator's own files, if the working directory describes it. */
+  readonly ownFiles?: readonly TreeMap[];
 }
 
 /** A named host to which no session could be opened. */

@@ -9,7 +9,7 @@
  * Folders:
  * - `survey`: the queries sent to a host, and its answers.
  * - `pins`: the scripts that scan for hard-coded addresses, and their output.
- * - `repository`: finds hosts in config files alone, and guesses their wiring.
+ * - `repository`: finds hosts in config files alone, guesses their wiring, and joins that with what was measured.
  * - `fleet-file`: updates `pointsman.yaml` in place.
  */
 
@@ -43,7 +43,11 @@ export { parsePools } from "./pins/pools-script.js";
 export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";
 export { renderSummary } from "./render-summary.js";
 export type { Repository, SkippedFile } from "./repository/candidate.js";
-export { describeRepository } from "./repository/describe-repository.js";
+export { combineFindings } from "./repository/combine-findings.js";
+export { type DescribedRepository, describeRepository } from "./repository/describe-repository.js";
+export { matchHosts } from "./repository/match-hosts.js";
+export { readNixosHosts, withOwnFiles } from "./repository/own-files.js";
+export type { ReadCandidate } from "./repository/read-candidate.js";
 export {
   renderGatewayChange,
   renderRepositorySummary,

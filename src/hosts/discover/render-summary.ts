@@ -1,8 +1,8 @@
 import { grouped, isCniLink, lastingIpv6, subnetOfIpv6 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { list, plural, table, truncate } from "#model/text/index.js";
-import { chooseConfiguration } from "./choose-configuration.js";
 import { hasUnknownKey, shortReason } from "./describe-device.js";
+import { configurationOf, formatsOf } from "./describe-fleet.js";
 import { type FoundCluster, findClusters, isNode } from "./find-clusters.js";
 import { type DescribedFleet, mapOf } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
@@ -119,6 +119,11 @@ function unreadLines(hosts: readonly FoundHost[], keptCopies: readonly string[])
   return [
     ...lines,
     ...(lines.length === 0 ? [] : advice),
+    ...hosts.flatMap(({ id, survey: { uncopied = [] } }) =>
+      uncopied.length === 0
+        ? []
+        : `${id}: its flake needs ${list(uncopied, MOST_UNREAD)}. Programs, links, binary files and secrets are not copied, nor are the files beside them. Before you apply a plan, copy these to the same paths below hosts/${id}/, or run this in a checkout of the flake.`,
+    ),
     ...keptCopies.map((path) => `${path} is used as it is. It could not be compared with the host's file.`),
   ];
 }
@@ -148,8 +153,9 @@ function renameLine({ id }: FoundHost): string {
 
 type Row = readonly [name: string, what: string, how: string];
 
-function hostRow({ id, survey, ssh }: FoundHost): Row {
-  const configFormats = [...new Set(chooseConfiguration(survey).files.map(({ dialect }) => dialect))];
+function hostRow(host: FoundHost): Row {
+  const { id, survey, ssh } = host;
+  const configFormats = formatsOf(configurationOf(host));
   const none = survey.unread.length === 0 ? "no supported config files" : "config files not read";
   const files = configFormats.length === 0 ? none : configFormats.join(", ");
   return [id, `${platformOf(survey)}: ${files}`, ssh ?? ""];

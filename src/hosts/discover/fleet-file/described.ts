@@ -42,6 +42,11 @@ export function mapOf(tree: Tree | undefined): TreeMap {
   return isTreeMap(tree) ? tree : {};
 }
 
+/** The value if it is a list, otherwise an empty list. */
+export function listOf(tree: Tree | undefined): readonly Tree[] {
+  return isTreeList(tree) ? tree : [];
+}
+
 /** Describes each entry. */
 export function mapTrees<T>(entries: ReadonlyMap<string, T>, describe: (one: T) => TreeMap): TreeMap {
   return Object.fromEntries([...entries].map(([name, one]) => [name, describe(one)]));

@@ -9,6 +9,11 @@ export function followNames(last: DescribedFleet, now: TreeMap): DescribedFleet 
       return own === undefined || own === name ? [] : [[name, own] as const];
     }),
   );
+  return renameHosts(last, names);
+}
+
+/** Gives hosts new names, wherever findings name them. */
+export function renameHosts(last: DescribedFleet, names: ReadonlyMap<string, string>): DescribedFleet {
   if (names.size === 0) return last;
   const renamePath = ([top = "", name = "", ...rest]: readonly string[]): readonly string[] =>
     top === "hosts"

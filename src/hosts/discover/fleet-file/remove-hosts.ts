@@ -8,7 +8,7 @@ import { type Removal, removeEntries } from "./remove-entries.js";
 const FOUND_KEYS = ["role", "os", "ssh", "configuration", "macs", "drivers", "versions", "sysctls", "device"];
 
 /**
- * Removes a host from the text of a fleet file: its entry, its ports, its place in a cluster, and a segment that had no other port.
+ * Removes a host from the text of a fleet file: its entry, its ports, its place in a cluster, and a segment or cluster that had only it.
  * Of the comments, only those that `init` wrote go with it. Invariants are the operator's, and stay.
  */
 export function removeHost(text: string, name: string, written: readonly TreeComment[]): string {
@@ -18,9 +18,7 @@ export function removeHost(text: string, name: string, written: readonly TreeCom
   return removeEntries(applySplices(text, comments) ?? text, [
     ...findKey(file, "hosts", name),
     ...keysOf(file, ["segments"]).flatMap((segment) => findPorts(file, segment, name)),
-    ...keysOf(file, ["clusters"]).flatMap((cluster) =>
-      ["servers", "agents"].flatMap((role) => findItems(file, ["clusters", cluster, role], name)),
-    ),
+    ...keysOf(file, ["clusters"]).flatMap((cluster) => findMembers(file, cluster, name)),
   ]);
 }
 
@@ -44,6 +42,14 @@ function findPorts(file: YamlFile, segment: string, name: string): readonly Remo
   const own = findItems(file, path, name);
   return own.length > 0 && own.length === itemsAt(file, path).length
     ? findKey(file, "segments", segment)
+    : own;
+}
+
+function findMembers(file: YamlFile, cluster: string, name: string): readonly Removal[] {
+  const paths = ["servers", "agents"].map((role) => ["clusters", cluster, role]);
+  const own = paths.flatMap((path) => findItems(file, path, name));
+  return own.length > 0 && own.length === paths.flatMap((path) => itemsAt(file, path)).length
+    ? findKey(file, "clusters", cluster)
     : own;
 }
 

@@ -1,4 +1,5 @@
 import type { ConfigFormat, ConfigurationTree, OperatingSystem } from "#model/index.js";
+import { compact, type TreeMap } from "../fleet-file/described.js";
 
 /** The files of a repository. */
 export interface Repository {
@@ -63,6 +64,11 @@ export interface SkippedFile {
 
 /** One result of a search. */
 export type Sighting = HostCandidate | SkippedFile;
+
+/** A candidate's files as its `configuration`. */
+export function describeEntries({ entries }: HostCandidate): readonly TreeMap[] {
+  return entries.map(({ dialect, path, at }) => compact({ [dialect]: path, at }));
+}
 
 /** Turns a candidate down. */
 export function skip(host: HostCandidate, reason: SkippedFile["reason"], other?: string): SkippedFile {

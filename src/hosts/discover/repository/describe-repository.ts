@@ -11,7 +11,7 @@ import {
   unlessEmpty,
 } from "../fleet-file/described.js";
 import { type KnownFleet, readKnownFleet } from "../fleet-file/known-fleet.js";
-import type { Repository, SkippedFile } from "./candidate.js";
+import { describeEntries, type Repository, type SkippedFile } from "./candidate.js";
 import { chooseHosts } from "./choose-hosts.js";
 import { addRuleFiles } from "./find-rules.js";
 import { guessClusters } from "./guess-clusters.js";
@@ -26,11 +26,13 @@ import type { ReadCandidate } from "./read-candidate.js";
 /** What a later run needs in order to tell the operator's edits from its own. */
 export interface RepositoryFindings {
   readonly fleet: DescribedFleet;
-  readonly skipped: readonly SkippedFile[];
+  /** null if no run has searched the files. */
+  readonly skipped: readonly SkippedFile[] | null;
 }
 
 /** All that was found in a repository. */
 export interface DescribedRepository extends RepositoryFindings {
+  readonly skipped: readonly SkippedFile[];
   readonly hosts: readonly ReadCandidate[];
   readonly segments: ReadonlyMap<string, GuessedSegment>;
   readonly networks: readonly GuessedNetwork[];
@@ -55,7 +57,9 @@ export function describeRepository(
     hosts,
     networks,
     known.hosts.filter(({ name }) => !written.includes(name)),
-    known.hosts.length === 0 ? null : addressesOf(readKnownFleet(last?.fleet.tree).hosts),
+    known.hosts.length === 0 || last?.skipped === null
+      ? null
+      : addressesOf(readKnownFleet(last?.fleet.tree).hosts),
   );
   const segments = nameGroups(guessSegments(hosts, networks, gateways), ({ ports }) => ports.map(portKey), {
     known: new Map([...known.segments].map(([name, ports]) => [name, ports.map(portKey)])),
@@ -172,14 +176,14 @@ function forwardingOf({ os, legs }: ReadCandidate, hops: ReadonlySet<Ip>): TreeM
 }
 
 function describeHost(host: ReadCandidate, role: HostRole, hops: ReadonlySet<Ip>): TreeMap {
-  const { os, ssh, entries, unnamed } = host;
+  const { os, ssh, unnamed } = host;
   const ofNics = (key: "mac" | "driver"): TreeMap | undefined =>
     unlessEmpty(compact(Object.fromEntries(unnamed.map((port) => [port.name, port[key] ?? undefined]))));
   return compact({
     role,
     os,
     ssh,
-    configuration: entries.map(({ dialect, path, at }) => compact({ [dialect]: path, at })),
+    configuration: describeEntries(host),
     macs: ofNics("mac"),
     drivers: ofNics("driver"),
     sysctls: forwardingOf(host, hops),

@@ -1,4 +1,4 @@
-import { maskSecrets } from "#formats/secrets/index.js";
+import { maskAsConfig, maskSecrets } from "#formats/secrets/index.js";
 import { PROGRAMS } from "#model/index.js";
 import { type Prefix, parseIPv4, parseIp, parseIpPrefix, parseMac } from "#model/ip/index.js";
 import type { HostSurvey, KubernetesNode, KubernetesSurvey, SurveyedLease } from "./host-survey.js";
@@ -17,11 +17,16 @@ export function parseSurvey(stdout: string): HostSurvey | null {
   const all = (key: string): readonly string[] =>
     parts.flatMap((part) => (part.key === key && part.rest !== "" ? [part.rest] : []));
   const [id = "", osVersion = ""] = (all("os")[0] ?? "").split(" ");
-  const files = new Map(
+  const texts = new Map(
     parts.flatMap((part) =>
-      part.key === "file" && isPlainPath(part.rest)
-        ? [[part.rest, maskSecrets(part.rest, textOf(part))] as const]
-        : [],
+      part.key === "file" && isPlainPath(part.rest) ? [[part.rest, textOf(part)] as const] : [],
+    ),
+  );
+  const unread = [...new Set([...all("unreadable"), ...all("large")])].filter(isPlainPath);
+  const uncopied = findUncopied(all("named"), texts, unread);
+  const files = new Map(
+    [...texts].flatMap(([path, text]) =>
+      uncopied.includes(path) ? [] : [[path, maskSecrets(path, text)] as const],
     ),
   );
   return {
@@ -41,7 +46,8 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     ifupdown: all("ifupdown").filter((name) => name !== "lo"),
     hasIfupdown2: parts.some(({ key }) => key === "ifupdown2"),
     files,
-    unread: [...all("unreadable"), ...all("large")].filter(isPlainPath),
+    unread: unread.filter((path) => !uncopied.includes(path)),
+    ...(uncopied.length > 0 && { uncopied }),
     leases: all("lease").flatMap(readLease),
     kubernetes: readKubernetes(all),
   };
@@ -50,6 +56,26 @@ export function parseSurvey(stdout: string): HostSurvey | null {
 /** A host path is mapped into the working directory and must not escape it. */
 function isPlainPath(path: string): boolean {
   return /^(?:\/[^/\p{Cc}\\]+)+$/u.test(path) && !/\/\.\.?(?:\/|$)/.test(path);
+}
+
+/**
+ * The files that a flake names and that must be left out. A system would be built with a placeholder in place of a secret, or with a
+ * part of a directory. Without them, its build fails and says which path is missing.
+ */
+function findUncopied(
+  named: readonly string[],
+  texts: ReadonlyMap<string, string>,
+  unread: readonly string[],
+): readonly string[] {
+  const isExact = (path: string): boolean => {
+    const text = texts.get(path);
+    return text !== undefined && !text.includes("\ufffd") && maskAsConfig(path, text) === text;
+  };
+  const others = [...texts.keys(), ...unread].filter((path) => !path.endsWith(".nix"));
+  const spoilt = named
+    .map((place) => others.filter((path) => `${path}/`.startsWith(`${place}/`)))
+    .filter((paths) => !paths.every(isExact));
+  return [...new Set(spoilt.flat())];
 }
 
 function splitParts(stdout: string): readonly Part[] {

@@ -28,6 +28,7 @@ const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].
  * Prints what a host is and how its network is configured. Facts are `KEY VALUE` lines. Files are `file PATH` followed by their text,
  * indented by one space, with a final empty line if the file ends in a newline. Changes nothing and contacts no other host.
  *
+ * - `copy_flake` is in `host/read/flake.sh`.
  * - In a container, /sys may show the links of another namespace, so links unknown to `ip` are skipped.
  * - `/run/systemd/netif/links/INDEX` names the systemd-networkd file that configures a link (networkd-state-file.c).
  * - `Driver=` matches udev's `ID_NET_DRIVER` (systemd.network(5)); without udev, the device's driver is used instead.
@@ -122,7 +123,8 @@ copy_output() { ! out=$($1 2>/dev/null) || { fact file "/excerpts/$2"; fact "$ou
 [ ! -d /etc/corosync ] || { copy_output corosync_conf corosync.conf; copy_output ha_resources resources.cfg; }
 [ ! -d /etc/ceph ] || copy_output ceph_conf ceph.conf
 copy $(sed -n 's|^[^#]*ip6*tables-restore[^/]*\\(/etc/[A-Za-z0-9_./-]*\\).*|\\1|p' /etc/network/interfaces /etc/network/interfaces.d/* 2>/dev/null | sort -u)
-[ ! -d /etc/nixos ] || find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done
+if [ -r /etc/nixos/flake.nix ]; then copy_flake /etc/nixos
+else find /etc/nixos/ -name '*.nix' 2>/dev/null | head -n 500 | while read -r file; do copy "$file"; done; fi
 ${COPY_K3S}for file in /tmp/dhcp.leases /var/lib/misc/dnsmasq.leases; do
   [ ! -r "$file" ] || head -n 5000 "$file" | while read -r _ mac ip name _; do fact lease "$mac" "$ip" "$name"; done
 done
