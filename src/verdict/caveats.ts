@@ -18,6 +18,7 @@ import {
   findStepCaveats,
   findUnknownRules,
 } from "#plan/review/index.js";
+import { findInputCaveats } from "./flake-inputs.js";
 import { findUnwrittenFiles } from "./loose-files.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
@@ -58,6 +59,7 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   risks: (ends) => findRisks(ends),
   owners: (ends) => findOwnerCaveats(ends),
   sources: (ends) => findSourceCaveats(ends),
+  flakeInputs: (ends) => findInputCaveats(ends),
   podNetworks: (ends) => findEditedPodNetworks(ends),
   interfaces: ({ request: { ports }, before, after }) =>
     findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),

@@ -7,6 +7,7 @@
  * Law: a value that the files do not provide is an issue, never a guess; no input throws or runs forever.
  */
 
+export { listChangedInputs } from "./flake-lock.js";
 export { NIXOS_FORMAT } from "./format.js";
 export { findHostFolders, GENERIC_SYSTEMS } from "./host-folders.js";
 export { findSystem, type SystemFile } from "./host-modules.js";

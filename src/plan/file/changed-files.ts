@@ -79,19 +79,24 @@ function findInputsOfNix(
   const isOpen = own.length === 0 || issues.some(({ code }) => NOT_READ.includes(code));
   const paths = isOpen
     ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
-    : entries.map(({ path }) => lockBeside(path));
+    : entries.map(({ path }) => lockAbove(trees[1], path));
   return [...new Set(paths)].sort().flatMap((path) => {
     const [before, after] = [fileDigest(trees[0], path), fileDigest(trees[1], path)];
     if (before === after || own.some((file) => file.path === path)) return [];
-    return [{ host: host.id, dialect: "nixos", path, at: null, before, after }];
+    const [at = null] = entries.flatMap(
+      (entry) => placeOnHost(host, entry, { path, isFolder: trees[1].read(entry.path) === null }) ?? [],
+    );
+    return [{ host: host.id, dialect: "nixos", path, at, before, after }];
   });
 }
 
 const NOT_READ: readonly string[] = ["nixos/host-not-found", "nixos/missing-import", "nixos/unknown-value"];
 
-function lockBeside(entry: string): string {
+/** The nearest lock file at or above an entry. */
+function lockAbove(tree: ConfigurationTree, entry: string): string {
   const folder = entry.split("/").filter((name) => name !== "" && name !== "." && !name.endsWith(".nix"));
-  return [...folder, "flake.lock"].join("/");
+  const paths = folder.map((_, index) => [...folder.slice(0, index + 1), "flake.lock"].join("/"));
+  return paths.findLast((path) => tree.read(path) !== null) ?? "flake.lock";
 }
 
 /** The digest of a file as a plan stores it; null if the file is missing. */
