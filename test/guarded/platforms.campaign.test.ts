@@ -76,11 +76,14 @@ describe("A guarded plan", () => {
       (await site.on("nix", "readlink -f /run/current-system /boot/standin-default-system")).split("\n");
     const before = await systems();
     await plan("{ hosts: nix, dns: { servers: [10.7.0.11] } }");
-    const system = await site.on(
-      "nix",
-      "cp -rL /run/current-system /tmp/next && NIX_REMOTE= nix-store --add /tmp/next",
-    );
+    const add = "NIX_REMOTE= nix-store --add /tmp/next";
+    const idle = await site.on("nix", `cp -rL /run/current-system /tmp/next && ${add}`);
+    const step =
+      "dns.service\\tcontinue\\techo nameserver 10.7.0.11 >/etc/resolv.conf\\t: >/etc/resolv.conf\\n";
+    const system = await site.on("nix", `printf '${step}' >>/tmp/next/network/steps && ${add}`);
     await expectRun(3, ...APPLY);
+    // A system that leaves the resolver as it was is rolled back.
+    await expectRun(4, ...APPLY, "--system", `nix=${idle}`);
     await expectRun(0, ...APPLY, "--system", `nix=${system}`);
     expect(await systems()).toEqual([system, system]);
     await expectRun(4, ...ROLLBACK);

@@ -14,7 +14,7 @@ import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/revi
 import type { Network } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
 import { chooseActivations } from "./choose-activations.js";
-import { describeSkippedServers, findNewDnsServers } from "./dns-servers.js";
+import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
 import { buildFirewalldSteps, findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 import { findNodeRestart, findRemovedTunnels, findStaleFlannels, refuseClusterChange } from "./nodes.js";
 import { buildPoolWork } from "./pool-steps.js";
@@ -171,7 +171,7 @@ function buildStep(
       modules: modules.map((file) => ({ path: file.path, diff: maskDiff(file, display) })),
     }),
     activations: activations.value,
-    checks: [...(asked?.checks ?? [])],
+    checks: [...(modules.length > 0 ? listResolverChecks(host.id, change) : []), ...(asked?.checks ?? [])],
     ...(newDnsServers.length > 0 && { newDnsServers }),
     ...findIntendedChanges(host.id, proved, after),
   });

@@ -8,7 +8,7 @@ import {
   type HostId,
   type RequestedFile,
 } from "#model/index.js";
-import { isLoopbackIp, isOnEveryLink } from "#model/ip/index.js";
+import { formatIp, isLoopbackIp, isOnEveryLink } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
@@ -90,6 +90,22 @@ export function findAwakenedServers({
     );
   });
   return describeSkippedServers(skipped);
+}
+
+/**
+ * A check that a NixOS host has taken up its new DNS servers: an activation exits 0 even if it has skipped the unit that sets them.
+ * resolvconf also lists the servers that a resolver on the host hides. The text of an IPv6 address may differ, so only IPv4 counts.
+ */
+export function listResolverChecks(host: HostId, { before, after }: NetworkEnds): readonly string[] {
+  const clientsOf = ({ configurations }: Network): readonly DnsConfiguration[] =>
+    (configurations.get(host)?.dns ?? []).filter(({ role }) => role === "client");
+  const added = listAdded(clientsOf(before), clientsOf(after)).map(({ ip }) => formatIp(ip));
+  return [...new Set(added)]
+    .filter((address) => !address.includes(":"))
+    .map(
+      (address) =>
+        `{ cat /etc/resolv.conf; resolvconf -l; resolvectl dns; } 2>/dev/null | grep -qwF ${address}`,
+    );
 }
 
 function readUsedDns(
