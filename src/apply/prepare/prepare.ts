@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { filesOf, type RunProgram } from "#apply/engine/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
 import {
   type Cluster,
   type ConfigurationTree,
@@ -24,16 +25,18 @@ import { checkWindow } from "./check-window.js";
 import { buildCheckoutNote, type CheckoutNote } from "./checkout-note.js";
 import type { AbsentHost } from "./health/down-nodes.js";
 import { say } from "./messages.js";
-import { detoursOf, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
+import { detoursOf, findOtherAddresses, type HostsRequest, openHosts } from "./open-hosts.js";
 import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
 import { buildRunProgram, fleetHosts } from "./program/build-run-program.js";
 import { findUnbuilt } from "./program/find-persist.js";
+import { DEFAULT_POLICY } from "./program/policy.js";
 import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 import { stateFoldersOf } from "./program/state-folders.js";
 import type { ApplyRequest } from "./request.js";
 import { newRunId } from "./run-id.js";
-import { buildSystems, STORE_PATH } from "./systems/build-systems.js";
+import { buildSystems } from "./systems/build-systems.js";
 import { say as sayOfSystems } from "./systems/messages.js";
+import { STORE_PATH } from "./systems/store-path.js";
 
 /** A run that is ready except for its hosts. */
 export interface PreparedRun {
@@ -53,7 +56,7 @@ export interface PreparedRun {
   readonly down?: readonly AbsentHost[];
 }
 
-/** Reads and proves the plan, builds the NixOS systems that it needs, and makes its program, without asking any host. */
+/** Reads and proves the plan, builds the NixOS systems that it needs, and makes its program. A host is asked only to build. */
 export async function prepareRun(request: ApplyRequest): Promise<Result<PreparedRun, Failure>> {
   const checks = checkSkipped(request.skippedChecks);
   if (!checks.ok) return checks;
@@ -69,7 +72,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
   const located = locateEnds(plan, request.fleetPath, { isAnywhere: true });
   const to = request.configuration ?? located.to;
   const planned = { ...located, to, start: ready.value.states[0] };
-  const systems = await findSystems(request, ready.value, planned);
+  const systems = await findSystems(request, ready.value, planned, fleet.value);
   if (!systems.ok) return systems;
   const build = programBuilder(request, planned, systems.value);
   const program = build(ready.value, fleet.value);
@@ -129,12 +132,14 @@ function checkFleet({ plan }: ReadyPlan, fleet: Fleet | null, path: string | nul
   return isTheirs ? ok(null) : err(say.otherFleet(plan.fleet, fleet.name, path));
 }
 
-/** The systems that the operator named, and those built here. A lab does not boot a flake's systems: `lab build` makes them. */
+/** The systems that the operator named, and those that are built. A lab does not boot a flake's systems: `lab build` makes them. */
 async function findSystems(
-  { systems, policy, reach, buildWith, tell = () => undefined }: ApplyRequest,
+  request: ApplyRequest,
   ready: ReadyPlan,
   planned: PlannedTree,
+  fleet: Fleet | null,
 ): Promise<Result<ReadonlyMap<string, string>, Failure>> {
+  const { systems, policy, reach, buildWith, tell = () => undefined } = request;
   const hosts = policy.persist === "never" ? [] : findUnbuilt(ready, systems);
   if (hosts.length === 0 || (reach.kind === "lab" && buildWith === undefined)) return ok(systems);
   const files = ready.plan.files.filter(
@@ -143,7 +148,11 @@ async function findSystems(
   const base = isChangeFile(planned) ? planned.from : planned.to;
   const [commit, head] = [base, "git:HEAD"].map((name) => findCommit(planned.fleetFile, name));
   if (commit && commit !== head) tell(sayOfSystems.otherCommit(commit));
-  const built = await buildSystems({ hosts, planned, files, buildWith: buildWith ?? null, tell });
+  const program = { hosts, policy: DEFAULT_POLICY };
+  const built = await closeAfter(openHosts(hostsRequest(request, ready, { fleet, program })), (opened) => {
+    const { sessionOf, pipeTo = async () => err("no stream to the host") } = opened;
+    return buildSystems({ hosts, planned, files, buildWith: buildWith ?? null, tell, sessionOf, pipeTo });
+  });
   return built.ok ? ok(new Map<string, string>([...systems, ...built.value])) : built;
 }
 
@@ -156,10 +165,13 @@ function checkSystems(ready: ReadyPlan, systems: ReadonlyMap<string, string>): R
   return ok(null);
 }
 
+/** What it takes of a program to reach its hosts. */
+type ReachedHosts = Pick<RunProgram, "hosts"> & { readonly policy: { readonly requestTimeoutMs: number } };
+
 function hostsRequest(
   { reach, ...request }: ApplyRequest,
   { plan, states }: ReadyPlan,
-  { fleet, program }: { readonly fleet: Fleet | null; readonly program: RunProgram },
+  { fleet, program }: { readonly fleet: Fleet | null; readonly program: ReachedHosts },
 ): HostsRequest {
   const named =
     fleet === null

@@ -13,6 +13,7 @@ import { keepalived } from "./checks/keepalived.js";
 import { kernelModules } from "./checks/kernel-modules.js";
 import { leftovers } from "./checks/leftovers.js";
 import { newGateway } from "./checks/new-gateway.js";
+import { newSystem } from "./checks/new-system.js";
 import { oldSystem } from "./checks/old-system.js";
 import { peers } from "./checks/peers.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
@@ -34,6 +35,7 @@ export const CHECKS: readonly PreflightRule[] = [
   guardable,
   clockSkew,
   oldSystem,
+  newSystem,
   interfacesNew,
   uciChanges,
   unloadedLines,

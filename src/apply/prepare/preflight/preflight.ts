@@ -6,8 +6,10 @@ import { failed } from "./checks/finding.js";
 import { CHECKS, OF_WORKING_NETWORK } from "./checks.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
-/** Names of all checks, in the order in which they are made. */
-export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.map(({ name }) => name);
+/** Names of the checks that can be skipped, in the order in which they are made. */
+export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.flatMap(({ name, isUnskippable }) =>
+  isUnskippable ? [] : name,
+);
 
 const WORST_FIRST = ["failed", "warning", "skipped", "ok"] as const;
 
@@ -32,7 +34,7 @@ function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["st
 
 async function inspect(check: PreflightRule, context: CheckContext): Promise<readonly PreflightCheck[]> {
   const { name } = check;
-  if (context.skipped.includes(name))
+  if (context.skipped.includes(name) && !check.isUnskippable)
     return [
       {
         name,

@@ -68,11 +68,11 @@ export function itemsByHost(
   for (const host of new Set(files.map((file) => hostId(file.host)))) {
     const own = files.filter((file) => file.host === host);
     // A system is required only if the network changes: other content of the modules is not Pointsman's to roll out.
-    const wanted = changed.has(host) ? own : own.filter(({ dialect }) => dialect !== "nixos");
     const system = changed.has(host) && !switched.has(host) ? (systems.get(host) ?? null) : null;
     const items = persistItems({
       host,
-      files: wanted,
+      files: own,
+      keepsSystem: !changed.has(host),
       tree,
       system,
       restarts: restartsByItself(ready, host),

@@ -21,7 +21,7 @@ import { findEtcdMembers } from "#plan/search/index.js";
 import { SETTLE_SECONDS } from "#plan/story/index.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
-import { readPlannedText } from "./persist-items.js";
+import { isOfHost, persistItems, readPlannedText } from "./persist-items.js";
 import { ACTIVATION_SECONDS } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 
@@ -41,13 +41,13 @@ export function buildGuardedPhases(
   if (plan.guarded === undefined) return ok([]);
   const refusal = request.policy.persist === "never" ? say.noGuardedTrial() : findPairOfMembers(ready);
   if (refusal !== null && (plan.fix === undefined || hasSources(plan))) return err(refusal);
-  const tree = hasSources(plan) ? request.openTree() : ok(null);
+  const tree = hasSources(plan) || plan.files.some(isOfHost) ? request.openTree() : ok(null);
   if (!tree.ok) return tree;
   const phases: RunPhase[] = [];
   for (const batch of plan.guarded.batches) {
     const steps: HostStep[] = [];
     for (const planned of batch) {
-      const step = buildGuardedStep(planned, tree.value, request.systems);
+      const step = buildGuardedStep(planned, tree.value, request.systems, plan.files);
       if (!step.ok) return step;
       steps.push(step.value);
     }
@@ -64,7 +64,7 @@ export function buildGuardedPhases(
 
 /** The steps that open firewalls in one of the first phases, which have no proved steps. Their texts are in the plan. */
 export function buildOpeningSteps({ guarded }: PlanFile, index: number): readonly HostStep[] {
-  return (guarded?.first?.[index] ?? []).map((step) => need(buildGuardedStep(step, null, new Map())));
+  return (guarded?.first?.[index] ?? []).map((step) => need(buildGuardedStep(step, null, new Map(), [])));
 }
 
 /** Of two etcd members, neither can ever be spared. Saying so now is better than stopping after the agents have changed. */
@@ -85,10 +85,15 @@ export function buildGuardedStep(
   planned: GuardedStep,
   tree: ConfigurationTree | null,
   systems: WriteRequest["systems"],
+  changed: PlanFile["files"],
 ): Result<HostStep, Failure> {
   const host = hostId(planned.host);
   const system = switchesSystem(planned) ? systems.get(host) : null;
   if (system === undefined) return err(say.systemsMissing([host]));
+  const modules = changed.filter((file) => file.host === host && file.dialect === "nixos");
+  const persist =
+    system === null ? ok([]) : persistItems({ host, files: modules, tree, system, restarts: false });
+  if (!persist.ok) return persist;
   const files: GuardedFile[] = [];
   for (const { at, source, diff: _, isPrivate, ...attributes } of planned.files) {
     const text =
@@ -104,7 +109,7 @@ export function buildGuardedStep(
     revert: [],
     // In a renumbering, the nodes have closed such connections before they gave up their own addresses.
     ...(planned.movedVip && !planned.movedVip.beside && { released: [planned.movedVip.from] }),
-    persist: system === null ? [] : [{ kind: "nixos-system", system }],
+    persist: persist.value,
     guarded: {
       files,
       activations: planned.activations.map((each) => withSystem(each, system)),

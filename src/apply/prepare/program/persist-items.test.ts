@@ -22,6 +22,14 @@ it.each([
   ]);
 });
 
+it("A module of the host's /etc/nixos is written along with the system", () => {
+  const module = { ...changedFile("a", "nixos"), at: "/etc/nixos/configuration.nix" };
+  expect(need(persist([module], { system: "/s" }))).toMatchObject([
+    { kind: "file", path: "/etc/nixos/configuration.nix", text: "new" },
+    { kind: "nixos-system" },
+  ]);
+});
+
 it("NixOS modules are written as a system, and need one", () => {
   const files = [changedFile("a", "nixos"), K3S];
   expect(need(persist(files, { system: "/s" }))).toEqual([

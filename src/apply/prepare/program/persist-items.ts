@@ -23,6 +23,8 @@ export interface PersistRequest {
   readonly tree: ConfigurationTree | null;
   /** The store path of the new NixOS system, or null where none was given. */
   readonly system: string | null;
+  /** The host's network does not change, so it needs no new system. */
+  readonly keepsSystem?: boolean;
   /** The run restarts its node, which then reads its new files. */
   readonly restarts: boolean;
 }
@@ -33,9 +35,10 @@ export interface PersistRequest {
  */
 export function persistItems(request: PersistRequest): Result<readonly PersistItem[], Failure> {
   const { host, files, system } = request;
-  if (needsSystem(files) && system === null) return err(say.systemsMissing([host]));
+  if (needsSystem(files) && system === null && request.keepsSystem !== true)
+    return err(say.systemsMissing([host]));
   const items: PersistItem[] = [];
-  for (const file of files.filter(({ dialect }) => dialect !== "nixos")) {
+  for (const file of files.filter((each) => each.dialect !== "nixos" || isOfHost(each))) {
     const item = itemOf(file, request.tree);
     if (!item.ok) return item;
     items.push(request.restarts && file.dialect === "k3s" ? { ...item.value, isEarly: true } : item.value);
@@ -50,6 +53,13 @@ export function persistItems(request: PersistRequest): Result<readonly PersistIt
 /** Whether a host's change can only be written by a new system. */
 export function needsSystem(files: readonly ChangedFile[]): boolean {
   return files.some(({ dialect }) => dialect === "nixos");
+}
+
+/** Whether a module is the copy of one in the host's /etc/nixos. That one is written too, or the next `nixos-rebuild` undoes the change. */
+export function isOfHost<File extends Pick<ChangedFile, "at">>(
+  file: File,
+): file is File & { readonly at: string } {
+  return file.at?.startsWith("/etc/nixos/") === true;
 }
 
 function itemOf(

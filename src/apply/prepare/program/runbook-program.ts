@@ -48,9 +48,10 @@ export function buildRunbookProgram(ready: ReadyPlan, options: RunbookOptions): 
   const rebuilt = findUnbuilt(ready, new Map());
   const systems = new Map(rebuilt.map((host) => [host, NEW_SYSTEM]));
   const manualFiles = findManualFiles({ ...options, ready });
-  const files = plan.files.filter(
-    (file) => !manualFiles.some(({ host, path }) => host === file.host && path === file.path),
-  );
+  const files = plan.files
+    .filter((file) => !manualFiles.some(({ host, path }) => host === file.host && path === file.path))
+    // The operator puts the modules in place, to build them.
+    .map((file) => (file.dialect === "nixos" ? { ...file, at: null } : file));
   const persist = need(itemsByHost({ ...ready, plan: { ...plan, files } }, null, systems));
   const building = { ...options, ready, runId, persist, systems };
   const { starts = [], podNetworks = [] } = clusterFacts(ready);
@@ -131,7 +132,7 @@ function buildGuardedPhases({ ready: { plan }, runId, systems }: Building): read
     const number = plan.phases.length + index + 1;
     const id = phaseRecord(runId, number, 0);
     const steps = batch.map((planned) =>
-      limitStep(need(buildGuardedStep(planned, null, systems)), START_SECONDS, {}),
+      limitStep(need(buildGuardedStep(planned, null, systems, [])), START_SECONDS, {}),
     );
     const records = steps.map((step): RunbookRecord => ({ kind: "record", id, step }));
     return { number, isGuarded: true, steps, records, manual: new Map(), gate: GUARDED_GATE, expected: [] };

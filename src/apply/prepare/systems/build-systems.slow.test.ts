@@ -3,7 +3,7 @@ import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type CommandWords, hostId, sha256Of } from "#model/index.js";
+import { type CommandWords, err, hostId, sha256Of } from "#model/index.js";
 import { standInFor } from "../../../../test/run/scratch-run.js";
 import { buildSystems } from "./build-systems.js";
 
@@ -74,6 +74,8 @@ async function build({ from = "", to, after = NEW, buildWith = SHOW }: Given): P
       },
     ],
     buildWith,
+    sessionOf: async () => err({ why: "no host" }),
+    pipeTo: async () => err("no host"),
     tell: (what) => told.push(what),
   });
   if (built.ok) return [told, ...built.value];
@@ -156,7 +158,7 @@ describe("The new NixOS systems", () => {
     rmSync(join(folder, "flake.nix"));
     git("init", "--quiet");
     expect(await build({ to: join(folder, "net"), buildWith: null })).toBe(
-      "Cannot build the new NixOS system of `h1`: there is no `flake.nix` or `hive.nix` in or above the new config directory. Nothing was changed.",
+      "Cannot build the new NixOS system of `h1`: there is no `flake.nix` or `hive.nix` in or above the directory of its modules. Nothing was changed.",
     );
   });
 });
@@ -172,9 +174,8 @@ it("A derivation is realised, and marks in comments or other files do not stop i
   ]);
 });
 
-it("The copy for a change file has no history, and keeps relative links", async () => {
+it("The copy for a change file keeps relative links", async () => {
   write("net/change.yaml", CHANGE);
-  write(".git/HEAD", "");
   symlinkSync("net", join(folder, "link"));
   const buildWith = ["sh", "-c", "{ ls -A; readlink link; } >&2; exit 1"] as const;
   expect(await build({ from: join(folder, "net"), to: join(folder, "net/change.yaml"), buildWith })).toEqual([

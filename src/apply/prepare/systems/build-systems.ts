@@ -1,41 +1,126 @@
-import { type CommandWords, err, type Failure, type HostId, ok, type Result } from "#model/index.js";
-import type { ChangedFile } from "#plan/file/index.js";
-import type { PlannedTree } from "#workspace/index.js";
-import { type Builder, findBuilder } from "./find-builder.js";
+import { dirname } from "node:path/posix";
+import { SECRET_MARK } from "#formats/secrets/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import {
+  attempt,
+  type CommandWords,
+  type ConfigurationFile,
+  type ConfigurationTree,
+  err,
+  type Failure,
+  groupBy,
+  type HostId,
+  ok,
+  type Result,
+} from "#model/index.js";
+import { type ChangedFile, fileDigest } from "#plan/file/index.js";
+import { isChangeFile, loadFleet, openPlannedTree, openTree, type PlannedTree } from "#workspace/index.js";
+import { isOfHost } from "../program/persist-items.js";
+import { buildHereOrThere } from "./build-here.js";
+import { type BuildingHost, buildFromEtc } from "./build-on-host.js";
+import { findBuilder } from "./find-builder.js";
 import { say } from "./messages.js";
 import { openProject } from "./open-project.js";
-import { runTool } from "./run-tool.js";
 
 /** Which systems are built, and from what. */
-export interface BuildSystemsRequest {
+export interface BuildSystemsRequest extends Omit<BuildingHost, "host"> {
   readonly hosts: readonly HostId[];
   readonly planned: PlannedTree;
   /** Of these hosts, the modules that change. */
   readonly files: readonly ChangedFile[];
   /** The operator's own command, with `{host}` in place of the host; null: the flake or hive of the file tree. */
   readonly buildWith: CommandWords | null;
-  readonly tell: (what: string) => void;
 }
 
-/** The path of a NixOS system in the store, as a build prints it. */
-export const STORE_PATH = /^\/nix\/store\/[0-9a-z]{32}-[A-Za-z0-9+._?=-]+$/;
+type Systems = Result<ReadonlyMap<HostId, string>, Failure>;
 
-/** `nix build --print-out-paths` is younger than flakes are. */
-const OF_JSON = /^\[.*"outputs":\{"out":"([^"]+)"/;
+/** The hosts that one flake or hive builds. */
+interface BuildGroup extends BuildSystemsRequest {
+  readonly tree: ConfigurationTree;
+  readonly entryOf: (host: HostId) => ConfigurationFile | undefined;
+}
 
-/** Builds the new systems of hosts on this machine, one after the other, from the very files that the plan leads to. No host is asked anything. */
-export async function buildSystems(
-  request: BuildSystemsRequest,
-): Promise<Result<ReadonlyMap<HostId, string>, Failure>> {
-  const project = openProject(request.planned, request.files);
+const MASKED_COMMENT = new RegExp(`#[#;]*[ \\t]*${SECRET_MARK}|/\\*(?:\\s|${SECRET_MARK})*\\*/`, "g");
+const HOSTS_AT_ONCE = 8;
+
+/**
+ * Builds the new systems of hosts from the very files that the plan leads to, with the flake or hive at or above each host's modules.
+ * A host whose modules are copies of its /etc/nixos builds from there, because only the original has all files and secrets.
+ */
+export async function buildSystems(request: BuildSystemsRequest): Promise<Systems> {
+  const opened = openPlannedTree(request.planned);
+  if (!opened.ok) return opened;
+  const tree = opened.value;
+  const checked = attempt(() => {
+    const other = request.files.find(({ path, after }) => fileDigest(tree, path) !== after);
+    return other === undefined ? ok(null) : err(say.otherText(other.host, other.path));
+  });
+  if (!checked.ok) return checked;
+  const entryOf = findEntries(request.planned);
+  const all = { ...request, tree, entryOf };
+  // The tree of a change file has only the files that were read.
+  const { fleetFile, from } = request.planned;
+  const whole = isChangeFile(request.planned) ? openTree(fleetFile, from) : opened;
+  if (!whole.ok) return whole;
+  const folderOf = (host: HostId): string | null =>
+    request.buildWith === null ? findFolder(whole.value, entryOf(host)) : ".";
+  const systems = new Map<HostId, string>();
+  for (const [below, hosts] of groupBy(request.hosts, folderOf)) {
+    const files = request.files.filter(({ host }) => hosts.some((id) => id === host));
+    const group = { ...all, hosts, files };
+    const built = below === null ? await buildOnHosts(group) : await buildProject(group, below);
+    if (!built.ok) return built;
+    for (const [host, system] of built.value) systems.set(host, system);
+  }
+  return ok(systems);
+}
+
+function findEntries({ fleetFile }: PlannedTree): BuildGroup["entryOf"] {
+  const loaded = loadFleet(fleetFile);
+  const hosts = new Map(loaded.ok ? loaded.value.fleet.hosts.map((host) => [host.id, host]) : []);
+  return (host) => hosts.get(host)?.configuration.find(({ dialect }) => dialect === "nixos");
+}
+
+/** The nearest directory of the tree with a flake or hive, or else its root. Null if that flake is a copy of the host's own. */
+function findFolder(tree: ConfigurationTree, entry: ConfigurationFile | undefined): string | null {
+  if (entry === undefined) return ".";
+  const hasProject = (folder: string): boolean =>
+    ["flake.nix", "hive.nix"].some((name) => tree.read(`${folder}/${name}`) !== null);
+  let [folder, at] = [entry.path, entry.at ?? "/"];
+  while (dirname(folder) !== folder && !hasProject(folder)) [folder, at] = [dirname(folder), dirname(at)];
+  return hasProject(folder) && isOfHost({ at: `${at}/flake.nix` }) ? null : folder;
+}
+
+async function buildOnHosts(group: BuildGroup): Promise<Systems> {
+  const { hosts, tree, files, tell } = group;
+  tell(say.buildsFromEtc(hosts));
+  const built = await inParallel(hosts, HOSTS_AT_ONCE, async (host) => {
+    const own = files.filter((file) => file.host === host);
+    return [host, await buildFromEtc({ ...group, host }, tree, own)] as const;
+  });
+  const systems = new Map<HostId, string>();
+  for (const [host, system] of built) {
+    if (!system.ok) return system;
+    systems.set(host, system.value);
+  }
+  return ok(systems);
+}
+
+async function buildProject(group: BuildGroup, below: string): Promise<Systems> {
+  const { hosts, tree, files, buildWith, entryOf } = group;
+  const project = openProject({ ...group, below, hasOwnBuilder: buildWith !== null });
   if (!project.ok) return project;
   try {
-    const builder = findBuilder(project.value.tree, request.buildWith);
-    if (builder === null) return err(say.noBuilder(request.hosts));
+    const builder = findBuilder(project.value.folder, buildWith);
+    // Without a flake, /etc/nixos is built with the host's channels.
+    if (builder === null && hosts.every((host) => isOfHost({ at: `${entryOf(host)?.at}/` })))
+      return await buildOnHosts(group);
+    const marked = findMarked(tree, files);
+    if (marked !== undefined) return err(say.marked(marked));
+    if (builder === null) return err(say.noBuilder(hosts));
     const systems = new Map<HostId, string>();
-    for (const host of request.hosts) {
-      request.tell(say.builds(host));
-      const system = await buildOne(builder, host);
+    for (const host of hosts) {
+      const system = await buildHereOrThere(builder, { ...group, host });
       if (!system.ok) return system;
       systems.set(host, system.value);
     }
@@ -45,22 +130,12 @@ export async function buildSystems(
   }
 }
 
-async function buildOne(builder: Builder, host: HostId): Promise<Result<string, Failure>> {
-  const words = builder.wordsFor(host);
-  const printed = await lastLineOf(words, builder, host);
-  if (!printed.ok || !printed.value.endsWith(".drv")) return printed;
-  return lastLineOf(["nix-store", "--realise", printed.value], builder, host);
-}
-
-async function lastLineOf(
-  words: CommandWords,
-  { folder }: Builder,
-  host: HostId,
-): Promise<Result<string, Failure>> {
-  const end = await runTool(words, { folder, environment: { POINTSMAN_HOST: host } });
-  if (end.kind === "not-installed") return err(say.noTool(host, words[0]));
-  if (end.kind === "failed") return err(say.notBuilt(host, words, end.complaint));
-  const line = end.output.trimEnd().split("\n").at(-1)?.trim() ?? "";
-  const path = OF_JSON.exec(line)?.[1] ?? line.replace(/^"(.*)"$/, "$1");
-  return STORE_PATH.test(path) ? ok(path) : err(say.noPathPrinted(host, words, line));
+/** A module beside the changed ones whose secrets were not copied: a system would be built with the mark in their place. */
+function findMarked(tree: ConfigurationTree, files: readonly ChangedFile[]): string | undefined {
+  return files
+    .flatMap(({ path }) => tree.list(dirname(path)))
+    .find(
+      (path) =>
+        path.endsWith(".nix") && tree.read(path)?.replaceAll(MASKED_COMMENT, "").includes(SECRET_MARK),
+    );
 }

@@ -19,9 +19,10 @@ export interface CopyRequest {
 
 const HERE = { folder: "/" } as const;
 /** A login that skips the shell's startup files does not find the programs of NixOS. */
-const PATH = "PATH=$PATH:/run/current-system/sw/bin:/nix/var/nix/profiles/default/bin";
+export const NIX_PATH =
+  "PATH=$PATH:/run/wrappers/bin:/run/current-system/sw/bin:/nix/var/nix/profiles/default/bin";
 /** Free KiB of the store, then the paths that are missing there. */
-const INSPECTION = `${PATH}; df -Pk /nix/store | tail -n 1 | { read -r _ _ _ free _; echo "$free"; }; nix-store --check-validity --print-invalid "$@"`;
+const INSPECTION = `${NIX_PATH}; df -Pk /nix/store | tail -n 1 | { read -r _ _ _ free _; echo "$free"; }; nix-store --check-validity --print-invalid "$@"`;
 const INSPECTION_MS = 60_000;
 
 /**
@@ -41,10 +42,10 @@ export async function copySystem(request: CopyRequest): Promise<Result<null, Fai
     sizes.kind === "done" ? linesOf(sizes.output).reduce((sum, size) => sum + Number(size), 0) : 0;
   if (bytes > freeBytes) return err(say.noRoom(host, bytes, freeBytes));
   tell(say.copies(host, paths.length, bytes));
-  const words = await request.pipeTo(host, ["sh", "-c", `${PATH}; exec nix-store --import >/dev/null`]);
+  const words = await request.pipeTo(host, ["sh", "-c", `${NIX_PATH}; exec nix-store --import >/dev/null`]);
   if (!words.ok) return err(say.notCopied(host, words.error));
-  const problem = await pipe(["nix-store", "--export", ...paths], words.value);
-  return problem === null ? ok(null) : err(say.notCopied(host, problem));
+  const sent = await pipe(["nix-store", "--export", ...paths], words.value);
+  return sent.ok ? ok(null) : err(say.notCopied(host, sent.error));
 }
 
 async function findMissing(
@@ -63,18 +64,19 @@ async function findMissing(
   return ok({ paths, freeBytes: Number(free) * 1024 });
 }
 
-/** Runs two programs, the output of the first into the second. Returns what was wrong, or null. */
-async function pipe(from: CommandWords, to: CommandWords): Promise<string | null> {
+/** Runs two programs, the output of the first into the second. Returns the output of the second, or what was wrong. */
+export async function pipe(from: CommandWords, to: CommandWords): Promise<Result<string, string>> {
   const source = startProcess(from);
-  const sink = startProcess(to, { stdio: ["pipe", "ignore", "pipe"] });
+  const sink = startProcess(to, { stdio: ["pipe", "pipe", "pipe"] });
+  const printed = collectText(sink.child.stdout);
   // The reading process has exited and reports why.
   const input = sink.child.stdin?.on("error", () => source.child.kill());
   if (input !== undefined) source.child.stdout?.pipe(input);
   const complaints = [sink, source].map(({ child }) => collectText(child.stderr));
   const [sent, taken] = (await Promise.all([source.ended, sink.ended])).map(shellCodeOf);
-  if (sent === 0 && taken === 0) return null;
-  return (
-    lastLines(complaints.map((read) => maskOutput(read())).join("\n")) || `exit codes ${sent} and ${taken}`
+  if (sent === 0 && taken === 0) return ok(printed());
+  return err(
+    lastLines(complaints.map((read) => maskOutput(read())).join("\n")) || `exit codes ${sent} and ${taken}`,
   );
 }
 

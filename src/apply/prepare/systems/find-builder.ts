@@ -8,6 +8,8 @@ export interface Builder {
   readonly folder: string;
   /** Prints the path of the system, or of its derivation, as the last line, perhaps in quotes; or what `nix build --json` does. */
   readonly wordsFor: (host: HostId) => CommandWords;
+  /** Prints the path of the system's derivation. Only a flake's builder has it: `nix build` does not print that path when it fails. */
+  readonly derivationOf?: (host: HostId) => CommandWords;
 }
 
 /**
@@ -18,7 +20,8 @@ export function findBuilder(tree: string, own: CommandWords | null): Builder | n
   const found = findProject(tree);
   if (own !== null) return { folder: found?.folder ?? tree, wordsFor: (host) => nameHost(own, host) };
   if (found === null) return null;
-  return { folder: found.folder, wordsFor: found.isHive ? colmena : nix };
+  const { folder, isHive } = found;
+  return isHive ? { folder, wordsFor: colmena } : { folder, wordsFor: nix, derivationOf: nixDerivation };
 }
 
 interface Project {
@@ -50,9 +53,17 @@ function nameHost([program, ...rest]: CommandWords, host: HostId): CommandWords 
 
 /** Like `nixos-rebuild build --flake`, but writes nothing to the directory: no `result` link, no new lock file. */
 function nix(host: HostId): CommandWords {
-  const features = ["--extra-experimental-features", "nix-command flakes"] as const;
-  const system = `.#nixosConfigurations.${JSON.stringify(host)}.config.system.build.toplevel`;
-  return ["nix", ...features, "build", "--no-update-lock-file", "--no-link", "--json", system];
+  return [...NIX, "build", "--no-update-lock-file", "--no-link", "--json", attributeOf(host)];
+}
+
+function nixDerivation(host: HostId): CommandWords {
+  return [...NIX, "eval", "--no-update-lock-file", "--raw", `${attributeOf(host)}.drvPath`];
+}
+
+const NIX = ["nix", "--extra-experimental-features", "nix-command flakes"] as const;
+
+function attributeOf(host: HostId): string {
+  return `.#nixosConfigurations.${JSON.stringify(host)}.config.system.build.toplevel`;
 }
 
 /** Not `--instantiate`, which panics on a flake in versions after 0.4.0 (colmena, src/nix/hive/mod.rs). */

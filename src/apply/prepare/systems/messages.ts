@@ -1,5 +1,5 @@
 import type { Failure } from "#model/index.js";
-import { plural, quoted } from "#model/text/index.js";
+import { fewHosts, plural, quoted } from "#model/text/index.js";
 
 const NOTHING_CHANGED = "Nothing was changed.";
 const OTHER_WAYS =
@@ -21,6 +21,28 @@ export const say = {
   otherCommit: (commit: string): string =>
     `Building the systems from commit ${commit}, which is not checked out. If HEAD has the new files, pass \`--configuration git:HEAD\` to build from it.`,
   builds: (host: string): string => `Building the new NixOS system of \`${host}\`.`,
+  buildsFromEtc: (hosts: readonly string[]): string =>
+    `Building the new NixOS system on ${fewHosts(hosts)}, from \`/etc/nixos\` with the change.`,
+  buildsWithoutNix: (host: string): string =>
+    `This machine has no \`nix\`, so \`${host}\` gets the flake and builds the system itself.`,
+  buildsForeign: (host: string, own: string, wanted: string): string =>
+    `This machine (${own}) cannot build for ${wanted}, so \`${host}\` builds the system itself.`,
+  untracked: (file: string): Failure =>
+    refused(
+      `Cannot build a NixOS system: git does not track \`${file}\`, so Nix would not see it.`,
+      "Add it with `git add`, then apply again.",
+    ),
+  secretUnplaced: (host: string, at: string): Failure =>
+    refused(
+      `Cannot build the new NixOS system of \`${host}\`: the secrets of \`${at}\` have no clear place in its new text.`,
+      `Run \`pointsman init ${host}\` to copy the file again, then plan again.`,
+    ),
+  notBuiltThere: (host: string, why: string): Failure =>
+    refused(
+      `The new NixOS system of \`${host}\` could not be built on that host.`,
+      `Fix the error, or ${OTHER_WAYS}`,
+      why.split("\n"),
+    ),
   copies: (host: string, paths: number, bytes: number): string =>
     `Copying the new NixOS system to \`${host}\`: ${plural(paths, "path")}, ${mebibytes(bytes)}.`,
   marked: (path: string): Failure =>
@@ -35,7 +57,7 @@ export const say = {
     ),
   noBuilder: (hosts: readonly string[]): Failure =>
     refused(
-      `Cannot build the new NixOS system of ${quoted(hosts)}: there is no \`flake.nix\` or \`hive.nix\` in or above the new config directory.`,
+      `Cannot build the new NixOS system of ${quoted(hosts)}: there is no \`flake.nix\` or \`hive.nix\` in or above the directory of its modules.`,
       `Add one, or ${OTHER_WAYS}`,
     ),
   noTool: (host: string, program: string): Failure =>

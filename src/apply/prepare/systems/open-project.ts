@@ -1,118 +1,121 @@
-import { cpSync, mkdtempSync, rmSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { basename, dirname, join, relative, resolve } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { removeFile, writeFile } from "#disk/index.js";
-import { SECRET_MARK } from "#formats/secrets/index.js";
+import { attempt, type ConfigurationTree, err, type Failure, ok, type Result } from "#model/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
+import { isChangeFile, type PlannedTree, pathOnDisk, placeOfTree } from "#workspace/index.js";
 import {
-  attempt,
-  type ConfigurationTree,
-  err,
-  type Failure,
-  InputError,
-  ok,
-  type Result,
-} from "#model/index.js";
-import { type ChangedFile, fileDigest } from "#plan/file/index.js";
-import {
-  askGit,
-  isChangeFile,
-  openPlannedTree,
-  type PlannedTree,
-  pathOnDisk,
-  placeOfTree,
-  say as sayOfInput,
-} from "#workspace/index.js";
+  checkOut,
+  copyFolder,
+  copyRepository,
+  findRepository,
+  git,
+  listTracked,
+  removeIgnored,
+} from "./copy-source.js";
 import { findProject } from "./find-builder.js";
 import { say } from "./messages.js";
 
-const MASKED_COMMENT = new RegExp(`#[#;]*[ \\t]*${SECRET_MARK}|/\\*(?:\\s|${SECRET_MARK})*\\*/`, "g");
+/** The files to build from. */
+export interface ProjectRequest {
+  readonly planned: PlannedTree;
+  /** What the plan leads to. */
+  readonly tree: ConfigurationTree;
+  /** The modules that change. */
+  readonly files: readonly ChangedFile[];
+  /** The directory in the tree at or above which the flake or hive is. */
+  readonly below: string;
+  readonly hasOwnBuilder: boolean;
+}
 
 /** The new configuration as a directory that can be built. */
 export interface OpenedProject {
-  /** The config directory inside it. */
-  readonly tree: string;
+  /** The directory `below` inside it. */
+  readonly folder: string;
   /** Removes what was made for it. */
   readonly close: () => void;
 }
 
 /**
- * Provides the exact files that a plan leads to as a directory: the operator's own, or a copy if the plan names a revision or a change
- * file. Files that differ from the plan are a failure. The caller closes it.
+ * Provides the exact files that a plan leads to as a directory: the operator's own, or a copy. A flake gets no file that git does not
+ * track, because every user can read the store. The caller closes it.
  */
-export function openProject(
-  planned: PlannedTree,
-  files: readonly ChangedFile[],
-): Result<OpenedProject, Failure> {
-  const tree = openPlannedTree(planned);
-  if (!tree.ok) return tree;
-  return attempt(() => {
-    const other = files.find(({ path, after }) => fileDigest(tree.value, path) !== after);
-    if (other !== undefined) return err(say.otherText(other.host, other.path));
-    const marked = findMarked(tree.value, files);
-    if (marked !== undefined) return err(say.marked(marked));
-    const { fleetFile, from, to } = planned;
-    const isChange = isChangeFile(planned);
-    const base = isChange ? from : to;
-    if (!isChange && !base.startsWith("git:"))
-      return ok({ tree: resolve(placeOfTree(fleetFile, base)), close: () => undefined });
-    const copy = mkdtempSync(join(tmpdir(), "pointsman-systems-"));
-    const close = (): void => rmSync(copy, { recursive: true, force: true });
-    try {
-      const opened = base.startsWith("git:")
-        ? checkOut(dirname(fleetFile), base.slice("git:".length), copy)
-        : copyFolder(resolve(placeOfTree(fleetFile, base)), copy);
-      if (isChange) writeEdits(copy, opened, tree.value, files);
-      return ok({ tree: opened, close });
-    } catch (error) {
-      close();
-      throw error;
-    }
-  });
+export function openProject(request: ProjectRequest): Result<OpenedProject, Failure> {
+  const copy = realpathSync(mkdtempSync(join(tmpdir(), "pointsman-systems-")));
+  const close = (): void => rmSync(copy, { recursive: true, force: true });
+  let isOpen = false;
+  try {
+    const tree = attempt(() => placeTree(request, copy));
+    isOpen = tree.ok;
+    return tree.ok ? ok({ folder: join(tree.value, request.below), close }) : tree;
+  } finally {
+    if (!isOpen) close();
+  }
 }
 
-/** A module beside the changed ones whose secrets were not copied: a system would be built with the mark in their place. */
-function findMarked(tree: ConfigurationTree, files: readonly ChangedFile[]): string | undefined {
-  return files
-    .flatMap(({ path }) => tree.list(dirname(path)))
-    .find(
-      (path) =>
-        path.endsWith(".nix") && tree.read(path)?.replaceAll(MASKED_COMMENT, "").includes(SECRET_MARK),
-    );
+/** Returns the config directory to build in. */
+function placeTree(request: ProjectRequest, copy: string): Result<string, Failure> {
+  const { fleetFile, from, to } = request.planned;
+  const isChange = isChangeFile(request.planned);
+  const base = isChange ? from : to;
+  const placed = base.startsWith("git:")
+    ? ok(checkOut(dirname(fleetFile), base.slice("git:".length), copy))
+    : placeFolder(request, realpathSync(placeOfTree(fleetFile, base)), copy);
+  if (placed.ok && isChange) writeEdits(copy, placed.value, request);
+  return placed;
 }
 
-/** A repository of its own, so that a flake in it knows its revision; its objects are those of the operator's. */
-function checkOut(folder: string, revision: string, copy: string): string {
-  const git = (place: string, ...words: readonly string[]): string => {
-    const answer = askGit(place, words);
-    if (!answer.isDone) throw new InputError(sayOfInput.gitFailed(folder, answer.complaint));
-    return answer.output.toString("utf8").replace(/\n$/, "");
-  };
-  const commit = git(folder, "rev-parse", "--verify", "--end-of-options", `${revision}^{commit}`);
-  const top = git(folder, "rev-parse", "--show-toplevel");
-  git(folder, "clone", "--quiet", "--shared", "--no-checkout", "--", top, copy);
-  git(copy, "checkout", "--quiet", "--detach", commit);
-  return join(copy, git(folder, "rev-parse", "--show-prefix"));
+function placeFolder(request: ProjectRequest, tree: string, copy: string): Result<string, Failure> {
+  const project = findProject(join(tree, request.below));
+  const root = project === null || project.folder.startsWith(`${tree}/`) ? tree : project.folder;
+  const top = findRepository(root);
+  // A hive without a flake may import any file, and so may the operator's own command. They copy only what they import.
+  const isFlake = !request.hasOwnBuilder && project !== null && existsSync(join(project.folder, "flake.nix"));
+  const untracked = isFlake ? findUntracked(request, tree, project.folder) : undefined;
+  if (untracked !== undefined) return err(say.untracked(untracked));
+  if (!isChangeFile(request.planned) && (top !== null || !isFlake)) return ok(tree);
+  const own = isFlake ? findRepository(project.folder) : top;
+  const source = top ?? root;
+  if (own !== null) copyRepository(own, join(copy, relative(source, own)));
+  if (own === null || !isFlake) copyFolder(root, join(copy, relative(source, root)));
+  if (own === null && isFlake && hasIgnoreFile(copy)) removeIgnored(copy);
+  const placed = join(copy, relative(source, tree));
+  mkdirSync(placed, { recursive: true });
+  return ok(placed);
 }
 
-/** With the flake or hive above it, and without the history. */
-function copyFolder(tree: string, copy: string): string {
-  const root = findProject(tree)?.folder ?? tree;
-  const filter = (path: string): boolean => basename(path) !== ".git";
-  cpSync(root, copy, { recursive: true, verbatimSymlinks: true, filter });
-  return join(copy, relative(root, tree));
+/** Nix would build without such a file, and silently so if the modules are imported by listing a directory. */
+function findUntracked({ files, planned }: ProjectRequest, tree: string, flake: string): string | undefined {
+  const top = findRepository(flake);
+  if (top === null) return undefined;
+  const tracked = new Set(listTracked(top, "--recurse-submodules"));
+  const kept = files.filter(
+    ({ before, after }) => after !== null && (before !== null || !isChangeFile(planned)),
+  );
+  return [join(flake, "flake.nix"), ...kept.map(({ path }) => join(tree, pathOnDisk(path, tree)))]
+    .filter((file) => existsSync(file))
+    .map((file) => realpathSync(file))
+    .find((file) => file.startsWith(`${top}/`) && !tracked.has(relative(top, file)));
+}
+
+function hasIgnoreFile(folder: string): boolean {
+  return readdirSync(folder, { recursive: true, encoding: "utf8" }).some(
+    (path) => basename(path) === ".gitignore",
+  );
 }
 
 /** The copy keeps links as they are, so one may lead back to the operator's own files. */
-function writeEdits(
-  copy: string,
-  folder: string,
-  tree: ConfigurationTree,
-  files: readonly ChangedFile[],
-): void {
-  for (const { path } of files) {
+function writeEdits(copy: string, folder: string, { tree, files }: ProjectRequest): void {
+  for (const { path, before } of files) {
     const text = tree.read(path);
     const file = join(folder, pathOnDisk(path, folder));
-    if (text === null) removeFile(file, copy);
-    else writeFile(file, text, { tree: copy, isScratch: true });
+    if (text === null) {
+      removeFile(file, copy);
+      continue;
+    }
+    writeFile(file, text, { tree: copy, isScratch: true });
+    const isInClone = findRepository(dirname(file))?.startsWith(copy) === true;
+    if (before === null && isInClone) git(dirname(file), "add", "--force", "--", `./${basename(file)}`);
   }
 }

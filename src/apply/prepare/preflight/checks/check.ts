@@ -72,6 +72,8 @@ export interface CheckContext extends PreflightContext {
 /** One check: its name and its function. It never throws and always terminates. */
 export interface PreflightRule {
   readonly name: string;
+  /** Each of its failures has a waiver instead, because skipping it would waive a whole kind. */
+  readonly isUnskippable?: true;
   readonly look: (context: CheckContext) => Promise<readonly PreflightFinding[]>;
 }
 
