@@ -73,12 +73,19 @@ describe("A device of the fleet file", () => {
   it("says which route it lacks, and shows no placeholder link or route", () => {
     const flow = evaluateMatrix(snapshot).find(({ from, to }) => from === "nas" && to === "10.1.0.5");
     expect(flow?.reasons).toEqual([
-      "nas: this device has no known route to `10.1.0.5`: add one below its `device` in the fleet file, such as `routes: { default: wan }` if its uplink is `wan`",
+      "nas: this device has no known route to `10.1.0.5`: if its gateway is `10.0.0.1`, add `routes: { default: 10.0.0.1 }` below its `device` in the fleet file",
     ]);
     expect(flow?.hops.map(({ link, rule }) => [link, rule])).toEqual([
       [null, "no stated route"],
       [null, "not modelled"],
     ]);
+  });
+
+  it("answers once it has the route that the message suggests", () => {
+    const flow = evaluateMatrix(snapshot).find(({ from, to }) => from === "n2" && to === "10.0.0.9");
+    const routes = /`(routes: .*?)`/.exec(String(flow?.reasons))?.[1];
+    const advised = derive(parse(FLEET.replace("[10.0.0.9/24] }", `[10.0.0.9/24] }, ${routes}`)));
+    expect(verdictsFrom(advised, "n2")).toMatchObject({ "10.0.0.9": "delivered" });
   });
 
   it("forwards nothing unless it is a router, and a non-forwarding router does not count as one", () => {

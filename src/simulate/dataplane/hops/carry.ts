@@ -16,6 +16,7 @@ import { dropsTooLong } from "./mtu.js";
 import { receiveAddress } from "./receive-peer.js";
 import { ownLeg, resolveNeighbour, sayDeaf } from "./resolve-neighbour.js";
 import { type Carried, type SendUnderlay, sendOuter } from "./tunnel.js";
+import { sayUnstatedWay } from "./unstated-way.js";
 import { doubtTunnel } from "./vrf-doubts.js";
 import { carryWireguard } from "./wireguard.js";
 
@@ -26,7 +27,7 @@ export function carry(walk: Walk, egress: Egress, packet: Packet, sendUnderlay: 
   if (kind === "other" && isWireguard(walk, egress))
     return carryWireguard(walk, egress, sendUnderlay, packet);
   if (isOpenIpip(egress.link.link) && !isIPv6(egress.nextHop)) return carryIpip(walk, egress, sendUnderlay);
-  if (kind === "other" || kind === "vrf") return { kind: "unknown", why: sayUnmodelled(egress) };
+  if (kind === "other" || kind === "vrf") return { kind: "unknown", why: sayUnmodelled(walk, egress) };
   if (!egress.link.link.isUp || kind === "dummy" || kind === "loopback") {
     return dropped(walk, egress, "no carrier", `\`${egress.link.name}\` cannot send packets`);
   }
@@ -50,9 +51,9 @@ function carryInDomain(walk: Walk, egress: Egress): Carried {
   return carried;
 }
 
-function sayUnmodelled({ link: { name, link }, nextHop }: Egress): string {
-  if (isUnstatedWay(link))
-    return `this device has no known route to \`${formatIp(nextHop)}\`: add one below its \`device\` in the fleet file, such as \`routes: { ${isIPv6(nextHop) ? "::/0" : "default"}: wan }\` if its uplink is \`wan\``;
+function sayUnmodelled(walk: Walk, egress: Egress): string {
+  const { name, link } = egress.link;
+  if (isUnstatedWay(link)) return sayUnstatedWay(walk, egress);
   return `${link.type.kind === "vrf" ? "a route into the VRF" : "interface"} \`${name}\` is not modelled`;
 }
 

@@ -39,7 +39,7 @@ it.each([
   ["e0 vrf=7", "unknown at a e0: a route into the VRF `e0` is not modelled"],
   [
     "e0 other=not_stated",
-    "unknown at a: this device has no known route to `10.0.0.2`: add one below its `device` in the fleet file, such as `routes: { default: wan }` if its uplink is `wan`",
+    "unknown at a: this device has no known route to `10.0.0.2`: if it has an uplink, add `wan: []` to its `links` and `routes: { default: wan }` below its `device` in the fleet file",
   ],
   ["e0 noarp", "unknown at a e0: `e0` does not use ARP"],
   [`e0 noarp; ${CACHED}; b: neigh 10.0.0.1 lladdr 1 dev e0`, "delivered"],
@@ -157,7 +157,7 @@ const MISDIRECTED = "b: neigh fd00::1 lladdr 3 dev e0 nud permanent; c: e0 on=la
 it.each([
   [
     "e0 other=not_stated",
-    "unknown at a: this device has no known route to `fd00::2`: add one below its `device` in the fleet file, such as `routes: { ::/0: wan }` if its uplink is `wan`",
+    "unknown at a: this device has no known route to `fd00::2`: if it has an uplink, add `wan: []` to its `links` and `routes: { ::/0: wan }` below its `device` in the fleet file",
   ],
   ["tunl0 other=ipip; route fd00::2/128 dev tunl0", "unknown at a tunl0: interface `tunl0` is not modelled"],
   ["e0 other=wireguard", "unknown at a e0: IPv6 through WireGuard is not modelled"],
