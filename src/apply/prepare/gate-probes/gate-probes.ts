@@ -4,7 +4,7 @@ import type { Cell, CellReading } from "#model/probes/index.js";
 import { probeGuarded } from "../guarded/guarded-cells.js";
 import type { FleetSurvey } from "../guarded/survey.js";
 import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";
-import { findKeptFlows } from "../program/measured-cells.js";
+import { findKeptFlows, findTunnelledFlows } from "../program/measured-cells.js";
 import { probeNewVips } from "../program/new-vip.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import type { ClusterWorkloads } from "../workloads/survey-workloads.js";
@@ -32,7 +32,11 @@ export function findGateProbes(
   { live, survey = new Map(), workloads = [], skipped = [] }: Surveyed = {},
 ): readonly GateProbe[] {
   return [
-    probeOpenCells(ready.states, program, findKeptFlows(ready)),
+    probeOpenCells(
+      ready.states,
+      program,
+      new Set([...findKeptFlows(ready), ...findTunnelledFlows(ready, program)]),
+    ),
     probeIpv6(ready, program, live),
     probeSizes(ready, program),
     probePorts(ready, program),

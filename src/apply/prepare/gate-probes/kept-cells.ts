@@ -9,7 +9,7 @@ import type { ReadyPlan } from "../program/ready-plan.js";
 
 /**
  * Measures the cells of which nothing is expected yet: those behind firewalls that were not evaluated, and those in `kept`, which the change
- * is known to leave alone. A cell that works now, and meets the same rules at the end of a phase, has to work there. The others stay open.
+ * must leave alone. A cell that works now, and meets the same rules at the end of a phase, has to work there. The others stay open.
  */
 export function probeOpenCells(
   states: ReadyPlan["states"],

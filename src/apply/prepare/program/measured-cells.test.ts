@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import {
   asNames,
@@ -9,7 +10,7 @@ import {
   partOf,
   readyFrom,
 } from "../../../../test/run/run-parts.js";
-import { findKeptFlows, openMeasured } from "./measured-cells.js";
+import { findKeptFlows, findTunnelledFlows, openMeasured } from "./measured-cells.js";
 
 const LAN = lanOf({ a: "10.0.0.1/24 fd00::1/64", b: "10.0.0.2/24 fd00::2/64", c: "10.0.0.3/24" });
 const READY = readyFrom(
@@ -38,4 +39,20 @@ it("Nothing is predicted of a small ping that was measured to differ from the mo
 
 it("It must keep working if it worked over IPv4 and the change leaves it alone", () => {
   expect([...findKeptFlows(READY)]).toEqual(["a 10.0.0.2"]);
+});
+
+it.each([
+  ["link set e0 mtu 1400", ["a 100.64.0.2"]],
+  ["route add 10.7.0.0/24 via 10.0.0.2 dev e0", []],
+])("After `%s`, these pings through a tunnel must keep working: %j", (command, cells) => {
+  const member = (last: number): HostSketch => ({
+    links: {
+      e0: { on: "lan", addresses: [`10.0.0.${last}/24`] },
+      tun0: { type: { kind: "other", name: "tun" }, addresses: [`100.64.0.${last}/24`] },
+    },
+  });
+  const site = buildSnapshot({ a: member(1), b: member(2) });
+  const ready = readyFrom(site, {}, [partOf(changeBy(hostIn(site, "a"), command))]);
+  const baseline = [{ ...cellNamed("a 100.64.0.2"), expected: "any" } as const];
+  expect([...findTunnelledFlows(ready, programWith({ baseline }))]).toEqual(cells);
 });
