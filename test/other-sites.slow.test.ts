@@ -133,3 +133,41 @@ it.each([
   });
   expect(result).toMatchObject({ outcome: { kind: expect.stringMatching(/^(unknown|refused)$/) } });
 });
+
+describe("A device of which the fleet file states little", () => {
+  const planBeside = (change: string) =>
+    planChangeFile({
+      "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { os: debian, configuration: [{ ifupdown: interfaces }] }
+  gw: { role: router, device: { links: { lan: [10.0.0.1/24], store: [10.1.0.1/24], wan: [] }, routes: { default: wan } } }
+  nas: { device: { links: { lan: [10.1.0.5/24] }, forwards: false } }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: gw, link: lan }] }
+  store: { ports: [{ host: gw, link: store }, { host: nas, link: lan }] }
+`,
+      interfaces: `auto eth0
+iface eth0 inet static
+  address 10.0.0.5/24
+  gateway 10.0.0.1
+iface eth0 inet6 static
+  address 2001:db8::5/64
+`,
+      "change.yaml": `version: 1\nchanges: [{ hosts: a, ${change} }]\n`,
+    });
+
+  it.each([
+    "routes: { add: [10.77.0.0/16 via 10.0.0.1] }",
+    "addresses: { add: [10.0.0.6/24] }",
+    "addresses: { add: [fd00:7::5/64] }",
+  ])("is not mentioned for `%s`", (change) => {
+    const result = planBeside(change);
+    expect(result).toMatchObject({ outcome: { kind: "proved" } });
+    expect(result).not.toHaveProperty("file.notCovered");
+  });
+
+  it("stops a plan that affects the way to it", () => {
+    expect(planBeside("mtu: 1400")).toMatchObject({ outcome: { kind: "unknown" } });
+  });
+});
