@@ -1,7 +1,8 @@
-import type { Cluster, Flow, HostId, Invariant, StagedHost } from "#model/index.js";
+import type { Cluster, Flow, HostId, Invariant, Snapshot, StagedHost } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import type { QuorumFlows } from "./quorum-flows.js";
 import { serviceInvariants } from "./service-routes.js";
+import { findSpareAddresses } from "./spare-addresses.js";
 
 /** The owner of each address in any stage; the first if there are several. */
 export function indexOwners(staged: readonly StagedHost[]): ReadonlyMap<Ip, HostId> {
@@ -48,22 +49,33 @@ function isTo(to: Invariant["to"], address: Ip, owner: HostId | undefined): bool
   return to.kind === "any" || to.host === owner;
 }
 
-/** Finds the invariant that applies to each flow of a change. None exempts a flow that a quorum needs. */
+/**
+ * Finds the invariant that applies to each flow of a change. None exempts a flow that a quorum needs, and none that requires a host
+ * requires its spare addresses.
+ */
 export function buildInvariantOf(
   {
     clusters,
     invariants,
-  }: { readonly clusters: readonly Cluster[]; readonly invariants: readonly Invariant[] },
+    before,
+  }: {
+    readonly clusters: readonly Cluster[];
+    readonly invariants: readonly Invariant[];
+    readonly before: Pick<Snapshot, "segments">;
+  },
   staged: readonly StagedHost[],
   quorums: QuorumFlows,
 ): (flow: Flow) => Invariant | null {
   const ownerOf = indexOwners(staged);
+  const isSpare = findSpareAddresses(staged, before.segments);
   return (flow) => {
     const found = findInvariant(
       flow.isService ? serviceInvariants(clusters, invariants) : invariants,
       flow,
       ownerOf,
     );
+    if (found?.expect === "delivered" && found.to.kind !== "prefix" && isSpare(flow, ownerOf.get(flow.to)))
+      return null;
     return found === null || found.expect === "delivered" || quorums.neededBy(flow) === null ? found : null;
   };
 }
