@@ -67,6 +67,7 @@ function describe(server: Host, range: DhcpRange, inRange: readonly PlacedAddres
   return {
     severity: "error",
     subject: `${formatIp(range.first)}-${formatIp(range.last)}`,
+    parts: inRange.map(({ address }) => `${server.id} ${formatIp(address.ip)}`),
     message: `The DHCP range ${span} on \`${server.id}\` includes ${count}.`,
     host: server.id,
     source: range.source,

@@ -20,6 +20,7 @@ function describe(group: Group<DomainMember>): Found {
   return {
     severity: "error",
     subject: link.name,
+    parts: hosts.map((id) => `${id} ${link.mac}`),
     message: `${quotedAnd(hosts)} share the MAC address ${link.mac} on the same segment.`,
     host: host.id,
     source: link.source,

@@ -45,6 +45,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   return [
     {
       severity: isShared ? "warning" : "error",
+      parts: [...covered.map(([ip]) => formatIp(ip)), ...leased].map((used) => `${pool.name} ${used}`),
       message: `The ${describePool(pool)} covers ${uses[0]}${uses.length > 1 ? `, and ${uses.length - 1} more` : ""}.`,
       host: null,
       source: pool.object.source,

@@ -1,5 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { type ControlPlane, controlPlane, onServers } from "../../../test/builders/control-plane.js";
+import {
+  type ControlPlane,
+  controlPlane,
+  onServers,
+  withChange,
+} from "../../../test/builders/control-plane.js";
+import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { checkFiles, type Files } from "../../../test/builders/plan-files.js";
 import { kubeVip, manifest, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
 
@@ -143,4 +149,14 @@ describe("A virtual IP outside the servers' subnet", () => {
     expect(found(kubeVip("bgp_enable"), site(given))).toEqual([]);
     expect(found("", withRouter("Address=10.9.0.1/32", given))).toEqual([]);
   });
+});
+
+it.each([
+  ["in another order", "10.0.0.10-10.0.0.20", "flannelBackend: host-gw", []],
+  ["and one more", "10.0.0.10-10.0.0.20", "vip: 10.0.0.19", ["pool-covers-address"]],
+])("A pool that covers the nodes, and after a change covers them %s", (_, range, entry, newErrors) => {
+  const result = planChangeFile({ ...withChange(entry), "apps/lb.yaml": POOLS.metallb(range) });
+  expect(typeof result === "string" ? result : result.checked.newErrors.map(({ rule }) => rule)).toEqual(
+    newErrors,
+  );
 });

@@ -59,6 +59,9 @@ function describe(host: Host, link: CompiledLink, answers: readonly Answer[]): F
   return {
     severity: contested ? "error" : "warning",
     subject: link.name,
+    parts: answers.map(
+      ({ target, isContested }) => `${host.id} ${formatIp(target.address.ip)} ${isContested}`,
+    ),
     message: `\`${host.id}\` uses proxy ARP on \`${link.name}\` to answer for ${count} in its neighbours' subnet${contested ? ", competing with the real owners" : ""}.`,
     host: host.id,
     source: link.link.source,

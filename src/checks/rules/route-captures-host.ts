@@ -93,6 +93,7 @@ function describe({ id }: Host, route: Route, captured: readonly Ip[]): Found {
     // The other end of a VPN may send the traffic back to the LAN.
     severity: isPods ? "error" : "warning",
     subject: `${id} ${routeText(route)}`,
+    parts: captured.map((ip) => `${id} ${formatIp(ip)}`),
     message: `\`${id}\` sends traffic for ${few(captured.map(formatIp))} into ${isPods ? "the pod network" : "a VPN"} on \`${route.link}\` instead of the LAN.`,
     host: id,
     source: route.source,

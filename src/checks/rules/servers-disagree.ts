@@ -35,6 +35,7 @@ function checkFlag(input: CheckInput, cluster: ClusterView, flag: SharedFlag): r
     .map((held) => ({
       severity: mayAgree([held, usual], flag, stated) ? "warning" : "error",
       subject: `${flag.name}=${held.value}`,
+      parts: [`${held.host} ${flag.name} ${held.value} ${usual.value}`],
       message: `The servers in cluster \`${cluster.name}\` disagree on \`${flag.name}\`: ${describe(held)}, ${describe(usual)}.`,
       host: held.host,
       source: sourceOfFlag(held.k3s, flag.name),
