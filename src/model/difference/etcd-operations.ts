@@ -5,6 +5,7 @@ import {
   type Host,
   holdsIp,
   type Operation,
+  tryOperation,
   viewOf,
 } from "#model/index.js";
 import { familyOf, type Ip } from "#model/ip/index.js";
@@ -90,7 +91,8 @@ function weave({ operations, stages }: Found, member: readonly Operation[]): rea
     const alone = stages.findIndex((_, index) => index >= peer && canBind(index));
     const at = Math.max(peer, alone);
     const first = orderFor(stages[at], stages[0]?.etcdPeer, restart.ip);
-    return [...others(0, at), ...member.toSpliced(place, 0, ...first), ...others(at)];
+    const rest = findRest(stages.slice(at), first)?.filter(({ kind }) => kind !== "etcd-peer") ?? others(at);
+    return [...others(0, at), ...member.toSpliced(place, 0, ...first), ...rest];
   }
   const first = operations.slice(0, shared).findLastIndex(({ kind }) => kind !== "address-last") + 1;
   return [
@@ -107,6 +109,14 @@ function orderFor(host: Host | undefined, oldIp: Ip | undefined, newIp: Ip): rea
   if (host === undefined || oldIp === undefined) return [];
   const view = viewOf(host, familyOf(newIp));
   return putNodeFirst(view, { oldIp, newIp }, view.owners?.announced ?? null);
+}
+
+/** The way to the last stage after the first one's addresses were reordered. It differs: the new address now outlives the old one. */
+function findRest(stages: readonly Host[], reordering: readonly Operation[]): readonly Operation[] | null {
+  const [start, end] = [stages[0], stages.at(-1)];
+  if (start === undefined || end === undefined || reordering.length === 0) return null;
+  const rest = findDifference(reordering.reduce(tryOperation, start), end);
+  return rest.kind === "found" ? rest.operations : null;
 }
 
 function holds(host: Host | undefined, ip: Ip): boolean {
