@@ -19,6 +19,7 @@ interface Given {
   readonly files?: Readonly<Record<string, string>>;
   readonly k3s?: Readonly<Record<string, string>>;
   readonly cluster?: string;
+  readonly servers?: string;
 }
 
 const HOSTS = ["n1", "n2", "n3"];
@@ -43,7 +44,7 @@ function deriveFleet(fleet: Fleet, texts: ReadonlyMap<string, string>): DerivedN
   return { ...derived, snapshot: writeOutSnapshot(derived.snapshot) };
 }
 
-function describeFleet({ backend, files, k3s, cluster }: Given): {
+function describeFleet({ backend, files, k3s, cluster, servers = "n1, n2" }: Given): {
   readonly fleet: Fleet;
   readonly texts: ReadonlyMap<string, string>;
 } {
@@ -64,7 +65,7 @@ segments:
     ports: [${HOSTS.map((host) => `{ host: ${host}, link: eth0 }`).join(", ")}]
 clusters:
   home:
-    servers: [n1, n2]
+    servers: [${servers}]
     agents: [n3]
     backend: ${backend}
 ${cluster ?? ""}`;
@@ -219,10 +220,11 @@ describe("A derived host", () => {
     expect(macs.every((mac) => mac.startsWith("02:"))).toBe(true);
   });
 
-  it("forwards if it is a k3s node", () => {
+  it("forwards if it is a node, of whichever distribution", () => {
     expect(host(derive({ backend: "vxlan" }), "n1").sysctls.get("ip_forward")).toBe(1);
     const other = derive({ backend: "vxlan", cluster: "    distribution: other\n" });
-    expect(host(other, "n1").sysctls.get("ip_forward")).not.toBe(1);
+    expect(host(other, "n1").sysctls.get("ip_forward")).toBe(1);
+    expect(other.assumptions.join("\n")).toContain("because Kubernetes requires it");
   });
 
   const vmbr = "auto vmbr0\niface vmbr0 inet manual\n bridge-ports none\n";
@@ -243,7 +245,7 @@ describe("A derived host", () => {
   ])("has bridge forwarding as set by the tool that reads its file (%s)", (name, text, value, assumed) => {
     const network = derive({
       backend: "none",
-      cluster: "    distribution: other\n",
+      servers: "n2",
       files: { n1: `${interfaces("10.0.0.1/24", null)}${text}` },
     });
     const { sysctls } = host(network, "n1");
@@ -254,7 +256,7 @@ describe("A derived host", () => {
   it("prefers the fleet file's values to a tool's implicit defaults", () => {
     const { fleet, texts } = describeFleet({
       backend: "none",
-      cluster: "    distribution: other\n",
+      servers: "n2",
       files: { n1: `${interfaces("10.0.0.1/24", null)}${vmbr} address 10.5.0.1/24\n` },
     });
     const stated = {

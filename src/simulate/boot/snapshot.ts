@@ -163,7 +163,7 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
   const unread = configuration.issues.filter(
     (issue) => issue.severity === "error" && !result.host.unmodelled.includes(issue),
   );
-  const late = distributionOf(fleet, host.id) !== "other" ? k3sSysctls(host) : [];
+  const late = distributionOf(fleet, host.id) === null ? [] : k3sSysctls(host);
   // Without IPv6 packets, a doubt about some of them is only noise.
   const told = configuration.issues.filter(
     ({ isOfIpv6, concerns }) => given.hasIpv6 || !isOfIpv6 || !concerns,
@@ -180,7 +180,7 @@ function boot(fleet: Fleet, host: FleetHost, given: Booting): BootResult {
 /** Only the nodes of a cluster that uses IPv6 forward it; k3s, pkg/agent/syssetup. */
 function forwardIpv6(host: Host, { clusters }: Fleet): Host {
   const own = clusters.filter((cluster) => familiesOfCluster(cluster).includes(IPV6));
-  if (distributionOf({ clusters: own }, host.id) === "other") return host;
+  if (distributionOf({ clusters: own }, host.id) === null) return host;
   return tryOperation(host, inFamily({ kind: "sysctl", key: "conf.all.forwarding", value: 1 }, IPV6));
 }
 
@@ -191,7 +191,7 @@ function writeSysctl(host: Host, [key, value]: readonly [string, number]): Host 
 
 function assumedPlatforms(fleet: Fleet): readonly string[] {
   const routers = fleet.hosts.filter((host) => host.os === "openwrt");
-  const forwarding = KNOWN_DISTRIBUTIONS.flatMap((distribution) => {
+  const forwarding = [...KNOWN_DISTRIBUTIONS, "other" as const].flatMap((distribution) => {
     const nodes = fleet.hosts.filter(({ id }) => distributionOf(fleet, id) === distribution);
     return assumeOf(nodes, (ids) => assume.forwardingNodes(ids, DISTRIBUTIONS[distribution]));
   });
@@ -227,9 +227,8 @@ function assumedLeases(hosts: readonly Host[]): readonly string[] {
   return [...assumeOf(open, assume.leases), ...assumeOf(reserved, assume.reservations)];
 }
 
-function distributionOf({ clusters }: Pick<Fleet, "clusters">, id: HostId): Distribution {
-  const known = clusters.find((cluster) => cluster.distribution !== "other" && roleOf(cluster, id) !== null);
-  return known?.distribution ?? "other";
+function distributionOf({ clusters }: Pick<Fleet, "clusters">, id: HostId): Distribution | null {
+  return clusters.find((cluster) => roleOf(cluster, id) !== null)?.distribution ?? null;
 }
 
 type Configurations = ReadonlyMap<HostId, HostConfiguration>;
