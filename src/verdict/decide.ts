@@ -25,6 +25,7 @@ import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { countedFiles } from "./loose-files.js";
+import { describeMissingTool, findMissingTools } from "./missing-tools.js";
 import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { searchChange } from "./search-change.js";
@@ -162,12 +163,16 @@ function withoutPlan(
   const why = cause ?? "Part of the change is not modelled.";
   const unknown =
     outcome.kind === "unknown" ? outcome : ({ kind: "unknown", why, flows: [], tried: [] } as const);
-  const advice = adviseOnGuarding(guarding, isAllowed || cause !== null || plain.unmodelledLines.length > 0);
+  const missingTools = findMissingTools(plain.before.snapshot, unknown.flows);
+  const isWanted = isAllowed || cause !== null || plain.unmodelledLines.length > 0;
+  const lacks = missingTools.map((each) => ` ${describeMissingTool(each)}`).join("");
+  const advice = lacks + adviseOnGuarding(guarding, isWanted);
   return {
     ...plain,
     caveats: plain.caveats.filter(({ kind, notCovered }) => kind !== "request" || notCovered === undefined),
     outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
     isGuardable: guarding.kind === "guarded",
+    ...(missingTools.length > 0 && { missingTools: missingTools.map(({ tool }) => tool) }),
     file: null,
   };
 }

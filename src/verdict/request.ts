@@ -47,6 +47,8 @@ export interface PlanResult {
   readonly outcome: PlanOutcome;
   /** For `unknown` and `gave-up`: whether the choice `guarded` would give a plan. */
   readonly isGuardable?: boolean;
+  /** For `unknown`: the programs without which the firewalls of hosts were not read. */
+  readonly missingTools?: readonly string[];
   readonly checked: CheckedChange;
   readonly assumptions: readonly string[];
   /** What the outcome does not cover. */

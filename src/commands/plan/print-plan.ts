@@ -1,5 +1,5 @@
 import { normalize } from "node:path";
-import { shellQuote } from "#model/text/index.js";
+import { quoted, shellQuote } from "#model/text/index.js";
 import {
   listManualSteps,
   type NoPlanView,
@@ -88,6 +88,10 @@ export function adviseOnNoPlan(
   const advice = (text: string): string => `${text}${hasMore ? more : ""}`;
   if (tried.length > 0 && options.strategy !== "auto")
     return advice("Only one strategy was tried. Omit `--strategy` to try all of them.");
+  if (none.missingTools !== undefined)
+    return advice(
+      `Install ${quoted(none.missingTools)} there, run \`pointsman collect\` as root, and plan again.`,
+    );
   if (none.isGuardable)
     return advice("Run the same command with `--guarded`, or leave that part out of the change.");
   if (result === "refused") return advice("Fix the cause and run `pointsman plan` again.");

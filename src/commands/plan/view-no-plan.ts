@@ -6,7 +6,7 @@ import type { ChangeOptions } from "./change-option.js";
 /** Why there is no plan, as the text and JSON show it. */
 export function viewNoPlan(
   options: ChangeOptions,
-  { outcome, caveats, wayOut, unmodelledLines, isGuardable }: PlanResult,
+  { outcome, caveats, wayOut, unmodelledLines, isGuardable, missingTools }: PlanResult,
 ): NoPlanView {
   if (hasFile(outcome) || outcome.kind === "guarded")
     throw new RangeError("expected an outcome without a plan");
@@ -20,6 +20,7 @@ export function viewNoPlan(
     ...(caveats.length === 0 ? {} : { caveats }),
     ...(unmodelledLines.length === 0 ? {} : { unmodelledLines }),
     ...(isGuardable && { isGuardable }),
+    ...(missingTools && { missingTools }),
     ...(wayOut === null ? {} : { wayOut }),
   };
   switch (outcome.kind) {

@@ -61,6 +61,7 @@ export function noPlanJsonSchema(): JsonSchema {
     caveats: planFileSchema.shape.caveats,
     unmodelledLines: z.array(changedLine()).optional().describe("The changed lines that are not modelled."),
     isGuardable: z.literal(true).optional().describe("`--guarded` would give a plan."),
+    missingTools: texts().optional().describe("The programs without which firewalls were not read."),
     wayOut: z.string().optional().describe("Lines for the fleet file with which there is a plan."),
     guide: z.object({ title: z.string(), warning: z.string(), steps: z.array(step) }).optional(),
   });

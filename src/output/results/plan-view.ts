@@ -50,6 +50,8 @@ export interface NoPlanView {
   readonly unmodelledLines?: readonly ChangedLine[];
   /** `--guarded` would give a plan. */
   readonly isGuardable?: true;
+  /** The programs without which the firewalls of hosts were not read, if any. */
+  readonly missingTools?: readonly string[];
   /** Lines for the fleet file that would make a plan possible, if any are known. */
   readonly wayOut?: string;
   /** What the operator can do instead, if known. */
