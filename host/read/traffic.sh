@@ -1,8 +1,10 @@
 # shellcheck shell=sh
 # Prints a host's sockets and tracked connections, for `collect`. Needs only busybox, and changes nothing.
 # Each table gives at most $1 rows. Ten times as many are counted, in a row `more COUNT`.
+# A row `unread COUNT` counts the tracked connections that cannot be listed.
 
 most=$1
+count_file=/proc/sys/net/netfilter/nf_conntrack_count
 
 # The kernel needs seconds to print a table with a million entries. Old versions of busybox have another `timeout`, or none.
 briefly() {
@@ -20,10 +22,15 @@ limit() {
 tracked() {
   if [ -r /proc/net/nf_conntrack ]; then
     briefly cat /proc/net/nf_conntrack
-  elif [ -e /proc/sys/net/netfilter/nf_conntrack_count ]; then
+  elif [ -e "$count_file" ]; then
     PATH=$PATH:$K3S_BIN
-    briefly conntrack -L -f ipv4
-    briefly conntrack -L -f ipv6
+    command -v conntrack >/dev/null || add_node_tools
+    if conntrack -C >/dev/null; then
+      briefly conntrack -L -f ipv4
+      briefly conntrack -L -f ipv6
+    else
+      echo "unread $(cat "$count_file")"
+    fi
   fi
 }
 
@@ -36,5 +43,6 @@ awk '{ print "ephemeral", $1, $2 }' /proc/sys/net/ipv4/ip_local_port_range
 for table in tcp tcp6 udp udp6; do
   briefly cat "/proc/net/$table" | awk -v protocol="${table%6}" 'NR > 1 { print "socket", protocol, $2, $3, $4, $7 }' | limit
 done
-tracked | awk '/(^| )(tcp|udp) / && !/UNREPLIED/ { sub(/^ipv. +[0-9]+ /, ""); print "tracked", $0 }' | limit
+tracked | awk '$1 == "unread" { print }
+  /(^| )(tcp|udp) / && !/UNREPLIED/ { sub(/^ipv. +[0-9]+ /, ""); print "tracked", $0 }' | limit
 echo end

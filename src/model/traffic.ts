@@ -6,7 +6,12 @@ export interface Traffic {
   readonly connections: readonly UsedConnection[];
   readonly listeners: readonly Listener[];
   /** How many connections are not listed: those with a public peer or between other machines, and those past the limit. */
-  readonly unlisted: { readonly public: number; readonly overLimit: number };
+  readonly unlisted: {
+    readonly public: number;
+    readonly overLimit: number;
+    /** The entries of connection tracking, if the host could not list them. */
+    readonly unread?: number | undefined;
+  };
 }
 
 /** The answered connections from one address to one port of another. */

@@ -1,7 +1,7 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { trafficSchema } from "#formats/iproute2/index.js";
+import { renderTraffic, trafficSchema } from "#formats/iproute2/index.js";
 import { collectSnapshot, collectTraffic, readCollected } from "#hosts/collect/index.js";
 import { measureCells, type SessionOf } from "#hosts/probe/index.js";
 import { hostId, type Traffic } from "#model/index.js";
@@ -59,10 +59,11 @@ afterAll(async () => {
 
 async function read(name: string): Promise<Traffic> {
   const collected = await collectSnapshot({ sessionOf, hosts: ["n1", "r1"].map(hostId), segments: [] });
-  const texts = await collectTraffic(sessionOf, [
+  const found = await collectTraffic(sessionOf, [
     ...need(readCollected(collected, "")).snapshot.hosts.values(),
   ]);
-  return trafficSchema.parse(JSON.parse(texts.get(hostId(name)) ?? ""));
+  const traffic = found.get(hostId(name));
+  return trafficSchema.parse(traffic && JSON.parse(renderTraffic(traffic)));
 }
 
 it("A host's answered connections are read in both families and after NAT, without loopback, probes and public peers", async () => {

@@ -54,7 +54,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "3a8c8120b67f",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
-    snapshot: "609235efb663",
+    snapshot: "fb9b73becad6",
     pins: "9d3565cde72f",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",

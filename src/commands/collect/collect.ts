@@ -1,4 +1,4 @@
-import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
+import { renderTraffic, TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import {
   type CollectedHost,
   type CollectedSnapshot,
@@ -22,6 +22,7 @@ import {
   loginsOf,
   ok,
   type Result,
+  type Traffic,
 } from "#model/index.js";
 import { loadFleet } from "#workspace/index.js";
 
@@ -76,7 +77,9 @@ export async function collectFrom(
     reading.ok ? [...reading.value.snapshot.hosts.values()] : [],
     run,
   );
-  const ofTraffic = [...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text] as const);
+  const ofTraffic = [...traffic].map(
+    ([host, own]) => [`hosts/${host}/${TRAFFIC_FILE}`, renderTraffic(own)] as const,
+  );
   const pins = await scanForPins({
     sessionOf,
     hosts: collected.hosts.filter(({ outcome }) => outcome !== "not-reached").map(({ host }) => host),
@@ -86,7 +89,7 @@ export async function collectFrom(
     files.map(([name, text]) => [`hosts/${host}/${name}`, text] as const),
   );
   return {
-    hosts: collected.hosts.map((each) => (traffic.has(each.host) ? each : withoutTraffic(each))),
+    hosts: collected.hosts.map((each) => noteTraffic(each, traffic.get(each.host))),
     files: new Map([...collected.files, ...ofTraffic, ...scans]),
     partlySearched: [...pins].flatMap(([host, { isWhole }]) => (isWhole ? [] : [host])),
     fleet,
@@ -96,8 +99,11 @@ export async function collectFrom(
   };
 }
 
-function withoutTraffic(host: CollectedHost): CollectedHost {
-  return host.outcome === "not-reached" ? host : { ...host, missing: [...host.missing, TRAFFIC_FILE] };
+function noteTraffic(host: CollectedHost, traffic: Traffic | undefined): CollectedHost {
+  if (host.outcome === "not-reached") return host;
+  if (traffic === undefined) return { ...host, missing: [...host.missing, TRAFFIC_FILE] };
+  const { unread } = traffic.unlisted;
+  return unread === undefined ? host : { ...host, unreadConnections: unread };
 }
 
 /** Whether every host was read in full. */

@@ -1,6 +1,6 @@
 import type { CollectedHost } from "#hosts/collect/index.js";
 import { formatSource } from "#model/index.js";
-import { displayWidth, padRight, plural } from "#model/text/index.js";
+import { displayWidth, few, padRight, plural } from "#model/text/index.js";
 import { PLAIN, renderJson, type TextStyle, wrap } from "#output/results/index.js";
 import { renderFailure } from "#output/terminal/index.js";
 import type { CollectResult } from "./collect.js";
@@ -19,6 +19,7 @@ export function renderCollectText(view: CollectResult, folder: string, style: Te
     ...(unknown === 0
       ? []
       : [`${plural(unknown, "setting")} not understood. See \`pointsman check --snapshot ${folder}\`.`]),
+    ...trafficLines(view),
     ...searchLines(view),
     ...unreadableLines(view, style),
   ];
@@ -41,6 +42,16 @@ function hostLine(
     case "not-reached":
       return `${name}  ${style.red("not reached")}: ${why}`;
   }
+}
+
+function trafficLines({ hosts }: CollectResult): readonly string[] {
+  const unread = hosts.flatMap(({ host, unreadConnections }) =>
+    unreadConnections === undefined ? [] : host,
+  );
+  if (unread.length === 0) return [];
+  return [
+    `The tracked connections of ${few(unread)} could not be read, so plans do not know their UDP traffic, or that of their pods and guests. Install \`conntrack\` there, and collect as root.`,
+  ];
 }
 
 function searchLines({ partlySearched = [] }: CollectResult): readonly string[] {

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
+import { renderTraffic, TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import { collectSnapshot, collectTraffic, readCollected, scanForPins } from "#hosts/collect/index.js";
 import {
   type HostSurvey,
@@ -78,12 +78,12 @@ export async function withTraffic(
   machines: readonly Machine[],
 ): Promise<readonly Machine[]> {
   const states = machines.map(({ state }) => state);
-  const texts = await collectTraffic(sessionOf, states);
+  const found = await collectTraffic(sessionOf, states);
   return machines.map((machine) => {
-    const text = texts.get(machine.key);
-    return text === undefined
+    const traffic = found.get(machine.key);
+    return traffic === undefined
       ? machine
-      : { ...machine, files: new Map(machine.files).set(TRAFFIC_FILE, text) };
+      : { ...machine, files: new Map(machine.files).set(TRAFFIC_FILE, renderTraffic(traffic)) };
   });
 }
 

@@ -24,7 +24,7 @@ export const trafficSchema = z.object({
   connections: z.array(connection),
   listeners: z.array(z.object({ address: addressText.nullable(), port })).default([]),
   unlisted: z
-    .object({ public: z.int().min(0), overLimit: z.int().min(0) })
+    .object({ public: z.int().min(0), overLimit: z.int().min(0), unread: z.int().min(0).optional() })
     .default({ public: 0, overLimit: 0 }),
 });
 

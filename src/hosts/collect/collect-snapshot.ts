@@ -39,6 +39,8 @@ export interface CollectedHost {
   readonly login?: LoginFailure;
   /** Why its firewall rules are unknown. Absent if all rules were read, or if nothing was collected. */
   readonly unreadFilters?: string;
+  /** How many connections it tracks, if it could not list them. */
+  readonly unreadConnections?: number;
 }
 
 /** A snapshot directory in memory. */

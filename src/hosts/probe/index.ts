@@ -26,6 +26,7 @@ export { inParallel } from "./in-parallel.js";
 export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";
 export { measurePairs, rememberRefusals } from "./measure-pairs.js";
+export { withNodeTools } from "./node-tools.js";
 export { TOOL_PATH } from "./ping-script.js";
 export { type PathProbe, sendProbes } from "./send-probes.js";
 export type { ProbeSession, SessionOf } from "./session.js";

@@ -1,8 +1,7 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
-import { renderTraffic } from "#formats/iproute2/index.js";
-import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { type Host, type HostId, withDefinitions } from "#model/index.js";
+import { askHost, inParallel, type SessionOf, TOOL_PATH, withNodeTools } from "#hosts/probe/index.js";
+import { type Host, type HostId, type Traffic, withDefinitions } from "#model/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
 import { type EndedRun, summarizeTraffic } from "./summarize-traffic.js";
@@ -14,25 +13,23 @@ const MAX_ROWS = 20_000;
 const TABLES_MS = 40_000;
 const AT_ONCE = 16;
 
-/** The text of `traffic.json` for each of these hosts whose state is known and that answers. */
+/** The traffic of each of these hosts whose state is known and that answers. */
 export async function collectTraffic(
   sessionOf: SessionOf,
   hosts: readonly Host[],
   run?: EndedRun,
-): Promise<ReadonlyMap<HostId, string>> {
-  const script = `${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`;
+): Promise<ReadonlyMap<HostId, Traffic>> {
+  const script = withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`);
   const fleet = indexAddresses(hosts);
   const known = hosts.filter((host) => ownIps(host).length > 0);
-  const texts = await inParallel(known, AT_ONCE, async (host) => {
+  const found = await inParallel(known, AT_ONCE, async (host) => {
     const answer = await askHost(sessionOf, host.id, {
       script,
       words: [String(MAX_ROWS)],
       timeoutMs: TABLES_MS,
     });
     const tables = answer.ok ? parseTables(answer.value.stdout) : null;
-    return tables === null
-      ? []
-      : [[host.id, renderTraffic(summarizeTraffic(tables, host, fleet, run))] as const];
+    return tables === null ? [] : [[host.id, summarizeTraffic(tables, host, fleet, run)] as const];
   });
-  return new Map(texts.flat());
+  return new Map(found.flat());
 }

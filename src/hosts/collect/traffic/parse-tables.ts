@@ -33,6 +33,8 @@ export interface TrafficTables {
   readonly ephemeral: { readonly first: number; readonly last: number };
   /** The number of rows past the script's limit. */
   readonly more: number;
+  /** The number of tracked connections that the host could not list. */
+  readonly unread: number;
 }
 
 /** include/net/tcp_states.h. A connected UDP socket does not show whether its peer answers. */
@@ -54,13 +56,16 @@ export function parseTables(stdout: string): TrafficTables | null {
   if (!lines.includes("end")) return null;
   const rowsOf = (kind: string): readonly (readonly string[])[] =>
     lines.filter((line) => line.startsWith(`${kind} `)).map((line) => line.split(/ +/).slice(1));
+  const total = (kind: string): number =>
+    rowsOf(kind).reduce((sum, [count]) => sum + (Number(count) || 0), 0);
   const isBigEndian = lines.includes("order b");
   const [first = 32_768, last = 60_999] = rowsOf("ephemeral")[0]?.map(Number) ?? [];
   return {
     sockets: rowsOf("socket").flatMap((words) => parseSocket(words, isBigEndian) ?? []),
     tracked: rowsOf("tracked").flatMap((words) => parseTracked(words) ?? []),
     ephemeral: { first, last },
-    more: rowsOf("more").reduce((sum, [count]) => sum + (Number(count) || 0), 0),
+    more: total("more"),
+    unread: total("unread"),
   };
 }
 

@@ -52,6 +52,7 @@ export function summarizeTraffic(
     unlisted: {
       public: total(all) - total(named),
       overLimit: total(named) - total(connections) + tables.more,
+      ...(tables.unread > 0 && { unread: tables.unread }),
     },
   };
 }

@@ -2,6 +2,7 @@ import { IPV6_LINK_KEYS } from "#formats/iproute2/index.js";
 import { QUORUM_SCRIPT } from "#formats/quorum/index.js";
 import { DISTRIBUTIONS, IS_RESOLV_CONF_GENERATED, SET_ETCD_HOST } from "#model/index.js";
 import { withResolverFunctions } from "../dns-scripts.js";
+import { withNodeTools } from "../node-tools.js";
 import { TOOL_PATH } from "../ping-script.js";
 import { CNI_SCRIPT } from "./cni.js";
 import { COMPONENTS_SCRIPT } from "./components.js";
@@ -28,7 +29,7 @@ import { COMPONENTS_SCRIPT } from "./components.js";
  * - WireGuard's secret keys never leave the host.
  */
 export function readCollectScript(): string {
-  return withResolverFunctions(SCRIPT);
+  return withResolverFunctions(withNodeTools(SCRIPT));
 }
 
 const SCRIPT = `
@@ -118,6 +119,7 @@ for ip in ip ip6; do
   nf_rules $tool-nft.txt $newer
 done
 PATH=$PATH:$k3s/aux:$k3s
+{ has nft && has ipset; } || add_node_tools
 nf_rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
 settings() {

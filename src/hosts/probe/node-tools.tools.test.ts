@@ -1,0 +1,46 @@
+import { execFileSync, spawn } from "node:child_process";
+import { once } from "node:events";
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { parseHost } from "./state/parse-host.js";
+import { readCollectScript } from "./state/script.js";
+
+const RULES = '{"nftables": []}';
+
+/** A k3s whose own environment is erased, and whose child has a directory with `nft` on its PATH. */
+async function startNode(): Promise<number | undefined> {
+  const folder = mkdtempSync(join(tmpdir(), "pointsman-node-tools-"));
+  writeFileSync(join(folder, "nft"), `#!/bin/sh\necho '${RULES}'\n`);
+  chmodSync(join(folder, "nft"), 0o755);
+  const node = spawn("/bin/sh", ["-c", `PATH=${folder} /bin/sh -c 'echo ready; read -r _'; :`], { env: {} });
+  onTestFinished(() => {
+    node.stdin.end();
+    rmSync(folder, { recursive: true });
+  });
+  await once(node.stdout, "data");
+  return node.pid;
+}
+
+/** The host's own `nft` is hidden. Of the node's services, only one may run. */
+function collectRules(main: number | undefined): string | undefined {
+  const host = `
+systemctl() { [ "$1" != show ] || printf 'MainPID=0\\n\\nMainPID=${main}\\n'; }
+grep() { case $* in *kallsyms*) echo nft_do_chain ;; *) env grep "$@" ;; esac; }
+nft() { PATH=\${PATH##*:} /usr/bin/env nft; }
+command() { case $2 in nft) [ -x "\${PATH##*:}/nft" ] ;; *) type "$2" ;; esac; }
+`;
+  const printed = execFileSync("sh", {
+    input: host + readCollectScript(),
+    encoding: "utf8",
+    maxBuffer: 2 ** 28,
+  });
+  return parseHost(printed).files.get("nft.json")?.trim();
+}
+
+it("A node without `nft` is read with that of its k3s, but never with that of another process", async () => {
+  const main = await startNode();
+  expect(collectRules(main)).toBe(RULES);
+  expect(collectRules(0)).toBeUndefined();
+});
