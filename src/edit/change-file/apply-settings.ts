@@ -15,7 +15,16 @@ import {
   type Route,
   type Source,
 } from "#model/index.js";
-import { formatIp, IPV4, IPV6, isIPv6, isLoopbackIp, parseIp, samePrefix } from "#model/ip/index.js";
+import {
+  type Cidr,
+  formatIp,
+  IPV4,
+  IPV6,
+  isIPv6,
+  isLoopbackIp,
+  parseIp,
+  samePrefix,
+} from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { type Granting, settle } from "./granting.js";
 import { aimedText, dynamicLinksOf, type HostAim, isInSubnet, leasesOfAim, ofFamily } from "./host-aim.js";
@@ -135,12 +144,28 @@ function endDhcp(granting: Granting, aim: HostAim, source: Source): void {
   const unknown = leases.find(
     ({ link }) => !leased.some((own) => own.link === link) && (aim.live === null || leased.length === 0),
   );
-  if (unknown !== undefined)
+  const given = leases.length === 1 ? findGivenAddress(granting, aim) : null;
+  if (unknown !== undefined && given !== null) {
+    settle(granting, aim, { what: `DHCP on \`${unknown.link}\``, value: "off", source });
+    aim.dhcp.set(unknown.link, false);
+    aim.addresses = [
+      ...aim.addresses,
+      { link: unknown.link, ip: given.address, length: given.length, was: null },
+    ];
+  } else if (unknown !== undefined)
     granting.refusals.push({ host: aim.host.id, ...say.unknownLease(unknown.link, unknown.source) });
   for (const address of leased) {
     settle(granting, aim, { what: `DHCP on \`${address.link}\``, value: "off", source });
     keepLease(granting, aim, address, source);
   }
+}
+
+/** The IPv4 address that an entry gives its only host in place of a lease; null also if the host would be left without a gateway. */
+function findGivenAddress({ aims, wishes = [] }: Granting, aim: HostAim): Cidr | null {
+  const hasOtherWay = leasesOfAim(aim).length > 1 || aim.defaults.some(({ family }) => family === IPV4);
+  if (!hasOtherWay && !wishes.some((wish) => wish.kind === "gateway" && wish.family === IPV4)) return null;
+  const added = wishes.flatMap((wish) => (wish.kind === "address-add" ? wish.address : []));
+  return (aims.length === 1 && added.find(({ address }) => !isIPv6(address))) || null;
 }
 
 function isOfOthers({ fleet }: Granting, { facts }: HostAim, ip: Address["ip"]): boolean {

@@ -125,7 +125,8 @@ function applyToHosts(context: ChangeContext, entry: Extract<ChangeEntry, { kind
     granting = applyLinks(granting, request, entry.hosts);
     if (granting.aims.length === 0) return;
   }
-  for (const request of entry.wishes) applyRequest(withoutLeased(granting, request), request);
+  const { wishes } = entry;
+  for (const request of wishes) applyRequest(withoutLeased({ ...granting, wishes }, request), request);
 }
 
 /** Reports an issue and returns null if the entry's hosts or scope are invalid. */

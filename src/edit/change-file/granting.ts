@@ -1,4 +1,4 @@
-import type { ChangeScope } from "#formats/change/index.js";
+import type { ChangeScope, Wish } from "#formats/change/index.js";
 import type {
   Cluster,
   Fleet,
@@ -56,6 +56,8 @@ export interface ChangeContext {
 export interface Granting extends ChangeContext {
   readonly aims: readonly HostAim[];
   readonly scope: ChangeScope;
+  /** All that the entry asks for. */
+  readonly wishes?: readonly Wish[];
   /** The VLAN, bond or bridge that the entry has set up on each host. It replaces the interfaces of the scope. */
   readonly subjects?: ReadonlyMap<HostAim, LinkName>;
 }

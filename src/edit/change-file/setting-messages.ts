@@ -41,8 +41,8 @@ export const say = {
     source,
   }),
   unknownLease: (link: string, source: Source): EditRefusal => ({
-    message: `Cannot make the lease of \`${link}\` static: its address is unknown.`,
-    hint: "Plan from live state (`pointsman collect`), or list a DHCP server with a reservation in the fleet file.",
+    message: `Cannot make the lease of \`${link}\` static: its address or gateway is unknown.`,
+    hint: "Plan from live state (`pointsman collect`), or give `link`, `addresses`, `gateway` and `dns` in the same entry.",
     source,
   }),
   leaseInTable: (link: string, source: Source): EditRefusal => ({

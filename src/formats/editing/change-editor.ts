@@ -212,9 +212,7 @@ function* writeSetting(
 
 function setDhcp(editing: Editing, edit: DhcpEdit): EditRefusal | null {
   const proposals = editing.dialect.proposeDhcp?.(editing.overlay, editing.path, edit) ?? [];
-  return proposals.some((proposal) => keep(editing, tryProposal(editing, proposal, [edit])))
-    ? null
-    : say.noDhcpSwitch(edit);
+  return keepBest(editing, proposals, edit) === "kept" ? null : say.noDhcpSwitch(edit);
 }
 
 function setGateway(editing: Editing, edit: GatewayEdit): EditRefusal | null {
@@ -248,22 +246,31 @@ function tryProposals(editing: Editing, request: EditorRequest, hint: string): E
   const what = formatEdit(edit);
   const proposed = editing.dialect.propose(request);
   if ("found" in proposed) return say.obstacle(what, { ...proposed, hint });
-  let first: Attempt | null = null;
-  let fallback: Attempt | null = null;
-  for (const proposal of proposed) {
-    const tried = tryProposal(editing, proposal, [edit]);
-    if (keep(editing, tried)) return null;
-    first ??= tried;
-    if (tried?.difference === null) fallback ??= tried;
-  }
-  if (fallback !== null) {
-    Object.assign(editing, fallback.state);
-    return null;
-  }
+  const first = keepBest(editing, proposed, edit);
+  if (first === "kept") return null;
   const difference = first?.difference
     ? say.effect(edit, first.state.configuration, first.difference)
     : "cannot be written there";
   return say.otherMeaning(what, { difference, source: place, hint });
+}
+
+/** Keeps a proposal that has exactly the edit's effect. If none has, returns the first attempt. */
+function keepBest(
+  editing: Editing,
+  proposals: Iterable<Proposal>,
+  edit: ValueEdit | DhcpEdit,
+): "kept" | Attempt | null {
+  let first: Attempt | null = null;
+  let fallback: Attempt | null = null;
+  for (const proposal of proposals) {
+    const tried = tryProposal(editing, proposal, [edit]);
+    if (keep(editing, tried)) return "kept";
+    first ??= tried;
+    if (tried?.difference === null) fallback ??= tried;
+  }
+  if (fallback === null) return first;
+  Object.assign(editing, fallback.state);
+  return "kept";
 }
 
 /** The files after a proposal, and their first deviation from the requested edits. */
