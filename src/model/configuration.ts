@@ -95,6 +95,8 @@ export interface DynamicLink {
   readonly hasNoDefault?: true;
   /** The client ignores the MTU that a lease offers. Missing: it may use it. */
   readonly ignoresMtu?: true;
+  /** The boot adds the link's static routes without waiting for the lease, so their gateways must be on-link. */
+  readonly comesAfterRoutes?: true;
   /** The table for its routes; missing: `main`. */
   readonly table?: number;
   /** Its network is in `table` too, and rules of these priorities lead there: from its address, and to that network. */

@@ -7,12 +7,13 @@ import {
   formatPrefix,
   IPV6,
   type Ip,
+  isIPv6,
   isOnEveryLink,
   type Prefix,
   samePrefix,
 } from "#model/ip/index.js";
 import { type Granting, settle } from "./granting.js";
-import { type AimedDefault, type HostAim, isInSubnet, mainFamily } from "./host-aim.js";
+import { type AimedDefault, type HostAim, isInSubnet, leasesOfAim, mainFamily } from "./host-aim.js";
 import { mistake, note } from "./messages.js";
 import { linkNames, linksInScope, linkTowards } from "./scope.js";
 
@@ -107,12 +108,22 @@ export function addRoute(granting: Granting, aim: HostAim, desired: NewRoute, so
     granting.issues.push(mistake.unknownLink(source, aim.host.id, [link], known));
     return;
   }
-  const route = { ...desired, link };
-  const isThere = routesTo(aim, route.destination).some(
-    (own) =>
-      formatRoute({ ...own, metric: desired.metric === null ? null : own.metric }) === formatRoute(route),
+  const route = { ...desired, link, isOnlink: desired.isOnlink || precedesLease(aim, link, desired.gateway) };
+  const asked = [route, { ...desired, link }].map(formatRoute);
+  const isThere = routesTo(aim, route.destination).some((own) =>
+    asked.includes(formatRoute({ ...own, metric: desired.metric === null ? null : own.metric })),
   );
   if (!isThere) aim.routes = aim.routes.concat({ route, was: null });
+}
+
+/** Whether only a lease reaches the gateway, and the boot would add the route before it has that lease. */
+function precedesLease(aim: HostAim, link: LinkName, gateway: Ip | null): boolean {
+  return (
+    gateway !== null &&
+    !isIPv6(gateway) &&
+    leasesOfAim(aim).some((lease) => lease.link === link && lease.comesAfterRoutes) &&
+    !aim.addresses.some((own) => own.link === link && isInSubnet(own, gateway))
+  );
 }
 
 /** This runs for each route of a change, so it makes no call for the others. */

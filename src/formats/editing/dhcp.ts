@@ -18,8 +18,8 @@ export function withoutSwitched(configuration: HostConfiguration, edits: readonl
 }
 
 /**
- * Steps without what follows from a change between DHCP and a static address. A client may bring its link up itself, and networkd
- * takes each gateway as on-link while its link has no static address.
+ * Steps without what follows from a change between DHCP and a static address. A client may bring its link up itself, until the
+ * link has a route of its own. networkd takes each gateway as on-link while its link has no static address.
  */
 export function withoutDhcpEffects(
   steps: readonly BootStep[],
@@ -32,10 +32,15 @@ export function withoutDhcpEffects(
   const own = edits.filter(
     ({ subject, link }) => (subject === "dhcp" || subject === "address") && leased.has(link),
   );
-  if (own.length === 0 && !edits.some(({ subject }) => subject === "dhcp")) return steps;
+  const listening = ends.flatMap(({ ipv6Daemons = [] }) => ipv6Daemons.map(({ link }) => link));
+  const clients = new Set([...leased, ...listening]);
+  const raised = edits.filter(
+    ({ subject, link }) => subject === "dhcp" || (subject === "route" && clients.has(link)),
+  );
+  if (own.length + raised.length === 0) return steps;
   return steps.flatMap((step) => {
     const { operation } = step;
-    if (operation.kind === "link-up" && isSwitched(operation.link, edits)) return [];
+    if (operation.kind === "link-up" && raised.some(({ link }) => link === operation.link)) return [];
     if (operation.kind !== "route-append" || !own.some(({ link }) => link === operation.route.link))
       return step;
     return { ...step, operation: { ...operation, route: { ...operation.route, isOnlink: false } } };

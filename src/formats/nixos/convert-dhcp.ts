@@ -11,7 +11,7 @@ import { isDeclaredHarmless } from "./unread-modules.js";
 /** How a client applies a lease on a link; null if it ignores the link. */
 type Client = (link: string) => ClientLease | null;
 
-interface ClientLease extends Pick<DynamicLink, "metric" | "hasNoDefault"> {
+interface ClientLease extends Pick<DynamicLink, "metric" | "hasNoDefault" | "comesAfterRoutes"> {
   readonly skipsIpv4?: boolean;
   /** It leaves router advertisements to the kernel; dhcpcd's if-linux.c, if_setup_inet6. */
   readonly skipsRouters?: boolean;
@@ -133,9 +133,10 @@ function isSettled(fact: NixFact | undefined, isManaged: boolean): boolean {
 
 function addLease(plan: BootPlan, name: string, lease: ReturnType<Client>, source: Source): void {
   if (lease === null) return;
-  const { skipsIpv4, skipsRouters, asksRouters, ...routes } = lease;
+  const { skipsIpv4, skipsRouters, asksRouters, comesAfterRoutes, ...routes } = lease;
   const client = { link: linkName(name), ...routes, source };
-  if (!skipsIpv4) plan.dynamicLinks.push({ ...client, protocol: "dhcp" });
+  if (!skipsIpv4)
+    plan.dynamicLinks.push({ ...client, protocol: "dhcp", ...(comesAfterRoutes && { comesAfterRoutes }) });
   if (!skipsRouters) plan.ipv6Daemons.push({ ...client, protocol: "ra", role: "listens" });
   if (asksRouters && !skipsRouters) plan.dynamicLinks.push({ ...client, protocol: "ra" });
 }
@@ -154,7 +155,8 @@ function clientOf(networking: NixFact | null): Client {
   return (link) => {
     if (fits(denied, link) || (isLimited && !fits(textsOf(allowed), link))) return null;
     const lease = readDhcpcdLease(extra, link);
-    return lease && { ...lease, asksRouters };
+    // `network-addresses-LINK.service` does not wait for dhcpcd; network-interfaces-scripted.nix.
+    return lease && { ...lease, asksRouters, comesAfterRoutes: true };
   };
 }
 
@@ -204,7 +206,7 @@ function managerOf(networking: NixFact | null): Client {
   const specs = textsOf(child(networking, "networkmanager", "unmanaged"));
   const excepted = specs.some((spec) => spec.startsWith("except:"));
   const names = excepted ? [] : specs.map((spec) => spec.replace(/^interface-name:/, ""));
-  return (link) => (fits(["lo", ...names], link) ? null : { metric: MANAGER_METRIC });
+  return (link) => (fits(["lo", ...names], link) ? null : { metric: MANAGER_METRIC, comesAfterRoutes: true });
 }
 
 function fits(patterns: readonly string[], link: string): boolean {

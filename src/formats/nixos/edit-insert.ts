@@ -1,5 +1,6 @@
 import { insertAt, lineAt, type Proposal, type TextFile } from "#formats/editing/index.js";
 import { endOfValue, type NixBinding, type NixPiece, type NixSource } from "./edit-source.js";
+import { withoutGenerated } from "./generated-module.js";
 
 /** Formats a value; `indent` is that of its first line, or null if it must share a line with other values. */
 export type ValueText = (indent: string | null) => string;
@@ -9,10 +10,14 @@ const STEP = "  ";
 
 /** Candidate edits that add an option: in the set that lacks it, else after the nearest binding. */
 export function insertOption(
-  sources: readonly NixSource[],
+  all: readonly NixSource[],
   option: readonly string[],
   value: ValueText,
 ): readonly Proposal[] {
+  const sources = withoutGenerated(
+    all,
+    nearestAnchors(all, option).map(({ source }) => source),
+  );
   const anchors = nearestAnchors(sources, option);
   const statement = (skipped: number): ValueText => {
     return (indent) => `${option.slice(skipped).map(writeName).join(".")} = ${value(indent)};`;

@@ -13,6 +13,7 @@ import { readFiles } from "./edit-files.js";
 import { insertOption, writeString } from "./edit-insert.js";
 import type { NixSource } from "./edit-source.js";
 import { linkOptions } from "./edit-style.js";
+import { isGeneratedModule } from "./generated-module.js";
 import { readNixosToEdit } from "./read.js";
 
 /** The names that lead to an option. */
@@ -87,9 +88,25 @@ export function proposeDhcp(
 
 /** A new option goes into the host's first module, because other hosts may import the rest. */
 function setOption(sources: readonly NixSource[], option: OptionNames, value: string): Proposal {
-  const replaced = replaceOption(sources, option, value);
+  const overridden = sources.filter((source) => isGeneratedModule(source) && hasDefault(source, option));
+  const replaced = replaceOption(
+    sources.filter((source) => !overridden.includes(source)),
+    option,
+    value,
+  );
   if (replaced.length > 0) return replaced;
-  return [sources.slice(0, 1), sources].flatMap((some) => insertOption(some, option, () => value))[0] ?? [];
+  return (
+    [overridden.length > 0 ? [] : sources.slice(0, 1), sources].flatMap((some) =>
+      insertOption(some, option, () => value),
+    )[0] ?? []
+  );
+}
+
+function hasDefault({ text, bindings }: NixSource, option: OptionNames): boolean {
+  return bindings.some(
+    ({ path, valueStart, semicolon }) =>
+      isSameList(path, option) && /^[\w.]*\bmkDefault\s/.test(text.slice(valueStart, semicolon)),
+  );
 }
 
 /** Replaces the value of each definition, and keeps its priority. */

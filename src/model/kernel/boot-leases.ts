@@ -1,4 +1,4 @@
-import { defaultPrefix, type Family } from "#model/ip/index.js";
+import { contains, defaultPrefix, type Family } from "#model/ip/index.js";
 import type { DynamicLink, HostConfiguration, Ipv6Daemon } from "../configuration.js";
 import { type Host, MAIN_TABLE, type Route } from "../host.js";
 import type { LinkName } from "../identifiers.js";
@@ -25,6 +25,21 @@ export function leavesByLease(dynamic: readonly DynamicLink[], route: Route, dra
   return (
     dynamic.some(({ link }) => link === route.link) &&
     !draft.addresses.list.some(({ link }) => link === route.link)
+  );
+}
+
+/** Whether the boot adds a route before the lease that would reach its gateway. An earlier route without a gateway may reach it too. */
+export function precedesLease(
+  dynamic: readonly DynamicLink[],
+  route: Route,
+  earlier: readonly Route[],
+): boolean {
+  const { gateway, isOnlink } = route;
+  return (
+    gateway !== null &&
+    !isOnlink &&
+    dynamic.some(({ link, comesAfterRoutes }) => link === route.link && comesAfterRoutes) &&
+    !earlier.some((other) => other.gateway === null && contains(other.destination, gateway))
   );
 }
 

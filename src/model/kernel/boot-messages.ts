@@ -20,6 +20,13 @@ export const sayOfBoot = {
     ]),
     about: [refusal.kind, host],
   }),
+  beforeLease: (host: string, step: BootStep): Issue => ({
+    ...issue("error", refusalCode(step), step.source, [
+      `The kernel will reject ${describe(step)} at boot, because the DHCP lease comes later.`,
+      'Declare the gateway on-link: add `options.onlink = "";` to the route.',
+    ]),
+    about: ["before-lease", host],
+  }),
   /** How to report a VLAN that cannot come up on such a port. */
   outsideWiring: (port: string): { readonly hint: string; readonly severity: Severity } => ({
     severity: "warning",

@@ -16,6 +16,7 @@ import {
   hangsOnLease,
   keepWorkingClients,
   leavesByLease,
+  precedesLease,
 } from "./boot-leases.js";
 import { sayOfBoot } from "./boot-messages.js";
 import { isOfCutover } from "./cutover.js";
@@ -160,10 +161,11 @@ function runStep(boot: Boot, step: BootStep): void {
   else if (step.habitOf === undefined) boot.issues.push(sayOfBoot.skipped(step, stoppedBy));
 }
 
-function runInStack(boot: Boot, step: BootStep, stack: Draft, { dynamic, hanging }: Leases): void {
+function runInStack(boot: Boot, step: BootStep, stack: Draft, leases: Leases): void {
+  const { dynamic } = leases;
   const route = installedRoute(bareOperation(step.operation));
   if (route !== null && leavesByLease(dynamic, route, stack)) {
-    hanging.push(route);
+    leaveToLease(boot, step, route, leases);
     return;
   }
   makeMissingLinks(boot, step);
@@ -171,8 +173,15 @@ function runInStack(boot: Boot, step: BootStep, stack: Draft, { dynamic, hanging
   if (step.operation.kind === "link-up") boot.down[refusal === null ? "delete" : "add"](step.operation.link);
   if (refusal === null) return;
   const working = dynamic.filter(({ link }) => !boot.down.has(link));
-  if (route !== null && hangsOnLease(working, route, refusal)) hanging.push(route);
+  if (route !== null && hangsOnLease(working, route, refusal)) leaveToLease(boot, step, route, leases);
   else noteRefusal(boot, step, stack, refusal);
+}
+
+/** A route that comes too early is kept too: a host has it if its configuration was activated after the lease. */
+function leaveToLease(boot: Boot, step: BootStep, route: Route, { dynamic, hanging }: Leases): void {
+  if (step.operation.kind === "route-add" && precedesLease(dynamic, route, hanging))
+    boot.issues.push(sayOfBoot.beforeLease(boot.id, step));
+  hanging.push(route);
 }
 
 function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal): void {
