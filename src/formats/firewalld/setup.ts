@@ -62,7 +62,7 @@ export function parseSetup(files: ReadonlyMap<string, RuleFile>): FirewalldSetup
     ipsets: inFolder("ipsets"),
     direct: roots.get("direct.xml"),
     findService: (name) =>
-      roots.get(`services/${name}.xml`) ?? parseStock(renderStockService(name) ?? "", first)[0],
+      roots.get(`services/${name}.xml`) ?? parseStock(renderStockService(name, settings) ?? "", first)[0],
     issues,
   };
 }

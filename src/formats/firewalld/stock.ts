@@ -1,5 +1,5 @@
 import { type Family, IPV4 } from "#model/ip/index.js";
-import { STOCK_SERVICES } from "./stock-services.js";
+import { STOCK_SERVICES, WIDENED_SERVICES } from "./stock-services.js";
 
 const services = (...names: readonly string[]): string =>
   names.map((name) => `<service name="${name}"/>`).join("");
@@ -22,9 +22,11 @@ export const STOCK_FILES: Readonly<Record<string, string>> = {
   "policies/allow-host-ipv6.xml": `<policy priority="-15000"><ingress-zone name="ANY"/><egress-zone name="HOST"/>${DISCOVERY}</policy>`,
 };
 
-/** A stock service as a file would state it; null if there is none of this name. */
-export function renderStockService(name: string): string | null {
-  const words = Object.hasOwn(STOCK_SERVICES, name) ? STOCK_SERVICES[name] : undefined;
+/** A stock service as a file would state it; null if there is none of this name. `settings` are those of firewalld.conf. */
+export function renderStockService(name: string, settings: ReadonlyMap<string, unknown>): string | null {
+  if (!Object.hasOwn(STOCK_SERVICES, name)) return null;
+  // The firewalld.conf of 2.2 is the first with this key.
+  const words = (settings.has("NftablesTableOwner") ? WIDENED_SERVICES[name] : null) ?? STOCK_SERVICES[name];
   return words === undefined ? null : `<service>${words.split(" ").map(renderWord).join("")}</service>`;
 }
 
