@@ -53,7 +53,8 @@ export const CILIUM = {
       {
         name: "WireGuard",
         ports: [{ protocol: "udp", number: 51871, purpose: "Cilium's WireGuard tunnel" }],
-        overhead: 80,
+        // It includes 15 bytes of padding, which older releases left out; cilium/cilium#45940.
+        overhead: 95,
         shownBy: /^cilium_wg0$/,
       },
       { name: "IPsec", ports: [{ protocol: "esp", number: 0, purpose: "Cilium's IPsec" }], overhead: 77 },
