@@ -145,12 +145,17 @@ function findLeaves(root: NixFact): { readonly leaves: readonly Place[]; readonl
     count += 1;
     // The empty value matches any value: such a table row covers the whole option.
     if (count > MAX_VALUES || effectOf(optionOf(place.fact), "") === "none") return;
-    const below = depth < MAX_DEPTH ? placesBelow(place, count) : [];
-    if (isLeaf(place.fact, below.length)) leaves.push(place);
+    const below = depth < MAX_DEPTH && !isStorePath(place.fact) ? placesBelow(place, count) : [];
+    if (isStorePath(place.fact) || isLeaf(place.fact, below.length)) leaves.push(place);
     for (const each of below) visit(each, depth + 1);
   };
   for (const place of placesBelow({ fact: root, scope: "", block: 0 }, 0)) visit(place, 1);
   return { leaves, isWhole: count <= MAX_VALUES };
+}
+
+/** A flake such as `self` stands for its files. Its outputs are not part of the option, and include this very configuration. */
+function isStorePath({ value }: NixFact): boolean {
+  return value.kind === "attributes" && value.entries.has("outPath");
 }
 
 /** An empty list is the default of nearly all lists, but an empty set may define something by its name. */
