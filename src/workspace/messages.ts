@@ -126,7 +126,7 @@ export const say = {
     conflicting(
       "The hosts have drifted from their config files in settings that this change touches.",
       conflicts,
-      "Fix the drift first, or run `pointsman collect` if the snapshot is out of date.",
+      "If the snapshot or the copies are out of date, plan again with `pointsman plan --refresh`. Otherwise fix the drift first.",
     ),
   alreadyAdvertised: (conflicts: readonly Conflict[]): Failure =>
     conflicting(

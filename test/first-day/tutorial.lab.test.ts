@@ -23,16 +23,53 @@ afterAll(async () => {
   rmSync(cwd, { recursive: true, force: true });
 });
 
+const NETPLAN = "etc/netplan/60-lan.yaml";
+const ROUTE = "{ hosts: role=node, routes: { add: [10.20.0.0/16 via 10.0.0.1] } }";
+
+/** What an operator does on the following days, in the tutorial's directory. `answer` types one line at a terminal. */
+const LATER = `
+$ on() { pointsman lab exec demo "$1" -- sh -c "$2"; }
+$ answer() { echo "$1" | pointsman lab exec demo operator -- env NO_COLOR=1 TERM=dumb script -qec "pointsman $2" /dev/null; }
+$ echo 'version: 1\\nchanges: [${ROUTE}]' > route.yaml
+$ grep -c 10.0.0.254 hosts/node-1/${NETPLAN} # exits 1
+$ on node-1 'echo "# by hand" >> /${NETPLAN}'
+$ echo "# mine" >> hosts/node-2/${NETPLAN}
+$ pm apply --change route.yaml --yes # exits 3
+Updated 1 config file from the hosts: ...
+Error: You have edited \`hosts/node-2/${NETPLAN}\`, but the hosts do not have that edit.
+$ tail -qn 1 hosts/node-1/${NETPLAN} hosts/node-2/${NETPLAN}
+# by hand
+# mine
+$ rm hosts/node-2/${NETPLAN}
+$ answer yes 'apply --change route.yaml'
+  + route  10.20.0.0/16 via 10.0.0.1
+Apply this plan? ...
+Done: run ...
+$ on node-1 'cat /${NETPLAN}' | cmp - hosts/node-1/${NETPLAN} && grep -e 10.20 -e hand hosts/node-1/${NETPLAN}
+        - to: 10.20.0.0/16
+# by hand
+$ pm apply --change route.yaml --yes
+Nothing to do: ...
+$ echo 'version: 1\\nchanges: [{ hosts: node-1, sysctls: { net.core.somaxconn: 5000 } }]' > guarded.yaml
+$ pm apply --change guarded.yaml --yes # exits 3
+Guarded: ...
+Next:   Nothing was changed. ...
+$ answer no 'apply --change guarded.yaml' # exits 3
+This plan is guarded, not proved. ...
+$ pm status --list | grep -c '^20'
+2
+`;
+
 it("The tutorial has fewer than 1,000 words", () => {
   expect(readFileSync(join(ROOT, PAGE), "utf8").split(/\s+/).length).toBeLessThan(1000);
 });
 
-it("The tutorial runs in one shell from `init` to `rollback`, and prints what it shows", async () => {
+it("The tutorial runs in one shell from `init` to `rollback`, prints what it shows, and leaves a directory for more changes", async () => {
   buildPointsman();
   symlinkSync(join(ROOT, "examples"), join(cwd, "examples"));
-  const steps = fences(PAGE)
-    .filter(({ language }) => language === "shell-session")
-    .flatMap(commands);
+  const blocks = fences(PAGE).filter(({ language }) => language === "shell-session");
+  const later = blocks.slice(-1).map((block) => ({ ...block, lines: LATER.split("\n") }));
+  const steps = [...blocks.slice(0, -1), ...later, ...blocks.slice(-1)].flatMap(commands);
   const script = steps
     .map(({ text }) => `${text}\nprintf '\\0%s\\0' $?\n`)
     .join("")

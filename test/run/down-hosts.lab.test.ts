@@ -44,17 +44,18 @@ async function collect(): Promise<void> {
   expect([0, 9], text).toContain(code);
 }
 
-function planRoute(hosts: string, network: string, ...args: readonly string[]) {
+function writeRoute(hosts: string, network: string): void {
   const entry = `{ hosts: ${hosts}, routes: { add: [{ to: ${network}, via: 10.1.0.254 }] } }`;
   writeFiles(folder, { "change.yaml": `version: 1\nchanges: [${entry}]\n` });
+}
+
+function planRoute(hosts: string, network: string, ...args: readonly string[]) {
+  writeRoute(hosts, network);
   return pointsman("plan", "--change", "change.yaml", "-o", "plan.json", ...args);
 }
 
-const APPLY = [
-  "apply",
-  "plan.json",
+const RUN = [
   "--yes",
-  "--sync",
   "--log-watch",
   "0",
   "--skip-check",
@@ -63,6 +64,8 @@ const APPLY = [
   "ifupdown2",
   ...REACH,
 ];
+const APPLY = ["apply", "plan.json", "--sync", ...RUN];
+const CHANGE = ["apply", "--change", "change.yaml", ...RUN];
 
 async function hasRoute(host: string, network: string): Promise<boolean> {
   return (await labExec(LAB, host, ["ip", "route", "show", network])).stdout !== "";
@@ -123,20 +126,24 @@ describe("A host that is switched off", () => {
     const refused = await pointsman(...APPLY);
     expect(refused).toMatchObject({ code: 9, text: expect.stringContaining("--leave-out") });
     await planRoute("[h1]", "10.51.0.0/24");
-    expect(await succeed(...APPLY)).toContain("Continuing without h3");
+    // Without `--sync`, so the next change has to catch up with this one.
+    expect(await succeed("apply", "plan.json", ...RUN)).toContain("Continuing without h3");
     expect(await hasRoute("h1", "10.51.0.0/24")).toBe(true);
   });
 
   it("gets a change file that left it out from the next plan", async () => {
-    await collect();
-    expect((await planRoute("[h1, h3]", "10.52.0.0/24")).text).toContain("--leave-out h3");
-    await planRoute("[h1, h3]", "10.52.0.0/24", "--leave-out", "h3");
+    writeRoute("[h1, h3]", "10.52.0.0/24");
+    expect(await pointsman(...CHANGE)).toMatchObject({
+      code: 3,
+      text: expect.stringContaining("--leave-out h3"),
+    });
+    expect(await succeed(...CHANGE, "--leave-out", "h3")).toContain("h3 did not get this change");
     await labStart(LAB, "h3");
-    expect(await succeed(...APPLY)).toContain("h3 did not get this change");
     expect(readFileSync(join(folder, "h3/interfaces"), "utf8")).toBe(interfaces(3));
     expect(await hasRoute("h3", "10.52.0.0/24")).toBe(false);
-    expect((await planRoute("[h1, h3]", "10.52.0.0/24")).text).toContain("Proved safe: 1 host changes");
-    await succeed(...APPLY);
+    const { stdout, stderr } = await runHere(folder, [...CHANGE, "--json"], PLACES);
+    expect(stderr).toContain("Proved safe: 1 host changes");
+    expect(JSON.parse(stdout)).toMatchObject({ outcome: { kind: "done" } });
     expect(await hasRoute("h3", "10.52.0.0/24")).toBe(true);
   });
 
@@ -159,8 +166,9 @@ describe("A host that is switched off", () => {
     await succeed(...APPLY);
     commit();
     await labStart(LAB, "h2");
-    await collect();
-    expect(await succeed("plan", "-o", "plan.json")).toContain("An earlier run left out h2");
+    expect(await succeed("plan", "--refresh", "-o", "plan.json", ...REACH)).toContain(
+      "An earlier run left out h2",
+    );
     await succeed(...APPLY);
     expect(await hasRoute("h2", "10.53.0.0/24")).toBe(true);
     expect(await succeed("plan")).toContain("Nothing to do");
@@ -182,6 +190,11 @@ describe("A host that is switched off", () => {
     } as const;
     const killed = startController({ verb: "apply", request, kill: { entry: "decision", when: "before" } });
     expect(await killed.end).toEqual({ kind: "killed" });
+    // The hosts have the route, but would lose it when their timers run out.
+    expect(await pointsman(...CHANGE)).toMatchObject({
+      code: 3,
+      text: expect.stringContaining("is unfinished"),
+    });
     await labKill(LAB, "h3");
     expect(await succeed("resume", "--sync", ...REACH)).toContain(
       "h3 did not answer and may still be locked",

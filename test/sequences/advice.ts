@@ -26,6 +26,7 @@ export function readAdvice(
       remedies.push({ kind: "plan-option", option: `--leave-out ${host}` });
   for (const [, command] of text.matchAll(/`(?:pointsman )?((?:init|collect|sync)(?: [^`]*)?)`/g))
     remedies.push({ kind: "command", command: `pointsman ${command}` });
-  if (text.includes("--guarded")) remedies.push({ kind: "plan-option", option: "--guarded" });
+  for (const option of ["--refresh", "--guarded"])
+    if (text.includes(option)) remedies.push({ kind: "plan-option", option });
   return remedies;
 }

@@ -64,7 +64,7 @@ export type { OpenedHosts } from "./ports/opened-hosts.js";
 export type { PreflightContext } from "./preflight/checks/check.js";
 export { PREFLIGHT_CHECKS, preflight } from "./preflight/preflight.js";
 export { type PreparedRun, prepareRun } from "./prepare.js";
-export { buildRunProgram } from "./program/build-run-program.js";
+export { buildRunProgram, foreseeRefusal } from "./program/build-run-program.js";
 export { touchesNodes } from "./program/cluster-batches.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";

@@ -117,7 +117,7 @@ export const say = {
   })),
   returnedToHarm: fails("altered", (hosts: readonly { readonly host: string }[]) => ({
     message: `The plan is out of date: ${fewQuoted(hosts.map(({ host }) => host))} can be reached again, and the change would cause problems there. ${NOTHING_CHANGED}`,
-    hint: "Run `pointsman collect`, then plan again without `--leave-out`.",
+    hint: "Plan again with `pointsman plan --refresh`, and without `--leave-out`.",
   })),
   remainingFaults: (faults: readonly string[]) =>
     `The cluster has faults that the rollback did not wait for: ${faults.join("; ")}`,
@@ -131,7 +131,7 @@ export const say = {
       return [...lines.slice(0, MAX_LINES), ...rest].map((line) => `${hostsOf(same)}: ${line}`);
     }),
     topic: "hosts-have-changed-since-the-plan",
-    hint: `The commands above would restore the state that the plan expects. To keep the current state, run \`pointsman init\` or \`pointsman collect\` (or update the config files), then plan again.${settingHint(misfits)}`,
+    hint: `Plan again with \`pointsman plan --refresh\`, which starts from what the hosts have now. The commands above would undo what has changed; run them only if that was a mistake.${settingHint(misfits)}`,
   })),
   /** It lists no commands, because those that restore the diagnosed state would bring a fault back. */
   staleFix: fails("altered", (misfits: readonly Misfit[]) => ({
@@ -142,7 +142,7 @@ export const say = {
     message: `Cannot safely update ${plural(files.length, "config file")} on the hosts. ${NOTHING_CHANGED}`,
     more: byText(files, ({ path, why }) => `${path} ${FILE_MISFITS[why]}`),
     topic: "hosts-have-changed-since-the-plan",
-    hint: "Refresh your copies with `pointsman init`, then plan again.",
+    hint: "Refresh your copies with `pointsman init`, then plan again. For a change file, `pointsman plan --refresh` does both.",
   })),
   filesUnread: (files: readonly HostFile[]): PreflightCheck => ({
     name: "files",

@@ -1,75 +1,97 @@
 import { existsSync } from "node:fs";
-import type { Command } from "commander";
-import {
-  type CommandContext,
-  EXIT,
-  EXIT_OF_RUN,
-  orFail,
-  printReport,
-  RunWatch,
-  usageFailure,
-  withKeptSshConfig,
-} from "#output/terminal/index.js";
+import type { Command, Option } from "commander";
+import { type CommandContext, usageFailure, withKeptSshConfig } from "#output/terminal/index.js";
 import { loadPlan } from "#workspace/index.js";
-import { syncAfterRun } from "../sync/command.js";
-import { apply } from "./apply.js";
-import { type ApplyOptions, addApplyOptions, readRequest } from "./apply-options.js";
-import { consent } from "./consent.js";
+import { addOptions, buildPlanOptions, type PlanOptions } from "../plan/plan-options.js";
+import { applyChange } from "./apply-change.js";
+import { type ApplyOptions, addApplyOptions } from "./apply-options.js";
 import { findFleetOfPlan } from "./fleet-of-plan.js";
+import { runPlanFile } from "./run-plan-file.js";
 
 /** Adds the `apply` command. */
 export function registerApply(program: Command, context: CommandContext): void {
   const command = program
     .command("apply")
-    .argument("<plan>", "a plan file")
-    .summary("apply a plan; roll back automatically on failure")
+    .argument("[plan]", "a saved plan, instead of --change")
+    .summary("make a change or apply a saved plan; roll back on failure")
     .description(
-      "Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
+      "With --change, reads the hosts, plans the change, shows the plan and asks; afterwards it updates your config files. Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
     );
-  addApplyOptions(command)
+  const { desired, current, choices, output, strict } = buildPlanOptions();
+  const planning = [...desired, ...current, ...choices, ...output, ...strict];
+  // It is the default here.
+  planning.find(({ long }) => long === "--refresh")?.hideHelp();
+  addOptions(addApplyOptions(command).optionsGroup("Without a saved plan, as for `plan`:"), planning)
     .addHelpText("after", EXAMPLES)
-    .action((plan: string, options: ApplyOptions) => runApply(plan, options, context));
+    .action((path: string | undefined, options: ApplyOptions & PlanOptions) => {
+      checkInputs(
+        path,
+        options,
+        planning.filter((option) => command.getOptionValueSource(option.attributeName()) === "cli"),
+      );
+      checkTerminal(path, options, context);
+      return path === undefined ? applyChange(options, context) : applySaved(path, options, context);
+    });
 }
 
-async function runApply(path: string, options: ApplyOptions, context: CommandContext): Promise<void> {
-  if (options.yes !== true && !context.terminal.isInteractive) {
+/** Uncommitted edits are never applied by default: a script whose `$PLAN` is empty must not change anything. */
+function checkInputs(
+  path: string | undefined,
+  options: ApplyOptions & PlanOptions,
+  [planning]: readonly Option[],
+): void {
+  if (path !== undefined && planning !== undefined)
+    throw usageFailure(
+      `\`${planning.long}\` cannot be used with a saved plan, which is applied as it is.`,
+      `Remove either \`${planning.long}\` or the plan file.`,
+    );
+  if (path !== undefined) return;
+  if ((options.change ?? options.to ?? options.toSnapshot ?? options.load) === undefined)
+    throw usageFailure(
+      "There is nothing to apply: no change file or saved plan was given.",
+      "Pass `--change FILE` or a plan file. For your uncommitted edits, pass `--from git:HEAD --to .`.",
+    );
+  if (options.digest !== undefined)
+    throw usageFailure(
+      "`--digest` works only with a saved plan. A new plan has a new digest.",
+      "Pass the approved plan file, or remove `--digest`.",
+    );
+}
+
+function checkTerminal(path: string | undefined, options: ApplyOptions, { terminal }: CommandContext): void {
+  if (terminal.isInteractive) return;
+  if (options.yes !== true) {
     // `--yes` would not help with a file that is no plan.
-    const read = existsSync(path) ? loadPlan(path) : null;
+    const read = path !== undefined && existsSync(path) ? loadPlan(path) : null;
     if (read?.ok === false) throw usageFailure(read.error.message, read.error.hint, read.error.where);
     throw usageFailure(
       "Cannot ask for confirmation: no terminal. Nothing was changed.",
-      `Review the plan with \`pointsman show ${path}\`, then pass \`--yes\`.`,
+      path === undefined
+        ? "Pass `--yes`. To review the plan first, give the same change to `pointsman plan --refresh`."
+        : `Review the plan with \`pointsman show ${path}\`, then pass \`--yes\`.`,
     );
   }
-  if (options.pause === true && !context.terminal.isInteractive) {
+  if (options.pause === true) {
     throw usageFailure(
       "`--pause` needs a terminal to ask before each host. Nothing was changed.",
       "Omit `--pause`, or run this in a terminal.",
     );
   }
+}
+
+function applySaved(path: string, options: ApplyOptions, context: CommandContext): Promise<void> {
   const found = options.fleet === undefined ? findFleetOfPlan(".", path) : null;
   if (found !== null) context.note(`Using \`${found}\`.\n`);
   const fleet = options.fleet ?? found;
-  const request = readRequest(
-    path,
-    fleet === null ? options : withKeptSshConfig({ ...options, fleet }, context),
-  );
-  const watch = new RunWatch(options, context);
-  const mayBegin = consent({ path, isGiven: options.yes === true, watch, style: context.terminal.style });
-  const report = orFail(
-    await watch.carryOut(() =>
-      apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayBegin }),
-    ),
-  );
-  const isDeclined = report.folder === "";
-  await printReport(report, options, context, isDeclined ? [] : undefined);
-  const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
-  context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
-  await syncAfterRun(report, options, context);
+  const reached = fleet === null ? options : withKeptSshConfig({ ...options, fleet }, context);
+  return runPlanFile({ path, kind: "saved", given: options, options: reached }, context);
 }
 
 const EXAMPLES = `
 Examples:
+  pointsman apply --change change.yaml
+  pointsman apply --change change.yaml --yes --guarded
+  pointsman apply --from git:HEAD --to .
   pointsman apply plan.json
   pointsman apply plan.json --persist never
   pointsman apply plan.json --pause --window "Sat 22:00-23:30"

@@ -26,17 +26,20 @@ export interface ConsentOptions {
   readonly path: string;
   /** Whether consent was given in advance with `--yes`. */
   readonly isGiven: boolean;
+  /** Whether this command has just printed the plan, so that it cannot be the wrong one. */
+  readonly isShown?: boolean;
   readonly watch: Pick<RunWatch, "ask" | "isInterrupted" | "progress">;
   readonly style: TextStyle;
 }
 
 /**
- * Shows what the plan changes and its warnings, then asks for the start of its digest, so that a reflexive "yes" cannot apply the wrong
- * plan. If etcd has no spare member, that is a second question. An interrupt means no.
+ * Shows what the plan changes and its warnings, then asks. For a saved plan, the answer is the start of its digest, so that a reflexive
+ * "yes" cannot apply the wrong file. If etcd has no spare member, that is a second question. An interrupt means no.
  */
 export function consent({
   path,
   isGiven,
+  isShown = false,
   watch,
   style,
 }: ConsentOptions): (program: RunProgram, checks: readonly PreflightCheck[]) => Promise<boolean> {
@@ -47,7 +50,8 @@ export function consent({
     const gaps = shown.ok ? deriveGaps(shown.value) : [];
     const plan = viewChecked(shown, gaps, program);
     const stages = plan === null ? [] : findStages(plan);
-    if (plan !== null) sayChanges(plan, stages, watch, style);
+    progress.expect(stages);
+    if (plan !== null && !isShown) sayChanges(plan, watch, style);
     for (const line of describeChecks(checks, style)) progress.say(line);
     sayCaveats(shown, gaps, watch);
     sayRisks(program, watch);
@@ -57,7 +61,7 @@ export function consent({
       progress.say(sayOfRun.planChanged());
       return false;
     }
-    return askOperator(program, { plan, stages }, { watch, style });
+    return askOperator(program, { plan, stages }, { watch, style, isShown });
   };
 }
 
@@ -72,13 +76,7 @@ function viewChecked(
     : null;
 }
 
-function sayChanges(
-  plan: PlanView,
-  stages: readonly NamedStage[],
-  { progress }: ConsentOptions["watch"],
-  style: TextStyle,
-): void {
-  progress.expect(stages);
+function sayChanges(plan: PlanView, { progress }: ConsentOptions["watch"], style: TextStyle): void {
   const changes = renderPlanChanges(listPlanChanges(plan), style);
   if (changes.length > 0) progress.print(["", ...changes, ""].join("\n"));
   if (plan.guarded !== undefined) progress.print(`${renderGuardedText(plan, style, true)}\n`);
@@ -87,13 +85,17 @@ function sayChanges(
 async function askOperator(
   { hosts, tightClusters }: RunProgram,
   { plan, stages }: { readonly plan: PlanView; readonly stages: readonly NamedStage[] },
-  { watch, style }: Pick<ConsentOptions, "watch" | "style">,
+  { watch, style, isShown }: Required<Pick<ConsentOptions, "watch" | "style" | "isShown">>,
 ): Promise<boolean> {
-  const outline = renderStages(plan, stages, style);
+  const outline = isShown ? "" : renderStages(plan, stages, style);
   if (outline !== "") watch.progress.print(`\n${outline}\n`);
   watch.progress.say(sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length), plan.digest));
-  if (!(await askDigest(plan.digest, watch))) return false;
+  if (!(await (isShown ? askYes(plan, watch) : askDigest(plan.digest, watch)))) return false;
   return tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes";
+}
+
+async function askYes({ result }: PlanView, watch: ConsentOptions["watch"]): Promise<boolean> {
+  return (await watch.ask(sayOfRun.applyQuestion(result === "guarded")))?.trim().toLowerCase() === "yes";
 }
 
 async function askDigest(digest: string, watch: ConsentOptions["watch"]): Promise<boolean> {

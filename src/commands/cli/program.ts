@@ -85,8 +85,7 @@ export function buildProgram(
 const HELP_FOOTER = `
 A typical change:
   pointsman init root@node-1
-  pointsman plan --change change.yaml -o plan.json
-  pointsman apply plan.json
+  pointsman apply --change change.yaml
 
 Exit codes:
   0  success                              6  another run holds the lock

@@ -54,7 +54,7 @@ describe("findStores", () => {
       fleet: fleetOf(NIXOS),
       standing: { lab: labOf(NIXOS, "netns"), running: NIXOS },
       message: "These hosts in lab `trial` are bare namespaces without a Nix store: `n1`, `n2`.",
-      hint: "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`.",
+      hint: "Try the plan there with `pointsman apply --persist never`, or build the lab with `pointsman lab up --systemd`.",
     },
     {
       where: "a host has no power",

@@ -22,7 +22,7 @@ export const say = {
   })),
   noStore: fails("usage", (lab: string, hosts: readonly HostId[]) => ({
     message: `These hosts in lab \`${lab}\` are bare namespaces without a Nix store: ${quoted(hosts)}.`,
-    hint: "Try the plan there with `--persist never`, or build the lab with `lab up --systemd`.",
+    hint: "Try the plan there with `pointsman apply --persist never`, or build the lab with `pointsman lab up --systemd`.",
   })),
   noPower: fails("usage", (lab: string, hosts: readonly HostId[]) => ({
     message: `These NixOS hosts in lab \`${lab}\` are powered off: ${quoted(hosts)}.`,

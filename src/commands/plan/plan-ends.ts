@@ -54,7 +54,7 @@ function findLoadStart<Options extends ChangeOptions>(options: Options, context:
   const found = findFleet(options.fleet);
   const snapshot = options.snapshot ?? found.snapshot;
   if (snapshot === null)
-    throw usageFailure("`--load` needs a snapshot.", "Run `pointsman collect`, or pass `--snapshot DIR`.");
+    throw usageFailure("`--load` needs a snapshot.", "Add `--refresh`, or pass `--snapshot DIR`.");
   if (options.snapshot === undefined)
     noteTaken(orFail(findSource(dirname(found.file), { nowMs: Date.now() })), context);
   return { ...options, fleet: found.file, snapshot, to: dirname(found.file) };

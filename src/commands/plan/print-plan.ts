@@ -59,7 +59,9 @@ export function describeNext(
   const isFound = fleet === undefined || normalize(fleet) === "pointsman.yaml";
   const files = `${shellQuote(output ?? "plan.json")}${isFound ? "" : ` --fleet ${shellQuote(fleet)}`}`;
   if (runbook !== undefined) return next(`Follow the steps in \`${runbook}\`.`);
-  if (plan.hosts.length === 0 || plan.caveats?.some(({ kind }) => kind === "runbook-only")) {
+  if (plan.caveats?.some(({ kind }) => kind === "hosts"))
+    return next("Add or remove the hosts yourself, then run `pointsman verify`.");
+  if (plan.hosts.length === 0 || needsRunbook(plan)) {
     return output === undefined
       ? next("Add `--runbook runbook.md`, then follow the steps in that file.")
       : `Next:   pointsman show ${files} --runbook`;
@@ -72,6 +74,11 @@ export function describeNext(
   return next(
     `Save the plan with \`-o plan.json\`, then run \`pointsman apply ${files}\`.${isManual ? " It waits for you at each manual step." : ""}`,
   );
+}
+
+/** Whether a plan has steps that only a person can carry out. */
+export function needsRunbook({ caveats = [] }: Pick<PlanView, "caveats">): boolean {
+  return caveats.some(({ kind }) => kind === "runbook-only" || kind === "hosts");
 }
 
 /** What to do if there is no plan. */
@@ -94,14 +101,14 @@ export function adviseOnNoPlan(
     );
   if (none.isGuardable)
     return advice("Run the same command with `--guarded`, or leave that part out of the change.");
-  if (result === "refused") return advice("Fix the cause and run `pointsman plan` again.");
+  if (result === "refused") return advice("Fix the cause and run the same command again.");
   if (result !== "unknown")
     return advice(
       "Split the change into smaller ones, or exempt traffic that may be interrupted with an `expect: free` invariant.",
     );
   return advice(
     flows.length > 0 && options.snapshot === undefined
-      ? "Run `pointsman collect` and plan from the live state, or leave out the part that cannot be checked."
-      : "Resolve this or leave that part out of the change, then run `pointsman plan` again.",
+      ? "Add `--refresh` to plan from the live state, or leave out the part that cannot be checked."
+      : "Resolve this or leave that part out of the change, then run the same command again.",
   );
 }

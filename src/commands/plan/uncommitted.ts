@@ -1,17 +1,9 @@
-import { dirname } from "node:path";
 import type { ConfigurationTree } from "#model/index.js";
 import { type CommandContext, findFleet, noteTaken, orFail, usageFailure } from "#output/terminal/index.js";
-import { fileDigest } from "#plan/file/index.js";
-import {
-  askGit,
-  findCommit,
-  findSource,
-  maskedDigest,
-  openTree,
-  readAppliedFiles,
-} from "#workspace/index.js";
-import { findLastFindings, SHARED_FINDINGS } from "../init/findings.js";
+import { askGit, findCommit, findSource, openTree } from "#workspace/index.js";
+import { SHARED_FINDINGS } from "../init/findings.js";
 import type { ChangeOptions } from "./change-option.js";
+import { findOtherFiles } from "./outdated.js";
 
 const HEAD = "git:HEAD";
 const OTHER_WAYS = "Or pass `--change FILE`, or `--from DIR --to DIR`.";
@@ -23,9 +15,9 @@ export function findUncommitted(context: CommandContext): ChangeOptions {
   noteTaken(orFail(findSource(".", { nowMs: Date.now() })), context);
   if (snapshot === null)
     context.note(
-      "Warning: the plan assumes that the hosts match the last commit. To start from live state, run `pointsman collect` first.\n",
+      "Warning: the plan assumes that the hosts match the last commit. To start from live state, add `--refresh`.\n",
     );
-  else noteOtherStart(snapshot, committed, context);
+  else noteOtherStart(snapshot, fleet, context);
   const paths = [".", ":!snapshots", `:!${SHARED_FINDINGS}`];
   const status = askGit(".", ["status", "--porcelain", "--untracked-files=normal", "--", ...paths]);
   context.note(
@@ -58,21 +50,9 @@ function openHead(fleet: string): ConfigurationTree {
   return tree;
 }
 
-/** `init` and runs record which files the hosts have. `apply` would refuse to replace any other text. */
-function noteOtherStart(snapshot: string, committed: ConfigurationTree, context: CommandContext): void {
-  const last = findLastFindings(".");
-  const copies =
-    last !== null && dirname(last.file) === snapshot ? Object.entries(last.findings.digests) : [];
-  const known = [
-    ...copies.filter(([path]) => path.startsWith("hosts/")),
-    ...Object.entries(readAppliedFiles(snapshot)?.digests ?? {}),
-  ];
-  // The plan starts from the files that a host kept when it was left out.
-  const behind = new Set(readAppliedFiles(snapshot)?.behind?.map(({ path }) => path));
-  const [first, ...others] = known.filter(
-    ([path, digest]) =>
-      !behind.has(path) && ![fileDigest(committed, path), maskedDigest(committed, path)].includes(digest),
-  );
+/** `apply` would refuse to replace any other text than the hosts have. */
+function noteOtherStart(snapshot: string, fleet: string, context: CommandContext): void {
+  const [first, ...others] = findOtherFiles(snapshot, fleet, HEAD);
   if (first === undefined) return;
   const names = `\`${first[0]}\`${others.length === 0 ? "" : ` and ${others.length} more`}`;
   context.note(

@@ -107,7 +107,7 @@ function refusePauses({ runId, program, outcome }: RunStatus): void {
   const goesOn = outcome === null || outcome.kind === "left";
   if (!goesOn || !program.policy.pauses) return;
   throw usageFailure(
-    `Run ${runId} was started with \`--pause\`, which needs a terminal to ask before each host. Nothing was changed.`,
+    `Run ${runId} was started with \`apply --pause\`, which needs a terminal to ask before each host. Nothing was changed.`,
     `Run this in a terminal, or roll back with \`pointsman rollback ${runId} --yes\`.`,
   );
 }

@@ -4,13 +4,14 @@ import type { Command } from "commander";
 import type { RunReport } from "#apply/engine/index.js";
 import {
   attemptRun,
+  type HostsRequest,
   hostsOfRun,
   readPlanOfRun,
   readRun,
   readStartNote,
   selectRun,
 } from "#apply/prepare/index.js";
-import { err, type Failure, failure, InputError, ok, type Result } from "#model/index.js";
+import { err, type Failure, type Fleet, failure, InputError, ok, type Result } from "#model/index.js";
 import { shellQuote } from "#model/text/index.js";
 import {
   addReachOptions,
@@ -50,32 +51,43 @@ export function registerSync(program: Command, context: CommandContext): void {
 }
 
 /**
- * Follows the report of a run. Config files are written only for `--sync` or at a terminal, because a script may go on to edit them
- * itself. A problem here is a warning: the exit code describes the hosts.
+ * Follows the report of a run. After a saved plan, config files are written only for `--sync` or at a terminal, because a script may go
+ * on to edit them itself. A problem here is a warning: the exit code describes the hosts.
  */
 export async function syncAfterRun(
   { runId, outcome }: RunReport,
   options: WatchOptions & { readonly yes?: true },
   context: CommandContext,
+  plan: "saved" | "fresh" = "saved",
 ): Promise<void> {
   if (!["done", "rolled-back"].includes(outcome.kind) || options.sync === false) return;
   const isAttended = context.terminal.isInteractive && options.yes !== true;
-  const writes = options.sync ? "all" : isAttended ? "home" : "none";
+  const writes = options.sync ? "all" : isAttended || plan === "fresh" ? "home" : "none";
+  const text = await syncRun(runId, { ...options, writes }, context);
+  if (options.json === true || options.events === "-") context.note(text);
+  else await context.print(text && `\n${text}`);
+}
+
+/** Updates the checkout after a run that has ended, and returns what to tell the operator. A problem is printed as a warning. */
+export async function syncRun(
+  runId: string,
+  options: ReachOptions & Pick<WatchOptions, "sync"> & Pick<SyncRequest, "writes">,
+  context: CommandContext,
+): Promise<string> {
   const given = (["state", "fleet"] as const).flatMap((key) =>
     options[key] ? [`--${key}`, options[key]] : [],
   );
   const command = ["pointsman", "sync", runId, ...given].map((word) => shellQuote(word)).join(" ");
   try {
     const opened = openRun(runId, options);
-    if (!opened.ok || (options.sync !== true && (await isReplica(opened.value)))) return;
-    const request = { ...opened.value, writes } as const;
-    const text = renderSync(request, await syncCheckout(request), command, context.style);
-    if (options.json === true || options.events === "-") context.note(text);
-    else await context.print(text && `\n${text}`);
+    if (!opened.ok || (options.sync !== true && (await isOfReplica(opened.value)))) return "";
+    const request = { ...opened.value, writes: options.writes };
+    return renderSync(request, await syncCheckout(request), command, context.style);
   } catch (error) {
     context.note(
       `Warning: Your checkout was not fully updated. ${describeError(error)}\nNext: Fix this, then run \`${command}\`.\n`,
     );
+    return "";
   }
 }
 
@@ -118,10 +130,14 @@ function openRun(name: string | undefined, options: ReachOptions): Result<EndedR
   });
 }
 
-/** A run on a lab's copy of the fleet says nothing about the real hosts. A lab that `init` has discovered is the fleet itself. */
-async function isReplica({ hosts: { reach }, fleet, fleetFile, read }: EndedRun): Promise<boolean> {
+async function isOfReplica({ hosts, fleet, fleetFile, read }: EndedRun): Promise<boolean> {
   // `diagnose` has made the outage of these hosts the newest snapshot.
   if (read.plan.fix !== undefined && read.plan.files.length === 0) return false;
+  return isReplica(hosts, fleet, fleetFile);
+}
+
+/** A lab's copy of the fleet says nothing about the real hosts. A lab that `init` has discovered is the fleet itself. */
+export async function isReplica({ reach }: HostsRequest, fleet: Fleet, fleetFile: string): Promise<boolean> {
   if (reach.kind !== "ssh") return fleet.hosts.some(({ ssh }) => ssh !== null);
   if (reach.configFile === null) return false;
   const file = resolve(reach.configFile);

@@ -46,9 +46,7 @@ export function describeLeftOut({ read, end }: Pick<EndedRun, "read" | "end">): 
   const isGuarded = hosts.some(({ guardedFiles }) => guardedFiles !== undefined);
   const hasOwnEdits = isGuarded || hosts.some(({ files }) => files.length > 0);
   const again = hasOwnEdits
-    ? `with \`--from ${shellQuote(plan.from)} --to ${shellQuote(plan.to)}${isGuarded ? " --guarded" : ""}\``
-    : "the same change";
-  return [
-    `Next: ${names} did not get this change. Once ${back}, run \`pointsman collect\` and plan ${again} again.`,
-  ];
+    ? `run \`pointsman apply --from ${shellQuote(plan.from)} --to ${shellQuote(plan.to)}${isGuarded ? " --guarded" : ""}\``
+    : "give the same change file to `pointsman apply --change`";
+  return [`Next: ${names} did not get this change. Once ${back}, ${again}.`];
 }

@@ -2,10 +2,10 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
-import { closeAfter } from "#hosts/collect/index.js";
-import type { HostSurvey } from "#hosts/discover/index.js";
+import { closeAfter, type EndedRun } from "#hosts/collect/index.js";
+import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
-import { type Fleet, type HostId, hostId, loginsOf, ok } from "#model/index.js";
+import { type Fleet, type HostId, hostId, loginsOf, ok, sha256Of } from "#model/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
@@ -34,28 +34,54 @@ export async function refreshSnapshot(
   applied: AppliedFiles,
   isSurveyed: boolean,
 ): Promise<RefreshedSnapshot> {
-  if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
+  const directory = await findFreeSnapshotFolder(fleetFile);
   const startMs = Date.now();
   const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
-  const run = { peers: read.plan.peersInUse ?? [], addresses: listPlanAddresses(read) };
   const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {
-    const collected = await collectFrom(fleet, sessionOf, run);
+    const collected = await collectFrom(fleet, sessionOf, listTraces([read]));
     const isUsable = isComplete({
       ...collected,
       hosts: collected.hosts.filter(
         ({ host, outcome }) => outcome !== "not-reached" || changed.includes(host),
       ),
     });
-    return ok(isUsable ? { collected, surveys: await survey(sessionOf, isSurveyed ? changed : []) } : null);
+    return ok(
+      isUsable ? { collected, surveys: await surveyHosts(sessionOf, isSurveyed ? changed : []) } : null,
+    );
   });
   if (!answers.ok || answers.value === null) return { directory: null, surveys: new Map() };
   const { collected, surveys } = answers.value;
-  const directory = newSnapshotFolder(fleetFile, startMs);
-  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(applied)]), {
+  const held = { ...applied, digests: followSurveys(applied.digests, surveys) };
+  await writeOutputTree(directory, new Map([...collected.files, ...renderAppliedFiles(held)]), {
     tree: dirname(fleetFile),
   });
   await passSecond(startMs);
   return { directory, surveys };
+}
+
+/** The directory for a snapshot that is taken now. Waits if this second has one already. */
+export async function findFreeSnapshotFolder(fleetFile: string): Promise<string> {
+  if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
+  return newSnapshotFolder(fleetFile, Date.now());
+}
+
+/** What the runs of these plans have left in the hosts' connection tables. */
+export function listTraces(plans: readonly ReadPlan[]): EndedRun {
+  return {
+    peers: plans.flatMap(({ plan }) => plan.peersInUse ?? []),
+    addresses: new Set(plans.flatMap((read) => [...listPlanAddresses(read)])),
+  };
+}
+
+/** A run also writes files of which its plan has no digest, such as `/etc/hosts`. */
+function followSurveys(
+  digests: AppliedFiles["digests"],
+  surveys: RefreshedSnapshot["surveys"],
+): AppliedFiles["digests"] {
+  const seen = [...surveys].flatMap(([host, { files }]) =>
+    [...files].map(([at, text]) => [copyOf(host, at), sha256Of(text)] as const),
+  );
+  return { ...digests, ...Object.fromEntries(seen.filter(([path]) => path in digests)) };
 }
 
 function findChangedHosts(plan: ReadPlan["plan"]): readonly HostId[] {
@@ -63,7 +89,11 @@ function findChangedHosts(plan: ReadPlan["plan"]): readonly HostId[] {
   return [...new Set(parts.map(({ host }) => hostId(host)))];
 }
 
-async function survey(sessionOf: SessionOf, hosts: readonly HostId[]): Promise<RefreshedSnapshot["surveys"]> {
+/** Asks hosts for their config files, as `init` does. One that does not answer is left out. */
+export async function surveyHosts(
+  sessionOf: SessionOf,
+  hosts: readonly HostId[],
+): Promise<RefreshedSnapshot["surveys"]> {
   const answers = await inParallel(hosts, 16, async (host) => {
     const answer = await askMachine(sessionOf, host);
     return answer.ok ? [[host, answer.value] as const] : [];

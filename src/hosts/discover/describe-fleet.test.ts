@@ -64,8 +64,8 @@ describe("A host without a default route", () => {
 
 it("The summary ends with `init` if another run would query more hosts, otherwise with `check`", () => {
   const summary = summarise(host("a", NODE));
-  expect(renderSummary(summary)).toMatch(/\nNext: +pointsman check\n$/);
-  expect(renderSummary({ ...summary, hasUnasked: true })).toMatch(/\nNext: +pointsman init .*check\n$/);
+  expect(renderSummary(summary)).toMatch(/\nNext: +pointsman check\nThen: pointsman apply --change .*\n$/);
+  expect(renderSummary({ ...summary, hasUnasked: true })).toMatch(/\nNext: +pointsman init .*check\n/);
 });
 
 it.each([

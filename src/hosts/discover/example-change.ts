@@ -15,7 +15,8 @@ export function renderExampleChange({ hosts }: Pick<FoundFleet, "hosts">, tree: 
   const isSix = found !== null && isIPv6(found);
   const [length, network] = isSix ? [56, "fd00:20::/48"] : [16, "10.20.0.0/16"];
   return `# An example change. Copy it to change.yaml, edit it, and run
-#   pointsman plan --change change.yaml
+#   pointsman apply --change change.yaml
+# That shows the plan, and asks before it changes anything.
 # Unedited, it sets the gateway that the hosts already have.
 version: 1
 changes:

@@ -15,6 +15,7 @@
 
 export { inBothFamilies } from "./both-families.js";
 export { realMacs, withPorts } from "./cables.js";
+export { chooseConfiguration } from "./choose-configuration.js";
 export { chooseNames } from "./choose-name.js";
 export { copyOf, describeFleet } from "./describe-fleet.js";
 export { compareStates, describeState } from "./describe-state.js";

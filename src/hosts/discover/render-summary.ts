@@ -81,6 +81,7 @@ export function renderSummary(summary: Summary): string {
     "",
     `Wrote pointsman.yaml${guesses > 0 ? " (its comments mark what was guessed)" : ""}, hosts/ and ${snapshot}/.`,
     `Next: ${summary.hasUnasked === true ? ASK_AGAIN : ""}pointsman check`,
+    "Then: pointsman apply --change change.yaml (start from change.example.yaml)",
   ];
   return `${lines.join("\n")}\n`;
 }

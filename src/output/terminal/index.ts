@@ -16,7 +16,7 @@ export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.j
 export { addFormatOptions, type FormatOptions, type Formats, gather, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
 export { findKeptSshConfig, keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
-export { noteTaken } from "./note-taken.js";
+export { findLaterRun, noteTaken } from "./note-taken.js";
 export { writeOutputFile } from "./output-file.js";
 export { addOutputFiles, writeOutputTree } from "./output-tree.js";
 export { printTo, type Sink, streamSink } from "./print.js";
@@ -33,7 +33,13 @@ export {
   readSelection,
 } from "./run/run-options.js";
 export { addRequest } from "./run/send-request.js";
-export { addWatchOptions, readCommand, readWebhook, type WatchOptions } from "./run/watch-options.js";
+export {
+  addWatchOptions,
+  checkWatchOptions,
+  readCommand,
+  readWebhook,
+  type WatchOptions,
+} from "./run/watch-options.js";
 export { printReport, RunWatch } from "./run/watch-run.js";
 export { renderEntries, seeEntries } from "./see-entries.js";
 export {

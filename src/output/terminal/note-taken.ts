@@ -1,13 +1,7 @@
 import { statSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { JOURNAL, listRuns, type RunFolder, readRun } from "#apply/prepare/index.js";
-import {
-  type FoundSource,
-  findUnsynced,
-  findWorkingState,
-  type LiveSource,
-  loadFleet,
-} from "#workspace/index.js";
+import { dirname, join, resolve } from "node:path";
+import { JOURNAL, type RunFolder, readRun, selectRuns } from "#apply/prepare/index.js";
+import { type FoundSource, findUnsynced, listSnapshots } from "#workspace/index.js";
 import type { CommandContext } from "./context.js";
 import { stateFolder } from "./state-folder.js";
 
@@ -19,22 +13,30 @@ export function noteTaken({ source, taken }: FoundSource, context: CommandContex
     context.note(
       `Your config files are behind the hosts. Before you plan or deploy, run \`pointsman sync ${run}\`.\n`,
     );
-  const run = source.kind === "live" ? findLaterRun(source) : undefined;
+  const run =
+    source.kind === "live"
+      ? findLaterRun({ fleet: source.fleet.file, snapshot: source.directory })
+      : undefined;
   if (run !== undefined)
     context.note(
       `Warning: this snapshot is older than run \`${run}\`. Refresh it with \`pointsman init\`.\n`,
     );
 }
 
-function findLaterRun({ fleet }: LiveSource): string | undefined {
-  const loaded = loadFleet(fleet.file);
-  const { snapshot } = findWorkingState(dirname(fleet.file));
-  if (!loaded.ok || snapshot === null) return undefined;
+/** The last run that has changed hosts since a snapshot in the fleet's `snapshots/` was taken. */
+export function findLaterRun(
+  { fleet, snapshot: directory }: Readonly<Record<"fleet" | "snapshot", string>>,
+  options: { readonly state?: string } = {},
+): string | undefined {
+  const snapshot = listSnapshots(dirname(fleet)).find(
+    (each) => resolve(each.directory) === resolve(directory),
+  );
+  if (snapshot === undefined) return undefined;
   try {
     // A snapshot's name has a resolution of one second.
     const sinceMs = snapshot.timeMs + 1000;
-    return listRuns(stateFolder({}), loaded.value.fleet.name).findLast((run) => hasChangedHosts(run, sinceMs))
-      ?.runId;
+    const runs = selectRuns({ stateFolder: stateFolder(options), fleetPath: fleet, run: null });
+    return runs.ok ? runs.value.findLast((run) => hasChangedHosts(run, sinceMs))?.runId : undefined;
   } catch {
     // A command that works on files does not need the state directory, and may lack permission to read it.
     return undefined;

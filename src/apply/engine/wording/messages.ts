@@ -164,7 +164,7 @@ export const messages = {
   backDiffers: (why: string, what: readonly string[]): string =>
     `${why}. Every host reports that it rolled back, but connectivity is not restored: ${what.join("; ")}`,
   backButIll: (why: string, ill: string, kept: number): string =>
-    `${why}. ${kept === 0 ? "The network is restored" : `${plural(kept, "confirmed phase was", "confirmed phases were")} kept (\`--on-failure keep-confirmed\`)`}. ${ill}`,
+    `${why}. ${kept === 0 ? "The network is restored" : `${plural(kept, "confirmed phase was", "confirmed phases were")} kept (\`apply --on-failure keep-confirmed\`)`}. ${ill}`,
   leftUndecided: (phase: number): string => `The run was interrupted before phase ${phase} was confirmed`,
   nothingToRollBack: (): string =>
     "There is nothing to roll back, because the run stopped before its first phase. It has now ended",

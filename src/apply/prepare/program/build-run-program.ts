@@ -1,4 +1,11 @@
-import type { HostServices, HostStep, RunPhase, RunPolicy, RunProgram } from "#apply/engine/index.js";
+import {
+  type HostServices,
+  type HostStep,
+  NEW_SYSTEM,
+  type RunPhase,
+  type RunPolicy,
+  type RunProgram,
+} from "#apply/engine/index.js";
 import {
   DISTRIBUTIONS,
   err,
@@ -11,12 +18,19 @@ import {
   type Result,
 } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { clustersOf, guardedStepsOf, stopsFor } from "#plan/file/index.js";
-import { findTightClusters, type Strategy } from "#plan/search/index.js";
+import {
+  clustersOf,
+  guardedStepsOf,
+  listRunSteps,
+  type PlanFile,
+  stopsFor,
+  type Ways,
+} from "#plan/file/index.js";
+import { findTightClusters, type Strategy, statesOf } from "#plan/search/index.js";
 import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
-import { findPersist, type Persist, type WriteRequest } from "./find-persist.js";
+import { findPersist, findUnbuilt, type Persist, type WriteRequest } from "./find-persist.js";
 import { buildGuardedPhases, buildOpeningSteps } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
 import { shortenIfLight } from "./light-change.js";
@@ -79,6 +93,29 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   return ok(
     openMeasured(shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy), ready),
   );
+}
+
+/**
+ * Why `buildRunProgram` would refuse a new plan under the default options; null if it would not. Works out no gates, reads no files and
+ * takes it that NixOS systems can be built.
+ */
+export function foreseeRefusal(plan: PlanFile, ways: Ways, fleet: Fleet | null): Failure | null {
+  const [start = ways.ends.before, ...later] = statesOf(ways.ends.before, ways.phases, ways.changes);
+  const ready: ReadyPlan = {
+    ...ways,
+    text: "",
+    plan,
+    steps: listRunSteps(plan, ways),
+    states: [start, ...later],
+  };
+  const systems = new Map(findUnbuilt(ready, new Map()).map((host) => [host, NEW_SYSTEM]));
+  const request = { runId: "", fleet, policy: {}, openTree: () => ok(null), systems };
+  const parts = [
+    buildPhases(ready, request, []),
+    buildGuardedPhases(ready, request, []),
+    ...(fleet === null ? [] : [servicesToStop(plan.strategy ?? "live", fleet, () => false)]),
+  ];
+  return parts.flatMap((part) => (part.ok ? [] : [part.error]))[0] ?? null;
 }
 
 /** All hosts that the run contacts, sorted: the fleet's hosts for which the plan has a state, or all of them if it knows no fleet. */

@@ -23,8 +23,8 @@ import type { ReadyPlan } from "./ready-plan.js";
 /** What is needed besides the plan to say what is written. */
 export interface WriteRequest {
   readonly policy: Partial<RunPolicy>;
-  /** The file tree of the new configuration; not opened if there is nothing to write. */
-  readonly openTree: () => Result<ConfigurationTree, Failure>;
+  /** The file tree of the new configuration; not opened if there is nothing to write. null leaves the texts empty. */
+  readonly openTree: () => Result<ConfigurationTree | null, Failure>;
   readonly systems: ReadonlyMap<string, string>;
 }
 

@@ -37,6 +37,8 @@ export const say = {
   },
   answerWanted: (words: string): string => `Please type ${words}.`,
   blastRadius: (radius: string, plan: string): string => `Impact: ${radius}.\nDigest: ${plan}`,
+  applyQuestion: (isGuarded: boolean): string =>
+    `${isGuarded ? "This plan is guarded, not proved. Apply it?" : "Apply this plan?"} Type \`yes\` or \`no\`: `,
   digestQuestion: (length: number): string => `To apply, type the first ${length} hex digits of the digest: `,
   drainLoses: (): string =>
     "Warning: `--drain` evicts the pods of each node. Data in their `emptyDir` volumes is lost.",

@@ -19,7 +19,10 @@ export interface WatchOptions extends ReachOptions {
 export function addWatchOptions(command: Command): Command {
   return addReachOptions(command.optionsGroup("Hosts and journals:"))
     .optionsGroup("Your checkout:")
-    .option("--sync", "update your config files afterwards (default in a terminal without --yes)")
+    .option(
+      "--sync",
+      "update your config files afterwards (default with --change, or in a terminal without --yes)",
+    )
     .option("--no-sync", "do not update your config files, fleet file or snapshot")
     .optionsGroup("Output and hooks:")
     .option("--json", "print the report as one JSON document")
@@ -61,6 +64,13 @@ export function readWebhook({ webhook }: WatchOptions): string | null {
     "The URL in `--webhook` or `POINTSMAN_WEBHOOK` is invalid.",
     "Use a full URL that starts with `https://` or `http://`. You can put `slack+`, `ntfy+` or `alertmanager+` in front. ntfy's URL ends with a topic.",
   );
+}
+
+/** Rejects what a run would reject later. */
+export function checkWatchOptions(options: WatchOptions): void {
+  refuseTwoOutputs(options);
+  readHooks(options);
+  readWebhook(options);
 }
 
 /** Only one kind of output can go to standard output. */

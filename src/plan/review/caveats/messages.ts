@@ -185,7 +185,7 @@ export const caveat = {
   unreadyPods: (): Caveat => ({
     kind: "pod-gap",
     message:
-      "A kubelet that restarts may report its pods as not ready until it has probed them. A Service with all its pods on that node (often CoreDNS) is down meanwhile. Spread them first, or apply with `--drain`.",
+      "A kubelet that restarts may report its pods as not ready until it has probed them. A Service with all its pods on that node (often CoreDNS) is down meanwhile. Spread them first, or use `apply --drain`.",
   }),
   mixedBackends: (cluster: string, configMap: string | undefined): Caveat => ({
     kind: "backend",

@@ -1,0 +1,44 @@
+import {
+  type CommandContext,
+  EXIT,
+  EXIT_OF_RUN,
+  orFail,
+  printReport,
+  RunWatch,
+} from "#output/terminal/index.js";
+import { syncAfterRun } from "../sync/command.js";
+import { apply } from "./apply.js";
+import { type ApplyOptions, readRequest } from "./apply-options.js";
+import { consent } from "./consent.js";
+
+/** A plan file to apply. */
+export interface PlanToRun {
+  readonly path: string;
+  /** `fresh`: this command has just made and shown it. */
+  readonly kind: "saved" | "fresh";
+  /** As the operator wrote them. */
+  readonly given: ApplyOptions;
+  /** With the fleet file and the SSH config that were found by default. */
+  readonly options: ApplyOptions;
+}
+
+/** Asks for consent, applies the plan, prints the report, sets the exit code and updates the checkout. */
+export async function runPlanFile(
+  { path, kind, given, options }: PlanToRun,
+  context: CommandContext,
+): Promise<void> {
+  const request = readRequest(path, options);
+  const watch = new RunWatch(options, context);
+  const { style } = context.terminal;
+  const mayBegin = consent({ path, isGiven: options.yes === true, isShown: kind === "fresh", watch, style });
+  const report = orFail(
+    await watch.carryOut(() =>
+      apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayBegin }),
+    ),
+  );
+  const isDeclined = report.folder === "";
+  await printReport(report, options, context, isDeclined ? [] : undefined);
+  const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
+  context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
+  await syncAfterRun(report, given, context, kind);
+}

@@ -1,0 +1,225 @@
+import { resolve } from "node:path";
+import type { Failure } from "#model/index.js";
+import {
+  type PlanDetails,
+  type PlanView,
+  renderGuideRunbook,
+  renderNoPlanJson,
+  renderNoPlanText,
+  renderWitnessScript,
+  viewPlan,
+  wrap,
+} from "#output/results/index.js";
+import {
+  type CommandContext,
+  CommandFailure,
+  EXIT,
+  orFail,
+  seeEntries,
+  topicOfNoPlan,
+  usageFailure,
+  withProgress,
+} from "#output/terminal/index.js";
+import { type PlanFile, streamPlanFile, type Ways } from "#plan/file/index.js";
+import { settleEnds } from "#plan/planner/index.js";
+import { guideToCilium } from "#plan/review/index.js";
+import type { PlanResult } from "#verdict/index.js";
+import { readPlannedTexts } from "#workspace/index.js";
+import { buildRunbook } from "./build-runbook.js";
+import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
+import { findDoubts } from "./find-doubts.js";
+import { findOutdated } from "./outdated.js";
+import { plan } from "./plan.js";
+import { findStart, readEnds } from "./plan-ends.js";
+import type { PlanOptions } from "./plan-options.js";
+import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
+import { refreshStart } from "./refresh-start.js";
+import { viewNoPlan } from "./view-no-plan.js";
+
+/** A plan that was found, and written to the files that the options name. */
+export interface MadePlan {
+  readonly file: PlanFile;
+  readonly result: PlanResult;
+  readonly ways: Ways;
+  /** With the inputs that were found by default. */
+  readonly options: PlanOptions;
+  /** False if `--strict` refuses it. The exit code is then set. */
+  readonly isAccepted: boolean;
+  /** Set if its start is known to differ from the hosts. */
+  readonly outdated: Failure | null;
+  readonly view: () => PlanView;
+  /** Prints its text, and `next` as the last line. */
+  readonly print: (next: string | null, context: CommandContext) => Promise<void>;
+}
+
+/**
+ * Plans as the options say. If there is no plan, prints why, sets the exit code and returns null. With `offersGuarded`, the operator
+ * will see the plan and be asked, so what only `--guarded` can do is planned that way.
+ */
+export async function makePlan(
+  given: PlanOptions & { readonly offersGuarded?: boolean },
+  context: CommandContext,
+): Promise<MadePlan | null> {
+  refuseSameFile(given);
+  const options = findStart(given.refresh ? await refreshStart(given, context) : given, context);
+  const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
+  const stale = findOutdated(known);
+  const edited = blaming(stale, () => withProgress(context, READING, () => readChange(options)));
+  if (edited?.result.after === null) {
+    await printRefusedEdit(edited, options, context);
+    return null;
+  }
+  let result = blaming(stale, () => findPlan(options, edited, context));
+  if (result.file === null && result.isGuardable && given.offersGuarded === true)
+    result = findPlan({ ...options, guarded: true }, edited, { ...context, note: () => undefined });
+  const details = detailsOf(result, edited, options);
+  const { file } = result;
+  if (file === null) {
+    await printNoPlan(options, result, { details, stale }, context);
+    await writeCounterexampleScript(options, result, context);
+    context.exitWith(EXIT.refused);
+    return null;
+  }
+  const isIdle = file.result === "nothing-to-do";
+  const outdated = stale === null || isIdle ? stale : findOutdated(known, file);
+  if (options.refresh && outdated !== null && !isIdle) throw new CommandFailure(outdated);
+  if (options.refresh && stale !== null && outdated === null) context.note(`Warning: ${stale.message}\n`);
+  const isAccepted = passesStrict(result, options, context);
+  await writeCounterexampleScript(options, result, context);
+  const fleet = options.fleet ?? "pointsman.yaml";
+  if (options.output !== undefined) await context.print(streamPlanFile(file), options.output);
+  if (options.runbook !== undefined) await context.printExact(buildRunbook(file, fleet), options.runbook);
+  const ways = waysOf(result);
+  const view = () => viewPlan(file, ways);
+  const readTexts = () => readPlannedTexts(file, fleet, result.before.snapshot);
+  const print: MadePlan["print"] = (next, to) => printPlan(view(), { ...details, readTexts }, next, to);
+  return { file, result, ways, options, isAccepted, outdated, view, print };
+}
+
+/** A refusal for an outdated start may advise undoing what the hosts rightly have, so that is cleared up first. */
+function blaming<T>(stale: Failure | null, work: () => T): T {
+  try {
+    return work();
+  } catch (error) {
+    if (stale === null || !(error instanceof CommandFailure) || error.failure.kind !== "refused") throw error;
+    throw new CommandFailure({ ...error.failure, hint: adviseOnStale(stale, error.failure.hint) });
+  }
+}
+
+function adviseOnStale(stale: Failure | null, advice: string): string {
+  return stale === null ? advice : `${stale.message} ${stale.hint} If that is not the cause: ${advice}`;
+}
+
+function refuseSameFile({ fleet, toFleet, change, output, runbook, witnessScript }: PlanOptions): void {
+  const files = [output, runbook, witnessScript, fleet, toFleet, change].filter((file) => file !== undefined);
+  if (new Set(files.map((file) => resolve(file))).size < files.length) {
+    throw usageFailure(
+      "The same file is given twice, so an output could overwrite it.",
+      "Use a separate file for each of `--fleet`, `--to-fleet`, `--change`, `--output`, `--runbook` and `--witness-script`.",
+    );
+  }
+}
+
+const READING = "Reading the config files";
+
+function findPlan(options: PlanOptions, edited: EditedChange | null, context: CommandContext): PlanResult {
+  // Notes wait until the progress line is gone.
+  const notes: string[] = [];
+  try {
+    return withProgress(context, READING, (observe) => {
+      const request = {
+        ...readEnds(options, edited, { ...context, note: (text) => void notes.push(text) }),
+        strategy: options.strategy,
+        ...(options.helpers === "none" ? { helpers: [] } : {}),
+        nix: nixOf(options),
+        version: context.version,
+        guarded: options.guarded === true,
+        overridesChecks: options.overrideCheck === true,
+      };
+      observe("Checking the current and the desired state");
+      return orFail(plan({ ...request, observe }));
+    });
+  } finally {
+    for (const note of new Set(notes)) context.note(note);
+  }
+}
+
+function detailsOf(
+  { checked, caveats }: PlanResult,
+  edited: EditedChange | null,
+  { verbose }: PlanOptions,
+): PlanDetails {
+  const added = new Set(checked.newFindings);
+  return {
+    isVerbose: verbose === true,
+    notes:
+      (verbose ? edited?.view : edited?.result)?.notes.filter(
+        (note) => !caveats.some(({ message }) => message === note),
+      ) ?? [],
+    existing: checked.findings.filter((each) => !added.has(each)),
+    measured: checked.measured,
+  };
+}
+
+/** The planner has every stage already, so the file need not be replayed. */
+function waysOf({ outcome: whole, before, after }: PlanResult): Ways {
+  const outcome = whole.kind === "guarded" ? whole.proved : whole;
+  const [changes, phases] = outcome.kind === "proved" ? [outcome.change.changes, outcome.phases] : [[], []];
+  const ends = { before: before.snapshot, after: after.snapshot };
+  return { ends, phases, changes: new Map(changes.map((change) => [change.host, change])) };
+}
+
+/** If `--strict` refuses the plan, says why and sets the exit code. */
+function passesStrict(result: PlanResult, options: PlanOptions, context: CommandContext): boolean {
+  const doubts = options.strict === true ? findDoubts(result, options.allowGuarded) : [];
+  if (doubts.length > 0) {
+    context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
+    context.exitWith(EXIT.refused);
+  }
+  return doubts.length === 0;
+}
+
+/** Prints why there is no plan. Other findings for the target follow, since they may be the reason. */
+async function printNoPlan(
+  options: PlanOptions,
+  result: PlanResult,
+  { details, stale }: { readonly details: PlanDetails; readonly stale: Failure | null },
+  context: CommandContext,
+): Promise<void> {
+  const guide = guideToCilium(result.before, result.after);
+  const none = { ...viewNoPlan(options, result), ...(guide === null ? {} : { guide }) };
+  if (guide !== null && options.runbook !== undefined)
+    await context.printExact(renderGuideRunbook(guide), options.runbook);
+  if (options.json === true) return await context.print(renderNoPlanJson(none, result.checked));
+  const { style } = context;
+  const { outcome, before, after, checked } = result;
+  const change = {
+    ...settleEnds({ before: before.snapshot, after: after.snapshot }),
+    placeOf: after.placeOf,
+    configurations: after.configurations,
+    ...(outcome.kind === "refused" && { labels: outcome.labels, reloaded: outcome.reloaded }),
+  };
+  const text = renderNoPlanText(none, style, {
+    ...details,
+    change,
+    network: after,
+    added: checked.newFindings,
+  });
+  const advice = adviseOnStale(stale, adviseOnNoPlan(none, options));
+  const next = guide === null ? `\n${wrap(`Next: ${advice}`, style, 6)}\n` : "";
+  await context.print([text, repeatVerdict(text, context), next]);
+  seeEntries([topicOfNoPlan(none)], options, context);
+}
+
+/** Writes the counterexample script. A plan, or a refusal without a walk, has none, and a note says so. */
+async function writeCounterexampleScript(
+  { witnessScript: file }: PlanOptions,
+  { badState }: PlanResult,
+  context: CommandContext,
+): Promise<void> {
+  if (file === undefined) return;
+  const script = badState === null ? null : renderWitnessScript(badState);
+  if (script?.ok === true) return await context.printExact(script.value, file);
+  const why = script === null ? "no state with a failing flow was found" : script.error;
+  context.note(`No counterexample script was written to \`${file}\`: ${why}.\n`);
+}

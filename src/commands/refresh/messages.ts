@@ -1,0 +1,27 @@
+import { say as sayOfRun } from "#apply/prepare/index.js";
+import type { CollectedHost } from "#hosts/collect/index.js";
+import { type Failure, fails } from "#model/index.js";
+import { fewQuoted, plural } from "#model/text/index.js";
+
+/** The messages of reading the hosts before a plan. */
+export const say = {
+  reading: (hosts: number): string => `Reading ${plural(hosts, "host")}.\n`,
+  notRead: (hosts: readonly CollectedHost[]): Failure => ({
+    ...sayOfRun.notCollected(hosts),
+    hint: "Fix the errors above, then try again. If the fleet file has no working `ssh` for a host, correct that.",
+  }),
+  notReached: ({ host, why }: CollectedHost): string => `Warning: \`${host}\` was not reached: ${why}\n`,
+  conflicts: fails("refused", (paths: readonly string[]) => ({
+    message: `You have edited ${fewQuoted(paths)}, and the host's version has changed too. Nothing was changed.`,
+    hint: "Move your version out of `hosts/`, and run the same command again to get the host's. Then put your edit into the change file.",
+  })),
+  unlisted: fails("refused", (paths: readonly string[]) => ({
+    message: `The hosts use config files that the fleet file does not list yet: ${fewQuoted(paths)}. Nothing was changed.`,
+    hint: "Run `pointsman init` to add them, then run the same command again.",
+  })),
+  updated: (paths: readonly string[]): string =>
+    `Updated ${plural(paths.length, "config file")} from the hosts: ${fewQuoted(paths)}.\n`,
+  newNodes: (names: readonly string[]): string =>
+    `Warning: The change leaves out nodes that are in the cluster but not in the fleet file: ${fewQuoted(names)}. To add them, run \`pointsman init\`.\n`,
+  saved: (directory: string): string => `Saved the hosts' state as \`${directory}\`.\n`,
+} as const;

@@ -1,0 +1,83 @@
+import { statSync } from "node:fs";
+import { join } from "node:path";
+import {
+  controllerOf,
+  type HostsRequest,
+  JOURNAL,
+  type OpenedHosts,
+  openHosts,
+  type RunFolder,
+  readPlanOfRun,
+  say as sayOfRun,
+} from "#apply/prepare/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
+import type { HostSurvey } from "#hosts/discover/index.js";
+import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
+import { err, type Failure, type Fleet, type HostId, ok, type Result, STATE_FOLDER } from "#model/index.js";
+import { type CollectResult, collectFrom } from "../collect/collect.js";
+import { listTraces, surveyHosts } from "../sync/refresh-snapshot.js";
+import { say } from "./messages.js";
+
+/** Which hosts are read, and how. */
+export interface ReadingRequest {
+  readonly fleet: Fleet;
+  readonly hosts: HostsRequest;
+  /** The hosts whose config files are read too. */
+  readonly copied: readonly HostId[];
+  readonly stateFolder: string;
+  /** The fleet's runs, oldest first. */
+  readonly runs: readonly RunFolder[];
+}
+
+/** The live state of a fleet, and the config files of the hosts that have copies. */
+export interface HostsReading {
+  readonly collected: CollectResult;
+  readonly surveys: ReadonlyMap<HostId, HostSurvey>;
+}
+
+/** Reads the hosts as `collect` and `init` do. Fails unless a plan can start from the result. Writes nothing, here or on the hosts. */
+export function readHosts(request: ReadingRequest): Promise<Result<HostsReading, Failure>> {
+  return closeAfter(openHosts(request.hosts), async (opened) => {
+    const collected = await collectFrom(request.fleet, opened.sessionOf, findRecentTraces(request.runs));
+    const read = collected.hosts.flatMap(({ host, outcome }) => (outcome === "whole" ? [host] : []));
+    // A host that is down is left to the plan, which knows whether the change needs it.
+    const unread = collected.hosts.filter(({ outcome }) => outcome === "partly" || read.length === 0);
+    if (unread.length > 0) return err(say.notRead(unread));
+    if (collected.unreadable !== null) return err(collected.unreadable);
+    const lock = await findLock(request, read, opened);
+    if (lock !== null) return err(lock);
+    const copied = request.copied.filter((host) => read.includes(host));
+    return ok({ collected, surveys: await surveyHosts(opened.sessionOf, copied) });
+  });
+}
+
+/** The kernel remembers a closed connection for two minutes (nf_conntrack_tcp_timeout_time_wait). */
+const TRACES_MS = 130_000;
+
+/** The test connections of a run that has just ended must not count as traffic in use. */
+function findRecentTraces(runs: readonly RunFolder[]): ReturnType<typeof listTraces> {
+  const recent = runs.filter(({ path }) => {
+    const endedMs = statSync(join(path, JOURNAL), { throwIfNoEntry: false })?.mtimeMs ?? 0;
+    return Date.now() - endedMs < TRACES_MS;
+  });
+  return listTraces(recent.flatMap((run) => readPlanOfRun(run) ?? []));
+}
+
+/** Hosts in the middle of a run may hold a change that their timers are about to revert. The host program need not be installed. */
+async function findLock(
+  { stateFolder, runs }: ReadingRequest,
+  hosts: readonly HostId[],
+  { sessionOf, hostProgram }: OpenedHosts,
+): Promise<Failure | null> {
+  const claims = await inParallel(hosts, 16, async (host) => {
+    const words = [`${hostProgram.folderOf?.(host) ?? STATE_FOLDER}/claim`];
+    const script = `${TOOL_PATH}\nreadlink "$1"`;
+    const answer = await askHost(sessionOf, host, { script, words, timeoutMs: 20_000 });
+    const run = answer.ok ? answer.value.stdout.trim() : "";
+    return run === "" ? [] : [{ host, run }];
+  });
+  const [claim] = claims.flat();
+  if (claim === undefined) return null;
+  const isLeft = runs.some((run) => run.runId === claim.run && controllerOf(stateFolder, run) === null);
+  return isLeft ? sayOfRun.leftBehind(claim) : sayOfRun.claimed(claim.host, claim.run);
+}
