@@ -1,0 +1,159 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import type { Command } from "commander";
+import ts from "typescript";
+import { describe, expect, it } from "vitest";
+import type { CommandContext } from "#output/terminal/index.js";
+import { buildProgram } from "../../src/commands/cli/program.js";
+import { runHere } from "../cli/in-process.js";
+import { ROOT } from "../repository/root.js";
+import { filesBelow, shippedFiles } from "../repository/sources.js";
+
+/** A string of the program. `VALUE` stands for each part that is filled in later. */
+interface Text {
+  readonly path: string;
+  readonly text: string;
+}
+
+const PROGRAM = buildProgram({ version: "0" } as CommandContext, process);
+
+const TEXTS: readonly Text[] = [
+  ...shippedFiles()
+    .filter((path) => !path.includes("/released-"))
+    .flatMap((path) => listStrings(read(path)).map((text) => ({ path, text }))),
+  ...filesBelow("host")
+    .filter((path) => path.endsWith(".sh"))
+    .map((path) => ({
+      path,
+      text: (read(path).match(/\\`pointsman [^`]*`/g) ?? []).join(" ").replaceAll("\\", ""),
+    })),
+];
+
+/** The commands that print the messages of a directory. The first match counts; `src/commands/NAME` is printed by NAME. */
+const PRINTED_BY: readonly (readonly [RegExp, readonly string[]])[] = [
+  [/^src\/commands\/(?:plan|refresh)\/(?!command)/, ["plan", "apply"]],
+  [/^src\/(?:plan|verdict|edit|formats\/change)\//, ["plan", "apply"]],
+  [/^src\/commands\/trace\/messages/, []],
+  [/^src\/apply\/prepare\/late-rollback\//, ["rollback"]],
+  [/^src\/apply\/engine\//, ["apply", "resume", "rollback"]],
+  [/^src\/apply\//, ["apply"]],
+];
+
+function read(path: string): string {
+  return readFileSync(join(ROOT, path), "utf8");
+}
+
+function listStrings(source: string): readonly string[] {
+  if (!/pointsman |`--/.test(source)) return [];
+  const found: string[] = [];
+  const visit = (node: ts.Node): void => {
+    if (ts.isStringLiteralLike(node)) found.push(node.text);
+    if (ts.isTemplateExpression(node))
+      found.push(
+        [node.head, ...node.templateSpans.map(({ literal }) => literal)]
+          .map(({ text }) => text)
+          .join("VALUE"),
+      );
+    ts.forEachChild(node, visit);
+  };
+  visit(ts.createSourceFile("x.ts", source, ts.ScriptTarget.ES2023));
+  return found;
+}
+
+/** The words after `pointsman`, in backticks or at the start of an example or of a `Next:` line. */
+function listCommandLines(text: string): readonly (readonly string[])[] {
+  const lines = text.matchAll(/(?<=`|^ {2}|^Next: +)pointsman ([^`\n]*)/gm);
+  return [...lines].map(([, line = ""]) => line.replace(/ (?:--|[|#>(]|&&) .*/, "").split(/ +/));
+}
+
+function findCommand(words: readonly string[], parent: Command = PROGRAM): Command {
+  const below = parent.commands.find((command) => command.name() === words[0]);
+  return below === undefined ? parent : findCommand(words.slice(1), below);
+}
+
+function findOption(command: Command, word: string) {
+  const name = word.replace(/VALUE.*|=.*/, "");
+  return command.options.find(({ long, short }) => name === long || name === short);
+}
+
+/** Why a command line cannot work, whatever its values are. */
+function findMistakes(words: readonly string[]): readonly string[] {
+  const command = findCommand(words);
+  const next = command === PROGRAM ? words[0] : words[1];
+  if (command.commands.length > 0 && /^(?!help$)[a-z][a-z-]*$/.test(next ?? "") && command.name() !== next)
+    return [`no command ${next}`];
+  if (command.commands.length > 0) return [];
+  const given = words.flatMap((word) => findOption(command, word)?.attributeName() ?? []);
+  return words.flatMap((word, index) => {
+    if (!/^--?[a-z]/.test(word) || word === "--help") return [];
+    const option = findOption(command, word);
+    if (option === undefined) return `no option ${word}`;
+    const value = words[index + 1] ?? "";
+    if (/^[a-z-]+$/.test(value) && option.argChoices?.includes(value) === false) return `no ${word} ${value}`;
+    const { conflictsWith = [] } = option as { conflictsWith?: readonly string[] };
+    return conflictsWith.filter((other) => given.includes(other)).map((other) => `${word} excludes ${other}`);
+  });
+}
+
+function listCommands(parent: Command): readonly Command[] {
+  return parent.commands.flatMap((command) => [command, ...listCommands(command)]);
+}
+
+/** The options that a text names without a command, and that a command which prints it does not have. */
+function findStrayOptions({ path, text }: Text): readonly string[] {
+  const own = findCommand([path.split("/")[2] ?? ""]);
+  const listed = PRINTED_BY.find(([pattern]) => pattern.test(path))?.[1].map((name) => findCommand([name]));
+  const printers = listed ?? (path.startsWith("src/commands/") && own !== PROGRAM ? [own] : []);
+  const named = [...text.matchAll(/`(?:pointsman )?([a-z]+)\b/g)].map(([, name = ""]) => findCommand([name]));
+  const bare = [...text.matchAll(/`(--[a-z][^`]*)`/g)].flatMap(([, span = ""]) => span.split(" "));
+  return bare.filter((word) => {
+    const has = (command: Command): boolean =>
+      [command, ...listCommands(command)].some((each) => findOption(each, word) !== undefined);
+    if (!/^--[a-z]/.test(word) || word === "--help" || FOREIGN.test(word)) return false;
+    if (named.some((command) => command !== PROGRAM && has(command))) return false;
+    return printers.length === 0 ? !has(PROGRAM) : !printers.every(has);
+  });
+}
+
+/** Options of other programs, which messages name too. */
+const FOREIGN =
+  /^--(?:node-ip|flannel-iface|iface|server|tls-san|(?:cluster|service)-cidr|conntrack-max-per-core|loose|accept-routes|exit-node-allow-lan-access)(?:=|$)/;
+
+describe("Advice", () => {
+  it("names only commands and options that exist together", () => {
+    const lines = TEXTS.flatMap(({ path, text }) => listCommandLines(text).map((words) => ({ path, words })));
+    expect(lines.length).toBeGreaterThan(300);
+    const wrong = lines.flatMap(({ path, words }) =>
+      findMistakes(words).map((mistake) => `${path}: pointsman ${words.join(" ")}: ${mistake}`),
+    );
+    expect(wrong).toEqual([]);
+  });
+
+  it("names an option alone only if the command that prints it has that option", () => {
+    const stray = TEXTS.flatMap((each) => findStrayOptions(each).map((word) => `${each.path}: ${word}`));
+    expect(stray).toEqual([]);
+  });
+
+  it("names only pages that `pointsman docs` has", async () => {
+    const pages = TEXTS.flatMap(({ text }) => listCommandLines(text)).flatMap(([name, page = ""]) =>
+      name === "docs" && /^[a-z][a-z/-]+$/.test(page) ? [page] : [],
+    );
+    expect(pages).toContain("change");
+    for (const page of new Set(pages)) expect((await runHere(ROOT, ["docs", page])).code, page).toBe(0);
+  });
+
+  it.each([
+    ["aply plan.json", "no command aply"],
+    ["lab upp", "no command upp"],
+    ["collect --refresh", "no option --refresh"],
+    ["apply --persist always", "no --persist always"],
+    ["plan --refresh --snapshot DIR", "--refresh excludes snapshot"],
+  ])("would be caught if it said `pointsman %s`", (line, mistake) => {
+    expect(listCommandLines(`Run \`pointsman ${line}\`.`).flatMap(findMistakes)).toEqual([mistake]);
+  });
+
+  it("would be caught if a plan named an option that `apply --change` lacks", () => {
+    const text = "Add `--detailed-exitcode` or `--guarded`.";
+    expect(findStrayOptions({ path: "src/verdict/x.ts", text })).toEqual(["--detailed-exitcode"]);
+  });
+});
