@@ -11,7 +11,7 @@ describe("A cluster that stays unhealthy after the last phase", () => {
     [
       "where the policy keeps all",
       "keep-confirmed",
-      "2 confirmed phases were kept (`--on-failure keep-confirmed`)",
+      "2 confirmed phases were kept (`apply --on-failure keep-confirmed`)",
       { kind: "done" },
     ],
   ])("needs the operator, who is told the network's state, and then the run ends, %s", async (...given) => {

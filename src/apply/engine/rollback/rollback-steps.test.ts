@@ -194,7 +194,7 @@ scenes(
       { health: [ILL] },
       {
         result: incomplete(
-          "Why. 1 confirmed phase was kept (`--on-failure keep-confirmed`). The cluster is not healthy: ill",
+          "Why. 1 confirmed phase was kept (`apply --on-failure keep-confirmed`). The cluster is not healthy: ill",
         ),
       },
     ],
