@@ -252,13 +252,16 @@ describe("A plan beside a laptop without a reservation", () => {
     expect(planned.stdout + planned.stderr).toContain("Proved");
   });
 
-  it("is unknown if flannel uses the leased address", async () => {
+  it.each([
+    ["up ip route add blackhole 10.0.0.64/30", /Unknown: Some traffic/],
+    ["up ip route add 10.7.0.0/24 via 10.0.0.1", /^Proved/m],
+  ])("is unknown only where it may reach a leased address that flannel uses: `%s`", async (line, said) => {
     const clusters = "clusters: { main: { distribution: k3s, servers: [b], agents: [c] } }\n";
     const [planned] = await plan(
       { ...files, "pointsman.yaml": fleet.replace("role: other", "role: node") + clusters },
-      { b: node("10.0.0.2/23") },
+      { b: node("10.0.0.2/24", "10.0.0.1", line) },
     );
-    expect(planned.stdout + planned.stderr).toContain("Unknown: Some traffic");
+    expect(planned.stdout + planned.stderr).toMatch(said);
   });
 });
 

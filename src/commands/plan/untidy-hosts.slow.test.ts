@@ -165,7 +165,7 @@ segments:
   lan: { ports: [{ host: pve, link: e0 }, { host: gw, link: lan }, { host: guest, link: lan }] }
   office: { ports: [{ host: gw, link: office }, { host: desk, link: e0 }] }
 `,
-      pve: "auto vmbr0\niface vmbr0 inet static\n  address 10.0.0.2/24\n  gateway 10.0.0.1\n  bridge-ports e0\n",
+      pve: "auto vmbr0\niface vmbr0 inet static\n  address 10.0.0.2/24\n  gateway 10.0.0.1\n  bridge-ports e0 e1\n",
       gw: "auto lan\niface lan inet static\n  address 10.0.0.1/24\nauto office\niface office inet static\n  address 10.1.0.1/24\n",
       desk: "auto e0\niface e0 inet static\n  address 10.1.0.2/24\n  gateway 10.1.0.1\n",
       "change.yaml": `version: 1\nchanges: [{ ${entry} }]\n`,
@@ -179,8 +179,13 @@ segments:
     expect(kindOf(VLAN_AWARE)).toBe("proved");
   });
 
-  it("leaves a change unproved that gives its possible gateway other addresses", () => {
-    expect(kindOf("hosts: gw, link: lan, addresses: { add: [10.0.0.3/24] }")).not.toBe("proved");
+  it("does not keep its possible gateway from getting a second address", () => {
+    expect(kindOf("hosts: gw, link: lan, addresses: { add: [10.0.0.3/24] }")).toBe("proved");
+  });
+
+  it("leaves a change unproved that takes an address from its possible gateway", () => {
+    const moved = "hosts: gw, link: lan, addresses: { add: [10.0.0.3/24], remove: [10.0.0.1/24] }";
+    expect(kindOf(`${moved} }, { hosts: pve, gateway: 10.0.0.3`)).not.toBe("proved");
   });
 
   it("leaves it unproved if it has a second interface to answer by", () => {
