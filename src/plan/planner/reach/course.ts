@@ -1,4 +1,4 @@
-import { type Flow, type Host, type HostId, isUnstatedWay, type Link, networkOf } from "#model/index.js";
+import { type Flow, type Host, type HostId, type Link, networkOf } from "#model/index.js";
 import { contains, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import {
   buildChooser,
@@ -9,6 +9,7 @@ import {
   type World,
   walkExchange,
 } from "#simulate/dataplane/index.js";
+import { isIpTunnel, mayBeTunnel } from "./tunnels.js";
 import { findWay, listKeys } from "./ways.js";
 
 /** What is known of a flow's way. */
@@ -53,8 +54,9 @@ export function followFlow(
   const seen = transfers.flatMap(({ packet, nextHop }) => [packet.source, packet.destination, nextHop]);
   const tunnelsOf = (host: HostId, destinations: readonly Ip[]): Course["tunnels"] =>
     destinations.flatMap((ip) => listTunnels(stateOf(host), sources, ip)).map((link) => ({ host, link }));
-  const isSealed =
-    tunnelsOf(from, [to]).length > 0 && owners.every((owner) => tunnelsOf(owner, sources).length > 0);
+  const wraps = (host: HostId, destinations: readonly Ip[]): boolean =>
+    tunnelsOf(host, destinations).some(({ link }) => isIpTunnel(link));
+  const isSealed = wraps(from, [to]) && owners.every((owner) => wraps(owner, sources));
   const isEnclosed = isSealed || (owners.length === 0 && claims.has(to));
   const subnets = [...passed].flatMap(stateOf).flatMap(({ addresses }) => addresses.map(networkOf));
   const lastHops = [...routers]
@@ -92,17 +94,10 @@ function hasUnknownAddresses(host: Host): boolean {
 /** The tunnels into which a host may now send packets for an address. */
 function listTunnels(state: readonly Host[], sources: readonly Ip[], destination: Ip): readonly Link[] {
   const [host] = state;
-  if (host === undefined || !host.links.some(isTunnel)) return [];
+  if (host === undefined || !host.links.some(mayBeTunnel)) return [];
   const ways = listKeys(state, sources, destination).map((key) => findWay(host, key));
   const isOwn = compileHost(host).ownAddresses.has(destination);
   return host.links.filter(
-    (link) => !isOwn && isTunnel(link) && ways.some(({ links }) => links.includes(link.name)),
-  );
-}
-
-/** Whether an interface wraps its packets in others. */
-export function isTunnel(link: Link | null): boolean {
-  return (
-    link !== null && (link.type.kind === "vxlan" || (link.type.kind === "other" && !isUnstatedWay(link)))
+    (link) => !isOwn && mayBeTunnel(link) && ways.some(({ links }) => links.includes(link.name)),
   );
 }

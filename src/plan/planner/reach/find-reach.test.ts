@@ -34,12 +34,13 @@ interface Edit extends Pick<HostSketch, "sysctls" | "links"> {
 const GATEWAY = "default via 10.0.0.1";
 
 function member(last: number, tunnel: string, edit: Edit = {}): HostSketch {
+  const name = tunnel === "mv0" ? "macvlan" : "tun";
   const { eth0, links, routes = [GATEWAY], sysctls = {} } = edit;
   const { peerRoutes = [`100.64.0.0/10 dev ${tunnel} table 52`] } = edit;
   return {
     links: {
       eth0: { on: "lan", addresses: [`10.0.0.${last}/24`], ...eth0 },
-      [tunnel]: { type: { kind: "other", name: "tun" }, mac: null, addresses: [`100.64.0.${last}/32`] },
+      [tunnel]: { type: { kind: "other", name }, mac: null, addresses: [`100.64.0.${last}/32`] },
       ...links,
     },
     routes: [...routes, ...peerRoutes],
@@ -134,7 +135,11 @@ describe("A change of another host reaches those flows", () => {
   });
 });
 
-it("A tunnel that does not find its peers by itself may lose its endpoint with an address", () => {
-  const moved = { b: member(12, "gre1", { eth0: { addresses: ["10.0.0.22/24"] } }) };
-  expect(reachOf(moved, "100.64.0.12", "gre1")).toBe("flow");
+it.each<[string, string, Edit, string]>([
+  ["gre1", "a new address", { eth0: { addresses: ["10.0.0.22/24"] } }, "flow"],
+  ["gre1", "a new MTU", { eth0: { mtu: 1400 } }, "tunnel"],
+  ["mv0", "a new MTU", { eth0: { mtu: 1400 } }, "flow"],
+  ["mv0", "a new bridge", { links: BRIDGE }, "none"],
+])("`%s` does not find its peers by itself, so %s under it is another matter", (link, _, edit, reach) => {
+  expect(reachOf({ b: member(12, link, edit) }, "100.64.0.12", link)).toBe(reach);
 });

@@ -1,8 +1,10 @@
 import {
+  type Address,
   cached,
   type Flow,
   type HostId,
-  hasRole,
+  holdsIp,
+  type Link,
   type LinkName,
   linkOf,
   memoized,
@@ -11,10 +13,11 @@ import {
 } from "#model/index.js";
 import { type Ip, isLinkLocalIp, isOnEveryLink } from "#model/ip/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
-import { type Course, type CurrentNetwork, followFlow, isTunnel } from "./course.js";
+import { type Course, type CurrentNetwork, followFlow } from "./course.js";
 import { findHostReach, type ReachOfHost } from "./host-reach.js";
 import { findOtherPackets, type OtherPackets } from "./other-packets.js";
 import { findRouters } from "./routers.js";
+import { isIpTunnel, mayBeTunnel, roams } from "./tunnels.js";
 import { findWay, listKeys, type WayKey } from "./ways.js";
 
 /** How a change can affect a flow. */
@@ -86,21 +89,26 @@ function rateCourse(site: Site, course: Course): FlowReach {
   if (host !== undefined) return { kind: "flow", host };
   const [tunnel] = tunnels;
   if (tunnel === undefined) return { kind: "none" };
-  // Such a VPN finds its peers again by itself. Any other tunnel may have a fixed endpoint.
-  const roams = tunnels.every(({ link }) => hasRole(link.name, "mesh-vpn"));
-  const cutting = met.find(
-    (reach) => site.otherPacketsOf(reach) === "unrouted" || (!roams && listGivenUp(reach).length > 0),
-  );
+  const under = met.filter((reach) => site.otherPacketsOf(reach) !== "same");
+  const cutting = under.find((reach) => tunnels.some(({ link }) => mayCut(site, reach, link)));
   if (cutting !== undefined) return { kind: "flow", host: cutting.id };
-  return met.every((reach) => site.otherPacketsOf(reach) === "same")
+  return under.length === 0
     ? { kind: "none" }
     : { kind: "tunnel", host: tunnel.host, tunnel: tunnel.link.name };
 }
 
-/** An address that only moves to another interface is still there afterwards. */
-function listGivenUp({ lost, stages }: ReachOfHost): readonly Ip[] {
-  const kept = new Set(stages.at(-1)?.addresses.map(({ ip }) => ip));
-  return lost.flatMap(({ ip }) => (kept.has(ip) || isLinkLocalIp(ip) ? [] : ip));
+/** Whether a host takes away something that a tunnel may need, and that no proved flow would miss. */
+function mayCut(site: Site, reach: ReachOfHost, tunnel: Link): boolean {
+  if (!isIpTunnel(tunnel) || site.otherPacketsOf(reach) === "unrouted") return true;
+  if (roams(tunnel)) return false;
+  const [first] = reach.stages;
+  const last = reach.stages.at(-1) ?? first;
+  const isGivenUp = ({ ip }: Address): boolean => !isLinkLocalIp(ip) && !holdsIp(last, ip);
+  const isRetired = (name: LinkName): boolean => {
+    const [old, next] = [linkOf(first, name), linkOf(last, name)];
+    return old?.isUp === true && (next?.isUp !== true || next.master !== old.master);
+  };
+  return reach.lost.some(isGivenUp) || [...reach.links].some(isRetired);
 }
 
 function treatsDifferently(site: Site, course: Course, reach: ReachOfHost): boolean {
@@ -117,7 +125,7 @@ function treatsDifferently(site: Site, course: Course, reach: ReachOfHost): bool
   const { stages } = reach;
   const differs = (key: WayKey): boolean => {
     const ways = stages.map((stage) => findWay(stage, key));
-    const isTunnelled = ways.some(({ links }) => links.some((name) => isTunnel(linkOf(stages[0], name))));
+    const isTunnelled = ways.some(({ links }) => links.some((name) => mayBeTunnel(linkOf(stages[0], name))));
     // Marks steer the outer packets of a tunnel around it.
     const isOuter = !seesPackets || (course.isEnclosed && key.mark !== 0);
     if (isOuter && !isTunnelled) return false;

@@ -45,7 +45,7 @@ export interface ReachOfHost {
 export function findHostReach({ id, stages: [now, ...others] }: StagedHost): ReachOfHost | null {
   if (now === undefined || others.every((stage) => holdsTheSame(now, stage))) return null;
   const stages = [now, ...others] as const;
-  const differences = others.flatMap((stage, at) => diffHosts(stages[at] ?? now, stage));
+  const differences = others.flatMap((stage, at) => diffHosts(stages[at] ?? now, stage, { learnt: true }));
   const changed = withUpperLinks(
     stages,
     differences.flatMap((difference) => listLinks(difference, now)),

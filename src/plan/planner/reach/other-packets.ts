@@ -1,7 +1,8 @@
-import { distinctBy, distinctRoutes, LOCAL_TABLE } from "#model/index.js";
+import { distinctBy, distinctRoutes, type Host, LOCAL_TABLE, linkOf } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
   contains,
+  familyOf,
   type Ip,
   isOnEveryLink,
   isPublicIp,
@@ -9,7 +10,8 @@ import {
   prefixKey,
 } from "#model/ip/index.js";
 import type { ReachOfHost } from "./host-reach.js";
-import { findWay, listKeys } from "./ways.js";
+import { mayBeTunnel } from "./tunnels.js";
+import { findWay, listKeys, type WayKey } from "./ways.js";
 
 /** What a host does to packets whose addresses are not known. `unrouted`: some of them lose their route. */
 export type OtherPackets = "same" | "different" | "unrouted";
@@ -22,18 +24,34 @@ export function findOtherPackets(reach: ReachOfHost, ofFleet: readonly Ip[]): Ot
   const { stages, networks } = reach;
   const [now] = stages;
   const own = now.addresses.flatMap(({ ip, scope }) => (scope === "global" ? ip : []));
-  // A cutover is declared as a gap.
-  const lasting = stages.filter(({ isInCutover }) => !isInCutover);
   const changed = distinctBy(networks, prefixKey);
   const compared = [...ofFleet.filter((ip) => !own.includes(ip)), ...listSamples(reach, ofFleet)]
     .filter((ip) => !isOnEveryLink(ip) && changed.some((network) => contains(network, ip)))
-    .flatMap((ip) => listKeys(stages, own.filter(isKeptIn(reach)), ip))
-    .map((key) => lasting.map((stage) => findWay(stage, key)));
-  if (compared.some(([first, ...later]) => first?.links[0] && later.some(({ links }) => links.length === 0)))
-    return "unrouted";
-  const isRerouted = compared.some((ways) => ways.some(({ name }) => name !== ways[0]?.name));
+    // A private address behind a tunnel is no endpoint of it.
+    .filter((ip) => isPublicIp(ip) || !entersTunnel(now, ip))
+    .flatMap((ip) => listKeys(stages, own.filter(isKeptIn(reach)), ip));
+  if (compared.some((key) => losesRoute(reach, key))) return "unrouted";
+  const isRerouted = compared.some(
+    (key) => new Set(stages.map((stage) => findWay(stage, key).name)).size > 1,
+  );
   const isTouched = reach.isWhole || reach.isRestarted || reach.isBridging || reach.links.size > 0;
   return isRerouted || isTouched || reach.lost.length + reach.neighbours.size > 0 ? "different" : "same";
+}
+
+function entersTunnel(host: Host, destination: Ip): boolean {
+  const key = { source: familyOf(destination).unspecified, destination, incoming: null, mark: 0 };
+  return findWay(host, key).links.some((name) => mayBeTunnel(linkOf(host, name)));
+}
+
+/** The proof protects the host's own packets in between, unless they enter the tunnel. A cutover is declared as a gap. */
+function losesRoute({ stages }: ReachOfHost, key: WayKey): boolean {
+  const [now] = stages;
+  const unproved = entersTunnel(now, key.destination)
+    ? stages.filter(({ isInCutover }) => !isInCutover)
+    : stages.slice(-1);
+  return (
+    findWay(now, key).links.length > 0 && unproved.some((stage) => findWay(stage, key).links.length === 0)
+  );
 }
 
 function isKeptIn({ lost }: ReachOfHost): (ip: Ip) => boolean {

@@ -1,5 +1,5 @@
 import { type Flow, groupBy, hostId, type Snapshot } from "#model/index.js";
-import { type Family, IPV4, parseIp } from "#model/ip/index.js";
+import { type Family, IPV4, IPV6, parseIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   buildWorldIn,
@@ -21,20 +21,21 @@ interface StagedEnds {
 /** The fields that a plan file also stores. */
 type Line = Pick<ExpectedFlow, "to" | "during"> & { readonly from: string };
 
-/** Names the tunnels and other sites whose IPv4 traffic a proved plan can affect and has left out. */
+/** Names the tunnels and other sites whose traffic a proved plan can affect and has left out. */
 export function findUnprovedFlows({
   change,
   phases,
 }: {
   readonly change: StagedEnds;
-  readonly phases: readonly { readonly expected: readonly Line[] }[];
+  readonly phases: readonly { readonly expected: readonly Line[]; readonly expectedIpv6?: readonly Line[] }[];
 }): readonly Caveat[] {
   const affected = listAffected(change, phases[0]?.expected ?? [], IPV4);
-  if (affected.length === 0) return [];
+  const ofIpv6 = listAffected(change, phases[0]?.expectedIpv6 ?? [], IPV6);
+  if (affected.length + ofIpv6.length === 0) return [];
   const world = buildWorldIn(change.before, IPV4);
   const isUnasked = findUnstatedFlows(stageHosts(change.before, []), change.before.segments);
   const asked = affected.filter((flow) => !isUnasked(flow));
-  const tunnels = asked.flatMap(({ reach }) => (reach.kind === "tunnel" ? reach : []));
+  const tunnels = [...asked, ...ofIpv6].flatMap(({ reach }) => (reach.kind === "tunnel" ? reach : []));
   const exits = asked.flatMap((flow) =>
     flow.reach.kind === "flow" ? (findUnstatedExit(world, flow) ?? []) : [],
   );

@@ -26,6 +26,8 @@ export function findIpv6Caveats(
     return [caveat.ipv6(touched.map(({ host }) => host))];
   }
   const owned = new Set(ownedAddresses(snapshotIn(before, IPV6).hosts.values()));
-  const unknown = listAffected({ before, changes }, flows, IPV6).find(({ to }) => owned.has(to));
+  const unknown = listAffected({ before, changes }, flows, IPV6).find(
+    ({ to, reach }) => owned.has(to) && reach.kind === "flow",
+  );
   return unknown === undefined ? [] : [caveat.unknownIpv6(unknown.from, formatIp(unknown.to))];
 }
