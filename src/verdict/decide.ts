@@ -23,6 +23,7 @@ import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
+import { compareRouters } from "./compare-routers.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { countedFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
@@ -53,7 +54,10 @@ function planOtherHosts(request: VerdictRequest, change: OtherHosts): PlanResult
   }
   if (staying.outcome.kind === "unknown" && staying.unmodelledLines.length > 0)
     return { ...staying, file: null };
-  const evaluated = evaluateHosts(change, staying.outcome, request.overridesChecks === true);
+  const evaluated = compareRouters(
+    change,
+    evaluateHosts(change, staying.outcome, request.overridesChecks === true),
+  );
   const caveats = evaluated.caveats.length === 0 ? [] : [...evaluated.caveats, ...staying.caveats];
   const result = {
     ...evaluated,

@@ -199,8 +199,13 @@ describe("A change that removes a host", () => {
     await expectNoPlan("every current server of cluster `home`");
   });
 
-  it("is unknown if another host replaces it as next hop", async () => {
-    edit(FLEET, /\bgw\b/g, "gw2");
+  it("is unknown if a node replaces it as next hop", async () => {
+    copy("a1", "a2");
+    edit("a2/10-lan.network", "Address=", "Address=10.10.0.1/24\nAddress=");
+    edit("a2/10-lan.network", "Gateway=10.10.0.1", "Gateway=10.10.0.77");
+    addDevice("10.10.0.77/24", ["now", "next"]);
+    edit(FLEET, "role: other", "role: router", ["now", "next"]);
+    remove("gw");
     await expectNoPlan("next hop `10.10.0.1` from `gw`");
   });
 

@@ -21,7 +21,8 @@ import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#pla
  */
 export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
   const { plan } = read;
-  if (plan.result === "nothing-to-do") return (plan.caveats ?? []).filter(({ kind }) => kind === "hosts");
+  if (plan.result === "nothing-to-do")
+    return (plan.caveats ?? []).filter(({ kind, packets }) => kind === "hosts" || packets !== undefined);
   const steps = replaySteps(read);
   return steps === null
     ? []

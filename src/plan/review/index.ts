@@ -65,7 +65,7 @@ export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { choosePeersInUse } from "./gates/choose-peers-in-use.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
-export { evaluateHosts } from "./hosts/evaluate-hosts.js";
+export { type EvaluatedHosts, evaluateHosts } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { findK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";

@@ -34,7 +34,7 @@ export {
 export { noteMoves } from "./note-moves.js";
 export { findOpenedFiles } from "./opened-files.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
-export { findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";
+export { alignRouters, findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";
 export { findFarAddresses } from "./outside-addresses.js";
 export { backendOf } from "./overlay.js";
 export { assignLeases } from "./pod-leases.js";

@@ -12,6 +12,7 @@ import {
 import { FAMILIES } from "#model/ip/index.js";
 import type { Network } from "./network.js";
 import { assignLeases } from "./pod-leases.js";
+import { findReplacedRouters } from "./replaced-routers.js";
 import { deriveSnapshot } from "./snapshot.js";
 import { fleetWithout } from "./without-hosts.js";
 
@@ -24,6 +25,8 @@ export interface OtherHosts {
   readonly after: OfFiles;
   readonly added: ReadonlySet<HostId>;
   readonly removed: ReadonlySet<HostId>;
+  /** The old routers, by the name of the machine that replaces each. They count as removed, and those machines as added. */
+  readonly replaced: ReadonlyMap<HostId, HostId>;
   /** Both sides as if they had only the hosts that stay. */
   readonly staying: Readonly<Record<"before" | "after", Network>>;
 }
@@ -34,10 +37,35 @@ export interface OtherHosts {
  */
 export function findOtherHosts(before: Network, after: Network): OtherHosts | null {
   if (!isOfFiles(before) || !isOfFiles(after)) return null;
-  const [added, removed] = [onlyIn(after, before), onlyIn(before, after)];
+  const replaced = findReplacedRouters(before, after);
+  const added = new Set([...onlyIn(after, before), ...replaced.keys()]);
+  const removed = new Set([...onlyIn(before, after), ...replaced.values()]);
   if (added.size + removed.size === 0) return null;
   const staying = { before: without(before, removed), after: without(after, added) };
-  return { before, after, added, removed, staying };
+  return { before, after, added, removed, replaced, staying };
+}
+
+/** Both sides with the hosts that stay and the routers that are swapped. An old router has the name of its replacement. */
+export function alignRouters({ before, after, added, removed, replaced }: OtherHosts): OtherHosts["staying"] {
+  const names = new Map([...replaced].map(([name, old]) => [old, name]));
+  const rename = (id: HostId): HostId => names.get(id) ?? id;
+  const fleet = {
+    ...before.fleet,
+    hosts: before.fleet.hosts.map((host) => ({ ...host, id: rename(host.id) })),
+    segments: before.fleet.segments.map((segment) => ({
+      ...segment,
+      ports: segment.ports.map((port) => ({ ...port, host: rename(port.host) })),
+    })),
+    operator: before.fleet.operator && rename(before.fleet.operator),
+  };
+  const configurations = new Map([...before.configurations].map(([id, own]) => [rename(id), own]));
+  return {
+    before: without(
+      { ...before, fleet, configurations },
+      new Set([...removed].filter((id) => !names.has(id))),
+    ),
+    after: without(after, new Set([...added].filter((id) => !replaced.has(id)))),
+  };
 }
 
 function isOfFiles(network: Network): network is OfFiles {

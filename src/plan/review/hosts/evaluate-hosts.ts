@@ -79,10 +79,13 @@ function refuseFindings(
   return why === null ? [] : [{ kind: "refused", why, findings, broken: [] }];
 }
 
-function findCaveats({ before, added, removed }: OtherHosts): readonly Caveat[] {
+function findCaveats({ before, added, removed, replaced }: OtherHosts): readonly Caveat[] {
+  const installed = [...added].filter((id) => !replaced.has(id));
+  const shutDown = [...removed].filter((id) => ![...replaced.values()].includes(id));
   return [
-    ...(added.size === 0 ? [] : [say.added(added)]),
-    ...(removed.size === 0 ? [] : [say.removed(removed)]),
+    ...[...replaced].map(([heir, old]) => say.swapped(old, heir)),
+    ...(installed.length === 0 ? [] : [say.added(installed)]),
+    ...(shutDown.length === 0 ? [] : [say.removed(shutDown)]),
     ...before.fleet.clusters.flatMap(({ name, servers, agents }) => {
       const leaving = [...servers, ...agents].flatMap(({ host }) => (removed.has(host) ? host : []));
       return leaving.length === 0 ? [] : say.leaving(name, leaving);

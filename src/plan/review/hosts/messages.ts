@@ -16,7 +16,7 @@ export const say = {
   gateway: (host: HostId, ip: Ip, users: Hosts): string =>
     `Cannot remove \`${host}\`: its address \`${formatIp(ip)}\` is a next hop for ${names(users)}. Change that next hop first, in a separate change.`,
   otherGateway: (host: HostId, ip: Ip): string =>
-    `A different host takes over the next hop \`${formatIp(ip)}\` from \`${host}\`, and may not reach the same networks. To have that checked, keep the name \`${host}\`.`,
+    `A different host takes over the next hop \`${formatIp(ip)}\` from \`${host}\`, and may not reach the same networks. Only one new router for one old router is compared, and neither may be a node. Change the next hop first, in a separate change.`,
   joined: (host: HostId, users: Hosts): string =>
     `Cannot remove \`${host}\`: it is the \`server\` of ${names(users)}. Point them at a different server first, in a separate change.`,
   leases: (host: HostId, users: Hosts): string =>
@@ -51,6 +51,10 @@ export const say = {
   removed: (hosts: Hosts): Caveat => ({
     kind: "hosts",
     message: `Shut down ${names(hosts)} yourself. The plan does not check for clients of services there, such as storage or DNS.`,
+  }),
+  swapped: (old: HostId, heir: HostId): Caveat => ({
+    kind: "hosts",
+    message: `Replace \`${old}\` with ${old === heir ? "the new machine" : `\`${heir}\``} yourself. Traffic through it stops until the cables are moved and its neighbours have its new MAC addresses, and translated connections are reset. The plan compares the network before and after, but not the router's services, such as DNS.`,
   }),
   leaving: (cluster: string, hosts: Hosts): Caveat => ({
     kind: "hosts",

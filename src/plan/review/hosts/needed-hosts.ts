@@ -22,7 +22,7 @@ export function findNeededHosts(change: OtherHosts): readonly PlanOutcome[] {
     ...before.fleet.clusters.flatMap((cluster) => findLostQuorum(cluster, change)),
     ...gone.flatMap((host) => [
       ...FAMILIES.flatMap((family) =>
-        findLostHops(viewOf(host, family), snapshotIn(change.after.snapshot, family)),
+        findLostHops(viewOf(host, family), snapshotIn(change.after.snapshot, family), change),
       ),
       ...findLostServer(host, change),
       ...findLostLeases(host, change),
@@ -42,14 +42,19 @@ function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): read
 }
 
 /** `host-gw` routes are in flannel's table, and are removed with their node. */
-function findLostHops({ id, links, addresses }: Host, after: Snapshot): readonly PlanOutcome[] {
+function findLostHops(
+  { id, links, addresses }: Host,
+  after: Snapshot,
+  { replaced }: OtherHosts,
+): readonly PlanOutcome[] {
   const hosts = [...after.hosts.values()];
   const own = addresses.filter(({ link }) => links.some((one) => one.name === link && !isClusterLink(one)));
   return own.flatMap(({ ip }) => {
     const users = hosts.flatMap((host) => (host.routes.some(({ gateway }) => gateway === ip) ? host.id : []));
     if (users.length === 0) return [];
-    const isTaken = hosts.some((host) => host.addresses.some((address) => address.ip === ip));
-    return isTaken ? unproved(say.otherGateway(id, ip)) : refused(say.gateway(id, ip, users));
+    const heir = hosts.find((host) => host.addresses.some((address) => address.ip === ip));
+    if (heir === undefined) return refused(say.gateway(id, ip, users));
+    return replaced.get(heir.id) === id ? [] : unproved(say.otherGateway(id, ip));
   });
 }
 
