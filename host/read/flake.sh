@@ -1,12 +1,12 @@
-# shellcheck shell=sh
-# shellcheck disable=SC3043 # dash, busybox and bash all have `local`.
+# shellcheck shell=dash
 # Copies a flake, for `init`. Changes nothing. The survey defines `fact` and `copy`.
 
-# Prints the flake in directory $1, with its lock and the files that its modules name, as if they were in /etc/nixos.
-# Like nixos-rebuild, it follows a flake.nix that is a link.
+# Prints the flake in directory $1, with its lock and the files that its modules name, below /etc/nixos.
+# If only flake.nix is a link, the modules are elsewhere, where a run does not write. They are not copied then.
 copy_flake() {
   (
-    cd "$(dirname "$(readlink -f "$1/flake.nix")")" || exit
+    cd -P "$1" || exit
+    [ "$(dirname "$(readlink -f flake.nix)")" = "$PWD" ] || exit
     find . -name '.?*' -prune -o -name '*.nix' -print | head -n 2000 | while read -r module; do
       copy "$module"
     done

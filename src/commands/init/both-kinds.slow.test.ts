@@ -126,7 +126,9 @@ describe("A run over SSH", () => {
     overSsh(withFlake(FLAKE));
     overSsh(withFlake(`${FLAKE}# newer\n`));
     const { hosts } = await workingFleet();
-    expect(hosts.a.configuration).toEqual([{ nixos: "hosts/a/etc/nixos/flake.nix" }]);
+    expect(hosts.a.configuration).toEqual([
+      { nixos: "hosts/a/etc/nixos/flake.nix", at: "/etc/nixos/flake.nix" },
+    ]);
     expect(readFileSync(join(folder, "hosts/a/etc/nixos/flake.nix"), "utf8")).toContain("# newer");
   });
 });
@@ -190,5 +192,26 @@ describe("`init --remove` in a repository", () => {
     await fromFiles();
     expect((await workingFleet()).wiring).toEqual([["a", "gateway"]]);
     expect(readFileSync(join(folder, "flake.nix"), "utf8")).toBe(flake);
+  });
+});
+
+describe("A DHCP client in a repository", () => {
+  const AGENT = 'services.k3s = { enable = true; role = "agent"; serverAddr = "https://10.0.0.11:6443"; };';
+  const TAILNET = 'deployment.targetHost = "b.tail1.ts.net";';
+
+  it.each([
+    ["is left out with a cluster of its own", "services.k3s.enable = true;", false],
+    ["is left out with a login through Tailscale", TAILNET, false],
+    ["is in the LAN with a login there", 'deployment.targetHost = "10.0.0.77";', true],
+    ["is in the LAN as a member of its cluster", `${TAILNET} ${AGENT}`, true],
+  ])("%s", async (_, more, isListed) => {
+    const address = 'interfaces.eth0.ipv4.addresses = [ { address = "10.0.0.11"; prefixLength = 24; } ];';
+    const server = `{ services.k3s.enable = true; networking = { defaultGateway = "10.0.0.1"; ${address} }; }`;
+    writeFiles(folder, { "hive.nix": `{ a = ${server}; b = { networking.useDHCP = true; ${more} }; }` });
+    await fromFiles();
+    const text = fleetText();
+    expect(["b" in parse(text).hosts, text.includes("at another site")]).toEqual([isListed, !isListed]);
+    await fromFiles();
+    expect(fleetText()).toBe(text);
   });
 });

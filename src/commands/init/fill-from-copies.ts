@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
+import { readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { copyOf, type FoundFleet, type FoundHost } from "#hosts/discover/index.js";
@@ -25,8 +25,7 @@ export function fillFromCopies(folder: string, fleet: FoundFleet): FilledFleet {
         keptCopies.push(copyOf(host.id, path));
       }
     }
-    const uncopied = (host.survey.uncopied ?? []).filter((path) => !existsSync(join(home, path)));
-    return { ...host, survey: { ...host.survey, files, unread, uncopied } };
+    return { ...host, survey: { ...host.survey, files, unread } };
   });
   return { fleet: { ...fleet, hosts }, keptCopies };
 }

@@ -1,7 +1,9 @@
 import { hostname } from "node:os";
 import {
   addressesToAsk,
+  type Crossing,
   chooseNames,
+  crossingsToAsk,
   type FoundDevice,
   type FoundFleet,
   type FoundHost,
@@ -17,6 +19,7 @@ import {
   type SilentHost,
   type SshDestination,
   type Stranger,
+  withDeviceRoutes,
   zonedGateways,
 } from "#hosts/discover/index.js";
 import { askPings, inParallel, measureCells, SMALL_PING } from "#hosts/probe/index.js";
@@ -61,7 +64,8 @@ const AT_ONCE = 16;
 
 /**
  * Queries the named hosts, then the nodes of their clusters. Each host then pings the addresses in its own tables once, and a login is
- * tried on the neighbours that reply. Among their neighbours, only this machine is tried. Nothing else is contacted, and no host is
+ * tried on the neighbours that reply. Among their neighbours, only this machine is tried. Last, each subnet pings the
+ * others. Nothing else is contacted, and no host is
  * queried twice if it can be recognised.
  */
 export async function findFleet(request: SearchRequest): Promise<SearchResult> {
@@ -92,10 +96,35 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
     return why.get(one.mac) ?? { why: isAskedNext ? say.askedNext : say.onlyKnownHere, isAskedNext };
   };
   const strangers = search.strangers().map((one) => ({ ...one, ...reasonOf(one) }));
+  const machines = await withPins(logins, await withTraffic(logins, search.machines));
+  const crossings = await findCrossings(logins, machines, strangers);
   return {
-    ...nameAll(request, await withPins(logins, await withTraffic(logins, search.machines)), strangers),
+    ...nameAll(request, machines, withDeviceRoutes(strangers, machines, crossings)),
     silent: namesOf(seeds, silent),
   };
+}
+
+/** Pings between the subnets, and adds the connections that the hosts have. */
+async function findCrossings(
+  { sessionOf }: InitLogins,
+  machines: readonly Machine[],
+  strangers: readonly Stranger[],
+): Promise<readonly Crossing[]> {
+  const asked = crossingsToAsk(machines, strangers);
+  const cells = asked.map(({ host, to }) => ({ from: host.key, to: formatIp(to), expected: "any" as const }));
+  const readings = await measureCells(sessionOf, cells);
+  const answered = new Set(
+    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? `${cell.from} ${cell.to}` : [])),
+  );
+  const connections = machines.flatMap(({ state }) => state.traffic?.connections ?? []);
+  return [
+    ...asked.map(({ host, from, to }) => ({
+      from,
+      to,
+      isAnswered: answered.has(`${host.key} ${formatIp(to)}`),
+    })),
+    ...connections.map(({ client, server }) => ({ from: client, to: server, isAnswered: true })),
+  ];
 }
 
 function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean {
@@ -267,7 +296,7 @@ export function nameAll(
           ...(isGateway ? ["gateway"] : []),
           ...(addresses.some(({ ip }) => logins.isHere(ip)) ? [hostname()] : []),
         ],
-        macs: mac === null ? [] : [mac],
+        macs: addresses.flatMap((one) => one.mac ?? mac ?? []),
         ip: addresses[0]?.ip ?? null,
         isDevice: true,
       })),

@@ -1,5 +1,5 @@
 import { type FoundDevice, type FoundFleet, type FoundHost, inBothFamilies } from "#hosts/discover/index.js";
-import { contains, type Ip, isIPv6, prefix } from "#model/ip/index.js";
+import { contains, DEFAULT_PREFIX, type Ip, isIPv6, prefix } from "#model/ip/index.js";
 
 /** The fleet with this machine as its operator. A machine whose network cannot be read, such as a Mac, is among the devices. */
 export function withOperator(
@@ -14,7 +14,12 @@ export function withOperator(
   const own = devices.find(({ addresses }) => addresses.some(({ ip }) => isHere(ip)));
   if (own === undefined) return { hosts, devices, operator: null };
   const gateway = guessGateway(own, hosts);
-  const routed = gateway === undefined ? own : { ...own, gateway };
+  const { routes = [] } = own;
+  // It must reach every host, also those that have not pinged it.
+  const routed: FoundDevice =
+    gateway === undefined || routes.some(({ to }) => to.length === 0)
+      ? own
+      : { ...own, routes: [...routes, { to: DEFAULT_PREFIX, way: { kind: "via", ip: gateway } }] };
   return { hosts, devices: devices.map((one) => (one === own ? routed : one)), operator: own.id };
 }
 

@@ -72,7 +72,7 @@ export async function inspect(
   });
 }
 
-/** Adds their connections and listeners to these hosts' files. */
+/** Adds their connections and listeners to these hosts' states and files. */
 export async function withTraffic(
   { sessionOf }: InitLogins,
   machines: readonly Machine[],
@@ -83,7 +83,11 @@ export async function withTraffic(
     const traffic = found.get(machine.key);
     return traffic === undefined
       ? machine
-      : { ...machine, files: new Map(machine.files).set(TRAFFIC_FILE, renderTraffic(traffic)) };
+      : {
+          ...machine,
+          state: { ...machine.state, traffic },
+          files: new Map(machine.files).set(TRAFFIC_FILE, renderTraffic(traffic)),
+        };
   });
 }
 

@@ -54,9 +54,19 @@ export interface OwnHosts {
 export function findOwnHosts(folder: string, file: OpenFleetFile, hasNixos: boolean): OwnHosts {
   const isFromFiles = file.known.hosts.length > 0 && findFileFindings(folder) !== null;
   const searched = isFromFiles ? searchFiles(folder, file) : null;
-  if (searched?.ok) return { search: searched.value, hosts: searched.value.found.hosts };
+  if (searched?.ok) {
+    const { found, repository } = searched.value;
+    const skipped = hasNixos
+      ? readNixosHosts(repository).filter((one) => !found.hosts.some((host) => isSameHost(host, one)))
+      : [];
+    return { search: searched.value, hosts: [...found.hosts, ...skipped] };
+  }
   const opened = hasNixos ? openOwnFiles(folder, file) : null;
   return { search: null, hosts: opened?.ok ? readNixosHosts(opened.value) : [] };
+}
+
+function isSameHost(one: ReadCandidate, other: ReadCandidate): boolean {
+  return one.name === other.name || (one.path === other.path && one.hostName === other.hostName);
 }
 
 /** The fleet as the files describe it, corrected by what was measured. */

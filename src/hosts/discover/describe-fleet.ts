@@ -70,7 +70,7 @@ export function describeFleet(found: FoundFleet, known: KnownFleet, name: string
       clusters: unlessEmpty(mapTrees(named, describeCluster)),
     }),
     comments: [
-      ...found.hosts.flatMap((host) => notesOfHost(host, missed)),
+      ...found.hosts.flatMap((host) => notesOfHost(host, missed, found.operator)),
       ...found.devices.map((one) => ({ path: ["hosts", one.id], text: noteOfDevice(one) })),
       ...(wiring.notes.length > 0 ? [{ path: ["segments"], text: wiring.notes.join("\n") }] : []),
       ...[...named].flatMap(([key, cluster]) => notesOfCluster(key, cluster)),
@@ -86,7 +86,11 @@ export function copyOf(host: HostId, path: string): string {
 /** A host's `configuration`. */
 export function configurationOf({ id, survey, ownFiles }: FoundHost): readonly Tree[] {
   const { files } = chooseConfiguration(survey, ownFiles !== undefined);
-  const copies = files.map(({ dialect, at }) => ({ [dialect]: copyOf(id, at) }));
+  // Only `at` tells `apply` that these modules are the host's own, which it must build there and write.
+  const copies = files.map(({ dialect, at }) => ({
+    [dialect]: copyOf(id, at),
+    ...(dialect === "nixos" && { at }),
+  }));
   return ownFiles === undefined ? copies : joinConfiguration(ownFiles, copies);
 }
 
@@ -141,10 +145,14 @@ function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMa
 }
 
 function notesOfHost(
-  { id, survey, state, ownFiles }: FoundHost,
+  host: FoundHost,
   missed: readonly MissedNode[],
+  operator: HostId | null,
 ): readonly TreeComment[] {
-  const { notes } = chooseConfiguration(survey, ownFiles !== undefined);
+  const { id, survey, state, ownFiles } = host;
+  const notes = isOnlyRead(host, operator)
+    ? [ONLY_READ]
+    : chooseConfiguration(survey, ownFiles !== undefined).notes;
   const idle = cablesOf(state, survey).filter(
     ({ name, hasCarrier }) => !hasCarrier || isSpareNic(state, name),
   );
@@ -155,6 +163,15 @@ function notesOfHost(
   const text = [...notes, ...words, ...cluster].join("\n");
   return text === "" ? [] : [{ path: ["hosts", id], text }];
 }
+
+/** Whether a host is the operator's own machine, runs no node, and has no config files that this user can read. */
+export function isOnlyRead(host: FoundHost, operator: HostId | null): boolean {
+  const { id, ssh, survey } = host;
+  return id === operator && ssh === null && survey.enabled.size + configurationOf(host).length === 0;
+}
+
+const ONLY_READ =
+  "This machine. Plans protect its connections and do not change it, so it needs no config files.";
 
 function whyIdle({ isUp, hasCarrier }: Link): string {
   return isUp && !hasCarrier ? "No carrier" : `${isUp ? "Unused" : "Down"}, so the cabling is unknown`;

@@ -84,7 +84,8 @@ function tellingNeighbours(state: Host): Host["neighbours"] {
   );
 }
 
-function wiredLinks({ state, survey }: Seen): ReadonlySet<LinkName> {
+/** The interfaces of a host that have a cable below them. */
+export function wiredLinks({ state, survey }: Seen): ReadonlySet<LinkName> {
   const cables = new Set(cablesOf(state, survey).map(({ name }) => name));
   return new Set(
     state.links.flatMap(({ name }) => (cablesBelow(state, name, cables).length > 0 ? [name] : [])),
@@ -121,11 +122,16 @@ function strangersOf(host: Seen, answered: ReadonlySet<string>): readonly Strang
       .routes.filter(isDefaultRoute)
       .map(({ gateway }) => gateway),
   );
+  const hops = new Set(
+    inBothFamilies(host.state).routes.flatMap((route) =>
+      (route.nextHops ?? [route]).map(({ gateway }) => gateway),
+    ),
+  );
   return tellingNeighbours(host.state).flatMap(({ ip, mac, link, isProxy, state }): readonly Stranger[] => {
     const answers = answered.has(formatIp(ip));
     const isGateway = gateways.has(ip);
     const isThere =
-      state !== "failed" && !isProxy && wired.has(link) && (answers || isGateway || needsZone(ip));
+      state !== "failed" && !isProxy && wired.has(link) && (answers || hops.has(ip) || needsZone(ip));
     if (mac === null || !isThere) return [];
     const addresses = [{ ip, length: lengthAt(host.state, link, ip) }];
     const served = lastingIpv6(isIPv6(ip) && isGateway ? host.state.ipv6?.addresses : []).filter(

@@ -103,9 +103,9 @@ function indexSpeakers(
 function speakersOfDevice(device: FoundDevice, guests: GuestTags): readonly Speaker[] {
   const { id, mac, addresses } = device;
   if (mac === null) return [];
-  return addresses.map(({ ip }) => ({
+  return addresses.map(({ ip, mac: own = mac }) => ({
     host: id,
-    mac,
+    mac: own,
     tag: 0,
     ips: [ip],
     portsTo: () => [deviceLinkOf(device, ip, guests)],

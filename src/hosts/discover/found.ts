@@ -1,5 +1,5 @@
 import type { Host, HostId, LinkName, NoSession } from "#model/index.js";
-import type { Ip, Mac } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { TreeMap } from "./fleet-file/described.js";
 import type { HostSurvey } from "./survey/host-survey.js";
 
@@ -33,14 +33,26 @@ export interface FoundDevice extends NoLogin {
   readonly id: HostId;
   /** null if only its IP address is known. */
   readonly mac: Mac | null;
-  readonly addresses: readonly { readonly ip: Ip; readonly length: number }[];
+  /** `mac`: that of another interface than the first. */
+  readonly addresses: readonly { readonly ip: Ip; readonly length: number; readonly mac?: Mac }[];
   readonly answers: boolean;
   /** Hosts use it as their default gateway. */
   readonly isGateway: boolean;
-  /** Its own default gateway. Guessed only for the operator's machine, which must reach every host. */
-  readonly gateway?: Ip;
+  /** Hosts have a route of any kind through it. */
+  readonly isNextHop?: true;
+  /** The routes that its traffic shows; missing if there are none. */
+  readonly routes?: readonly DeviceRoute[];
   /** The IPv6 subnets whose gateway it is, each with the address that they use. Its own address in them is often unknown. */
   readonly subnets?: readonly { readonly subnet: string; readonly at: Ip }[];
+}
+
+/** A route of a device: through a router, on the interface that has an address, or out of the fleet. */
+export interface DeviceRoute {
+  readonly to: Prefix;
+  readonly way:
+    | { readonly kind: "via"; readonly ip: Ip }
+    | { readonly kind: "direct"; readonly at: Ip }
+    | { readonly kind: "out" };
 }
 
 /** All that was found, with the names that the fleet file has or gets. */

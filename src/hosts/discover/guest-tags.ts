@@ -39,12 +39,15 @@ export function findGuestTags(hosts: readonly FoundHost[]): GuestTags {
 }
 
 /**
- * The name of the device link that has an address. The real names are unknown, so the device gets one link per VLAN that it
- * serves.
+ * The name of the device link that has an address. The real names are unknown, so the device gets one link per MAC address, and
+ * per VLAN that the first of these serves.
  */
 export function deviceLinkOf({ addresses }: FoundDevice, ip: Ip, { ofNeighbour }: GuestTags): LinkName {
+  const macs = [...new Set(addresses.map(({ mac }) => mac))];
+  const side = macs.indexOf(addresses.find((one) => one.ip === ip)?.mac);
+  if (side > 0) return linkName(`lan${side + 1}`);
   const tag = ofNeighbour.get(ip);
-  const isInSeveral = addresses.some((other) => ofNeighbour.get(other.ip) !== tag);
+  const isInSeveral = addresses.some((other) => other.mac === undefined && ofNeighbour.get(other.ip) !== tag);
   return linkName(tag !== undefined && isInSeveral ? `vlan${tag}` : "lan");
 }
 

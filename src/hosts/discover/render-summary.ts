@@ -2,7 +2,7 @@ import { grouped, isCniLink, lastingIpv6, subnetOfIpv6 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { list, plural, table, truncate } from "#model/text/index.js";
 import { hasUnknownKey, shortReason } from "./describe-device.js";
-import { configurationOf, formatsOf } from "./describe-fleet.js";
+import { configurationOf, formatsOf, isOnlyRead } from "./describe-fleet.js";
 import { type FoundCluster, findClusters, isNode } from "./find-clusters.js";
 import { type DescribedFleet, mapOf } from "./fleet-file/described.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
@@ -48,9 +48,13 @@ export function renderSummary(summary: Summary): string {
   const isSame = !isFirst && changes.length + copies.length + states.length === 0;
   const guesses = described.comments.length;
   const clusters = findClusters(found, known);
+  const managed = found.hosts.filter((host) => !isOnlyRead(host, found.operator));
   const lines = [
     `Found ${plural(found.hosts.length, "host")}${found.devices.length === 0 ? "" : ` and ${plural(found.devices.length, "device")} without a login`}.`,
-    ...table([...found.hosts.map(hostRow), ...found.devices.map(deviceRow)]),
+    ...table([
+      ...found.hosts.map((host) => (managed.includes(host) ? hostRow(host) : operatorRow(host))),
+      ...found.devices.map(deviceRow),
+    ]),
     ...clusters.map(clusterLine),
     ...ipv6Lines(found.hosts),
     ...section(
@@ -62,7 +66,7 @@ export function renderSummary(summary: Summary): string {
       findMissedNodes(found.hosts, clusters).map(({ id, text }) => `${id}: ${text}`),
     ),
     ...section("Not reached", [...silent.map(({ name, why }) => `${name}: ${why}`), ...unseenLines(summary)]),
-    ...section("Not read", unreadLines(found.hosts, summary.keptCopies ?? [])),
+    ...section("Not read", unreadLines(managed, summary.keptCopies ?? [])),
     ...section("Login failed", summary.hints ?? []),
     ...section("No longer in a cluster", summary.removals ?? []),
     ...section("In pointsman.yaml", changes.map(changeLine)),
@@ -120,11 +124,6 @@ function unreadLines(hosts: readonly FoundHost[], keptCopies: readonly string[])
   return [
     ...lines,
     ...(lines.length === 0 ? [] : advice),
-    ...hosts.flatMap(({ id, survey: { uncopied = [] } }) =>
-      uncopied.length === 0
-        ? []
-        : `${id}: its flake needs ${list(uncopied, MOST_UNREAD)}. Programs, links, binary files and secrets are not copied, nor are the files beside them. Before you apply a plan, copy these to the same paths below hosts/${id}/, or run this in a checkout of the flake.`,
-    ),
     ...keptCopies.map((path) => `${path} is used as it is. It could not be compared with the host's file.`),
   ];
 }
@@ -160,6 +159,10 @@ function hostRow(host: FoundHost): Row {
   const none = survey.unread.length === 0 ? "no supported config files" : "config files not read";
   const files = configFormats.length === 0 ? none : configFormats.join(", ");
   return [id, `${platformOf(survey)}: ${files}`, ssh ?? ""];
+}
+
+function operatorRow({ id, survey }: FoundHost): Row {
+  return [id, platformOf(survey), "this machine"];
 }
 
 function deviceRow(device: FoundDevice): Row {

@@ -47,6 +47,7 @@ export interface SkippedFile {
     | "container"
     | "alternative"
     | "same-address"
+    | "other-site"
     | "no-address"
     | "deleted"
     | "unused"

@@ -5,6 +5,7 @@ import { hostPrefix, type Ip } from "#model/ip/index.js";
 import { folderOf, type HostCandidate, type Repository, type SkippedFile, skip } from "./candidate.js";
 import { findFileHosts } from "./find-files.js";
 import { findNixosHosts } from "./find-nixos.js";
+import { findRemoteHosts } from "./find-remote.js";
 import { homeOf, unusedName, validName } from "./name-files.js";
 import { type ReadCandidate, readCandidate } from "./read-candidate.js";
 
@@ -50,11 +51,17 @@ export function chooseHosts(
     }
   }
   const rivals = read.filter((host) => findSkipped(skipped, host)?.reason === "same-address");
-  for (const [host, owner] of findOtherSite([...hosts.values()], rivals)) {
+  const elsewhere = [
+    ...findOtherSite([...hosts.values()], rivals).map(
+      ([host, owner]) => [host, skip(host, "same-address", owner)] as const,
+    ),
+    ...findRemoteHosts([...hosts.values()]).map((host) => [host, skip(host, "other-site")] as const),
+  ];
+  for (const [host, why] of elsewhere) {
     const isOld = earlier.skipped === null || findSkipped(earlier.skipped, host) !== undefined;
     if (!isOld || listedName(host, earlier) !== undefined) continue;
     hosts.delete(host.name);
-    skipped.push(skip(host, "same-address", owner));
+    skipped.push(why);
   }
   return {
     hosts: [...hosts.values()].sort((a, b) => a.name.localeCompare(b.name, "en", { numeric: true })),

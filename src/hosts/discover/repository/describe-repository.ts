@@ -143,7 +143,11 @@ function assumeUnused(skipped: readonly SkippedFile[]): readonly string[] {
   const faulty = skipped.filter(({ reason }) => reason === "same-address" || reason === "unreadable");
   const rules = skipped.flatMap(({ reason, path }) => (reason === "firewall" ? path : []));
   const unsupported = skipped.flatMap(({ reason, path }) => (reason === "unsupported" ? path : []));
+  const remote = skipped.flatMap(({ reason, system, path }) =>
+    reason === "other-site" ? (system ?? path) : [],
+  );
   return [
+    ...(remote.length === 0 ? [] : [say.remote(remote)]),
     ...(unsupported.length === 0 ? [] : [say.unsupported(unsupported)]),
     ...(faulty.length === 0 ? [] : [say.unused(faulty.map(({ system, path }) => system ?? path))]),
     ...(rules.length === 0 ? [] : [say.unreadRules(rules)]),

@@ -31,6 +31,8 @@ export const say = {
   assumption: GUESSED_SEGMENTS,
   unsupported: (paths: readonly string[]): string =>
     `These files are in a format that is not read, and any host that only they describe is not on this network: ${list(paths, 8)}.`,
+  remote: (names: readonly string[]): string =>
+    `These DHCP clients are at another site, and not on this network: ${list(names, 8)}.`,
   unused: (names: readonly string[]): string =>
     `Skipped for errors or duplicate addresses, and not on this network: ${list(names, 8)}.`,
 } as const;
@@ -39,6 +41,7 @@ export const say = {
 export const REASONS: Readonly<Record<SkippedFile["reason"], string>> = {
   "same-address":
     "Its address or gateway is another host's (an alternative, another site, or a conflict to fix)",
+  "other-site": "A DHCP client that seems to be at another site (if it is here, run `pointsman init HOST`)",
   alternative: "An alternative for a host",
   unreadable: "Has errors (fix them, and run `pointsman init` again)",
   unsupported: "Sets an address or a route in a format that is not read (its host is unknown, or missing)",

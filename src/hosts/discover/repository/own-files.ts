@@ -50,5 +50,5 @@ function withEntries(host: FoundHost, entries: readonly TreeMap[]): FoundHost {
   const isKept = (path: string): boolean => !`${path}/`.startsWith("/etc/nixos/");
   const files = new Map([...host.survey.files].filter(([path]) => isKept(path)));
   const unread = host.survey.unread.filter(isKept);
-  return { ...host, ownFiles: entries, survey: { ...host.survey, files, unread, uncopied: [] } };
+  return { ...host, ownFiles: entries, survey: { ...host.survey, files, unread } };
 }

@@ -21,7 +21,7 @@ function survey(top = folder) {
   const said = parseSurvey(spawnSync("sh", ["-s", top], { input, encoding: "utf8" }).stdout);
   if (said === null) throw new Error("no survey");
   const names = (paths: Iterable<string>) => [...paths].map((path) => path.replace("/etc/nixos/", "")).sort();
-  return { said, copied: names(said.files.keys()), uncopied: names(said.uncopied ?? []) };
+  return { said, copied: names(said.files.keys()) };
 }
 
 const FLAKE = { "flake.nix": "{ outputs = _: import ./hosts/a; }\n", "flake.lock": '{ "version": 7 }\n' };
@@ -39,7 +39,7 @@ describe("The flake in /etc/nixos", () => {
       motd: "Hello.\n",
       issue: "",
     });
-    const { said, copied, uncopied } = survey();
+    const { said, copied } = survey();
     expect(copied).toEqual([
       "configuration.nix",
       "flake.lock",
@@ -49,7 +49,6 @@ describe("The flake in /etc/nixos", () => {
       "issue",
       "motd",
     ]);
-    expect(uncopied).toEqual([]);
     expect(chooseConfiguration(said).files).toEqual([{ dialect: "nixos", at: "/etc/nixos/flake.nix" }]);
   });
 
@@ -65,16 +64,17 @@ describe("The flake in /etc/nixos", () => {
       "hosts/a/units/two.yaml": text,
     });
     chmodSync(join(folder, "hosts/a/units/two.yaml"), mode);
-    const { said, copied, uncopied } = survey();
+    const { said, copied } = survey();
     expect(copied).toEqual(["flake.lock", "flake.nix", "hosts/a/default.nix"]);
-    expect(uncopied).toEqual(["hosts/a/units/one.yaml", "hosts/a/units/two.yaml"]);
     expect(chooseConfiguration(said).files).toHaveLength(1);
   });
 
-  it("is found through a link to its flake.nix", () => {
+  it("is found through a link to its directory, but not through one to flake.nix alone", () => {
     writeFiles(join(folder, "home"), FLAKE);
     mkdirSync(join(folder, "nixos"));
     symlinkSync(join(folder, "home/flake.nix"), join(folder, "nixos/flake.nix"));
-    expect(survey(join(folder, "nixos")).copied).toEqual(["flake.lock", "flake.nix"]);
+    symlinkSync(join(folder, "home"), join(folder, "whole"));
+    expect(survey(join(folder, "whole")).copied).toEqual(["flake.lock", "flake.nix"]);
+    expect(survey(join(folder, "nixos")).copied).toEqual([]);
   });
 });

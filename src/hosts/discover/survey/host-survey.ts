@@ -31,8 +31,6 @@ export interface HostSurvey {
   readonly files: ReadonlyMap<string, string>;
   /** Files and directories that exist but could not be copied. */
   readonly unread: readonly string[];
-  /** The files that its flake needs and that a copy cannot stand for; missing if there are none. */
-  readonly uncopied?: readonly string[];
   readonly leases: readonly SurveyedLease[];
   readonly kubernetes: KubernetesSurvey;
 }

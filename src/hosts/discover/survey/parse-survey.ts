@@ -47,7 +47,6 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     hasIfupdown2: parts.some(({ key }) => key === "ifupdown2"),
     files,
     unread: unread.filter((path) => !uncopied.includes(path)),
-    ...(uncopied.length > 0 && { uncopied }),
     leases: all("lease").flatMap(readLease),
     kubernetes: readKubernetes(all),
   };
@@ -59,8 +58,8 @@ function isPlainPath(path: string): boolean {
 }
 
 /**
- * The files that a flake names and that must be left out. A system would be built with a placeholder in place of a secret, or with a
- * part of a directory. Without them, its build fails and says which path is missing.
+ * The files that a flake names and that are left out. The host builds from its originals. A build from the copy must fail, rather than
+ * use a placeholder in place of a secret, or a part of a directory.
  */
 function findUncopied(
   named: readonly string[],
