@@ -345,7 +345,7 @@ export {
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
-export { isRoutedByCni, ownerOfAddress, ownerOfLink } from "./owners/owner.js";
+export { isRoutedByCni, ownerOfAddress, ownerOfLink, ownerOfRule } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";

@@ -3,6 +3,7 @@ import {
   EMPTY_PART,
   type Host,
   isOneWay,
+  ownerOfRule,
   routeText,
   ruleText,
   viewOf,
@@ -13,11 +14,13 @@ import { FAMILIES, familyOf, IPV4 } from "#model/ip/index.js";
 
 /**
  * Lists what a host has beyond its files, and so may lose when they are loaded. Single addresses are virtual ones, which their holder
- * restores, and the host itself restores routes that were added by hand.
+ * restores, and the host itself restores routes that were added by hand. Tailscale restores its rules; wgengine/router, onIPRuleDeleted.
  */
 export function findUnstated(live: Host, booted: Host): readonly string[] {
   const families = live.ipv6 && booted.ipv6 ? FAMILIES : [IPV4];
-  return families.flatMap((family) => listUnstated(viewOf(live, family), viewOf(booted, family)));
+  return [
+    ...new Set(families.flatMap((family) => listUnstated(viewOf(live, family), viewOf(booted, family)))),
+  ];
 }
 
 function listUnstated(live: Host, booted: Host): readonly string[] {
@@ -35,6 +38,9 @@ function listUnstated(live: Host, booted: Host): readonly string[] {
       .filter((route) => route.link !== null && configured.has(route.link))
       .filter((route) => !booted.routes.some((one) => isOneWay(one, route)))
       .map(routeText),
-    ...rules.map(ruleText).filter((text) => !statedRules.has(text)),
+    ...rules
+      .filter((rule) => ownerOfRule(rule, live) !== "VPN")
+      .map(ruleText)
+      .filter((text) => !statedRules.has(text)),
   ];
 }
