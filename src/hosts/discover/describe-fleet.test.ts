@@ -62,6 +62,16 @@ describe("A host without a default route", () => {
   });
 });
 
+it.each([
+  ["eth1", "router"],
+  ["docker0", "other"],
+  ["tailscale0", "other"],
+])("A host that forwards between its uplink and `%s` has the role %s", (link, role) => {
+  const links = { ...NODE.links, [link]: { addresses: ["172.17.0.1/16"] } };
+  const found = host("a", { ...NODE, links, sysctls: { ip_forward: 1 } });
+  expect(summarise(found).described.tree).toMatchObject({ hosts: { a: { role } } });
+});
+
 it("The summary ends with `init` if another run would query more hosts, otherwise with `check`", () => {
   const summary = summarise(host("a", NODE));
   expect(renderSummary(summary)).toMatch(/\nNext: +pointsman check\nThen: pointsman apply --change .*\n$/);

@@ -1,4 +1,4 @@
-import { type HostRole, holdsIp, isDefaultRoute, type OperatingSystem } from "#model/index.js";
+import { type HostRole, holdsIp, isDefaultRoute, type OperatingSystem, ownerOfLink } from "#model/index.js";
 import { inBothFamilies } from "./both-families.js";
 import type { FoundHost } from "./found.js";
 import type { HostSurvey } from "./survey/host-survey.js";
@@ -28,13 +28,14 @@ export function roleOf(host: FoundHost, isMember: boolean, hosts: readonly Found
 
 /**
  * A router forwards for hosts that use it as their gateway, or between two links if it has an uplink. Hypervisors and nodes are
- * excluded, since they forward for their guests.
+ * excluded, since they forward for their guests. So are the links of containers and VPNs.
  */
 function isRouter({ survey, state }: FoundHost, hosts: readonly FoundHost[]): boolean {
   if (survey.os === "openwrt") return true;
+  const owned = new Set(state.links.flatMap((link) => (ownerOfLink(link) === null ? [] : link.name)));
   const links = new Set(
     inBothFamilies(state)
-      .addresses.filter(({ scope }) => scope === "global")
+      .addresses.filter(({ scope, link }) => scope === "global" && !owned.has(link))
       .map(({ link }) => link),
   );
   if (state.sysctls.get("ip_forward") !== 1 && state.ipv6?.sysctls.get("conf.all.forwarding") !== 1)
