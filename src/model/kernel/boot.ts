@@ -1,4 +1,4 @@
-import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { type Family, formatIp, IPV4, IPV6, isOnEveryLink } from "#model/ip/index.js";
 import { type BootStep, type DynamicLink, type HostConfiguration, statesIpv6 } from "../configuration.js";
 import { bareOperation } from "../family-view.js";
 import { DEFAULT_RULES, type Host, type Route } from "../host.js";
@@ -188,6 +188,9 @@ function noteRefusal(boot: Boot, step: BootStep, stack: Draft, refusal: Refusal)
   // A refused implicit default is not a mistake in the configuration.
   if (step.habitOf !== undefined || (step.operation.kind === "ipv6" && boot.isIpv6Open)) return;
   const bare = { ...step, operation: bareOperation(step.operation) };
+  // A device's facts list the link-local address that its kernel has made by itself.
+  const isLocal = bare.operation.kind === "address-add" && isOnEveryLink(bare.operation.address.ip);
+  if (isLocal && refusal.kind === "address-exists" && step.onRefusal === "continue") return;
   const way = { severity: severityOf(refusal, bare), hint: hintFor(stack, bare, refusal) };
   const port = findUnwiredParent(boot, bare.operation);
   boot.issues.push(

@@ -88,6 +88,12 @@ describe("A device of the fleet file", () => {
     expect(verdictsFrom(advised, "n2")).toMatchObject({ "10.0.0.9": "delivered" });
   });
 
+  it("may list the link-local address that its kernel makes from its MAC address", () => {
+    const fleet = parse(FLEET.replace("[10.0.0.1/24]", "[10.0.0.1/24, fd00::1/64, fe80::5054:ff:fe00:1/64]"));
+    const configurations = readConfigurations(fleet, { read: (path) => FILES[path] ?? null, list: () => [] });
+    expect(configurations.ok && deriveSnapshot(fleet, configurations.value).issues).toEqual([]);
+  });
+
   it("forwards nothing unless it is a router, and a non-forwarding router does not count as one", () => {
     const off = derive(parse(FLEET.replace("routes: { default: 198.51.100.1 }", "forwards: false")));
     expect(verdictsFrom(off, "n1")).toMatchObject({ "10.0.0.1": "delivered", "10.1.0.5": "lost" });
