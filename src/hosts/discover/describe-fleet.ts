@@ -138,7 +138,8 @@ function sysctlsOf({ state, survey }: FoundHost, stopped: string | null): TreeMa
   const ipv4 = Object.fromEntries(
     keys.flatMap((key) => {
       const value = state.sysctls.get(key) ?? 0;
-      return value === 0 ? [] : [[`net.ipv4.${key}`, value] as const];
+      const assumed = survey.os === "nixos" && key === "conf.default.rp_filter" ? 2 : 0;
+      return value === 0 && assumed === 0 ? [] : [[`net.ipv4.${key}`, value] as const];
     }),
   );
   return forwardsIpv6 ? { ...ipv4, "net.ipv6.conf.all.forwarding": 1 } : ipv4;

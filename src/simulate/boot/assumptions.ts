@@ -7,6 +7,8 @@ import type { PodLease } from "./pod-leases.js";
 export const assume = {
   forwardingRouters: (hosts: readonly HostId[]): string =>
     `OpenWrt's default sysctls apply on ${list(hosts)}: forwarding is enabled, and each interface answers ARP only for its own addresses.`,
+  looseNixos: (hosts: readonly HostId[]): string =>
+    `NixOS's default \`rp_filter\` of 2 applies on ${list(hosts)}, unless the fleet file or a module sets another.`,
   forwardingNodes: (hosts: readonly HostId[], { title, program }: DistributionFacts): string =>
     `Forwarding is enabled on ${list(hosts)}, because ${title} ${program === null ? "requires it" : "enables it at startup"}.`,
   bridgesOfIfupdown2: (hosts: readonly HostId[]): string =>

@@ -9,6 +9,9 @@ const OPENWRT: readonly Sysctl[] = [
   ["conf.default.arp_ignore", 1],
 ];
 
+/** NixOS installs systemd's sysctl.d/50-default.conf, whose loose `rp_filter` is for every interface but not for `all`. */
+const NIXOS: readonly Sysctl[] = [["conf.default.rp_filter", 2]];
+
 /** Set by k3s at startup, because traffic to pods is forwarded; k3s, pkg/agent/syssetup. */
 const K3S_NODE: readonly Sysctl[] = [
   ["ip_forward", 1],
@@ -21,7 +24,11 @@ const K3S_NODE: readonly Sysctl[] = [
  * platform and then by the fleet file.
  */
 export function platformSysctls(host: FleetHost): ReadonlyMap<string, number> {
-  return new Map([...(host.os === "openwrt" ? OPENWRT : []), ...host.sysctls]);
+  const ofPlatform = { openwrt: OPENWRT, nixos: NIXOS };
+  return new Map([
+    ...(host.os === "openwrt" || host.os === "nixos" ? ofPlatform[host.os] : []),
+    ...host.sysctls,
+  ]);
 }
 
 /**

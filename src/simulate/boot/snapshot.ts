@@ -195,7 +195,12 @@ function assumedPlatforms(fleet: Fleet): readonly string[] {
     const nodes = fleet.hosts.filter(({ id }) => distributionOf(fleet, id) === distribution);
     return assumeOf(nodes, (ids) => assume.forwardingNodes(ids, DISTRIBUTIONS[distribution]));
   });
-  return [...assumeOf(routers, assume.forwardingRouters), ...forwarding];
+  const nixos = fleet.hosts.filter((host) => host.os === "nixos");
+  return [
+    ...assumeOf(routers, assume.forwardingRouters),
+    ...assumeOf(nixos, assume.looseNixos),
+    ...forwarding,
+  ];
 }
 
 function assumedFilters(

@@ -6,6 +6,9 @@ import { enabledUnit, unitPath } from "./systemd-files.js";
 
 type Sysctl = readonly [key: string, value: number];
 
+/** The lab's NixOS is a Debian, which lacks systemd's sysctl.d/50-default.conf. */
+const OF_NIXOS: readonly Sysctl[] = [["conf.default.rp_filter", 2]];
+
 const LINK_FILE = "/etc/sysctl.d/60-fleet-links.conf";
 
 /**
@@ -13,7 +16,8 @@ const LINK_FILE = "/etc/sysctl.d/60-fleet-links.conf";
  * configuration are set once it exists. Normally udev does that (systemd, rules.d/99-systemd.rules), but containers have no udev.
  */
 export function fleetSysctls({ host }: PlatformHost): readonly LabFile[] {
-  const sysctls = [...named(IPV4, host.sysctls), ...named(IPV6, host.ipv6Sysctls ?? [])];
+  const ofIpv4 = new Map([...(host.os === "nixos" ? OF_NIXOS : []), ...host.sysctls]);
+  const sysctls = [...named(IPV4, ofIpv4), ...named(IPV6, host.ipv6Sysctls ?? [])];
   const ofLinks = sysctls.filter(isOfLink);
   return [
     ...(sysctls.length === 0 ? [] : [plainFile("/etc/sysctl.d/50-fleet.conf", linesOf(sysctls))]),
