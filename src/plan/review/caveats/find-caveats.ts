@@ -21,6 +21,7 @@ import { findBoundCnis } from "./bound-cnis.js";
 import { findBusyboxHosts } from "./busybox-hosts.js";
 import { findFreedFlows } from "./freed-flows.js";
 import { findSettingCaveats } from "./k3s-settings.js";
+import { findLastingConnections } from "./lasting-connections.js";
 import { caveat } from "./messages.js";
 import { findMtuCaveats } from "./mtus.js";
 import { findOutsideCaveats } from "./outside.js";
@@ -93,6 +94,7 @@ export function findStepCaveats(
     ...findIpv6Caveats(outcome.change, outcome.phases),
     ...findAdvertisedCaveats(changes),
     ...findSourceCaveats(outcome.change.changes),
+    ...findLastingConnections(changes),
     ...findFreedFlows(outcome, given),
     ...(outcome.switchSteps ?? []).flatMap((step) => {
       const ports = listUntestedPorts(step);
