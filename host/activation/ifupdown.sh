@@ -43,7 +43,29 @@ load_ifupdown2() {
   stanzas >"$NEW"
   { only_in "$OLD" "$NEW"; only_in "$NEW" "$OLD"; } | cut -d ' ' -f 1 >"$SAVED/changed"
   only_in "$SAVED/faulty" "$SAVED/changed" >"$SAVED/excused"
+  find_kept_links >"$SAVED/kept"
+  keep_links
   reload_ifupdown2 "$SAVED/excused"
+}
+
+# Proxmox VE's `ifreload` deletes a VLAN or VXLAN whose stanza has changed in any way, and with it what other software
+# has put on it (patch 0004 of its package). Prints those that need not go, because no setting of their kind changes.
+find_kept_links() {
+  local link
+  case $(ifreload --version 2>&1) in *pmx* | *pve*) ;; *) return 0 ;; esac
+  { only_in "$OLD" "$NEW"; only_in "$NEW" "$OLD"; } |
+    awk '{ changed[$1] } $2 ~ /^(vlan|vxlan)[-_]/ { remade[$1] }
+      END { for (link in changed) if (!(link in remade)) print link }' |
+    while read -r link; do
+      if has "$link" "$(cut -d ' ' -f 1 "$NEW")" && is_vlan_or_vxlan "$link"; then echo "$link"; fi
+    done
+}
+
+is_vlan_or_vxlan() { ip -d link show dev "$1" 2>/dev/null | grep -qE '^ +(vlan|vxlan) '; }
+
+# `ifup` changes them in place and saves their stanzas. The reload that follows reports any error.
+keep_links() {
+  if [ -s "$SAVED/kept" ]; then xargs ifup <"$SAVED/kept" >/dev/null 2>&1; fi
 }
 
 # Fails only for an error that the old files did not cause. $1 lists the interfaces whose errors are old.
@@ -58,6 +80,7 @@ reload_ifupdown2() {
 
 # ifupdown2 remembers a value that it has rejected, and then fails on it with the old files too.
 undo_ifupdown2() {
+  keep_links
   if reload_ifupdown2 "$SAVED/faulty"; then return 0; fi
   rm -f /var/tmp/network/ifstatenew /run/network/ifstatenew
   reload_ifupdown2 "$SAVED/faulty"
