@@ -127,6 +127,7 @@ check_files() {
 unpersist() { # restores as many files as possible, and reports each failure
   stuck=''
   each_item try_put_back
+  tell_ifupdown2
   trouble=$stuck
   [ -z "$stuck" ]
 }
@@ -171,7 +172,7 @@ persist() {
   [ -s "$R/persist" ] || return 0
   persisted_is failed && to_disk # first, so that a rollback after a power cut knows that files may have been written
   ! is_as_tried || tried=yes
-  if each_item put && end_trial; then persisted_is yes && to_disk; return; fi
+  if each_item put && end_trial; then tell_ifupdown2; persisted_is yes && to_disk; return; fi
   because=$trouble
   unpersist || because="$because; restoring the files failed: $trouble"
   trouble=$because

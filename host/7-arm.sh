@@ -111,7 +111,10 @@ checked_item() {
     guarded) is_guarded || { trouble='the guarded change was not uploaded'; return 1; } ;;
     check)
       is_checking_tool "$target" || { trouble="there is no check \`$target\`"; return 1; }
-      [ "$target" != ifupdown2 ] || ! ifquery --help 2>/dev/null | grep -q -e --check || failing >"$R/failing"
+      if [ "$target" = ifupdown2 ] && ifquery --help 2>/dev/null | grep -q -e --check; then
+        failing >"$R/failing"
+        list_stanzas >"$R/stanzas"
+      fi
       can_reapply && unchanged ;;
     *) trouble="persist line $n: expected \`file\`, \`file-delete\`, \`nixos-system\` or \`check\`, found \`$kind\`"; return 1 ;;
   esac

@@ -281,6 +281,19 @@ describe("The configuration written", () => {
     expect(await addressesOf(deb)).not.toContain("10.9.7.1");
   });
 
+  it("for ifupdown2 is what it remembers as loaded, after the change and after its rollback", async () => {
+    const remembered = (): Promise<string> => deb.sh("ifquery --print-savedstate eth0 2>&1");
+    await deb.stage("run-p1", addAddressInFile("10.9.7.1/24"));
+    await must(deb, "arm", "run-p1", "300");
+    await must(deb, "switch", "run-p1");
+    expect(await remembered()).not.toContain("10.9.7.1");
+    await must(deb, "confirm", "run-p1");
+    expect(await remembered()).toContain("10.9.7.1");
+    await tidy(deb, "run-p1");
+    expect(await remembered()).not.toContain("10.9.7.1");
+    expect(await remembered()).toContain("10.9.0.1");
+  });
+
   it("for ifupdown2 is refused if it does not match the kernel, and the old text is restored", async () => {
     await deb.stage("run-p1", addAddressInFile("10.9.7.1/24", "10.9.8.1/24"));
     await must(deb, "arm", "run-p1", "300");
