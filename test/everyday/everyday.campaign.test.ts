@@ -6,6 +6,7 @@ import { CHANGE_JOBS, HOST_GW, POLICY_RULES } from "./change-jobs.js";
 import { INCIDENT } from "./incident.js";
 import { designOffice, FORMATS } from "./office.js";
 import { type Job, Operator } from "./operator.js";
+import { redeploy } from "./redeploy.js";
 import { type JobResult, record } from "./results.js";
 import { Site } from "./site.js";
 import { endIncident, stopAndChange, TROUBLE_JOBS } from "./trouble-jobs.js";
@@ -67,8 +68,10 @@ async function measure(job: Job, operator: Operator): Promise<void> {
     await job.run(operator);
     await operator.findsClean();
     const seconds = Math.round((performance.now() - started) / 1000);
+    await redeploy(operator.site, listRedeployed(operator.site));
     reached = { result: "rollback failed", seconds };
     if (job.isLasting !== true) await operator.rollBack();
+    if (job.isLasting !== true) await redeploy(operator.site, listRedeployed(operator.site));
     reached = { result: "passed", seconds };
   } finally {
     record({
@@ -80,6 +83,10 @@ async function measure(job: Job, operator: Operator): Promise<void> {
       ...reached,
     });
   }
+}
+
+function listRedeployed({ design, nodes }: Site): readonly string[] {
+  return design === OFFICE ? [...nodes, "hv", "router"] : ["nl-pve-01", "nl-pve-02"];
 }
 
 function describeHosts({ design }: Site): string {
