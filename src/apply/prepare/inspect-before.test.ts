@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId, ok } from "#model/index.js";
+import { hostId, type Link, mapHosts, ok, type Snapshot } from "#model/index.js";
 import { programWith } from "../../../test/builders/run-examples.js";
 import { lanOf, onLan, readyWith } from "../../../test/run/run-parts.js";
 import { hostsIn } from "../../../test/run/scripted-sessions.js";
@@ -32,5 +32,25 @@ it.each<[string, OpenedHosts, Partial<RunProgram>, string]>([
     readyWith([OLD, NEW]),
     hosts,
   );
+  expect(live.ok ? "fits" : live.error.message).toContain(text);
+});
+
+/** The host with a bridge that has no port and no address. */
+function withBridge(more: Partial<Link>): Snapshot {
+  const type = { kind: "bridge", isVlanAware: false } as const;
+  const state = lanOf({ a: { links: { ...onLan("10.0.0.1/24").links, vmbr1: { type } } } });
+  return mapHosts(state, (host) => ({
+    ...host,
+    links: host.links.map((link) => (link.name === "vmbr1" ? { ...link, ...more } : link)),
+  }));
+}
+
+it.each([
+  ["has lost its carrier with its last guest", withBridge({ hasCarrier: false }), "fits"],
+  ["has another MTU", withBridge({ mtu: 1400 }), "plan is out of date"],
+  ["is gone", OLD, "already applied"],
+])("A plan removes a bridge that %s", async (_, state, text) => {
+  const program = programWith({ hosts: [hostId("a")] });
+  const live = await checkLiveState(program, readyWith([withBridge({}), OLD]), hostsIn(state));
   expect(live.ok ? "fits" : live.error.message).toContain(text);
 });

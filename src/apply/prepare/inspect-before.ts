@@ -5,6 +5,7 @@ import {
   type Failure,
   hostId,
   isUnread,
+  type LinkName,
   mapHosts,
   ok,
   type Result,
@@ -73,8 +74,18 @@ export async function checkLiveState(
   // A change that another run has armed must be rolled back by that run, not by hand.
   const [other] = await findClaims(program.hosts, hosts);
   if (other !== undefined) return err(say.leftBehind(other));
-  if (misfitsAt("after").length === 0) return err(say.carriedOut(misfits));
+  if (misfitsAt("after").length === 0 && !hasDeletedLink(snapshot, planned, wanted))
+    return err(say.carriedOut(misfits));
   return err(program.fix === undefined ? say.stale(misfits) : say.staleFix(misfits));
+}
+
+/** Whether a host still has an interface that the plan deletes. The comparison with the target passes over interfaces that this lacks. */
+function hasDeletedLink(live: Snapshot, start: Snapshot, end: Snapshot): boolean {
+  return [...live.hosts.values()].some(({ id, links }) => {
+    const isIn = ({ hosts }: Snapshot, name: LinkName): boolean =>
+      hosts.get(id)?.links.some((link) => link.name === name) === true;
+    return links.some(({ name }) => isIn(start, name) && !isIn(end, name));
+  });
 }
 
 /** Leaves out the hosts that `diagnose` could not read, and the ARP entries that this run has pinned. */

@@ -5,6 +5,7 @@ import {
   type HostId,
   isContainerNetworkLink,
   isTransientLink,
+  type Link,
   type LinkName,
   linkOf,
   linkSysctl,
@@ -143,8 +144,7 @@ const NOTHING: OwnedPart = { links: [], addresses: [], routes: [], rules: [], ne
 
 function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
   const dark = wanted.links.filter(
-    ({ name, hasCarrier }) =>
-      hasCarrier && !comesAndGoes(name) && found.links.some((link) => link.name === name && !link.hasCarrier),
+    (link) => link.hasCarrier && needsCarrier(wanted, link) && linkOf(found, link.name)?.hasCarrier === false,
   );
   const carriers = dark.map(({ name }) => `# \`${name}\` has no carrier`);
   if (holdsTarget(found, wanted)) return { lines: carriers, settings: new Map() };
@@ -156,6 +156,14 @@ function compareHost(found: Host, wanted: Host): Omit<Misfit, "host"> {
     lines: [...carriers, ...operations.map((operation) => describe(operation, found))],
     settings: settingsOf(operations, found),
   };
+}
+
+/** A bridge without a NIC loses its carrier when its last guest stops, and a new one has it without any; net/bridge/br_stp.c. */
+function needsCarrier(host: Host, { name, type }: Link): boolean {
+  if (comesAndGoes(name)) return false;
+  return (
+    type.kind !== "bridge" || host.links.some((port) => port.master === name && !comesAndGoes(port.name))
+  );
 }
 
 /** A command shows only the desired value of a setting, not the current one. */
