@@ -77,6 +77,14 @@ needs_iproute2() {
   done
   return 1
 }
+# A bridge whose last port has left has an address of zeros, which no command can give it again (net/bridge/br_stp_if.c).
+touches_blank_mac() {
+  local link
+  while IFS= read -r link; do
+    case $(ip -o link show dev "$link" 2>/dev/null) in *'link/ether 00:00:00:00:00:00'*) return 0 ;; esac
+  done <"$R/touched"
+  return 1
+}
 is_path() {
   case $target in [!/]* | *\\* | *//* | */../* | */./* | */.. | */. | */) trouble="\`$target\` is not the path of a file"; return 1 ;; esac
   [ "$(plain "$target")" = "$target" ] || { trouble="\`$target\` is not the path of a file"; return 1; }
@@ -187,6 +195,7 @@ prepare() {
   ! is_guarded || prepare_guarded || return
   sort -u "$R/links" | while IFS= read -r link; do is_cni "$link" || say "$link"; done >"$R/touched"
   ! is_guarded || say lo >>"$R/touched"
+  if [ -e "$R/macs" ] && touches_blank_mac; then rm -f "$R/macs"; fi
   scope_of
   fixed_neighbours >"$R/neighbours" || return
   while IFS= read -r link; do ipv6_settings "$link"; done <"$R/touched" >"$R/ipv6" || return

@@ -84,6 +84,22 @@ describe.each(SHELLS_OF_LONG_TESTS)("Forwarding entries under $name", (shell) =>
     expect(await host.sh(shown)).toBe(before);
   });
 
+  it("and the bridge return, although it lost its MAC address with its last port", async () => {
+    const host = await open();
+    await host.sh("ip link del e1");
+    expect(await host.sh("ip link show br1")).toContain("link/ether 00:00:00:00:00:00");
+    await host.stage("run-p1", {
+      forward: [["ip", "link", "del", "dev", "br1"]],
+      revert: [
+        ["ip", "link", "add", "name", "br1", "address", "02:00:00:00:00:70", "type", "bridge"],
+        ["ip", "link", "set", "dev", "br1", "up"],
+      ],
+    });
+    await must(host, "arm", "run-p1", "60");
+    for (const subcommand of ["switch", "confirm", "revert"]) await must(host, subcommand, "run-p1");
+    expect(await host.sh("ip link show br1")).toContain(",UP");
+  });
+
   it("are rolled back although a guest has stopped, and a port has a new MAC address", async () => {
     const host = await open();
     await host.sh("ip link add tap100i0 master br1 type veth");
