@@ -34,3 +34,13 @@ it.each([
   } as const;
   expect(placeOnHost({ os: "debian" }, entry, { path: `s1/k3s/${name}`, isFolder: true })).toBe(at);
 });
+
+it.each([
+  ["hosts/n1/etc/nixos", "/etc/nixos/lan/network.nix"],
+  ["machines/n1", null],
+])("A NixOS module below %s is at %s", (folder, expected) => {
+  const source = { file: "pointsman.yaml", line: 1, column: 1 };
+  const entry = { dialect: "nixos", path: `${folder}/flake.nix`, source } as const;
+  const file = { path: `${folder}/lan/network.nix`, isFolder: false };
+  expect(placeOnHost({ os: "nixos" }, entry, file)).toBe(expected);
+});

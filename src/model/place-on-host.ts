@@ -27,7 +27,7 @@ export function placeOnHost(
   if (loadedAt !== undefined) return loadedAt;
   // On NixOS, files below /etc come from the store and are not written there, except k3s's own file.
   const isOwned = os === "nixos" && entry.dialect !== "k3s";
-  const at = entry.at ?? (isOwned ? null : defaultPlace(entry, isFolder));
+  const at = entry.at ?? (isOwned ? placeOfModules(entry) : defaultPlace(entry, isFolder));
   const [own, file] = [namesOf(entry.path), namesOf(path)];
   const folder = isFolder ? own : own.slice(0, -1);
   if (folder.some((name, index) => file[index] !== name)) return null;
@@ -35,6 +35,12 @@ export function placeOnHost(
     return entry.dialect === "k3s" ? placeInMixedFolder(entry, file.slice(folder.length)) : null;
   if (file.join("/") === own.join("/")) return at;
   return `/${[...namesOf(isFolder ? at : `${at}/..`), ...file.slice(folder.length)].join("/")}`;
+}
+
+/** Modules are on their host only if they lie where `init` puts the copy of its /etc/nixos. */
+function placeOfModules({ dialect, path }: ConfigurationFile): string | null {
+  const [, at = null] = /^hosts\/[^/]+(\/etc\/nixos(?:\/.*)?)$/.exec(namesOf(path).join("/")) ?? [];
+  return dialect === "nixos" ? at : null;
 }
 
 /** Each platform's default location for its files; for a directory entry, the directory. */

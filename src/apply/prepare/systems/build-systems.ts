@@ -4,13 +4,13 @@ import { inParallel } from "#hosts/probe/index.js";
 import {
   attempt,
   type CommandWords,
-  type ConfigurationFile,
   type ConfigurationTree,
   err,
   type Failure,
   groupBy,
   type HostId,
   ok,
+  placeOnHost,
   type Result,
 } from "#model/index.js";
 import { type ChangedFile, fileDigest } from "#plan/file/index.js";
@@ -34,10 +34,13 @@ export interface BuildSystemsRequest extends Omit<BuildingHost, "host"> {
 
 type Systems = Result<ReadonlyMap<HostId, string>, Failure>;
 
+/** A host's first module, or directory of modules: its path in the tree, and on the host if it is there. */
+type ModuleEntry = Pick<ChangedFile, "path" | "at">;
+
 /** The hosts that one flake or hive builds. */
 interface BuildGroup extends BuildSystemsRequest {
   readonly tree: ConfigurationTree;
-  readonly entryOf: (host: HostId) => ConfigurationFile | undefined;
+  readonly entryOf: (host: HostId) => ModuleEntry | undefined;
 }
 
 const MASKED_COMMENT = new RegExp(`#[#;]*[ \\t]*${SECRET_MARK}|/\\*(?:\\s|${SECRET_MARK})*\\*/`, "g");
@@ -78,11 +81,16 @@ export async function buildSystems(request: BuildSystemsRequest): Promise<System
 function findEntries({ fleetFile }: PlannedTree): BuildGroup["entryOf"] {
   const loaded = loadFleet(fleetFile);
   const hosts = new Map(loaded.ok ? loaded.value.fleet.hosts.map((host) => [host.id, host]) : []);
-  return (host) => hosts.get(host)?.configuration.find(({ dialect }) => dialect === "nixos");
+  return (id) => {
+    const host = hosts.get(id);
+    const entry = host?.configuration.find(({ dialect }) => dialect === "nixos");
+    if (host === undefined || entry === undefined) return undefined;
+    return { path: entry.path, at: placeOnHost(host, entry, { path: entry.path, isFolder: false }) };
+  };
 }
 
 /** The nearest directory of the tree with a flake or hive, or else its root. Null if that flake is a copy of the host's own. */
-function findFolder(tree: ConfigurationTree, entry: ConfigurationFile | undefined): string | null {
+function findFolder(tree: ConfigurationTree, entry: ModuleEntry | undefined): string | null {
   if (entry === undefined) return ".";
   const hasProject = (folder: string): boolean =>
     ["flake.nix", "hive.nix"].some((name) => tree.read(`${folder}/${name}`) !== null);
