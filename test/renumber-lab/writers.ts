@@ -55,13 +55,14 @@ function installScript(tls: string, loopback: string): string {
 cat > /usr/local/lib/writer.py <<'END OF FILE'
 ${readFileSync(new URL("writer.py", import.meta.url), "utf8")}
 END OF FILE
-cat > /etc/systemd/system/writer.service <<'END OF FILE'
+mkdir -p /usr/local/lib/systemd/system/multi-user.target.wants
+cat > /usr/local/lib/systemd/system/writer.service <<'END OF FILE'
 [Service]
 ExecStart=/usr/bin/python3 /usr/local/lib/writer.py ${tls} ${loopback}
 StandardOutput=append:${LOG}
 StandardError=journal
 END OF FILE
-ln -s ../writer.service /etc/systemd/system/multi-user.target.wants/
+ln -s ../writer.service /usr/local/lib/systemd/system/multi-user.target.wants/
 systemctl start writer
 timeout 50 sh -c 'until grep -qs ^acknowledged ${LOG}; do sleep 0.1; done'`;
 }

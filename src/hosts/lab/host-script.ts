@@ -1,3 +1,5 @@
+import { HIDDEN_TOOLS } from "./platforms/index.js";
+
 /**
  * The script that wires, boots, supervises and enters lab hosts: `sh lab-host NUMBER VERB WORDS...`. It is written once to each lab's
  * directory, so that hosts outlive the process that created them. Everything else comes from a host's `settings`.
@@ -161,7 +163,7 @@ enter)
   leader=$(leader) || die 'the host has no power'
   join /console
   exec nsenter --target "$leader" --all \\
-    env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin HOME=/root LANG=C.UTF-8 "TERM=\${TERM:-dumb}" "$@"
+    env -i PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin:${HIDDEN_TOOLS} HOME=/root LANG=C.UTF-8 "TERM=\${TERM:-dumb}" "$@"
   ;;
 # Its network alone, with the files of this machine: where the controller runs.
 operate)

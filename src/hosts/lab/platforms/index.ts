@@ -8,6 +8,7 @@
  */
 
 export { guestPortFiles } from "./guest-ports.js";
+export { HIDDEN_TOOLS } from "./k3s-files.js";
 export { type LabFile, plainFile, programFile } from "./lab-file.js";
 export type { InstallCommand } from "./nixos-files.js";
 export { installSystem } from "./nixos-files.js";

@@ -16,6 +16,8 @@ import { standinText } from "./standin-text.js";
 import { enabledUnit, unitPath } from "./systemd-files.js";
 
 const FOLDER = "/usr/local/lib/k3s-standin";
+/** Where a NixOS host keeps the programs that a stock installation lacks. k3s has them on its PATH, as from its wrapper in nixpkgs. */
+export const HIDDEN_TOOLS = "/usr/local/lib/nixos-standin/bin";
 const MODULES = [
   "agent",
   "certificates",
@@ -51,7 +53,15 @@ export function k3sFiles(
       ? plainFile(unitPath(name), standinUnit(host))
       : plainFile(unitPath(`${name}.d/standin.conf`), lend(program, started)),
     enabledUnit(name, "multi-user.target"),
-    programFile(program, standinText("k3s/k3s")),
+    programFile(program, standinText("k3s/k3s").replace("/usr/bin", isNixos ? HIDDEN_TOOLS : "/usr/bin")),
+    ...(isNixos
+      ? [
+          plainFile(
+            unitPath(`${name}.d/tools.conf`),
+            `[Service]\nEnvironment=PATH=${HIDDEN_TOOLS}:/usr/local/bin:/usr/sbin:/usr/bin\n`,
+          ),
+        ]
+      : []),
     programFile(`${FOLDER}/flannel`, standinText("k3s/flannel")),
     ...MODULES.map((module) => plainFile(`${FOLDER}/${module}.py`, standinText(`k3s/${module}.py`))),
     ...(isNixos ? [] : [plainFile(`${FOLDER}/cluster`, facts)]),
@@ -81,7 +91,7 @@ export function filesReadWith({ host, tree }: PlatformHost, entry: Configuration
 /** Rewrites a `k3s` or `rke2` command to find the stand-in, which is not on the host's PATH. Other commands are unchanged. */
 export function findStandIn(words: readonly [string, ...string[]]): readonly [string, ...string[]] {
   if (!Object.values(DISTRIBUTIONS).some(({ program }) => program === words[0])) return words;
-  return ["sh", "-c", `PATH=$PATH:${FOLDER} && exec "$@"`, "sh", ...words];
+  return ["sh", "-c", `PATH=$PATH:${FOLDER}:${HIDDEN_TOOLS} && exec "$@"`, "sh", ...words];
 }
 
 /** The path at which a unit expects k3s or RKE2; null if it starts something else. */

@@ -17,10 +17,17 @@ export function nixosFiles(host: PlatformHost): readonly LabFile[] {
   return [
     ...modules,
     ...system.files.map((file) => ({ ...file, path: `${LIBRARY}/first/${system.name}/${file.path}` })),
-    programFile(`${LIBRARY}/boot`, standinText("nixos/boot")),
+    ...["boot", "add-units", "install-units", "hide-tools"].map((name) =>
+      programFile(`${LIBRARY}/${name}`, standinText(`nixos/${name}`)),
+    ),
+    plainFile("/etc/NIXOS", ""),
+    plainFile(
+      "/usr/lib/os-release",
+      `ID=nixos\nNAME=NixOS\nPRETTY_NAME="NixOS (stand-in of Pointsman's lab)"\n`,
+    ),
     programFile(`${LIBRARY}/apply-steps`, standinText("apply-steps")),
     programFile("/usr/local/bin/nixos-rebuild", standinText("nixos/nixos-rebuild")),
-    plainFile("/etc/nix/nix.conf", "build-users-group =\n"),
+    plainFile("/etc/nix/nix.conf", "build-users-group =\nsandbox = false\nsubstitute = false\n"),
     plainFile(unitPath("nixos-standin.service"), UNIT),
     enabledUnit("nixos-standin.service", "sysinit.target"),
   ];
@@ -73,6 +80,7 @@ function installScript({ name, files }: NixosSystem): string {
       `echo ${Buffer.from(text, "utf8").toString("base64")} | base64 -d > ${path}`,
       `chmod ${mode.toString(8)} ${path}`,
     ]),
+    `${LIBRARY}/add-units .`,
     `system=$(nix-store --add "$work/${name}")`,
     'nix-store --realise "$system" --add-root /etc/nixos/standin-system >/dev/null',
     'echo "$system"',
