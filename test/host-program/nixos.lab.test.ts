@@ -25,16 +25,29 @@ interface Network {
   readonly gateway: string;
 }
 
+/** Where the stand-in writes the units, which are read-only in /etc. */
+const UNITS = "/run/nixos-standin/units";
 const UNIT = "network-addresses-eth0.service";
 const STATE = "/run/nixos/network/addresses/eth0";
 
-/** Mimics NixOS scripted networking: records its settings in a file and removes them when stopped. */
+/** Mimics NixOS scripted networking: its script records the addresses in a file, and they are removed when it stops. */
 function unitOf({ address, gateway }: Network): string {
   return `[Service]
 Type=oneshot
 RemainAfterExit=yes
-ExecStart=/bin/sh -ec 'ip link set eth0 up; mkdir -p ${STATE.replace(/\/\w+$/, "")}; echo ${address} >>${STATE}; ip addr replace ${address} dev eth0; ip route replace default via ${gateway} proto static'
+ExecStart=/var/lib/start-${address.replace("/", "-")} ${address} ${gateway}
 ExecStop=/bin/sh -c 'while read -r a; do ip addr del $$a dev eth0; done <${STATE}; rm -f ${STATE}'
+`;
+}
+
+function scriptOf({ address }: Network): string {
+  return `#!/bin/sh -e
+state="${STATE}"
+mkdir -p "$(dirname "$state")"
+ip link set eth0 up
+echo "${address}" >> $state
+ip addr replace "$1" dev eth0
+ip route replace default via "$2" proto static
 `;
 }
 
@@ -47,7 +60,7 @@ async function addSystem(path: string, text: string, more = ""): Promise<string>
   const folder = "/tmp/nixos-system-nix-standin";
   const script = `export NIX_REMOTE=
 rm -rf ${folder}; cp -rL /run/booted-system ${folder}; cd ${folder}; chmod -R u+w .
-mkdir -p etc/systemd/system etc/systemd/network; : >network/steps; cat >etc/systemd/${path}
+rm -rf etc; mkdir -p etc/systemd/system etc/systemd/network; : >network/steps; cat >etc/systemd/${path}
 ${more}
 nix-store --add ${folder}`;
   return (await nix.sh(script, text)).trim();
@@ -100,12 +113,13 @@ interface Given {
 
 /** Runs one system on the host, confirms another and rolls it back, disturbing the host each time. */
 async function goThereAndBack({ path, textOf, disturb, boots, broadcast }: Given): Promise<void> {
+  const link = `ln -sfn /etc/static/systemd/${path} ${`/etc/systemd/${path}`.replace("/etc/systemd/system", UNITS)}`;
   const old = await addSystem(path, textOf(OLD));
   const wanted = await addSystem(path, textOf(NEW));
   await nix.sh(`export NIX_REMOTE=; nix-env -p /nix/var/nix/profiles/system --set ${old} 2>&1
 ${old}/bin/switch-to-configuration boot; ln -sfn ${old} /run/current-system
 ln -sfn /run/current-system/etc /etc/static; mkdir -p /etc/systemd/network
-ln -sfn /etc/static/systemd/${path} /etc/systemd/${path}; systemctl daemon-reload
+${link}; systemctl daemon-reload
 ip link set eth0 up; ip addr replace ${OLD.address} brd + dev eth0; ip route replace default via ${OLD.gateway} proto static`);
   await disturb();
   expectIs(await networkOf(), OLD);
@@ -124,7 +138,7 @@ ip link set eth0 up; ip addr replace ${OLD.address} brd + dev eth0; ip route rep
   const comesUp = async (network: Network): Promise<void> => {
     await labReboot(hosts.name, "nix", places);
     // NixOS does this at each boot; its stand-in does not.
-    await nix.sh(`ln -sfn /etc/static/systemd/${path} /etc/systemd/${path}; systemctl daemon-reload`);
+    await nix.sh(`${link}; systemctl daemon-reload`);
     await disturb();
     expectIs(await networkOf(), network);
   };
@@ -151,9 +165,68 @@ function commandsTo(
   ];
 }
 
+describe("The next deployment of a NixOS host", () => {
+  /** The first system, with one more address if that is given. */
+  async function systemWith(address: string | null): Promise<string> {
+    const added = address === null ? "" : `sed -i '/10[.]9[.]0[.]3\\/24/{p;s,,${address},g}' network/steps`;
+    const script = `rm -rf /tmp/system; cp -rL /run/booted-system /tmp/system; cd /tmp/system; chmod -R u+w .
+${added}
+/usr/local/lib/nixos-standin/add-units .; NIX_REMOTE= nix-store --add /tmp/system`;
+    return (await nix.sh(script)).trim();
+  }
+
+  const addresses = async (): Promise<unknown> => (await networkOf()).match(/(?<=inet )\S+/g)?.sort();
+  const deploy = (system: string): Promise<string> =>
+    nix.sh(`ln -sfn ${system} /etc/nixos/standin-system; nixos-rebuild switch 2>&1`);
+
+  it.each([
+    ["keeps the change of a run", "10.9.7.3/24", false],
+    ["replaces it", "10.9.8.3/24", false],
+    ["takes it back", null, false],
+    ["works after a rollback", "10.9.8.3/24", true],
+  ])("%s", async (title, address, isRolledBack) => {
+    const id = `${title.replaceAll(" ", "")}-p1`;
+    const first = (await nix.sh("readlink -f /run/booted-system")).trim();
+    await nix.stage(id, {
+      forward: [["ip", "addr", "add", "10.9.7.3/24", "dev", "eth0"]],
+      revert: [["ip", "addr", "del", "10.9.7.3/24", "dev", "eth0"]],
+      persist: [{ kind: "nixos-system", system: await systemWith("10.9.7.3/24") }],
+    });
+    await must("arm", id, "900");
+    for (const subcommand of ["switch", "confirm", ...(isRolledBack ? ["revert"] : []), "release"])
+      await must(subcommand, id);
+    await deploy(address === null ? first : await systemWith(address));
+    const deployed = await addresses();
+    const left = await nix.sh(`systemctl show --value -p FragmentPath -p DropInPaths ${UNIT}`);
+    await deploy(first);
+    await nix.sh("ip addr del 10.9.7.3/24 dev eth0 || :");
+    expect(deployed).toEqual([OLD.address, ...(address === null ? [] : [address])]);
+    expect(left.trim()).toBe(`/etc/systemd/system/${UNIT}`);
+  });
+});
+
+it("The lab's NixOS has a read-only store and units, and only the tools of a stock installation", async () => {
+  const found =
+    await nix.sh(`for path in /nix/store/x /etc/systemd/system/x /etc/hosts; do touch $path 2>/dev/null && echo $path; done
+for tool in ip nft fping python3 etcdctl; do PATH=/usr/sbin:/usr/bin command -v $tool || :; done`);
+  expect(found).toBe("/usr/sbin/ip\n");
+});
+
 describe("A NixOS host that has not booted its new system yet", () => {
   it("with scripted networking keeps the network that it has when its units start again", async () => {
+    for (const network of [OLD, NEW])
+      await nix.sh(
+        `install /dev/stdin /var/lib/start-${network.address.replace("/", "-")}`,
+        scriptOf(network),
+      );
     const disturb = async (): Promise<void> => {
+      // What the unit would remove is what the host has.
+      const [has, noted = has] = (
+        await nix.sh(`ip -o -4 addr show dev eth0 | awk '{ print $4 }'; cat ${STATE} || :`)
+      )
+        .split(/\s+/)
+        .filter(Boolean);
+      expect(noted).toBe(has);
       await nix.sh(`systemctl restart ${UNIT}`);
       // Activating a different system in the meantime installs that system's units.
       const third = await addSystem(
@@ -162,13 +235,13 @@ describe("A NixOS host that has not booted its new system yet", () => {
       );
       const [running, unit] = (
         await nix.sh(`running=$(readlink -f /run/current-system); echo $running
-ln -sfn ${third} /run/current-system; systemctl daemon-reload; systemctl cat ${UNIT} | tr -d '\\n'; echo
-ln -sfn $running /run/current-system; systemctl daemon-reload`)
+mv -T /run/current-system /run/kept; ln -s ${third} /run/current-system; systemctl daemon-reload; systemctl cat ${UNIT} | tr -d '\\n'; echo
+mv -T /run/kept /run/current-system; systemctl daemon-reload`)
       ).split("\n");
       expect({ running, unit }).toEqual({ running, unit: expect.stringContaining("10.9.0.33/24") });
     };
     await goThereAndBack({ path: `system/${UNIT}`, textOf: unitOf, disturb, boots: true, broadcast: [] });
-    await nix.sh(`systemctl stop ${UNIT}; rm /etc/systemd/system/${UNIT}`);
+    await nix.sh(`systemctl stop ${UNIT}; rm ${UNITS}/${UNIT}`);
     await labReboot(hosts.name, "nix", places);
   });
 
@@ -199,7 +272,7 @@ ExecStopPost=ip link del br7
       "printf '[Service]\\nExecStart=true\\n' >etc/systemd/system/bond7-netdev.service",
     );
     await nix.sh(
-      `cat >/etc/systemd/system/br7-netdev.service; systemctl start br7-netdev
+      `cat >${UNITS}/br7-netdev.service; systemctl start br7-netdev
 systemctl stop systemd-networkd.socket systemd-networkd`,
       bridge,
     );

@@ -281,7 +281,7 @@ describe("Before a run", () => {
       "old-system",
       "{ os: nixos }",
       `${system}\n${system}\n`,
-      "ok: Each NixOS host would boot the system that it runs now.",
+      "ok: Each NixOS host would boot the network that it has now.",
     ],
     [
       "old-system",
@@ -294,6 +294,12 @@ describe("Before a run", () => {
       "{ os: nixos }",
       `${system}\n${system}-2\n`,
       `warning: On \`h1\`: the running system is \`${system}-2\`, but a reboot would start \`${system}\`. Run \`nixos-rebuild switch\` on the host first, so that a reboot returns to the running system.`,
+    ],
+    [
+      "old-system",
+      "{ os: nixos }",
+      `${system}\n${system}-2\n${system}-2 ${system}\n`,
+      "ok: Each NixOS host would boot the network that it has now.",
     ],
     ["old-system", "{ os: debian }", "", "skipped: No changed host is a NixOS host."],
     ["interfaces-new", "{ os: proxmox }", "none\n", "ok: No Proxmox host has a pending network change."],

@@ -49,7 +49,7 @@ export const say = {
     `the running system is \`${current}\`, but a reboot would start \`${profile}\`.`,
   notBootedHint:
     "Run `nixos-rebuild switch` on the host first, so that a reboot returns to the running system.",
-  oldSystem: "Each NixOS host would boot the system that it runs now.",
+  oldSystem: "Each NixOS host would boot the network that it has now.",
   staged:
     "/etc/network/interfaces.new exists. Proxmox will replace the interfaces file with it at the next boot.",
   stagedHint: "Apply or revert the pending change in the Proxmox web interface first.",

@@ -2,7 +2,9 @@ import type { PreflightRule } from "./check.js";
 import { askAll, changedHostsThat, failed, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-const SCRIPT = "readlink -f /nix/var/nix/profiles/system; readlink -f /run/current-system";
+/** The last file is that of `lay_system` in host/6-nixos.sh. */
+const SCRIPT =
+  "readlink -f /nix/var/nix/profiles/system; readlink -f /run/current-system; cat /run/systemd/pointsman-system 2>/dev/null";
 
 /** Each NixOS host that changes has a system to go back to, and would boot the one that runs. */
 export const oldSystem: PreflightRule = {
@@ -15,9 +17,11 @@ export const oldSystem: PreflightRule = {
       kind: "is a NixOS host",
       well: say.oldSystem,
       judge: ({ stdout }) => {
-        const [profile = "", current = ""] = stdout.trim().split("\n");
+        const [profile = "", current = "", laid] = stdout.trim().split("\n");
         if (!profile.startsWith("/nix/store/")) return [failed(say.noOldSystem, say.noOldSystemHint)];
         if (!current.startsWith("/nix/store/") || profile === current) return [];
+        // After an earlier run, the host already has the network of the system that it would boot.
+        if (laid === `${current} ${profile}`) return [];
         return [warning(say.notBooted(current, profile), say.notBootedHint)];
       },
     }),
