@@ -86,7 +86,7 @@ async function measure(job: Job, operator: Operator): Promise<void> {
 }
 
 function listRedeployed({ design, nodes }: Site): readonly string[] {
-  return design === OFFICE ? [...nodes, "hv", "router"] : ["nl-pve-01", "nl-pve-02"];
+  return design === OFFICE ? [...nodes, "hv", "router"] : [...nodes, "nl-pve-01", "nl-pve-02"];
 }
 
 function describeHosts({ design }: Site): string {

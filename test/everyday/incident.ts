@@ -1,6 +1,6 @@
-import { cpSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { parseDocument } from "yaml";
+import type { LabFile } from "#hosts/lab/index.js";
 import { ROOT } from "../repository/root.js";
 import type { SiteDesign } from "./site.js";
 
@@ -8,22 +8,32 @@ const EXAMPLE = join(ROOT, "examples/inc-0004");
 
 const NODES = [1, 2, 3, 4].map((number) => `nl-k8s-0${number}`);
 
-/** NixOS, Proxmox VE and OpenWrt. The modules are in the operator's repository, so they are added to the fleet file as `init` asks. */
+/** NixOS, Proxmox VE and OpenWrt. Each node was deployed from a flake in its /etc/nixos. */
 export const INCIDENT: SiteDesign = {
   name: "incident",
   source: () => ({ file: join(EXAMPLE, "pointsman-lab.yaml"), tree: join(EXAMPLE, "before") }),
-  filesOf: () => [],
+  filesOf: (host) => (NODES.includes(host) ? flakeFiles(host) : []),
   units: Object.fromEntries(NODES.map((node) => [node, "k3s"])),
-  discover: async (site) => {
-    await site.sh(`pointsman init ${NODES.join(" ")} nl-pve-01 nl-pve-02 r5c --ssh-config "$SSH_CONFIG"`);
-    const fleet = parseDocument(site.read("pointsman.yaml"));
-    for (const node of NODES) {
-      cpSync(join(EXAMPLE, "before/machines", node), join(site.desk, "machines", node), { recursive: true });
-      const modules = ["networking", "k3s"].map((name) => ({ nixos: `machines/${node}/${name}.nix` }));
-      fleet.setIn(["hosts", node, "configuration"], modules);
-      // The stand-in for NixOS runs on Debian.
-      fleet.setIn(["hosts", node, "os"], "nixos");
-    }
-    site.write("pointsman.yaml", fleet.toString());
+  install: async (site) => {
+    for (const node of NODES) await site.on(node, "nixos-rebuild switch");
   },
+  discover: (site) =>
+    site.sh(`pointsman init ${NODES.join(" ")} nl-pve-01 nl-pve-02 r5c --ssh-config "$SSH_CONFIG"`),
 };
+
+function flakeFiles(host: string): readonly LabFile[] {
+  const platform = `${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux`;
+  const nixpkgs = readFileSync(join(ROOT, "test/incident-lab/nixpkgs/flake.nix"), "utf8");
+  const flake = `{
+  inputs.nixpkgs.url = "path:/opt/nixpkgs";
+  outputs = { nixpkgs, ... }: {
+    nixosConfigurations.${host} = nixpkgs.lib.nixosSystem { modules = [ ./networking.nix ./k3s.nix ]; };
+  };
+}
+`;
+  return Object.entries({
+    "/opt/nixpkgs/flake.nix": nixpkgs.replace("@PLATFORM@", platform),
+    "/etc/nixos/flake.nix": flake,
+    "/usr/local/lib/nixos-standin/order": "units\n",
+  }).map(([path, text]) => ({ path, mode: 0o644, text }));
+}

@@ -14,9 +14,6 @@ export interface Job {
 /** Waits for nobody, and skips the two minutes of log watching. */
 export const APPLY = "pointsman apply plan.json --yes --log-watch 0";
 
-/** `lab build` stands in for the evaluation of NixOS. */
-const SYSTEMS = `$(pointsman lab build "$LAB" --fleet pointsman.yaml --from ../edited)`;
-
 /** A user of Pointsman during one job. */
 export class Operator {
   readonly site: Site;
@@ -48,9 +45,7 @@ export class Operator {
   /** Plans and applies a change file. */
   async change(entries: readonly string[], planOptions = "", applyOptions = ""): Promise<string> {
     await this.plan(entries, planOptions);
-    if (!this.site.read("pointsman.yaml").includes("nixos:")) return this.apply(applyOptions);
-    await this.site.sh("rm -rf ../edited && pointsman edit --change change.yaml -o ../edited >/dev/null");
-    return this.apply(`${applyOptions} ${SYSTEMS}`);
+    return this.apply(applyOptions);
   }
 
   /** Edits a file of the checkout. */

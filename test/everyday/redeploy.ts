@@ -2,7 +2,8 @@ import { expect } from "vitest";
 import type { Site } from "./site.js";
 
 /** What the host's own tool does to load its files. Other hosts do nothing. */
-const DEPLOY = `if ls /etc/netplan/*.yaml >/dev/null 2>&1; then netplan apply
+const DEPLOY = `if [ -e /etc/NIXOS ]; then nixos-rebuild switch
+elif ls /etc/netplan/*.yaml >/dev/null 2>&1; then netplan apply
 elif command -v ifreload >/dev/null && ifquery --list -a | grep -qvx lo; then ifreload -a
 fi`;
 

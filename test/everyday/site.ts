@@ -32,6 +32,8 @@ export interface SiteDesign {
   readonly proxyMode?: ProxyMode;
   /** The directory of a site that outlives this process, so that the next one finds it up. */
   readonly keptIn?: string | undefined;
+  /** What is done on the booted hosts before anyone uses them. */
+  readonly install?: (site: Site) => Promise<unknown>;
   /** What the operator does in an empty directory. */
   readonly discover: (site: Site) => Promise<unknown>;
 }
@@ -94,6 +96,7 @@ export class Site {
     );
     await labUp({ ...lab.value, hosts }, this.#places);
     await Promise.all(Object.entries(units).map(([node, unit]) => this.on(node, startUnit(unit))));
+    await this.design.install?.(this);
   }
 
   /** Empties the operator's directory, runs `init` there, and commits the result. */
@@ -120,6 +123,8 @@ export class Site {
   async attempt(host: string, script: string): Promise<Run> {
     const env = {
       ...{ PATH: `${join(ROOT, "bin")}:${process.env["PATH"]}`, HOME: this.#folder, ...this.#labs },
+      // No test may reach for a binary cache.
+      NIX_CONFIG: "substitute = false",
       ...{ LAB: this.#lab, SSH_CONFIG: this.sshConfig, KNOWN_HOSTS: join(this.sshConfig, "../known_hosts") },
     };
     const words = labWords(this.#lab, host, ["sh", "-c", script], this.#places);
