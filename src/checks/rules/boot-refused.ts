@@ -1,9 +1,11 @@
+import { formatPrefix } from "#model/ip/index.js";
 import {
   type BootRefusal,
   hostOf,
   isGatewayNotOnlink,
   isSecondDefault,
   refusalsOf,
+  refusedRoute,
 } from "../facts/refusals.js";
 import {
   type CheckInput,
@@ -42,7 +44,10 @@ function describe(input: CheckInput, refusal: BootRefusal): Found {
     onRefusal === "stop-unit"
       ? `the rest of \`${unit}\` is skipped too`
       : `the rest of \`${unit}\` still runs`;
-  return { ...found, evidence: [...found.evidence, rest] };
+  // The message of a skipped route has a line number, which an edit may shift.
+  const skipped = refusal.kind === "skipped-step" ? refusedRoute(refusal) : null;
+  const parts = skipped && { parts: [`${at.host.id} ${formatPrefix(skipped.destination)}`] };
+  return { ...found, ...parts, evidence: [...found.evidence, rest] };
 }
 
 function severityOf({ kind, issue }: BootRefusal): FindingSeverity {

@@ -36,3 +36,36 @@ it.each([10, 66])("A fault is new if it spreads, but not if it stays or shrinks,
   expect(spread(count, count, count)).toEqual([]);
   expect(spread(count, count, 1)).not.toContain("black-hole");
 });
+
+/** The codes of the new errors of a change between two lists of routes, each as its network's second byte and its gateway. */
+function reroute(...sides: readonly (readonly (readonly [number, string])[])[]): readonly unknown[] {
+  const [before = "", after = ""] = sides.map((routes, side) => {
+    const items = routes.map(
+      ([byte, via]) => `{ address = "10.${byte}.0.0"; prefixLength = 16; via = "${via}"; }`,
+    );
+    return `{${"\n".repeat(side)} networking.interfaces.e0.ipv4 = {
+      addresses = [ { address = "10.0.0.5"; prefixLength = 24; } ];
+      routes = [\n${items.join("\n")} ]; }; }`;
+  });
+  const fleet = `version: 1
+name: t
+hosts: { h: { os: nixos, configuration: [{ nixos: h.nix }] } }
+segments: { lan: { ports: [{ host: h, link: e0 }] } }
+`;
+  return withFiles({ "pointsman.yaml": fleet, "before/h.nix": before, "after/h.nix": after }, (folder) => {
+    const file = join(folder, "pointsman.yaml");
+    const open = (tree: string) =>
+      need(openNetwork({ kind: "fleet", file, tree: join(folder, tree), nix: "never" }));
+    return checkChange(open("before"), open("after")).newErrors.map(({ code }) => code);
+  });
+}
+
+it("A new route that the boot would skip is an error, unlike an old one, or one before the line that fails", () => {
+  const [failing, added] = [
+    [20, "10.9.9.9"],
+    [30, "10.0.0.1"],
+  ] as const;
+  expect(reroute([failing], [failing, added])).toEqual(["boot/skipped-step"]);
+  expect(reroute([failing, added], [failing, added])).toEqual([]);
+  expect(reroute([failing], [added, failing])).toEqual([]);
+});

@@ -28,15 +28,21 @@ export function checkChange(before: Network, after: Network, identity = byWords)
   const newFindings = findings.filter(
     (finding) => !known.has(identity(finding)) && !partsOf(finding)?.every((part) => faulty.has(part)),
   );
+  const errors = newFindings.filter(
+    ({ severity, rule }) =>
+      severity === "error" && !(rule === "dhcp-range-over-static" && keepsLeases(before, after)),
+  );
   return {
     findings,
     newFindings,
-    newErrors: newFindings.filter(
-      ({ severity, rule }) =>
-        severity === "error" && !(rule === "dhcp-range-over-static" && keepsLeases(before, after)),
-    ),
+    newErrors: errors.length > 0 ? errors : newFindings.filter(isSkippedRoute),
     measured: now.filter(isOfMeasurement),
   };
+}
+
+/** A route after a line that already fails is only a warning. But a change that adds one would not do what it says. */
+function isSkippedRoute({ code, parts }: Finding): boolean {
+  return code === "boot/skipped-step" && parts !== undefined;
 }
 
 /** Whether static addresses are in a DHCP range only because they were leased. They are safe until the leases expire, so that is no refusal. */
