@@ -1,5 +1,5 @@
 import { findRisks } from "#edit/harm/index.js";
-import { findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
+import { findInputCaveats, findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import {
   describeLosses,
@@ -18,7 +18,6 @@ import {
   findStepCaveats,
   findUnknownRules,
 } from "#plan/review/index.js";
-import { findInputCaveats } from "./flake-inputs.js";
 import { findUnwrittenFiles } from "./loose-files.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
