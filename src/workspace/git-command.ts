@@ -18,12 +18,23 @@ export interface GitAnswer {
  * Runs git in a directory without a shell; it never prompts for a password, fetches nothing and takes no lock. Throws an `InputError`
  * if git is not installed or does not finish.
  */
-export function askGit(folder: string, args: readonly string[], input = ""): GitAnswer {
+export function askGit(
+  folder: string,
+  args: readonly string[],
+  input = "",
+  environment: NodeJS.ProcessEnv = {},
+): GitAnswer {
   const done = runProcessSync(["git", "-C", folder, ...args], {
     input,
     timeoutMs: TIMEOUT_MS,
     maxBuffer: MAX_OUTPUT,
-    environment: { LC_ALL: "C", GIT_OPTIONAL_LOCKS: "0", GIT_TERMINAL_PROMPT: "0", GIT_NO_LAZY_FETCH: "1" },
+    environment: {
+      LC_ALL: "C",
+      GIT_OPTIONAL_LOCKS: "0",
+      GIT_TERMINAL_PROMPT: "0",
+      GIT_NO_LAZY_FETCH: "1",
+      ...environment,
+    },
   });
   if (done.error !== undefined) {
     if (done.error.code === "ENOENT") throw new InputError(say.noGit(), done.error);

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { type CommandWords, err, hostId, sha256Of } from "#model/index.js";
 import { standInFor } from "../../../../test/run/scratch-run.js";
 import { buildSystems } from "./build-systems.js";
@@ -185,4 +185,17 @@ it("The copy for a change file keeps relative links", async () => {
     "net",
   ]);
   expect(await build({ to: join(folder, "gone") })).toContain("director");
+});
+
+it("Making the copy leaves alone a repository that the environment names", async () => {
+  write("net/change.yaml", CHANGE);
+  write("private.key", "");
+  write(".gitignore", "*.key\n");
+  git("init", "--quiet");
+  git("add", "flake.nix", "net");
+  vi.stubEnv("GIT_DIR", join(folder, ".git"));
+  vi.stubEnv("GIT_WORK_TREE", folder);
+  const built = build({ from: join(folder, "net"), to: join(folder, "net/change.yaml") });
+  expect(await built.finally(() => vi.unstubAllEnvs())).toContain(NEW.trim());
+  expect(execFileSync("git", ["-C", folder, "ls-files"], { encoding: "utf8" })).not.toContain("private.key");
 });

@@ -3,9 +3,12 @@ import { basename, dirname, join, relative } from "node:path";
 import { InputError } from "#model/index.js";
 import { askGit, say as sayOfInput } from "#workspace/index.js";
 
+/** With these variables, as in a hook, a command that is meant for the copy would change the operator's repository. */
+const BY_DIRECTORY = { GIT_DIR: undefined, GIT_WORK_TREE: undefined, GIT_INDEX_FILE: undefined };
+
 /** Runs git, and returns what it printed. Throws if it fails. */
 export function git(folder: string, ...words: readonly string[]): string {
-  const answer = askGit(folder, words);
+  const answer = askGit(folder, words, "", BY_DIRECTORY);
   if (!answer.isDone) throw new InputError(sayOfInput.gitFailed(folder, answer.complaint));
   return answer.output.toString("utf8").replace(/\n$/, "");
 }
