@@ -39,7 +39,7 @@ export interface SearchRequest {
   /** The preferred names of hosts, by SSH destination. */
   readonly names?: ReadonlyMap<string, string> | undefined;
   readonly known: OpenFleetFile["known"];
-  /** Whether a neighbour is a router whose export the fleet file refers to. Such a router is neither queried nor described. */
+  /** Whether a neighbour is a device or an exported router that the operator has listed. It is neither queried nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
   /** Looks for the operator's own config files. Called once, when the hosts are known. */
   readonly findOwnHosts: (hasNixos: boolean) => OwnHosts;
@@ -99,7 +99,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   const machines = await withPins(logins, await withTraffic(logins, search.machines));
   const crossings = await findCrossings(logins, machines, strangers);
   return {
-    ...nameAll(request, machines, withDeviceRoutes(strangers, machines, crossings)),
+    ...nameAll(request, machines, withDeviceRoutes(strangers, machines, crossings, request.known)),
     silent: namesOf(seeds, silent),
   };
 }

@@ -35,7 +35,7 @@ function described(
     isAnswered: !isLost(formatIp(one.from)),
   }));
   const context = { known: readKnownFleet({}), isMember: false, guests: findGuestTags([]) };
-  return withDeviceRoutes(strangers, hosts, crossings).map(
+  return withDeviceRoutes(strangers, hosts, crossings, context.known).map(
     (one) => describeDevice({ ...one, id: hostId("device"), why: "" }, context)["device"],
   );
 }
@@ -102,5 +102,15 @@ describe("A gateway without a login", () => {
       { links: { lan: ["10.0.0.1/24"], lan2: ["10.0.5.1/24"] } },
     ]);
     expect(described(hosts, gateways, () => true)).toHaveLength(2);
+  });
+
+  it("stays apart from a gateway that the fleet file has as another device", () => {
+    const hosts = [WEB, host(["10.0.5.7/24"], ["default via 10.0.5.1"])];
+    const gateways = [GATEWAY, stranger("10.0.5.1", true)];
+    const known = readKnownFleet({
+      hosts: Object.fromEntries(gateways.map((one, index) => [`gw${index}`, { macs: { lan: one.mac } }])),
+    });
+    const crossings = [{ from: ip("10.0.0.11"), to: ip("10.0.5.7"), isAnswered: true }];
+    expect(withDeviceRoutes(gateways, hosts, crossings, known)).toHaveLength(2);
   });
 });

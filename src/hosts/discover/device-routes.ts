@@ -3,22 +3,24 @@ import { contains, DEFAULT_PREFIX, formatPrefix, type Ip, isIPv6, type Prefix } 
 import { inBothFamilies } from "./both-families.js";
 import { type Crossing, routeTo, subnetOf, wiredAddresses } from "./crossings.js";
 import type { Seen, Stranger } from "./find-neighbours.js";
+import type { KnownFleet } from "./fleet-file/known-fleet.js";
 import type { DeviceRoute } from "./found.js";
 
 /**
  * Adds to the devices what the traffic of the hosts shows of their routes. Gateways between which traffic passes become one router,
- * since nothing is known of what lies between them.
+ * since nothing is known of what lies between them, unless the fleet file lists them apart.
  */
 export function withDeviceRoutes<T extends Stranger>(
   strangers: readonly T[],
   hosts: readonly Seen[],
   crossings: readonly Crossing[],
+  known: KnownFleet,
 ): readonly T[] {
   const site = new Site(hosts);
   const answered = crossings.filter(({ isAnswered }) => isAnswered);
   let devices = strangers;
   for (const { from, to } of answered)
-    devices = joinGateways(devices, site.hopOf(from, to), site.hopOf(to, from));
+    devices = joinGateways(devices, site.hopOf(from, to), site.hopOf(to, from), known);
   return devices.map((device) => {
     const beyond = findBeyond(device, site);
     const all = [
@@ -104,10 +106,13 @@ function joinGateways<T extends Stranger>(
   devices: readonly T[],
   there: Ip | null,
   back: Ip | null,
+  known: KnownFleet,
 ): readonly T[] {
   const [first, second] = devices.filter((one) => has(one, there) || has(one, back));
   if (first === undefined || second === undefined || second.addresses.some(({ ip }) => isNear(first, ip)))
     return devices;
+  const listed = known.hosts.filter(({ macs }) => macs.includes(first.mac) || macs.includes(second.mac));
+  if (listed.length > 1) return devices;
   const added = second.addresses.map((one) => ({ mac: second.mac, ...one }));
   const subnets = [...(first.subnets ?? []), ...(second.subnets ?? [])];
   const joined: T = {
