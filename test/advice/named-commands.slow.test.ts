@@ -1,33 +1,14 @@
-import { readFileSync } from "node:fs";
-import { join } from "node:path";
 import type { Command } from "commander";
-import ts from "typescript";
 import { describe, expect, it } from "vitest";
 import type { CommandContext } from "#output/terminal/index.js";
 import { buildProgram } from "../../src/commands/cli/program.js";
 import { runHere } from "../cli/in-process.js";
 import { ROOT } from "../repository/root.js";
-import { filesBelow, shippedFiles } from "../repository/sources.js";
-
-/** A string of the program. `VALUE` stands for each part that is filled in later. */
-interface Text {
-  readonly path: string;
-  readonly text: string;
-}
+import { listProgramTexts, type ProgramText } from "./program-texts.js";
 
 const PROGRAM = buildProgram({ version: "0" } as CommandContext, process);
 
-const TEXTS: readonly Text[] = [
-  ...shippedFiles()
-    .filter((path) => !path.includes("/released-"))
-    .flatMap((path) => listStrings(read(path)).map((text) => ({ path, text }))),
-  ...filesBelow("host")
-    .filter((path) => path.endsWith(".sh"))
-    .map((path) => ({
-      path,
-      text: (read(path).match(/\\`pointsman [^`]*`/g) ?? []).join(" ").replaceAll("\\", ""),
-    })),
-];
+const TEXTS = listProgramTexts();
 
 /** The commands that print the messages of a directory. The first match counts; `src/commands/NAME` is printed by NAME. */
 const PRINTED_BY: readonly (readonly [RegExp, readonly string[]])[] = [
@@ -38,27 +19,6 @@ const PRINTED_BY: readonly (readonly [RegExp, readonly string[]])[] = [
   [/^src\/apply\/engine\//, ["apply", "resume", "rollback"]],
   [/^src\/apply\//, ["apply"]],
 ];
-
-function read(path: string): string {
-  return readFileSync(join(ROOT, path), "utf8");
-}
-
-function listStrings(source: string): readonly string[] {
-  if (!/pointsman |`--/.test(source)) return [];
-  const found: string[] = [];
-  const visit = (node: ts.Node): void => {
-    if (ts.isStringLiteralLike(node)) found.push(node.text);
-    if (ts.isTemplateExpression(node))
-      found.push(
-        [node.head, ...node.templateSpans.map(({ literal }) => literal)]
-          .map(({ text }) => text)
-          .join("VALUE"),
-      );
-    ts.forEachChild(node, visit);
-  };
-  visit(ts.createSourceFile("x.ts", source, ts.ScriptTarget.ES2023));
-  return found;
-}
 
 /** The words after `pointsman`, in backticks or at the start of an example or of a `Next:` line. */
 function listCommandLines(text: string): readonly (readonly string[])[] {
@@ -100,7 +60,7 @@ function listCommands(parent: Command): readonly Command[] {
 }
 
 /** The options that a text names without a command, and that a command which prints it does not have. */
-function findStrayOptions({ path, text }: Text): readonly string[] {
+function findStrayOptions({ path, text }: ProgramText): readonly string[] {
   const own = findCommand([path.split("/")[2] ?? ""]);
   const listed = PRINTED_BY.find(([pattern]) => pattern.test(path))?.[1].map((name) => findCommand([name]));
   const printers = listed ?? (path.startsWith("src/commands/") && own !== PROGRAM ? [own] : []);
@@ -140,6 +100,10 @@ describe("Advice", () => {
     );
     expect(pages).toContain("change");
     for (const page of new Set(pages)) expect((await runHere(ROOT, ["docs", page])).code, page).toBe(0);
+  });
+
+  it("leads from a mistyped page to the right one", async () => {
+    expect((await runHere(ROOT, ["docs", "vlan"])).stderr).toContain("Did you mean `vlans`?");
   });
 
   it.each([

@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { basename } from "node:path";
 import { packagePath } from "#disk/index.js";
-import { err, type Failure, failure, ok, type Result, TOPICS } from "#model/index.js";
+import { err, type Failure, failure, nearestNames, ok, type Result, TOPICS } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 
 /** A page of the manual, or one of its sections. */
@@ -23,7 +23,9 @@ export function readManual(topic = "README", section?: string): Result<ManualExc
     pages.find((each) => each === topic || each === `${topic}/README`) ??
     pages.find((each) => basename(each) === topic);
   if (page === undefined) {
-    const hint = "`pointsman docs` prints the contents. For options, run `pointsman COMMAND --help`.";
+    const names = [...pages.map((each) => basename(each)), ...TOPICS];
+    const near = names.find((name) => name.startsWith(topic)) ?? nearestNames(topic, names)[0];
+    const hint = `${near === undefined ? "" : `Did you mean \`${near}\`? `}\`pointsman docs\` prints the contents. For options, run \`pointsman COMMAND --help\`.`;
     return err(failure("usage", `The manual has no topic \`${topic}\`.`, { hint }));
   }
   const blocks = readFileSync(packagePath(`docs/${page}.md`), "utf8").match(BLOCK) ?? [];

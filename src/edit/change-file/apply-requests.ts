@@ -1,5 +1,5 @@
 import type { Wish } from "#formats/change/index.js";
-import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
+import { contains, formatIp, formatPrefix, isIPv6, prefix } from "#model/ip/index.js";
 import { useNic } from "./apply-links.js";
 import { applyMtu } from "./apply-mtu.js";
 import { applyNetwork } from "./apply-network.js";
@@ -94,7 +94,9 @@ function addAddress(granting: Granting, { address, source }: Extract<Wish, { kin
   if (aim === undefined) return;
   if (aims.length > 1) {
     const hosts = aims.map(({ host }) => host.id);
-    issues.push(mistake.oneHost(source, text, hosts));
+    const network = prefix(address.address, address.length);
+    const isNew = !aims.some(({ addresses }) => addresses.some(({ ip }) => contains(network, ip)));
+    issues.push(mistake.oneHost(source, text, hosts, isNew ? formatPrefix(network) : null));
     return;
   }
   const { address: ip, length } = address;

@@ -75,10 +75,16 @@ export const mistake = {
     message: `The route to remove matches ${candidates.length} routes on \`${host}\`: ${listed(candidates)}.`,
     hint: "Add `via GATEWAY`, `dev INTERFACE` or `metric NUMBER` to select one.",
   })),
-  oneHost: error("address-for-several", (address: string, hosts: readonly string[]) => ({
-    message: `Cannot assign \`${address}\` to ${hosts.length} hosts: ${listed(hosts)}.`,
-    hint: "Write a separate entry for each host.",
-  })),
+  oneHost: error(
+    "address-for-several",
+    (address: string, hosts: readonly string[], network: string | null) => ({
+      message: `Cannot assign \`${address}\` to ${hosts.length} hosts: ${listed(hosts)}.`,
+      hint:
+        network === null
+          ? "Write a separate entry for each host."
+          : `To give each host an address in that network, write \`link: INTERFACE\` and \`network: ${network}\`. Or write a separate entry for each host.`,
+    }),
+  ),
   twoLengths: error("contradiction", (host: HostId, address: string) => ({
     message: `\`${host}\` already has \`${address}\`, and an IPv6 address can have only one prefix length.`,
     hint: "Change the length with `prefix:`.",

@@ -4,10 +4,22 @@ import {
   type PathStep,
   parseChecked,
   parseNetwork,
+  showKeys,
   sourceAt,
 } from "#formats/document/index.js";
 import { type HostRole, type Issue, linkName, type Source } from "#model/index.js";
-import { familyOf, IPV4, IPV6, type Ip, parseIp, parseIpCidr, parseIpPrefix } from "#model/ip/index.js";
+import {
+  familyOf,
+  formatPrefix,
+  IPV4,
+  IPV6,
+  type Ip,
+  type Prefix,
+  parseIp,
+  parseIpCidr,
+  parseIpPrefix,
+  prefix,
+} from "#model/ip/index.js";
 import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
 import { checkFamilies, checkUnicast, checkWish } from "./check-families.js";
 import { convertLinks } from "./convert-links.js";
@@ -83,7 +95,11 @@ function convertBackend({ document, issues, keyAt, valueAt }: Entry): readonly C
     return [];
   }
   for (const key of Object.keys(others)) {
-    issues.push(say.misplaced(keyAt(key), key, "`flannelBackend`"));
+    issues.push(
+      key === "hosts" && cluster === undefined
+        ? say.hostsForCluster(keyAt(key), "flannelBackend")
+        : say.misplaced(keyAt(key), key, "`flannelBackend`"),
+    );
   }
   if (cluster === undefined) issues.push(say.missingInEntry(keyAt(), "cluster"));
   if (flannelBackend === undefined) issues.push(say.missingInEntry(keyAt(), "flannelBackend"));
@@ -97,7 +113,11 @@ function convertBackend({ document, issues, keyAt, valueAt }: Entry): readonly C
 function convertVip({ document, issues, keyAt, valueAt }: Entry): readonly ChangeEntry[] {
   const { cluster, vip, vipHolder: holder = "keepalived", ...others } = document;
   for (const key of Object.keys(others)) {
-    issues.push(say.misplaced(keyAt(key), key, "`vip`"));
+    issues.push(
+      key === "hosts" && cluster === undefined
+        ? say.hostsForCluster(keyAt(key), "vip")
+        : say.misplaced(keyAt(key), key, "`vip`"),
+    );
   }
   if (cluster === undefined) issues.push(say.missingInEntry(keyAt(), "cluster"));
   if (vip === undefined) issues.push(say.missingInEntry(keyAt(), "vip"));
@@ -190,8 +210,16 @@ function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly 
   if (from === null || to === null) return [];
   const source = keyAt("renumber");
   if (from.length !== to.length && familyOf(from.address) === familyOf(to.address))
-    issues.push(say.unequalNetworks(source, renumber.from, renumber.to));
+    issues.push(say.unequalNetworks(source, renumber.from, renumber.to, showWidening(from, to)));
   return [{ kind: "renumber", from, to, source }];
+}
+
+/** The keys that move hosts into a larger network; null if it is smaller, since their host numbers may not fit. */
+function showWidening(from: Prefix, to: Prefix): string | null {
+  if (to.length > from.length) return null;
+  const ends = { from: formatPrefix(from), to: formatPrefix({ ...to, length: from.length }) };
+  const isSame = prefix(from.address, to.length).address === to.address;
+  return showKeys({ ...(isSame ? { within: ends.from } : { renumber: ends }), prefix: to.length });
 }
 
 function convertNetwork({ document: { network, vlan, moveTo, renumber }, keyAt }: Entry): readonly Wish[] {

@@ -43,10 +43,10 @@ export const EXAMPLES = {
   segment: "lan",
   within: "10.0.0.0/24",
   renumber: "{ from: 10.0.0.0/24, to: 10.1.0.0/24 }",
-  vlan: "{ id: 20, move: true }",
+  vlan: "{ id: 20 }",
   id: "20",
   bond: "{ name: bond0, ports: [eno1, eno2], mode: active-backup }",
-  bridge: "{ name: vmbr0, vlanAware: true }",
+  bridge: "{ name: vmbr0, ports: [eno1], vlanAware: true }",
   ports: "[eno1, eno2]",
   vlans: "[10, 20-29]",
   remove: "vmbr0.30",
@@ -120,6 +120,10 @@ export const say = {
   misplaced: error("misplaced-key", (key: string, other: string) => ({
     message: `\`${key}\` cannot be combined with ${other}.`,
     hint: key === "hosts" ? "Remove `hosts` from this entry." : "Move it to a separate entry.",
+  })),
+  hostsForCluster: error("misplaced-key", (key: string) => ({
+    message: `\`hosts\` cannot be combined with \`${key}\`, which changes a whole cluster.`,
+    hint: "Write `cluster: CLUSTER` instead.",
   })),
   incompleteFile: error("wrong-value", () => ({
     message: "A file needs either `from` and `to`, or `remove` alone.",
@@ -203,7 +207,7 @@ export const say = {
   })),
   nextToRoute: error("wrong-value", (key: string, gateway: string, route: string) => ({
     message: `\`${key}\` next to \`routes\` is ambiguous.`,
-    hint: `For the default gateway, write ${gateway}. For a route, write ${route}.`,
+    hint: `For a route, ${route}. For the default gateway, write ${gateway}, and give each route its own \`via\`.`,
   })),
   lengthNextTo: error("wrong-value", (key: string, other: string, prefix: string) => ({
     message: `\`${key}\` next to \`${other}\` is ambiguous.`,
@@ -217,9 +221,9 @@ export const say = {
     message: `Expected one of the roles ${choiceList(known)}, found ${showValue(role)}.`,
     hint: didYouMean(role, known, "Use a role from the fleet file, or list the hosts by name."),
   })),
-  unequalNetworks: error("unequal-networks", (from: string, to: string) => ({
+  unequalNetworks: error("unequal-networks", (from: string, to: string, instead: string | null) => ({
     message: `Cannot renumber \`${from}\` to \`${to}\`: the prefix lengths differ.`,
-    hint: "Use the same length for both, so that each host keeps its host number. To change the length too, add `prefix:`.",
+    hint: `Use the same length for both, so that each host keeps its host number. To change the length too, ${instead === null ? "add `prefix:`" : `write ${instead}`}.`,
   })),
   mixedFamilies: error("mixed-families", (ipv4: string, ipv6: string) => ({
     message: `Cannot combine the IPv4 address \`${ipv4}\` with the IPv6 address \`${ipv6}\`.`,

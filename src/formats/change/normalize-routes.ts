@@ -178,7 +178,7 @@ function findMissingHop({ node, text }: WrittenRoute, entry: YamlMap): readonly 
     say.ambiguous(
       node.source,
       `The route ${showValue(text)} without \`via\``,
-      `Put the next hop in the route: ${line}.`,
+      `Put the next hop in the route: ${line}.${gateway === "" ? "" : " Remove `gateway`, unless the default gateway is to change too."}`,
     ),
   ];
 }

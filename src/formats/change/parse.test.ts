@@ -199,7 +199,7 @@ describe("parseChange: invalid files", () => {
     ],
     [
       "- { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/16 } }",
-      "c.yaml:3:17 Cannot renumber `10.0.0.0/24` to `10.1.0.0/16`: the prefix lengths differ. Use the same length for both, so that each host keeps its host number. To change the length too, add `prefix:`.",
+      "c.yaml:3:17 Cannot renumber `10.0.0.0/24` to `10.1.0.0/16`: the prefix lengths differ. Use the same length for both, so that each host keeps its host number. To change the length too, write `renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }` and `prefix: 16`.",
     ],
     [
       "- { hosts: all, routes: { add: [10.0.0.0/8 over 10.0.0.1] } }",

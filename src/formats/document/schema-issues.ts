@@ -109,8 +109,15 @@ function wrongValue(place: Place, path: readonly PathStep[], expected: string): 
   return place.say.wrongValue(sourceAt(place.tree, path), expected, value, hint);
 }
 
-function exampleAt({ examples, schema }: Place, path: readonly PathStep[]): string {
-  const key = path.findLast((step) => Object.hasOwn(examples, step));
+function exampleAt({ examples, schema, tree }: Place, path: readonly PathStep[]): string {
+  // In a short form such as `vlan: 20`, the inner key is not written, and has the position of its value.
+  const isShort = (upTo: readonly PathStep[]): boolean => {
+    const [outer, inner] = [nodeAt(tree, upTo.slice(0, -1)), nodeAt(tree, upTo)];
+    return outer?.kind === "map" && outer.source === inner?.source;
+  };
+  const key = path.findLast(
+    (step, index) => Object.hasOwn(examples, step) && !isShort(path.slice(0, index + 1)),
+  );
   const keys = key === undefined ? requiredKeys(schema) : [key];
   return quotedAnd(keys.map((each) => `${each}: ${examples[each]}`));
 }
