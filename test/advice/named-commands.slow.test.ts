@@ -1,7 +1,7 @@
 import type { Command } from "commander";
 import { describe, expect, it } from "vitest";
+import { buildProgram } from "#commands/cli/index.js";
 import type { CommandContext } from "#output/terminal/index.js";
-import { buildProgram } from "../../src/commands/cli/program.js";
 import { runHere } from "../cli/in-process.js";
 import { ROOT } from "../repository/root.js";
 import { listProgramTexts, type ProgramText } from "./program-texts.js";

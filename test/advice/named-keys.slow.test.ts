@@ -1,27 +1,25 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { parse } from "yaml";
 import { z } from "zod";
 import { parseChange } from "#formats/change/index.js";
-import { changeSchema } from "../../src/formats/change/schema.js";
-import { fleetSchema } from "../../src/formats/fleet/schema.js";
+import { ROOT } from "../repository/root.js";
 import { listProgramTexts } from "./program-texts.js";
 
 /** The schemas of each key of a change file or a fleet file, wherever it stands. */
 const SCHEMAS = new Map<string, z.core.$ZodType[]>();
 
-function gather(schema: z.core.$ZodType): void {
-  if (schema instanceof z.ZodOptional) gather(schema.unwrap());
-  if (schema instanceof z.ZodUnion) schema.options.forEach(gather);
-  if (schema instanceof z.ZodArray) gather(schema.element);
-  if (schema instanceof z.ZodRecord) gather(schema.valueType);
-  if (!(schema instanceof z.ZodObject)) return;
-  for (const [key, inner] of Object.entries(schema.shape)) {
-    SCHEMAS.set(key, [...(SCHEMAS.get(key) ?? []), inner]);
-    gather(inner);
-  }
+function gather(part: unknown): void {
+  if (typeof part !== "object" || part === null) return;
+  const { properties = {} } = part as { properties?: Record<string, z.core.JSONSchema.JSONSchema> };
+  for (const [key, schema] of Object.entries(properties))
+    SCHEMAS.set(key, [...(SCHEMAS.get(key) ?? []), z.fromJSONSchema(schema)]);
+  Object.values(part).forEach(gather);
 }
-gather(changeSchema);
-gather(fleetSchema);
+
+for (const name of ["change", "pointsman"])
+  gather(JSON.parse(readFileSync(join(ROOT, "schemas", `${name}.schema.json`), "utf8")));
 
 /** These directories advise on the files of other software. */
 const OF_OTHER_FILES = /^src\/formats\/(?!change|fleet)/;

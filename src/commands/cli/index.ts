@@ -6,4 +6,5 @@
  * Law: only the result goes to standard output; everything else goes to standard error.
  */
 
+export { buildProgram } from "./program.js";
 export { runCommandLine } from "./run-command-line.js";
