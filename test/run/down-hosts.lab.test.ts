@@ -166,8 +166,10 @@ describe("A host that is switched off", () => {
     await succeed(...APPLY);
     commit();
     await labStart(LAB, "h2");
-    expect(await succeed("plan", "--refresh", "-o", "plan.json", ...REACH)).toContain(
-      "An earlier run left out h2",
+    // A measurement is not lost when the hosts are read again.
+    await succeed("plan", "--measure", ...REACH);
+    expect(await succeed("plan", "--refresh", "-o", "plan.json", ...REACH)).toMatch(
+      /Saved the measurement .* An earlier run left out h2/,
     );
     await succeed(...APPLY);
     expect(await hasRoute("h2", "10.53.0.0/24")).toBe(true);

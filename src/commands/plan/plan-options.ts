@@ -6,6 +6,7 @@ import type { PlanRequest } from "./plan-request.js";
 /** The options that `plan` and `apply` share when they make a plan. */
 export interface PlanOptions extends ChangeOptions, ReachOptions {
   readonly refresh?: true;
+  readonly measure?: true;
   readonly strategy: NonNullable<PlanRequest["strategy"]>;
   readonly helpers: "auto" | "none";
   readonly output?: string;
@@ -26,6 +27,9 @@ export function buildPlanOptions(): Readonly<
         "--refresh",
         "first read the hosts, and update the snapshot and the copies of their files",
       ).conflicts(["snapshot", "toSnapshot"]),
+      new Option("--measure", "when the hosts are read, also run `verify` and plan with its results")
+        .implies({ refresh: true })
+        .conflicts(["snapshot", "toSnapshot"]),
       new Option("--from <dir|git:rev>", "the current config files"),
       new Option(
         "--snapshot <dir>",

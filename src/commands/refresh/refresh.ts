@@ -1,4 +1,5 @@
-import { basename, dirname } from "node:path";
+import { existsSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { DEFAULT_POLICY, type HostsRequest, selectRuns, stateFoldersOf } from "#apply/prepare/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { copyOf, isNode } from "#hosts/discover/index.js";
@@ -8,6 +9,7 @@ import {
   CommandFailure,
   orFail,
   type ReachOptions,
+  readHostOptions,
   readReach,
   stateFolder,
   writeOutputTree,
@@ -18,6 +20,7 @@ import {
   findUnsynced,
   findWorkingState,
   loadFleet,
+  MEASURED_FILE,
   readAppliedFiles,
   renderAppliedFiles,
 } from "#workspace/index.js";
@@ -25,6 +28,7 @@ import { findKnownFindings } from "../init/findings.js";
 import { openFile } from "../init/init.js";
 import { isReplica, syncRun } from "../sync/command.js";
 import { findFreeSnapshotFolder } from "../sync/refresh-snapshot.js";
+import { keepMeasurement } from "../verify/keep-measurement.js";
 import { say } from "./messages.js";
 import { type HostsReading, readHosts } from "./read-hosts.js";
 import {
@@ -42,6 +46,9 @@ export interface RefreshOptions extends ReachOptions {
   readonly followsHosts: boolean;
   /** Treats a lab's copy of the fleet as the fleet itself. */
   readonly sync?: boolean;
+  readonly measure?: true;
+  /** False after `--no-nix`. */
+  readonly nix?: boolean;
 }
 
 /**
@@ -70,6 +77,8 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   const reading = orFail(
     await readHosts({ fleet, hosts: reachOf(fleet, options), copied, stateFolder: state, runs }),
   );
+  const last = findWorkingState(folder).snapshot;
+  const wasMeasured = last !== null && existsSync(join(last.directory, MEASURED_FILE));
   const copies = { folder, surveys: reading.surveys, known };
   if (mayWrite) await updateCopies(copies, context);
   // No other command must take the state of a lab for that of the real hosts.
@@ -78,6 +87,14 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   await writeOutputTree(directory, new Map([...reading.collected.files, ...applied]), { tree: folder });
   context.note(say.saved(directory));
   noteMissing(reading, context);
+  // The operator has measured because the model alone was not enough.
+  if (options.measure === true || wasMeasured) {
+    const reach = readHostOptions(options, context);
+    await keepMeasurement(
+      { directory, fleet: fleetFile, reach, nix: options.nix === false ? "never" : "auto" },
+      context,
+    );
+  }
   return directory;
 }
 
