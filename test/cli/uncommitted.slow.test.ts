@@ -78,7 +78,7 @@ describe("`plan` without options", () => {
   it("says if there is no snapshot, and no edit", async () => {
     const { code, stdout, stderr } = await checkout().run("plan");
     expect([code, stdout]).toEqual([0, expect.stringMatching(/^Nothing to do/)]);
-    expect(stderr).toMatch(/pointsman collect.*no uncommitted edits/s);
+    expect(stderr).toMatch(/--refresh.*no uncommitted edits/s);
   });
 });
 
