@@ -1,0 +1,80 @@
+import { execSync } from "node:child_process";
+import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { parse, stringify } from "yaml";
+import { runHere } from "../cli/in-process.js";
+import { makeScratch } from "../run/incident-plan.js";
+
+/** Replaces `old` in a file below hosts/. Without `old`, it appends to the file or creates it. */
+interface Edit {
+  readonly file: string;
+  readonly old?: string;
+  readonly new: string;
+}
+
+interface Case {
+  readonly change?: unknown;
+  readonly routers?: unknown;
+  readonly edit?: Edit;
+  readonly options?: readonly string[];
+  /** The exit code, and keys of the JSON that `plan` prints. */
+  readonly expect: { readonly code: number; readonly result?: string; readonly notCovered?: readonly [] };
+  /** Why there is no plan: a part of what `plan` prints. */
+  readonly says?: string;
+}
+
+const CASES: Readonly<Record<"harmless" | "harmful", Readonly<Record<string, Case>>>> = parse(
+  readFileSync(join(import.meta.dirname, "changes.yaml"), "utf8"),
+);
+
+/** A new checkout of what `init` wrote, with everything but the snapshot committed. */
+function checkOut(): string {
+  const { path, remove } = makeScratch();
+  onTestFinished(remove);
+  cpSync(join(import.meta.dirname, "fixtures"), path, { recursive: true });
+  writeFileSync(join(path, ".gitignore"), "snapshots/\n");
+  execSync("git init -q && git add . && git -c user.name=me -c user.email=me@example.com commit -qm init", {
+    cwd: path,
+    env: { PATH: process.env["PATH"] },
+  });
+  return path;
+}
+
+function editCopy(home: string, edit: Edit): void {
+  const path = join(home, "hosts", edit.file);
+  const before = existsSync(path) ? readFileSync(path, "utf8") : "";
+  const after = edit.old === undefined ? before + edit.new : before.replace(edit.old, edit.new);
+  expect(after).not.toBe(before);
+  writeFileSync(path, after);
+}
+
+async function expectVerdict(item: Case): Promise<void> {
+  const home = checkOut();
+  const words = ["plan", "--json", ...(item.options ?? [])];
+  if (item.edit) {
+    editCopy(home, item.edit);
+  } else {
+    const file = { version: 1, changes: [item.change], routers: item.routers };
+    writeFileSync(join(home, "change.yaml"), stringify(file));
+    words.push("--change", "change.yaml");
+  }
+  const { code, stdout, stderr } = await runHere(home, words);
+  const { result, notCovered = [] } = stdout === "" ? {} : JSON.parse(stdout);
+  expect({ code, result, notCovered }, stderr).toMatchObject(item.expect);
+  if (item.says !== undefined) expect(stdout + stderr).toContain(item.says);
+}
+
+describe("`plan` on a home lab, as `init` found it", () => {
+  const harmless = Object.entries(CASES.harmless);
+
+  it.each(harmless.filter(([, item]) => item.expect.code === 0))("has a plan to %s", (_, item) =>
+    expectVerdict(item),
+  );
+
+  it.each(harmless.filter(([, item]) => item.expect.code !== 0))("has no plan yet to %s", (_, item) =>
+    expectVerdict(item),
+  );
+
+  it.each(Object.entries(CASES.harmful))("refuses to %s", (_, item) => expectVerdict(item));
+});
