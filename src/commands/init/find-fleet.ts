@@ -1,7 +1,6 @@
 import { hostname } from "node:os";
 import {
   addressesToAsk,
-  type Crossing,
   chooseNames,
   crossingsToAsk,
   type FoundDevice,
@@ -19,6 +18,7 @@ import {
   type SilentHost,
   type SshDestination,
   type Stranger,
+  type SubnetCrossing,
   withDeviceRoutes,
   zonedGateways,
 } from "#hosts/discover/index.js";
@@ -109,7 +109,7 @@ async function findCrossings(
   { sessionOf }: InitLogins,
   machines: readonly Machine[],
   strangers: readonly Stranger[],
-): Promise<readonly Crossing[]> {
+): Promise<readonly SubnetCrossing[]> {
   const asked = crossingsToAsk(machines, strangers);
   const cells = asked.map(({ host, to }) => ({ from: host.key, to: formatIp(to), expected: "any" as const }));
   const readings = await measureCells(sessionOf, cells);

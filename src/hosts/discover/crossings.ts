@@ -11,14 +11,14 @@ import {
 import { type Seen, type Stranger, wiredLinks } from "./find-neighbours.js";
 
 /** A ping or a connection over IPv4, which shows whether the routers between two addresses carry it. */
-export interface Crossing {
+export interface SubnetCrossing {
   readonly from: Ip;
   readonly to: Ip;
   readonly isAnswered: boolean;
 }
 
 /** A ping for a host to send. */
-export interface AskedCrossing<T> extends Omit<Crossing, "isAnswered"> {
+export interface AskedCrossing<T> extends Omit<SubnetCrossing, "isAnswered"> {
   readonly host: T;
 }
 

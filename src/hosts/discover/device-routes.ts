@@ -1,10 +1,10 @@
 import { distinctBy, isDefaultRoute } from "#model/index.js";
 import { contains, DEFAULT_PREFIX, formatPrefix, type Ip, isIPv6, type Prefix } from "#model/ip/index.js";
 import { inBothFamilies } from "./both-families.js";
-import { type Crossing, routeTo, subnetOf, wiredAddresses } from "./crossings.js";
+import { routeTo, type SubnetCrossing, subnetOf, wiredAddresses } from "./crossings.js";
 import type { Seen, Stranger } from "./find-neighbours.js";
 import type { KnownFleet } from "./fleet-file/known-fleet.js";
-import type { DeviceRoute } from "./found.js";
+import type { FoundRoute } from "./found.js";
 
 /**
  * Adds to the devices what the traffic of the hosts shows of their routes. Gateways between which traffic passes become one router,
@@ -13,7 +13,7 @@ import type { DeviceRoute } from "./found.js";
 export function withDeviceRoutes<T extends Stranger>(
   strangers: readonly T[],
   hosts: readonly Seen[],
-  crossings: readonly Crossing[],
+  crossings: readonly SubnetCrossing[],
   known: KnownFleet,
 ): readonly T[] {
   const site = new Site(hosts);
@@ -125,18 +125,22 @@ function joinGateways<T extends Stranger>(
 }
 
 /** A next hop outside a host's subnet reaches that subnet directly, or it could not answer. */
-function findOnLink(device: Stranger, site: Site): readonly DeviceRoute[] {
+function findOnLink(device: Stranger, site: Site): readonly FoundRoute[] {
   return site.hops
     .filter(({ ip }) => has(device, ip))
     .flatMap(({ host, link, ip: at }) =>
       site.legs
         .filter((leg) => leg.host === host && leg.link === link && !isIPv6(at) && !isNear(device, leg.ip))
-        .map(({ subnet }): DeviceRoute => ({ to: subnet, way: { kind: "direct", at } })),
+        .map(({ subnet }): FoundRoute => ({ to: subnet, way: { kind: "direct", at } })),
     );
 }
 
 /** A device has a route to each subnet that it has answered. If it has answered them all through one router, that is its default. */
-function findWaysBack(device: Stranger, site: Site, crossings: readonly Crossing[]): readonly DeviceRoute[] {
+function findWaysBack(
+  device: Stranger,
+  site: Site,
+  crossings: readonly SubnetCrossing[],
+): readonly FoundRoute[] {
   const own = crossings.flatMap(({ from, to, isAnswered }) => {
     const leg = has(device, to) || has(device, from) ? site.legAt(has(device, to) ? from : to) : undefined;
     return leg === undefined || isNear(device, leg.ip) ? [] : { leg, isAnswered };
@@ -170,8 +174,12 @@ function hopBack(device: Stranger, site: Site, ip: Ip): Ip | undefined {
 }
 
 /** A gateway that has carried packets to a subnet behind a host routes that subnet to the host. */
-function findOnward(device: Stranger, site: Site, answered: readonly Crossing[]): readonly DeviceRoute[] {
-  return answered.flatMap(({ from, to }): readonly DeviceRoute[] => {
+function findOnward(
+  device: Stranger,
+  site: Site,
+  answered: readonly SubnetCrossing[],
+): readonly FoundRoute[] {
+  return answered.flatMap(({ from, to }): readonly FoundRoute[] => {
     const leg = site.legAt(to);
     if (leg === undefined || isNear(device, to) || !has(device, site.hopOf(from, to))) return [];
     const router = site.routerTo(device, to);
@@ -180,7 +188,7 @@ function findOnward(device: Stranger, site: Site, answered: readonly Crossing[])
 }
 
 /** The networks for which hosts use it. Its way to one that has hosts of the fleet is not guessed. */
-function findBeyond(device: Stranger, site: Site): readonly DeviceRoute[] {
+function findBeyond(device: Stranger, site: Site): readonly FoundRoute[] {
   return site.hops
     .filter(
       ({ ip, to }) => has(device, ip) && (to.length === 0 || !site.legs.some((leg) => contains(to, leg.ip))),

@@ -41,13 +41,13 @@ export interface FoundDevice extends NoLogin {
   /** Hosts have a route of any kind through it. */
   readonly isNextHop?: true;
   /** The routes that its traffic shows; missing if there are none. */
-  readonly routes?: readonly DeviceRoute[];
+  readonly routes?: readonly FoundRoute[];
   /** The IPv6 subnets whose gateway it is, each with the address that they use. Its own address in them is often unknown. */
   readonly subnets?: readonly { readonly subnet: string; readonly at: Ip }[];
 }
 
 /** A route of a device: through a router, on the interface that has an address, or out of the fleet. */
-export interface DeviceRoute {
+export interface FoundRoute {
   readonly to: Prefix;
   readonly way:
     | { readonly kind: "via"; readonly ip: Ip }

@@ -17,7 +17,7 @@ export { inBothFamilies } from "./both-families.js";
 export { realMacs, withPorts } from "./cables.js";
 export { chooseConfiguration } from "./choose-configuration.js";
 export { chooseNames } from "./choose-name.js";
-export { type Crossing, crossingsToAsk } from "./crossings.js";
+export { crossingsToAsk, type SubnetCrossing } from "./crossings.js";
 export { copyOf, describeFleet } from "./describe-fleet.js";
 export { compareStates, describeState } from "./describe-state.js";
 export { destinationLike, isAddress, parseDestination, type SshDestination } from "./destination.js";
