@@ -24,7 +24,9 @@ describe("The text of the host program", () => {
   });
 
   it("asks for nothing that the busybox of OpenWrt does not have", () => {
-    expect(CODE).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|(?<!\/)\bcomm\b/);
+    // ifupdown2 is written in Python, so a host with it has that.
+    const common = CODE.replace(/python3 .*command -v ifreload/, "");
+    expect(common).not.toMatch(/\bip -j\b|\bjq\b|\bpython|\bflock\b|\bpkill\b|\bkillall\b|(?<!\/)\bcomm\b/);
   });
 
   it("defines all that its short subcommands use before it runs them", () => {

@@ -16,7 +16,7 @@ it("A stale plan shows twelve lines for a host, and how to state a sysctl for th
     ["a: ip"],
     ["a: ip", "a: and 2 more"],
   ]);
-  expect(say.stale([misfit("a", 1)]).hint).toMatch(/plan again\.$/);
+  expect(say.stale([misfit("a", 1)]).hint).toMatch(/^Plan again .* a mistake\.$/);
   expect(say.stale([misfit("a", 1, 2), misfit("b", 1, 1)]).hint).toContain("`sysctls: { key: 2 }` to `a` in");
 });
 

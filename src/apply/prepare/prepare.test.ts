@@ -77,7 +77,7 @@ it.each<[string, Partial<PlanFile>, Partial<ApplyRequest>, string]>([
 });
 
 it.each<[string, Partial<ApplyRequest>, string[]]>([
-  ["is built, in a lab by the operator's command", { ...LAB, buildWith: ["echo", SYSTEM] }, [SYSTEM]],
+  ["is built by the operator's command", { buildWith: ["echo", SYSTEM] }, [SYSTEM]],
   ["may be given", { systems: new Map([["a", SYSTEM]]) }, [SYSTEM]],
   ["is not needed for a temporary change", NEVER, []],
 ])("A NixOS system %s", async (_, request, systems) => {

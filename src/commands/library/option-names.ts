@@ -6,6 +6,7 @@ const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
 const PACKETS = ["tcp", "udp", "size", "port", "ipv6"];
 const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
 const CHOICES = ["strategy", "helpers", "guarded", "overrideCheck", "load", "leaveOut"];
+const REFRESH = ["refresh", "measure", "sshConfig", "lab", "state"];
 const EXIT_CODE = ["strict", "allowGuarded", "detailedExitcode"];
 
 /** Each command's options, as a program would spell them. */
@@ -14,7 +15,18 @@ export const OPTIONS = {
   trace: [...SOURCE, ...PACKETS, ...OUTPUT],
   matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
   edit: ["fleet", "from", "snapshot", "change", "diff", "rulesOnly", "json", "output", ...NIX],
-  plan: [...ENDS, ...CHOICES, ...EXIT_CODE, "verbose", "json", "output", "runbook", "witnessScript", ...NIX],
+  plan: [
+    ...ENDS,
+    ...CHOICES,
+    ...REFRESH,
+    ...EXIT_CODE,
+    "verbose",
+    "json",
+    "output",
+    "runbook",
+    "witnessScript",
+    ...NIX,
+  ],
   diagnose: [...SOURCE, ...REACH, "pinArp", "fixOut", "wayOut", ...OUTPUT],
   collect: ["fleet", ...REACH, "measure", "json", ...NIX],
   verify: [...SOURCE, "hosts", "tcp", "noTcp", ...REACH, ...OUTPUT],
