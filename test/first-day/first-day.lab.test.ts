@@ -1,6 +1,7 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { parse } from "yaml";
 import type { PlanFile } from "#plan/file/index.js";
 import { wrapped } from "../builders/wrapped.js";
 import type { Run } from "../cli/command-line.js";
@@ -25,6 +26,10 @@ afterAll(() => lab.remove());
 function printed({ code, stdout, stderr }: Run): string {
   if (code !== 0) throw new Error(`It ended with ${code}:\n${stdout}\n${stderr}`);
   return stdout;
+}
+
+function fleetFile(): string {
+  return readFileSync(join(lab.desk, "pointsman.yaml"), "utf8");
 }
 
 function request(hosts: string, what: string, routers = "{}"): void {
@@ -62,13 +67,25 @@ describe("the first day with a network that was not built for Pointsman", () => 
     );
     expect(summary).toMatch(/^gateway +device: 10\.7\.0\.1 /m);
     expect(summary).toMatch(/^device-10-7-0-50 +device: 10\.7\.0\.50 /m);
+    const { hosts } = parse(fleetFile());
+    expect(hosts["device-10-7-9-5"].device.routes).toEqual({ default: "10.7.9.1" });
   });
 
   it("finds one server that all others join by: `check`, and all as expected: `verify`", async () => {
     const checked = printed(await lab.run("check"));
     expect(checked).toContain("WARNING single-control-plane-endpoint (node-1)");
-    expect(checked).toMatch(/^8 hosts: 0 errors, 1 warning\b/m);
+    expect(checked).toMatch(/^10 hosts: 0 errors, 1 warning\b/m);
     expect(printed(await lab.run("verify"))).toMatch(/^As expected: /);
+  });
+
+  it("adds a route beside a tunnel and a device in another subnet, with the fleet file as it is: `apply --change`", async () => {
+    const fleet = fleetFile();
+    request(BY_NAME, "routes: { add: [10.20.0.0/16 via 10.7.0.3] }");
+    const applied = printed(await lab.run("apply", "--change", "change.yaml", "--yes"));
+    expect(applied).toMatch(/^Proved.*^Done: /ms);
+    expect(await onNodes("ip route show 10.20.0.0/16 | cut -d ' ' -f 3")).toEqual(new Set(["10.7.0.3"]));
+    await lab.on("node-1", "ping -c 1 100.64.0.3");
+    expect(fleetFile()).toBe(fleet);
   });
 
   it("leaves out the node whose gateway comes with a lease, and says so: `plan`", async () => {

@@ -40,8 +40,11 @@ export class HomeLab {
       startApiServers((host, script, input) => this.on(host, script, input)),
     ]);
     await this.#lease();
-    // The node's volumes are on the NAS; nothing else reveals that the NAS exists.
-    await this.on("node-2", "ping -c 1 10.7.0.50");
+    // The node's volumes and backups are on these devices; nothing else reveals that they exist.
+    await this.on("node-2", "ping -c 1 10.7.0.50 && ping -c 1 10.7.9.5");
+    const tunnel = readFileSync(join(ROOT, "test/first-day/tailscale.sh"));
+    await this.on("node-1", "sh -s 100.64.0.1 100.64.0.3 10.7.0.13", tunnel);
+    await this.on("node-3", "sh -s 100.64.0.3 100.64.0.1 10.7.0.11", tunnel);
   }
 
   /** Gives a node the firewall rules of a live one. */
