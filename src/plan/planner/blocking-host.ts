@@ -47,16 +47,14 @@ function buildFind(
 
 /** Nodes need each other's node addresses, pods and Services. The operator may log in by any address. */
 function isNeeded({ before, clusters, operator = null }: ChangeToRate, flow: Flow): boolean {
-  const { from, to, pod, isService } = flow;
+  const { from, to, isService } = flow;
   const isOperators = operator !== null && before.hosts.get(operator)?.addresses.some(({ ip }) => ip === to);
   if (from === operator || isOperators) return true;
   return clusters.some((cluster) => {
     if (roleOf(cluster, from) === null) return false;
     const nodes = [...cluster.servers, ...cluster.agents].flatMap(({ host }) => before.hosts.get(host) ?? []);
     return (
-      (pod ?? isService) !== undefined ||
-      contains(cluster.podCidr, to) ||
-      nodes.some((node) => nodeAddressOf(node) === to)
+      isService === true || contains(cluster.podCidr, to) || nodes.some((node) => nodeAddressOf(node) === to)
     );
   });
 }
