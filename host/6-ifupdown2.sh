@@ -5,9 +5,13 @@
 # keep an address or an interface that is later removed from the files. Proxmox VE's build would also fail on a bridge
 # that is gone, and recreate each VLAN that has changed (patches 0003 and 0004 of its package).
 
-# Prints each line of the configuration after the name of its interface.
+# Prints the name of each interface with the digest of its stanzas. Their text may hold secrets, and records are kept.
 list_stanzas() {
-  ifquery -a 2>/dev/null | awk '$1 == "iface" { name = $2 } NF && $1 != "auto" { print name, $0 }'
+  local lines name
+  lines=$(ifquery -a 2>/dev/null | awk '$1 == "iface" { name = $2 } NF && $1 != "auto" { print name, $0 }')
+  say "$lines" | awk 'NF && !seen[$1]++ { print $1 }' | while read -r name; do
+    say "$name $(say "$lines" | awk -v name="$name" '$1 == name' | sha256sum)"
+  done
 }
 
 # Call it after the files are written or restored. A failure costs no traffic, so it is only noted.
