@@ -2,7 +2,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "nod
 import { dirname, join, relative } from "node:path";
 import { parse, stringify } from "yaml";
 import { z } from "zod";
-import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
+import { renderTraffic, TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import type * as Collect from "#hosts/collect/index.js";
 import { randomSource } from "../lab/random-source.js";
 import { type Case, isInside, managedHosts, type Site } from "./case.js";
@@ -197,7 +197,11 @@ async function collect(site: Site, { collect: product, kernel }: Bench): Promise
   if (traffic.size < hosts.length) throw new Error("The snapshot lacks the connections of a host.");
   return Object.fromEntries([
     ...files,
-    ...[...traffic].map(([host, text]) => [`hosts/${host}/${TRAFFIC_FILE}`, text]),
+    // Releases up to 0.3.0 return the text of the file.
+    ...[...traffic].map(([host, own]) => [
+      `hosts/${host}/${TRAFFIC_FILE}`,
+      typeof own === "string" ? own : renderTraffic(own),
+    ]),
   ]);
 }
 
