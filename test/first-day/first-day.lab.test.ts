@@ -28,6 +28,9 @@ function printed({ code, stdout, stderr }: Run): string {
   return stdout;
 }
 
+const REMOVE_TUNNEL = `systemctl stop tunnel && ip link del tailscale0 &&
+for pref in 5210 5230 5250 5270; do ip rule del pref $pref; done`;
+
 function fleetFile(): string {
   return readFileSync(join(lab.desk, "pointsman.yaml"), "utf8");
 }
@@ -100,6 +103,9 @@ describe("the first day with a network that was not built for Pointsman", () => 
   });
 
   it("proves a new gateway: `plan`, and tries it on a replica: `rehearse`", async () => {
+    // A replica cannot have the tunnel.
+    for (const node of ["node-1", "node-3"]) await lab.on(node, REMOVE_TUNNEL);
+    printed(await lab.run("collect"));
     request(BY_NAME, "gateway: 10.7.0.2", "{ 10.7.0.2: { forwards: [default] } }");
     const planned = printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json", "--verbose"));
     expect(planned).toMatch(/^Proved.*The\s+cluster\s+keeps\s+running/ms);

@@ -1,9 +1,11 @@
+import { STORAGE_ROUTE } from "./nodes.js";
+
 /** The node that leases its address from the router: its file and its lease. */
 export const LEASED = {
   name: "node-5",
   mac: "02:00:00:07:00:15",
   file: "/etc/systemd/network/10.network",
-  text: "[Match]\nName=eth0\n\n[Network]\nDHCP=yes\n",
+  text: `[Match]\nName=eth0\n\n[Network]\nDHCP=yes\n${STORAGE_ROUTE.networkd}`,
 };
 
 /** The configuration of a router's busybox udhcpd, with one address reserved for one NIC. */

@@ -34,22 +34,24 @@ export const FILES = {
   },
 } as const;
 
+/** The storage subnet is behind a router of its own. */
+export const STORAGE_ROUTE = {
+  ifupdown: "  up ip route add 10.7.9.0/24 via 10.7.0.3\n",
+  netplan: "        - to: 10.7.9.0/24\n          via: 10.7.0.3\n",
+  networkd: "\n[Route]\nDestination=10.7.9.0/24\nGateway=10.7.0.3\n",
+} as const;
+
 /** Three servers, whose etcd is real, and two agents. */
 export const NODES: Readonly<Record<string, Node>> = {
   "node-1": node(1, "ifupdown", { isServer: true, rules: "k3s" }),
-  "node-2": withStorageRoute(node(2, "netplan", { isServer: true, rules: "nixos" })),
+  "node-2": node(2, "netplan", { isServer: true, rules: "nixos" }),
   "node-3": node(3, "networkd", { isServer: true, rules: "k3s" }),
   "node-4": node(4, "ifupdown", { isServer: false, rules: "nixos" }),
   "node-5": node(5, "networkd", { isServer: false, rules: "nixos" }),
 };
 
-/** Only this node uses the storage subnet, which is behind a router of its own. */
-function withStorageRoute(one: Node): Node {
-  return { ...one, text: `${one.text}        - to: 10.7.9.0/24\n          via: 10.7.0.3\n` };
-}
-
 function node(number: number, dialect: Node["dialect"], rest: Pick<Node, "isServer" | "rules">): Node {
   const address = `10.7.0.1${number}`;
   const { os, file, textOf } = FILES[dialect];
-  return { os, address, dialect, file, text: textOf(address), ...rest };
+  return { os, address, dialect, file, text: textOf(address) + STORAGE_ROUTE[dialect], ...rest };
 }
