@@ -118,10 +118,12 @@ describe("A NixOS host with scripted networking", () => {
     const unitOf = (system: string, name: string): string => `nix/store/${system}/etc/systemd/system/${name}`;
     const [changed, dropped] = ["network-addresses-e0.service", "br0-netdev.service"];
     for (const name of [changed, dropped, "sshd.service"]) {
-      host.write(unitOf("old", name), "");
+      host.write(unitOf("old", name), "[Service]\nExecStart=old\n");
       host.link(`etc/systemd/system/${name}`, host.at(unitOf("old", name)));
     }
-    for (const name of [changed, "sshd.service"]) host.write(unitOf("new", name), "");
+    for (const name of [changed, "sshd.service"])
+      host.write(unitOf("new", name), "[Service]\nExecStart=new\n");
+    host.link("run/current-system", host.at("nix/store/old"));
     host.write("nix/store/new/bin/switch-to-configuration", "");
     host.link("nix/var/nix/profiles/system-1-link", host.at("nix/store/old"));
     host.link("nix/var/nix/profiles/system", "system-1-link");
@@ -130,11 +132,10 @@ describe("A NixOS host with scripted networking", () => {
     const generator = host.at("run/systemd/system-generators/pointsman");
     mkdirSync(host.at("early"));
     execFileSync("sh", [generator, "", host.at("early"), ""]);
-    const laid = readdirSync(host.at("early")).map((name) => [name, readlinkSync(host.at(`early/${name}`))]);
-    expect(Object.fromEntries(laid)).toEqual({
-      [changed]: host.at(unitOf("new", changed)),
-      [dropped]: "/dev/null",
-    });
+    expect(readdirSync(host.at("early")).sort()).toEqual([dropped, `${changed}.d`]);
+    expect(readlinkSync(host.at(`early/${dropped}`))).toBe("/dev/null");
+    const dropIn = readFileSync(host.at(`early/${changed}.d/00-pointsman.conf`), "utf8");
+    expect(dropIn).toBe("[Service]\nExecStart=\n[Service]\nExecStart=new\n");
     expect(host.run("revert run-p1")).toBe("0 reverted run-p1 level 1");
     expect(existsSync(generator)).toBe(false);
   });
