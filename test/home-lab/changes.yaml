@@ -143,9 +143,7 @@ harmless:
       old: "    gateway 192.168.1.1\n"
       new: "    gateway 192.168.1.1\n    ethernet-wol g\n"
   add a fixed address beside a lease:
-    # The refusal is false: the change has no route with a preferred source.
-    expect: { code: 3, result: refused }
-    says: boot-refused
+    expect: { code: 0, result: proved, notCovered: [] }
     edit:
       file: media/etc/NetworkManager/system-connections/wired.nmconnection
       old: "[ipv4]\n"

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { bootHost, emptyConfiguration, hostId, linkName } from "#model/index.js";
+import { bootHost, emptyConfiguration, hostId, linkName, networkOf, operation } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { seedConfigurations } from "./seed-configuration.js";
@@ -51,4 +51,31 @@ it("drops NetworkManager's route to a gateway that the lease covers, and keeps t
   const { steps } = seedConfigurations(new Map([[live.id, asked]]), state).get(live.id) ?? asked;
   const added = steps.flatMap(({ operation }) => (operation.kind === "route-append" ? operation.route : []));
   expect(added.map(({ destination }) => formatPrefix(destination))).toEqual(["10.0.0.0/24", "10.9.0.2/32"]);
+});
+
+it("does not take NetworkManager's route for a fixed address as part of the lease beside it", () => {
+  const host = buildHost("n", { links: { e0: { on: "lan", addresses: ["10.0.0.5/24", "10.0.0.8/24"] } } });
+  const addresses = host.addresses.map((address) => ({ ...address, hasNoPrefixRoute: true }));
+  const [link, source] = [linkName("e0"), { file: "e0.nmconnection", line: 5, column: 1 }];
+  const onLink = addresses.filter((address) => address.link === link);
+  const routes = onLink.map((address) =>
+    operation.route({
+      destination: networkOf(address),
+      link,
+      preferredSource: address.ip,
+      protocol: "kernel",
+    }),
+  );
+  const step = { source, unit: "NetworkManager", onRefusal: "continue" } as const;
+  const asked = {
+    ...emptyConfiguration(),
+    steps: onLink
+      .slice(1)
+      .map((address) => ({ ...step, operation: { kind: "address-add", address } as const })),
+    dynamicLinks: [{ link, protocol: "dhcp", source }],
+  };
+  const state = { hosts: new Map([[host.id, { ...host, addresses, routes }]]), segments: [] };
+  const { steps } = seedConfigurations(new Map([[host.id, asked]]), state).get(host.id) ?? asked;
+  const added = steps.flatMap((each) => (each.operation.kind === "route-append" ? each.operation.route : []));
+  expect(added).toEqual(routes.slice(0, 1));
 });

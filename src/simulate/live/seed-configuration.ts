@@ -185,10 +185,11 @@ function learntOperations(
     signed.length > 0 || addresses.length === 0
       ? signed
       : findUnsigned(near, stated).filter((route) => !isFollower(route));
-  // NetworkManager adds the route to the leased network itself, under the kernel's name.
+  // NetworkManager adds a route to its network for each address, under the kernel's name. That of a stated address is not leased.
   const connected = near.filter(
-    ({ protocol, destination }) =>
+    ({ protocol, destination, preferredSource }) =>
       protocol === "kernel" &&
+      (preferredSource === null || !ips.has(preferredSource)) &&
       addresses.some((address) => address.hasNoPrefixRoute && samePrefix(destination, networkOf(address))),
   );
   // A gateway may be reachable only through a route of the same lease.
