@@ -135,6 +135,19 @@ describe("a proved plan", () => {
     expect(via(253).caveats.map(({ kind }) => kind)).toEqual(["loss"]);
   });
 
+  it("says nothing of the route that NetworkManager adds for a second address in a network", () => {
+    const profile = (addresses: string): string =>
+      `[connection]\nid=e\ntype=ethernet\ninterface-name=eth0\n[ipv4]\nmethod=manual\n${addresses}`;
+    const result = planFiles({
+      "pointsman.yaml":
+        "version: 1\nname: t\nhosts: { n1: { os: debian, configuration: [{ networkmanager: e.nmconnection }] } }\nsegments: { lan: { ports: [{ host: n1, link: eth0 }] } }\n",
+      "before/e.nmconnection": profile("address1=10.0.0.1/24\n"),
+      "after/e.nmconnection": profile("address1=10.0.0.1/24\naddress2=10.0.0.8/24\n"),
+    });
+    expect(result.outcome.kind).toBe("proved");
+    expect(result.caveats.map(({ kind }) => kind)).not.toContain("unused-route");
+  });
+
   it("says that the effect on a cluster of another distribution is unknown", () => {
     const result = change({}, MOVED, { cluster: "{ distribution: other, servers: [n1, n2] }" });
     expect(result.outcome.kind).toBe("proved");

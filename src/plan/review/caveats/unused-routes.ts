@@ -39,7 +39,8 @@ function findHidden(old: readonly Route[], routes: readonly Route[]): readonly H
     const slot = routeSlot(route);
     const first = firsts.get(slot);
     if (first === undefined) firsts.set(slot, route);
-    if (first === undefined) return [];
+    // A second address in a network brings a second route to it, which nobody has asked for.
+    if (first === undefined || (route.protocol === "kernel" && route.link === first.link)) return [];
     known ??= new Set(old.map(routeKey));
     return known.has(routeKey(route)) ? [] : [{ route, first }];
   });
