@@ -119,6 +119,16 @@ describe("a proved plan", () => {
     ]);
   });
 
+  it("does not say that of a fallback route, which carries nothing", () => {
+    const withRoute = (metric: number): readonly string[] => {
+      const route = `\n[Route]\nGateway=10.0.0.253\nMetric=${metric}\n`;
+      const first = network("10.0.0.1/24").replace("Gateway=", "[Route]\nMetric=100\nGateway=");
+      return change({ "n1.network": first }, { "n1.network": first + route }).caveats.map(({ kind }) => kind);
+    };
+    expect(withRoute(200)).not.toContain("outside");
+    expect(withRoute(50)).toContain("outside");
+  });
+
   it("says that a second route to a network has no effect, unless it replaces the first", () => {
     const interfaces = (gateways: readonly number[]): string =>
       `auto eth0\niface eth0 inet static\naddress 10.0.0.1/24\n${gateways.map((last) => `up ip route append 10.9.0.0/16 via 10.0.0.${last}\n`).join("")}`;

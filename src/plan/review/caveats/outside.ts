@@ -1,4 +1,4 @@
-import { addTo, type Host, type HostId } from "#model/index.js";
+import { addTo, type Host, type HostId, isSameDestination, type Route } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -17,13 +17,12 @@ export function findOutsideCaveats(before: Network, after: Network): readonly Ca
   );
 }
 
-/** In any table, and including the two halves by which VPNs replace a default route. */
+/** In any table, and including the two halves by which VPNs replace a default route. A fallback with a higher metric carries nothing. */
 function defaultGateways({ routes }: Host): readonly Ip[] {
-  return [
-    ...new Set(
-      routes.filter(({ destination }) => destination.length <= 1).flatMap(({ gateway }) => gateway ?? []),
-    ),
-  ];
+  const defaults = routes.filter(({ destination }) => destination.length <= 1);
+  const isFallback = (route: Route): boolean =>
+    defaults.some((other) => isSameDestination(other, route) && other.metric < route.metric && !other.isDead);
+  return [...new Set(defaults.flatMap((route) => (isFallback(route) ? [] : (route.gateway ?? []))))];
 }
 
 /** Whether the address belongs to a host whose routes were read or are declared. */
