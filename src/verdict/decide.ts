@@ -12,9 +12,9 @@ import {
   findMovedVips,
   findObjectChanges,
   findRemovedSysctls,
-  isResolverFile,
   isSettledBySteps,
   offerCoreDnsRestart,
+  onlyResolvesNames,
   withoutMovedPins,
 } from "#plan/guarded/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
@@ -95,7 +95,7 @@ function searchOpened(request: VerdictRequest, ends: NetworkEnds): SearchedChang
 function coverRest(whole: SearchedChange, plain: Omit<PlanResult, "file">): PlanResult {
   const { request } = whole;
   const loose = findLooseFiles(whole, plain.outcome.kind === "nothing-to-do" ? "all" : countedFiles(request));
-  const unread = [...loose.values()].flat().flatMap((file) => (isResolverFile(file) ? [] : file.path));
+  const unread = [...loose.values()].flat().flatMap((file) => (onlyResolvesNames(file) ? [] : file.path));
   const cause = nameUnmodelled([...new Set(unread)], whole);
   const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
   if (rest === null) return withFile(request, plain);

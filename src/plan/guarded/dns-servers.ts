@@ -41,6 +41,11 @@ export function isResolverFile({ at }: Pick<RequestedFile, "at">): boolean {
   return /^\/etc\/(?:resolv\.conf|systemd\/resolved\.conf(?:\.d\/[^/]+\.conf)?)$/.test(at);
 }
 
+/** Whether a file on a host decides only how names are resolved. Like other DNS settings, it is guarded without an option. */
+export function onlyResolvesNames(file: Pick<RequestedFile, "at">): boolean {
+  return isResolverFile(file) || file.at === "/etc/hosts";
+}
+
 /** Compares a host's DNS settings at both ends. `files`: what the change writes there besides its config files. */
 export function findNewDnsServers(
   host: FleetHost,
