@@ -15,7 +15,12 @@ build_flake() { # FLAKE HOST
 # Chooses as nixos-rebuild does: the flake behind /etc/nixos/flake.nix and the host's name, or else root's channels.
 build_etc() {
   if [ -e /etc/nixos/flake.nix ]; then
-    build_flake "$(dirname "$(readlink -f /etc/nixos/flake.nix)")" "$(uname -n)"
+    flake=$(dirname "$(readlink -f /etc/nixos/flake.nix)")
+    # git opens a user's repository for root only under that user's sudo (safe.directory in git-config(1)), which is how such a host
+    # is deployed. The owner of its flake decides what root runs anyway.
+    SUDO_UID=$(stat -c %u "$flake")
+    export SUDO_UID
+    build_flake "$flake" "$(uname -n)"
   else
     sh -c '[ ! -r /etc/set-environment ] || . /etc/set-environment; exec nix-build "<nixpkgs/nixos>" -A system --no-out-link'
   fi

@@ -2,11 +2,17 @@
 # Copies a flake, for `init`. Changes nothing. The survey defines `fact` and `copy`.
 
 # Prints the flake in directory $1, with its lock and the files that its modules name, below /etc/nixos.
-# If only flake.nix is a link, the modules are elsewhere, where a run does not write. They are not copied then.
+# If flake.nix is a link, nixos-rebuild takes the flake that it leads to. One in the store is not copied: no run can write it.
 copy_flake() {
+  local top
   (
     cd -P "$1" || exit
-    [ "$(dirname "$(readlink -f flake.nix)")" = "$PWD" ] || exit
+    top=$(dirname "$(readlink -f flake.nix)")
+    if [ "$top" != "$PWD" ]; then
+      case $top in /nix/store/*) exit ;; esac
+      cd "$top" || exit
+      fact flake "$top/flake.nix"
+    fi
     find . -name '.?*' -prune -o -name '*.nix' -print | head -n 2000 | while read -r module; do
       copy "$module"
     done

@@ -89,7 +89,7 @@ export function configurationOf({ id, survey, ownFiles }: FoundHost): readonly T
   // Only `at` tells `apply` that these modules are the host's own, which it must build there and write.
   const copies = files.map(({ dialect, at }) => ({
     [dialect]: copyOf(id, at),
-    ...(dialect === "nixos" && { at }),
+    ...(dialect === "nixos" && { at: survey.linkedFlake ?? at }),
   }));
   return ownFiles === undefined ? copies : joinConfiguration(ownFiles, copies);
 }

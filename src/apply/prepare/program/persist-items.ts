@@ -55,11 +55,15 @@ export function needsSystem(files: readonly ChangedFile[]): boolean {
   return files.some(({ dialect }) => dialect === "nixos");
 }
 
-/** Whether a module is the copy of one in the host's /etc/nixos. That one is written too, or the next `nixos-rebuild` undoes the change. */
-export function isOfHost<File extends Pick<ChangedFile, "at">>(
+/**
+ * Whether a module is the copy of one in the host's /etc/nixos, or in the checkout that /etc/nixos/flake.nix leads to. That one is
+ * written too, or the next `nixos-rebuild` undoes the change.
+ */
+export function isOfHost<File extends Pick<ChangedFile, "path" | "at">>(
   file: File,
 ): file is File & { readonly at: string } {
-  return file.at?.startsWith("/etc/nixos/") === true;
+  const { path, at } = file;
+  return at !== null && (at.startsWith("/etc/nixos/") || /^hosts\/[^/]+\/etc\/nixos\//.test(path));
 }
 
 function itemOf(

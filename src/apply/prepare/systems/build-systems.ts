@@ -96,7 +96,12 @@ function findFolder(tree: ConfigurationTree, entry: ModuleEntry | undefined): st
     ["flake.nix", "hive.nix"].some((name) => tree.read(`${folder}/${name}`) !== null);
   let [folder, at] = [entry.path, entry.at ?? "/"];
   while (dirname(folder) !== folder && !hasProject(folder)) [folder, at] = [dirname(folder), dirname(at)];
-  return hasProject(folder) && isOfHost({ at: `${at}/flake.nix` }) ? null : folder;
+  return hasProject(folder) && isCopy({ path: folder, at }) ? null : folder;
+}
+
+/** As `isOfHost`, but also for a directory. */
+function isCopy(entry: ModuleEntry | undefined): boolean {
+  return entry !== undefined && entry.at !== null && isOfHost({ path: `${entry.path}/`, at: `${entry.at}/` });
 }
 
 async function buildOnHosts(group: BuildGroup): Promise<Systems> {
@@ -121,7 +126,7 @@ async function buildProject(group: BuildGroup, below: string): Promise<Systems> 
   try {
     const builder = findBuilder(project.value.folder, buildWith);
     // Without a flake, /etc/nixos is built with the host's channels.
-    if (builder === null && hosts.every((host) => isOfHost({ at: `${entryOf(host)?.at}/` })))
+    if (builder === null && hosts.map(entryOf).every(isCopy))
       return await buildOnHosts(group);
     const marked = findMarked(tree, files);
     if (marked !== undefined) return err(say.marked(marked));

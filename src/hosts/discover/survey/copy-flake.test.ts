@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { chmodSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, symlinkSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -69,12 +69,15 @@ describe("The flake in /etc/nixos", () => {
     expect(chooseConfiguration(said).files).toHaveLength(1);
   });
 
-  it("is found through a link to its directory, but not through one to flake.nix alone", () => {
+  it("is found through a link to its directory, and through one to flake.nix alone", () => {
     writeFiles(join(folder, "home"), FLAKE);
     mkdirSync(join(folder, "nixos"));
     symlinkSync(join(folder, "home/flake.nix"), join(folder, "nixos/flake.nix"));
     symlinkSync(join(folder, "home"), join(folder, "whole"));
-    expect(survey(join(folder, "whole")).copied).toEqual(["flake.lock", "flake.nix"]);
-    expect(survey(join(folder, "nixos")).copied).toEqual([]);
+    const [whole, linked] = [survey(join(folder, "whole")), survey(join(folder, "nixos"))];
+    expect(whole.copied).toEqual(["flake.lock", "flake.nix"]);
+    expect(linked.copied).toEqual(whole.copied);
+    expect(whole.said.linkedFlake).toBeUndefined();
+    expect(linked.said.linkedFlake).toBe(realpathSync(join(folder, "home/flake.nix")));
   });
 });

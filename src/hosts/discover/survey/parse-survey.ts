@@ -29,6 +29,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
       uncopied.includes(path) ? [] : [[path, maskSecrets(path, text)] as const],
     ),
   );
+  const linkedFlake = all("flake").find(isPlainPath);
   return {
     hostname: all("hostname")[0] ?? "",
     // OpenWrt derivatives have their own names but the same files.
@@ -46,6 +47,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     ifupdown: all("ifupdown").filter((name) => name !== "lo"),
     hasIfupdown2: parts.some(({ key }) => key === "ifupdown2"),
     files,
+    ...(linkedFlake !== undefined && { linkedFlake }),
     unread: unread.filter((path) => !uncopied.includes(path)),
     leases: all("lease").flatMap(readLease),
     kubernetes: readKubernetes(all),
