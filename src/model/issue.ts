@@ -28,6 +28,8 @@ export interface Issue {
    */
   readonly concerns?: "packet-filter" | "route" | "rule" | "sizes" | "lease" | "forwarding";
   readonly lease?: Lease;
+  /** The routes of the files that depend on `lease`, so that the host lacks them. Not in JSON output. */
+  readonly routesOnLease?: readonly string[];
   /** It leaves IPv4 known, so a boot puts it into the IPv6 stack. Not in JSON output. */
   readonly isOfIpv6?: true;
   /** The values that code decides by, such as an option, a flag, a path or the kind of a refusal. Not in JSON output. */

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { runHere } from "./in-process.js";
-import { writeFiles } from "./snapshot-files.js";
+import { snapshotFiles, writeFiles } from "./snapshot-files.js";
 
 const folder = mkdtempSync(join(tmpdir(), "pointsman-nixos-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -64,4 +64,51 @@ describe("A flake.lock above a host's modules", () => {
 it("A guarded step checks that a NixOS host has taken up its new DNS server", async () => {
   const { read } = await plan(DNS, lockOf("aaaaaaa"), "--guarded");
   expect(guardedStepsOf(read())[0]?.checks).toEqual([expect.stringMatching(/resolv\.conf.* 10\.0\.0\.54$/)]);
+});
+
+describe("A new route on an interface that has only a lease", () => {
+  const site = join(folder, "leased");
+  const live = Object.entries(snapshotFiles()).map(([path, text]) => [
+    `live/${path}`,
+    path.includes("/h1/")
+      ? text
+          .replace('"local": "10.0.0.1",', '$& "dynamic": true,')
+          .replace('"dst": "default",', '$& "protocol": "dhcp",')
+      : text,
+  ]);
+
+  async function planRoute(route: string, ...options: readonly string[]): Promise<string> {
+    writeFiles(site, {
+      ...Object.fromEntries(live),
+      "pointsman.yaml": `version: 1
+name: f
+segments: { main: { ports: [{ host: h1, link: e0 }, { host: h2, link: e0 }, { host: r1, link: e0 }] } }
+hosts:
+  h1: { role: node, os: nixos, configuration: [{ nixos: h1.nix }] }
+  h2: { role: node, os: nixos, configuration: [{ nixos: h2.nix }] }
+  r1: { role: router }
+`,
+      "h1.nix": "{\n  networking.interfaces.e0.useDHCP = true;\n}\n",
+      "h2.nix": MODULE,
+      "change.yaml": `version: 1\nchanges: [{ hosts: h1, routes: { add: [${route}] } }]\n`,
+    });
+    const { stdout, stderr } = await runHere(site, [
+      "plan",
+      "--no-nix",
+      "--change",
+      "change.yaml",
+      ...options,
+    ]);
+    return (stdout + stderr).replace(/\s+/g, " ");
+  }
+
+  it.each([
+    ["harmless", "10.50.0.0/16 via 10.0.0.3", /^Proved/],
+    ["harmful", "10.9.0.0/24 via 10.0.0.2", /^Refused/],
+  ])("is unknown from files, and the live state shows it to be %s", async (_, route, verdict) => {
+    expect(await planRoute(route)).toMatch(
+      /^Unknown: .* routes that depend on a DHCP lease on h1.*--refresh/,
+    );
+    expect(await planRoute(route, "--fleet", "pointsman.yaml", "--snapshot", "live")).toMatch(verdict);
+  });
 });

@@ -8,7 +8,7 @@ import type { Link } from "../link.js";
 import { linksBelow, standsOnPorts } from "../links-below.js";
 import { grouped } from "../maps.js";
 import { linkSysctl } from "../sysctl.js";
-import { sayOfBoot } from "./boot-messages.js";
+import { sayOfBoot, sayWay } from "./boot-messages.js";
 import { type Draft, findLink, vrfTableIn } from "./draft.js";
 import type { Refusal } from "./refusal.js";
 
@@ -131,6 +131,7 @@ export function describeLeases(
     return {
       ...sayOfBoot.dynamicAddress(each, own, family),
       concerns: "lease",
+      ...(own.length > 0 && { routesOnLease: own.map(sayWay) }),
       lease: { link: each.link, kind: "wired", routes, ...rule },
     };
   });

@@ -132,11 +132,25 @@ export function findTouchedLease(ends: SnapshotEnds, changes: readonly HostChang
     return `The IPv6 addresses of ${fewQuoted(restarting)} change on an interface whose routes a daemon learns from router advertisements. NetworkManager then drops the advertised addresses and routes until the next advertisement.`;
   const hosts = findLeaseChanges(ends, changes);
   if (hosts.size === 0) return findLostRouter(ends) ?? findExpiring(ends);
+  const rerouted = [...hosts].filter((id) =>
+    altersRoutesOnLease(ends.before.hosts.get(id), ends.after.hosts.get(id)),
+  );
+  if (rerouted.length > 0)
+    return `The change alters routes that depend on a DHCP lease on ${fewQuoted(rerouted)}. The config files do not show its subnet or its router, so the traffic that moves is not known. Pass \`--refresh\` to read the lease from the host.`;
   // The other nodes only have a route to the pods of such a client.
   const clients = [...hosts].filter((id) =>
     [ends.before, ends.after].some((end) => isClient(end.hosts.get(id))),
   );
   return `The change affects a DHCP lease or its interface on ${fewQuoted(clients.length > 0 ? clients : [...hosts])}. A plan cannot control when the client renews.`;
+}
+
+/** Whether a host keeps its leases, but has other routes that depend on them. */
+function altersRoutesOnLease(now: Host | undefined, then: Host | undefined): boolean {
+  if (now === undefined || then === undefined || leasesOf(now).length !== leasesOf(then).length) return false;
+  const [old, next] = [now, then].map(({ unmodelled }) =>
+    unmodelled.flatMap(({ routesOnLease = [] }) => routesOnLease),
+  );
+  return String(old) !== String(next);
 }
 
 /** The hosts to which that applies. */
