@@ -8,7 +8,7 @@ import {
   networkOf,
   type StatedTunnel,
 } from "#model/index.js";
-import { contains, formatIp, type Ip, parsePrefix } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, isSharedIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { MemberView } from "./cluster-view.js";
@@ -34,9 +34,6 @@ export function nodeCandidates(input: CheckInput, { host }: MemberView): NodeCan
   return { placed, leased: distinctBy(leased, ({ link }) => link) };
 }
 
-/** Where Tailscale and NetBird take their addresses from; RFC 6598. */
-const SHARED_SPACE = parsePrefix("100.64.0.0/10");
-
 /** The tunnels that a host has only in its files. A snapshot shows which are up. */
 export function tunnelsOf({ booted, configurations }: CheckInput, { id }: Host): readonly StatedTunnel[] {
   return booted === null ? (configurations.get(id)?.tunnels ?? []) : [];
@@ -50,7 +47,7 @@ export function mayBeOfVpn(input: CheckInput, { host, k3s }: MemberView, ip: Ip)
   const named = k3s?.flannelLink ?? null;
   if (tunnels.some(({ isOpen }) => isOpen)) return true;
   if (tunnels.some(({ link }) => link === named)) return false;
-  return isMadeByVpn(host, named) || (SHARED_SPACE !== null && contains(SHARED_SPACE, ip));
+  return isMadeByVpn(host, named) || isSharedIp(ip);
 }
 
 /** The candidates that k3s may choose by accident. Some addresses are used only if set explicitly. */

@@ -81,4 +81,4 @@ export {
   spanOf,
   wideSpanOf,
 } from "./prefix.js";
-export { isPrivateIp, isPublicIp } from "./private.js";
+export { isPrivateIp, isPublicIp, isSharedIp } from "./private.js";

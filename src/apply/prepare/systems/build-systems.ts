@@ -126,8 +126,7 @@ async function buildProject(group: BuildGroup, below: string): Promise<Systems> 
   try {
     const builder = findBuilder(project.value.folder, buildWith);
     // Without a flake, /etc/nixos is built with the host's channels.
-    if (builder === null && hosts.map(entryOf).every(isCopy))
-      return await buildOnHosts(group);
+    if (builder === null && hosts.map(entryOf).every(isCopy)) return await buildOnHosts(group);
     const marked = findMarked(tree, files);
     if (marked !== undefined) return err(say.marked(marked));
     if (builder === null) return err(say.noBuilder(hosts));

@@ -1,4 +1,4 @@
-import { contains, isPublicIp, parseIp, parseIpPrefix } from "#model/ip/index.js";
+import { isPublicIp, isSharedIp, parseIp } from "#model/ip/index.js";
 import { parseDestination } from "../destination.js";
 import { guessClusters } from "./guess-clusters.js";
 import { isPublic } from "./guess-networks.js";
@@ -25,12 +25,10 @@ export function findRemoteHosts(hosts: readonly ReadCandidate[]): readonly ReadC
   });
 }
 
-/** Tailscale takes its addresses from the shared range of RFC 6598, and its names are below ts.net. */
-const SHARED = parseIpPrefix("100.64.0.0/10");
-
+/** Tailscale's names are below ts.net. */
 function isReachedFromAfar({ ssh }: ReadCandidate): boolean {
   const target = parseDestination(ssh ?? "")?.host ?? "";
   const ip = parseIp(target);
   if (ip === null) return target.endsWith(".ts.net");
-  return isPublicIp(ip) || (SHARED !== null && contains(SHARED, ip));
+  return isPublicIp(ip) || isSharedIp(ip);
 }
