@@ -4,10 +4,17 @@ import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { SECRET_MARK } from "#formats/secrets/index.js";
 import { parseSurvey } from "#hosts/discover/index.js";
-import { hostId, sha256Of } from "#model/index.js";
+import { hostId, need, sha256Of } from "#model/index.js";
+import { loadFleet } from "#workspace/index.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
 import { findKnownFindings, renderFindings, SHARED_FINDINGS } from "../init/findings.js";
-import { findConflicts, findUnlisted, refreshCopies, type SurveyedCopies } from "./refresh-copies.js";
+import {
+  findConflicts,
+  findUnlisted,
+  keepCopied,
+  refreshCopies,
+  type SurveyedCopies,
+} from "./refresh-copies.js";
 
 const AT = "/etc/netplan/50-lan.yaml";
 const PATH = `hosts/n1${AT}`;
@@ -74,4 +81,22 @@ it("A host's new config file needs `init` only if the fleet file does not lead t
   const copies = arrange(null, null, "network: {}\n");
   expect(findUnlisted(copies, ["hosts/n1/etc/network/interfaces"])).toEqual(["hosts/n1/etc/netplan"]);
   expect(findUnlisted(copies, ["hosts/n1/etc/netplan"])).toEqual([]);
+});
+
+it.each([
+  ["is left alone if the host is deployed from the operator's flake", "flake.nix", []],
+  [
+    "needs `init` if the host's own modules are listed",
+    "hosts/n1/etc/nixos/a.nix",
+    ["hosts/n1/etc/nixos/flake.nix"],
+  ],
+])("A flake in /etc/nixos %s", (_, entry, unlisted) => {
+  const { folder, known } = arrange(null, null, null);
+  const hosts = `{ n1: { os: nixos, configuration: [{ nixos: ${entry} }] } }`;
+  writeFiles(folder, { "pointsman.yaml": `version: 1\nname: s\nhosts: ${hosts}\n` });
+  const survey = parseSurvey("os nixos\nfile /etc/nixos/flake.nix\n { }\n\nend\n");
+  if (survey === null) throw new Error("no survey");
+  const { fleet } = need(loadFleet(join(folder, "pointsman.yaml")));
+  const surveys = keepCopied(new Map([[hostId("n1"), survey]]), fleet);
+  expect(findUnlisted({ folder, known, surveys }, [entry])).toEqual(unlisted);
 });

@@ -1,6 +1,6 @@
 import { withSecretsOf } from "#formats/secrets/index.js";
-import { chooseConfiguration, copyOf, type HostSurvey } from "#hosts/discover/index.js";
-import { type HostId, sha256Of } from "#model/index.js";
+import { chooseConfiguration, copyOf, type HostSurvey, withoutModules } from "#hosts/discover/index.js";
+import { type Fleet, type HostId, sha256Of } from "#model/index.js";
 import { orFail } from "#output/terminal/index.js";
 import { maskedDigest, openFolderTree } from "#workspace/index.js";
 import { compareCopies } from "../init/compare-copies.js";
@@ -14,6 +14,21 @@ export interface SurveyedCopies {
   readonly surveys: ReadonlyMap<HostId, HostSurvey>;
   /** The digests that the copies had when they were last known to match their hosts. */
   readonly known: InitFindings["digests"];
+}
+
+/** The files of hosts that `init` copies: not the /etc/nixos of one whose modules are the operator's own. */
+export function keepCopied(
+  surveys: SurveyedCopies["surveys"],
+  { hosts }: Pick<Fleet, "hosts">,
+): SurveyedCopies["surveys"] {
+  const kept = new Map(surveys);
+  for (const { id, configuration } of hosts) {
+    const survey = surveys.get(id);
+    const modules = configuration.filter(({ dialect }) => dialect === "nixos");
+    const isCopied = modules.some(({ path }) => path.includes(copyOf(id, "/etc/nixos")));
+    if (survey !== undefined && modules.length > 0 && !isCopied) kept.set(id, withoutModules(survey));
+  }
+  return kept;
 }
 
 /** The text of each copy as its host has it now; null if the host has lost the file. A file that was not read is left out. */

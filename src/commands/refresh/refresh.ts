@@ -34,6 +34,7 @@ import { type HostsReading, readHosts } from "./read-hosts.js";
 import {
   findConflicts,
   findUnlisted,
+  keepCopied,
   listHostTexts,
   refreshCopies,
   type SurveyedCopies,
@@ -79,7 +80,7 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   );
   const last = findWorkingState(folder).snapshot;
   const wasMeasured = last !== null && existsSync(join(last.directory, MEASURED_FILE));
-  const copies = { folder, surveys: reading.surveys, known };
+  const copies = { folder, surveys: keepCopied(reading.surveys, fleet), known };
   if (mayWrite) await updateCopies(copies, context);
   // No other command must take the state of a lab for that of the real hosts.
   const directory = isCopy ? `${free}-lab` : free;

@@ -49,7 +49,7 @@ export type { Repository, SkippedFile } from "./repository/candidate.js";
 export { combineFindings } from "./repository/combine-findings.js";
 export { type DescribedRepository, describeRepository } from "./repository/describe-repository.js";
 export { matchHosts } from "./repository/match-hosts.js";
-export { readNixosHosts, withOwnFiles } from "./repository/own-files.js";
+export { readNixosHosts, withOwnFiles, withoutModules } from "./repository/own-files.js";
 export type { ReadCandidate } from "./repository/read-candidate.js";
 export {
   renderGatewayChange,

@@ -2,6 +2,7 @@ import { inBothFamilies } from "../both-families.js";
 import type { TreeMap } from "../fleet-file/described.js";
 import type { KnownFleet } from "../fleet-file/known-fleet.js";
 import type { FoundFleet, FoundHost } from "../found.js";
+import type { HostSurvey } from "../survey/host-survey.js";
 import { describeEntries, type Repository } from "./candidate.js";
 import { findNixosHosts } from "./find-nixos.js";
 import { matchHosts } from "./match-hosts.js";
@@ -47,8 +48,12 @@ function canDescribe({ os, name, isDeclared }: ReadCandidate, { id, survey }: Fo
 }
 
 function withEntries(host: FoundHost, entries: readonly TreeMap[]): FoundHost {
+  return { ...host, ownFiles: entries, survey: withoutModules(host.survey) };
+}
+
+/** What is copied of a host that is deployed from the operator's modules. Its /etc/nixos is left over from the installation. */
+export function withoutModules(survey: HostSurvey): HostSurvey {
   const isKept = (path: string): boolean => !`${path}/`.startsWith("/etc/nixos/");
-  const files = new Map([...host.survey.files].filter(([path]) => isKept(path)));
-  const unread = host.survey.unread.filter(isKept);
-  return { ...host, ownFiles: entries, survey: { ...host.survey, files, unread } };
+  const files = new Map([...survey.files].filter(([path]) => isKept(path)));
+  return { ...survey, files, unread: survey.unread.filter(isKept) };
 }
