@@ -4,7 +4,7 @@ import type { LabFile } from "#hosts/lab/index.js";
 import { ROOT } from "../repository/root.js";
 import type { SiteDesign } from "./site.js";
 
-const EXAMPLE = join(ROOT, "examples/inc-0004");
+export const EXAMPLE = join(ROOT, "examples/inc-0004");
 
 const NODES = [1, 2, 3, 4].map((number) => `nl-k8s-0${number}`);
 
@@ -21,19 +21,37 @@ export const INCIDENT: SiteDesign = {
     site.sh(`pointsman init ${NODES.join(" ")} nl-pve-01 nl-pve-02 r5c --ssh-config "$SSH_CONFIG"`),
 };
 
-function flakeFiles(host: string): readonly LabFile[] {
+/** The stand-in for nixpkgs, as the text of its `flake.nix`. */
+export function renderNixpkgs(): string {
   const platform = `${process.arch === "arm64" ? "aarch64" : "x86_64"}-linux`;
-  const nixpkgs = readFileSync(join(ROOT, "test/incident-lab/nixpkgs/flake.nix"), "utf8");
-  const flake = `{
-  inputs.nixpkgs.url = "path:/opt/nixpkgs";
+  return readFileSync(join(ROOT, "test/incident-lab/nixpkgs/flake.nix"), "utf8").replace(
+    "@PLATFORM@",
+    platform,
+  );
+}
+
+/** A flake with the systems of these nodes. `folderOf` gives the relative path to a node's modules. */
+export function renderFlake(
+  nixpkgs: string,
+  nodes: readonly string[],
+  folderOf: (node: string) => string,
+): string {
+  const systems = nodes.map((node) => {
+    const modules = `${folderOf(node)}/networking.nix ${folderOf(node)}/k3s.nix`;
+    return `    nixosConfigurations.${node} = nixpkgs.lib.nixosSystem { modules = [ ${modules} ]; };\n`;
+  });
+  return `{
+  inputs.nixpkgs.url = "path:${nixpkgs}";
   outputs = { nixpkgs, ... }: {
-    nixosConfigurations.${host} = nixpkgs.lib.nixosSystem { modules = [ ./networking.nix ./k3s.nix ]; };
-  };
+${systems.join("")}  };
 }
 `;
+}
+
+function flakeFiles(host: string): readonly LabFile[] {
   return Object.entries({
-    "/opt/nixpkgs/flake.nix": nixpkgs.replace("@PLATFORM@", platform),
-    "/etc/nixos/flake.nix": flake,
+    "/opt/nixpkgs/flake.nix": renderNixpkgs(),
+    "/etc/nixos/flake.nix": renderFlake("/opt/nixpkgs", [host], () => "."),
     "/usr/local/lib/nixos-standin/order": "units\n",
   }).map(([path, text]) => ({ path, mode: 0o644, text }));
 }
