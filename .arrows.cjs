@@ -27,7 +27,7 @@ const FOLDERS = {
     why: "Edits are found before any is written.",
   },
   verdict: {
-    to: ["model", "simulate", "checks", "plan", "edit"],
+    to: ["model", "formats/pins", "simulate", "checks", "plan", "edit"],
     why: "A verdict follows from two networks and the options. It gets files as ports.",
   },
   monitor: {

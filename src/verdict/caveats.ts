@@ -2,6 +2,7 @@ import { findRisks } from "#edit/harm/index.js";
 import { findInputCaveats, findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import {
+  describeHarmedUses,
   describeLosses,
   findFrameLosses,
   findGuessedNeighbours,
@@ -74,11 +75,20 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
   return Object.values(CAVEATS).flatMap((find) => find(change));
 }
 
-/** What the target loses of the packets and frames that pass now. */
-export function listLosses({ before, after, packets, underNewRules }: SearchedChange): readonly Caveat[] {
+/** What the target loses of the uses, packets and frames that it has now. */
+export function listLosses({
+  before,
+  after,
+  uses,
+  packets,
+  underNewRules,
+}: SearchedChange): readonly Caveat[] {
+  const intent = planIntent(before, after);
+  const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   return [
-    ...describeLosses(underNewRules === null ? packets : withNewRules(packets, underNewRules)),
-    ...findFrameLosses({ before, after }, planIntent(before, after).invariants),
+    ...describeHarmedUses({ before, after, intent, losses: compared.losses }, uses),
+    ...describeLosses(compared),
+    ...findFrameLosses({ before, after }, intent.invariants),
     ...findGuessedNeighbours({ before, after }),
   ];
 }

@@ -1,4 +1,4 @@
-import type { Scans } from "#edit/pins/index.js";
+import type { Scans } from "#formats/pins/index.js";
 import type { Failure, HostId, Result } from "#model/index.js";
 import type { Caveat, ChangedFile, GuardedGap, GuardedStep, PlanFile } from "#plan/file/index.js";
 import type { GuardedChange } from "#plan/guarded/index.js";

@@ -52,7 +52,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
 }
 
 function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
-  const { request, before, after, measured, outcome } = change;
+  const { request, before, after, measured, uses, outcome } = change;
   const placed = { before: request.ports.place(before), after: request.ports.place(after) };
   const differences = compareEnds(before, after, outcome).filter(
     ({ kind }) => !isGuarded || (kind !== "setting" && kind !== "known-setting"),
@@ -63,7 +63,7 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
     isGuarded,
     hasLosses: (change.underNewRules?.losses.length ?? 0) > 0,
     overridesChecks: request.overridesChecks === true,
-    hasPlan: (start, end) => hasPlan({ request, measured, before: start, after: end }),
+    hasPlan: (start, end) => hasPlan({ request, measured, uses, before: start, after: end }),
   });
   return { ...change, isGuarded, placed, differences, rules };
 }

@@ -24,6 +24,7 @@ import {
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
 import type { Strategy } from "#plan/search/index.js";
+import { listUses } from "#plan/uses/index.js";
 import { forgetLeaving, noteMoves, shareNics } from "#simulate/boot/index.js";
 import { raiseAll, raiseFirst } from "./objection.js";
 import { TO_ORDER, TO_TARGET } from "./objections.js";
@@ -41,7 +42,9 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
   const given = noteMoves(forgetLeaving(shareNics(opened)));
   const checked = checkChange(given.before, given.after);
   const { before, after } = noteSettings(given);
-  const search = { request, before, after, checked, measured: findMeasuredFlows(before) };
+  const { place, openScans } = request.ports;
+  const uses = listUses({ before: place(before), after }, planIntent(before, after), openScans(before));
+  const search = { request, before, after, checked, uses, measured: findMeasuredFlows(before) };
   const objection = raiseFirst(TO_TARGET, { ...given, request, checked }, request);
   const found =
     objection === null ? findOrder(search) : compareWith(objection, search, planIntent(before, after));
@@ -52,7 +55,7 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
   };
   const outcome = raiseAll(TO_ORDER, ordered, request);
   const loaded = outcome.kind === "refused" ? null : loadChangedRules({ before, after });
-  const underNewRules = loaded && withoutDoubts(comparePackets(loaded, planIntent(before, after)));
+  const underNewRules = loaded && withoutDoubts(comparePackets(loaded, planIntent(before, after), uses));
   return {
     ...ordered,
     opened,
@@ -99,12 +102,13 @@ export function findOrder(search: Search, invariants?: PlanIntent["invariants"])
 }
 
 /** A certain loss of traffic in use is a refusal, whatever else is unknown. No command changes the firewalls. */
-function compareWith(outcome: PlanOutcome, { before, after }: Search, intent: PlanIntent): Found {
+function compareWith(outcome: PlanOutcome, { before, after, uses }: Search, intent: PlanIntent): Found {
   if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
     return { outcome, packets: NO_PACKETS };
   const packets = comparePackets(
     { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
     intent,
+    uses,
   );
   return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
 }

@@ -3,6 +3,7 @@ import type { PacketComparison } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { DifferingFlow, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
+import type { Use } from "#plan/uses/index.js";
 import type { VerdictRequest } from "./request.js";
 
 /** The start and target of a change, with the findings of the checks. */
@@ -14,6 +15,7 @@ export interface CheckedEnds extends NetworkEnds {
 /** The same with the result of the search. */
 export interface OrderedChange extends CheckedEnds {
   readonly measured: readonly DifferingFlow[];
+  readonly uses: readonly Use[];
   readonly outcome: PlanOutcome;
   readonly packets: PacketComparison;
 }

@@ -1,7 +1,7 @@
 import { existsSync, readdirSync } from "node:fs";
 import { join, posix } from "node:path";
-import { type Scans, scanInTree } from "#edit/pins/index.js";
-import { PINS_FILE, parseScan, type Scan, type UnreadPlace } from "#formats/pins/index.js";
+import { scanInTree } from "#edit/pins/index.js";
+import { PINS_FILE, parseScan, type Scan, type Scans, type UnreadPlace } from "#formats/pins/index.js";
 import { attempt, type ConfigurationTree, cached, type HostId, ok, tryRead } from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { isFolderTree, readNamedFile } from "./folder-tree.js";

@@ -40,7 +40,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.3.0": {
-    plan: "9d4857eae0f0",
+    plan: "cfb97377a0e4",
     run: "3a8c8120b67f",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
@@ -55,7 +55,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "fb9b73becad6",
-    pins: "9d3565cde72f",
+    pins: "7745030c8635",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",
   },

@@ -4,8 +4,8 @@ import {
   describeChecks,
   fixLines,
   gapLines,
+  harmLines,
   listPlanChanges,
-  notCoveredLines,
   type PlanView,
   renderGuardedText,
   renderPlanChanges,
@@ -128,7 +128,7 @@ function sayCaveats(
   if (!shown.ok) return;
   const { caveats = [] } = shown.value.plan;
   for (const line of fixLines(shown.value.plan)) progress.say(line);
-  for (const line of notCoveredLines(shown.value.plan)) progress.say(line);
+  for (const line of harmLines(shown.value.plan)) progress.say(line);
   for (const line of gapLines({ gaps })) progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }

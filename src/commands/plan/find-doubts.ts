@@ -1,11 +1,8 @@
 import { findRuleFaults } from "#edit/firewall/index.js";
-import { findStalePins } from "#edit/pins/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
-import { type Caveat, describePin, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
-import { isSettledBySteps } from "#plan/guarded/index.js";
+import { type Caveat, describePin, type LostUse, type PlanFile } from "#plan/file/index.js";
 import type { PlanResult } from "#verdict/index.js";
-import { openScans } from "#workspace/index.js";
 
 const MAX_DOUBTS = 10;
 
@@ -27,18 +24,29 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
       onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
     ),
     ...nameWarnings(file, result.checked),
-    ...(file.caveats ?? []).flatMap(({ pins, message }) => (pins?.kind === "interface" ? message : [])),
     ...findRuleFaults(before, after),
-    ...nameStalePins({ ...result, after }, file),
   ];
   const more = doubts.length - MAX_DOUBTS;
   return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more reasons.`] : doubts;
 }
 
-function namePossibleLoss({ kind, message, packets, frames }: Caveat): readonly string[] {
-  if (kind === "freed") return [];
-  if (packets ?? frames) return [`${message} If that is intended, add an invariant with \`expect: free\`.`];
-  return kind === "loss" ? [message] : [];
+function namePossibleLoss({ kind, message, packets, frames, pins, uses }: Caveat): readonly string[] {
+  const open = uses?.filter(({ isAccepted }) => !isAccepted) ?? [];
+  if (pins !== undefined && pins.kind !== "interface") return open.map(describeStale);
+  const accept =
+    open.length === 0
+      ? ""
+      : ` To accept it once, pass ${fewQuoted(open.map(({ name }) => `--accept ${name}`))}.`;
+  if (packets ?? frames)
+    return kind === "freed"
+      ? []
+      : [`${message} If that is intended, add an invariant with \`expect: free\`.${accept}`];
+  return (uses === undefined ? kind === "loss" : open.length > 0) ? [message + accept] : [];
+}
+
+function describeStale({ what, replacement, name, ...place }: LostUse): string {
+  const names = [{ old: what, ...(replacement !== undefined && { new: replacement }) }];
+  return `${describePin({ ...place, names }, fewQuoted)}, which the change removes. Update or delete the reference, or pass \`--accept ${name}\`.`;
 }
 
 /** A plan file has the new findings in their order, with paths in the repository but without fixes. */
@@ -53,13 +61,4 @@ function nameWarnings(
       const place = source === null ? "" : `${source.file}:${source.line}: `;
       return `the change introduces the ${severity} \`${rule}\`. ${place}${message} ${wayOut}`;
     });
-}
-
-function nameStalePins({ before, after, outcome }: PlanResult, file: PlanFile): readonly string[] {
-  const steps = guardedStepsOf(file);
-  return findStalePins({ before, after, outcome, files: file.files }, openScans, (caveat) =>
-    isSettledBySteps(caveat, steps),
-  )
-    .map((pin) => describePin(pin, (hosts) => fewQuoted(hosts)))
-    .map((pin) => `${pin}, which the change removes. Update or delete the reference.`);
 }

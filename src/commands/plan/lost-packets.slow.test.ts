@@ -1,86 +1,15 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
-import { type Host, mapHosts, need } from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
+import { hostId, need } from "#model/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
 import { comparePackets, findInterruptions } from "#plan/differential/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
+import { eth0, planSite, type Site, writeSite } from "../../../test/builders/loss-site.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";
-import { plan } from "./plan.js";
-
-interface Site {
-  /** More lines of the fleet file. */
-  readonly fleet?: string;
-  /** The nftables rules of `a` and the other changed hosts, before and after. */
-  readonly rules?: readonly [string, string?];
-  /** Such as `10.0.0.11 10.20.0.5 2049`, as `a` reports them. */
-  readonly connections?: readonly string[];
-  /** How many more hosts change like `a`. */
-  readonly more?: number;
-}
-
-/** Lines of ifupdown, separated by semicolons. `N` is the number of the host. */
-function eth0(more = "", address = "10.0.0.N/24", gateway = "10.0.0.1"): string {
-  return `auto eth0;iface eth0 inet static;address ${address};gateway ${gateway};${more}`;
-}
-
-function writeSite(before: string, after: string, { fleet = "", rules, more = 0 }: Site): Files {
-  const hosts = ["a", "b", ...Array.from({ length: more }, (_, index) => `n${index}`)];
-  const filter = (host: string): string =>
-    rules && host !== "b" ? ", { netfilter: a/etc/nftables.conf }" : "";
-  const side = (name: string, text: string, table = "") => [
-    ...hosts.map((host, index) => [
-      `${name}/${host}/etc/network/interfaces`,
-      `${(host === "b" ? eth0() : text).replaceAll(";", "\n").replace(/\bN\b/g, `${11 + index}`)}\n`,
-    ]),
-    ...(rules ? [[`${name}/a/etc/nftables.conf`, `flush ruleset\ntable ip own {\n${table}\n}\n`]] : []),
-  ];
-  return {
-    "pointsman.yaml": `version: 1
-name: t
-hosts:
-${hosts.map((host) => `  ${host}: { os: debian, configuration: [{ ifupdown: ${host}/etc/network/interfaces }${filter(host)}] }`).join("\n")}
-  gw: { role: router, device: { links: { lan: [10.0.0.1/24], wan: [] }, routes: { 10.20.0.0/16: wan, default: wan } } }
-  vpn: { role: router, device: { links: { lan: [10.0.0.2/24], wan: [] }, routes: { 10.50.0.0/16: wan } } }
-  gw2: { role: router, device: { links: { lan: [10.0.0.4/24], wan: [] }, routes: { 10.20.0.0/16: wan, 10.50.0.0/16: wan, default: wan } } }
-segments:
-  lan:
-    ports: [${hosts.map((host) => `{ host: ${host}, link: eth0 }`)}, { host: gw, link: lan }, { host: vpn, link: lan }, { host: gw2, link: lan }]
-  side: { ports: [{ host: a, link: eth1 }] }
-${fleet}
-`,
-    ...Object.fromEntries([
-      ...side("before", before, rules?.[0]),
-      ...side("after", after, rules?.[1] ?? rules?.[0]),
-    ]),
-  };
-}
-
-function planSite(before: string, after: string, site: Site = {}): PlanResult {
-  const connections = (site.connections ?? []).flatMap((text) => {
-    const [client, server] = text.split(" ").map((word) => parseIp(word));
-    const port = { protocol: "tcp", number: Number(text.split(" ")[2]) } as const;
-    return client && server ? ({ direction: "out", client, server, port, count: 1 } as const) : [];
-  });
-  const traffic = { connections, listeners: [], unlisted: { public: 0, overLimit: 0 } };
-  const withTraffic = (host: Host): Host => (host.id === "a" ? { ...host, traffic } : host);
-  return withFiles(writeSite(before, after, site), (folder) => {
-    const open = (tree: string) => {
-      const network = need(
-        openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
-      );
-      return {
-        kind: "open",
-        network: { ...network, snapshot: mapHosts(network.snapshot, withTraffic) },
-      } as const;
-    };
-    return need(plan({ from: open("before"), to: open("after"), guarded: site.rules?.[1] !== undefined }));
-  });
-}
 
 function compareSite(files: Files) {
   return withFiles(files, (folder) => {
@@ -352,7 +281,13 @@ it("Without work left for the states between, connections are still tried, and o
   const { outcome } = planSite(eth0(), after);
   const { watched, intent } = compareSite(writeSite(eth0(), after, {}));
   if (outcome.kind !== "proved") throw new Error(`expected a plan, found ${outcome.kind}`);
-  const use = { kind: "connection", port: { protocol: "tcp", number: 80 } } as const;
+  const use = {
+    kind: "flow",
+    host: hostId("a"),
+    from: { kind: "self" },
+    to: { kind: "self" },
+    evidence: { kind: "dns" },
+  } as const;
   const harmsOf = (classes: typeof watched, maxHops?: number) =>
     new Set(findInterruptions(outcome, classes, intent, maxHops).map(({ harm }) => harm.kind));
   expect(harmsOf(watched)).toEqual(new Set());

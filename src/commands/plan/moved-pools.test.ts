@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { findStalePins } from "#edit/pins/index.js";
+import { findPinCaveats } from "#edit/pins/index.js";
 import { hostId } from "#model/index.js";
-import { guardedStepsOf } from "#plan/file/index.js";
+import { guardedStepsOf, listLostUses } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { withManifests } from "../../../test/kubernetes/plan-guarded.js";
@@ -37,5 +37,6 @@ it.each([
   const found = [{ place, lines, ...(place === "the cluster" && { isOfCluster: true as const }) }];
   const scan = () => ({ hosts: new Map([[hostId("s1"), { found, unread: [] }]]), tree: null });
   const change = { before, after: target, outcome, files: [] };
-  expect(findStalePins(change, scan, (caveat) => isSettledBySteps(caveat, steps))).toHaveLength(count);
+  const caveats = findPinCaveats(change, scan).filter((caveat) => !isSettledBySteps(caveat, steps));
+  expect(listLostUses({ caveats })).toHaveLength(count);
 });

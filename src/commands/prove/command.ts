@@ -9,7 +9,7 @@ import {
   describeProof,
   describeStaleFiles,
   gapLines,
-  notCoveredLines,
+  harmLines,
   renderCounterexample,
   renderJson,
   type TextStyle,
@@ -122,7 +122,7 @@ function proofText(
       const phases = reproof.phases.map(
         (proof, index) => `  Phase ${index + 1}: ${describeProof({ ...proof, states: `${proof.states}` })}`,
       );
-      const gaps = [...notCoveredLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
+      const gaps = [...harmLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
       return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(result)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":

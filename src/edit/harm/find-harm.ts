@@ -1,5 +1,6 @@
-import { findLinkUses, findLostLinks, type LostLink, type Scans } from "#edit/pins/index.js";
+import { findLinkUses, findLostLinks, type LostLink } from "#edit/pins/index.js";
 import type { EditRefusal } from "#formats/editing/index.js";
+import type { Scans } from "#formats/pins/index.js";
 import {
   addressesOfLink,
   formatSource,

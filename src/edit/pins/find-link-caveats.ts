@@ -1,12 +1,13 @@
+import type { Scans } from "#formats/pins/index.js";
 import { grouped, hasNoLogin } from "#model/index.js";
 import type { Caveat, Pin } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findLinkUses, type LinkUse } from "./find-link-uses.js";
-import { placePin, type Scans } from "./find-pin-caveats.js";
 import { findLosses } from "./losses.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
 import { LINK_ADVICE, say } from "./messages.js";
+import { asLostUses, placePin } from "./stale-pins.js";
 
 /** Names the settings that use an interface which the change takes away. `openScans` is called only if there is such an interface. */
 export function findLinkCaveats(
@@ -19,7 +20,13 @@ export function findLinkCaveats(
   const scans = openScans(ends.before);
   const caveats = grouped(findLinkUses(ends, links, scans), adviceFor).map((uses): Caveat => {
     const pins = { kind: "interface", ...LINK_ADVICE[adviceFor(uses[0])], places: listPins(uses, ends) };
-    return { kind: "pins", message: say.links(pins), pins, notCovered: "hard-coded interfaces" };
+    return {
+      kind: "pins",
+      message: say.links(pins),
+      pins,
+      notCovered: "hard-coded interfaces",
+      uses: pins.places.flatMap(asLostUses),
+    };
   });
   return [
     ...caveats,
@@ -28,7 +35,7 @@ export function findLinkCaveats(
 }
 
 function adviceFor({ named, lost }: LinkUse): keyof typeof LINK_ADVICE {
-  if (lost.to === null) return "removed";
+  if (lost.to === null) return lost.becomes === "recreated" ? "recreated" : "removed";
   if (named.kind === "metallb" && named.key === "interfaces") return "announced";
   return named.kind === "firewall" ? "rules" : "moved";
 }

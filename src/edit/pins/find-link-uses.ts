@@ -1,10 +1,15 @@
-import { type NamingLine, namesLink, type PinKind, type ScannedPlace } from "#formats/pins/index.js";
+import {
+  type NamingLine,
+  namesLink,
+  type PinKind,
+  type ScannedPlace,
+  type Scans,
+} from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { type FleetHost, grouped, type HostId, roleOf, tryRead } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { Scans } from "./find-pin-caveats.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
 import { buildOwnership, listOwnFiles } from "./own-files.js";
 import { scanInTree } from "./scan-in-tree.js";
@@ -122,8 +127,9 @@ function match(found: readonly ScannedPlace[], lost: LostLink, where: LinkUse["w
   });
 }
 
-/** Guests and the tracking of a carrier need no address on their interface. A port cannot be the parent of a macvlan. */
+/** Guests and the tracking of a carrier need no address on their interface. A port cannot be the parent of a macvlan. Guests and sockets are bound to the interface itself, not to its name. */
 function isHurt({ kind, key }: NamingLine, { becomes }: LostLink): boolean {
+  if (becomes === "recreated") return kind === "guest" || kind === "socket";
   if (key === "track_interface") return becomes === "gone";
   return kind === "guest" ? becomes !== "bare" : kind !== "hosts";
 }

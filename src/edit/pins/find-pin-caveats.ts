@@ -1,24 +1,17 @@
-import { PIN_KINDS, type Scan } from "#formats/pins/index.js";
+import { PIN_KINDS, type Scan, type Scans } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { bareOperation, type Host, type HostId, hasNoLogin, listRemoteServers } from "#model/index.js";
+import { bareOperation, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import { findFirewalldChanges } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { findPins, type Searched } from "./find-pins.js";
+import { type Changed, findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
-
-/** The scans that were run. */
-export interface Scans {
-  /** A missing host was not scanned. */
-  readonly hosts: ReadonlyMap<HostId, Scan>;
-  /** The scan of the config directory, with relative paths; null if it was not scanned. */
-  readonly tree: Scan | null;
-}
+import { asLostUses, isKeptOnPurpose, placePin } from "./stale-pins.js";
 
 /** A change, and the result of planning it. */
 export interface PinnedChange {
@@ -41,42 +34,40 @@ export function findPinCaveats(
   const losses = findLosses(before, after);
   if (losses.moves.size === 0 && !losses.narrows) return [];
   const scans = openScans(before);
-  const searched = [
-    ...[...scans.hosts].map(([host, scan]) => ({
-      host,
-      ...withoutUpdated(scan, before.snapshot.hosts.get(host)),
-    })),
-    ...(scans.tree === null ? [] : [{ host: null, ...scans.tree }]),
-  ];
-  const named = [
-    ...searched,
-    { host: null, found: [...findDnsServers(after), ...scanModules(after), ...scanTunnels(after)] },
-  ];
-  const zones = (after.fleet?.hosts ?? []).flatMap((host) =>
-    findFirewalldChanges(host, change).map(({ at, path }) => ({
-      host: host.id,
-      dialect: "netfilter" as const,
-      at,
-      path,
-    })),
-  );
-  const pins = findPins(named, {
+  const searched = listSearched(before, scans);
+  const ofTarget = {
+    host: null,
+    found: [...findDnsServers(after), ...scanModules(after), ...scanTunnels(after)],
+  };
+  const named = [...searched, ofTarget];
+  const changed = {
     losses,
-    files: [...files, ...zones],
+    files: [...files, ...listZones(change)],
     tree: after.tree && originalTree(after.tree),
-  });
+  };
+  const pins = findPins(named, changed);
+  // The operator has to deploy each file of the config directory to its owner, but one that the target has fixed is no loss.
+  const later = scans.tree === null ? named : [...listSearched(before, openScans(after)), ofTarget];
+  const left = later === named ? pins : findPins(later, changed);
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
-    const places = (pins.get(kind) ?? [])
-      .filter((pin) => !hasSteps(pin, before))
-      .map((pin) => placePin(pin, before));
-    if (places.length === 0) return [];
     const { what, when, advice } = ADVICE[kind];
+    const [now, stale] = [pins, left].map((found) =>
+      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, before)),
+    );
+    const places = now?.length
+      ? now.map((pin) => placePin(pin, before))
+      : (stale ?? []).map((pin) => placePin(pin, after));
+    if (places.length === 0) return [];
+    const uses = (stale ?? [])
+      .filter((pin) => !isKeptOnPurpose(pin, when, later))
+      .flatMap((pin) => asLostUses(placePin(pin, after)));
     return [
       {
         kind: "pins",
         message: say.pins(kind, places),
         pins: { kind, what, when, advice, places },
         notCovered: "hard-coded addresses",
+        ...(uses.length > 0 && { uses }),
       },
     ];
   });
@@ -92,6 +83,25 @@ export function findPinCaveats(
     ...nameOlderScans(scans, losses),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+function listSearched({ snapshot }: Network, { hosts, tree }: Scans) {
+  return [
+    ...[...hosts].map(([host, scan]) => ({ host, ...withoutUpdated(scan, snapshot.hosts.get(host)) })),
+    ...(tree === null ? [] : [{ host: null, ...tree }]),
+  ];
+}
+
+/** The files of firewalld that the change writes. */
+function listZones(change: PinnedChange): Changed["files"] {
+  return (change.after.fleet?.hosts ?? []).flatMap((host) =>
+    findFirewalldChanges(host, change).map(({ at, path }) => ({
+      host: host.id,
+      dialect: "netfilter",
+      at,
+      path,
+    })),
+  );
 }
 
 /** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */
@@ -131,12 +141,6 @@ function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
       : one,
   );
   return { ...scan, found };
-}
-
-/** Names a file in the config directory the same way as the network names its own files. */
-export function placePin(pin: Pin, { placeOf }: Network): Pin {
-  if (pin.hosts.length > 0 || pin.line === undefined) return pin;
-  return { ...pin, place: placeOf({ file: pin.place, line: pin.line, column: 1 }).file };
 }
 
 /** Whether there is a gate at which every host has its new address, and none has given up its old one. */

@@ -33,7 +33,7 @@ export function findPins(
 ): ReadonlyMap<PinKind, readonly Pin[]> {
   const pins = new Map<PinKind, Map<string, Pin>>();
   for (const { host, place, named, lost } of findLostLines(searched, changed)) {
-    const { kind, addresses: _, links: _links, ...at } = named;
+    const { kind, addresses: _, links: _links, vlan: _vlan, ...at } = named;
     const ofKind = cached(pins, kind, () => new Map<string, Pin>());
     const { hosts } = cached(ofKind, `${place} ${at.line} ${at.key} ${lost}`, () => ({
       ...{ hosts: [], place, ...at },

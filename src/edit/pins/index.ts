@@ -8,8 +8,7 @@
 
 export { findLinkCaveats } from "./find-link-caveats.js";
 export { findLinkUses, findRewritingHosts } from "./find-link-uses.js";
-export { findPinCaveats, type Scans } from "./find-pin-caveats.js";
-export { findStalePins } from "./find-stale-pins.js";
+export { findPinCaveats } from "./find-pin-caveats.js";
 export { findLosses } from "./losses.js";
 export { findLostLinks, type LostLink } from "./lost-links.js";
 export { scanInTree } from "./scan-in-tree.js";

@@ -1,3 +1,4 @@
+import { isOtherType } from "#model/difference/index.js";
 import {
   addTo,
   type Host,
@@ -13,12 +14,12 @@ import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
-/** An interface that a change deletes, or leaves without addresses. */
+/** An interface that a change deletes, recreates, or leaves without addresses. */
 export interface LostLink {
   readonly host: HostId;
   readonly link: LinkName;
-  /** `port`: it joins a bond or bridge. `bare`: it only loses its addresses. */
-  readonly becomes: "gone" | "port" | "bare";
+  /** `port`: it joins a bond or bridge. `bare`: it only loses its addresses. `recreated`: a new one has its name. */
+  readonly becomes: "gone" | "port" | "bare" | "recreated";
   /** The interface that takes its addresses over; null if there is none, or if it is ambiguous. */
   readonly to: LinkName | null;
   /** That one had no address before, so a setting that already names it was prepared for this change. */
@@ -39,7 +40,7 @@ export function findLostLinks({ before, after }: NetworkEnds): readonly LostLink
   return [...before.snapshot.hosts.keys()].flatMap((id) => {
     const old = readEnd(before, id, isLive);
     const next = readEnd(after, id, isLive);
-    return old === null || next === null ? [] : compare(old, next);
+    return old === null || next === null ? [] : [...compare(old, next), ...findRecreated(old, next)];
   });
 }
 
@@ -83,6 +84,16 @@ function compare(old: End, next: End): readonly LostLink[] {
       to,
       isToNew: to !== null && !old.addressed.has(to),
     };
+  });
+}
+
+/** The kernel deletes the macvlans of an interface with it, and the new one may lead to another VLAN. */
+function findRecreated(old: End, next: End): readonly LostLink[] {
+  return old.host.links.flatMap((link) => {
+    const later = linkOf(next.host, link.name);
+    const isRecreated = later !== null && isOtherType(link, later) && !losesAddresses(link.name, old, next);
+    if (!isRecreated || isContainerNetworkLink(link.name)) return [];
+    return { host: old.host.id, link: link.name, becomes: "recreated", to: null, isToNew: false };
   });
 }
 

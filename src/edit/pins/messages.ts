@@ -110,6 +110,10 @@ export const LINK_ADVICE = {
     "set the new interface, and restart the program. It may not work until then.",
   ),
   removed: before("Settings", "remove them, or set another interface."),
+  recreated: afterwards(
+    "Settings",
+    "check that they belong on the new interface, and restart their guests, pods or programs.",
+  ),
 } as const;
 
 const MAX_PLACES = 3;
@@ -133,7 +137,7 @@ export const say = {
     return `${what} use addresses that the change removes: ${listPlaces(places, MAX_PLACES)}. ${PIN_TIMES[when]}: ${advice}`;
   },
   links: ({ what, when, advice, places }: PinGroup): string =>
-    `${what} name an interface that is removed or loses its addresses: ${listPlaces(places, MAX_LINK_PLACES)}. ${PIN_TIMES[when]}: ${advice}`,
+    `${what} name an interface that is removed, recreated or loses its addresses: ${listPlaces(places, MAX_LINK_PLACES)}. ${PIN_TIMES[when]}: ${advice}`,
   linksNotScanned: (hosts: readonly HostId[]): string =>
     `Programs on ${names(hosts)} may still name the old interface: their settings were not all scanned. ${AGAIN}.`,
   bothHeld: (added: number, deleted: number): string =>

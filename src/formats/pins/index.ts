@@ -26,6 +26,7 @@ export {
   renderScan,
   type Scan,
   type ScannedPlace,
+  type Scans,
   scanJsonSchema,
   type UnreadPlace,
 } from "./look.js";

@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { withoutMark } from "#formats/reading/index.js";
-import { grouped, tryParseJson } from "#model/index.js";
+import { grouped, type HostId, tryParseJson } from "#model/index.js";
 
 /** The name of the file in a host's snapshot directory. */
 export const PINS_FILE = "pins.json";
@@ -45,6 +45,7 @@ const line = z.strictObject({
   key: z.string().min(1).exactOptional().describe("The setting; for a socket, its program."),
   addresses: z.array(z.string().min(1)).describe("Addresses, networks and ranges as they are written."),
   links: z.array(z.string().min(1)).exactOptional().describe("Interfaces. A final `*` matches any ending."),
+  vlan: z.int().min(1).exactOptional().describe("The tag of a Proxmox guest on that interface."),
 });
 
 const place = z.strictObject({
@@ -78,6 +79,13 @@ export type Scan = Omit<z.infer<typeof scan>, "version" | "foundIpv6" | "foundLi
   /** An earlier version made this scan, and looked only for addresses. */
   readonly lacksLinks?: true;
 };
+/** The scans that were run. */
+export interface Scans {
+  /** A missing host was not scanned. */
+  readonly hosts: ReadonlyMap<HostId, Scan>;
+  /** The scan of the config directory, with relative paths; null if it was not scanned. */
+  readonly tree: Scan | null;
+}
 /** A file, object, mount or socket that names addresses or interfaces. */
 export type ScannedPlace = z.infer<typeof place>;
 /** One setting of such a place. */
@@ -109,7 +117,7 @@ export function renderScan({ found, unread }: Scan): string {
 function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly ScannedPlace[] {
   return found.flatMap((each) => {
     const lines = each.lines
-      .map(({ links: _, ...one }) => ({
+      .map(({ links: _, vlan: __, ...one }) => ({
         ...one,
         addresses: one.addresses.filter((word) => word.includes(":") === isIpv6),
       }))

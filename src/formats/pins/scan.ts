@@ -16,6 +16,8 @@ export interface AddressNaming {
   readonly addresses: readonly string[];
   /** A pattern such as `eth+` or `eth.*` is given as `eth*`. */
   readonly links: readonly string[];
+  /** The tag of a Proxmox guest on that interface. */
+  readonly vlan?: number;
 }
 
 /** mawk does not find the longest match for `[0-9][0-9]?[0-9]?`. */
@@ -51,6 +53,8 @@ export const LINK_PATTERNS = {
   usual: "^(eth|en[ops]|bond|team|br|vmbr|vlan)[0-9]+(([sfduv.]|np)[0-9]+)*$",
   /** A name without a digit, such as `lan`, may be any word. It counts only beside one of these, in lower case. */
   context: "interface|iface|ifname|(^|[^a-z])([io]if|dev|devices?|master|parent|bridge)[^a-z]| -[io] ",
+  /** As in `net0: virtio=...,bridge=vmbr0,tag=30`. Its number starts after five characters. */
+  tag: ",tag=[1-9][0-9]*[, ]",
   /** These commands tune a NIC, wherever its addresses are. */
   tuning: "(^|[^a-z])(ethtool|tc|txqueuelen) ",
 } as const;
@@ -63,6 +67,7 @@ const WILDCARD = new RegExp(LINK_PATTERNS.wildcard);
 const USUAL = new RegExp(LINK_PATTERNS.usual);
 const CONTEXT = new RegExp(LINK_PATTERNS.context);
 const TUNING = new RegExp(LINK_PATTERNS.tuning);
+const TAG = new RegExp(LINK_PATTERNS.tag);
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
 const FIRST_WORD = new RegExp(`${PATTERNS.beforeWord}(${PATTERNS.word})(.*)`);
 const AFTER_KEY = new RegExp(PATTERNS.afterKey);
@@ -88,7 +93,8 @@ export function scanText(text: string, syntax: Syntax, names?: readonly string[]
       if (SECRET.test(FIRST_WORD.exec(statement)?.[1] ?? "")) continue;
       const addresses = findAddresses(statement);
       const links = findLinks(statement, `${key} ${line.length > MAX_CONTEXT ? statement : line}`, names);
-      if (addresses.length + links.length > 0) found.push({ line: index + 1, key, addresses, links });
+      if (addresses.length + links.length > 0)
+        found.push({ line: index + 1, key, addresses, links, ...findVlan(statement, links) });
     }
   }
   return found;
@@ -142,6 +148,11 @@ function findLinks(statement: string, around: string, names?: readonly string[])
     .map((word) => word.replace(WILDCARD, "*"))
     .filter((word) => USUAL.test(word) || names.some((name) => namesLink(word, name)))
     .filter((word) => /\d/.test(word) || CONTEXT.test(around.toLowerCase()));
+}
+
+function findVlan(statement: string, links: readonly string[]): Pick<AddressNaming, "vlan"> {
+  const tag = links.length > 0 ? TAG.exec(`${statement} `)?.[0] : undefined;
+  return tag === undefined ? {} : { vlan: Number(tag.slice(",tag=".length, -1)) };
 }
 
 /** Whether a scanned name or pattern stands for an interface. */

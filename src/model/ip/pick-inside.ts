@@ -4,11 +4,15 @@ import type { Ip } from "./ipv4.js";
 import { ipv6 } from "./ipv6.js";
 import type { LongestPrefixMatch } from "./longest-prefix-match.js";
 import { type Prefix, wideSpanOf } from "./prefix.js";
+import { isPublicIp } from "./private.js";
 
 /** 2000::/3; RFC 4291, 2.4. Other addresses would get another source, or be refused. */
 const GLOBAL_UNICAST: Prefix = { address: ipv6(1n << 125n), length: 3 };
 
-/** An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room. */
+/**
+ * An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room, and
+ * prefers a public address, which is known to exist.
+ */
 export function pickInside(
   prefix: Prefix,
   owned: ReadonlySet<Ip>,
@@ -22,8 +26,8 @@ export function pickInside(
   );
   const candidates = offsets.map((offset) => offsetIp(first, offset));
   const isOwn = (address: Ip): boolean => table.lookup(address)?.[0] === prefix;
-  const found = candidates.find((address) => isUnicastIp(address) && !owned.has(address) && isOwn(address));
-  return found ?? findRoom(prefix, owned, table);
+  const free = candidates.filter((address) => isUnicastIp(address) && !owned.has(address) && isOwn(address));
+  return free.find(isPublicIp) ?? free[0] ?? findRoom(prefix, owned, table);
 }
 
 /** The network's first address that is unowned and in no longer prefix; null if there is none. */

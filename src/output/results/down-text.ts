@@ -1,14 +1,9 @@
 import { grouped } from "#model/index.js";
 import { few, fewQuoted, plural } from "#model/text/index.js";
-import { type DownHost, listNotCovered } from "#plan/file/index.js";
+import type { DownHost } from "#plan/file/index.js";
 
-/** What a plan does not cover, and how the hosts that are down will fare when they return. These lines follow its verdict. */
-export function notCoveredLines(plan: Parameters<typeof listNotCovered>[0]): readonly string[] {
-  const parts = listNotCovered(plan);
-  return parts.length === 0 ? [] : [`Not covered: ${parts.join("; ")}.`, ...downLines(plan.down)];
-}
-
-function downLines(down: readonly DownHost[] = []): readonly string[] {
+/** How the hosts that are down will fare when they return. */
+export function downLines(down: readonly DownHost[] = []): readonly string[] {
   const alike = grouped(down, ({ host, onReturn: { result, findings }, guardedFiles }) =>
     result === "broken" || findings.length > 0 || guardedFiles !== undefined ? `host ${host}` : result,
   );

@@ -14,11 +14,11 @@
 export { CAVEATS_ARE, caveatLines } from "./caveat-text.js";
 export { type CheckResult, countFindings } from "./check-result.js";
 export { renderWitnessScript } from "./counterexample-script/render-script.js";
-export { notCoveredLines } from "./down-text.js";
 export { escapeXml } from "./escape-xml.js";
 export { fixLines } from "./fix-text.js";
 export { gapLines } from "./gap-text.js";
 export { describeGuardedOrder, listGuardedEntries, renderGuardedText } from "./guarded-text.js";
+export { harmLines, lossLines } from "./harm-text.js";
 export { listHolderCommands, listHolderFiles } from "./holder-files.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { wrap } from "./layout.js";

@@ -2,10 +2,10 @@ import { hostId } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { type Caveat, listNotCovered } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
-import { notCoveredLines } from "./down-text.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
 import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
+import { describeLostUses, harmLines, lesserHarmLines, listUnmodelled } from "./harm-text.js";
 import type { PlanView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -40,8 +40,9 @@ interface Summarised extends Omit<PlanView, "phases" | "ends"> {
 
 /** The verdict in one line. Further lines give the guarantee, its gaps, and the errors that remain. */
 export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): string {
-  const leftOut = notCoveredLines(plan).map(style.yellow);
-  if (plan.result === "nothing-to-do") return [describeNothingToDo(plan), ...leftOut].join("\n");
+  const leftOut = lesserHarmLines(plan).map(style.yellow);
+  if (plan.result === "nothing-to-do")
+    return [describeNothingToDo(plan), ...harmLines(plan).map(style.yellow)].join("\n");
   const warnings = [
     ...(plan.caveats ?? []).flatMap(({ kind, message }) => (kind === "runbook-only" ? [message] : [])),
     ...gapLines(plan),
@@ -57,7 +58,17 @@ export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): s
 function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] {
   const means = plan.fix === undefined ? [GUARDED_MEANS] : [];
   const proved = plan.phases.length === 0 ? [] : [`In the proved phases only: ${describeStrategy(plan)}`];
-  return [`${style.yellow("Guarded")}: ${describeGuardedSize(plan)}`, ...means, ...proved];
+  return [
+    `${describeHarmful("Guarded", plan, style) ?? style.yellow("Guarded")}: ${describeGuardedSize(plan)}`,
+    ...means,
+    ...proved,
+  ];
+}
+
+/** The start of the verdict if the plan harms something that is in use; otherwise null. */
+function describeHarmful(word: string, plan: Summarised, style: TextStyle): string | null {
+  const harm = describeLostUses(plan);
+  return harm === null ? null : style.red(`${word}, but ${harm}`);
 }
 
 function describeNothingToDo({ caveats = [], files, unreadFiles, down }: Summarised): string {
@@ -84,7 +95,9 @@ function describeResult(plan: Summarised, style: TextStyle): string {
   const what = count === 0 ? "the cabling changes" : plural(count, "host changes", "hosts change");
   const size = `${what} in ${plural(plan.phases.length, "phase")}`;
   const cost = describeCost(plan);
-  if (listNotCovered(plan).length > 0)
+  const harmful = describeHarmful("Proved", plan, style);
+  if (harmful !== null) return `${harmful}: ${size}, ${cost}.`;
+  if (listUnmodelled(plan).length > 0)
     return `${style.yellow("Proved in part")}: ${size}, ${cost ?? "without downtime"}.`;
   if (cost !== null) return `${style.yellow("Proved")}: ${size}, ${cost}.`;
   return `${style.green("Proved safe")}: ${size}, without downtime.`;

@@ -58,9 +58,9 @@ Notes:
 `);
   });
 
-  it("says that the edits are proved if none was refused, and that there is nothing to do if there are none", () => {
+  it("says that the edits are checked if none was refused, and that there is nothing to do if there are none", () => {
     expect(renderEditText({ ...view, refusals: [], notes: [] })).toContain(
-      "Proved: the edits to 1 file on 2 hosts",
+      "Checked: the edits to 1 file on 2 hosts",
     );
     expect(renderEditText({ ...view, refusals: [], unchecked: [hostId("c")] })).toContain(
       "change.yaml, but may also change c.",

@@ -79,7 +79,7 @@ function verdict(view: EditView, style: TextStyle): string {
     return `${style.yellow("Guarded")}: \`${change}\` edits ${plural(files.length, "config file")}, and has files or commands for ${plural(guarded.length, "host")}.\nRun \`pointsman plan --change\` to see them in full.`;
   if (hosts.length === 0) return `Nothing to do: the config files already match \`${change}\`.`;
   const rest = unchecked.length === 0 ? " and nothing else" : `, but may also change ${hostList(unchecked)}`;
-  return `${style.green("Proved")}: the edits to ${plural(files.length, "file")} on ${plural(hosts.length, "host")} implement \`${change}\`${rest}.\nRun \`pointsman plan\` to check that the change is safe.`;
+  return `${style.green("Checked")}: the edits to ${plural(files.length, "file")} on ${plural(hosts.length, "host")} implement \`${change}\`${rest}.\nRun \`pointsman plan\` to check that the change is safe.`;
 }
 
 /** The same as one JSON document. */

@@ -30,6 +30,8 @@ export interface AddressSpace {
   readonly outside: readonly AddressClass[];
   /** Whether the change may matter to packets from or to an address. */
   readonly isTouched: (address: Ip) => boolean;
+  /** The same for the addresses of one class. */
+  readonly keyOf: (address: Ip) => string;
   /** Joins the targets that only rules for other senders tell apart. The sender is one of `outside`. */
   readonly joinFor: (sender: AddressClass, targets: readonly AddressClass[]) => readonly AddressClass[];
 }
@@ -50,12 +52,14 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   const mentions = collectMentions(sides, hosts);
   const table = buildLongestPrefixMatch(mentions.map((value) => ({ prefix: value.prefix, value })));
   const keys = new Map<string, number>();
-  const keyOf = new Map(mentions.map((each) => [each, cached(keys, describeMention(each), () => keys.size)]));
-  const alike = grouped(pickSamples(sides, mentions), ({ sample }) =>
-    listAround(table, sample)
-      .map((each) => keyOf.get(each))
-      .join(),
+  const numbers = new Map(
+    mentions.map((each) => [each, cached(keys, describeMention(each), () => keys.size)]),
   );
+  const keyOf = (address: Ip): string =>
+    listAround(table, address)
+      .map((each) => numbers.get(each))
+      .join();
+  const alike = grouped(pickSamples(sides, mentions), ({ sample }) => keyOf(sample));
   const touchesAll = sides.hosts.some(({ change }) => change === "more");
   const touched = new Map<Ip, boolean>();
   const outside = alike.map(
@@ -67,6 +71,7 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   );
   return {
     outside,
+    keyOf,
     joinFor: mentions.some(({ pairs }) => pairs.length > 0)
       ? buildJoin(outside, table)
       : (_, targets) => targets,

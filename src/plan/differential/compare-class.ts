@@ -150,7 +150,7 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     typeof result === "string" ? [] : { ports, harm: result },
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
-  const isAll = use === undefined && kept.length === 0 && harmed.some(({ ports }) => isMost(ports));
+  const isAll = use?.port === undefined && kept.length === 0 && harmed.some(({ ports }) => isMost(ports));
   return {
     harms: grouped(harmed, ({ harm }) => harm.kind).map((same) => ({
       harm: same[0].harm,
@@ -158,7 +158,8 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     })),
     losesPing: harmed.some(({ ports, harm }) => ports.ranges.length === 0 && !("was" in harm)),
     watched: kept.filter(
-      ({ trial }) => use?.kind === "connection" || describePaths(trial.before) !== describePaths(trial.after),
+      ({ trial }) =>
+        use?.evidence.kind === "connection" || describePaths(trial.before) !== describePaths(trial.after),
     ),
     hops: tried.reduce((sum, { trial }) => sum + trial.hops, 0),
   };

@@ -1,6 +1,7 @@
 import { formatVlans } from "#formats/editing/index.js";
 import {
   DEFAULT_PORT_VLANS,
+  type Group,
   grouped,
   type Host,
   type Invariant,
@@ -19,6 +20,7 @@ import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { buildWire, findBridgeExits, type NetworkEnds, type WiredHost } from "#plan/planner/index.js";
+import type { Use } from "#plan/uses/index.js";
 import type { BothSides } from "./packet-class.js";
 import { isCollected } from "./sides.js";
 
@@ -39,8 +41,7 @@ export function findFrameLosses(ends: NetworkEnds, invariants: readonly Invarian
       compareBridge({ before: wireBefore(host), after: wireAfter(target) }, bridge),
     );
   });
-  const isAllowed = ({ host, bridge }: FrameLoss): boolean =>
-    invariants.some(({ from }) => from.kind === "guests" && from.of === host && from.link === bridge);
+  const isAllowed = ({ host, bridge }: FrameLoss): boolean => allowsLoss(invariants, host, bridge);
   return grouped(losses, (loss) => `${loss.vlans} ${isAllowed(loss)}`).map((frames) => {
     const { vlans } = frames[0];
     const what =
@@ -53,8 +54,37 @@ export function findFrameLosses(ends: NetworkEnds, invariants: readonly Invarian
     if (isAllowed(frames[0]))
       return { kind: "freed", message: `${loss} An invariant allows this.`, frames: [...frames] };
     const message = `${loss} Check that no guest or machine outside the fleet file needs that.`;
-    return { kind: "outside", message, notCovered: `guests and machines on ${bridges}`, frames: [...frames] };
+    const notCovered = `guests and machines on ${bridges}`;
+    const unreachable = `${vlans === undefined ? "the network" : what} at ${ports} from ${bridges}`;
+    return { kind: "outside", message, notCovered, unreachable, frames: [...frames] };
   });
+}
+
+/** Whether a guest loses every port through which its VLAN leaves a bridge that stays. A deleted bridge is an interface that a file names. */
+export function buildLosesVlan(
+  ends: NetworkEnds,
+  invariants: readonly Invariant[],
+): (use: Extract<Use, { kind: "vlan" }>) => boolean {
+  const wireBefore = buildCabled(ends.before.snapshot, isCollected(ends.before));
+  const wireAfter = buildCabled(ends.after.snapshot, isCollected(ends.before));
+  return ({ host: id, bridge: name, vlan }) => {
+    const [host, target] = [ends.before.snapshot.hosts.get(id), ends.after.snapshot.hosts.get(id)];
+    if (!host || !target || host.links === target.links || allowsLoss(invariants, id, name)) return false;
+    const [old, next] = [wireBefore(host), wireAfter(target)].map((wired) => listPlaces(wired, name, vlan));
+    return old != null && next != null && old.length > 0 && !old.some((place) => next.includes(place));
+  };
+}
+
+/** On a bridge that filters no VLANs, Proxmox VE tags a guest's frames on the bridge's port. */
+function listPlaces(wired: WiredHost, name: LinkName, vlan: number | null): readonly string[] | null {
+  const bridge = linkOf(wired.host, name);
+  if (bridge?.type.kind !== "bridge") return null;
+  const guest = vlan === null ? UNTAGGED : guestOf(bridge, [vlan]);
+  return findBridgeExits(wired, bridge, guest).map(({ place }) => place);
+}
+
+function allowsLoss(invariants: readonly Invariant[], host: string, bridge: string): boolean {
+  return invariants.some(({ from }) => from.kind === "guests" && from.of === host && from.link === bridge);
 }
 
 /** A NIC in a config file is taken to have a cable, even if the fleet file has it on no segment. */
@@ -98,13 +128,14 @@ function listGuests({ before, after }: BothSides<WiredHost>, bridge: Link): read
   if (!isVlanAware(bridge) && !isVlanAware(linkOf(after.host, bridge.name) ?? bridge)) return [UNTAGGED];
   const lists = [before.host, after.host].flatMap((host) => listVlanSets(host, bridge.name));
   const alike = grouped(TAGS, (vlan) => lists.map((list) => Number(list.has(vlan))).join(""));
-  const tagged = alike.map((vlans): Guest => {
-    const [vlan] = vlans;
-    return isVlanAware(bridge)
-      ? { vlans, port: { pvid: vlan, untagged: [vlan], tagged: [] }, tag: 0 }
-      : { vlans, port: { ...DEFAULT_PORT_VLANS, tagged: [vlan] }, tag: vlan };
-  });
-  return [UNTAGGED, ...tagged];
+  return [UNTAGGED, ...alike.map((vlans) => guestOf(bridge, vlans))];
+}
+
+function guestOf(bridge: Link, vlans: Group<number>): Guest {
+  const [vlan] = vlans;
+  return isVlanAware(bridge)
+    ? { vlans, port: { pvid: vlan, untagged: [vlan], tagged: [] }, tag: 0 }
+    : { vlans, port: { ...DEFAULT_PORT_VLANS, tagged: [vlan] }, tag: vlan };
 }
 
 /** A VLAN interface on a port takes its frames from the bridge. */

@@ -1,15 +1,15 @@
-import { type HostId, type Invariant, roleOf } from "#model/index.js";
+import type { HostId, Invariant } from "#model/index.js";
 import { contains, type Family, type Ip } from "#model/ip/index.js";
-import { clusterPortsOn } from "#model/nodes/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
+import { listUses, type Use } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { listClusterNetworks, splitAddresses } from "./address-classes.js";
 import { buildCompare, type ClassResult } from "./compare-class.js";
 import { listClasses } from "./list-classes.js";
-import { listUses } from "./list-uses.js";
-import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
+import type { PacketClass, PacketLoss } from "./packet-class.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
+import { isClusterPort, listNamedPackets, listNeededPackets } from "./use-packets.js";
 
 /** What a change does to all packets. */
 export interface PacketComparison {
@@ -39,8 +39,12 @@ const LISTED_HOSTS = 32;
 const MAX_HOPS = 2_000_000;
 
 /** Sends one packet of each class before and after a change. Both networks must have the same hosts. */
-export function comparePackets(networks: NetworkEnds, intent: PlanIntent): PacketComparison {
-  const found = openSides(networks, intent).map(compareFamily);
+export function comparePackets(
+  networks: NetworkEnds,
+  intent: PlanIntent,
+  uses: readonly Use[] = listUses(networks, intent),
+): PacketComparison {
+  const found = openSides(networks, intent, uses).map(compareFamily);
   return {
     losses: found.flatMap(({ losses }) => losses),
     watched: found.flatMap(({ watched }) => watched),
@@ -75,25 +79,32 @@ function compareGroups(
   const compare = buildCompare(sides);
   const losses: PacketLoss[] = [];
   const watched: WatchedClass[] = [];
-  const add = (packets: PacketClass, alike: readonly HostId[] = [packets.host]): number => {
+  const add = (packets: PacketClass): number => {
     const result = compare(packets);
     if (result.harms.length + result.watched.length === 0) return result.hops;
     const owner = sides.hosts[sides.before.world.owners.get(packets.to.sample)?.[0] ?? -1]?.id;
+    // A use is its own host's, unless any host may have it.
+    const alike = (packets.use?.host ? undefined : members.get(packets.host)) ?? [packets.host];
     const known = { ...packets, hosts: alike, owner, allowedBy: findAllowance(sides.intent, packets, owner) };
     const isRepeated = packets.use === undefined && !members.has(packets.host);
     const harms = isRepeated || isLeftToPlanner(sides, packets, result) ? [] : result.harms;
     losses.push(
-      ...harms.filter(({ harm }) => matters(sides, packets, harm)).map((each) => ({ ...known, ...each })),
+      ...harms.filter((each) => matters(sides, packets, each)).map((each) => ({ ...known, ...each })),
     );
     watched.push(...listWatched(sides, known, result));
     return result.hops;
   };
-  for (const packets of listUses(sides, senders)) add(packets);
+  for (const packets of listNeededPackets(sides, senders)) add(packets);
+  const space = splitAddresses(sides, hosts);
   let hops = 0;
-  for (const packets of listClasses(sides, splitAddresses(sides, hosts), { senders, hosts })) {
-    if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
-    if (isAsked(packets)) hops += add(packets, members.get(packets.host));
-  }
+  for (const some of [
+    listNamedPackets(sides, groups, space, () => losses.length),
+    listClasses(sides, space, { senders, hosts }),
+  ])
+    for (const packets of some) {
+      if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
+      if (packets.use !== undefined || isAsked(packets)) hops += add(packets);
+    }
   return { losses, watched, isComplete: true };
 }
 
@@ -107,9 +118,17 @@ function isLeftToPlanner(
   return use === undefined && from === null && losesPing && answers;
 }
 
-/** A server may admit its clients by address. The cluster uses certificates, and the class of a DNS server is named anyway. */
-function matters(sides: ComparedSides, { to, use }: PacketClass, harm: Harm): boolean {
-  const { world } = sides.before;
+/**
+ * A file names no port, so only the loss of all counts. A server may admit its clients by address, as storage does. The cluster uses
+ * certificates, and the class of a DNS server is named anyway.
+ */
+function matters(
+  sides: ComparedSides,
+  { to, use }: PacketClass,
+  { harm, ports }: ClassResult["harms"][number],
+): boolean {
+  if (use?.evidence.kind === "file")
+    return ports === null && (!("was" in harm) || use.evidence.purpose === "storage");
   if (!("was" in harm) && harm.kind !== "taken") return true;
   if (to.kind === "pods") {
     // flannel's backend decides whether a node sends from its address in the pod network.
@@ -117,12 +136,8 @@ function matters(sides: ComparedSides, { to, use }: PacketClass, harm: Harm): bo
       !listClusterNetworks(sides).some((network) => contains(network, ip));
     return use === undefined && "was" in harm && isOfHost(harm.was) && isOfHost(harm.is);
   }
-  if (use?.kind !== "connection") return use === undefined;
-  const ports = (world.owners.get(to.sample) ?? [])
-    .map((owner) => stateIn(world, owner).host)
-    .filter(({ id }) => sides.intent.clusters.some((cluster) => roleOf(cluster, id) !== null))
-    .flatMap(clusterPortsOn);
-  return !ports.some(({ number }) => number === use.port.number);
+  if (use?.evidence.kind !== "connection") return use === undefined;
+  return !isClusterPort(sides, to.sample, use.port?.number);
 }
 
 /** Invariants name no sender outside the fleet, so the one for the opposite direction counts. */
@@ -160,6 +175,8 @@ function listWatched(
   const isSentAlike =
     before.to === after.to && before.host === after.host && before.incoming === after.incoming;
   if (!isSentAlike || packets.allowedBy !== null || packets.to.kind === "pods") return [];
+  // The class around a named machine is watched anyway.
+  if (packets.use?.evidence.kind === "file") return [];
   return watched.flatMap(({ ports, trial }) => {
     const outcomes = [...trial.before, ...trial.after];
     if (outcomes.some(({ verdict }) => verdict !== "delivered")) return [];

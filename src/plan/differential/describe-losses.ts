@@ -1,11 +1,12 @@
-import { distinctBy, type Group, grouped } from "#model/index.js";
+import { distinctBy, type Group, grouped, type HostId } from "#model/index.js";
 import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
 import { few, fewQuoted, list } from "#model/text/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { nameOfFlow } from "#plan/uses/index.js";
 import type { PacketComparison } from "./compare-packets.js";
 import type { PacketLoss, PortClass } from "./packet-class.js";
-import { adviseOn, describeUse, explainHarm, HARMS } from "./word-harms.js";
+import { adviseOn, describeUse, explainHarm, HARMS, peerOf, storeEvidence } from "./word-harms.js";
 
 type StoredLoss = NonNullable<Caveat["packets"]>[number];
 
@@ -17,28 +18,34 @@ export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | nu
     : refused("The change would break traffic that is in use or needed.", broken);
 }
 
-/** What is only configured may not work now either, so it takes a certain loss. What the model does not know refuses nothing. */
+/**
+ * What is only configured may not work now either, so it takes a certain loss. What another program's file names may be long gone, and
+ * what the model does not know may work: neither refuses anything.
+ */
 function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
   const { effect, isDoubt } = HARMS[harm.kind];
-  if (use === undefined || allowedBy !== null || isDoubt) return false;
-  return use.kind === "connection" || effect === "lost";
+  if (use === undefined || use.evidence.kind === "file" || allowedBy !== null || isDoubt) return false;
+  return use.evidence.kind === "connection" || effect === "lost";
 }
 
-/** An invariant goes from a host, so a connection from outside is turned around. */
+/** The host whose invariant would allow a loss. */
+function nearHostOf({ from, owner, host }: PacketLoss): HostId {
+  return (from?.kind === "others" && owner) || host;
+}
+
 function asBrokenFlow(loss: PacketLoss): BrokenFlow {
   const { from, to, use, harm } = loss;
-  const host = (from?.kind === "others" && loss.owner) || loss.host;
-  const peer = from?.kind === "others" ? from.sample : to.sample;
+  const [host, peer] = [nearHostOf(loss), peerOf(loss)];
   const invariant = `{ flow: { from: ${host}, to: ${formatPrefix(hostPrefix(peer))} }, expect: free, why: REASON }`;
   return {
     from: host,
     to: formatIp(peer),
-    ...(use && peer === to.sample && { port: use.port }),
+    ...(use?.port && peer === to.sample && { port: use.port }),
     ...(from?.kind === "pods" && { pod: formatIp(from.sample) }),
     before: ["delivered"],
     after: ["lost"],
     why: `${describeUse(loss)}. It ${HARMS[harm.kind].words}: ${explainHarm(harm)}`,
-    fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file.`.trimStart(),
+    fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file, or pass \`--accept ${nameOfFlow(host, peer)}\` for this plan.`.trimStart(),
   };
 }
 
@@ -94,7 +101,23 @@ function describeGroup(losses: Group<PacketLoss>): Caveat {
   ];
   const message = sentences.filter((each) => each !== "").join(" ");
   if (allowedBy !== null) return { kind: "freed", message, packets: [...packets] };
-  return { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
+  const caveat = { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
+  if (HARMS[harm.kind].effect !== "lost") return caveat;
+  const uses = distinctBy(losses.flatMap(storeUse), ({ name }) => name);
+  return {
+    ...caveat,
+    ...(uses.length > 0 && { uses: [...uses] }),
+    ...(ranges.length > 0 && { unreachable: nameEnds(shown) }),
+  };
+}
+
+function storeUse(loss: PacketLoss): readonly LostUse[] {
+  const { use } = loss;
+  if (use?.evidence.kind !== "file") return [];
+  const [host, peer] = [nearHostOf(loss), peerOf(loss)];
+  const what = formatIp(peer);
+  const name = nameOfFlow(use.host && host, peer);
+  return [{ name, effect: "cuts-off", what, ...storeEvidence(use.evidence), test: { host, address: what } }];
 }
 
 /** Joins destinations, then senders, then sources, wherever all else is equal. */
@@ -140,7 +163,7 @@ function joinPorts(
 ): readonly (Omit<PacketLoss, "ports"> & { readonly ports: string[] | null })[] {
   return grouped(
     losses,
-    ({ host, from, to, use }) => `${host} ${from?.sample} ${to.sample} ${use?.kind}`,
+    ({ host, from, to, use }) => `${host} ${from?.sample} ${to.sample} ${use?.evidence.kind}`,
   ).map((same) => {
     const ports = formatPorts(same.flatMap((loss) => loss.ports ?? []));
     const isAll =
@@ -187,12 +210,28 @@ function withoutImplied(losses: readonly StoredLoss[]): readonly StoredLoss[] {
 
 /** The losses have the same destinations and ports. */
 function describeEnds(losses: Group<StoredLoss>): string {
-  const [{ to, ports }] = losses;
+  return `from ${nameSenders(losses)} to ${nameTargets(losses[0])}`;
+}
+
+/** As `describeEnds`, with the destinations first. */
+function nameEnds(shown: readonly StoredLoss[]): string {
+  const alike = grouped(shown, ({ to, ports }) => `${to} ${ports}`);
+  return list(
+    alike.map((same) => `${nameTargets(same[0])} from ${nameSenders(same)}`),
+    2,
+  );
+}
+
+function nameTargets({ to, ports }: StoredLoss): string {
+  return `${nameNetworks(to)}${ports === undefined ? "" : ` (${few(ports)})`}`;
+}
+
+function nameSenders(losses: readonly StoredLoss[]): string {
   const senders = losses.flatMap(({ sender, hosts, sources = [] }) => {
     if (sender === "others") return sources.map(nameNetwork);
     return sender === "pods" ? `the pods of ${fewQuoted(hosts)}` : hosts.map((host) => `\`${host}\``);
   });
-  return `from ${few([...new Set(senders)])} to ${nameNetworks(to)}${ports === undefined ? "" : ` (${few(ports)})`}`;
+  return few([...new Set(senders)]);
 }
 
 function nameTraffic(shown: readonly StoredLoss[]): string {

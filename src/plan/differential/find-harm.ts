@@ -1,5 +1,5 @@
 import { type Address, isDefaultRoute, networkOf } from "#model/index.js";
-import { contains, type Ip, isPublicIp } from "#model/ip/index.js";
+import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder } from "./borders.js";
 import { type Compared, isNegligible } from "./negligible.js";
@@ -28,7 +28,8 @@ export function tryClass(sides: ComparedSides, packets: PacketClass, port: Excha
   const exchange = { ...packets.exchanges.after, port };
   const before = listOutcomes(sides.before.world, { ...packets.exchanges.before, port });
   if (before === null) return TOO_MANY_PATHS;
-  const working = before.filter((outcome) => mayWork(packets, outcome));
+  const modelled = before.filter((outcome) => mayWork(packets, outcome));
+  const working = modelled.length === 0 && isSeen(packets) ? before : modelled;
   if (working.length === 0) return { before, after: [], result: "idle", hops: countHops(before) };
   const after = listOutcomes(sides.after.world, exchange);
   if (after === null) return TOO_MANY_PATHS;
@@ -54,7 +55,13 @@ function mayWork({ use, to }: PacketClass, { verdict, request }: Walked): boolea
   return (verdict === "delivered" || verdict === "unknown") && (request !== null || use !== undefined);
 }
 
+/** What was seen to work, works, even if the model lacks a route of a device. Only the pod network is left to the gates. */
+function isSeen({ use, to }: PacketClass): boolean {
+  return use?.evidence.kind === "connection" && to.kind !== "pods";
+}
+
 function judge(compared: Compared): Trial["result"] {
+  if (!mayWork(compared.packets, compared.before)) return findOtherWay(compared) ?? "kept";
   const harm =
     findFailure(compared) ??
     findDetour(compared) ??
@@ -64,6 +71,24 @@ function judge(compared: Compared): Trial["result"] {
     findNewDoubt(compared);
   if (harm === null) return "kept";
   return isNegligible(harm, compared) ? "idle" : harm;
+}
+
+/** The model cannot follow these packets to their end, so they must keep the part of their way that it does know. */
+function findOtherWay(compared: Compared): Harm | null {
+  const { sides, exchange, before, after } = compared;
+  const hopOf = (transfer: Walked["transfers"][number] | undefined): string | undefined =>
+    transfer && (transfer.receiver === null ? formatIp(transfer.nextHop) : `host ${transfer.receiver.host}`);
+  const parting = before.transfers.findIndex((each, at) => hopOf(each) !== hopOf(after.transfers[at]));
+  if (parting === -1) return findNewSource(compared);
+  const [was, is] = [before.transfers[parting], after.transfers[parting]];
+  if (is === undefined) return { kind: "dropped", why: () => explainEnd(sides.after.world, exchange) };
+  if (is.receiver !== null && after.verdict === "delivered") return null;
+  if (is.nextHop !== is.packet.destination) return { kind: "other-router", router: formatIp(is.nextHop) };
+  return {
+    kind: "on-link",
+    host: stateIn(sides.after.world, is.host).host.id,
+    gateway: was?.nextHop ?? null,
+  };
 }
 
 function findFailure({ sides, exchange, before, after }: Compared): Harm | null {

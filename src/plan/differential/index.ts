@@ -1,9 +1,9 @@
 /**
  * Compares what the start and the target of a change do with all packets and frames, one of each class.
  *
- * For: the traffic that no list names: other ports, pods, guests, machines outside the fleet, and connections in use.
+ * For: the traffic that no list names: other ports, pods, guests, machines outside the fleet, and what becomes of each use (`plan/uses`).
  * Not for: pings and the cluster's ports between hosts, which `plan/planner` protects.
- * Law: a class that works now and is not known to work afterwards is a loss, unless only a default route covers it.
+ * Law: a class that works now and is not known to work afterwards is a loss, unless it is private, unused, and only a default route covers it.
  */
 
 export { findFrameLosses } from "./compare-frames.js";
@@ -11,4 +11,5 @@ export { comparePackets, type PacketComparison } from "./compare-packets.js";
 export { describeLosses, refuseLosses, withNewRules, withoutDoubts } from "./describe-losses.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase } from "./interruptions.js";
+export { describeHarmedUses } from "./judge-uses.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";

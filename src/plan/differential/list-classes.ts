@@ -48,17 +48,18 @@ export function* listClasses(
   }
 }
 
-/** The classes from one origin. An address that its host gives up is followed to the new one, and left out if there is none. */
+/** The classes from one origin. An address that its host gives up is followed to the new one. If there is none, it is left out, unless `isNeeded`. */
 export function sendTo(
   sides: ComparedSides,
   origin: Origin,
   targets: readonly AddressClass[],
+  isNeeded = false,
 ): readonly PacketClass[] {
   const { id, firewall, filter } = stateIn(sides.before.world, origin.before.host).host;
   // Every usual CNI masquerades IPv4. Only a snapshot with the node's rules can show that it does not.
   const lacksRules = firewall === undefined && (filter !== undefined || !isCollected(sides.networks.before));
   return targets.flatMap((to) => {
-    const later = followAddress(sides, to.sample);
+    const later = followAddress(sides, to.sample) ?? (isNeeded ? to.sample : null);
     if (later === null) return [];
     const isMasqueraded = lacksRules && sides.family === IPV4 && to.kind !== "pods";
     const exchanges = {

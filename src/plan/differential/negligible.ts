@@ -1,5 +1,6 @@
-import type { Route } from "#model/index.js";
-import { familyOf, type Ip, isIPv6, isPublicIp } from "#model/ip/index.js";
+import { networkOf, type Route } from "#model/index.js";
+import { contains, familyOf, type Ip, isIPv6, isPublicIp } from "#model/ip/index.js";
+import { listExits } from "#model/stack/index.js";
 import type { Exchange, PacketEnd, World } from "#simulate/dataplane/index.js";
 import type { AddressClass, BothSides, Harm, PacketClass } from "./packet-class.js";
 import { longestRoute, stateIn, type Walked } from "./send.js";
@@ -14,10 +15,10 @@ export interface Compared extends BothSides<Walked> {
 
 /** VPNs replace the default route by its two halves. */
 const HALF = 1;
-/** A public network of this size is in use, whether or not a file names it. */
+/** A public network of this size stands for the internet. */
 export const PART_OF_INTERNET = 8;
 
-/** Nothing shows that an unused address exists if only default routes cover it, so a new subnet or route may take it. */
+/** Nothing shows that an unused private address exists if only default routes cover it, so a new subnet or route may take it. */
 export function isNegligible(harm: Harm, compared: Compared): boolean {
   const { sides, packets, before, after } = compared;
   if (harm.kind === "other-router" && isOverInternet(compared)) return true;
@@ -34,9 +35,26 @@ export function isNegligible(harm: Harm, compared: Compared): boolean {
     after.walk.isDroppedByRule &&
     unrouted.every((end) => isUnroutedIn(sides.after, end, hosts));
   if (unrouted.length === 0 || isNewlyFiltered) return false;
+  if (unrouted.every((end) => isPublicIp(end.sample)) && losesPublicRange(harm, compared)) return false;
   return unrouted.every((end) => isInternet(end, packets))
     ? keepsInternet(harm, compared)
     : packets.use === undefined;
+}
+
+/** A public subnet of this size or smaller may well be the site's own. */
+const OWN_SUBNET = { ipv4: 22, ipv6: 48 };
+
+/** A public range exists, however small it is. Only a host's own new subnet may lie on its wire, or for IPv6 behind it. */
+function losesPublicRange({ kind }: Harm, { sides, packets: { from, to }, after }: Compared): boolean {
+  if (from !== null || (kind !== "dropped" && kind !== "on-link")) return false;
+  const { host } = stateIn(sides.after.world, after.request?.host ?? after.path[0] ?? 0);
+  return !host.addresses.some(
+    (own) =>
+      contains(networkOf(own), to.sample) &&
+      (isIPv6(own.ip)
+        ? own.length >= OWN_SUBNET.ipv6
+        : own.length >= OWN_SUBNET.ipv4 && listExits(host, own.link).length > 0),
+  );
 }
 
 /** Any host's route through one of these routers shows that the address exists behind it, also for senders without that route. */

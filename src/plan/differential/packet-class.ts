@@ -1,5 +1,6 @@
 import type { HostId, Invariant, ServicePort } from "#model/index.js";
 import type { Ip, Prefix } from "#model/ip/index.js";
+import type { FlowUse } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 
 /** One value for the start of a change, and one for its target. */
@@ -21,12 +22,6 @@ export interface PortClass {
   readonly ranges: readonly { readonly from: number; readonly to: number }[];
 }
 
-/** Why some packets must keep working. */
-export interface Use {
-  readonly kind: "connection" | "dns" | "cluster" | "tunnel";
-  readonly port: ServicePort;
-}
-
 /** The packets from one kind of sender to one class of addresses. */
 export interface PacketClass {
   /** The sender, the node of the pods, or the host that the packets of others enter first. */
@@ -35,7 +30,7 @@ export interface PacketClass {
   readonly to: AddressClass;
   /** They differ if the change renumbers the destination, or moves the place where others enter. */
   readonly exchanges: BothSides<Exchange>;
-  readonly use?: Use;
+  readonly use?: FlowUse;
 }
 
 /** What becomes of packets that work now. */

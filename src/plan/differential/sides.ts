@@ -1,4 +1,3 @@
-import { dnsPortOf, formatDnsServer } from "#model/dns/index.js";
 import {
   areHostsSame,
   type Cluster,
@@ -28,8 +27,8 @@ import {
   settleEnds,
   stageIn,
 } from "#plan/planner/index.js";
+import type { FlowUse, Use } from "#plan/uses/index.js";
 import { classifyHosts, type World } from "#simulate/dataplane/index.js";
-import { type DnsServersOf, indexDnsServers } from "./dns-servers.js";
 import type { BothSides } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 
@@ -56,17 +55,21 @@ export interface ComparedSides extends BothSides<Side> {
   readonly intent: PlanIntent;
   readonly hosts: readonly HostPair[];
   readonly moves: AddressMoves;
-  readonly dnsServersOf: DnsServersOf;
+  readonly uses: readonly FlowUse[];
 }
 
 /** The sides of each family in which some host changes. */
-export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly ComparedSides[] {
+export function openSides(
+  networks: NetworkEnds,
+  intent: PlanIntent,
+  all: readonly Use[],
+): readonly ComparedSides[] {
   const settled = settleEnds({ before: networks.before.snapshot, after: networks.after.snapshot });
   const before = tellOwners(foldOverlays(settled.before), intent.clusters);
   const told = tellOwners(foldOverlays(settled.after), intent.clusters);
   const after = { ...mapHosts(before, (host) => told.hosts.get(host.id) ?? host), segments: told.segments };
   const families = [...before.hosts.values()].some(isIpv6Read) ? FAMILIES : [IPV4];
-  const dnsServersOf = indexDnsServers(networks);
+  const uses = all.filter((use) => use.kind === "flow");
   return families.flatMap((family) => {
     const hosts = pairHosts({ before, after }, family);
     if (hosts.every(({ change }) => change === "none")) return [];
@@ -77,7 +80,7 @@ export function openSides(networks: NetworkEnds, intent: PlanIntent): readonly C
       intent,
       hosts,
       moves,
-      dnsServersOf,
+      uses,
       before: openSide(before, family),
       after: openSide(after, family),
     };
@@ -89,9 +92,13 @@ export function groupAlike({
   hosts,
   networks,
   intent,
-  dnsServersOf,
+  uses,
 }: ComparedSides): readonly (readonly HostPair[])[] {
   const { names } = classifyHosts(hosts.map(asStaged), networks.before.snapshot.segments);
+  const dnsServers = groupBy(
+    uses.filter(({ evidence }) => evidence.kind === "dns"),
+    ({ host }) => host,
+  );
   const labelOf = (host: HostPair): string =>
     [
       names[host.index],
@@ -100,7 +107,7 @@ export function groupAlike({
       namedBy(intent.invariants, asStaged(host)),
       readRules(host.before).text,
       readRules(host.after).text,
-      dnsServersOf(host.id).kept.map((server) => `${dnsPortOf(server).protocol} ${formatDnsServer(server)}`),
+      JSON.stringify(dnsServers.get(host.id)?.map(({ to, port }) => [to, port])),
     ].join(" ");
   return [...groupBy(hosts, labelOf).values()];
 }

@@ -1,6 +1,8 @@
-import { formatIp } from "#model/ip/index.js";
-import type { Caveat } from "#plan/file/index.js";
-import type { Harm, PacketLoss, Use } from "./packet-class.js";
+import { formatIp, type Ip } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
+import type { FileEvidence, UseEvidence } from "#plan/uses/index.js";
+import type { Harm, PacketLoss } from "./packet-class.js";
 
 interface HarmFacts {
   readonly effect: NonNullable<Caveat["packets"]>[number]["effect"];
@@ -77,7 +79,7 @@ export function adviseOn(harm: Harm): string {
   return ADVICE[harm.kind] ?? "";
 }
 
-const USES: Readonly<Record<Use["kind"], string>> = {
+const USES: Readonly<Record<Exclude<UseEvidence["kind"], "file">, string>> = {
   connection: "This traffic is in use now",
   dns: "Name resolution needs this traffic",
   cluster: "The cluster needs this traffic",
@@ -85,9 +87,33 @@ const USES: Readonly<Record<Use["kind"], string>> = {
 };
 
 /** Why some packets matter, and their ends. */
-export function describeUse({ host, from, to, use }: PacketLoss): string {
+export function describeUse(loss: PacketLoss): string {
+  const { host, from, to, use } = loss;
   if (use === undefined) return "";
+  const { evidence, port } = use;
+  if (evidence.kind === "file")
+    return `\`${formatIp(peerOf(loss))}\` is named in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   const sender =
     from?.kind === "others" ? formatIp(from.sample) : `${from === null ? "" : "a pod of "}${host}`;
-  return `${USES[use.kind]}: ${sender} to ${formatIp(to.sample)}, ${use.port.protocol === "udp" ? "UDP " : ""}port ${use.port.number}`;
+  return `${USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
+}
+
+/** The far end, as the host sees it. A connection from outside is turned around, because an invariant goes from a host. */
+export function peerOf({ from, to }: PacketLoss): Ip {
+  return from?.kind === "others" ? from.sample : to.sample;
+}
+
+/** A file as a plan stores it. */
+export function storeEvidence({
+  on,
+  place,
+  line,
+  key,
+}: FileEvidence): Pick<LostUse, "place" | "line" | "key" | "hosts"> {
+  return {
+    place,
+    ...(line !== undefined && { line }),
+    ...(key !== undefined && { key }),
+    hosts: on === null ? [] : [on],
+  };
 }

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { describePlace } from "./lost-uses.js";
 
 const pin = z.strictObject({
   /** All hosts on which it is identical; empty for a Kubernetes object or a file in the config directory. */
@@ -32,13 +33,10 @@ export const PIN_TIMES: Readonly<Record<PinGroup["when"], string>> = {
 };
 
 /** Briefly describes a hard-coded address; `nameHosts` decides how many of its hosts are listed. */
-export function describePin(
-  { hosts, place, line, key, names }: Pin,
-  nameHosts: (hosts: readonly string[]) => string,
-): string {
-  const where = `\`${place}${line === undefined ? "" : `:${line}`}\`${hosts.length === 0 ? "" : ` on ${nameHosts(hosts)}`}`;
+export function describePin(pin: Pin, nameHosts: (hosts: readonly string[]) => string): string {
+  const { key, names } = pin;
   const named = names.map(
     (name) => `\`${name.old}\`${name.new === undefined ? "" : ` (new: \`${name.new}\`)`}`,
   );
-  return `${key === undefined ? "" : `\`${key}\` at `}${where} has ${named.join(", ")}`;
+  return `${key === undefined ? "" : `\`${key}\` at `}${describePlace(pin, nameHosts)} has ${named.join(", ")}`;
 }

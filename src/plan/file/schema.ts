@@ -7,6 +7,7 @@ import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
 import { hostIpv6Schema } from "./ipv6-summary.js";
 import { frameLossSchema, packetLossSchema } from "./losses.js";
+import { lostUseSchema } from "./lost-uses.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { peerInUseSchema } from "./peers-in-use.js";
 import { pinGroup } from "./pins.js";
@@ -175,6 +176,10 @@ const caveat = z.strictObject({
   /** What may be lost; mostly for kind `loss`. */
   packets: z.array(packetLossSchema).exactOptional(),
   frames: z.array(frameLossSchema).exactOptional(),
+  /** The part of that which is known to be in use. Missing if there is none, and in older plans. */
+  uses: z.array(lostUseSchema).exactOptional(),
+  /** The part of it that is lost for certain, in a few words, if nothing is known to use it. */
+  unreachable: z.string().min(1).exactOptional(),
 });
 
 /** A finding in the target that the current network does not have. */
@@ -229,6 +234,9 @@ export const planFileSchema = z.strictObject({
   caveats: z.array(caveat).exactOptional(),
   /** What the verdict leaves out, from `down` and `caveats`; missing if nothing, and in older plans. */
   notCovered: z.array(z.string()).exactOptional(),
+  /** The worst that the plan does, from `caveats`: what it cuts off or takes over, and then what it loses besides. */
+  lostUses: z.array(lostUseSchema).exactOptional(),
+  unreachable: z.array(z.string()).exactOptional(),
   /** Missing if the plan has none, and in older plans. */
   gaps: z.array(gapSchema).exactOptional(),
   /** Missing if the change introduces none, and in older plans. */

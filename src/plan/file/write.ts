@@ -30,6 +30,7 @@ import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { isOpening } from "./guarded-steps.js";
 import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
+import { listLostUses, listUnreachable } from "./lost-uses.js";
 import { listNotCovered } from "./not-covered.js";
 import { batchOpenings, findVipHolders } from "./opening-batches.js";
 import type { PeerInUse } from "./peers-in-use.js";
@@ -180,8 +181,18 @@ function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof ma
 }
 
 function seal<T extends WithMatrices & Parameters<typeof listNotCovered>[0]>(body: T): PlanFile {
-  const notCovered = listNotCovered(body);
-  const json = encodePlan({ ...body, ...(notCovered.length > 0 && { notCovered }), digest: digestOf({}) });
+  const [notCovered, lostUses, unreachable] = [
+    listNotCovered(body),
+    listLostUses(body),
+    listUnreachable(body),
+  ];
+  const json = encodePlan({
+    ...body,
+    ...(notCovered.length > 0 && { notCovered }),
+    ...(lostUses.length > 0 && { lostUses }),
+    ...(unreachable.length > 0 && { unreachable }),
+    digest: digestOf({}),
+  });
   const stored = besideMatrices(json, (rest) => planFileSchema.parse({ ...rest, digest: digestOf(json) }));
   const phases = completeMatrices(stored.phases);
   if (!phases.ok) throw new RangeError(`cannot store the plan: ${phases.error}`);

@@ -68,7 +68,7 @@ export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { describeBackProblem, evaluateRollback } from "./rollback.js";
 export { podLifeUnder } from "./running-pods.js";
 export { settleEnds } from "./settle-ends.js";
-export { listExpiring } from "./settle-leases.js";
+export { listExpiring, listUnadvertised } from "./settle-leases.js";
 export { surveyUnknown } from "./survey-unknown.js";
 export { findNativeSteps } from "./switch/switch-steps.js";
 export { tryLeases } from "./try-leases.js";

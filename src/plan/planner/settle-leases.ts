@@ -113,6 +113,14 @@ export function listExpiring(now: Host | undefined, then: Host | undefined): rea
   );
 }
 
+/** The interfaces with addresses that stop making more from router advertisements. */
+export function listUnadvertised(now: Host, then: Host): readonly LinkName[] {
+  const addressed = now.addresses.filter(({ scope }) => scope === "global").map(({ link }) => link);
+  return [...new Set(addressed)].filter(
+    (link) => then.addresses.some((own) => own.link === link) && stops(takesPrefixes, link, now, then),
+  );
+}
+
 function stops(takes: typeof acceptsRouters, link: LinkName | null, now?: Host, then?: Host): boolean {
   if (link === null || now?.ipv6 === undefined || then?.ipv6 === undefined) return false;
   return takes(now.ipv6.sysctls, link) && !takes(then.ipv6.sysctls, link);

@@ -61,12 +61,14 @@ function addLine(open: OpenPlace | undefined, [number, key = "-", ...words]: rea
   const line = Number(number);
   if (open === undefined || kind === null || !Number.isInteger(line) || line < 1) return;
   const links = words.filter((word) => /^%./.test(word)).map((word) => word.slice(1));
+  const vlan = Number(words.find((word) => word.startsWith("#"))?.slice(1));
   open.place.lines.push({
     kind,
     ...(open.isFile ? { line } : {}),
     ...(key === "-" ? {} : { key }),
-    addresses: words.filter((word) => !word.startsWith("%")),
+    addresses: words.filter((word) => !/^[%#]/.test(word)),
     ...(links.length > 0 && { links }),
+    ...(Number.isSafeInteger(vlan) && vlan > 0 && { vlan }),
   });
 }
 

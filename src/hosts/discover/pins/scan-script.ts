@@ -27,6 +27,7 @@ function links(text, around,  words, count, at, one, found) {
     if (!(one in own) && one !~ /${LINK_PATTERNS.usual}/) continue
     if (one ~ /[0-9]/ || tolower(around) ~ /${LINK_PATTERNS.context}/) found = found " %" one
   }
+  if (found != "" && match(text " ", /${LINK_PATTERNS.tag}/)) found = found " #" substr(text, RSTART + 5, RLENGTH - 6)
   return found
 }
 function readLinks(table,  name, size) {
@@ -91,7 +92,8 @@ ${Object.entries(PATTERNS)
 
 /**
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
- * for each statement with addresses or interfaces, the latter as `%NAME`; `unread WHY PLACE` for what it did not read to the end.
+ * for each statement with addresses or interfaces, the latter as `%NAME` and a guest's tag as `#VLAN`;
+ * `unread WHY PLACE` for what it did not read to the end.
  * Nothing else of a text is printed.
  */
 export const SCAN = `

@@ -101,6 +101,15 @@ describe.each([
     ).toEqual(named);
   });
 
+  it("finds the VLAN of a Proxmox guest as a scan of the config directory does", () => {
+    const path = "/etc/pve/qemu-server/101.conf";
+    const text =
+      "net0: virtio=BC:24:11:00:01:01,bridge=vmbr0,tag=30\nnet1: bridge=vmbr1,tag=4,mtu=1\nnet2: bridge=vmbr2\n";
+    put({ [path]: text });
+    for (const found of [scan().found, scanInTree(null, [path], () => text, [])])
+      expect(found.flatMap(({ lines }) => lines.map(({ vlan }) => vlan))).toEqual([30, 4, undefined]);
+  });
+
   it("reports unreadable files and directories, and reads the rest", () => {
     put({ "etc/hosts": "10.0.0.1 n1\n", "etc/exports": "/srv 10.0.0.1\n", "etc/kea/kea-dhcp4.conf": "" });
     chmodSync(join(root, "etc/exports"), 0);

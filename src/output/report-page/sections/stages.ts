@@ -3,11 +3,11 @@ import { capitalize, hostList } from "#model/text/index.js";
 import {
   describeDuration,
   describeRecreatedPods,
+  lossLines,
   renderPlanVerdict,
   summarizeStage,
   tellEffects,
 } from "#output/results/index.js";
-import { listNotCovered } from "#plan/file/index.js";
 import type { NamedStage, PhaseEffects } from "#plan/story/index.js";
 import type { Block, StageChart, StageMark } from "../document/page.js";
 import { paragraph, table, value } from "../document/words.js";
@@ -23,7 +23,7 @@ const MAX_ROWS = 8;
 export function showStages(story: Story): readonly Block[] {
   const { view, stages } = story;
   if (view === null || stages.length === 0) return [];
-  const verdict = renderPlanVerdict(view).split("\n", listNotCovered(view).length === 0 ? 1 : 2);
+  const verdict = renderPlanVerdict(view).split("\n", 1 + lossLines(view).length);
   const refusals = (view.caveats ?? []).filter(({ kind }) => kind === "runbook-only");
   const rows = stages
     .map(summarizeStage)

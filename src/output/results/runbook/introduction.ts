@@ -1,8 +1,8 @@
 import { plural } from "#model/text/index.js";
 import { CAVEATS_ARE, caveatLines } from "../caveat-text.js";
-import { notCoveredLines } from "../down-text.js";
 import { gapLines } from "../gap-text.js";
 import { describeGuardedSize } from "../guarded-text.js";
+import { harmLines } from "../harm-text.js";
 import { escapeMarkdown, markdownItem } from "../markdown.js";
 import { describeStrategy, FINDINGS_ARE, findingLines } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
@@ -23,7 +23,7 @@ export function introduction(plan: PlanView): string {
   return [
     ...guarded,
     `Strategy \`${plan.strategy ?? "none"}\`: ${describeStrategy(plan)}`,
-    ...[...notCoveredLines(plan), ...gapLines(plan)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
+    ...[...harmLines(plan), ...gapLines(plan)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
     ...(caveats.length > 0 ? ["", `${CAVEATS_ARE}:`, ""] : []),
     ...caveats.map(markdownItem),
     ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),

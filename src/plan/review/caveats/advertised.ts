@@ -1,8 +1,9 @@
 import { bareOperation, type Host } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { listExpiring } from "#plan/planner/index.js";
+import { listExpiring, listUnadvertised } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
 
 /** What hosts have from router advertisements, and lose where no gate sees it: after the run, or in a rollback. */
@@ -15,6 +16,15 @@ export function findAdvertisedCaveats(changes: readonly HostChange[]): readonly 
     ...(expiring.length === 0 ? [] : [caveat.expiring(expiring)]),
     ...(forgetting.length === 0 ? [] : [caveat.forgottenRouters(forgetting)]),
   ];
+}
+
+/** Config files do not show whether a router advertises a prefix. A snapshot has the addresses. */
+export function findEndedAutoconfiguration(before: Network, after: Network): readonly Caveat[] {
+  if ((before.directory ?? before.liveStart) !== undefined) return [];
+  const links = [...before.snapshot.hosts.values()].flatMap((host) =>
+    listUnadvertised(host, after.snapshot.hosts.get(host.id) ?? host).map((link) => `${host.id}:${link}`),
+  );
+  return links.length === 0 ? [] : [caveat.endedAutoconfiguration(links)];
 }
 
 /** An interface that comes up asks routers at once, but one that stops forwarding does not; net/ipv6/addrconf.c, dev_forward_change. */

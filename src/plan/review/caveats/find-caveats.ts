@@ -16,7 +16,7 @@ import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from "#plan/steps/index.js";
 import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
-import { findAdvertisedCaveats } from "./advertised.js";
+import { findAdvertisedCaveats, findEndedAutoconfiguration } from "./advertised.js";
 import { findBoundCnis } from "./bound-cnis.js";
 import { findBusyboxHosts } from "./busybox-hosts.js";
 import { findFreedFlows } from "./freed-flows.js";
@@ -47,6 +47,7 @@ export function compareEnds(before: Network, after: Network, outcome: PlanOutcom
     ...findOutsideCaveats(before, after),
     ...findOutsideCaveats(inIpv6(before), inIpv6(after)),
     ...findUnusedRoutes(before, after),
+    ...(outcome.kind === "proved" ? findEndedAutoconfiguration(before, after) : []),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
     ...(outcome.kind === "proved" ? findBoundCnis(before, after, restarted) : []),
     ...findUnmodelledCaveats(before, after),

@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import { few, fewHosts } from "#model/text/index.js";
+import { few, fewHosts, fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 
 const MAX_LISTED = 6;
@@ -73,6 +73,11 @@ export const caveat = {
   expiring: (addresses: readonly string[]): Caveat => ({
     kind: "lease",
     message: `Router advertisements no longer renew ${few(addresses)}. Autoconfigured addresses expire after the run, when no gate is watching: move their clients and DNS records to static ones.`,
+  }),
+  endedAutoconfiguration: (links: readonly string[]): Caveat => ({
+    kind: "loss",
+    message: `The change turns off IPv6 addresses from router advertisements on ${fewQuoted(links)}. Any that exist expire after the run, when no gate is watching. To keep them, leave autoconfiguration on (ifupdown: \`autoconf 1\`). To see whether there are any, plan from a snapshot.`,
+    notCovered: "IPv6 addresses from router advertisements",
   }),
   forgottenRouters: (hosts: readonly HostId[]): Caveat => ({
     kind: "way-back",

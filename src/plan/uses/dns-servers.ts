@@ -1,17 +1,17 @@
 import { type DnsEndpoint, dnsPortOf, parseSystemdServer } from "#model/dns/index.js";
-import { cached, type HostId, listRemoteServers } from "#model/index.js";
+import { type HostId, listRemoteServers } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { findLooseFiles, isResolverFile } from "#plan/guarded/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 
 /** The DNS servers that a host uses now, by whether it still does after the change. */
-export type DnsServersOf = (host: HostId) => Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
+export type HostDnsServers = Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
 
-/** Compares a host's settings when it is first asked for. With a new resolv.conf, no server counts as kept: its guarded step tests them. */
-export function indexDnsServers(ends: NetworkEnds): DnsServersOf {
+/** Compares a host's settings. With a new resolv.conf, no server counts as kept: its guarded step tests them. */
+export function indexDnsServers(ends: NetworkEnds): (host: HostId) => HostDnsServers {
   const { before, after } = ends;
   let loose: ReturnType<typeof findLooseFiles> | undefined;
-  const read: DnsServersOf = (host) => {
+  return (host) => {
     const stated = listRemoteServers(before.configurations.get(host)?.dns);
     const asked = before.snapshot.hosts.get(host)?.dnsServers;
     const used =
@@ -24,8 +24,6 @@ export function indexDnsServers(ends: NetworkEnds): DnsServersOf {
     const dropped = files.some(isResolverFile) ? used : without(stated, later);
     return { dropped, kept: without(used, dropped) };
   };
-  const known = new Map<HostId, ReturnType<DnsServersOf>>();
-  return (host) => cached(known, host, read);
 }
 
 function without(servers: readonly DnsEndpoint[], others: readonly DnsEndpoint[]): readonly DnsEndpoint[] {

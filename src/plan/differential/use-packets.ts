@@ -1,0 +1,152 @@
+import { distinctBy, grouped, type HostId, isDevice, roleOf } from "#model/index.js";
+import { contains, familyOf, type Ip, isLinkLocalIp } from "#model/ip/index.js";
+import { clusterPortsOn } from "#model/nodes/index.js";
+import type { FlowEnd, FlowUse } from "#plan/uses/index.js";
+import { nodeAddressOf } from "#simulate/boot/index.js";
+import { podAt } from "#simulate/dataplane/index.js";
+import { type AddressSpace, listClusterNetworks } from "./address-classes.js";
+import { classOf, findPods, fromHost, fromOutside, fromPod, type Origin, sendTo } from "./list-classes.js";
+import type { AddressClass, PacketClass } from "./packet-class.js";
+import { sendAll, stateIn } from "./send.js";
+import type { ComparedSides, HostPair } from "./sides.js";
+
+/** The packets that must keep working: the connections of all hosts, and what `senders` need of DNS servers, tunnels and their cluster. */
+export function listNeededPackets(
+  sides: ComparedSides,
+  senders: readonly HostPair[],
+): readonly PacketClass[] {
+  const sending = new Set<HostId | null>(senders.map(({ id }) => id));
+  const packets = sides.uses
+    .filter(({ host, evidence: { kind } }) => kind === "connection" || (kind !== "file" && sending.has(host)))
+    .flatMap((use) => packetsOf(sides, use, pairOf(sides, use.host)));
+  return distinctBy(packets, ({ exchanges: { before }, use }) =>
+    [before.host, before.source, before.pod, before.to, use?.port?.protocol, use?.port?.number].join(),
+  );
+}
+
+/** Of the machines that files name and that fare alike, so many are listed. */
+const LISTED_MACHINES = 32;
+
+/**
+ * The packets to and from the machines that files name. A file may name thousands, so one stands for those of its class of addresses and
+ * its group of hosts. The others follow only if it adds to `countLosses`.
+ */
+export function* listNamedPackets(
+  sides: ComparedSides,
+  groups: readonly (readonly HostPair[])[],
+  space: AddressSpace,
+  countLosses: () => number,
+): Generator<PacketClass, void> {
+  const groupOf = new Map(groups.flatMap((group, index) => group.map(({ id }) => [id, index] as const)));
+  const named = sides.uses.filter((use) => use.evidence.kind === "file" && isOfMachine(sides, peerOf(use)));
+  const keyOf = (use: FlowUse): string => {
+    const peer = peerOf(use);
+    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${peer && space.keyOf(peer)}`;
+  };
+  const anyHost = groups.flatMap(([first]) => (first && !isDevice(first.before) ? first : []));
+  for (const same of grouped(named, keyOf))
+    for (const sender of same[0].host === null ? anyHost : [undefined]) {
+      const known = countLosses();
+      for (const use of same.slice(0, LISTED_MACHINES)) {
+        yield* packetsOf(sides, use, sender ?? pairOf(sides, use.host));
+        if (countLosses() === known) break;
+      }
+    }
+}
+
+/** The end that a file names. */
+function peerOf({ from, to }: FlowUse): Ip | null {
+  if (to.kind === "address") return to.ip;
+  return from.kind === "address" ? from.ip : null;
+}
+
+/** The planner protects the addresses of hosts, and a host that takes a named address is reported as that. */
+function isOfMachine(sides: ComparedSides, ip: Ip | null): boolean {
+  if (ip === null || familyOf(ip) !== sides.family || sides.after.world.owners.has(ip)) return false;
+  return classify(sides, ip).kind === "others";
+}
+
+function pairOf({ hosts, before }: ComparedSides, id: HostId | null): HostPair | undefined {
+  return id === null ? undefined : hosts[before.world.indexOf.get(id) ?? -1];
+}
+
+function packetsOf(sides: ComparedSides, use: FlowUse, host: HostPair | undefined): readonly PacketClass[] {
+  const to = host && findAddress(sides, use.to, host, use.from);
+  if (host === undefined || to == null || familyOf(to) !== sides.family || isLinkLocalIp(to)) return [];
+  // The planner protects the tunnels between hosts.
+  if (use.evidence.kind === "tunnel" && sides.before.world.owners.has(to)) return [];
+  const origin = findOrigin(sides, use.from, host, to);
+  if (origin === null) return [];
+  const packets = sendTo(sides, origin, [classify(sides, to)], mayLoseServer(sides, use, to));
+  return packets.map((each) => ({ ...each, use }));
+}
+
+/** Clients of an address that is removed have nothing to reconnect to. Those of the cluster follow their nodes. */
+function mayLoseServer(sides: ComparedSides, { evidence, port }: FlowUse, server: Ip): boolean {
+  return (
+    evidence.kind === "dns" || (evidence.kind === "connection" && !isClusterPort(sides, server, port?.number))
+  );
+}
+
+/** Whether a node serves its cluster at this address and port. */
+export function isClusterPort({ before, intent }: ComparedSides, address: Ip, port?: number): boolean {
+  return (before.world.owners.get(address) ?? [])
+    .map((owner) => stateIn(before.world, owner).host)
+    .filter(({ id }) => intent.clusters.some((cluster) => roleOf(cluster, id) !== null))
+    .flatMap(clusterPortsOn)
+    .some(({ number }) => number === port);
+}
+
+/** A client is taken to dial the address from which the host would answer it. */
+function findAddress(sides: ComparedSides, end: FlowEnd, host: HostPair, client: FlowEnd): Ip | null {
+  switch (end.kind) {
+    case "address":
+      return end.ip;
+    case "node":
+      return nodeAddressOf(sides.networks.before, end.host, sides.family);
+    case "pods": {
+      const node = pairOf(sides, end.host);
+      return (node && findPods(sides, node)?.sample) ?? null;
+    }
+    case "self": {
+      if (client.kind !== "address") return null;
+      const [reply] = sendAll(sides.before.routing, { host: host.index, to: client.ip });
+      return reply?.source ?? null;
+    }
+  }
+}
+
+function findOrigin(sides: ComparedSides, end: FlowEnd, host: HostPair, server: Ip): Origin | null {
+  if (end.kind === "address") return isLinkLocalIp(end.ip) ? null : findClient(sides, host, end.ip, server);
+  if (end.kind !== "pods") return fromHost(host);
+  const pods = findPods(sides, host);
+  return pods && fromPod(host, pods);
+}
+
+function classify(sides: ComparedSides, address: Ip): AddressClass {
+  if (sides.before.world.owners.has(address)) return classOf("host", address);
+  return classOf(
+    listClusterNetworks(sides).some((network) => contains(network, address)) ? "pods" : "others",
+    address,
+  );
+}
+
+/** `seenBy` has reported the connection. */
+function findClient(sides: ComparedSides, seenBy: HostPair, client: Ip, server: Ip): Origin | null {
+  const { world, routing } = sides.before;
+  const owners = world.owners.get(client) ?? [];
+  const owner = owners.includes(seenBy.index) ? seenBy : sides.hosts[owners[0] ?? -1];
+  if (owner !== undefined) {
+    const [unbound] = sendAll(routing, { host: owner.index, to: server });
+    const isBound =
+      unbound?.source !== client && stateIn(sides.after.world, owner.index).ownAddresses.has(client);
+    return fromHost(owner, isBound ? client : undefined);
+  }
+  const state = stateIn(world, seenBy.index);
+  const from = classify(sides, client);
+  if (from.kind === "others")
+    return fromOutside(sides, seenBy, from, state.ownAddresses.has(server) ? server : undefined);
+  if (podAt(world, state, client) !== null) return findPods(sides, seenBy) && fromPod(seenBy, from);
+  // A CNI that is not modelled masquerades its pods to machines outside, so they take the node's routes.
+  return classify(sides, server).kind === "others" ? fromHost(seenBy) : null;
+}

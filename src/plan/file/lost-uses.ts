@@ -1,0 +1,59 @@
+import { z } from "zod";
+import { distinctBy } from "#model/index.js";
+
+/** Something that a file names, or a network of containers or guests, and that the change harms. */
+export const lostUseSchema = z.strictObject({
+  /** `--accept` takes it. */
+  name: z.string().min(1),
+  effect: z.enum(["cuts-off", "takes-over"]),
+  /** An address, a network, an interface, a DNS name, or a VLAN of a bridge as in `vmbr0.30`. */
+  what: z.string().min(1),
+  /** The address or interface that replaces it. */
+  replacement: z.string().min(1).exactOptional(),
+  /** The evidence: a file, a mount, a Kubernetes object, or the bridge of running containers. */
+  place: z.string().min(1),
+  line: z.int().min(1).exactOptional(),
+  key: z.string().min(1).exactOptional(),
+  /** The hosts that have `place`; empty for an object, or a file in the config directory. */
+  hosts: z.array(z.string().min(1)),
+  /** How `apply` tells whether it is alive: `host` pings `address`, or has a carrier on `link`. Missing if it cannot tell. */
+  test: z
+    .union([
+      z.strictObject({ host: z.string().min(1), address: z.union([z.ipv4(), z.ipv6()]) }),
+      z.strictObject({ host: z.string().min(1), link: z.string().min(1) }),
+    ])
+    .exactOptional(),
+  /** The plan was made with `--accept` and this name. */
+  isAccepted: z.literal(true).exactOptional(),
+});
+
+/** A use that a plan harms. */
+export type LostUse = z.infer<typeof lostUseSchema>;
+
+interface WithLosses {
+  readonly caveats?: readonly {
+    readonly uses?: readonly LostUse[];
+    readonly unreachable?: string;
+  }[];
+}
+
+/** The uses that a plan's caveats name, each once. They are the worst that a plan can do. */
+export function listLostUses({ caveats = [] }: WithLosses): readonly LostUse[] {
+  return distinctBy(
+    caveats.flatMap(({ uses = [] }) => uses),
+    ({ name }) => name,
+  );
+}
+
+/** The certain losses that nothing is known to use, each in a few words. */
+export function listUnreachable({ caveats = [] }: WithLosses): readonly string[] {
+  return [...new Set(caveats.flatMap(({ unreachable }) => unreachable ?? []))];
+}
+
+/** Where a use is named, as in `` `/etc/fstab:3` on `n1` ``. `nameHosts` decides how many hosts are listed. */
+export function describePlace(
+  { place, line, hosts }: Pick<LostUse, "place" | "line" | "hosts">,
+  nameHosts: (hosts: readonly string[]) => string,
+): string {
+  return `\`${place}${line === undefined ? "" : `:${line}`}\`${hosts.length === 0 ? "" : ` on ${nameHosts(hosts)}`}`;
+}

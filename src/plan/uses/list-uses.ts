@@ -1,0 +1,157 @@
+import type { Scans } from "#formats/pins/index.js";
+import { dnsPortOf } from "#model/dns/index.js";
+import {
+  type Cluster,
+  fixedAddresses,
+  type Host,
+  type HostId,
+  hasRole,
+  type Link,
+  networkOf,
+  parseServerUrl,
+  portsOfLink,
+  roleOf,
+} from "#model/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
+import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
+import { isInRange } from "#model/pools/index.js";
+import { listExits } from "#model/stack/index.js";
+import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
+import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
+import { listNamedUses } from "./named-uses.js";
+import type { FlowEnd, FlowUse, Use } from "./use.js";
+
+const SELF: FlowEnd = { kind: "self" };
+
+/**
+ * Everything that is in use at the start of a change, except for what the change itself replaces: a DNS server that it drops, a virtual
+ * IP that it moves, a line that it deletes. Without `scans`, what other programs' files name is left out.
+ */
+export function listUses(ends: NetworkEnds, intent: PlanIntent, scans?: Scans): readonly Use[] {
+  const dnsServersOf = indexDnsServers(ends);
+  const ofHosts = [...ends.before.snapshot.hosts.values()].flatMap((host) => {
+    const dns = dnsServersOf(host.id);
+    const cluster = intent.clusters.find((each) => roleOf(each, host.id) !== null);
+    return [
+      ...listConnections(host, dns),
+      ...listServers(host, dns),
+      ...listInnerNetworks(host),
+      ...(cluster
+        ? [...listClusterNeeds(ends, cluster, host.id), ...listJoinName(ends, cluster, host.id)]
+        : []),
+    ];
+  });
+  const named = scans === undefined ? [] : listNamedUses(ends, scans);
+  return [...ofHosts, ...named].filter((use) => !leadsToMovedVip(ends, use));
+}
+
+function at(ip: Ip): FlowEnd {
+  return { kind: "address", ip };
+}
+
+function listConnections({ id: host, traffic }: Host, { dropped }: HostDnsServers): readonly FlowUse[] {
+  return (traffic?.connections ?? [])
+    .filter(({ server, port }) => !dropped.some((each) => isDnsServerAt(each, server, port.number)))
+    .map(({ client, server, port, direction, count }) => {
+      const evidence = { kind: "connection", direction, count } as const;
+      return { kind: "flow", host, from: at(client), to: at(server), port, evidence };
+    });
+}
+
+/** The DNS servers that a host keeps, and the ends of its WireGuard tunnels. */
+function listServers({ id: host, wireguard = [] }: Host, { kept }: HostDnsServers): readonly FlowUse[] {
+  const own = { kind: "flow", host, from: SELF } as const;
+  const endpoints = wireguard
+    .flatMap(({ peers }) => peers)
+    .flatMap(({ endpoint }) => (endpoint === "ipv6" ? [] : (endpoint ?? [])));
+  return [
+    ...kept.map(
+      (server): FlowUse => ({
+        ...own,
+        to: at(server.ip),
+        port: dnsPortOf(server),
+        evidence: { kind: "dns" },
+      }),
+    ),
+    ...endpoints.map(
+      ({ address, port: number }): FlowUse => ({
+        ...own,
+        to: at(address),
+        port: { protocol: "udp", number },
+        evidence: { kind: "tunnel" },
+      }),
+    ),
+  ];
+}
+
+/** The subnets of bridges that lead only to pods, containers or guests. */
+function listInnerNetworks(host: Host): readonly Use[] {
+  const bridges = host.links
+    .filter(({ name, type }) => type.kind === "bridge" && listExits(host, name).length === 0)
+    .filter((link) => hasUsers(host, link))
+    .map(({ name }) => name);
+  if (bridges.length === 0) return [];
+  return fixedAddresses(host)
+    .filter(({ link, scope }) => scope === "global" && bridges.includes(link))
+    .map((address) => ({
+      kind: "network",
+      host: host.id,
+      network: networkOf(address),
+      evidence: { kind: "bridge", link: address.link },
+    }));
+}
+
+/** Pods come at any time. The ports of containers are not part of a change, but they give their bridge a carrier. */
+function hasUsers(host: Host, { name, hasCarrier }: Link): boolean {
+  if (hasRole(name, "container-bridge")) return hasCarrier;
+  return hasRole(name, "pod-bridge") || portsOfLink(host, name).length > 0;
+}
+
+/** Pods need the API, their own kubelet and each other, and the kubelet probes them. Nodes need the API's virtual IP. */
+function listClusterNeeds({ before }: NetworkEnds, cluster: Cluster, host: HostId): readonly FlowUse[] {
+  const need = (from: FlowEnd, to: FlowEnd, number: number): FlowUse => ({
+    kind: "flow",
+    host,
+    from,
+    to,
+    port: { protocol: "tcp", number },
+    evidence: { kind: "cluster" },
+  });
+  const servers = cluster.servers.flatMap((server) => before.snapshot.hosts.get(server.host) ?? []);
+  const keepsVip =
+    before.fleet?.clusters.some(({ vip }) => vip === cluster.vip) && cluster.newHolder === undefined;
+  const pods = { kind: "pods", host } as const;
+  return [
+    ...(keepsVip && cluster.vip !== null ? [need(SELF, at(cluster.vip), apiPortOf(servers[0]))] : []),
+    ...servers.map((server) => need(pods, { kind: "node", host: server.id }, apiPortOf(server))),
+    ...servers.map((server) => need(pods, { kind: "pods", host: server.id }, WORKLOAD_PORT)),
+    need(pods, { kind: "node", host }, KUBELET_PORT),
+    need(SELF, pods, WORKLOAD_PORT),
+  ];
+}
+
+/** The name of a server by which a node joins its cluster, if it still does after the change. */
+function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host: HostId): readonly Use[] {
+  const { server, serverSource } = before.configurations.get(host)?.k3s ?? {};
+  const url = parseServerUrl(server);
+  if (url === null || url.ip !== null || serverSource === undefined) return [];
+  const owner = servers.find((each) => `${url.name}.`.startsWith(`${each.host}.`));
+  if (owner === undefined || after.configurations.get(host)?.k3s?.server !== server) return [];
+  const { file: place, line } = before.placeOf(serverSource);
+  const evidence = { kind: "file", purpose: "cluster-config", on: null, place, line } as const;
+  return [{ kind: "name", host: owner.host, name: url.name, evidence }];
+}
+
+/** The steps that move a virtual IP declare what happens to its clients. */
+function leadsToMovedVip({ before, after }: NetworkEnds, use: Use): boolean {
+  const end = use.kind === "flow" ? use.to : use;
+  if (end.kind !== "address" || (use.evidence.kind !== "connection" && use.evidence.kind !== "file"))
+    return false;
+  const address = end.ip;
+  const isVirtualIn = ({ fleet, vrrp = [], balancers }: typeof before): boolean =>
+    (fleet?.clusters ?? []).some(({ vip }) => vip === address) ||
+    vrrp.some(({ addresses }) => addresses.includes(address)) ||
+    (balancers?.pools ?? []).some(({ ranges }) => ranges.some((range) => isInRange(range, address)));
+  const isRenumbered = after.renumbered?.some(({ from }) => contains(from, address)) === true;
+  return isVirtualIn(before) && (isRenumbered || !isVirtualIn(after));
+}

@@ -1,0 +1,132 @@
+import type { NamingLine, PinKind, ScannedPlace, Scans } from "#formats/pins/index.js";
+import { etcOf, type HostId, homesOf, linkName, linkOf, tryRead } from "#model/index.js";
+import { type Ip, lastIpOf, offsetIp, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { FileEvidence, Use } from "./use.js";
+
+/**
+ * What an address in a file is to that file's host. `machine`: any host may need it. `guest`: it only exists. Clients and BGP peers are
+ * named before they get their addresses. The other kinds name the host's own addresses, pools, or rules, of which many keep someone out.
+ */
+const ROLES: Readonly<Partial<Record<PinKind, "server" | "client" | "machine" | "guest">>> = {
+  storage: "server",
+  ceph: "server",
+  corosync: "server",
+  resolver: "server",
+  time: "server",
+  registry: "server",
+  kubeconfig: "server",
+  "cluster-config": "server",
+  "bgp-peer": "client",
+  service: "server",
+  hosts: "server",
+  guest: "guest",
+  other: "server",
+  "nfs-export": "client",
+  access: "client",
+  dns: "machine",
+  dhcp: "machine",
+};
+
+/** Settings of those kinds that name no other machine: own addresses and names, ranges to hand out, and clients to keep out. */
+const OF_NOBODY =
+  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|loadBalancerIP|dhcp-range|range6?|pool|subnet6?|deny)$/;
+
+/** One setting, and the host whose program reads it; null if that is not known. */
+interface Setting {
+  readonly host: HostId | null;
+  readonly named: NamingLine;
+  readonly evidence: FileEvidence;
+}
+
+/** The machines, networks and VLANs that other programs' files name. */
+export function listNamedUses(ends: NetworkEnds, scans: Scans): readonly Use[] {
+  const settings = [
+    ...[...scans.hosts].flatMap(([host, { found }]) => found.flatMap((place) => readOnHost(place, host))),
+    ...readInTree(ends, scans.tree?.found ?? []),
+  ];
+  return settings.flatMap((setting) => [...listAddresses(setting), ...listVlans(ends.before, setting)]);
+}
+
+function readOnHost({ place, lines, isOfCluster }: ScannedPlace, scanned: HostId): readonly Setting[] {
+  const host = isOfCluster ? null : scanned;
+  return lines.map((named) => ({ host, named, evidence: evidenceOf(named, place, host) }));
+}
+
+/** What the target's copy of a file no longer has is not needed afterwards. */
+function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace[]): readonly Setting[] {
+  if (found.length === 0) return [];
+  const hostOf = indexHomes(before);
+  return found.flatMap(({ place, lines }) => {
+    const text = tryRead(() => after.tree?.readOriginal(place)) ?? "";
+    const { file } = before.placeOf({ file: place, line: 1, column: 1 });
+    return lines.map(({ addresses, links = [], ...line }) => {
+      const keepsVlan = line.vlan === undefined || text.includes(`tag=${line.vlan}`);
+      const isKept = (word: string): boolean => text.includes(word);
+      const named = {
+        ...line,
+        addresses: addresses.filter(isKept),
+        links: keepsVlan ? links.filter(isKept) : [],
+      };
+      return { host: hostOf(place), named, evidence: evidenceOf(named, file, null) };
+    });
+  });
+}
+
+function indexHomes({ fleet }: Network): (path: string) => HostId | null {
+  const owners = new Map(
+    (fleet?.hosts ?? []).flatMap((host) =>
+      [...homesOf(host), ...(etcOf(host) === "etc" ? ["etc"] : [])].map((home) => [home, host.id] as const),
+    ),
+  );
+  return (path) =>
+    [...path.matchAll(/\//g)].flatMap(({ index }) => owners.get(path.slice(0, index)) ?? []).at(-1) ?? null;
+}
+
+function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId | null): FileEvidence {
+  return { kind: "file", purpose: kind, on, place, line, key };
+}
+
+function listAddresses({ host, named: { kind, key, addresses }, evidence }: Setting): readonly Use[] {
+  if (evidence.place.endsWith("docker/daemon.json") && key === undefined)
+    return host === null ? [] : addresses.flatMap((word) => readDockerNetwork(word, host, evidence));
+  const role = ROLES[kind];
+  if (role === undefined || OF_NOBODY.test(key ?? "") || evidence.place.endsWith("hosts.deny")) return [];
+  return addresses.flatMap((word): readonly Use[] => {
+    const ip = sampleOf(word, role === "client");
+    if (ip === null) return [];
+    const [self, other] = [{ kind: "self" }, { kind: "address", ip }] as const;
+    if (role === "client") return [{ kind: "flow", host, from: other, to: self, evidence }];
+    const held = { kind: "address", host, ip, evidence } as const;
+    if (role === "guest") return [held];
+    return [held, { kind: "flow", host: role === "machine" ? null : host, from: self, to: other, evidence }];
+  });
+}
+
+/** `bip`, `fixed-cidr` and the address pools are the only networks there that the scan knows no key for. */
+function readDockerNetwork(word: string, host: HostId, evidence: FileEvidence): readonly Use[] {
+  const cidr = word.includes("/") ? parseIpCidr(word) : null;
+  return cidr === null
+    ? []
+    : [{ kind: "network", host, network: prefix(cidr.address, cidr.length), evidence }];
+}
+
+/** A machine's address. One machine stands for a network of clients: the last, since routers and new addresses tend to be first. */
+function sampleOf(word: string, isOfClients: boolean): Ip | null {
+  const cidr = word.includes("/") ? parseIpCidr(word) : null;
+  if (cidr === null) return parseIp(word);
+  const network = prefix(cidr.address, cidr.length);
+  const last = lastIpOf(network);
+  if (cidr.address !== network.address || cidr.address === last) return cidr.address;
+  return isOfClients ? offsetIp(last, -1) : null;
+}
+
+function listVlans({ snapshot }: Network, { host, named, evidence }: Setting): readonly Use[] {
+  const hypervisor = host !== null && named.kind === "guest" ? snapshot.hosts.get(host) : undefined;
+  if (hypervisor === undefined) return [];
+  return (named.links ?? [])
+    .map(linkName)
+    .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge")
+    .map((bridge) => ({ kind: "vlan", host: hypervisor.id, bridge, vlan: named.vlan ?? null, evidence }));
+}

@@ -1,0 +1,23 @@
+import { type HostId, hostId, type Invariant } from "#model/index.js";
+import { formatIp, hostPrefix, type Ip, parseIp } from "#model/ip/index.js";
+
+const ANY = "any";
+
+/** The name by which `--accept` waives the traffic between a host and one address, such as `n1-to-10.6.1.5`. null stands for any host. */
+export function nameOfFlow(host: HostId | null, peer: Ip): string {
+  return `${host ?? ANY}-to-${formatIp(peer)}`;
+}
+
+/** The invariant that allows what such a name waives; null for any other name. */
+export function invariantOfName(name: string): Invariant | null {
+  const [, host, address = ""] = /^(.+)-to-([^-]+)$/.exec(name) ?? [];
+  const peer = parseIp(address);
+  if (host === undefined || peer === null) return null;
+  return {
+    from: host === ANY ? { kind: "any" } : { kind: "host", host: hostId(host) },
+    to: { kind: "prefix", prefix: hostPrefix(peer) },
+    expect: "free",
+    why: `--accept ${name}`,
+    source: { file: "--accept", line: 1, column: 1 },
+  };
+}

@@ -1,0 +1,76 @@
+import type { PinKind } from "#formats/pins/index.js";
+import type { HostId, LinkName, ServicePort, UsedConnection } from "#model/index.js";
+import type { Ip, Prefix } from "#model/ip/index.js";
+
+/** Something that is needed now, and how that is known. */
+export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | NameUse;
+
+/** Packets must get from one end to the other. */
+export interface FlowUse {
+  readonly kind: "flow";
+  /** The host that has the need, or has seen it. null: any host may have it. */
+  readonly host: HostId | null;
+  readonly from: FlowEnd;
+  readonly to: FlowEnd;
+  /** Missing if a file names only an address. */
+  readonly port?: ServicePort;
+  readonly evidence: UseEvidence;
+}
+
+/** `self`: the use's host, from or at whichever address it uses. `node` and `pods` have an address in each family. */
+export type FlowEnd =
+  | { readonly kind: "self" }
+  | { readonly kind: "address"; readonly ip: Ip }
+  | { readonly kind: "node" | "pods"; readonly host: HostId };
+
+/** A machine has an address, so no other may take it. */
+interface AddressUse {
+  readonly kind: "address";
+  /** The host that knows of it; null if that is not known. */
+  readonly host: HostId | null;
+  readonly ip: Ip;
+  readonly evidence: FileEvidence;
+}
+
+/** The containers or guests of a host live in a network that the host routes. */
+interface NetworkUse {
+  readonly kind: "network";
+  readonly host: HostId;
+  readonly network: Prefix;
+  readonly evidence: FileEvidence | { readonly kind: "bridge"; readonly link: LinkName };
+}
+
+/** A guest reaches the network through a bridge. */
+interface VlanUse {
+  readonly kind: "vlan";
+  readonly host: HostId;
+  readonly bridge: LinkName;
+  /** null: its frames have no tag. */
+  readonly vlan: number | null;
+  readonly evidence: FileEvidence;
+}
+
+/** Others find a host by a DNS name, whose record no scan may see. */
+interface NameUse {
+  readonly kind: "name";
+  readonly host: HostId;
+  readonly name: string;
+  readonly evidence: FileEvidence;
+}
+
+/** How it is known that a flow is needed. */
+export type UseEvidence =
+  | ({ readonly kind: "connection" } & Pick<UsedConnection, "direction" | "count">)
+  | { readonly kind: "dns" | "tunnel" | "cluster" }
+  | FileEvidence;
+
+/** A file, mount or Kubernetes object names it. */
+export interface FileEvidence {
+  readonly kind: "file";
+  readonly purpose: PinKind;
+  /** The host on which `place` is a path; null for a Kubernetes object, or a file in the config directory. */
+  readonly on: HostId | null;
+  readonly place: string;
+  readonly line?: number | undefined;
+  readonly key?: string | undefined;
+}
