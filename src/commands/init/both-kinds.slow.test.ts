@@ -9,8 +9,8 @@ import { parseMac } from "#model/ip/index.js";
 import { buildHost, ip } from "../../../test/builders/fleet-builder.js";
 import { runHere } from "../../../test/cli/in-process.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { nameAll } from "./find-fleet.js";
 import { openFile, write } from "./init.js";
+import { nameAll } from "./name-hosts.js";
 import { findOwnHosts } from "./search-files.js";
 
 let folder: string;

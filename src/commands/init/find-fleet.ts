@@ -1,59 +1,41 @@
-import { hostname } from "node:os";
 import {
   addressesToAsk,
-  chooseNames,
-  crossingsToAsk,
-  type FoundDevice,
   type FoundFleet,
-  type FoundHost,
   findStrangers,
   inBothFamilies,
   isAddress,
   isNode,
   isSameMachine,
-  matchHosts,
   type NoLogin,
-  type OpenFleetFile,
-  realMacs,
   type SilentHost,
   type SshDestination,
   type Stranger,
-  type SubnetCrossing,
   withDeviceRoutes,
   zonedGateways,
 } from "#hosts/discover/index.js";
 import { askPings, inParallel, measureCells, SMALL_PING } from "#hosts/probe/index.js";
-import type { HostId, NoSession } from "#model/index.js";
-import { formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
-import { withOperator } from "./find-operator.js";
+import type { NoSession } from "#model/index.js";
+import { formatIp, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
+import { findCrossings } from "./find-crossings.js";
 import type { InitLogins } from "./logins.js";
 import { askMachine, inspect, type Machine, withPins, withTraffic } from "./machine.js";
 import { say } from "./messages.js";
-import type { OwnHosts } from "./search-files.js";
+import { type NamedFleet, type NamingRequest, nameAll } from "./name-hosts.js";
 
 /** The input of a search. */
-export interface SearchRequest {
+export interface SearchRequest extends NamingRequest {
   readonly logins: InitLogins;
   /** The hosts named by the user and those in the fleet file. */
   readonly seeds: readonly SshDestination[];
-  /** The preferred names of hosts, by SSH destination. */
-  readonly names?: ReadonlyMap<string, string> | undefined;
-  readonly known: OpenFleetFile["known"];
   /** Whether a neighbour is a device or an exported router that the operator has listed. It is neither queried nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
-  /** Looks for the operator's own config files. Called once, when the hosts are known. */
-  readonly findOwnHosts: (hasNixos: boolean) => OwnHosts;
   readonly note: (text: string) => void;
 }
 
 /** The hosts that were found and those that were not. */
-export interface SearchResult {
-  readonly fleet: FoundFleet;
-  /** The files that `collect` stores for each host, by its name in the fleet. */
-  readonly states: ReadonlyMap<HostId, ReadonlyMap<string, string>>;
+export interface SearchResult extends NamedFleet {
   /** Named hosts to which login failed, with the reason. */
   readonly silent: readonly SilentHost[];
-  readonly own?: OwnHosts;
 }
 
 /** Alternative destinations for one host that is not yet known. */
@@ -64,9 +46,8 @@ const AT_ONCE = 16;
 
 /**
  * Queries the named hosts, then the nodes of their clusters. Each host then pings the addresses in its own tables once, and a login is
- * tried on the neighbours that reply. Among their neighbours, only this machine is tried. Last, each subnet pings the
- * others. Nothing else is contacted, and no host is
- * queried twice if it can be recognised.
+ * tried on the neighbours that reply. Among their neighbours, only this machine is tried. Last, each subnet pings the others. Nothing else
+ * is contacted, and no host is queried twice if it can be recognised.
  */
 export async function findFleet(request: SearchRequest): Promise<SearchResult> {
   const { logins, seeds, note } = request;
@@ -102,29 +83,6 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
     ...nameAll(request, machines, withDeviceRoutes(strangers, machines, crossings, request.known)),
     silent: namesOf(seeds, silent),
   };
-}
-
-/** Pings between the subnets, and adds the connections that the hosts have. */
-async function findCrossings(
-  { sessionOf }: InitLogins,
-  machines: readonly Machine[],
-  strangers: readonly Stranger[],
-): Promise<readonly SubnetCrossing[]> {
-  const asked = crossingsToAsk(machines, strangers);
-  const cells = asked.map(({ host, to }) => ({ from: host.key, to: formatIp(to), expected: "any" as const }));
-  const readings = await measureCells(sessionOf, cells);
-  const answered = new Set(
-    readings.flatMap(({ cell, observed }) => (observed === "delivered" ? `${cell.from} ${cell.to}` : [])),
-  );
-  const connections = machines.flatMap(({ state }) => state.traffic?.connections ?? []);
-  return [
-    ...asked.map(({ host, from, to }) => ({
-      from,
-      to,
-      isAnswered: answered.has(`${host.key} ${formatIp(to)}`),
-    })),
-    ...connections.map(({ client, server }) => ({ from: client, to: server, isAnswered: true })),
-  ];
 }
 
 function isTalos({ addresses }: Stranger, machines: readonly Machine[]): boolean {
@@ -250,94 +208,4 @@ class Search {
 function withDomain(name: string, like: SshDestination): readonly string[] {
   const dot = isAddress(like) ? -1 : like.host.indexOf(".");
   return dot === -1 || name.includes(".") ? [] : [`${name}${like.host.slice(dot)}`];
-}
-
-/** What naming takes from a search. */
-interface NamingRequest extends Pick<SearchRequest, "known" | "names" | "findOwnHosts"> {
-  readonly logins: Pick<InitLogins, "sshOf" | "isHere">;
-}
-
-/** Gives the machines and their neighbours the names that they have, or get, in the fleet file. */
-export function nameAll(
-  { known, logins, names, findOwnHosts }: NamingRequest,
-  machines: readonly Machine[],
-  strangers: readonly (Stranger & NoLogin)[],
-): Omit<SearchResult, "silent"> {
-  const leases = new Map(
-    machines.flatMap(({ survey }) => survey.leases.map(({ mac, name }) => [mac, name] as const)),
-  );
-  const hosts = machines.map((machine) => ({ ...machine, macs: realMacs(machine.state, machine.survey) }));
-  const nodes = machines.flatMap(({ survey }) => survey.kubernetes.nodes);
-  const nodeNameOf = (ips: readonly Ip[]): readonly string[] =>
-    nodes.flatMap(({ name, addresses }) => (addresses.some((ip) => ips.includes(ip)) ? [name] : []));
-  const own = findOwnHosts(machines.some(({ survey }) => survey.os === "nixos"));
-  const described = findDescribed(machines, strangers, own);
-  const ids = chooseNames(
-    [
-      ...hosts.map(({ state, survey, destination, macs }, index) => ({
-        names: [
-          described[index] ?? "",
-          // nixos-rebuild selects the system of a flake by this name.
-          survey.files.has("/etc/nixos/flake.nix") ? survey.hostname : "",
-          names?.get(destination.ssh) ?? "",
-          ...nodeNameOf(inBothFamilies(state).addresses.map(({ ip }) => ip)),
-          destination.host,
-          survey.hostname,
-        ],
-        macs: [...macs.values()],
-        ip: inBothFamilies(state).addresses.find(({ scope }) => scope === "global")?.ip ?? null,
-        isDevice: false,
-      })),
-      ...strangers.map(({ mac, addresses, isGateway }, index) => ({
-        names: [
-          described[hosts.length + index] ?? "",
-          ...nodeNameOf(addresses.map(({ ip }) => ip)),
-          ...(mac === null ? [] : [leases.get(mac) ?? ""]),
-          ...(isGateway ? ["gateway"] : []),
-          ...(addresses.some(({ ip }) => logins.isHere(ip)) ? [hostname()] : []),
-        ],
-        macs: addresses.flatMap((one) => one.mac ?? mac ?? []),
-        ip: addresses[0]?.ip ?? null,
-        isDevice: true,
-      })),
-    ],
-    known,
-  );
-  const idAt = (index: number): HostId => ids[index] as HostId;
-  const found = hosts.map(
-    ({ destination, survey, state, macs }, index): FoundHost => ({
-      id: idAt(index),
-      ssh: logins.sshOf(destination),
-      survey,
-      state: { ...state, id: idAt(index) },
-      macs,
-    }),
-  );
-  const devices = strangers.map((one, index): FoundDevice => ({ ...one, id: idAt(hosts.length + index) }));
-  return {
-    fleet: withOperator(found, devices, logins.isHere),
-    states: new Map(hosts.map(({ files }, index) => [idAt(index), files])),
-    own,
-  };
-}
-
-/** The names that the operator's own files have for the machines, and then for the neighbours. */
-function findDescribed(
-  machines: readonly Machine[],
-  strangers: readonly Stranger[],
-  own: OwnHosts,
-): readonly (string | undefined)[] {
-  const seen = [
-    ...machines.map(({ survey, destination, state }) => ({
-      hostname: survey.hostname,
-      name: destination.host,
-      addresses: inBothFamilies(state).addresses.map(({ ip }) => ip),
-    })),
-    ...strangers.map(({ addresses }) => ({
-      hostname: null,
-      name: null,
-      addresses: addresses.map(({ ip }) => ip),
-    })),
-  ];
-  return matchHosts(seen, own.hosts).map((host) => host?.name);
 }
