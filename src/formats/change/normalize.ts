@@ -1,7 +1,8 @@
 import { entryOf, type YamlEntry, type YamlMap, type YamlTree } from "#formats/yaml/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import { parseIp, parseIpCidr } from "#model/ip/index.js";
-import { explainEntry, explainLayout } from "./explain.js";
+import { explainEntry } from "./explain.js";
+import { explainLayout } from "./explain-layout.js";
 import { say } from "./messages.js";
 import { normalizeLink } from "./normalize-links.js";
 import { normalizeRoutes } from "./normalize-routes.js";
