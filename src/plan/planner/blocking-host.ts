@@ -2,9 +2,10 @@ import { cached, type Flow, type HostId, roleOf, type StagedHost } from "#model/
 import { contains, type Ip } from "#model/ip/index.js";
 import { nodeAddressOf, nodeMovesOf } from "#model/nodes/index.js";
 import { movesOfQuorum } from "#model/quorum/index.js";
+import { type ChangeToRate, stageHosts, stageWithTarget } from "./change-to-rate.js";
 import { findDeviceReplies } from "./device-replies.js";
 import { indexOwners } from "./invariants.js";
-import { type ChangeToRate, type RatedChange, stageHosts, stageWithTarget } from "./rate-flows.js";
+import type { RatedChange } from "./rate-flows.js";
 import { findFarFlows } from "./reach/far-flows.js";
 import { findReach } from "./reach/find-reach.js";
 

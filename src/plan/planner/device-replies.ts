@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, packetsOf } from "#simulate/dataplane/index.js";
-import { type ChangeToRate, stageHosts } from "./rate-flows.js";
+import { type ChangeToRate, stageHosts } from "./change-to-rate.js";
 import { isRouter } from "./reach/routers.js";
 
 /**

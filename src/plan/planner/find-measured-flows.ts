@@ -2,7 +2,8 @@ import { modelPings } from "#checks/index.js";
 import { buildRelation } from "#plan/proof/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildWorld, type Verdict } from "#simulate/dataplane/index.js";
-import { isLost, stageHosts } from "./rate-flows.js";
+import { stageHosts } from "./change-to-rate.js";
+import { isLost } from "./rate-flows.js";
 import type { MeasuredFlow } from "./rate-measured.js";
 
 /** A measured flow with the model's prediction. */

@@ -10,10 +10,10 @@ import {
 } from "../../../test/builders/brute-force.js";
 import { runs } from "../../../test/builders/property-runs.js";
 import { type RandomChange, randomChange, ringChange } from "../../../test/builders/random-change.js";
+import { stageHosts } from "./change-to-rate.js";
 import { findPlan } from "./find-plan.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { PlanOutcome } from "./plan-outcome.js";
-import { stageHosts } from "./rate-flows.js";
 
 const RUNS = runs(150);
 

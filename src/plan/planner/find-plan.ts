@@ -16,6 +16,7 @@ import { adviseOnMoves } from "./advise-on-moves.js";
 import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { buildProved } from "./build-proved.js";
+import type { ChangeToRate } from "./change-to-rate.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
@@ -42,7 +43,7 @@ import {
   type WorkBudget,
   withGuard,
 } from "./proof.js";
-import type { ChangeToRate, RatedChange } from "./rate-flows.js";
+import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
 import {
   describeClusterLosses,

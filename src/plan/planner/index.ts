@@ -19,6 +19,7 @@ export {
   findBrokenFlows,
   findUnknownFlows,
 } from "./broken-flows.js";
+export { stageHosts } from "./change-to-rate.js";
 export { clusterNetwork } from "./cluster-needs.js";
 export { findCutGuests, findLastingLosses } from "./cut-guests.js";
 export { findRule } from "./evaluate-at-end.js";
@@ -59,7 +60,7 @@ export {
 } from "./proof.js";
 export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
-export { isDelivered, isLost, type RatedChange, stageHosts } from "./rate-flows.js";
+export { isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 export { familiesOf, isExplained, type MeasuredFlow, rateMeasured, rateNetwork } from "./rate-measured.js";
 export { type FlowReach, findReach } from "./reach/find-reach.js";
 export { findOtherTreatment } from "./reach/same-treatment.js";

@@ -1,5 +1,5 @@
 import type { Cluster, Flow, HostId, Invariant, Snapshot, StagedHost } from "#model/index.js";
-import { contains, type Ip } from "#model/ip/index.js";
+import { contains, type Ip, type Prefix } from "#model/ip/index.js";
 import type { QuorumFlows } from "./quorum-flows.js";
 import { serviceInvariants } from "./service-routes.js";
 import { findSpareAddresses } from "./spare-addresses.js";
@@ -78,4 +78,9 @@ export function buildInvariantOf(
       return null;
     return found === null || found.expect === "delivered" || quorums.neededBy(flow) === null ? found : null;
   };
+}
+
+/** The networks and addresses that invariants name as destinations. */
+export function prefixesOf(invariants: readonly Invariant[]): readonly Prefix[] {
+  return invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
 }

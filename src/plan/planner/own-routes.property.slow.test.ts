@@ -7,8 +7,9 @@ import { ownedAddresses } from "#simulate/dataplane/index.js";
 import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { runs } from "../../../test/builders/property-runs.js";
 import { findBrokenFlows } from "./broken-flows.js";
+import type { ChangeToRate } from "./change-to-rate.js";
 import { buildProve } from "./proof.js";
-import { type ChangeToRate, rateFlows } from "./rate-flows.js";
+import { rateFlows } from "./rate-flows.js";
 
 const NODES = [1, 2, 3, 4, 5];
 

@@ -11,8 +11,8 @@ import {
 } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
+import type { ChangeToRate } from "./change-to-rate.js";
 import { isFullyStated, stageIn } from "./one-family.js";
-import type { ChangeToRate } from "./rate-flows.js";
 
 /**
  * Whether a change has an IPv6 proof. It is `untouched` if no command concerns IPv6, or no host has a routable address. It is

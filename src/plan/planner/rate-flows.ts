@@ -1,56 +1,34 @@
-import {
-  type Cluster,
-  type Flow,
-  type Host,
-  type HostId,
-  type Invariant,
-  networksOf,
-  roleOf,
-  type Snapshot,
-  type StagedHost,
-} from "#model/index.js";
-import type { Ip, Prefix } from "#model/ip/index.js";
-import { type ClusterNode, findNodes, podNetworkPortsOn, type SshPorts } from "#model/nodes/index.js";
-import type { Quorum } from "#model/quorum/index.js";
-import { buildRelation } from "#plan/proof/index.js";
-import {
-  type FlowRating,
-  type HostChange,
-  isWiringHost,
-  peerInvariants,
-  type RateFlow,
-} from "#plan/search/index.js";
+import type { Flow, HostId, Invariant } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
+import { findNodes } from "#model/nodes/index.js";
+import { type FlowRating, isWiringHost, peerInvariants, type RateFlow } from "#plan/search/index.js";
 import { findUnstatedFlows } from "#simulate/boot/index.js";
 import {
   addClusterFlows,
   addConnections,
   addFullSize,
-  buildSnapshotWorld,
   buildWorld,
   type ClusterFlows,
   type ConnectionsOf,
-  classifyHosts,
-  type FleetClasses,
   type FlowKind,
   foldFlows,
   hasMixedMtus,
   indexHosts,
-  labelClasses,
   type Verdict,
-  type World,
 } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
+import { buildEnds, findReached } from "./build-ends.js";
+import { type ChangeToRate, stageHosts } from "./change-to-rate.js";
+import { classifyChange } from "./classify-change.js";
 import { findClusterNeeds } from "./cluster-needs.js";
-import { type BothEnds, evaluateEnds, findDoubt, findRule } from "./evaluate-at-end.js";
-import { buildInvariantOf, namedBy } from "./invariants.js";
+import { evaluateEnds, findDoubt, findRule } from "./evaluate-at-end.js";
+import { buildInvariantOf, prefixesOf } from "./invariants.js";
 import { keepFilters } from "./keep-filters.js";
 import { type AddressMoves, findAddressMoves } from "./moving-hosts.js";
 import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
-import { findQuorumFlows, type QuorumFlows } from "./quorum-flows.js";
-import { holdsTheSame } from "./reach/same-host.js";
-import type { PodLife } from "./running-pods.js";
+import { findQuorumFlows } from "./quorum-flows.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {
@@ -95,28 +73,6 @@ export interface EndVerdicts {
   readonly exits: OutsideEnds | null;
 }
 
-/** A change to rate: its start and target, the stages of the changing hosts, and the fleet's declarations about flows. */
-export interface ChangeToRate {
-  readonly before: Snapshot;
-  readonly after: Snapshot;
-  /** The target network with its own wiring, if that differs from the shared wiring of both ends. */
-  readonly target?: Snapshot;
-  readonly clusters: readonly Cluster[];
-  readonly quorums?: readonly Quorum[] | undefined;
-  /** The host that the operator works from, if it is in the fleet. */
-  readonly operator?: HostId | null;
-  /** The hosts whose SSH port is not 22. */
-  readonly sshPorts?: SshPorts;
-  readonly changes: readonly HostChange[];
-  readonly invariants: readonly Invariant[];
-  /** Hosts with flow information beyond the model; they are equivalent to no other host. */
-  readonly unlike?: ReadonlySet<HostId>;
-  /** Defaults to `running`. */
-  readonly pods?: PodLife;
-  /** Hosts with routes to different networks are never equivalent, as in the matrices that earlier versions stored. */
-  readonly tellsRoutesApart?: boolean;
-}
-
 /**
  * Evaluates each kind of flow before and after the change. Hosts are equivalent only if all their stages and their roles in clusters
  * and invariants are, so one flow can represent another in every phase of every plan for this change.
@@ -133,7 +89,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const connectionsOf =
     nodes && findNeededConnections(buildWorld(staged, before.segments), nodes, change, quorums);
   const clusterFlows = findClusterNeeds(change, staged);
-  const classes = clusterFlows.tellApart(classify(change, staged, reaches, { nodes, quorums }));
+  const classes = clusterFlows.tellApart(classifyChange(change, staged, reaches, { nodes, quorums }));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const invariantOf = buildInvariantOf(change, staged, quorums);
   const isUnstated = findUnstatedFlows(staged, before.segments);
@@ -196,73 +152,11 @@ function rateEnds(own: EndVerdicts | null, stated: FlowRating["stated"], isOfQuo
   };
 }
 
-function prefixesOf(invariants: readonly Invariant[]): readonly Prefix[] {
-  return invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
-}
-
 /** An invariant that requires delivery is met if a small packet arrives; full-size packets and ports only must not get worse. */
 function statedOf(flow: Flow, invariant: Invariant | null): "delivered" | "lost" | "free" | null {
   const expected = invariant?.expect ?? null;
   if ((flow.size ?? flow.port) === undefined || expected === null) return expected;
   return expected === "delivered" ? null : "free";
-}
-
-/** The classes of the change. A host's target state counts as an extra stage if it differs from the last one. */
-function classify(
-  change: ChangeToRate,
-  staged: readonly StagedHost[],
-  reaches: ReadonlySet<HostId>,
-  { nodes, quorums }: { nodes: ReadonlyMap<HostId, ClusterNode> | null; quorums: QuorumFlows },
-): FleetClasses {
-  const { before, after, clusters, invariants, operator, sshPorts = new Map(), changes, unlike } = change;
-  const operationsOf = new Map(changes.map(({ host, operations }) => [host, operations]));
-  const withTarget = staged.map(({ id, stages }) => {
-    const target = after.hosts.get(id);
-    const isEnd = target === undefined || reaches.has(id);
-    const way = { operations: operationsOf.get(id) ?? [], left: [], starts: [] };
-    return { id, stages: isEnd ? stages : [...stages, target], way };
-  });
-  const parts = staged.map((host): [HostId, string] => {
-    const own = unlike?.has(host.id) === true ? host.id : "";
-    const isMember = clusters.some((cluster) => roleOf(cluster, host.id) !== null);
-    const part = [own, isMember ? "member" : "", host.id === operator ? "operator" : ""].join(" ");
-    const node = nodes?.get(host.id);
-    const ports = node === undefined ? [] : podNetworkPortsOn(node.host).map(({ number }) => number);
-    return [
-      host.id,
-      `${namedBy(invariants, host)} ${part} ${node?.cluster} ${node?.isServer} ${ports.join()} ${sshPorts.get(host.id)}${quorums.labelOf(host.id)}`,
-    ];
-  });
-  const ofClusters = clusters.flatMap((cluster) => [
-    ...networksOf(cluster, "podCidr"),
-    ...networksOf(cluster, "serviceCidr"),
-  ]);
-  const special = change.tellsRoutesApart ? null : [...prefixesOf(invariants), ...ofClusters];
-  const classes = classifyHosts(
-    withTarget,
-    before.segments,
-    [...sshPorts.values(), ...quorums.ports],
-    special,
-  );
-  return labelClasses(classes, staged, new Map(parts));
-}
-
-/** Every host with all its stages. */
-export function stageHosts(before: Snapshot, changes: readonly HostChange[]): readonly StagedHost[] {
-  const stages = new Map(changes.map((change) => [change.host, change.stages]));
-  return [...before.hosts.values()].map((host) => ({ id: host.id, stages: stages.get(host.id) ?? [host] }));
-}
-
-/** The same with each host's target as its last stage, because a reboot may leave it in another state than the commands do. */
-export function stageWithTarget({
-  before,
-  after,
-  changes,
-}: Pick<ChangeToRate, "before" | "after" | "changes">): readonly StagedHost[] {
-  return stageHosts(before, changes).map(({ id, stages }) => ({
-    id,
-    stages: [...stages, after.hosts.get(id) ?? []].flat(),
-  }));
 }
 
 /** Whether a flow is delivered whatever the kernel chooses. */
@@ -273,40 +167,4 @@ export function isDelivered(verdicts: readonly Verdict[] | undefined): boolean {
 /** Whether a flow is not delivered whatever the kernel chooses. */
 export function isLost(verdicts: readonly Verdict[]): boolean {
   return !verdicts.includes("delivered") && !verdicts.includes("unknown");
-}
-
-/** A snapshot's hosts in the order of the change. Wiring parts come after them and are not included. */
-function inOrderOf(staged: readonly StagedHost[], { hosts, segments }: Snapshot): Snapshot {
-  const ordered = staged.flatMap(({ id }) => hosts.get(id) ?? []);
-  return { hosts: new Map(ordered.map((host) => [host.id, host])), segments };
-}
-
-/** The hosts whose last stage equals the target. */
-function findReached(staged: readonly StagedHost[], after: Snapshot): ReadonlySet<HostId> {
-  const reached = staged.filter(({ id, stages }) => holdsTheSame(stages.at(-1), after.hosts.get(id)));
-  return new Set(reached.map(({ id }) => id));
-}
-
-function buildEnds(
-  staged: readonly StagedHost[],
-  change: ChangeToRate,
-  reaches: ReadonlySet<HostId>,
-): BothEnds {
-  const {
-    before: { segments },
-    after,
-    target: rewired,
-  } = change;
-  const only = (pick: (host: StagedHost) => Host | undefined): World =>
-    buildWorld(
-      staged.map((host) => ({ id: host.id, stages: [pick(host)].filter((one) => one !== undefined) })),
-      segments,
-    );
-  const relation = buildRelation(staged, segments);
-  const isReached = reaches.size === staged.length;
-  const end = only(({ stages }) => stages.at(-1));
-  const target = isReached ? [] : [only(({ id, stages }) => after.hosts.get(id) ?? stages.at(-1))];
-  const isRewired = rewired !== undefined && rewired.segments !== after.segments;
-  const evaluated = isRewired ? [buildSnapshotWorld(inOrderOf(staged, rewired))] : target;
-  return { relation, before: only(({ stages }) => stages[0]), after: [end, ...evaluated] };
 }

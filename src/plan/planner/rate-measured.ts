@@ -14,19 +14,12 @@ import { type Family, familyOf, IPV4, IPV6, isIPv6 } from "#model/ip/index.js";
 import type { FlowRating } from "#plan/search/index.js";
 import type { Verdict } from "#simulate/dataplane/index.js";
 import { findBlockingHost } from "./blocking-host.js";
+import { type ChangeToRate, stageHosts, stageWithTarget } from "./change-to-rate.js";
 import { indexOwners } from "./invariants.js";
 import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
 import { findBlindChanges, findIpv6Standing } from "./provable-ipv6.js";
-import {
-  type ChangeToRate,
-  type EndVerdicts,
-  isLost,
-  type RatedChange,
-  rateFlows,
-  stageHosts,
-  stageWithTarget,
-} from "./rate-flows.js";
+import { type EndVerdicts, isLost, type RatedChange, rateFlows } from "./rate-flows.js";
 import { findOtherTreatment } from "./reach/same-treatment.js";
 
 /** A measured flow that does not behave as modelled. */

@@ -2,6 +2,7 @@ import { foldOverlays, type Host, type HostId, type Snapshot, tellOwners } from 
 import { formatIp } from "#model/ip/index.js";
 import { findChanges, findOtherCni, joinWiring } from "#plan/search/index.js";
 import { findBrokenFlows, isCertain } from "./broken-flows.js";
+import type { ChangeToRate } from "./change-to-rate.js";
 import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
@@ -9,7 +10,6 @@ import { describeAll, describeOtherCni, type PlanTask } from "./find-plan.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
 import { type PlanOutcome, refused } from "./plan-outcome.js";
-import type { ChangeToRate } from "./rate-flows.js";
 import { rateMeasured } from "./rate-measured.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";

@@ -3,9 +3,9 @@ import type { Invariant } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findNativeUsers, findRetaggedPorts } from "#model/stack/index.js";
 import { isWiringHost, type Strategy } from "#plan/search/index.js";
+import { stageHosts } from "./change-to-rate.js";
 import { findInvariant, indexOwners } from "./invariants.js";
 import { type NetworkChange, type PlanOutcome, refused } from "./plan-outcome.js";
-import { stageHosts } from "./rate-flows.js";
 
 interface Wishes {
   readonly strategies: readonly Strategy[];

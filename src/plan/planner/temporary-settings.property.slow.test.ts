@@ -6,10 +6,10 @@ import { allStates, buildEvaluator } from "../../../test/builders/brute-force.js
 import { buildSnapshot, type HostSketch } from "../../../test/builders/fleet-builder.js";
 import { runs } from "../../../test/builders/property-runs.js";
 import { type RandomChange, randomChange, ringChange } from "../../../test/builders/random-change.js";
+import { stageHosts } from "./change-to-rate.js";
 import { findPlan } from "./find-plan.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { PlanOutcome } from "./plan-outcome.js";
-import { stageHosts } from "./rate-flows.js";
 
 const RUNS = runs(20);
 /** The maximum number of states of one phase to check individually. */

@@ -20,10 +20,11 @@ import {
 } from "#plan/search/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { findBrokenFlows, findUnknownFlows, UNKNOWN_FLOWS } from "./broken-flows.js";
+import { stageHosts } from "./change-to-rate.js";
 import { findTrials, findTriedHosts, type LeaseSample, type LeaseTrial } from "./lease-trials.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 import { buildProve } from "./proof.js";
-import { type RatedChange, stageHosts } from "./rate-flows.js";
+import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
 
 /** Why a change may harm flows that its proof leaves out. */

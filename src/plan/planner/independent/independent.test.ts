@@ -4,9 +4,9 @@ import { IPV6 } from "#model/ip/index.js";
 import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
+import { stageHosts } from "../change-to-rate.js";
 import { findPlan, type PlanTask } from "../find-plan.js";
 import { stagedIn } from "../one-family.js";
-import { stageHosts } from "../rate-flows.js";
 import { findParts } from "./find-parts.js";
 
 /** Two hosts on a trunk, after these arguments of `ip`. `H` is the number of the host. */

@@ -17,10 +17,10 @@ import { filtersOf } from "../../../../test/builders/firewall-builder.js";
 import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { runs } from "../../../../test/builders/property-runs.js";
+import { stageHosts } from "../change-to-rate.js";
 import { findPlan } from "../find-plan.js";
 import { stagedIn } from "../one-family.js";
 import { findOutsideAddresses } from "../outside-addresses.js";
-import { stageHosts } from "../rate-flows.js";
 import { joinStages, numberJoined } from "./join-stages.js";
 
 /** The arguments of `ip route append`, by host. */

@@ -5,7 +5,7 @@ import { buildChooser, buildWorld, ownedAddresses, startWalk, walkFlow } from "#
 import { runs } from "../../../../test/builders/property-runs.js";
 import { randomChange } from "../../../../test/builders/random-change.js";
 import { reroutedNetwork } from "../../../../test/builders/rerouted-network.js";
-import { stageWithTarget } from "../rate-flows.js";
+import { stageWithTarget } from "../change-to-rate.js";
 import { findReach } from "./find-reach.js";
 
 interface Staged {

@@ -7,7 +7,7 @@ import {
   type LinkSketch,
   type SnapshotSketch,
 } from "../../../../test/builders/fleet-builder.js";
-import { stageWithTarget } from "../rate-flows.js";
+import { stageWithTarget } from "../change-to-rate.js";
 import { findReach } from "./find-reach.js";
 
 const lookUp = (priority: number, table: number, mark: Rule["mark"]): readonly Rule[] =>
