@@ -3,11 +3,11 @@ import { contains, type Ip } from "#model/ip/index.js";
 import { nodeAddressOf, nodeMovesOf } from "#model/nodes/index.js";
 import { movesOfQuorum } from "#model/quorum/index.js";
 import { type ChangeToRate, stageHosts, stageWithTarget } from "./change-to-rate.js";
-import { findDeviceReplies } from "./device-replies.js";
 import { indexOwners } from "./invariants.js";
 import type { RatedChange } from "./rate-flows.js";
-import { findFarFlows } from "./reach/far-flows.js";
 import { findReach } from "./reach/find-reach.js";
+import { findDeviceReplies } from "./stand-ins/device-replies.js";
+import { findFarFlows } from "./stand-ins/far-flows.js";
 
 type RatedFlows = Pick<RatedChange, "outside" | "invariantOf" | "rate">;
 
@@ -35,7 +35,7 @@ function buildFind(change: ChangeToRate, rated: RatedFlows): (flow: Flow) => Hos
   const findNewlyNeeded = findNewNeeds(change, staged, rated);
   const reachOf = findReach(staged, change.before.segments);
   const isFar = findFarFlows(change, staged, rated.outside);
-  const isDeviceReply = findDeviceReplies(change);
+  const isDeviceReply = findDeviceReplies(change, staged);
   return (flow) => {
     const owner = findNewlyNeeded(flow);
     if (owner !== null) return owner;

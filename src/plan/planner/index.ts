@@ -9,6 +9,7 @@
  * - `guests`: what a host's unlisted guests can reach, and what they lose in a change.
  * - `independent`: the interfaces and routes that no flow meets together, whose stages the proof may join.
  * - `reach`: which flows a change can affect, if the model follows them only in part.
+ * - `stand-ins`: the unknown flows that a change does affect, but for which proved flows stand.
  * - `switch`: what a change needs of the switches, and the trial that tests it first.
  */
 
@@ -62,8 +63,8 @@ export { findIpv6Standing } from "./provable-ipv6.js";
 export { findQuorumFlows } from "./quorum-flows.js";
 export { isDelivered, isLost, type RatedChange } from "./rate-flows.js";
 export { familiesOf, isExplained, type MeasuredFlow, rateMeasured, rateNetwork } from "./rate-measured.js";
+export { findOtherTreatment } from "./reach/any-path.js";
 export { type FlowReach, findReach } from "./reach/find-reach.js";
-export { findOtherTreatment } from "./reach/same-treatment.js";
 export { leadsAlike } from "./reach/ways.js";
 export { isOfCluster, LOWER_PODS_FIRST } from "./refuse-for-cluster.js";
 export { describeBackProblem, evaluateRollback } from "./rollback.js";

@@ -20,7 +20,7 @@ import { findTriedHosts } from "./lease-trials.js";
 import { changesIn, segmentsIn, stageIn } from "./one-family.js";
 import { findBlindChanges, findIpv6Standing } from "./provable-ipv6.js";
 import { type EndVerdicts, isLost, type RatedChange, rateFlows } from "./rate-flows.js";
-import { findOtherTreatment } from "./reach/same-treatment.js";
+import { findOtherTreatment } from "./reach/any-path.js";
 
 /** A measured flow that does not behave as modelled. */
 export interface MeasuredFlow extends Flow {

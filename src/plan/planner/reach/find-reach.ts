@@ -14,7 +14,7 @@ import {
 import { type Ip, isLinkLocalIp, isOnEveryLink } from "#model/ip/index.js";
 import { buildWorld } from "#simulate/dataplane/index.js";
 import { type Course, type CurrentNetwork, followFlow } from "./course.js";
-import { findHostReach, type ReachOfHost } from "./host-reach.js";
+import { listChangedHosts, type ReachOfHost } from "./host-reach.js";
 import { findOtherPackets, type OtherPackets } from "./other-packets.js";
 import { findRouters } from "./routers.js";
 import { isIpTunnel, mayBeTunnel, roams } from "./tunnels.js";
@@ -40,7 +40,7 @@ export function findReach(
 ): (flow: Flow) => FlowReach {
   const start = staged.map(({ id, stages }) => ({ id, stages: stages.slice(0, 1) }));
   const world = buildWorld(start, segments);
-  const changed = new Map(staged.flatMap((host) => findHostReach(host) ?? []).map((own) => [own.id, own]));
+  const changed = new Map(listChangedHosts(staged).map((own) => [own.id, own]));
   const routers = findRouters(staged);
   const isOfRouter = (ip: Ip): boolean =>
     !isOnEveryLink(ip) &&

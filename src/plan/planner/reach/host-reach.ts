@@ -10,6 +10,7 @@ import {
   LOCAL_TABLE,
   linkOf,
   linkOfSysctl,
+  memoized,
   portsOfLink,
   type StagedHost,
   vlansOfLink,
@@ -41,8 +42,18 @@ export interface ReachOfHost {
   readonly neighbours: ReadonlySet<Ip>;
 }
 
-/** Compares the stages of a host, in one family; null if they are all alike. */
-export function findHostReach({ id, stages: [now, ...others] }: StagedHost): ReachOfHost | null {
+/** What changes on each host that changes, in one family. */
+export const listChangedHosts = memoized((staged: readonly StagedHost[]): readonly ReachOfHost[] =>
+  staged.flatMap((host) => findHostReach(host) ?? []),
+);
+
+/** Whether a host keeps everything but its routes, rules and prefix lengths. */
+export function changesOnlyRoutes(reach: ReachOfHost): boolean {
+  const { isWhole, isBridging, links, lost, gained, neighbours } = reach;
+  return !isWhole && !isBridging && links.size + lost.length + gained.length + neighbours.size === 0;
+}
+
+function findHostReach({ id, stages: [now, ...others] }: StagedHost): ReachOfHost | null {
   if (now === undefined || others.every((stage) => holdsTheSame(now, stage))) return null;
   const stages = [now, ...others] as const;
   const differences = others.flatMap((stage, at) => diffHosts(stages[at] ?? now, stage, { learnt: true }));

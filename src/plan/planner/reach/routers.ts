@@ -3,6 +3,7 @@ import {
   type Host,
   type HostId,
   leasesOf,
+  memoized,
   readSysctl,
   type StagedHost,
   withOwnedPart,
@@ -11,15 +12,14 @@ import type { Ip } from "#model/ip/index.js";
 import { compileHost } from "#simulate/dataplane/index.js";
 
 /** The hosts that others may send their packets through, in some stage. Forwarding for pods and containers does not count. */
-export function findRouters(staged: readonly StagedHost[]): ReadonlySet<HostId> {
+export const findRouters = memoized((staged: readonly StagedHost[]): ReadonlySet<HostId> => {
   const own = staged.flatMap(({ stages }) => stages).map((host) => withOwnedPart(host, EMPTY_PART));
   const nextHops = new Set(own.flatMap(({ routes }) => routes.flatMap(({ gateway }) => gateway ?? [])));
   const routers = own.filter((host) => isRouter(host, nextHops) || compileHost(host).mayAnswerForOthers);
   return new Set(routers.map(({ id }) => id));
-}
+});
 
-/** Whether other hosts may send their packets through a host. */
-export function isRouter(host: Host, nextHops: ReadonlySet<Ip>): boolean {
+function isRouter(host: Host, nextHops: ReadonlySet<Ip>): boolean {
   const addresses = host.addresses.filter(({ scope }) => scope === "global");
   const links = new Set([...addresses, ...leasesOf(host)].map(({ link }) => link));
   const forwarding = host.isIpv6View ? "conf.all.forwarding" : "ip_forward";

@@ -1,19 +1,18 @@
 import type { Flow, HostId, StagedHost } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
-import { findHostReach, type ReachOfHost } from "./host-reach.js";
+import { changesOnlyRoutes, listChangedHosts, type ReachOfHost } from "./host-reach.js";
 import { findWay, listKeys, type WayKey } from "./ways.js";
 
 /**
- * Finds a host that would treat a flow differently in some stage, whichever path the flow takes; null if there is none. Used for
- * working flows with no path in the model: these keep working if no host treats them differently. A host behaves the same as long as it
- * keeps its links, addresses and settings, and routes to both endpoints by the same link and next hop. A route may also change if it
- * always leads where that to one of the `proved` addresses does.
+ * Finds a host that would treat a flow differently in some stage; null if there is none. Unlike `findReach`, it lets the flow pass any
+ * host, as one must that works although the model loses it. A host behaves the same as long as it keeps its links, addresses and
+ * settings, and routes to both ends alike. A route may also change if it always leads where that to one of the `proved` addresses does.
  */
 export function findOtherTreatment(
   staged: readonly StagedHost[],
   proved: readonly Ip[] = [],
 ): (flow: Flow) => HostId | null {
-  const changed = staged.flatMap((host) => findHostReach(host) ?? []);
+  const changed = listChangedHosts(staged);
   const addresses = new Map(staged.map(({ id, stages }) => [id, stages[0]?.addresses ?? []]));
   const isKept = ({ stages }: ReachOfHost, key: WayKey): boolean => {
     const namesOf = (destination: Ip): readonly string[] =>
@@ -30,10 +29,4 @@ export function findOtherTreatment(
     };
     return changed.find(isOther)?.id ?? null;
   };
-}
-
-/** Whether a host keeps everything but its routes, rules and prefix lengths. */
-export function changesOnlyRoutes(reach: ReachOfHost): boolean {
-  const { isWhole, isBridging, links, lost, gained, neighbours } = reach;
-  return !isWhole && !isBridging && links.size + lost.length + gained.length + neighbours.size === 0;
 }

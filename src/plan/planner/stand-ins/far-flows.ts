@@ -18,9 +18,9 @@ import {
   packetsOf,
   type World,
 } from "#simulate/dataplane/index.js";
-import { findHostReach } from "./host-reach.js";
-import { findRouters } from "./routers.js";
-import { changesOnlyRoutes, findOtherTreatment } from "./same-treatment.js";
+import { findOtherTreatment } from "../reach/any-path.js";
+import { changesOnlyRoutes, listChangedHosts } from "../reach/host-reach.js";
+import { findRouters } from "../reach/routers.js";
 
 /**
  * Finds the unknown flows for which the proof of an `outside` address stands, because they always share its routes. Such a flow has a
@@ -32,7 +32,7 @@ export function findFarFlows(
   staged: readonly StagedHost[],
   outside: readonly Ip[],
 ): (flow: Flow) => boolean {
-  const changed = staged.flatMap((host) => findHostReach(host) ?? []);
+  const changed = listChangedHosts(staged);
   const routers = findRouters(staged);
   if (changed.some((reach) => !changesOnlyRoutes(reach) || routers.has(reach.id))) return () => false;
   const isUnsure = (id: HostId): boolean => before.hosts.get(id)?.unmodelled.some(isOwnDoubt) === true;

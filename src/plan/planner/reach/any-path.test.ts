@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { type Host, hostId } from "#model/index.js";
 import { buildHost, type HostSketch, ip } from "../../../../test/builders/fleet-builder.js";
-import { findOtherTreatment } from "./same-treatment.js";
+import { findOtherTreatment } from "./any-path.js";
 
 const link = (...addresses: string[]): NonNullable<HostSketch["links"]> => ({
   e0: { on: "main", addresses },

@@ -12,24 +12,27 @@ import {
 } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import { buildSnapshotWorld, evaluateFlow, packetsOf } from "#simulate/dataplane/index.js";
-import { type ChangeToRate, stageHosts } from "./change-to-rate.js";
-import { isRouter } from "./reach/routers.js";
+import type { ChangeToRate } from "../change-to-rate.js";
+import { listChangedHosts, type ReachOfHost } from "../reach/host-reach.js";
+import { findRouters } from "../reach/routers.js";
 
 /**
  * Finds the flows from another subnet to a device with one interface and no stated route, such as a guest, that need not stop a plan.
  * Whatever its gateway is, it can only answer through a router of its subnet. So such a flow is kept if no router changes above layer 2,
  * and each of its legs is a flow that works now: the proof protects those.
  */
-export function findDeviceReplies({ before, after, changes }: ChangeToRate): (flow: Flow) => boolean {
+export function findDeviceReplies(
+  { before, changes }: ChangeToRate,
+  staged: readonly StagedHost[],
+): (flow: Flow) => boolean {
+  const routerIds = findRouters(staged);
+  const isRerouting = ({ id, stages }: ReachOfHost): boolean =>
+    changesBridgedRules(stages) || (routerIds.has(id) && changesAboveLayer2(stages));
+  if (listChangedHosts(staged).some(isRerouting)) return () => false;
   const hosts = [...before.hosts.values()];
   const changed = new Set(changes.map(({ host }) => host));
-  const nextHops = new Set(hosts.flatMap(({ routes }) => routes.flatMap(({ gateway }) => gateway ?? [])));
-  const staged = stageHosts(before, changes)
-    .filter(({ id }) => changed.has(id))
-    .map(({ id, stages }) => ({ id, stages: [...stages, after.hosts.get(id) ?? []].flat() }));
-  if (staged.some((host) => mayRouteDifferently(host, nextHops))) return () => false;
   const world = buildSnapshotWorld(before);
-  const routers = hosts.filter((host) => isRouter(host, nextHops));
+  const routers = hosts.filter(({ id }) => routerIds.has(id));
   const isKept = (flow: Flow): boolean => {
     const device = hosts.find(({ addresses }) => addresses.some(({ ip }) => ip === flow.to));
     if (device === undefined || !isEndDevice(device) || changed.has(device.id) || changed.has(flow.from))
@@ -51,19 +54,20 @@ export function findDeviceReplies({ before, after, changes }: ChangeToRate): (fl
 }
 
 /** A bridge that comes or goes may also show frames to the host's firewall, which tells the flow from its legs. */
-function mayRouteDifferently({ stages }: StagedHost, nextHops: ReadonlySet<Ip>): boolean {
-  const [start] = stages;
-  if (start === undefined) return false;
+function changesBridgedRules(stages: ReachOfHost["stages"]): boolean {
   const seesBridged = (stage: Host): boolean =>
     stage.filter?.seesBridged === true ||
     (stage.firewall !== undefined &&
       stage.firewall.seesBridged !== false &&
       stage.firewall.tables.length > 0);
   const portsOf = ({ links }: Host): string => links.map(({ name, master }) => `${name} ${master}`).join();
-  if (stages.some((stage) => seesBridged(stage) && portsOf(stage) !== portsOf(start))) return true;
-  const isSameAbove = (stage: Host): boolean =>
-    areHostsSame(start, stage, { kinds: ["cluster", "link", "fdb", "neighbour"] });
-  return stages.some((stage) => isRouter(stage, nextHops)) && !stages.every(isSameAbove);
+  return stages.some((stage) => seesBridged(stage) && portsOf(stage) !== portsOf(stages[0]));
+}
+
+function changesAboveLayer2([now, ...later]: ReachOfHost["stages"]): boolean {
+  return !later.every((stage) =>
+    areHostsSame(now, stage, { kinds: ["cluster", "link", "fdb", "neighbour"] }),
+  );
 }
 
 function isEndDevice(host: Host): boolean {
