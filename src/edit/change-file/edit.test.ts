@@ -10,6 +10,7 @@ const KEPT_GATEWAYS = ["a", "b"].map(
   (host) =>
     `${host}: still uses the gateway \`10.0.0.1\` in its old subnet. Add a \`gateway:\` in the new one.`,
 );
+const SKIPPED = "Skipped, because the fleet file lists no config files: `r`.";
 let folder: string;
 
 beforeEach(() => {
@@ -211,7 +212,7 @@ describe("edit, selecting hosts and settings", () => {
         '{ services.k3s = { enable = true; serverAddr = "https://10.7.0.2:6443"; extraFlags = [ "--node-ip=10.7.0.4" ]; }; }',
       ],
     });
-    expect(result.notes).toEqual(KEPT_GATEWAYS);
+    expect(result.notes).toEqual([SKIPPED, ...KEPT_GATEWAYS]);
   });
 
   it("renumbers other k3s flags that contain a moved address", () => {
@@ -220,7 +221,7 @@ describe("edit, selecting hosts and settings", () => {
     write({ "k3s.nix": `${flags("10.0.0")}\n` });
     const result = edited("  - { hosts: all, renumber: { from: 10.0.0.0/24, to: 10.7.0.0/24 } }");
     expect(added(result)).toMatchObject({ "k3s.nix": [flags("10.7.0")] });
-    expect(result.notes).toEqual(KEPT_GATEWAYS);
+    expect(result.notes).toEqual([SKIPPED, ...KEPT_GATEWAYS]);
   });
 
   it("renumbers one node, and reports which hosts used it as gateway and server", () => {
@@ -268,6 +269,10 @@ describe("edit, selecting hosts and settings", () => {
     ],
     [
       "- { hosts: r, prefix: 16 }",
+      "change.yaml:3:3 Cannot edit `r`: the fleet file lists no config files for it. List them under the host's `configuration`, or leave the host out of the change.",
+    ],
+    [
+      "- { hosts: [b, r], prefix: 16 }",
       "change.yaml:3:3 Cannot edit `r`: the fleet file lists no config files for it. List them under the host's `configuration`, or leave the host out of the change.",
     ],
     [

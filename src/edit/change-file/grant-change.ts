@@ -142,7 +142,12 @@ function grantingOf(
   if (issues.length > before || hosts.length === 0) return null;
   // `hosts: all` may include hosts about which nothing is known; a request that names a host needs its files.
   const read = hosts.filter(({ configuration, device }) => configuration.length > 0 || device !== undefined);
-  if (read.length === 0) issues.push(...hosts.slice(0, 1).map(({ id }) => mistake.unread(source, id)));
+  const unread = hosts.filter((host) => !read.includes(host)).map(({ id }) => id);
+  const isNamed = (id: HostId): boolean => selectors.some((one) => one.kind === "host" && one.name === id);
+  const needed = read.length === 0 ? unread[0] : unread.find(isNamed);
+  if (needed !== undefined) issues.push(mistake.unread(source, needed));
+  const skipped = note.withoutFiles(unread);
+  if (unread.length > 0 && !context.notes.includes(skipped)) context.notes.push(skipped);
   const granting = { ...context, scope, aims: read.flatMap(({ id }) => byHost.get(id) ?? []) };
   if (issues.length === before) checkScope(granting);
   return issues.length === before ? granting : null;

@@ -173,6 +173,8 @@ export const vipMistake = {
 /** Notes for the operator that accompany the edits. */
 export const note = {
   nothingToRemove: (host: HostId, what: string): string => `${host}: nothing to remove, it has no ${what}.`,
+  withoutFiles: (hosts: readonly HostId[]): string =>
+    `Skipped, because the fleet file lists no config files: ${listed(hosts)}.`,
   isGateway: (host: HostId, gateway: string): string =>
     `${host}: skipped, because \`${gateway}\` is its own address. Its routes are unchanged.`,
   unknownAddress: (host: HostId, network: string, source: Source | null): string =>
