@@ -240,7 +240,10 @@ function nameTraffic(shown: readonly StoredLoss[]): string {
   const ports = shown.every((each) => each.ports)
     ? [...new Set(shown.flatMap((each) => each.ports ?? []))]
     : [];
-  return `${ports.length > 0 ? few(ports) : "traffic"} to ${networks}`;
+  // Without its sources, this would read as a loss of the fleet's own traffic.
+  const isOfOthers = shown.every(({ sender }) => sender === "others");
+  const from = isOfOthers ? ` from ${nameNetworks(shown.flatMap(({ sources = [] }) => sources))}` : "";
+  return `${ports.length > 0 ? few(ports) : "traffic"}${from} to ${networks}`;
 }
 
 function nameNetworks(networks: readonly string[]): string {
