@@ -16,7 +16,7 @@ export function listUnmodelledLines(
     style.bold(`Changed lines that are not modelled (${lines.length}):`),
     ...lines.slice(0, MAX_LINES).map((line) => `  - ${describeLine(line)}`),
     ...(more > 0 ? [`  - and ${more} more; \`--json\` lists all`] : []),
-    `  Fix: Correct any mistyped key.${isGuardable ? "" : " Remove the other lines from this change, and deploy them separately."}`,
+    `  Fix: Unless a key is mistyped, ${isGuardable ? "use a guarded plan for these lines" : "remove these lines from this change, and deploy them separately"}.`,
   ];
   return [wrap(block.join("\n"), style)];
 }
