@@ -1,0 +1,118 @@
+import {
+  comparePackets,
+  findInterruptions,
+  guardPhase,
+  type PacketComparison,
+  refuseLosses,
+} from "#plan/differential/index.js";
+import {
+  avoidFailedStarts,
+  type DifferingFlow,
+  findPlan,
+  findUnforwarded,
+  keepFilters,
+  type NetworkEnds,
+  newWorkBudget,
+  type PhaseGuard,
+  type PlanIntent,
+  type PlanOutcome,
+  type WorkBudget,
+} from "#plan/planner/index.js";
+import type { Strategy, TemporaryKind } from "#plan/search/index.js";
+import { listUses, type Use } from "#plan/uses/index.js";
+
+/** What a search may do, and what is known of the running network. */
+interface OrderOptions {
+  /** `auto`, the default, picks the least disruptive strategy that can be proved. */
+  readonly strategy?: Strategy | "auto";
+  /** The kinds of temporary settings allowed if no order is safe. Defaults to all. */
+  readonly helpers?: readonly TemporaryKind[];
+  /** Defaults to what the two networks show, without the scans of other programs' files. */
+  readonly uses?: readonly Use[];
+  /** The flows whose measurement differs from the simulation. */
+  readonly measured?: readonly DifferingFlow[];
+  readonly observe?: (what: string) => void;
+}
+
+/** An order or the reason why there is none, with what the change does to all packets. */
+export interface SafeOrder {
+  readonly outcome: PlanOutcome;
+  readonly packets: PacketComparison;
+}
+
+const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
+
+const NO_PACKETS: PacketComparison = { losses: [], watched: [], isComplete: true };
+
+const UNFORWARDED = {
+  kind: "refused",
+  why: "The new router may not forward everything that the old one does. If it does, list those networks under `routers` in the change file, or under the device's `routes` in the fleet file.",
+  findings: [],
+} as const;
+
+/**
+ * Searches for an order that keeps the planner's flows and all that is in use. The classes of packets beyond those flows are tried on the
+ * order that it finds. Only if one fails in between is the search repeated with them.
+ */
+export function findSafeOrder(ends: NetworkEnds, stated: PlanIntent, options: OrderOptions = {}): SafeOrder {
+  const intent = { ...stated, budget: newWorkBudget() };
+  const { outcome, packets } = weighPackets(planFlows(ends, intent, options), ends, intent, options.uses);
+  const interrupted = outcome.kind === "proved" ? findInterruptions(outcome, packets.watched, intent) : [];
+  if (outcome.kind !== "proved" || interrupted.length === 0) return { outcome, packets };
+  const again = planFlows(
+    ends,
+    intent,
+    { ...options, strategy: outcome.strategy },
+    guardPhase(packets.watched),
+  );
+  if (again.kind === "proved" && findInterruptions(again, packets.watched, intent).length === 0)
+    return { outcome: again, packets };
+  return {
+    outcome: refuseLosses(interrupted) ?? outcome,
+    packets: { ...packets, losses: [...packets.losses, ...interrupted] },
+  };
+}
+
+/** A certain loss of traffic in use is a refusal, whatever else is unknown. No command changes the firewalls. */
+export function weighPackets(
+  outcome: PlanOutcome,
+  { before, after }: NetworkEnds,
+  intent: PlanIntent,
+  uses?: readonly Use[],
+): SafeOrder {
+  if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
+    return { outcome, packets: NO_PACKETS };
+  const packets = comparePackets(
+    { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
+    intent,
+    uses ?? listUses({ before, after }, intent),
+  );
+  return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
+}
+
+function planFlows(
+  { before, after }: NetworkEnds,
+  intent: PlanIntent & { readonly budget: WorkBudget },
+  { strategy = "auto", helpers, measured = [], observe }: OrderOptions,
+  guard?: PhaseGuard,
+): PlanOutcome {
+  const unforwarded = findUnforwarded(before, after, intent.invariants);
+  if (unforwarded.length > 0) return { ...UNFORWARDED, broken: unforwarded };
+  const planBy = (strategies: readonly Strategy[]): PlanOutcome =>
+    findPlan({
+      ...intent,
+      strategies,
+      measured,
+      guard,
+      before: before.snapshot,
+      after: after.snapshot,
+      ...(helpers === undefined ? {} : { helpers }),
+      observe: (proofs, walks) =>
+        observe?.(`Searching for a safe order: ${proofs} phases tried, ${walks} packets simulated`),
+    });
+  const strategies = strategy === "auto" ? STRATEGIES : [strategy];
+  return avoidFailedStarts(planBy, strategies, {
+    before: before.configurations,
+    after: after.configurations,
+  });
+}
