@@ -21,12 +21,14 @@ import type { NetworkEnds } from "#plan/planner/index.js";
 import { canLeadIn, planIntent } from "#plan/planner/index.js";
 import { evaluateHosts } from "#plan/review/index.js";
 import { findOtherHosts, type OtherHosts } from "#simulate/boot/index.js";
+import { acceptFlows, listFlowNames } from "./accept-flows.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { compareRouters } from "./compare-routers.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { countedFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
+import { findAllowed, recordWaivers } from "./record-waivers.js";
 import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { searchChange } from "./search-change.js";
@@ -35,6 +37,19 @@ import type { SearchedChange } from "./stages.js";
 
 /** The verdict on a change between two networks, with its plan if there is one. */
 export function decide(request: VerdictRequest, ends: NetworkEnds): PlanResult {
+  const { accepted = [] } = request;
+  const planFreeing = (flows: readonly string[]): PlanResult =>
+    recordWaivers(planEnds(request, acceptFlows(ends, flows)), accepted, flows);
+  const flows = listFlowNames(ends, accepted);
+  const result = planFreeing(flows);
+  // A mistyped name must not take its flow from the gates. What a guarded step loses is not known, so there all names count.
+  const needed = flows.filter((name) => findAllowed(result.caveats, name) !== undefined);
+  if (!hasFile(result.outcome) || needed.length === flows.length) return result;
+  const stricter = planFreeing(needed);
+  return hasFile(stricter.outcome) ? stricter : result;
+}
+
+function planEnds(request: VerdictRequest, ends: NetworkEnds): PlanResult {
   const others = findOtherHosts(ends.before, ends.after);
   return others === null
     ? planSameHosts(request, request.ports.withQuorums(ends))

@@ -7,6 +7,7 @@
  * Law: a refusal is final, and `--guarded` never passes one.
  */
 
+export { acceptFlows } from "./accept-flows.js";
 export { decide } from "./decide.js";
 export { findMissedFiles } from "./loose-files.js";
 export {

@@ -15,6 +15,8 @@ export interface VerdictOptions {
   readonly helpers?: readonly TemporaryKind[];
   /** Plan although the checks refuse the target; the findings stay in the result. */
   readonly overridesChecks?: boolean;
+  /** The names of the objections, uses and flows to waive for this plan, as a refusal or `lostUses` has them. */
+  readonly accepted?: readonly string[];
   /** Guard what cannot be proved, instead of answering `unknown`. Never overrides a refusal. */
   readonly guarded?: boolean;
   /** An optional callback that receives the search's progress as short, human-readable text. */

@@ -18,6 +18,8 @@ export interface Site {
   readonly more?: number;
   /** More files of both config directories, and what replaces them in the target. */
   readonly files?: readonly [Files, Files?];
+  /** The names for `--accept`. */
+  readonly accepted?: readonly string[];
 }
 
 /** Lines of ifupdown, separated by semicolons. `N` is the number of the host. */
@@ -87,6 +89,7 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
       plan({
         from: open("before"),
         to: open("after"),
+        accepted: site.accepted ?? [],
         guarded: (site.rules ?? site.files)?.[1] !== undefined,
       }),
     );

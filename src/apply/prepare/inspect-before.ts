@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
-import { guardedStepsOf, listLoadingHosts } from "#plan/file/index.js";
+import { guardedStepsOf, listAccepted, listLoadingHosts } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
@@ -112,6 +112,7 @@ export async function inspectBefore(
   };
   const checks = await preflight({
     ...known,
+    acceptedByPlan: listAccepted(ready.plan),
     ...(live && { reloads: { ...reloaded, live } }),
     clusters: known.clusters.map((cluster) => clusterWithout(cluster, down)),
     reach: hosts.reach,

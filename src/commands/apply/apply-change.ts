@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type CommandContext, checkWatchOptions, EXIT, withKeptSshConfig } from "#output/terminal/index.js";
 import { streamPlanFile } from "#plan/file/index.js";
+import { warnOfIdleNames } from "../plan/idle-names.js";
 import { type MadePlan, makePlan } from "../plan/make-plan.js";
 import { describeNextStep } from "../plan/next-step.js";
 import type { PlanOptions } from "../plan/plan-options.js";
@@ -30,6 +31,8 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
   const refusal = describeRefusal(made, given, planning);
   if (refusal !== null) context.exitWith(EXIT.refused);
   if (refusal !== null || file.result === "nothing-to-do") {
+    // A run does this itself, for the names that neither it nor its plan has.
+    warnOfIdleNames(made.result, given, context);
     if (given.json !== true) return await made.print(refusal ?? describeNextStep(made, planning), planning);
     if (refusal !== null) context.note(`${refusal}\n`);
     return await context.print(streamPlanFile(file));

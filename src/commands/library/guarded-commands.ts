@@ -52,6 +52,7 @@ const choices = {
   helpers: z.array(z.enum(TEMPORARY_KINDS)).optional(),
   version: text.optional(),
   overridesChecks: flag,
+  accepted: z.array(text).optional(),
   guarded: flag,
   observe: z.function().optional(),
 };

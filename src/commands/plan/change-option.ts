@@ -21,6 +21,7 @@ export interface ChangeOptions {
   /** False after `--no-nix`. */
   readonly nix?: boolean;
   readonly overrideCheck?: true;
+  readonly accept?: readonly string[];
   readonly json?: true;
   readonly verbose?: true;
 }

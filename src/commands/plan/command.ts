@@ -1,6 +1,13 @@
 import type { Command } from "commander";
-import { type CommandContext, EXIT, usageFailure, withKeptSshConfig } from "#output/terminal/index.js";
+import {
+  type CommandContext,
+  EXIT,
+  gather,
+  usageFailure,
+  withKeptSshConfig,
+} from "#output/terminal/index.js";
 import { streamPlanFile } from "#plan/file/index.js";
+import { warnOfIdleNames } from "./idle-names.js";
 import { makePlan } from "./make-plan.js";
 import { describeNextStep } from "./next-step.js";
 import { addOptions, buildPlanOptions, type PlanOptions } from "./plan-options.js";
@@ -21,7 +28,11 @@ export function registerPlan(program: Command, context: CommandContext): void {
     current,
   );
   addOptions(command.optionsGroup("The desired network:"), desired);
-  addOptions(command.optionsGroup("What the plan may do:"), choices);
+  addOptions(command.optionsGroup("What the plan may do:"), choices).option(
+    "--accept <name>",
+    "waive one objection or loss for this plan, by the name that was printed (repeatable)",
+    gather,
+  );
   addOptions(command.optionsGroup("Output:"), output).option(
     "--json",
     "print the plan file, or why there is none, as JSON",
@@ -44,6 +55,7 @@ async function runPlan(options: PlanCommandOptions, context: CommandContext): Pr
     );
   const made = await makePlan(options.refresh ? withKeptSshConfig(options, context) : options, context);
   if (made === null) return;
+  warnOfIdleNames(made.result, options, context);
   if (made.isAccepted && options.detailedExitcode === true && made.file.result !== "nothing-to-do")
     context.exitWith(EXIT.hasChanges);
   if (options.json === true) return await context.print(streamPlanFile(made.file));

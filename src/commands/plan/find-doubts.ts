@@ -19,7 +19,7 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
     ...(file.result === "guarded" && !allowsGuarded
       ? ["the plan has steps that are not proved. To accept them, add `--allow-guarded`."]
       : []),
-    ...caveats.flatMap(namePossibleLoss),
+    ...caveats.filter((caveat) => !isOnlyOfAccepted(caveat, file)).flatMap(namePossibleLoss),
     ...(file.down ?? []).flatMap(({ host, onReturn }) =>
       onReturn.result === "broken" ? `the change causes problems when \`${host}\` returns.` : [],
     ),
@@ -28,6 +28,26 @@ export function findDoubts(result: PlanResult, allowsGuarded = false): readonly 
   ];
   const more = doubts.length - MAX_DOUBTS;
   return more > 0 ? [...doubts.slice(0, MAX_DOUBTS), `${more} more reasons.`] : doubts;
+}
+
+/** Whether the packets or frames of a caveat are all those of uses that were accepted. */
+function isOnlyOfAccepted(
+  { packets, frames, uses, unreachable }: Caveat,
+  { lostUses = [] }: PlanFile,
+): boolean {
+  const accepted = new Set(lostUses.filter(({ isAccepted }) => isAccepted).map(({ name }) => name));
+  if (frames !== undefined)
+    return frames
+      .flatMap(
+        ({ host, bridge, vlans }) =>
+          vlans?.split(" ").map((vlan) => `${host}-${bridge}.${vlan}`) ?? `${host}-${bridge}`,
+      )
+      .every((name) => accepted.has(name));
+  if (packets === undefined) return false;
+  if (uses !== undefined && unreachable === undefined) return uses.every(({ isAccepted }) => isAccepted);
+  const isInside = (hosts: readonly string[], networks: readonly string[] | undefined): boolean =>
+    networks?.every((network) => hosts.every((host) => accepted.has(`${host}-${network}`))) === true;
+  return packets.every(({ hosts, sources, to }) => isInside(hosts, sources) || isInside(hosts, to));
 }
 
 function namePossibleLoss({ kind, message, packets, frames, pins, uses }: Caveat): readonly string[] {

@@ -110,6 +110,14 @@ describe.each(Object.entries(PAIRS))("If %s,", (_, { path, text, now = eth0(), h
     expect(findDoubts(result).join()).toContain(`--accept ${lost.split(" ")[1]}`);
   });
 
+  it("`--strict` passes with the name that it printed, and the verdict says so", () => {
+    const name = lost.split(" ")[1] ?? "";
+    const result = planSite(now, harmful, { files: [{ [path]: text }], accepted: [name] });
+    expect(findDoubts(result)).toEqual([]);
+    expect(verdictOf(result)[0]).toMatch(/^Proved, but .*, accepted\)/);
+    expect(result.file?.waived?.map((each) => each.name)).toEqual([name]);
+  });
+
   it("a similar change that spares it passes", () => {
     const result = planWith(path, text, now, harmless);
     expect(result.file?.lostUses).toBeUndefined();

@@ -135,6 +135,7 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
         version: context.version,
         guarded: options.guarded === true,
         overridesChecks: options.overrideCheck === true,
+        accepted: options.accept ?? [],
       };
       observe("Checking the current and the desired state");
       return orFail(plan({ ...request, observe }));

@@ -17,6 +17,7 @@ import {
   comparePlanParts,
   findChangedFiles,
   findSnapshotName,
+  listAccepted,
   listLoadingHosts,
   type PartDifference,
   type PlanFile,
@@ -34,6 +35,7 @@ import {
   noteMoves,
   shareNics,
 } from "#simulate/boot/index.js";
+import { acceptFlows } from "#verdict/index.js";
 import {
   type ChangeEnds,
   changeLive,
@@ -186,8 +188,10 @@ function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
 }
 
 /** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function makeAgain({ guarded, strategy, readWith, tool }: PlanFile, ends: ChangeEnds): PlanFile {
-  if (guarded === undefined) return storeEnds(ends);
+function makeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
+  const { guarded, strategy, readWith, tool } = plan;
+  const accepted = listAccepted(plan);
+  if (guarded === undefined) return storeEnds(acceptFlows(ends, accepted));
   // The diffs are compared too, and these releases masked every file like a config file.
   const mask = ["0.1.0", "0.2.0"].includes(tool.version) ? maskAsConfig : maskForReview;
   for (const overridesChecks of [false, true]) {
@@ -198,12 +202,13 @@ function makeAgain({ guarded, strategy, readWith, tool }: PlanFile, ends: Change
         guarded: true,
         strategy: strategy ?? "auto",
         overridesChecks,
+        accepted,
       },
       mask,
     );
     if (again.ok && again.value.file !== null) return again.value.file;
   }
-  return storeEnds(ends);
+  return storeEnds(acceptFlows(ends, accepted));
 }
 
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
@@ -223,7 +228,9 @@ function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from, nix = "auto
     ...{ snapshot, fleet, configurations, ...rest },
     placeOf: (source) => source,
   });
-  const stored = store(describeEnds(networkOf(read.before), networkOf(read.after)));
+  const ends = { before: networkOf(read.before), after: networkOf(read.after) };
+  const { before, after } = acceptFlows(ends, listAccepted(read.plan));
+  const stored = store(describeEnds(before, after));
   // No fleet file has the routers that a change file adds.
   const stated = read.plan.hosts.filter(
     ({ name, device }) =>

@@ -6,10 +6,11 @@ import {
   listLostUses,
   listNotCovered,
   listUnreachable,
+  type Waiver,
 } from "#plan/file/index.js";
 import { downLines } from "./down-text.js";
 
-type Harmful = Parameters<typeof listNotCovered>[0];
+type Harmful = Parameters<typeof listNotCovered>[0] & { readonly waived?: readonly Waiver[] };
 
 const EFFECTS: Readonly<Record<LostUse["effect"], string>> = {
   "cuts-off": "cuts off",
@@ -43,9 +44,21 @@ export function lesserHarmLines(plan: Harmful): readonly string[] {
 /** The same without the details on hosts that are down. */
 export function lossLines(plan: Harmful): readonly string[] {
   const lines = { "No longer reachable": listUnreachable(plan), "Not covered": listUnmodelled(plan) };
-  return Object.entries(lines).flatMap(([label, parts]) =>
+  const losses = Object.entries(lines).flatMap(([label, parts]) =>
     parts.length === 0 ? [] : `${label}: ${parts.join("; ")}.`,
   );
+  return [...waiverLines(plan), ...losses];
+}
+
+/** One line for each thing that was waived, except for the uses, which the verdict calls accepted. */
+function waiverLines(plan: Harmful): readonly string[] {
+  const uses = new Set(listLostUses(plan).map(({ name }) => name));
+  const waived = (plan.waived ?? []).filter(({ name }) => !uses.has(name));
+  // Findings of one rule read alike, and must not push another objection out of sight.
+  return grouped(waived, ({ name }) => name.split(":")[0]).map((same) => {
+    const option = same.some(({ isOverridden }) => isOverridden) ? "--override-check" : "--accept";
+    return `Waived with \`${option}\`: ${fewQuoted(same.map(({ name }) => name))}. ${same[0].why}`;
+  });
 }
 
 /** What a plan leaves out, apart from the losses that it names. */

@@ -113,6 +113,7 @@ function describeCost(plan: Summarised): string | null {
   if (has(plan, "api-away")) return "with API downtime";
   if (gaps.length > 0 || has(plan, "pod-gap")) return "with interruptions";
   const isClear =
+    plan.waived === undefined &&
     caveats?.every(({ kind, isRemark }) => isRemark || HARMLESS.has(kind)) &&
     findings.every(({ severity }) => severity !== "error");
   if (!isClear) return "with caveats";

@@ -3,7 +3,7 @@ import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefi
 import { few, fewQuoted, list } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import { nameOfFlow } from "#plan/uses/index.js";
+import { nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
 import type { PacketComparison } from "./compare-packets.js";
 import type { PacketLoss, PortClass } from "./packet-class.js";
 import { adviseOn, describeUse, explainHarm, HARMS, peerOf, storeEvidence } from "./word-harms.js";
@@ -100,15 +100,15 @@ function describeGroup(losses: Group<PacketLoss>): Caveat {
       .map((loss) => `${describeUse(loss)}.`),
   ];
   const message = sentences.filter((each) => each !== "").join(" ");
-  if (allowedBy !== null) return { kind: "freed", message, packets: [...packets] };
+  const isLost = HARMS[harm.kind].effect === "lost";
+  const uses = isLost ? distinctBy(losses.flatMap(storeUse), ({ name }) => name) : [];
+  const named = uses.length > 0 && { uses: [...uses] };
+  if (allowedBy !== null) {
+    const waiver = nameOfInvariant(allowedBy);
+    return { kind: "freed", message, packets: [...packets], ...(waiver !== null && { waiver, ...named }) };
+  }
   const caveat = { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
-  if (HARMS[harm.kind].effect !== "lost") return caveat;
-  const uses = distinctBy(losses.flatMap(storeUse), ({ name }) => name);
-  return {
-    ...caveat,
-    ...(uses.length > 0 && { uses: [...uses] }),
-    ...(ranges.length > 0 && { unreachable: nameEnds(shown) }),
-  };
+  return { ...caveat, ...named, ...(isLost && ranges.length > 0 && { unreachable: nameEnds(shown) }) };
 }
 
 function storeUse(loss: PacketLoss): readonly LostUse[] {

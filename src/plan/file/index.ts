@@ -61,4 +61,5 @@ export {
 } from "./schema.js";
 export { storeCluster } from "./stored-clusters.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
-export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix } from "./write.js";
+export { listAccepted, type Waiver } from "./waivers.js";
+export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix, withWaivers } from "./write.js";

@@ -16,6 +16,7 @@ import { storedClusterSchema } from "./stored-clusters.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
 import { switchStepSchema } from "./switch-steps.js";
+import { waiverSchema } from "./waivers.js";
 
 const verdicts = z.array(z.enum(["delivered", "unknown", "lost-reply", "lost", "loop"]));
 const strategy = z.enum(["live", "rolling-stop", "full-stop"]);
@@ -173,6 +174,8 @@ const caveat = z.strictObject({
   notCovered: z.string().min(1).exactOptional(),
   /** The fleet file accepts that, so `--strict` does too. */
   isAccepted: z.literal(true).exactOptional(),
+  /** For kind `freed`: the name with which `--accept` allowed the loss. */
+  waiver: z.string().min(1).exactOptional(),
   /** What may be lost; mostly for kind `loss`. */
   packets: z.array(packetLossSchema).exactOptional(),
   frames: z.array(frameLossSchema).exactOptional(),
@@ -237,6 +240,8 @@ export const planFileSchema = z.strictObject({
   /** The worst that the plan does, from `caveats`: what it cuts off or takes over, and then what it loses besides. */
   lostUses: z.array(lostUseSchema).exactOptional(),
   unreachable: z.array(z.string()).exactOptional(),
+  /** What `--accept` or `--override-check` let pass; missing if nothing, and in older plans. */
+  waived: z.array(waiverSchema).exactOptional(),
   /** Missing if the plan has none, and in older plans. */
   gaps: z.array(gapSchema).exactOptional(),
   /** Missing if the change introduces none, and in older plans. */

@@ -30,7 +30,7 @@ import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { isOpening } from "./guarded-steps.js";
 import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
-import { listLostUses, listUnreachable } from "./lost-uses.js";
+import { type LostUse, listLostUses, listUnreachable } from "./lost-uses.js";
 import { listNotCovered } from "./not-covered.js";
 import { batchOpenings, findVipHolders } from "./opening-batches.js";
 import type { PeerInUse } from "./peers-in-use.js";
@@ -48,6 +48,7 @@ import { storeRules } from "./stored-rules.js";
 import { encodeUnmodelled } from "./stored-unmodelled.js";
 import { storeSwitchSteps, TRIAL_GATE } from "./switch-steps.js";
 import { markOf } from "./temporary-setting-marks.js";
+import type { Waiver } from "./waivers.js";
 
 /** What a plan is made of besides the phases. */
 export interface PlanContext {
@@ -203,6 +204,16 @@ function seal<T extends WithMatrices & Parameters<typeof listNotCovered>[0]>(bod
 export function withCaveats(plan: PlanFile, added: Readonly<NonNullable<PlanFile["caveats"]>>): PlanFile {
   const caveats = [...(plan.caveats ?? []), ...added];
   return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats });
+}
+
+/** Records what was waived, and marks the uses among that as accepted. */
+export function withWaivers(plan: PlanFile, waived: readonly Waiver[]): PlanFile {
+  const mark = (use: LostUse): LostUse =>
+    waived.some(({ name }) => name === use.name) ? { ...use, isAccepted: true } : use;
+  const caveats = (plan.caveats ?? []).map((each) =>
+    each.uses ? { ...each, uses: each.uses.map(mark) } : each,
+  );
+  return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats, waived });
 }
 
 /** Marks a plan as a fix. Its guarded steps are one batch, because only all of them together end the outage. */

@@ -2,6 +2,7 @@ import { type HostId, hostId, type Invariant } from "#model/index.js";
 import { formatIp, hostPrefix, type Ip, parseIp } from "#model/ip/index.js";
 
 const ANY = "any";
+const OPTION = "--accept";
 
 /** The name by which `--accept` waives the traffic between a host and one address, such as `n1-to-10.6.1.5`. null stands for any host. */
 export function nameOfFlow(host: HostId | null, peer: Ip): string {
@@ -17,7 +18,13 @@ export function invariantOfName(name: string): Invariant | null {
     from: host === ANY ? { kind: "any" } : { kind: "host", host: hostId(host) },
     to: { kind: "prefix", prefix: hostPrefix(peer) },
     expect: "free",
-    why: `--accept ${name}`,
-    source: { file: "--accept", line: 1, column: 1 },
+    why: `${OPTION} ${name}`,
+    source: { file: OPTION, line: 1, column: 1 },
   };
+}
+
+/** The inverse of `invariantOfName`; null for an invariant of the fleet. */
+export function nameOfInvariant({ from, to, source }: Invariant): string | null {
+  if (source.file !== OPTION || to.kind !== "prefix") return null;
+  return nameOfFlow(from.kind === "host" ? from.host : null, to.prefix.address);
 }

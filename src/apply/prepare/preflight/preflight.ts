@@ -19,12 +19,18 @@ const WORST_FIRST = ["failed", "warning", "skipped", "ok"] as const;
  */
 export async function preflight(context: PreflightContext): Promise<readonly PreflightCheck[]> {
   const results: PreflightCheck[] = [];
-  const shared = { ...context, firstStatusOf: askedOnce(context.statusOf) };
+  const { accepted = [], acceptedByPlan = [] } = context;
+  const shared = {
+    ...context,
+    accepted: [...accepted, ...acceptedByPlan],
+    firstStatusOf: askedOnce(context.statusOf),
+  };
   const checks = CHECKS.filter(
     (check) => context.program.fix === undefined || !OF_WORKING_NETWORK.includes(check),
   );
   for (const check of checks) results.push(...(await inspect(check, shared)));
-  return [...results, ...listUnusedWaivers(results, context.accepted ?? [])];
+  const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name));
+  return [...results, ...listUnusedWaivers(results, ofRun)];
 }
 
 function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["statusOf"] {

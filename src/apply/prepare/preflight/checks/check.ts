@@ -40,6 +40,8 @@ export interface PreflightContext {
   readonly skipped: readonly string[];
   /** Names of findings that the operator accepts. Missing: none. */
   readonly accepted?: readonly string[];
+  /** Names that the plan has accepted already. Missing: none. */
+  readonly acceptedByPlan?: readonly string[];
 }
 
 /** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */
