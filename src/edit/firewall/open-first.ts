@@ -1,5 +1,5 @@
-import { addNewEntries, findFirewalldFiles } from "#formats/firewalld/index.js";
-import { holdsSecret, originalTree } from "#formats/secrets/index.js";
+import { addNewEntries, findFirewalldFiles, withoutSecrets } from "#formats/firewalld/index.js";
+import { originalTree } from "#formats/secrets/index.js";
 import { type FleetHost, type HostId, overlayTree, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
@@ -74,7 +74,7 @@ function findOpening(host: FleetHost, ends: NetworkEnds): FirewallOpening | null
   const files = findFirewalldChanges(host, ends).flatMap(({ text: young, ...file }) => {
     if (young === null || !file.at.endsWith(".xml")) return [];
     const text = file.old === undefined ? young : addNewEntries(file.old, young);
-    return text === file.old || holdsSecret(file.at, text) ? [] : { ...file, text };
+    return text === file.old ? [] : { ...file, text: withoutSecrets(file.at, text) };
   });
   const profiles = findZonedProfiles(host, ends);
   if (files.length + profiles.length === 0) return null;

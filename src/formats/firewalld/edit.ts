@@ -1,3 +1,4 @@
+import { maskForReview, maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import { attributeOf, parseXml, type XmlElement } from "./xml.js";
 
 /** What becomes of an address or network that hosts leave. */
@@ -78,6 +79,14 @@ export function addNewEntries(old: string, young: string): string {
   return [...added]
     .sort(([a], [b]) => b - a)
     .reduce((text, [offset, part]) => text.slice(0, offset) + part + text.slice(offset), old);
+}
+
+const REMARK = /<!--.*?-->|<(short|description)>.*?<\/\1>/gs;
+
+/** A file with the same rules that a plan may hold: if it may have a secret, it loses its comments and descriptions. */
+export function withoutSecrets(path: string, text: string): string {
+  if (maskForReview(path, text) === text && !text.includes(SECRET_MARK)) return text;
+  return maskSecrets(path, text.replace(REMARK, "")).replaceAll(SECRET_MARK, "hidden");
 }
 
 function rootOf(text: string): XmlElement | undefined {

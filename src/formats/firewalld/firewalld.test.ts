@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { evaluate, type Files, fromWindows, open, withIfupdown } from "../../../test/rule-files/fleets.js";
-import { addNewEntries, moveAddresses } from "./edit.js";
+import { addNewEntries, moveAddresses, withoutSecrets } from "./edit.js";
 
 const under = (files: Files): Files =>
   Object.fromEntries(Object.entries(files).map(([name, text]) => [`r/etc/firewalld/${name}`, text]));
@@ -41,6 +41,7 @@ describe("firewalld's files", () => {
     ["deny before they allow", inPublic(`${HTTP}<rule>${HTTP}<drop/></rule>`), "dlll"],
     ["obey priorities", inPublic(`<rule priority="1">${HTTP}<drop/></rule>${HTTP}`), "dldl"],
     ["know the service for VRRP", inPublic('<service name="vrrp"/>'), "dlll"],
+    ["ignore a description", inPublic(`<description>Ticket key: NET-142</description>${HTTP}`), "dldl"],
     ["block pings", inPublic('<icmp-block name="echo-request"/>'), "llll"],
     [
       "leave only closed ports in doubt for an unknown service",
@@ -91,6 +92,13 @@ describe("Edits of a zone", () => {
     expect(moveAddresses(OLD, move(true))).toBe(BOTH);
     expect(moveAddresses(BOTH, move(true))).toBe(BOTH);
     expect(moveAddresses(BOTH, move(false))).toBe(OLD.replace('10.0.0.1"', '10.1.0.1"'));
+  });
+
+  it("lose their remarks before they go into a plan, if one has a secret", () => {
+    const rest = source("10.0.0.1");
+    const text = zone(`<!-- psk=hush --><description>password md5 hush</description>${rest}`);
+    expect(withoutSecrets("zones/a.xml", text)).toBe(zone(rest));
+    expect(withoutSecrets("zones/a.xml", OLD)).toBe(OLD);
   });
 
   it("do not repeat a rule for all but one address", () => {

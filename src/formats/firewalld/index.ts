@@ -7,6 +7,6 @@
  * Law: the rules decide like those that the real firewalld loads from the same files.
  */
 
-export { addNewEntries, type MovedWord, moveAddresses } from "./edit.js";
+export { addNewEntries, type MovedWord, moveAddresses, withoutSecrets } from "./edit.js";
 export { findFirewalldFiles, findFirewalldPath } from "./paths.js";
 export { readFirewalld } from "./read.js";

@@ -8,7 +8,7 @@ import {
   sayOfRules,
   unreadTest,
 } from "#formats/netfilter/index.js";
-import { maskSecrets } from "#formats/secrets/index.js";
+import { maskOutput, maskSecrets } from "#formats/secrets/index.js";
 import {
   type ConfigurationTree,
   emptyConfiguration,
@@ -24,7 +24,10 @@ import { findFirewalldFiles } from "./paths.js";
 import { parseSetup } from "./setup.js";
 import { attributeOf, childrenOf, type XmlElement } from "./xml.js";
 
-/** The rules that firewalld loads on a host: none unless the config directory has files of it. Only then is `listManaged` called. */
+/**
+ * The rules that firewalld loads on a host: none unless the config directory has files of it. Only then is `listManaged` called. The
+ * files are parsed as they are, and what is quoted from them is masked.
+ */
 export function readFirewalld(
   host: FleetHost,
   tree: ConfigurationTree,
@@ -33,7 +36,7 @@ export function readFirewalld(
   const paths = findFirewalldFiles(host, tree);
   if (paths.size === 0) return emptyConfiguration();
   const setup = parseSetup(
-    new Map([...paths].map(([at, file]) => [at, { file, text: maskSecrets(file, tree.read(file) ?? "") }])),
+    new Map([...paths].map(([at, file]) => [at, { file, text: tree.read(file) ?? "" }])),
   );
   const managed = listManaged();
   const { rules, issues } = forBothFamilies((family) => {
@@ -46,7 +49,8 @@ export function readFirewalld(
     if (setup.direct !== undefined) writeDirectRules(reading, setup.direct);
     return draft;
   });
-  return { ...emptyConfiguration(), rules, issues };
+  const masked = issues.map((issue) => ({ ...issue, message: maskOutput(issue.message) }));
+  return { ...emptyConfiguration(), rules, issues: masked };
 }
 
 /** With the iptables backend, zones share their chains with other programs, in an order that no file gives. */
@@ -101,7 +105,7 @@ function writeDirectRules(reading: FirewalldReading, direct: XmlElement): void {
     if (!isPlain || table === undefined || chain === undefined)
       reportUnread(reading, element, "a direct rule or chain for IPv4 or IPv6");
     else if (ipv === familyWord(reading.family)) {
-      const rules = element.name === "rule" ? [element.text.replace(/\s+/g, " ")] : [];
+      const rules = element.name === "rule" ? [maskSecrets("rule", element.text.replace(/\s+/g, " "))] : [];
       openChain(reading.draft, table, chain, element.source).add(element.source, ...rules);
     }
   }

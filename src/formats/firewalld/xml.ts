@@ -1,4 +1,5 @@
 import { type RuleFile, sayOfRules } from "#formats/netfilter/index.js";
+import { maskSecrets } from "#formats/secrets/index.js";
 import { err, type Issue, ok, type Result, type Source } from "#model/index.js";
 
 /** An element of one of firewalld's files. */
@@ -33,7 +34,7 @@ export function parseXml({ file, text }: RuleFile): Result<XmlElement, Issue> {
     const found = TOKEN.exec(text);
     const source = { file, line, column: 1 };
     if (found === null || !take(parser, found, source))
-      return err(sayOfRules.unread(source, "well-formed XML", /\S.*/.exec(text.slice(start))?.[0] ?? ""));
+      return err(sayOfRules.unread(source, "well-formed XML", quoteLine(file, text, line)));
     line += found[0].split("\n").length - 1;
     start += found[0].length;
   }
@@ -41,6 +42,13 @@ export function parseXml({ file, text }: RuleFile): Result<XmlElement, Issue> {
   if (parser.root !== undefined && unclosed === undefined) return ok(parser.root);
   const expected = unclosed === undefined ? "an XML element" : `\`</${unclosed.name}>\``;
   return err(sayOfRules.cutOff({ file, line, column: 1 }, expected));
+}
+
+function quoteLine(file: string, text: string, line: number): string {
+  const rest = maskSecrets(file, text)
+    .split("\n")
+    .slice(line - 1);
+  return rest.find((each) => each.trim() !== "") ?? "";
 }
 
 interface XmlParser {

@@ -1,7 +1,7 @@
 import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { findInLines } from "./in-lines.js";
-import { evaluateName, holdsSecrets, isSecretSetting } from "./names.js";
+import { evaluateName, holdsSecrets, isSecretSetting, listsInterfaces } from "./names.js";
 import { findWithin, matchAt, type Span, without } from "./spans.js";
 
 /** Options of NixOS whose strings are lines of shell. */
@@ -28,9 +28,10 @@ export function nameAfter(before: unknown, value: string): string | null {
 /** Names further up may be those of hosts or interfaces. sops-nix and agenix only say where secrets are. */
 function isSecretOption(path: readonly string[], value: string): boolean {
   const name = path.at(path.at(-1) === "text" ? -2 : -1) ?? "";
-  const isHeld = path.some(
-    (above, index) => holdsSecrets(above) && !/^(?:sops|age)$/.test(path[index - 1] ?? ""),
-  );
+  const isHeld = path.some((above, index) => {
+    const parent = path[index - 1] ?? "";
+    return holdsSecrets(above) && !/^(?:sops|age)$/.test(parent) && !listsInterfaces(parent);
+  });
   const own = evaluateName(name);
   return isSecretSetting(name, value, isHeld && own === "plain" ? "secret" : own);
 }

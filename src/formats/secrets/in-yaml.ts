@@ -1,6 +1,13 @@
 import { findKnown } from "./by-form.js";
 import { findInComment } from "./in-comments.js";
-import { evaluateName, holdsSecrets, isPlain, isSecretSetting, type NameEvaluation } from "./names.js";
+import {
+  evaluateName,
+  holdsSecrets,
+  isPlain,
+  isSecretSetting,
+  listsInterfaces,
+  type NameEvaluation,
+} from "./names.js";
 import { findWithin, matchAt, matchesOf, type Span, without } from "./spans.js";
 
 /** A comment, a quoted scalar with a key's colon, a flow indicator, or a word. */
@@ -36,6 +43,8 @@ interface Scan {
   depth: number;
   scope: Scope | null;
   keyColumn: number;
+  /** The last key and those around it, the outermost first. */
+  readonly keys: Pick<Scope, "name" | "column" | "depth">[];
 }
 
 interface Token {
@@ -62,6 +71,7 @@ export function findInYaml(text: string): readonly Span[] {
     depth: 0,
     scope: null,
     keyColumn: 0,
+    keys: [],
   };
   const tokens = new RegExp(TOKEN);
   let [end, lineStart, last] = [0, 0, ":"];
@@ -135,8 +145,20 @@ function readKey(scan: Scan, { text, column }: Token): void {
     .slice(0, -1)
     .trim()
     .replaceAll(/^["']|["']$/g, "");
+  enterKey(scan, name);
   if (scan.hasSecretObject && /^(?:data|stringData)$/.test(name)) openScope(scan, "secrets", "secret");
-  else openScope(scan, name, evaluateKey(name));
+  else openScope(scan, name, isInterface(scan) ? "plain" : evaluateKey(name));
+}
+
+function enterKey({ keys, keyColumn: column, depth }: Scan, name: string): void {
+  const isAround = (key: Scan["keys"][number]): boolean =>
+    key.depth < depth || (key.depth === 0 && key.column < column);
+  keys.length = keys.findLastIndex(isAround) + 1;
+  keys.push({ name, column, depth });
+}
+
+function isInterface({ keys }: Scan): boolean {
+  return keys.at(-3)?.name === "network" && listsInterfaces(keys.at(-2)?.name ?? "");
 }
 
 function openScope(scan: Scan, name: string, judgement: NameEvaluation): void {

@@ -115,6 +115,18 @@ describe("In a file", () => {
       "other.conf",
       "a\n«-----BEGIN PRIVATE KEY-----»\n«hush»\n«-----END PRIVATE KEY-----»\nb «K10deadbeefdeadbeefdead::server:hush»\nurl https://hooks.example/services/«T0123456789abcdefG»\n",
     ],
+    [
+      "zone.xml",
+      '<zone>\n<!-- «from 3f2a9c41d07be5566a18c0de94b7712ab3c8e0f5» -->\n<description>Ticket key: «NET-142»</description><short>key="«a b»</short>\n<interface name="key"/><log prefix="psk=«hush»" token="«hush»"/><password>«hush»</password>\n</zone>\n',
+    ],
+    [
+      "netplan.yaml",
+      "network:\n  vlans:\n    secrets:\n      id: 40\n      link: uplink\n      auth: { password: «hush» }\n  bonds: { tokens: { interfaces: [left] } }\nsecrets:\n  id: «40»\n",
+    ],
+    [
+      "user.rules",
+      '-A X -m comment --comment "its key=" -j DROP\n-A X -m comment --comment "psk=«hush»" -j DROP\n',
+    ],
   ])("%s, secrets are masked, and lines and everything else are kept", (path, text) => {
     expectMasked((each) => maskSecrets(path, each), text);
   });

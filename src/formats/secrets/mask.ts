@@ -2,9 +2,10 @@ import { findKnown } from "./by-form.js";
 import { findInCommands } from "./in-commands.js";
 import { findInLines, findInOutput } from "./in-lines.js";
 import { findInNix, findInOption, nameAfter } from "./in-nix.js";
+import { findInXml } from "./in-xml.js";
 import { findInYaml } from "./in-yaml.js";
-import { evaluateName } from "./names.js";
-import { findWithin, type Span, withMarks } from "./spans.js";
+import { evaluateName, NAME_HINT } from "./names.js";
+import { type Finder, findGroups, findWithin, type Span, withMarks } from "./spans.js";
 
 /** A configuration file with `SECRET_MARK` in the place of each secret. */
 export function maskSecrets(path: string, text: string): string {
@@ -36,7 +37,28 @@ export function findSecrets(path: string, text: string): readonly Span[] {
   return FINDERS[syntaxOf(path, text)](text);
 }
 
-const FINDERS = { nix: findInNix, yaml: findInYaml, shell: findInCommands, lines: findInLines };
+const FINDERS = {
+  nix: findInNix,
+  yaml: findInYaml,
+  xml: findInXml,
+  shell: (text: string) => findBesideRemarks(text, findInCommands),
+  lines: (text: string) => findBesideRemarks(text, findInLines),
+};
+
+/** The quoted comment or log prefix of a firewall rule. */
+const QUOTED_REMARK = /\b(?:comment|prefix)[ \t=](?:"((?:[^"\\\n]|\\.){0,999})"|'([^'\n]{0,999})')/dg;
+
+/** Searches remarks apart from the rest. In `--comment "key=" -j DROP`, the closing quote must not open a value. */
+function findBesideRemarks(text: string, find: Finder): readonly Span[] {
+  const remarks = findGroups(QUOTED_REMARK, text).filter((span) => NAME_HINT.test(text.slice(...span)));
+  const kept = remarks.map(
+    ([start, end], index) => text.slice(remarks[index - 1]?.[1] ?? 0, start) + "x".repeat(end - start),
+  );
+  return [
+    ...find(kept.join("") + text.slice(remarks.at(-1)?.[1] ?? 0)),
+    ...remarks.flatMap((span) => findWithin(text, span, findKnown)),
+  ];
+}
 
 const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
 const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;
@@ -44,6 +66,7 @@ const FIRST_STATEMENT = /^[^\S\n]*([^\s#][^\n]*)/m;
 /** A file may have any name in a checkout, so its first statement counts too. */
 export function syntaxOf(path: string, text: string): keyof typeof FINDERS {
   if (path.endsWith(".nix")) return "nix";
+  if (path.endsWith(".xml")) return "xml";
   if (/\.(?:ya?ml|json)$/.test(path)) return "yaml";
   if (SCRIPT_PATH.test(path) || /^#![^\n]{0,40}sh\b/.test(text)) return "shell";
   const first = FIRST_STATEMENT.exec(text)?.[1] ?? "";

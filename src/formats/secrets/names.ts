@@ -56,6 +56,13 @@ export function holdsSecrets(name: string): boolean {
   return /^(?:vpn-)?(?:secrets|credentials|passwords|tokens)$/i.test(name);
 }
 
+/** Whether the keys below a key of netplan or NixOS are interfaces, which may be called `secrets`. */
+export function listsInterfaces(name: string): boolean {
+  return /^(?:ethernets|wifis|modems|vlans|bridges|bonds|tunnels|vrfs|(?:dummy|nm)-devices|virtual-ethernets|interfaces|macvlans|greTunnels|sits|networks|netdevs|links)$/.test(
+    name,
+  );
+}
+
 /** The key of a GRE tunnel is a number that every packet shows; ip-tunnel(8). */
 const TUNNEL_KEY = /^(?:[io]|input|output|tunnel)?[-_]?key$/i;
 

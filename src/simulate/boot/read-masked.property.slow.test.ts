@@ -103,6 +103,8 @@ const values = fc.record({
     "pass",
     "token",
     "secret",
+    "secrets",
+    "credentials",
     "private",
     "shared",
     "wg-key",
