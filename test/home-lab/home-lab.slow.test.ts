@@ -1,6 +1,6 @@
 import { execSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { parse, stringify } from "yaml";
 import { runHere } from "../cli/in-process.js";
@@ -46,6 +46,7 @@ function editCopy(home: string, edit: Edit): void {
   const before = existsSync(path) ? readFileSync(path, "utf8") : "";
   const after = edit.old === undefined ? before + edit.new : before.replace(edit.old, edit.new);
   expect(after).not.toBe(before);
+  mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, after);
 }
 
