@@ -92,6 +92,8 @@ const surroundings = z.strictObject({
   /** Open while the snapshot is collected, like the connections in `used` that get through. */
   listeners: z.array(z.strictObject({ host: z.string(), port: z.string() })),
   used: z.array(packet),
+  /** The machines that a host mounts, by its /etc/fstab. Nobody need be connected to them. */
+  named: z.array(z.strictObject({ host: z.string(), address: z.string() })).exactOptional(),
   /** Of the random packets. */
   seed: z.number(),
 });

@@ -10,6 +10,7 @@ import { addedFlows, candidateFlows, type Flow, leftToApply, protectedFlows } fr
 import { addressesOf, type HostState } from "./host-state.js";
 import type { Kernel, States } from "./kernel.js";
 import { INTERNET, machinesOf, type Roots, SERVICE, trunkOf, withGuests } from "./machines.js";
+import { renderMounts, renderScans, withoutMounts } from "./mounts.js";
 import { type Plan, planSchema } from "./plan-file.js";
 import type { Planner } from "./planner.js";
 import { buildScript } from "./script.js";
@@ -35,6 +36,8 @@ export interface Verdict {
   readonly isInPart?: boolean;
   /** Whether a random packet was lost or got a new source, named or not. */
   readonly affectsPackets?: boolean;
+  /** How many machines that a file names were lost to its host, named or not. */
+  readonly lostMounts?: number;
   readonly violations: readonly Violation[];
 }
 
@@ -61,9 +64,9 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
   let isRestored = true;
   const working = await findWorking(site, kernel);
   rmSync(folder, { recursive: true, force: true });
-  writeFiles(join(folder, "before"), tree);
+  writeFiles(join(folder, "before"), { ...tree, ...renderMounts(site) });
   const { snapshot, answered } = await surveySite(site, kernel, () => collect(site, bench));
-  writeFiles(join(folder, "snapshot"), snapshot);
+  writeFiles(join(folder, "snapshot"), { ...snapshot, ...renderScans(site) });
   // `edit` has no option for a snapshot, but finds one where `collect` puts it. A plan from files must not.
   if (site.surroundings === undefined) writeFiles(join(folder, "snapshots/20260101T000000Z"), snapshot);
   const coldStart = buildColdStart(tree, bench);
@@ -71,7 +74,7 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
   return async (change) => {
     const planned = await findPlan(change, bench);
     if (!("plan" in planned)) return planned;
-    const target = readFiles(join(folder, "after"));
+    const target = withoutMounts(readFiles(join(folder, "after")));
     if (!isRestored) before = await boot();
     const started: Target =
       site.surroundings === undefined
@@ -102,6 +105,7 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
       violations,
       isInPart: (planned.plan.notCovered ?? []).length > 0,
       affectsPackets: started.affected.length > 0,
+      lostMounts: started.lostMounts ?? 0,
     };
   };
 }
@@ -212,7 +216,8 @@ async function findPlan(change: Case, bench: Bench): Promise<Planned> {
   for (const name of ["after", "change.yaml", "plan.json"])
     rmSync(at(name), { recursive: true, force: true });
   writeFiles(folder, { "pointsman.yaml": renderFleet(change) });
-  if (change.entries === undefined) writeFiles(at("after"), renderTree(change.after));
+  if (change.entries === undefined)
+    writeFiles(at("after"), { ...renderTree(change.after), ...renderMounts(change.before) });
   else writeFiles(folder, { "change.yaml": stringify({ version: 1, changes: change.entries }) });
   const start = ["--fleet", at("pointsman.yaml"), "--from", at("before")];
   const target = change.entries === undefined ? ["--to", at("after")] : ["--change", at("change.yaml")];

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { newLink, type Site } from "./case.js";
 import { type Compared, type Excuses, findLosses } from "./losses.js";
+import { findLostMounts, findUnnamedMounts } from "./mounts.js";
 import { planSchema } from "./plan-file.js";
 
 const routes = [{ to: "10.50.0.0/16", via: "10.0.0.1" }];
@@ -19,6 +20,7 @@ const site: Site = {
     outsiders: [{ name: "far", segment: "lan", address: "10.0.0.1/24", behind: ["10.50.0.5", "10.99.0.5"] }],
     listeners: [],
     used: [],
+    named: [{ host: "a", address: "10.50.0.5" }],
     seed: 1,
   },
 };
@@ -26,16 +28,19 @@ const packet = { from: "a", to: "far", address: "10.50.0.5", port: "tcp/2049" };
 const lost: Compared = { packet, before: "10.0.0.2", after: null, isUsed: false };
 const range = { effect: "lost", hosts: ["a"], sender: "host", to: ["10.50.0.0/16"] };
 
-function judge(compared: Compared, named: object = {}, rest: Partial<Excuses> = {}): readonly string[] {
-  const caveats = [{ kind: "loss", ...named }];
-  const plan = planSchema.parse({
+function planWith(named: object) {
+  return planSchema.parse({
     result: "proved",
     strategy: "live",
     operator: null,
     clusters: [],
     phases: [],
-    caveats,
+    caveats: [{ kind: "loss", ...named }],
   });
+}
+
+function judge(compared: Compared, named: object = {}, rest: Partial<Excuses> = {}): readonly string[] {
+  const plan = planWith(named);
   return findLosses([compared], { site, plan, freed: [], removed: [], ...rest }).map(({ kind }) => kind);
 }
 
@@ -86,4 +91,25 @@ it("A renumbered sender may have a new source, but may not lose packets", () => 
   expect(judge(moved)).toEqual(["new source not named: from host"]);
   expect(judge(moved, {}, { removed: ["10.0.0.2"] })).toEqual([]);
   expect(judge(lost, {}, { removed: ["10.0.0.2"] })).toEqual(["loss not named: from host"]);
+});
+
+it("A connection may lose an address that moves, but not one that ends", () => {
+  const [used, removed] = [{ ...lost, isUsed: true }, [packet.address]];
+  expect(judge(used, {}, { removed })).toEqual([]);
+  expect(judge(used, {}, { removed, ended: removed })).toEqual(["loss in use: from host"]);
+});
+
+describe("A mounted machine", () => {
+  it("is lost only if no port answers", () => {
+    const ping = { ...lost, packet: { ...packet, port: "icmp" }, after: lost.before };
+    expect(findLostMounts([lost], site, [])).toHaveLength(1);
+    expect(findLostMounts([lost, ping], site, [])).toEqual([]);
+  });
+
+  it("must be named with its file; its range is not enough", () => {
+    const mounts = findLostMounts([lost], site, []);
+    const uses = [{ what: packet.address, place: "/etc/fstab" }];
+    expect(findUnnamedMounts(mounts, planWith({ uses }))).toEqual([]);
+    expect(findUnnamedMounts(mounts, planWith({ packets: [range] }))).toHaveLength(1);
+  });
 });

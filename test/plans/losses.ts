@@ -20,6 +20,8 @@ export interface Excuses {
   readonly freed: Case["freed"];
   /** The addresses that the change takes from their hosts. */
   readonly removed: readonly string[];
+  /** Those of them whose hosts get no new address. Missing: none. */
+  readonly ended?: readonly string[];
 }
 
 type NamedPackets = NonNullable<Plan["caveats"][number]["packets"]>[number];
@@ -47,11 +49,12 @@ export function flowOf({ packet, before }: Pick<Compared, "packet" | "before">):
   return { from, to, address, source, version: 4, probe: "packet", packet };
 }
 
-function isAllowed(compared: Compared, { site, plan, freed, removed }: Excuses): boolean {
+function isAllowed(compared: Compared, { site, plan, freed, removed, ended = [] }: Excuses): boolean {
   const { packet, before, after, isUsed } = compared;
-  if (removed.includes(packet.address) || (after !== null && removed.includes(before))) return true;
   const flow = flowOf(compared);
   if (freed.some((invariant) => isFreedBy(invariant, flow))) return true;
+  if (isUsed && ended.includes(packet.address)) return false;
+  if (removed.includes(packet.address) || (after !== null && removed.includes(before))) return true;
   if (isExcused(flow, { ...plan, strategy: "live" }, plan.phases.length + 1)) return true;
   return !isUsed && (isNamed(compared, site, plan) || isOnlyByDefault(packet, site));
 }

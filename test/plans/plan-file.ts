@@ -24,6 +24,7 @@ const caveat = z.object({
     })
     .array()
     .optional(),
+  uses: z.array(z.object({ what: z.string(), place: z.string() })).optional(),
   frames: z
     .array(z.object({ host: z.string(), bridge: z.string(), vlans: z.string().optional() }))
     .optional(),

@@ -64,6 +64,7 @@ function describeEdits(edits: readonly Evaluated[]): readonly string[] {
     ),
     `Risky edits proved: ${provedOf(risky).length} of ${risky.length}.`,
     ...tally(risky.map(outcomeOf)),
+    `Edits that lost a machine which a file names: ${edits.filter(({ lostMounts = 0 }) => lostMounts > 0).length}.`,
   ];
 }
 

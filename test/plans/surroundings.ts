@@ -1,4 +1,4 @@
-import type { RandomSource } from "../lab/random-source.js";
+import { type RandomSource, randomSource } from "../lab/random-source.js";
 import {
   type Host,
   hasBondsOrVlans,
@@ -8,6 +8,7 @@ import {
   type Outsider,
   type Packet,
   type Site,
+  type Surroundings,
   serversOf,
   withoutLength,
 } from "./case.js";
@@ -42,6 +43,7 @@ export function randomSurroundedSite(random: RandomSource, isFull: boolean): Sit
   const listeners = serversOf(site).map(({ name }) => ({ host: name, port: random.pick(PORTS.slice(1)) }));
   site.surroundings = { outsiders, listeners, used: [], seed: random.between(1, 1_000_000) };
   site.surroundings.used = randomConnections(site, random);
+  site.surroundings.named = randomMounts(site, randomSource(site.surroundings.seed));
   return site;
 }
 
@@ -144,6 +146,17 @@ function guests(site: Site, random: RandomSource): readonly Outsider[] {
 
 function guestOn({ name }: Host, bridge: Link, tap: string, address: string): Outsider {
   return { name: `${name}/${tap}`, plug: { host: name, bridge: bridge.name, port: tap }, address };
+}
+
+/** Each server names about half of the machines outside the fleet. */
+function randomMounts(site: Site, random: RandomSource): NonNullable<Surroundings["named"]> {
+  const addresses = endsOf(site)
+    .filter(({ name, kind }) => kind === "others" && !/\/|^neighbour|^balancer/.test(name))
+    .flatMap((end) => end.addresses)
+    .filter((address) => address !== INTERNET);
+  return serversOf(site).flatMap(({ name: host }) =>
+    addresses.flatMap((address) => (random.chance(0.5) ? { host, address } : [])),
+  );
 }
 
 /** Only those that a server can see: its own, and those of pods and guests that it routes and tracks. */

@@ -4,6 +4,7 @@ import { addressesOf } from "./host-state.js";
 import type { Kernel, States } from "./kernel.js";
 import { type Compared, findLosses, flowOf } from "./losses.js";
 import { type Roots, withGuests } from "./machines.js";
+import { findLostMounts, findUnnamedMounts, isToMount, packetsToMounts } from "./mounts.js";
 import { endsOf, hostOf, randomPackets } from "./packets.js";
 import type { Plan } from "./plan-file.js";
 import { type Files, filesOf, renderTree } from "./site-files.js";
@@ -18,6 +19,8 @@ export interface Target {
   readonly violations: readonly Violation[];
   /** The packets that are lost or have a new source, named or not. */
   readonly affected: readonly Compared[];
+  /** How many machines that a file names are lost to its host. */
+  readonly lostMounts?: number;
   /** The connections in use that work on both sides, and so must work in between. */
   readonly lasting: readonly Flow[];
 }
@@ -32,7 +35,7 @@ export async function surveySite(
   const { used, listeners } = site.surroundings;
   const open = answeredOf(used, await kernel.hold(used, listeners), true);
   const snapshot = await collect();
-  const packets = randomPackets(site);
+  const packets = [...randomPackets(site), ...packetsToMounts(site)];
   const answered = answeredOf(packets, await kernel.survey(packets), false);
   if (answered.length === 0) throw new Error("No random packet is answered at the start.");
   return { snapshot, answered: [...open, ...answered] };
@@ -57,18 +60,27 @@ export async function surveyTarget(
     after: sources[place] ?? null,
     isUsed: each.isUsed && change.isFromFiles !== true,
   }));
-  const removed = Object.entries(states).flatMap(([name, state]) =>
-    addressesOf(before[name] ?? state).filter((address) => !addressesOf(state).includes(address)),
-  );
+  const changes = Object.entries(states).map(([name, state]) => {
+    const [had, has] = [addressesOf(before[name] ?? state), addressesOf(state)];
+    return {
+      lost: had.filter((each) => !has.includes(each)),
+      gains: has.some((each) => !had.includes(each)),
+    };
+  });
+  const removed = changes.flatMap(({ lost }) => lost);
+  const ended = changes.flatMap(({ lost, gains }) => (gains ? [] : lost));
   const affected = compared.filter((each) => each.before !== each.after);
+  const lostMounts = findLostMounts(compared, change.before, freed);
   const mislabelled = affected.slice(0, change.safety === "safe" ? 1 : 0);
   return {
     states,
     affected,
+    lostMounts: lostMounts.length,
     lasting: compared.filter((each) => each.isUsed && each.after !== null).map(flowOf),
     violations: [
       ...failures.map((message) => ({ kind: "the target does not start", message, spoilsSite: false })),
-      ...findLosses(compared, { site: change.before, plan, freed, removed }),
+      ...findLosses(compared, { site: change.before, plan, freed, removed, ended }),
+      ...findUnnamedMounts(lostMounts, plan),
       ...mislabelled.map((each) => ({
         kind: "the edit is not harmless",
         message: JSON.stringify(each),
@@ -78,7 +90,7 @@ export async function surveyTarget(
   };
 }
 
-/** All if a router changes. Otherwise those in use, those with an end on or behind a changed host, and a fifth of the rest. */
+/** All if a router changes. Otherwise those in use or to a mount, those with an end on or behind a changed host, and a fifth of the rest. */
 function worthRepeating(answered: Answered, changed: readonly Host[], site: Site): Answered {
   if (changed.some(({ role }) => role === "router")) return answered;
   const near = endsOf(site)
@@ -86,7 +98,11 @@ function worthRepeating(answered: Answered, changed: readonly Host[], site: Site
     .map(({ name }) => name);
   return answered.filter(
     ({ packet, isUsed }, place) =>
-      isUsed || near.includes(packet.from) || near.includes(packet.to) || place % 5 === 0,
+      isUsed ||
+      isToMount(packet, site) ||
+      near.includes(packet.from) ||
+      near.includes(packet.to) ||
+      place % 5 === 0,
   );
 }
 
