@@ -118,7 +118,9 @@ describe("A router that is replaced", () => {
     it("names a port that the new firewall closes, also in the saved plan", async () => {
       const rule = section("rule", "src lan, dest wan, proto tcp, dest_port 443, target REJECT");
       const router = openwrt(name, ["config forwarding", `${rule}config forwarding`]);
-      expect(await swapFor(router, "-o", "plan.json")).toMatchObject(saying(0, "Not covered: tcp/443"));
+      expect(await swapFor(router, "-o", "plan.json")).toMatchObject(
+        saying(0, "No longer reachable: tcp/443"),
+      );
       expect(await runHere(folder, ["show", "plan.json"])).toMatchObject(saying(0, "(tcp/443) will be lost"));
       expect((await swapFor(router, "--strict")).code).toBe(3);
     });

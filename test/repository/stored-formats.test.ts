@@ -50,7 +50,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.4.0": {
-    plan: "417f91fb6d87",
+    plan: "648cb9d27c74",
     run: "3a8c8120b67f",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",

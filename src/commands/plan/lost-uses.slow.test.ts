@@ -162,6 +162,23 @@ describe("An address in a file is not harmed", () => {
   });
 });
 
+it.each([
+  ["10.60.0.0/24", /^Proved, but may cut off `10.60.0.10`/],
+  ["10.61.0.0/24", /^Proved:/],
+])(
+  "A route to %s through an unknown router, beside a mount, gives %s, and stops no run",
+  (network, verdict) => {
+    const result = planWith(
+      "a/etc/fstab",
+      "10.60.0.10:/a /a nfs\n",
+      eth0(),
+      eth0(route(`${network} via 10.0.0.9`)),
+    );
+    expect(verdictOf(result)[0]).toMatch(verdict);
+    expect(result.file?.lostUses?.filter(({ test }) => test !== undefined) ?? []).toEqual([]);
+  },
+);
+
 it("Of thousands of named machines, the one that is lost is found", () => {
   const lines = Array.from({ length: 5000 }, (_, at) => `10.${100 + (at >> 8)}.0.${at % 256} m${at}\n`);
   const { file } = planWith("a/etc/hosts", lines.join(""), eth0(), eth0(route("blackhole 10.110.0.77/32")));

@@ -15,6 +15,7 @@ type Harmful = Parameters<typeof listNotCovered>[0] & { readonly waived?: readon
 const EFFECTS: Readonly<Record<LostUse["effect"], string>> = {
   "cuts-off": "cuts off",
   "takes-over": "takes over",
+  "may-cut-off": "may cut off",
 };
 
 /** The caveats have the others. */
@@ -63,6 +64,9 @@ function waiverLines(plan: Harmful): readonly string[] {
 
 /** What a plan leaves out, apart from the losses that it names. */
 export function listUnmodelled({ caveats = [], ...plan }: Harmful): readonly string[] {
-  const rest = caveats.filter(({ uses, unreachable }) => uses === undefined && unreachable === undefined);
+  const rest = caveats.filter(
+    ({ uses = [], unreachable }) =>
+      unreachable === undefined && uses.every(({ effect }) => effect === "may-cut-off"),
+  );
   return listNotCovered({ ...plan, caveats: rest });
 }

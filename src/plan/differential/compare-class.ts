@@ -150,7 +150,8 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     typeof result === "string" ? [] : { ports, harm: result },
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
-  const isAll = use?.port === undefined && kept.length === 0 && harmed.some(({ ports }) => isMost(ports));
+  const isMany = use === undefined ? harmed.some(({ ports }) => isMost(ports)) : use.port === undefined;
+  const isAll = isMany && kept.length === 0;
   return {
     harms: grouped(harmed, ({ harm }) => harm.kind).map((same) => ({
       harm: same[0].harm,

@@ -101,7 +101,7 @@ function describeGroup(losses: Group<PacketLoss>): Caveat {
   ];
   const message = sentences.filter((each) => each !== "").join(" ");
   const isLost = HARMS[harm.kind].effect === "lost";
-  const uses = isLost ? distinctBy(losses.flatMap(storeUse), ({ name }) => name) : [];
+  const uses = distinctBy(losses.flatMap(storeUse), ({ name }) => name);
   const named = uses.length > 0 && { uses: [...uses] };
   if (allowedBy !== null) {
     const waiver = nameOfInvariant(allowedBy);
@@ -111,13 +111,15 @@ function describeGroup(losses: Group<PacketLoss>): Caveat {
   return { ...caveat, ...named, ...(isLost && ranges.length > 0 && { unreachable: nameEnds(shown) }) };
 }
 
+/** What is not modelled says nothing about this machine in particular. Only a certain loss may stop a run. */
 function storeUse(loss: PacketLoss): readonly LostUse[] {
-  const { use } = loss;
-  if (use?.evidence.kind !== "file") return [];
+  const { use, harm } = loss;
+  if (use?.evidence.kind !== "file" || harm.kind === "unmodelled") return [];
   const [host, peer] = [nearHostOf(loss), peerOf(loss)];
   const what = formatIp(peer);
-  const name = nameOfFlow(use.host && host, peer);
-  return [{ name, effect: "cuts-off", what, ...storeEvidence(use.evidence), test: { host, address: what } }];
+  const named = { name: nameOfFlow(use.host && host, peer), what, ...storeEvidence(use.evidence) };
+  if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];
+  return [{ ...named, effect: "cuts-off", test: { host, address: what } }];
 }
 
 /** Joins destinations, then senders, then sources, wherever all else is equal. */
@@ -210,20 +212,17 @@ function withoutImplied(losses: readonly StoredLoss[]): readonly StoredLoss[] {
 
 /** The losses have the same destinations and ports. */
 function describeEnds(losses: Group<StoredLoss>): string {
-  return `from ${nameSenders(losses)} to ${nameTargets(losses[0])}`;
+  const [{ to, ports }] = losses;
+  return `from ${nameSenders(losses)} to ${nameNetworks(to)}${ports === undefined ? "" : ` (${few(ports)})`}`;
 }
 
 /** As `describeEnds`, with the destinations first. */
 function nameEnds(shown: readonly StoredLoss[]): string {
-  const alike = grouped(shown, ({ to, ports }) => `${to} ${ports}`);
-  return list(
-    alike.map((same) => `${nameTargets(same[0])} from ${nameSenders(same)}`),
-    2,
-  );
-}
-
-function nameTargets({ to, ports }: StoredLoss): string {
-  return `${nameNetworks(to)}${ports === undefined ? "" : ` (${few(ports)})`}`;
+  const ends = grouped(shown, ({ to, ports }) => `${to} ${ports}`).map((same) => {
+    const [{ to, ports }] = same;
+    return `${ports === undefined ? "" : `${few(ports)} at `}${nameNetworks(to)} from ${nameSenders(same)}`;
+  });
+  return list(ends, 2);
 }
 
 function nameSenders(losses: readonly StoredLoss[]): string {

@@ -1,11 +1,15 @@
 import { z } from "zod";
 import { distinctBy } from "#model/index.js";
 
+/** The worst first. */
+const EFFECTS = ["cuts-off", "takes-over", "may-cut-off"] as const;
+
 /** Something that a file names, or a network of containers or guests, and that the change harms. */
 export const lostUseSchema = z.strictObject({
   /** `--accept` takes it. */
   name: z.string().min(1),
-  effect: z.enum(["cuts-off", "takes-over"]),
+  /** `may-cut-off`: its traffic goes a way that is not known to work, or gets another source. */
+  effect: z.enum(EFFECTS),
   /** An address, a network, an interface, a DNS name, or a VLAN of a bridge as in `vmbr0.30`. */
   what: z.string().min(1),
   /** The address or interface that replaces it. */
@@ -37,12 +41,11 @@ interface WithLosses {
   }[];
 }
 
-/** The uses that a plan's caveats name, each once. They are the worst that a plan can do. */
+/** The uses that a plan's caveats name, each once, with the worst first. */
 export function listLostUses({ caveats = [] }: WithLosses): readonly LostUse[] {
-  return distinctBy(
-    caveats.flatMap(({ uses = [] }) => uses),
-    ({ name }) => name,
-  );
+  const all = caveats.flatMap(({ uses = [] }) => uses);
+  const ranked = EFFECTS.flatMap((effect) => all.filter((use) => use.effect === effect));
+  return distinctBy(ranked, ({ name }) => name);
 }
 
 /** The certain losses that nothing is known to use, each in a few words. */
