@@ -16,10 +16,8 @@ build_flake() { # FLAKE HOST
 build_etc() {
   if [ -e /etc/nixos/flake.nix ]; then
     flake=$(dirname "$(readlink -f /etc/nixos/flake.nix)")
-    # git opens a user's repository for root only under that user's sudo (safe.directory in git-config(1)), which is how such a host
-    # is deployed. The owner of its flake decides what root runs anyway.
-    SUDO_UID=$(stat -c %u "$flake")
-    export SUDO_UID
+    # git refuses another user's repository, and says how to trust it. nix would hide that behind another error.
+    if [ -e "$flake/.git" ] && command -v git >/dev/null; then git -C "$flake" rev-parse || return; fi
     build_flake "$flake" "$(uname -n)"
   else
     sh -c '[ ! -r /etc/set-environment ] || . /etc/set-environment; exec nix-build "<nixpkgs/nixos>" -A system --no-out-link'

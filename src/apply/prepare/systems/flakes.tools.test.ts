@@ -206,13 +206,16 @@ describe("The flake in a host's /etc/nixos", () => {
     expect(sh("host/etc/nixos", "git status --short")).toBe("");
   });
 
-  it("may be a link to a user's checkout, which is then built with the change", async () => {
+  it("may be a link to a checkout, which is then built with the change if git trusts it", async () => {
     const checkout = join(folder, "host/checkout");
     writeFiles(checkout, { "flake.nix": FLAKE, "a.nix": OLD, ...PRIVATE });
-    sh("host/checkout", "commit; chown -R 1000 .; mkdir ../etc/nixos; ln -s $PWD/flake.nix ../etc/nixos");
+    sh("host/checkout", "commit; mkdir ../etc/nixos; ln -s $PWD/flake.nix ../etc/nixos");
     const copies = { "net/hosts/h1/etc/nixos/flake.nix": FLAKE, "net/hosts/h1/etc/nixos/a.nix": OLD };
-    const system = await openSite("hosts/h1/etc/nixos/a.nix", copies, join(checkout, "a.nix"))();
+    const build = openSite("hosts/h1/etc/nixos/a.nix", copies, join(checkout, "a.nix"));
+    const system = await build();
     expect(sh("host", `cat .${system}/a.nix checkout/a.nix`)).toBe(OLD.replace("24", "16") + OLD);
     expect(findInStore("host", "ignored-secret")).toBe("");
+    sh("host/checkout", "chown -R 1000 .");
+    await expect(build()).rejects.toThrow("safe.directory");
   });
 });
