@@ -64,13 +64,7 @@ export { type Failure, type FailureKind, InputError } from "#model/index.js";
 export type { Cause, Diagnosis, Symptom, WayOut } from "#monitor/diagnose/index.js";
 export type { Alarm, AlarmKind, Shard, Silence, WatchEvent } from "#monitor/watch/index.js";
 export { renderWitnessScript } from "#output/results/index.js";
-export {
-  type GuardedStep,
-  type PlanFile,
-  type PlanFilePhase,
-  type Reproof,
-  renderPlanFile,
-} from "#plan/file/index.js";
+export { type GuardedStep, type PlanFile, type PlanFilePhase, renderPlanFile } from "#plan/file/index.js";
 export {
   type BadState,
   type BrokenFlow,
@@ -81,6 +75,7 @@ export {
   type TriedStrategy,
 } from "#plan/planner/index.js";
 export type { CheckedChange } from "#plan/review/index.js";
+export type { Reproof } from "#plan/safety/index.js";
 export type {
   DerivedNetwork,
   LoadedFleet,

@@ -22,8 +22,8 @@ import {
   refuseOwnedRoutes,
   refuseUnownedHops,
   stopAtLines,
-  withTriedAdvice,
 } from "#plan/review/index.js";
+import { withTriedAdvice } from "#plan/safety/index.js";
 import { findMissedFiles } from "./loose-files.js";
 import type { Objection } from "./objection.js";
 import { hasFile } from "./request.js";
@@ -163,12 +163,21 @@ function doubtIf(why: string | null): UnknownOutcome | null {
   return why === null ? null : unproved(why);
 }
 
-function findNewErrors({ checked: { newErrors }, before, after }: CheckedEnds): RefusedOutcome | null {
+function findNewErrors({
+  request,
+  checked: { newErrors },
+  before,
+  after,
+}: CheckedEnds): RefusedOutcome | null {
   if (newErrors.length === 0) return null;
   const why = `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}${describeSplitNodes(newErrors, after)}`;
   return {
     ...refused(why),
-    findings: withTriedAdvice(causesFirst(newErrors), { now: before, target: after }),
+    findings: withTriedAdvice(causesFirst(newErrors), {
+      now: before,
+      target: after,
+      openScans: request.ports.openScans,
+    }),
   };
 }
 

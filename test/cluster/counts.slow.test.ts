@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { buildCheckInput } from "#checks/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { type Files, planFiles } from "../builders/plan-files.js";
 import { renumberedCluster } from "../builders/renumbered-cluster.js";
 import { editFiles, provedOf } from "./networks.js";

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { renderQuorumSteps } from "#plan/steps/index.js";
 import type { Files } from "../builders/plan-files.js";
 import { runbookOf } from "../builders/plan-files.js";

@@ -157,7 +157,8 @@ async function inspection(
     files: fits.value.files,
     sessionOf: hosts.sessionOf,
   });
-  const prepared = { ...given, ...evaluated.value, program: quorums.program };
+  const { warnings = [], ...underRules } = evaluated.value;
+  const prepared = { ...given, ...underRules, program: quorums.program };
   request.tell?.(say.inspectionsBefore());
   const { skippedChecks: skipped, accepted = [], clock } = request;
   const checks = await inspectBefore(
@@ -172,7 +173,11 @@ async function inspection(
     hosts,
   );
   if (!checks.ok) return checks;
-  return ok({ prepared, checks: [...checks.value, ...files.value.checks], live: fits.value.snapshot });
+  return ok({
+    prepared,
+    checks: [...checks.value, ...warnings, ...files.value.checks],
+    live: fits.value.snapshot,
+  });
 }
 
 async function begin(

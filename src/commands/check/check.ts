@@ -1,11 +1,13 @@
 import { type CheckRule, RULES } from "#checks/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
-import { evaluateNetwork, withTriedAdvice } from "#plan/review/index.js";
+import { evaluateNetwork } from "#plan/review/index.js";
+import { withTriedAdvice } from "#plan/safety/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import {
   type NetworkSource,
   openNetwork,
+  openScans,
   withBalancers,
   withPodNetworks,
   withVrrp,
@@ -31,6 +33,7 @@ export function checkNetwork(network: Network): Check {
     findings: withTriedAdvice(evaluateNetwork(withVrrp(withBalancers(withPodNetworks(network)))), {
       now: network,
       target: network,
+      openScans,
     }),
     assumptions: network.assumptions,
     rules: RULES,

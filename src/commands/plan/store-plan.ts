@@ -4,7 +4,9 @@ import type { Source } from "#model/index.js";
 import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
-import { choosePeersInUse, findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
+import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
+import { choosePeersInUse } from "#plan/safety/index.js";
+import { listUses } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { findMissedFiles, hasFile, type StoredParts } from "#verdict/index.js";
@@ -28,6 +30,7 @@ export function fileOf(
   const gaps = isProved ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [];
   const allGaps = [...gaps, ...guardedGaps];
   const stopsNodes = isProved && outcome.strategy !== "live";
+  const uses = listUses({ before, after }, planIntent(before, after));
   return buildPlanFile(outcome, {
     ...ends,
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
@@ -41,7 +44,7 @@ export function fileOf(
     down,
     quorums: before.quorums?.found,
     gaps,
-    peersInUse: choosePeersInUse({ ...ends, start: before, stopsNodes, guarded, gaps: allGaps, down }),
+    peersInUse: choosePeersInUse({ ...ends, uses, start: before, stopsNodes, guarded, gaps: allGaps, down }),
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, target),
     ),

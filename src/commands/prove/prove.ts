@@ -1,14 +1,7 @@
 import { type Failure, ok, type Result } from "#model/index.js";
-import {
-  type Caveat,
-  type Gap,
-  type PlanFile,
-  type PlannedText,
-  type Reproof,
-  reprovePlan,
-  reproveRollback,
-} from "#plan/file/index.js";
+import type { Caveat, Gap, PlanFile, PlannedText } from "#plan/file/index.js";
 import type { Effort } from "#plan/proof/index.js";
+import { type Reproof, reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { loadPlan, type NixUse } from "#workspace/index.js";
 import { deriveCaveats, deriveGaps, findOmitted } from "../show/derive-caveats.js";
 import { compareCheckout, type FleetFit } from "./compare-checkout.js";

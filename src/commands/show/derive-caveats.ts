@@ -5,12 +5,10 @@ import {
   clustersOf,
   type Gap,
   guardedStepsOf,
-  invariantsOf,
-  operatorOf,
+  intentOf,
   type PlanFile,
   type ReadPlan,
   replayPlan,
-  sshPortsOf,
 } from "#plan/file/index.js";
 import { findGuardedCaveats } from "#plan/guarded/index.js";
 import { findGaps, findReplayedCaveats, joinGaps, type PlannedSteps } from "#plan/review/index.js";
@@ -35,13 +33,7 @@ export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
 }
 
 function findSshCaveats({ plan, before, after }: ReadPlan): readonly Caveat[] {
-  const intent = {
-    clusters: clustersOf(plan),
-    operator: operatorOf(plan),
-    sshPorts: sshPortsOf(plan),
-    invariants: invariantsOf(plan),
-  };
-  return describeLostLogins(before, after, intent).map((message) => ({ kind: "rules", message }));
+  return describeLostLogins(before, after, intentOf(plan)).map((message) => ({ kind: "rules", message }));
 }
 
 /** The gaps derived from a plan file's steps, whatever it lists, plus those that appear only in its list. */

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../test/builders/plan-files.js";
 

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { isOfCutover } from "#model/index.js";
-import { parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { renderAction } from "#plan/steps/index.js";
 import { filesOf, planLinkChange } from "../../../test/builders/link-changes.js";
 import { planFiles } from "../../../test/builders/plan-files.js";

@@ -28,6 +28,11 @@ function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
   return use.evidence.kind === "connection" || effect === "lost";
 }
 
+/** Whether the packets are known not to arrive after the change. */
+export function isCertainLoss({ harm }: PacketLoss): boolean {
+  return HARMS[harm.kind].effect === "lost";
+}
+
 /** The host whose invariant would allow a loss. */
 function nearHostOf({ from, owner, host }: PacketLoss): HostId {
   return (from?.kind === "others" && owner) || host;

@@ -8,7 +8,13 @@
 
 export { findFrameLosses } from "./compare-frames.js";
 export { comparePackets, type PacketComparison } from "./compare-packets.js";
-export { describeLosses, refuseLosses, withNewRules, withoutDoubts } from "./describe-losses.js";
+export {
+  describeLosses,
+  isCertainLoss,
+  refuseLosses,
+  withNewRules,
+  withoutDoubts,
+} from "./describe-losses.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { openNetwork } from "#commands/index.js";
 import { foldOverlays, hostId, writeOutSnapshot } from "#model/index.js";
 import { evaluateNetwork } from "#plan/review/index.js";
+import { reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { manualLine } from "#plan/steps/index.js";
 import {
   controlPlane,
@@ -16,8 +17,6 @@ import { planChangeFile, planLiveChange } from "../../../test/builders/plan-chan
 import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { planBetween } from "../../../test/builders/proved-plan.js";
-import { reprovePlan } from "./reprove.js";
-import { reproveRollback } from "./reprove-rollback.js";
 
 const HOST_GW = { settings: onServers("flannel-backend: host-gw\n") };
 const THERE = storedPlan(planChangeFile(withChange("flannelBackend: host-gw")));

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { cached, type Host, isRestart } from "#model/index.js";
 import { findPlan, type PlanOutcome } from "#plan/planner/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { type Files, planFiles } from "../../../test/builders/plan-files.js";
 import { renumberedCluster } from "../../../test/builders/renumbered-cluster.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { reprovePlan } from "./reprove.js";
 
 function cluster(servers: number, agents = 0): Files {
   return renumberedCluster({ servers, agents, backend: "vxlan" });

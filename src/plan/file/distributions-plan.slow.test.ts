@@ -6,12 +6,12 @@ import { renderSnapshot } from "#formats/iproute2/index.js";
 import { ok, writeOutSnapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { changeLive } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { renumberedCluster } from "../../../test/builders/renumbered-cluster.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { reprovePlan } from "./reprove.js";
 
 /** The operations of one host, phase by phase. */
 function stepsOf({ file }: PlanResult, host: string): readonly string[] {

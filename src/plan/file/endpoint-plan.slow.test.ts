@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { renderPlanText } from "#output/results/index.js";
+import { reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { manualLine } from "#plan/steps/index.js";
 import {
   type ControlPlane,
@@ -14,8 +15,6 @@ import {
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { checkFiles, planFiles, runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
-import { reprovePlan } from "./reprove.js";
-import { reproveRollback } from "./reprove-rollback.js";
 
 const VIP = storedPlan(planChangeFile(withChange("vip: 10.0.0.10")));
 const RESTARTS = ["s1!", "s2!", "s3!", "s2!", "s3!", "a1!"];

@@ -1,8 +1,8 @@
 /**
- * A plan as a file: written, read, and proved again from its text.
+ * A plan as a file: written, read, and replayed from its text.
  *
  * For: the format, its digest and its older versions.
- * Not for: finding plans (`plan/planner`), or opening files.
+ * Not for: finding or proving plans (`plan/safety`), or opening files.
  * Law: a plan file stands alone, and nothing that it claims is trusted.
  */
 
@@ -13,8 +13,9 @@ export {
   listLoadingHosts,
   type PlannedText,
 } from "./changed-files.js";
-export { isClusterWide } from "./check-guarded.js";
+export { checkGuarded, isClusterWide } from "./check-guarded.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
+export { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";
 export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export type { Gap } from "./gaps.js";
@@ -29,7 +30,9 @@ export { MAX_PEERS_IN_USE, type PeerInUse } from "./peers-in-use.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
 export {
   clustersOf,
+  intentOf,
   invariantsOf,
+  inWrittenOrder,
   measuredOf,
   operatorOf,
   parsePlanFile,
@@ -39,10 +42,9 @@ export {
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
+export { tellsRoutesApart } from "./released-plans.js";
 export { renderPlanFile, streamPlanFile } from "./render.js";
-export { replayPlan, simulatedIn, type Ways } from "./replay.js";
-export { type Reproof, reprovePlan } from "./reprove.js";
-export { reproveRollback } from "./reprove-rollback.js";
+export { type Replay, replayPlan, simulatedIn, type Ways } from "./replay.js";
 export {
   buildRunStep,
   listRunSteps,
@@ -61,5 +63,7 @@ export {
 } from "./schema.js";
 export { storeCluster } from "./stored-clusters.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
+export { findUntrueSwitchStep } from "./switch-steps.js";
+export { findUntrueMark } from "./temporary-setting-marks.js";
 export { listAccepted, type Waiver } from "./waivers.js";
 export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix, withWaivers } from "./write.js";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { need } from "#model/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
 import { digestOf } from "./write.js";
 

@@ -22,7 +22,7 @@ import {
 } from "#model/index.js";
 import { IPV6, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
-import type { MeasuredFlow } from "#plan/planner/index.js";
+import type { MeasuredFlow, PlanIntent } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
 import { type PlanFile, planFileSchema, writerSchema } from "./schema.js";
@@ -93,6 +93,17 @@ export function inWrittenOrder(read: ReadPlan): ReadPlan {
     hosts: new Map([...snapshot.hosts].sort(([a], [b]) => (places.get(a) ?? 0) - (places.get(b) ?? 0))),
   });
   return { ...read, before: sorted(read.before), after: sorted(read.after) };
+}
+
+/** What the plan was made to keep, as far as its file says. */
+export function intentOf(plan: PlanFile): PlanIntent {
+  return {
+    clusters: clustersOf(plan),
+    quorums: plan.quorums,
+    operator: operatorOf(plan),
+    sshPorts: sshPortsOf(plan),
+    invariants: invariantsOf(plan),
+  };
 }
 
 /** The host that the operator works from, or null. */

@@ -2,12 +2,12 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { fixedIpv6, hostId, need } from "#model/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { renderAction } from "#plan/steps/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { comparePlanParts } from "./compare-ends.js";
 import { parsePlanFile, type ReadPlan } from "./read.js";
 import { replayPlan } from "./replay.js";
-import { reprovePlan } from "./reprove.js";
 import { listRunSteps, stopsFor } from "./run-steps.js";
 
 function open(name: string): ReadPlan {

@@ -4,6 +4,7 @@ import { describe, expect, it } from "vitest";
 import { applyOperation, hostId, linkName } from "#model/index.js";
 import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
+import { reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { manualLine } from "#plan/steps/index.js";
 import { ip } from "../../../test/builders/fleet-builder.js";
 import { planFiles, runbookOf } from "../../../test/builders/plan-files.js";
@@ -12,8 +13,6 @@ import { type RenumberedCluster, renumberedCluster } from "../../../test/builder
 import { ROOT } from "../../../test/repository/root.js";
 import { clustersOf, parsePlanFile, type ReadPlan } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { reprovePlan } from "./reprove.js";
-import { reproveRollback } from "./reprove-rollback.js";
 import type { PlanFile } from "./schema.js";
 
 function read(text: string): ReadPlan {

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { findPlan } from "#plan/planner/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { chain } from "../../../test/builders/chain.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
 import { buildPlanFile } from "./write.js";
 

@@ -2,9 +2,9 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { readReadyPlan } from "#apply/prepare/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { parsePlanFile } from "./read.js";
-import { reprovePlan } from "./reprove.js";
 
 /** Byte for byte as written by version 0.1.0, which treated flannel's links and entries as the host's own. */
 const STORED = join(ROOT, "src/plan/file/fixtures/version-0.1.0-vxlan-to-host-gw.json");

@@ -1,12 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
+import { type Reproof, reprovePlan } from "#plan/safety/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
 import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { type Reproof, reprovePlan } from "./reprove.js";
 import type { PlanFile } from "./schema.js";
 import { buildPlanFile, digestOf } from "./write.js";
 

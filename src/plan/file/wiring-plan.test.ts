@@ -2,12 +2,12 @@ import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Snapshot } from "#model/index.js";
 import { renderPlanText } from "#output/results/index.js";
 import { findPlan } from "#plan/planner/index.js";
+import { type Reproof, reprovePlan } from "#plan/safety/index.js";
 import { at, buildSnapshot, net } from "../../../test/builders/fleet-builder.js";
 import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { type Reproof, reprovePlan } from "./reprove.js";
 import { buildPlanFile } from "./write.js";
 
 /** `n1` behind a router on either side; its address belongs to the segment that it is in. */

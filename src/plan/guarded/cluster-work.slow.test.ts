@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
-import { guardedStepsOf, reprovePlan } from "#plan/file/index.js";
+import { guardedStepsOf } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import {
   type ControlPlane,
   controlPlane,

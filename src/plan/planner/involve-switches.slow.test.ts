@@ -2,14 +2,8 @@ import { describe, expect, it } from "vitest";
 import { buildRunbook } from "#commands/index.js";
 import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import {
-  type PlanFile,
-  parsePlanFile,
-  type ReadPlan,
-  renderPlanFile,
-  replayPlan,
-  reprovePlan,
-} from "#plan/file/index.js";
+import { type PlanFile, parsePlanFile, type ReadPlan, renderPlanFile, replayPlan } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { buildSnapshotWorld, evaluateFlow, ownedAddresses } from "#simulate/dataplane/index.js";
 import { on, planSite, type SwitchSite, stanza } from "../../../test/builders/switch-sites.js";
 import { revertOperations } from "./undo-step.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { linkName, mapHosts, type Snapshot, tellOwners } from "#model/index.js";
-import { reprovePlan } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { notePodMtus, withoutPods } from "#simulate/live/index.js";
 import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
 import type { HostSketch } from "../../../test/builders/fleet-builder.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { DEFAULT_RULES, hostId, type Invariant, type Rule } from "#model/index.js";
-import { reprovePlan } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
 import { at, type HostSketch, net } from "../../../test/builders/fleet-builder.js";
 import { planChangeFile } from "../../../test/builders/plan-change-file.js";

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { plan } from "#commands/index.js";
-import { type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { type PlanFile, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { writeLinkChange } from "../../../bench/fleets/link-changes.js";
 import { withFiles } from "../../../test/builders/plan-files.js";
 import { on, planSite, stanza } from "../../../test/builders/switch-sites.js";

@@ -1,15 +1,15 @@
 /**
- * Everything reported about a change besides its proof: checks of the target, tested advice, and caveats.
+ * Everything reported about a change besides its proof: checks of the target, and caveats.
  *
  * For: everything under the headline of a plan or a refusal.
- * Not for: the proof itself, or firewall rules (`edit/firewall`).
- * Law: advice is given only after it has passed check and plan.
+ * Not for: the proof itself, the trial of advice (`plan/safety`), or firewall rules (`edit/firewall`).
+ * Law: what the proof does not cover is named.
  *
  * Folders:
- * - `advice`: tests each suggested fix before it is printed.
+ * - `advice`: checks the target, and says what to do about a refusal.
  * - `caveats`: what the verdict does not cover.
  * - `gaps`: the open connections and traffic that a plan's steps break.
- * - `gates`: the peers that gates connect to, and the traffic that invariants exempt from them.
+ * - `gates`: the traffic that invariants exempt from the gates.
  * - `changed-lines`: compares files statement by statement, and asks the readers which changes the model covers.
  * - `k3s`: the k3s settings that block a plan: unread, changed, or naming a removed address.
  * - `hosts`: checks added and removed hosts, for which there are no steps.
@@ -26,8 +26,6 @@ export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { refuseOwnedRoutes } from "./advice/owned-routes.js";
 export { findLostPodNetwork, findNewWireguard, findUnmodelledBackend } from "./advice/pod-network.js";
 export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js";
-export { withTriedAdvice } from "./advice/print-advice.js";
-export type { AdviceTrial } from "./advice/try-advice.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { findBusyboxHosts } from "./caveats/busybox-hosts.js";
 export { isOpen } from "./caveats/caveat.js";
@@ -63,7 +61,6 @@ export {
 } from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
-export { choosePeersInUse } from "./gates/choose-peers-in-use.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
 export { type EvaluatedHosts, evaluateHosts } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";

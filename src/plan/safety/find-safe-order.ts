@@ -2,11 +2,13 @@ import {
   comparePackets,
   findInterruptions,
   guardPhase,
+  isCertainLoss,
   type PacketComparison,
   refuseLosses,
 } from "#plan/differential/index.js";
 import {
   avoidFailedStarts,
+  type BrokenFlow,
   type DifferingFlow,
   findPlan,
   findUnforwarded,
@@ -88,6 +90,17 @@ export function weighPackets(
     uses ?? listUses({ before, after }, intent),
   );
   return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
+}
+
+/** The flows for which an order is refused although they may well keep working: it takes them another way, or interrupts them. */
+export function listDoubtedFlows(
+  { before, after }: NetworkEnds,
+  { invariants }: PlanIntent,
+  { outcome, packets }: SafeOrder,
+): readonly BrokenFlow[] {
+  if (outcome.kind !== "refused") return [];
+  const unsure = refuseLosses(packets.losses.filter((loss) => !isCertainLoss(loss)));
+  return unsure?.broken ?? findUnforwarded(before, after, invariants);
 }
 
 function planFlows(

@@ -1,9 +1,14 @@
 /**
  * The one question that every command asks of a change: does it keep what works and what is in use, in each state?
  *
- * For: joining the planner's search and proof with the comparison of all other packets.
- * Not for: the checks of the target, or the wording of a verdict (`verdict`).
+ * For: finding a safe order, checking the order in a plan file, trying advice, and choosing the peers that gates watch.
+ * Not for: the wording of a verdict (`verdict`), or reading hosts.
  * Law: an order that loses or interrupts something in use is refused, whoever asks.
  */
 
-export { findSafeOrder, type SafeOrder, weighPackets } from "./find-safe-order.js";
+export { checkOrder, type OrderCheck, orderOf } from "./check-order.js";
+export { choosePeersInUse } from "./choose-peers-in-use.js";
+export { findSafeOrder, listDoubtedFlows, type SafeOrder, weighPackets } from "./find-safe-order.js";
+export { withTriedAdvice } from "./print-advice.js";
+export { type Reproof, reprovePlan } from "./reprove.js";
+export { reproveRollback } from "./reprove-rollback.js";

@@ -161,6 +161,9 @@ it.each([
   ).toMatchObject([{ expected }]);
 });
 
-it("A rule that is not understood refuses no plan, since the gates measure it", () => {
-  expect(evaluateLiveFilters(prepared(), network("r", { s: ["-A FORWARD -m geoip -j DROP"] })).ok).toBe(true);
+it.each([
+  ["-A FORWARD -m geoip -j DROP", [{ name: "firewalls", outcome: "warning" }]],
+  ["-A FORWARD -p udp --dport 9 -j DROP", []],
+])("Only a rule that is not understood is a warning, and it refuses no plan: %s", (rule, warnings) => {
+  expect(need(evaluateLiveFilters(prepared(), network("r", { s: [rule] }))).warnings).toMatchObject(warnings);
 });

@@ -1,4 +1,4 @@
-import type { RunProgram } from "#apply/engine/index.js";
+import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import {
   err,
   type Failure,
@@ -12,17 +12,8 @@ import {
 } from "#model/index.js";
 import { FAMILIES, type Family, formatIp, IPV4, parseIp } from "#model/ip/index.js";
 import type { Cell } from "#model/probes/index.js";
-import {
-  clustersOf,
-  invariantsOf,
-  measuredOf,
-  openingStepsOf,
-  operatorOf,
-  provesIpv6,
-  sshPortsOf,
-} from "#plan/file/index.js";
-import { buildProve, findBrokenFlows, podLifeUnder, rateMeasured } from "#plan/planner/index.js";
-import { askPhases, stageChange } from "#plan/search/index.js";
+import { openingStepsOf, provesIpv6 } from "#plan/file/index.js";
+import { checkOrder, type OrderCheck, orderOf } from "#plan/safety/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import { expectCells } from "./expected-cells.js";
 import { mapGates, nameOfCell } from "./gates.js";
@@ -34,12 +25,22 @@ import type { ReadyPlan } from "./ready-plan.js";
 interface Evaluated {
   readonly ready: ReadyPlan;
   readonly program: RunProgram;
+  /** A warning if the plan is neither proved nor refuted under these rules. */
+  readonly warnings?: readonly PreflightCheck[];
 }
+
+/** What a part of the proof has against the plan, as clauses. */
+interface Objections {
+  readonly problems: readonly string[];
+  readonly doubts: readonly string[];
+}
+
+const NONE: Objections = { problems: [], doubts: [] };
 
 /**
  * Re-evaluates a plan under the hosts' current rules: those it was made with may be gone, have come from files, or never have been
  * inspected. The plan is proved again with them, and its gates expect their results. Anything they leave unknown is expected as
- * planned, and so measured. A host whose firewall the plan opens first keeps the plan's rules from then on.
+ * planned, and so measured, with a warning. A host whose firewall the plan opens first keeps the plan's rules from then on.
  */
 export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Evaluated, Failure> {
   const { plan } = given.ready;
@@ -47,7 +48,7 @@ export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Ev
   const others = new Map([...live.hosts].filter(([id]) => !opened.has(id)));
   const ready = withRulesOf({ ...live, hosts: others }, given.ready);
   if (ready === given.ready && opened.size === 0) return ok(given);
-  const problems = ready === given.ready ? [] : findProblems(ready);
+  const { problems, doubts } = ready === given.ready ? NONE : proveAgain(ready);
   if (problems.length > 0) return err(say.otherRules(problems));
   const [unopened] = opened.size === 0 ? ready.states : withRulesOf(live, given.ready).states;
   const program = mapGates(given.program, ({ kind, phase, cells }) => {
@@ -57,7 +58,8 @@ export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Ev
     const isHalfOpen = phase < (plan.guarded?.first?.length ?? 0);
     return isHalfOpen ? keepAgreed(expected, expectAgain(cells, unopened)) : expected;
   });
-  return ok({ ready, program: openMeasured(program, ready) });
+  const warnings = doubts.slice(0, 1).map(say.unprovedUnderRules);
+  return ok({ ready, program: openMeasured(program, ready), warnings });
 }
 
 /** Expects nothing of the cells for which the two lists expect different things. */
@@ -92,6 +94,7 @@ function withRulesOf(live: Snapshot, ready: ReadyPlan): ReadyPlan {
   });
   return {
     ...ready,
+    ends: { before: swapAll(ready.ends.before), after: swapAll(ready.ends.after) },
     states: [swapAll(first), ...later.map(swapAll)],
     changes: new Map(
       [...ready.changes].map(([id, change]) => [id, { ...change, stages: change.stages.map(swap) }]),
@@ -99,51 +102,53 @@ function withRulesOf(live: Snapshot, ready: ReadyPlan): ReadyPlan {
   };
 }
 
-function findProblems({ plan, states, phases, changes: byHost }: ReadyPlan): readonly string[] {
-  const [before, after] = [states[0], states.at(-1) ?? states[0]];
-  const changes = [...byHost.values()];
-  const [clusters, operator] = [clustersOf(plan), operatorOf(plan)];
-  const rated = rateMeasured({
-    before,
-    after,
-    changes,
-    clusters,
-    operator,
-    sshPorts: sshPortsOf(plan),
-    quorums: plan.quorums,
-    invariants: invariantsOf(plan),
-    measured: measuredOf(plan),
-    pods: podLifeUnder([plan.strategy ?? "live"]),
-  });
-  const broken = findBrokenFlows(rated, after).filter(
+function proveAgain({ plan, states, phases, changes }: ReadyPlan): Objections {
+  const ends = { before: states[0], after: states.at(-1) ?? states[0] };
+  const found: Objections[] = [];
+  for (const check of checkOrder(orderOf(plan, { ...ends, changes: [...changes.values()], phases }))) {
+    const objections = check.kind === "ends" ? judgeEnds(check) : judgePhase(check);
+    // A flow that the target loses fails in the last phase too.
+    if (check.kind === "ends" && objections.problems.length > 0) return objections;
+    found.push(objections);
+  }
+  return {
+    problems: [...new Set(found.flatMap(({ problems }) => problems))],
+    doubts: found.flatMap(({ doubts }) => doubts),
+  };
+}
+
+function judgeEnds({ broken, unknown }: Extract<OrderCheck, { kind: "ends" }>): Objections {
+  const lost = broken.filter(
     (flow) =>
       (!flow.after.includes("unknown") && String(flow.before) !== String(flow.after)) ||
       flow.outsideLoss === "filter",
   );
-  if (broken.length > 0)
-    return broken.map((flow) =>
+  const unsure = [...unknown, ...broken.filter(({ after }) => after.includes("unknown"))];
+  return {
+    problems: lost.map((flow) =>
       say.brokenByRules(
         `\`${flow.from}\` to \`${flow.to}\`${describePackets(flow)}`,
         "after the change",
         flow.rule,
       ),
-    );
-  const strategy = plan.strategy ?? "live";
-  const ask = askPhases(stageChange({ before, changes, clusters, operator, strategy }, rated.rate), phases);
-  const prove = buildProve(rated);
-  return phases.flatMap((_, index) => {
-    const answer = prove(ask(index));
-    if (answer.kind !== "hazard") return [];
-    const { flow, hops } = answer.witness;
-    const last = hops.at(-1);
-    return [
-      say.brokenByRules(
-        `\`${flow.from}\` to \`${formatIp(flow.to)}\`${describePackets(flow)}`,
-        `in phase ${index + 1}`,
-        last && `${last.host}: ${last.rule}`,
-      ),
-    ];
-  });
+    ),
+    doubts: unsure.map(({ from, to }) => say.meetsUnknownRule(from, to)),
+  };
+}
+
+function judgePhase({ phase, answer }: Exclude<OrderCheck, { kind: "ends" }>): Objections {
+  if (answer.kind === "proved") return NONE;
+  if (answer.kind === "gave-up") return { ...NONE, doubts: [say.tooManyStates(phase + 1)] };
+  const { flow, hops } = answer.witness;
+  if (answer.kind === "unknown")
+    return { ...NONE, doubts: [say.meetsUnknownRule(flow.from, formatIp(flow.to))] };
+  const last = hops.at(-1);
+  const problem = say.brokenByRules(
+    `\`${flow.from}\` to \`${formatIp(flow.to)}\`${describePackets(flow)}`,
+    `in phase ${phase + 1}`,
+    last && `${last.host}: ${last.rule}`,
+  );
+  return { ...NONE, problems: [problem] };
 }
 
 function expectAgain(cells: readonly Cell[], state: Snapshot | undefined): readonly Cell[] {

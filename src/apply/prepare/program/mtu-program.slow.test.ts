@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { digestOf, type PlanFile, parsePlanFile, renderPlanFile, reprovePlan } from "#plan/file/index.js";
+import { digestOf, type PlanFile, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";

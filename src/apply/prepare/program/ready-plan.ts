@@ -15,10 +15,10 @@ import {
   type ReadPlan,
   type RunStep,
   replayPlan,
-  reprovePlan,
   type Ways,
   withReleasedIpv6,
 } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { type HostChange, statesOf } from "#plan/search/index.js";
 import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile, readPackageVersion } from "#workspace/index.js";

@@ -8,10 +8,10 @@ import {
   type PlanFix,
   parsePlanFile,
   renderPlanFile,
-  reprovePlan,
   withFix,
 } from "#plan/file/index.js";
 import { planIntent } from "#plan/planner/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
 import { actionsOf } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { faultOf, fixed } from "../hypotheses/hypothesis.js";

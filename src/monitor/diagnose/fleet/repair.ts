@@ -4,15 +4,18 @@ import {
   grouped,
   type Host,
   type HostId,
+  hostId,
   type Invariant,
   isUnread,
   type Operation,
   ok,
   type Result,
 } from "#model/index.js";
-import { formatIp, hostPrefix, type Ip } from "#model/ip/index.js";
-import { findPlan, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { formatIp, hostPrefix, type Ip, parseIp, parseIpPrefix } from "#model/ip/index.js";
+import { few } from "#model/text/index.js";
+import { type BrokenFlow, type NetworkEnds, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
+import { findSafeOrder, listDoubtedFlows } from "#plan/safety/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import { type FixStep, fixed, type Hypothesis } from "../hypotheses/hypothesis.js";
@@ -60,6 +63,9 @@ export function findRepair(found: Network, faults: readonly Hypothesis[]): Resul
   if (error !== undefined)
     return err(`The obvious fix would cause a new \`${error.rule}\` error in \`pointsman check\`.`);
   const searched = search(before, after, faults);
+  const [broken] = searched.outcome.kind === "refused" ? searched.outcome.broken : [];
+  if (broken !== undefined)
+    return err(`The obvious fix would break the traffic from \`${broken.from}\` to \`${broken.to}\`.`);
   if (searched.outcome.kind === "refused" || searched.outcome.kind === "impossible")
     return err("No order of the required commands could be proved safe.");
   return ok({ ...searched, before, after, steps: orderSteps(searched.outcome, own) });
@@ -77,12 +83,8 @@ function keepAccepted(start: Host, operations: readonly Operation[]): readonly O
 
 function search(before: Network, after: Network, faults: readonly Hypothesis[]): Searched {
   const intent = planIntent(before, after);
-  const ends = { before: before.snapshot, after: after.snapshot };
-  const plan = (invariants: readonly Invariant[], gap: string | null): Searched => ({
-    outcome: findPlan({ ...intent, ...ends, invariants, strategies: ["live"], helpers: [] }),
-    invariants,
-    gap,
-  });
+  const plan = (invariants: readonly Invariant[], gap: string | null): Searched =>
+    searchPastDoubts({ before, after }, invariants, gap === null ? [] : [gap]);
   const disputed = faults.flatMap((fault) => fault.disputed ?? []);
   if (disputed.length > 0)
     return plan(
@@ -97,6 +99,42 @@ function search(before: Network, after: Network, faults: readonly Hypothesis[]):
     [...intent.invariants, ...shared],
     "traffic between these hosts may be interrupted until the last command has run",
   );
+}
+
+/** One search may doubt a router, the next the connections at the target, and the third those in between. */
+const ROUNDS_OF_DOUBT = 3;
+
+/** A fix moves traffic on purpose, often during an outage. So only a certain loss refuses it, and what may be lost is named. */
+function searchPastDoubts(
+  ends: NetworkEnds,
+  stated: readonly Invariant[],
+  gaps: readonly string[],
+): Searched {
+  const doubted: BrokenFlow[] = [];
+  for (let round = 0; ; round += 1) {
+    const invariants = [...doubted.flatMap(exemptFlow), ...stated];
+    const intent = { ...planIntent(ends.before, ends.after), invariants };
+    const order = findSafeOrder(ends, intent, { strategy: "live", helpers: [] });
+    const more = round < ROUNDS_OF_DOUBT ? listDoubtedFlows(ends, intent, order) : [];
+    if (more.length === 0) {
+      const all = [...gaps, ...describeDoubted(doubted)];
+      return { outcome: order.outcome, invariants, gap: all.length === 0 ? null : all.join(", and ") };
+    }
+    doubted.push(...more);
+  }
+}
+
+function describeDoubted(flows: readonly BrokenFlow[]): readonly string[] {
+  const peers = [...new Set(flows.map(({ to }) => to))];
+  return peers.length === 0 ? [] : [`traffic to ${few(peers)} takes another way and may be lost`];
+}
+
+function exemptFlow({ from, to }: BrokenFlow): readonly Invariant[] {
+  const address = parseIp(to);
+  const prefix = address === null ? parseIpPrefix(to) : hostPrefix(address);
+  if (prefix === null) return [];
+  const flow = { from: { kind: "host", host: hostId(from) }, to: { kind: "prefix", prefix } } as const;
+  return [{ ...flow, expect: "free", why: "The fix gives it another way.", source: SOURCE }];
 }
 
 function exemptAddress(address: Ip): Invariant {

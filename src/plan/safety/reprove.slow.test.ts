@@ -1,14 +1,12 @@
 import { join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { plan } from "#commands/index.js";
+import type { PlanFile } from "#plan/file/index.js";
+import { buildPlanFile, digestOf, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot, type SnapshotSketch } from "../../../test/builders/fleet-builder.js";
 import { ROOT } from "../../../test/repository/root.js";
-import { parsePlanFile } from "./read.js";
-import { renderPlanFile } from "./render.js";
 import { type Reproof, reprovePlan } from "./reprove.js";
-import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf } from "./write.js";
 
 /** A plan file that a test may edit. */
 type Edited = { -readonly [K in keyof PlanFile]: PlanFile[K] };

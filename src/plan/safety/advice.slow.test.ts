@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, it } from "vitest";
-import { checkFiles, type Files, planFiles } from "../../../../test/builders/plan-files.js";
+import { checkFiles, type Files, planFiles } from "../../../test/builders/plan-files.js";
 
 /** Two nodes and a router on one segment; the router has a wider prefix than they. */
 function home(nodes: readonly [string, string], router: string): Files {

@@ -1,16 +1,8 @@
 import { expect, it } from "vitest";
-import type { UsedConnection } from "#model/index.js";
+import { hostId, type UsedConnection } from "#model/index.js";
 import { clustersOf, invariantsOf } from "#plan/file/index.js";
-import { ip } from "../../../../test/builders/fleet-builder.js";
-import {
-  guardedStep,
-  invariantOf,
-  lanOf,
-  onLan,
-  planWith,
-  quorumOf,
-  withFields,
-} from "../../../../test/run/run-parts.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
+import { guardedStep, invariantOf, lanOf, onLan, planWith, quorumOf } from "../../../test/run/run-parts.js";
 import { choosePeersInUse, type PeerScene } from "./choose-peers-in-use.js";
 
 const SKETCH = {
@@ -37,9 +29,16 @@ function dialled(server: string, number = 2049): UsedConnection {
 }
 
 function choose(connections: readonly UsedConnection[], more: Partial<PeerScene> = {}): readonly string[] {
-  const traffic = { connections, listeners: [], unlisted: { public: 0, overLimit: 0 } };
   return choosePeersInUse({
-    before: withFields(LAN, { a: { traffic } }),
+    uses: connections.map(({ client, server, port, direction, count }) => ({
+      kind: "flow",
+      host: hostId("a"),
+      from: { kind: "address", ip: client },
+      to: { kind: "address", ip: server },
+      port,
+      evidence: { kind: "connection", direction, count },
+    })),
+    before: LAN,
     after: LAN,
     fleet: { clusters, invariants: [] },
     stopsNodes: false,

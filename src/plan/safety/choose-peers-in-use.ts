@@ -1,13 +1,14 @@
 import {
   distinctBy,
   type Fleet,
+  groupBy,
   type Host,
   type HostId,
   holdsIp,
   isContainerNetworkLink,
   networksOf,
+  type ServicePort,
   type Snapshot,
-  type UsedConnection,
   viewOf,
 } from "#model/index.js";
 import {
@@ -31,12 +32,14 @@ import {
   MAX_PEERS_IN_USE,
   type PeerInUse,
 } from "#plan/file/index.js";
-import { mayStop, readInvariants } from "./intent.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
+import type { Use } from "#plan/uses/index.js";
 
 /** What decides whether a peer has to answer throughout a run. */
 export interface PeerScene {
   readonly before: Snapshot;
   readonly after: Snapshot;
+  readonly uses: readonly Use[];
   readonly fleet: Pick<Fleet, "clusters" | "invariants"> | null;
   readonly stopsNodes: boolean;
   readonly guarded: readonly GuardedStep[];
@@ -49,16 +52,25 @@ export interface PeerScene {
   };
 }
 
+/** Connections that a host itself has opened to one port. */
+interface Dialled {
+  readonly host: HostId;
+  readonly server: Ip;
+  readonly port: ServicePort;
+  readonly count: number;
+}
+
 /** The peers that the gates connect to, by host: private TCP ports that the host itself had dialled, and that the plan leaves in place. */
 export function choosePeersInUse(scene: PeerScene): readonly PeerInUse[] {
+  const dialled = groupBy(scene.uses.flatMap(asDialled), ({ host }) => host);
+  if (dialled.size === 0) return [];
   const hosts = [...scene.before.hosts.values()];
-  if (hosts.every(({ traffic }) => traffic === undefined)) return [];
   const owners = new Map(hosts.flatMap((host) => addressesOf(host).map((ip) => [ip, host] as const)));
   const ending = findEnding(scene);
   const nodes = new Set(listNodes(scene));
   const findStated = readInvariants(scene.fleet?.invariants ?? [], scene.before);
   // The cluster's ports have probes and health checks that know when a node restarts.
-  const isOfCluster = ({ server, port }: UsedConnection): boolean => {
+  const isOfCluster = ({ server, port }: Dialled): boolean => {
     const owner = owners.get(server);
     return (
       owner !== undefined &&
@@ -67,7 +79,7 @@ export function choosePeersInUse(scene: PeerScene): readonly PeerInUse[] {
     );
   };
   return hosts.flatMap((host) => {
-    const lasting = (host.traffic?.connections ?? [])
+    const lasting = (dialled.get(host.id) ?? [])
       .filter((each) => mayConnect(each) && !ending.has(each.server) && !isOfCluster(each))
       .filter(({ server }) => !isWorkload(server, host, scene))
       .filter(({ server }) => !mayStop(findStated(host.id, formatIp(server))));
@@ -75,6 +87,15 @@ export function choosePeersInUse(scene: PeerScene): readonly PeerInUse[] {
       .slice(0, MAX_PEERS_IN_USE)
       .map(({ server, port }) => ({ host: host.id, address: formatIp(server), port: port.number }));
   });
+}
+
+function asDialled(use: Use): readonly Dialled[] {
+  if (use.kind !== "flow" || use.evidence.kind !== "connection" || use.evidence.direction !== "out")
+    return [];
+  const { host, to, port, evidence } = use;
+  return host !== null && port && to.kind === "address"
+    ? [{ host, server: to.ip, port, count: evidence.count }]
+    : [];
 }
 
 function addressesOf(host: Host): readonly Ip[] {
@@ -116,10 +137,8 @@ function listRemoved({ addresses }: GuardedStep): readonly string[] {
   return bare(addresses?.removed).filter((address) => !bare(addresses?.added).includes(address));
 }
 
-function mayConnect({ direction, server, port }: UsedConnection): boolean {
-  return (
-    direction === "out" && port.protocol === "tcp" && isPrivateIp(server) && !isUnforgivingPort(port.number)
-  );
+function mayConnect({ server, port }: Dialled): boolean {
+  return port.protocol === "tcp" && isPrivateIp(server) && !isUnforgivingPort(port.number);
 }
 
 /** Pods, containers and Services come and go. The probes of workloads look them up at each gate. */
@@ -141,10 +160,7 @@ function isWorkload(ip: Ip, client: Host, { fleet, start }: PeerScene): boolean 
 }
 
 /** One port of each machine comes before any second one. Machines outside the fleet come first, since no other probe reaches them. */
-function rank(
-  connections: readonly UsedConnection[],
-  owners: ReadonlyMap<Ip, Host>,
-): readonly UsedConnection[] {
+function rank(connections: readonly Dialled[], owners: ReadonlyMap<Ip, Host>): readonly Dialled[] {
   const sorted = connections.toSorted(
     (a, b) =>
       Number(owners.has(a.server)) - Number(owners.has(b.server)) ||

@@ -1,50 +1,36 @@
-import { type Host, hostId, type Snapshot } from "#model/index.js";
+import { type Host, hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import {
-  buildProve,
+  buildCompareExpected,
+  checkGuarded,
+  findUntrueIpv6,
+  findUntrueMark,
+  findUntrueSwitchStep,
+  intentOf,
+  inWrittenOrder,
+  measuredOf,
+  type PlanFile,
+  type PlanFilePhase,
+  type ReadPlan,
+  type Replay,
+  replayPlan,
+  simulatedIn,
+} from "#plan/file/index.js";
+import {
   expectFlows,
-  findBrokenFlows,
   findCutGuests,
   findRefusedPeer,
   findToldPlan,
-  findUnknownFlows,
   isRollback,
-  podLifeUnder,
   putOneHostFirst,
-  type RatedChange,
   rateMeasured,
   tryLeases,
 } from "#plan/planner/index.js";
 import type { Counterexample, Effort } from "#plan/proof/index.js";
-import {
-  askEnd,
-  askPhases,
-  buildEndRequirements,
-  checkBatches,
-  type HostChange,
-  type Phase,
-  type StagedChange,
-  stageChange,
-  withPeers,
-} from "#plan/search/index.js";
+import { checkBatches } from "#plan/search/index.js";
 import { renderSteps, withoutComment } from "#plan/steps/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
-import { checkGuarded } from "./check-guarded.js";
-import { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";
-import {
-  clustersOf,
-  invariantsOf,
-  inWrittenOrder,
-  measuredOf,
-  operatorOf,
-  type ReadPlan,
-  sshPortsOf,
-} from "./read.js";
-import { tellsRoutesApart } from "./released-plans.js";
-import { type Replay, replayPlan, simulatedIn } from "./replay.js";
-import type { PlanFilePhase } from "./schema.js";
-import { findUntrueSwitchStep } from "./switch-steps.js";
-import { findUntrueMark } from "./temporary-setting-marks.js";
+import { checkOrder, type OrderCheck, orderOf, type StoredOrder } from "./check-order.js";
 
 /** The result of proving a plan file again from its own text alone. */
 export type Reproof =
@@ -73,8 +59,12 @@ export function reprovePlan(file: ReadPlan): Reproof {
   const given = inWrittenOrder(file);
   const replay = replayPlan(given);
   if (replay.stuck !== null) return refuted(`Host \`${replay.stuck.host}\`: ${replay.stuck.problem}.`);
-  const read = { ...given, ...replay.joined, target: given.after };
-  const proved = provePhases(read, [...replay.changes.values()], replay.phases);
+  const read = { ...given, ...replay.joined };
+  const steps = { changes: [...replay.changes.values()], phases: replay.phases };
+  const proved = provePhases(
+    read.plan,
+    orderOf(read.plan, { ...replay.joined, target: given.after, ...steps }),
+  );
   if (proved.kind !== "proved") return read.isIntact ? proved : nameTheEdit(given, replay, proved);
   const untrue = findUntrueClaim(read, replay);
   if (untrue !== null || read.isIntact) return untrue ?? proved;
@@ -93,87 +83,41 @@ function refuted(problem: string, phase: number | null = null): Reproof {
   return { kind: "refuted", problem, phase, witness: null };
 }
 
-/** A plan whose two networks share one wiring, plus the target network with its own wiring. */
-interface JoinedPlan extends ReadPlan {
-  readonly target: Snapshot;
-}
-
-function provePhases(read: JoinedPlan, changes: readonly HostChange[], phases: readonly Phase[]): Reproof {
-  if (read.plan.result === "guarded" && phases.length === 0) return { kind: "proved", phases: [] };
-  const { before, after, target } = read;
-  const clusters = clustersOf(read.plan);
-  const operator = operatorOf(read.plan);
-  const asked = {
-    before,
-    after,
-    target,
-    changes,
-    clusters,
-    operator,
-    sshPorts: sshPortsOf(read.plan),
-    quorums: read.plan.quorums,
-    invariants: invariantsOf(read.plan),
-    measured: measuredOf(read.plan),
-    pods: podLifeUnder([read.plan.strategy ?? "live"]),
-    tellsRoutesApart: tellsRoutesApart(read.plan),
-  };
-  const rated = rateMeasured(asked);
-  const strategy = read.plan.strategy ?? "live";
-  const claimed = { ...asked, strategy, phases };
-  const quorum = checkBatches(claimed) ?? findRefusedPeer(claimed);
+function provePhases(plan: PlanFile, order: StoredOrder): Reproof {
+  if (plan.result === "guarded" && order.phases.length === 0) return { kind: "proved", phases: [] };
+  const quorum = checkBatches(order) ?? findRefusedPeer(order);
   if (quorum !== null) return refuted(`${quorum}.`);
-  const [cut] = findCutGuests(asked, asked.invariants);
+  const [cut] = findCutGuests(order, order.invariants);
   if (cut !== undefined)
     return refuted(`The guest at \`${cut.guest}\` on \`${cut.from}\` loses ${cut.to}: ${cut.why}.`);
-  const ends = evaluateEnds(read, rated);
-  if (ends !== null) return ends;
-  const evaluation = { read, staged: stageChange({ ...asked, strategy }, rated.rate), phases, rated };
-  const evaluator = buildEvaluator(evaluation);
-  const efforts: Effort[] = [];
-  for (const index of phases.keys()) {
-    const evaluated = evaluator(index);
-    if (evaluated.kind !== "proved") return evaluated;
-    efforts.push(...evaluated.phases);
-  }
-  const end = evaluateMemories(evaluation);
-  if (end !== null) return end;
-  const risk = tryLeases(asked, { phases, strategy });
-  if (risk !== null) return { kind: "unknown", problem: risk.why, phase: null, witness: null };
-  return { kind: "proved", phases: efforts };
+  const proved = compareProof(plan, order);
+  const risk = proved.kind === "proved" ? tryLeases(order, order) : null;
+  return risk === null ? proved : { kind: "unknown", problem: risk.why, phase: null, witness: null };
 }
 
-interface Evaluation {
-  readonly read: ReadPlan;
-  readonly staged: StagedChange;
-  readonly phases: readonly Phase[];
-  readonly rated: RatedChange;
-}
-
-/** Checks one phase by index: its states, and the matrix that the file claims for it. */
-function buildEvaluator({ read, staged, phases, rated }: Evaluation): (index: number) => Reproof {
-  const strategy = read.plan.strategy ?? "live";
-  const prove = withPeers(buildProve(rated), { clusters: clustersOf(read.plan), strategy, rate: rated.rate });
-  const ask = askPhases(staged, phases);
+/** Stops at the first part that is not proved, or whose matrix or size differs from what the file claims. */
+function compareProof(plan: PlanFile, order: StoredOrder): Reproof {
+  const rated = rateMeasured(order);
   const compareExpected = buildCompareExpected(rated);
-  return (index) => {
-    const question = ask(index);
-    const answer = prove(question);
+  const efforts: Effort[] = [];
+  for (const check of checkOrder(order, rated)) {
+    if (check.kind === "ends") {
+      const failure = evaluateEnds(check);
+      if (failure !== null) return failure;
+      continue;
+    }
+    const { phase, answer } = check;
     if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
-    if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, index);
-    const expected = expectFlows(answer.proof, question.hosts, question.segments, measuredOf(read.plan));
-    const claim = compareExpected(read.plan.phases[index], expected);
-    if (claim !== null) return refuted(`Phase ${index + 1}: ${claim}.`, index);
-    const size = compareEffort(read.plan.phases[index], answer.proof.effort);
-    if (size !== null) return refuted(`Phase ${index + 1}: ${size}.`, index);
-    return { kind: "proved", phases: [answer.proof.effort] };
-  };
-}
-
-/** Checks the final state with any cache entries left from the change; null if it is safe. */
-function evaluateMemories({ staged, phases, rated }: Evaluation): Reproof | null {
-  const answer = buildProve(rated)(askEnd(staged, phases, buildEndRequirements(rated.rate)));
-  if (answer.kind === "gave-up") return { kind: "gave-up", problem: answer.why };
-  return answer.kind === "proved" ? null : notProved(answer.kind, answer.witness, phases.length - 1);
+    if (answer.kind !== "proved") return notProved(answer.kind, answer.witness, phase);
+    if (check.kind === "memories") continue;
+    const { hosts, segments } = check.question;
+    const expected = expectFlows(answer.proof, hosts, segments, measuredOf(plan));
+    const claim =
+      compareExpected(plan.phases[phase], expected) ?? compareEffort(plan.phases[phase], answer.proof.effort);
+    if (claim !== null) return refuted(`Phase ${phase + 1}: ${claim}.`, phase);
+    efforts.push(answer.proof.effort);
+  }
+  return { kind: "proved", phases: efforts };
 }
 
 function notProved(kind: "hazard" | "unknown", witness: Counterexample, phase: number): Reproof {
@@ -181,14 +125,15 @@ function notProved(kind: "hazard" | "unknown", witness: Counterexample, phase: n
   return { kind: kind === "hazard" ? "refuted" : "unknown", problem, phase, witness };
 }
 
-function evaluateEnds({ after }: { readonly after: Snapshot }, rated: RatedChange): Reproof | null {
-  const [broken] = findBrokenFlows(rated, after);
+function evaluateEnds({
+  broken: [broken],
+  unknown: [unknown],
+}: Extract<OrderCheck, { kind: "ends" }>): Reproof | null {
   if (broken !== undefined) {
     return refuted(
       `The flow from \`${broken.from}\` to \`${broken.to}\`${describePackets(broken)} works before the plan and is ${broken.after.join(" or ")} after it.`,
     );
   }
-  const [unknown] = findUnknownFlows(rated);
   if (unknown === undefined) return null;
   const problem = `The flow from \`${unknown.from}\` to \`${unknown.to}\` depends on something that is not modelled.`;
   return { kind: "unknown", problem, phase: null, witness: null };
@@ -248,13 +193,7 @@ function findUntrueCommand(step: PlanFilePhase["steps"][number], start: Host | u
 
 /** For a file whose digest does not match, finds where its steps differ from those of a fresh plan for the same networks. */
 function findMovedStep({ plan, before, after }: ReadPlan, replay: Replay): string | null {
-  const intent = {
-    clusters: clustersOf(plan),
-    operator: operatorOf(plan),
-    sshPorts: sshPortsOf(plan),
-    quorums: plan.quorums,
-    invariants: invariantsOf(plan),
-  };
+  const intent = intentOf(plan);
   const searched = findToldPlan({
     ...intent,
     before,

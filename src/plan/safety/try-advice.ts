@@ -1,4 +1,5 @@
 import type { Advice, Finding } from "#checks/index.js";
+import type { Scans } from "#formats/pins/index.js";
 import {
   applyAll,
   type Cluster,
@@ -10,18 +11,24 @@ import {
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
-import { findPlan, noteSettings, planIntent } from "#plan/planner/index.js";
+import { describeHarmedUses, describeLosses } from "#plan/differential/index.js";
+import { listLostUses } from "#plan/file/index.js";
+import { type NetworkEnds, noteSettings, planIntent } from "#plan/planner/index.js";
+import { checkChange } from "#plan/review/index.js";
+import { listUses } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { checkChange } from "./checked-change.js";
+import { findSafeOrder } from "./find-safe-order.js";
 
 /** The starting point for advice: the current network, and the network that a finding is about. */
 export interface AdviceTrial {
   readonly now: Network;
   readonly target: Network;
+  /** Called only for advice that has passed the checks. */
+  readonly openScans: (network: Network) => Scans;
 }
 
-/** Whether advice may be printed: it resolves the finding, causes no new error, and has a proved plan. */
-export function passes({ now, target }: AdviceTrial, finding: Finding, advice: Advice): boolean {
+/** Whether advice may be printed: it resolves the finding, causes no new error, has a proved plan, and harms nothing in use. */
+export function passes({ now, target, openScans }: AdviceTrial, finding: Finding, advice: Advice): boolean {
   const snapshot = carryOut(target.snapshot, advice);
   if (snapshot === null) return false;
   const { virtualAddress } = advice;
@@ -33,15 +40,17 @@ export function passes({ now, target }: AdviceTrial, finding: Finding, advice: A
   const changed = new Set<string | null>(advice.steps.map(({ host }) => host));
   const isWrong = findings.some(({ severity, host }) => severity === "error" && changed.has(host));
   if (isLeft || isWrong || newErrors.length > 0) return false;
-  const { before, after } = noteSettings({ before: now, after: advised });
-  const outcome = findPlan({
-    ...planIntent(now, advised),
-    before: before.snapshot,
-    after: after.snapshot,
-    strategies: ["live"],
-    helpers: [],
-  });
-  return outcome.kind === "proved";
+  return isHarmless(noteSettings({ before: now, after: advised }), openScans(now));
+}
+
+/** `plan` accepts the loss of what only a file names, and says so first. Advice has no room for that warning. */
+function isHarmless(ends: NetworkEnds, scans: Scans): boolean {
+  const intent = planIntent(ends.before, ends.after);
+  const uses = listUses(ends, intent, scans);
+  const { outcome, packets } = findSafeOrder(ends, intent, { strategy: "live", helpers: [], uses });
+  if (outcome.kind !== "proved") return false;
+  const caveats = [...describeHarmedUses({ ...ends, intent, ...packets }, uses), ...describeLosses(packets)];
+  return listLostUses({ caveats }).length === 0;
 }
 
 /** The network after the advised steps, or null if the kernel refuses one. */

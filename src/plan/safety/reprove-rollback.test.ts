@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { planBetween } from "../../../test/builders/proved-plan.js";
 import { readScenario } from "../../../test/scenarios/scenario.js";
-import { parsePlanFile } from "./read.js";
-import { renderPlanFile } from "./render.js";
 import { reproveRollback } from "./reprove-rollback.js";
 
 /** The unproved parts of the rollback of a scenario's plan. */
