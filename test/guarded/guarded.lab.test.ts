@@ -11,6 +11,7 @@ const site = new GuardedSite("guarded");
 const options = ["--yes", "--ssh-config", site.sshConfig, "--state", site.stateFolder];
 let nfs: ChildProcess | undefined;
 let database: ChildProcess | undefined;
+const later: ChildProcess[] = [];
 
 beforeAll(async () => {
   buildPointsman();
@@ -22,6 +23,7 @@ beforeAll(async () => {
 afterAll(() => {
   nfs?.kill();
   database?.kill();
+  for (const server of later) server.kill();
   return site.remove();
 });
 
@@ -86,9 +88,32 @@ describe("A guarded change on booted hosts", () => {
     expect(back.code, back.stdout + back.stderr).toBe(4);
     expect(await findChanges(site, before)).toEqual([]);
   });
+});
 
-  it("can use `netplan apply` in a lab, which has no udev", async () => {
-    await site.on("n2", "netplan set ethernets.eth0.addresses=[10.8.0.12/24] && netplan apply");
-    await expect.poll(() => site.on("n2", "ip -br addr show eth0")).toContain("10.8.0.12/24");
+it("A connection that is opened after `plan` stops the run that would cut it, until it is accepted", async () => {
+  writeFiles(site.desk, {
+    "change.yaml": "version: 1\nchanges: [{ hosts: [n2], addresses: { add: [10.7.2.12/24] } }]\n",
   });
+  const planned = await site.run("plan", "--change", "change.yaml", "-o", "plan.json");
+  expect(planned.code, planned.stdout + planned.stderr).toBe(0);
+  const [swallowed, spared] = ["10.7.2.5", "10.7.3.5"];
+  for (const address of [swallowed, spared]) later.push(await useStorage(site, 2049, address));
+  const before = await site.state();
+  const apply = ["apply", "plan.json", "--persist", "never", "--log-watch", "0", ...options];
+
+  const stopped = await site.run(...apply);
+  expect(stopped.code, stopped.stdout + stopped.stderr).toBe(3);
+  expect(stopped.stderr.replaceAll(/\s+/g, " ")).toContain(`pass \`--accept n2-to-${swallowed}\`;`);
+  expect(await findChanges(site, before)).toEqual([]);
+
+  const applied = await site.run(...apply, "--json", "--accept", `n2-to-${swallowed}`);
+  expect(applied.code, applied.stdout + applied.stderr).toBe(0);
+  const journal = site.journalOf(JSON.parse(applied.stdout).run);
+  expect(journal).toContain(`${spared}:2049`);
+  expect(journal).not.toContain(`${swallowed}:2049`);
+});
+
+it("`netplan apply` works in a lab, which has no udev", async () => {
+  await site.on("n2", "netplan set ethernets.eth0.addresses=[10.8.0.12/24] && netplan apply");
+  await expect.poll(() => site.on("n2", "ip -br addr show eth0")).toContain("10.8.0.12/24");
 });

@@ -13,6 +13,7 @@
  * - `late-rollback`: tests the rollback of a finished run against the live state.
  * - `ports`: the interface to the opened hosts.
  * - `preflight`: inspects the hosts before a run; `checks` has one file for each check.
+ * - `uses`: compares the plan with the connections that the hosts have now.
  * - `health`: evaluates etcd, Kubernetes and services.
  * - `quorums`: asks corosync and Ceph, and decides where Proxmox HA stops.
  * - `hooks`: the operator's commands, webhooks and maintenance windows.
@@ -112,5 +113,7 @@ export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
 export { clearRequests } from "./store/requests.js";
 export { createRunFolder, keepText, listRuns, lockFolderOf, type RunFolder } from "./store/run-folder.js";
 export { copySystem } from "./systems/copy-system.js";
+export { fitToConnections } from "./uses/fit-to-connections.js";
+export { readConnections } from "./uses/read-connections.js";
 export { whoRunsThis } from "./who.js";
 export { buildMeasure } from "./workloads/measure-workloads.js";

@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
-import { guardedStepsOf, listAccepted, listLoadingHosts } from "#plan/file/index.js";
+import { guardedStepsOf, listAccepted, listLoadingHosts, listLostUses } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
@@ -20,7 +20,7 @@ import { listPeersOfRun } from "./gate-probes/peer-cells.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
-import type { PreflightContext } from "./preflight/checks/check.js";
+import type { PreflightContext, PreflightFinding } from "./preflight/checks/check.js";
 import { findGatewaySwaps } from "./preflight/checks/new-gateway.js";
 import { preflight } from "./preflight/preflight.js";
 import type { ReadyPlan } from "./program/ready-plan.js";
@@ -32,7 +32,9 @@ export interface InspectionRequest
     PreflightContext,
     "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "accepted" | "ofQuorums"
   > {
-  readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan">;
+  readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan" | "peers">;
+  /** What the plan does to the hosts' connections. Missing if they were not read, as for a fix. */
+  readonly ofConnections?: readonly PreflightFinding[] | undefined;
   /** The hosts as they are. */
   readonly live?: Snapshot;
   /** ISO 8601, UTC. */
@@ -99,7 +101,7 @@ function asDiagnosed(live: Snapshot, planned: Snapshot, { hasPinned }: OpenedHos
 
 /** Runs all preflight checks; one failed check that was not skipped stops the run. */
 export async function inspectBefore(
-  { ready, now, live, ...known }: InspectionRequest,
+  { ready, now, live, ofConnections, ...known }: InspectionRequest,
   hosts: OpenedHosts,
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
   const down = new Set(ready.plan.down?.map(({ host }) => hostId(host)));
@@ -114,6 +116,7 @@ export async function inspectBefore(
     ...known,
     acceptedByPlan: listAccepted(ready.plan),
     ...(live && { reloads: { ...reloaded, live } }),
+    ...(live && ofConnections && { uses: { ofConnections, lost: listLostUses(ready.plan), live } }),
     clusters: known.clusters.map((cluster) => clusterWithout(cluster, down)),
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,
@@ -122,7 +125,7 @@ export async function inspectBefore(
     measure: hosts.measure,
     gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states),
     guardedSteps: guardedStepsOf(ready.plan),
-    peersInUse: listPeersOfRun(ready.plan, known.program),
+    peersInUse: listPeersOfRun(ready, known.program),
     nowMs: () => Date.parse(now()),
   });
   const failed = checks.filter(({ outcome }) => outcome === "failed");

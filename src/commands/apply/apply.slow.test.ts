@@ -164,6 +164,8 @@ class Stage {
   }
 }
 
+/** One for each skipped check, and the warning that the connections of hosts without a shell were not read. */
+const CHECK_NOTES = PREFLIGHT_CHECKS.length + 1;
 const ALL_BUT = (wanted: string): readonly string[] => PREFLIGHT_CHECKS.filter((name) => name !== wanted);
 const ALL_NEW = ["1 token: new-secret", "1 token: new-secret"];
 const ALL_OLD = ["0 token: old-secret", "0 token: old-secret"];
@@ -181,7 +183,7 @@ function messageOf(result: Result<RunReport, Failure> | null): string {
 /** The entry numbers of a complete run, after its first entry and the notes on its checks. */
 async function laterEntries(): Promise<readonly number[]> {
   const { entries } = reportOf(await new Stage().apply());
-  return entries.slice(PREFLIGHT_CHECKS.length + 1).map(({ seq }) => seq);
+  return entries.slice(CHECK_NOTES + 1).map(({ seq }) => seq);
 }
 
 /** A journal whose writes fail from this entry on. */
@@ -247,9 +249,10 @@ describe("apply", () => {
     const [begin, ...rest] = report.entries;
     expect(begin?.kind).toBe("begin");
     const notes = rest
-      .slice(0, PREFLIGHT_CHECKS.length)
+      .slice(0, CHECK_NOTES)
       .map((entry) => (entry.kind === "note" ? entry.what : entry.kind));
-    expect(notes).toEqual(PREFLIGHT_CHECKS.map((name) => `check ${name}: skipped`));
+    const skipped = PREFLIGHT_CHECKS.map((name) => `check ${name}: skipped`);
+    expect(notes.toSorted()).toEqual([...skipped, "check in-use: warning"].toSorted());
   });
 
   it("refuses hosts that differ from the plan's start, and shows the difference as commands per host", async () => {
@@ -390,7 +393,7 @@ describe("apply", () => {
 
   it("refuses the claim of a locally started run that has no controller", async () => {
     const stage = new Stage();
-    await stage.apply(BROKEN(PREFLIGHT_CHECKS.length + 8));
+    await stage.apply(BROKEN(CHECK_NOTES + 8));
     const { claim } = stage.fleet.host("h1");
     const refused = await stage.apply({ skippedChecks: ALL_BUT("leftovers") });
     expect(refused?.ok === false && refused.error).toMatchObject({
@@ -484,7 +487,7 @@ describe("resume and rollback", () => {
 
   it("truncate a torn journal only on request", async () => {
     const stage = new Stage();
-    await stage.apply(BROKEN(PREFLIGHT_CHECKS.length + 8));
+    await stage.apply(BROKEN(CHECK_NOTES + 8));
     appendFileSync(join(stage.runFolder, "journal.ndjson"), '{"kind":"inte');
     expect(messageOf(await stage.carryOn(resume))).toMatch(/^Entry \d+: .*\(13 bytes/);
     const report = reportOf(await stage.carryOn(resume, { repairsJournal: true }));

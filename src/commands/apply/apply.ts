@@ -24,11 +24,13 @@ import {
   fitFiles,
   fitGates,
   fitTimeLimits,
+  fitToConnections,
   fitToDownHosts,
   fitToOutage,
   HEALTH_NOTE,
   inspectBefore,
   keepText,
+  listRuns,
   type NamedReach,
   noteDownHosts,
   type OpenedHosts,
@@ -37,6 +39,7 @@ import {
   type PreparedRun,
   prepareRun,
   type RunFolder,
+  readConnections,
   renderStartNote,
   START_NOTE,
   say,
@@ -48,6 +51,8 @@ import {
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
+import { sshPortsOf } from "#plan/file/index.js";
+import { findRecentTraces } from "../refresh/read-hosts.js";
 import { checkApproved } from "./check-approved.js";
 
 /**
@@ -149,7 +154,11 @@ async function inspection(
   if (!fits.ok) return fits;
   const evaluated = evaluateLiveFilters(given, fits.value.snapshot);
   if (!evaluated.ok) return evaluated;
-  const files = await fitFiles(evaluated.value.program, hosts.sessionOf, given.markedCopies);
+  const { warnings = [], ...underRules } = evaluated.value;
+  const [files, used] = await Promise.all([
+    fitFiles(underRules.program, hosts.sessionOf, given.markedCopies),
+    surveyConnections(request, underRules, fits.value.snapshot, hosts),
+  ]);
   if (!files.ok) return files;
   const quorums = await surveyQuorums({
     ready,
@@ -157,8 +166,7 @@ async function inspection(
     files: fits.value.files,
     sessionOf: hosts.sessionOf,
   });
-  const { warnings = [], ...underRules } = evaluated.value;
-  const prepared = { ...given, ...underRules, program: quorums.program };
+  const prepared = { ...given, ready: used?.ready ?? underRules.ready, program: quorums.program };
   request.tell?.(say.inspectionsBefore());
   const { skippedChecks: skipped, accepted = [], clock } = request;
   const checks = await inspectBefore(
@@ -167,6 +175,7 @@ async function inspection(
       skipped,
       accepted,
       ofQuorums: quorums.findings,
+      ofConnections: used?.findings,
       live: fits.value.snapshot,
       now: clock.now,
     },
@@ -178,6 +187,19 @@ async function inspection(
     checks: [...checks.value, ...warnings, ...files.value.checks],
     live: fits.value.snapshot,
   });
+}
+
+/** null for a plan without steps, and for a fix: in an outage, the hosts' tables do not show what works. */
+async function surveyConnections(
+  { stateFolder, accepted = [] }: ApplyRequest,
+  { ready, program }: Pick<PreparedRun, "ready" | "program">,
+  live: Snapshot,
+  { sessionOf }: OpenedHosts,
+): Promise<ReturnType<typeof fitToConnections> | null> {
+  if (program.fix !== undefined || program.phases.length === 0) return null;
+  const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
+  const traffic = await readConnections(sessionOf, live, { sshPorts: sshPortsOf(ready.plan), recentRuns });
+  return fitToConnections(ready, { live, traffic, accepted });
 }
 
 async function begin(

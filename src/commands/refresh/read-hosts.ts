@@ -55,7 +55,7 @@ export function readHosts(request: ReadingRequest): Promise<Result<HostsReading,
 const TRACES_MS = 130_000;
 
 /** The test connections of a run that has just ended must not count as traffic in use. */
-function findRecentTraces(runs: readonly RunFolder[]): ReturnType<typeof listTraces> {
+export function findRecentTraces(runs: readonly RunFolder[]): ReturnType<typeof listTraces> {
   const recent = runs.filter(({ path }) => {
     const endedMs = statSync(join(path, JOURNAL), { throwIfNoEntry: false })?.mtimeMs ?? 0;
     return Date.now() - endedMs < TRACES_MS;

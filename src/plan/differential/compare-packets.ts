@@ -44,7 +44,21 @@ export function comparePackets(
   intent: PlanIntent,
   uses: readonly Use[] = listUses(networks, intent),
 ): PacketComparison {
-  const found = openSides(networks, intent, uses).map(compareFamily);
+  return joinFamilies(openSides(networks, intent, uses).map(compareFamily));
+}
+
+/** The same for the connections among these uses, and no other packets. */
+export function compareConnections(
+  networks: NetworkEnds,
+  intent: PlanIntent,
+  uses: readonly Use[],
+): PacketComparison {
+  const seen = uses.filter(({ evidence }) => evidence.kind === "connection");
+  const families = seen.length === 0 ? [] : openSides(networks, intent, seen);
+  return joinFamilies(families.map((sides) => compareGroups(sides, [], () => false)));
+}
+
+function joinFamilies(found: readonly PacketComparison[]): PacketComparison {
   return {
     losses: found.flatMap(({ losses }) => losses),
     watched: found.flatMap(({ watched }) => watched),

@@ -7,7 +7,7 @@
  */
 
 export { findFrameLosses } from "./compare-frames.js";
-export { comparePackets, type PacketComparison } from "./compare-packets.js";
+export { compareConnections, comparePackets, type PacketComparison } from "./compare-packets.js";
 export {
   describeLosses,
   isCertainLoss,

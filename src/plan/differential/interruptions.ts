@@ -1,13 +1,34 @@
-import { groupBy, type Host, type HostId, roleOf, type StagedHost, soleRouteChange } from "#model/index.js";
+import {
+  groupBy,
+  type Host,
+  type HostId,
+  roleOf,
+  type Snapshot,
+  type StagedHost,
+  soleRouteChange,
+} from "#model/index.js";
 import { contains } from "#model/ip/index.js";
-import { type PhaseGuard, type PlanIntent, type PlanOutcome, stageIn } from "#plan/planner/index.js";
-import { allowedStages, type PhaseQuestion } from "#plan/search/index.js";
+import { type PhaseGuard, type PlanIntent, stageIn } from "#plan/planner/index.js";
+import {
+  allowedStages,
+  type HostChange,
+  type Phase,
+  type PhaseQuestion,
+  type Strategy,
+} from "#plan/search/index.js";
 import { buildWorld, type World } from "#simulate/dataplane/index.js";
 import type { WatchedClass } from "./compare-packets.js";
 import type { PacketLoss } from "./packet-class.js";
 import { countHops, listBorders, sendAll, type Walked } from "./send.js";
 
 type PhaseStates = Pick<PhaseQuestion, "hosts" | "segments">;
+
+/** The phases of a plan, as found or as replayed from its file. */
+interface OrderedSteps {
+  readonly change: { readonly before: Snapshot; readonly changes: readonly HostChange[] };
+  readonly phases: readonly Phase[];
+  readonly strategy: Strategy;
+}
 
 /** For one class in one phase. */
 const MAX_STATES = 20_000;
@@ -21,7 +42,7 @@ interface Budget {
 
 /** The classes that work before and after a plan, and are not shown to work in all states between. A stopped node is owed nothing. */
 export function findInterruptions(
-  { change, phases, strategy }: Extract<PlanOutcome, { kind: "proved" }>,
+  { change, phases, strategy }: OrderedSteps,
   watched: readonly WatchedClass[],
   { clusters }: PlanIntent,
   maxHops = MAX_HOPS,

@@ -3,7 +3,7 @@ import { groupBy, grouped, type HostId, hostId } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { MAX_PEERS_IN_USE, type PeerInUse, type PlanFile } from "#plan/file/index.js";
 import { type GateProbe, nameOfCell } from "../program/gates.js";
-import type { ReadyPlan } from "../program/ready-plan.js";
+import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
 import { buildExposure, type Exposure, NEVER } from "./peer-exposure.js";
 
 /** The name of the pre-flight check. Skipping it leaves the peers alone. */
@@ -19,11 +19,11 @@ interface PeerTest {
 }
 
 /**
- * Connects to the peers that the plan lists. One that answered a host before the run must go on answering it. Each cell names hosts that
+ * Connects to the peers in use. One that answered a host before the run must go on answering it. Each cell names hosts that
  * the run cannot have cut off from that peer yet, which tell a failure of the peer from one of the change.
  */
 export function probePeers(ready: ReadyPlan, program: RunProgram): GateProbe | null {
-  const used = listPeersOfRun(ready.plan, program);
+  const used = listPeersOfRun(ready, program);
   if (used.length === 0) return null;
   const exposure = buildExposure(ready);
   const testOf = (peer: PeerInUse): PeerTest => ({ cell: cellOfPeer(peer), since: exposure.ofPath(peer) });
@@ -31,7 +31,9 @@ export function probePeers(ready: ReadyPlan, program: RunProgram): GateProbe | n
   const byPeer = grouped(used, (peer) => cellOfPeer(peer).to).flatMap((same) => {
     const users = same.map(testOf).sort((a, b) => b.since - a.since);
     if (users.every(({ since }) => since === NEVER)) return [];
-    return { users, others: borrow(same).map((host) => testOf({ ...same[0], host })) };
+    // Later commands know the traces of other hosts' probes only for the peers in the plan file.
+    const others = same.every(({ isNew }) => isNew) ? [] : borrow(same);
+    return { users, others: others.map((host) => testOf({ ...same[0], host })) };
   });
   return {
     baseline: byPeer.flatMap(({ users, others }) => [...users, ...others].map(({ cell }) => cell)),
@@ -54,10 +56,13 @@ export function probePeers(ready: ReadyPlan, program: RunProgram): GateProbe | n
   };
 }
 
-/** The plan's peers, without those of hosts that the run does without. */
-export function listPeersOfRun({ peersInUse = [] }: PlanFile, { hosts }: RunProgram): readonly PeerInUse[] {
+/** The peers in use, without those of hosts that the run does without. */
+export function listPeersOfRun(
+  { plan, peers }: Pick<ReadyPlan, "plan" | "peers">,
+  { hosts }: RunProgram,
+): readonly RunPeer[] {
   const senders = new Set<string>(hosts);
-  return peersInUse.filter(({ host }) => senders.has(host));
+  return (peers ?? plan.peersInUse ?? []).filter(({ host }) => senders.has(host));
 }
 
 /** The connection to a peer, with nothing expected. */

@@ -9,6 +9,7 @@ import { consoleNoted } from "./checks/console.js";
 import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
 import { firstHost, newDns } from "./checks/guarded.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
+import { inUse } from "./checks/in-use.js";
 import { keepalived } from "./checks/keepalived.js";
 import { kernelModules } from "./checks/kernel-modules.js";
 import { leftovers } from "./checks/leftovers.js";
@@ -52,6 +53,7 @@ export const CHECKS: readonly PreflightRule[] = [
   newGateway,
   newDns,
   workloads,
+  inUse,
   peers,
   firstHost,
   baseline,

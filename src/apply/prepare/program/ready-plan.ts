@@ -10,6 +10,7 @@ import {
 } from "#model/index.js";
 import {
   listRunSteps,
+  type PeerInUse,
   type PlanFile,
   parsePlanFile,
   type ReadPlan,
@@ -34,7 +35,12 @@ export interface ReadyPlan extends Ways {
   readonly steps: readonly (readonly RunStep[])[];
   /** The network before the first phase, and after each. */
   readonly states: readonly [Snapshot, ...Snapshot[]];
+  /** The peers that the gates connect to, once pre-flight has read the hosts' connections. Until then, they are the plan's. */
+  readonly peers?: readonly RunPeer[];
 }
+
+/** A peer of a run. `isNew`: the plan file does not list it. */
+export type RunPeer = PeerInUse & { readonly isNew?: true };
 
 /**
  * Reads a plan file and proves it again from its text alone. A plan does not run if it is not proved, or needs manual steps in the

@@ -7,7 +7,7 @@ import type {
 } from "#apply/engine/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
-import type { GuardedStep, PeerInUse } from "#plan/file/index.js";
+import type { GuardedStep, LostUse, PeerInUse } from "#plan/file/index.js";
 
 /** The input of the preflight checks. */
 export interface PreflightContext {
@@ -28,6 +28,8 @@ export interface PreflightContext {
   readonly guardedSteps?: readonly GuardedStep[];
   /** Missing: none. */
   readonly peersInUse?: readonly PeerInUse[];
+  /** Missing for a fix, and for a plan without steps. */
+  readonly uses?: RunUses;
   /** Missing: no host reloads its config files. */
   readonly reloads?: RunReloads;
   /** What was found when corosync and Ceph were asked. Missing: nothing. */
@@ -42,6 +44,16 @@ export interface PreflightContext {
   readonly accepted?: readonly string[];
   /** Names that the plan has accepted already. Missing: none. */
   readonly acceptedByPlan?: readonly string[];
+}
+
+/** What a run may harm. */
+export interface RunUses {
+  /** What the plan does to the connections that the hosts have now. */
+  readonly ofConnections: readonly PreflightFinding[];
+  /** What the plan says that it cuts off or takes over. */
+  readonly lost: readonly LostUse[];
+  /** As collected just now. */
+  readonly live: Snapshot;
 }
 
 /** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */

@@ -7,7 +7,7 @@ import { fine, notApplicable, warning } from "./finding.js";
 export const peers: PreflightRule = {
   name: PEERS,
   look: async ({ peersInUse = [], measure }) => {
-    if (peersInUse.length === 0) return [notApplicable("The plan lists no peers in use.")];
+    if (peersInUse.length === 0) return [notApplicable("No host has peers in use.")];
     const readings = await measure(peersInUse.map(cellOfPeer));
     const silent = readings.filter(({ observed }) => observed !== "delivered");
     if (silent.length === 0) return [fine("The peers in use accept connections.")];

@@ -1,0 +1,128 @@
+import { describe, expect, it } from "vitest";
+import { hostId, type Snapshot, type UsedConnection } from "#model/index.js";
+import type { PlanFile } from "#plan/file/index.js";
+import { ip } from "../../../../test/builders/fleet-builder.js";
+import { programWith } from "../../../../test/builders/run-examples.js";
+import { changeBy, hostIn, lanOf, onLan, partOf, readyFrom } from "../../../../test/run/run-parts.js";
+import { probePeers } from "../gate-probes/peer-cells.js";
+import { fitToConnections } from "./fit-to-connections.js";
+
+const A = onLan("10.0.0.2/24", "default via 10.0.0.1");
+const B = onLan("10.0.0.3/24", "default via 10.0.0.1");
+const LAN = lanOf({ a: A, b: B });
+const WITH_DOCKER = lanOf({
+  a: { ...A, links: { ...A.links, docker0: { addresses: ["172.17.0.1/16"] } } },
+  b: B,
+});
+
+const SWALLOW = "route add 10.0.1.0/24 dev e0";
+const NEW_GATEWAY = "route replace default via 10.0.0.254 dev e0";
+
+function connection(client: string, server: string, number = 2049): UsedConnection {
+  const inward = server === "10.0.0.2" ? "in" : "through";
+  const direction = client === "10.0.0.2" ? "out" : inward;
+  return { direction, client: ip(client), server: ip(server), port: { protocol: "tcp", number }, count: 1 };
+}
+
+const NFS = connection("10.0.0.2", "10.0.1.5");
+
+interface Scene {
+  readonly commands?: readonly string[];
+  readonly plan?: Partial<PlanFile>;
+  readonly live?: Snapshot;
+  readonly accepted?: readonly string[];
+}
+
+/** `a` runs the commands and has the connections. */
+function compare(
+  connections: readonly UsedConnection[],
+  { commands = [SWALLOW], plan = {}, live = LAN, accepted = [] }: Scene = {},
+): ReturnType<typeof fitToConnections> {
+  const ready = readyFrom(LAN, plan, [partOf(changeBy(hostIn(LAN, "a"), ...commands))]);
+  const none = { connections: [], listeners: [], unlisted: { public: 0, overLimit: 0 } };
+  const traffic = new Map([
+    [hostId("a"), { ...none, connections }],
+    [hostId("b"), none],
+  ]);
+  return fitToConnections(ready, { live, traffic, accepted });
+}
+
+function outcomes({ findings }: ReturnType<typeof compare>): readonly string[] {
+  return findings.map(({ outcome, waiver = "" }) => `${outcome} ${waiver}`.trim());
+}
+
+describe("A connection that the plan did not know", () => {
+  it.each<[string, UsedConnection, Scene]>([
+    ["its server becomes on-link", NFS, {}],
+    ["its client becomes on-link", connection("10.0.1.5", "10.0.0.2"), {}],
+    ["it is a client of the host's DNS server", connection("10.0.1.5", "10.0.0.2", 53), {}],
+    ["it goes to another router", NFS, { commands: [NEW_GATEWAY] }],
+    [
+      "it is lost only in between",
+      NFS,
+      { commands: [SWALLOW, SWALLOW.replace("add", "del"), "route add 10.9.0.0/24 dev e0"] },
+    ],
+    ["it is of a container that the plan lacks", connection("172.17.0.2", "10.0.1.5"), { live: WITH_DOCKER }],
+  ])("stops the run if %s", (_, used, scene) => {
+    expect(outcomes(compare([used], scene))).toEqual(["failed a-to-10.0.1.5"]);
+  });
+
+  const to = { kind: "prefix", prefix: "10.0.1.0/24" } as const;
+  const invariants = [{ from: { kind: "any" }, to, expect: "free", why: "closed" } as const];
+  const gap = {
+    cause: "vip-moves",
+    hosts: [],
+    addresses: ["10.0.1.5"],
+    phase: 1,
+    seconds: null,
+    message: ".",
+  };
+
+  it.each<[string, UsedConnection, Scene]>([
+    ["it keeps its route", connection("10.0.0.2", "10.0.2.5"), {}],
+    ["an invariant allows the loss", NFS, { plan: { invariants } }],
+    ["the plan declares the end of its server", NFS, { plan: { gaps: [{ ...gap, kind: "interruption" }] } }],
+    ["it is a DNS query of the host", connection("10.0.0.2", "10.0.1.5", 53), {}],
+    [
+      "it leads to a container that the plan lacks",
+      connection("10.0.0.2", "172.17.0.2"),
+      { live: WITH_DOCKER, commands: [NEW_GATEWAY] },
+    ],
+    [
+      "it stays on the LAN, from a container that the plan lacks",
+      connection("172.17.0.2", "10.0.0.9"),
+      { live: WITH_DOCKER, commands: [NEW_GATEWAY] },
+    ],
+  ])("does not stop it if %s", (_, used, scene) => {
+    expect(outcomes(compare([used], scene))).toEqual(["ok"]);
+  });
+});
+
+it("A host whose connections were not read is a warning", () => {
+  const ready = readyFrom(LAN, {}, [partOf(changeBy(hostIn(LAN, "a"), SWALLOW))]);
+  expect(fitToConnections(ready, { live: LAN, traffic: new Map(), accepted: [] }).findings).toMatchObject([
+    { outcome: "warning", detail: expect.stringContaining("`a`, `b`") },
+  ]);
+});
+
+describe("The gates", () => {
+  const plan = { peersInUse: [{ host: "a", address: "10.0.3.5", port: 5432 }] };
+  const connections = [NFS, connection("10.0.0.2", "10.0.2.5")];
+  const program = programWith({ hosts: [hostId("a"), hostId("b")] });
+  const probed = ({ ready }: ReturnType<typeof compare>): readonly string[] =>
+    (probePeers(ready, program)?.baseline ?? []).map(({ from, to }) => `${from} ${to}`);
+
+  it("test new peers from their users alone, and leave out an accepted connection", () => {
+    expect(probed(compare(connections, { plan, accepted: ["a-to-10.0.1.5"] }))).toEqual([
+      "a 10.0.3.5:5432",
+      "b 10.0.3.5:5432",
+      "a 10.0.2.5:2049",
+    ]);
+  });
+
+  it("leave out an accepted peer of the plan, with a warning", () => {
+    const fitted = compare([], { plan, accepted: ["a-to-10.0.3.5"] });
+    expect(probed(fitted)).toEqual([]);
+    expect(outcomes(fitted)).toEqual(["warning a-to-10.0.3.5"]);
+  });
+});

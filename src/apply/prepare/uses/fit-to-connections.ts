@@ -1,0 +1,88 @@
+import { distinctBy, grouped, hostId, type Snapshot } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import { guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
+import { checkConnections, choosePeersInUse, reopenChange } from "#plan/safety/index.js";
+import { nameOfFlow, type Use } from "#plan/uses/index.js";
+import type { PreflightFinding } from "../preflight/checks/check.js";
+import { failed, fine, warning } from "../preflight/checks/finding.js";
+import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
+import { listLiveUses } from "./list-live-uses.js";
+import type { LiveTraffic } from "./read-connections.js";
+
+/** The hosts as pre-flight has read them, and the names that the operator accepts. */
+interface LiveReading {
+  readonly live: Snapshot;
+  readonly traffic: LiveTraffic;
+  readonly accepted: readonly string[];
+}
+
+/** A plan whose gates watch the peers in use now, with the findings for the pre-flight check. */
+interface FittedPlan {
+  readonly ready: ReadyPlan;
+  readonly findings: readonly PreflightFinding[];
+}
+
+const CUT_HINT =
+  "If it is still needed, run `pointsman collect`, then `pointsman plan`, which keeps it or says how to.";
+
+/** Compares a plan with the connections that the hosts have now. Some may have been opened while it waited for approval. */
+export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: LiveReading): FittedPlan {
+  const uses = listLiveUses(ready, live, traffic);
+  const { cut, doubts } = checkConnections(ready, uses);
+  const failures = cut.map(({ from, to, why = "" }) => ({
+    ...failed(`The plan would cut a connection. ${why}.`, CUT_HINT),
+    waiver: nameOf({ host: from, address: to }),
+  }));
+  const peers = joinPeers(ready, uses);
+  const dropped = [...new Set(peers.map(nameOf))].filter(
+    (name) => accepted.includes(name) && !failures.some(({ waiver }) => waiver === name),
+  );
+  const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
+  const findings = [
+    ...failures,
+    ...doubts.map((doubt) => warning(doubt, "")),
+    ...dropped.map((name) => ({
+      ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
+      waiver: name,
+    })),
+    ...(unread.length > 0
+      ? [
+          warning(
+            `The connections of ${fewQuoted(unread)} could not be read, so the plan may cut some of them.`,
+            "",
+          ),
+        ]
+      : []),
+  ];
+  return {
+    ready: { ...ready, peers: peers.filter((peer) => !accepted.includes(nameOf(peer))) },
+    findings:
+      findings.length > 0 ? findings : [fine("The proved phases cut none of the hosts' connections.")],
+  };
+}
+
+function nameOf({ host, address }: Omit<PeerInUse, "port">): string {
+  const ip = parseIp(address);
+  return ip === null ? address : nameOfFlow(hostId(host), ip);
+}
+
+/** The plan's peers come first, because it has promised to test them. */
+function joinPeers(ready: ReadyPlan, uses: readonly Use[]): readonly RunPeer[] {
+  const { plan, ends } = ready;
+  const current = choosePeersInUse({
+    ...ends,
+    uses,
+    fleet: reopenChange(ready).intent,
+    stopsNodes: (plan.strategy ?? "live") !== "live",
+    guarded: guardedStepsOf(plan),
+    gaps: plan.gaps ?? [],
+    down: plan.down ?? [],
+    start: { quorums: { found: plan.quorums ?? [] } },
+  });
+  const all = distinctBy<RunPeer>(
+    [...(plan.peersInUse ?? []), ...current.map((peer) => ({ ...peer, isNew: true }) as const)],
+    ({ host, address, port }) => `${host} ${address} ${port}`,
+  );
+  return grouped(all, ({ host }) => host).flatMap((own) => own.slice(0, MAX_PEERS_IN_USE));
+}

@@ -1,0 +1,57 @@
+import { type Host, mapHosts, type Snapshot, viewOf } from "#model/index.js";
+import { contains, FAMILIES, formatIp, type Ip, type Prefix } from "#model/ip/index.js";
+import type { PlanFile } from "#plan/file/index.js";
+import { reopenChange } from "#plan/safety/index.js";
+import { type FlowEnd, type FlowUse, listUses } from "#plan/uses/index.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
+import type { LiveTraffic } from "./read-connections.js";
+
+const DNS_PORT = 53;
+
+/** The connections that a plan must keep, of those that the hosts have now. */
+export function listLiveUses(
+  ready: Pick<ReadyPlan, "plan" | "ends">,
+  live: Snapshot,
+  traffic: LiveTraffic,
+): readonly FlowUse[] {
+  const { before, after, intent } = reopenChange(ready);
+  const snapshot = mapHosts(before.snapshot, (host) => {
+    const own = traffic.get(host.id);
+    return own === undefined ? host : { ...host, traffic: own };
+  });
+  const givenUp = listGivenUp(ready.plan);
+  const unplanned = new Map(
+    [...live.hosts].map(([id, host]) => [id, listUnplannedNetworks(host, snapshot.hosts.get(id))]),
+  );
+  return listUses({ before: { ...before, snapshot }, after }, intent).flatMap((use) => {
+    if (use.kind !== "flow" || use.evidence.kind !== "connection" || use.host === null) return [];
+    // The plan has judged DNS servers by the settings, which say which ones the change drops. Pre-flight queries them too.
+    if (use.port?.number === DNS_PORT && use.evidence.direction !== "in") return [];
+    const networks = unplanned.get(use.host) ?? [];
+    const isUnplanned = (ip: Ip): boolean => networks.some((network) => contains(network, ip));
+    if (isAt(use.to, (ip) => givenUp.has(formatIp(ip)) || isUnplanned(ip))) return [];
+    // A container is masqueraded, so it takes its host's routes.
+    return isAt(use.from, isUnplanned) ? { ...use, from: { kind: "self" } } : use;
+  });
+}
+
+function isAt(end: FlowEnd, fits: (ip: Ip) => boolean): boolean {
+  return end.kind === "address" && fits(end.ip);
+}
+
+/** The addresses whose end the plan declares as a gap, such as a virtual IP that moves. */
+function listGivenUp({ gaps = [] }: PlanFile): ReadonlySet<string> {
+  return new Set(
+    gaps.flatMap(({ kind, seconds, addresses }) =>
+      kind === "interruption" && seconds === null ? addresses : [],
+    ),
+  );
+}
+
+/** A plan from config files lacks the interfaces of containers and VPNs. It would send their packets by its default route. */
+function listUnplannedNetworks(live: Host, planned: Host | undefined): readonly Prefix[] {
+  const known = new Set(planned?.links.map(({ name }) => name));
+  return FAMILIES.flatMap((family) => viewOf(live, family).routes).flatMap(({ link, destination }) =>
+    link !== null && !known.has(link) && destination.length > 1 ? destination : [],
+  );
+}
