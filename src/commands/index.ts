@@ -82,7 +82,7 @@ export type {
   Network,
   PlaceSource,
 } from "#simulate/boot/index.js";
-export type { PlanResult } from "#verdict/index.js";
+export type { Objection, PlanResult } from "#verdict/index.js";
 export {
   type ChangeEnds,
   changeLive,

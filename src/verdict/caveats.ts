@@ -36,7 +36,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
     change.outcome.kind === "proved" && !change.isGuarded ? findUnwrittenFiles(change) : [],
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
   unknownRules: ({ checked, outcome }) => findUnknownRules(checked.findings).filter(isAbout(outcome)),
-  rules: ({ rules }) => rules.caveats,
+  rules: ({ rules, outcome }) => rules.listCaveats(outcome.kind === "refused"),
   closedPorts: ({ outcome, underNewRules }) =>
     outcome.kind === "unknown" && underNewRules
       ? describeLosses(underNewRules).map((loss) => ({ ...loss, kind: "rules" }))

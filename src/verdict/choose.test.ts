@@ -1,7 +1,5 @@
 import { expect, it } from "vitest";
-import { refused, unproved } from "#plan/planner/index.js";
 import { choose } from "./choose.js";
-import { type Objection, raiseAll, raiseFirst } from "./objection.js";
 
 it.each([
   ["optional", "guarded", "guarded", "guarded"],
@@ -23,30 +21,3 @@ it.each([
     expect(choose({ rest, guarding, mayGuard: true })).toBe(guarded);
   },
 );
-
-const REFUSAL: Objection<object> = { name: "a refusal", leadsTo: "refused", find: () => refused("") };
-const DOUBT: Objection<object> = { name: "a doubt", leadsTo: "unknown", find: () => unproved("") };
-const PLAN = { outcome: { kind: "nothing-to-do" } } as const;
-const WAIVERS = [
-  {},
-  { overridesChecks: true },
-  { isGuarded: true },
-  { overridesChecks: true, isGuarded: true },
-];
-
-it.each<Objection<object> & { readonly outcomes: readonly (string | null)[] }>([
-  { ...REFUSAL, outcomes: ["refused", "refused", "refused", "refused"] },
-  { ...REFUSAL, name: "a check", isCheck: true, outcomes: ["refused", null, "refused", null] },
-  { ...DOUBT, outcomes: ["unknown", "unknown", "unknown", "unknown"] },
-  { ...DOUBT, name: "a guardable doubt", leadsTo: "guardable", outcomes: ["unknown", "unknown", null, null] },
-])("$name stands unless its own option waives it", ({ outcomes, ...row }) => {
-  expect(WAIVERS.map((waivers) => raiseFirst([row], PLAN, waivers)?.kind ?? null)).toEqual(outcomes);
-  expect(WAIVERS.map((waivers) => raiseAll([row], PLAN, waivers).kind)).toEqual(
-    outcomes.map((kind) => kind ?? "nothing-to-do"),
-  );
-});
-
-it("a refusal wins over a doubt, in either order", () => {
-  expect(raiseAll([DOUBT, REFUSAL], PLAN, {}).kind).toBe("refused");
-  expect(raiseAll([REFUSAL, DOUBT], PLAN, {}).kind).toBe("refused");
-});

@@ -9,22 +9,18 @@ import {
   type Obstacle,
   type PlannedWork,
 } from "#plan/guarded/index.js";
-import {
-  leadIn,
-  type PlanOutcome,
-  planIntent,
-  type RefusedOutcome,
-  surveyUnknown,
-} from "#plan/planner/index.js";
+import { leadIn, planIntent, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
 import {
   findBusyboxHosts,
-  findK3sDoubts,
   findNewWireguard,
   findOtherClients,
   findRestarted,
   findTunedHosts,
+  findUnreadK3s,
 } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { listWaived, raise, UNOPPOSED } from "./objection.js";
+import { TO_RULES } from "./objections.js";
 import { hasFile } from "./request.js";
 import { searchChange } from "./search-change.js";
 import type { SearchedChange } from "./stages.js";
@@ -97,10 +93,10 @@ function findProvedPart(whole: SearchedChange): Result<SearchedChange, Guarding>
   if (findNewWireguard(before, after) !== null) return holdMoreHosts(whole, [...after.snapshot.hosts.keys()]);
   const ends = { before: before.snapshot, after: after.snapshot };
   const survey = hasFile(outcome) ? null : surveyUnknown({ ...planIntent(before, after), ...ends, measured });
-  const refusal = survey?.refusal ?? refuseRules(whole);
-  if (refusal !== null) return err({ kind: "refused", part: { ...whole, outcome: refusal } });
-  if (isProved(whole)) return ok(whole);
-  return holdMoreHosts(whole, survey?.hosts ?? []);
+  if (survey?.refusal) return err({ kind: "refused", part: { ...whole, outcome: survey.refusal } });
+  const ruled = raiseToRules(whole);
+  if (ruled.outcome.kind === "refused") return err({ kind: "refused", part: ruled });
+  return isProved(ruled) ? ok(ruled) : holdMoreHosts(ruled, survey?.hosts ?? []);
 }
 
 /** Leaves out more and more hosts until the rest is proved, first those that are known to be unprovable. */
@@ -115,7 +111,8 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
     const rest = whole.request.ports.holdHosts(whole.opened, held);
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
     const before = { ...rest.value.before, quorums: whole.before.quorums };
-    const part = searchChange(whole.request, keepOpen({ ...rest.value, before }, whole.before.opening));
+    const searched = searchChange(whole.request, keepOpen({ ...rest.value, before }, whole.before.opening));
+    const part = { ...searched, objections: [...listWaived(whole), ...searched.objections] };
     if (isProved(part)) return ok(part);
     if (part.outcome.kind === "impossible") return err({ kind: "refused", part });
     if (part.outcome.kind === "refused")
@@ -135,26 +132,22 @@ function blameOrder(refused: RefusedOutcome, held: readonly HostId[], ends: Sear
     return { ...refused, why };
   }
   const why = `This change needs two runs. The end of the DHCP lease on ${fewQuoted(leaving)} is a guarded step, which would run last, but the rest needs a static address there. First apply only \`{ hosts: [${leaving.join(", ")}], dhcp: false }\`, which keeps the present address. Then plan the rest.`;
-  return { kind: "refused", why, findings: [], broken: [] };
+  return { kind: "refused", name: "two-runs", why, findings: [], broken: [] };
 }
 
 /** New rules are judged on the target, whether or not there is a proved way to it. */
-function refuseRules({ request, before, after }: SearchedChange): PlanOutcome | null {
-  const { outcome } = evaluateRules({
-    ...{
-      before,
-      after,
-      outcome: { kind: "nothing-to-do" },
-      overridesChecks: request.overridesChecks === true,
-    },
-    ...{ isGuarded: true, hasPlan: () => false },
-  });
-  return outcome.kind === "refused" ? outcome : null;
+function raiseToRules(whole: SearchedChange): SearchedChange {
+  const { request } = whole;
+  const [before, after] = [request.ports.place(whole.before), request.ports.place(whole.after)];
+  const unordered = { ...UNOPPOSED, objections: whole.objections };
+  const rules = evaluateRules({ ...unordered, before, after, isGuarded: true, hasPlan: () => false });
+  const { outcome, objections } = raise(TO_RULES, { ...unordered, rules }, request);
+  return { ...whole, objections, ...(outcome.kind === "refused" && { outcome }) };
 }
 
 function isProved(change: SearchedChange): boolean {
   return (
-    hasFile(findK3sDoubts(change.outcome, change.given, true) ?? change.outcome) &&
+    hasFile(findUnreadK3s(change.outcome, change.given) ?? change.outcome) &&
     findMisledHosts(change).length === 0
   );
 }

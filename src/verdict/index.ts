@@ -4,12 +4,13 @@
  *
  * For: the order in which objections are raised, and the split into a proved part and guarded steps.
  * Not for: finding the objections (`plan`, `edit`), opening files or wording the verdict.
- * Law: a refusal is final, and `--guarded` never passes one.
+ * Law: a refusal is final, and `--guarded` never passes one. Only `objection.ts` waives, and the plan lists what it has waived.
  */
 
 export { acceptFlows } from "./accept-flows.js";
 export { decide } from "./decide.js";
 export { findMissedFiles } from "./loose-files.js";
+export type { Objection } from "./objection.js";
 export {
   hasFile,
   type PlanResult,

@@ -1,24 +1,58 @@
 import type { HostId } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { findLooseFiles, placeLooseFiles } from "#plan/guarded/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { findLooseFiles, type GuardedChange, placeLooseFiles } from "#plan/guarded/index.js";
+import { about, type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { listWaived, type Objected, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
 import type { VerdictOptions } from "./request.js";
 
-/** Which files without a known tool stop a plan. One that only one side has may just be ignored by git, or left out of a copy. */
-export function countedFiles({ overridesChecks, guarded }: VerdictOptions): "none" | "edited" | "all" {
-  if (overridesChecks === true) return "none";
-  return guarded === true ? "all" : "edited";
+/** The changed files of hosts that only a guarded step could write, and the objections to a plan without them. */
+interface LooseFiles extends Pick<Objected, "objections"> {
+  /** Without those that are waived. */
+  readonly loose: GuardedChange["loose"];
 }
 
-/** The paths of the changed files that only a guarded step could write, for each host that is down or left out and has some. */
+/** The kind of the objection to such a file. */
+export const UNMODELLED_FILE = "unmodelled-file";
+
+const TO_FILES: readonly ObjectionRow<Record<"known" | "others", readonly string[]>>[] = [
+  { name: UNMODELLED_FILE, leadsTo: "guardable", find: ({ known }) => known.map(doubtFile) },
+  { name: UNMODELLED_FILE, leadsTo: "guardable", isCheck: true, find: ({ others }) => others.map(doubtFile) },
+];
+
+/**
+ * A file without a known tool can be waived, and the plan then leaves it out. One that only one side has may just be ignored by git, or
+ * left out of a copy, so it counts only if guarding is asked for.
+ */
+export function weighLooseFiles(request: VerdictOptions, ends: NetworkEnds): LooseFiles {
+  const all = findLooseFiles(ends, request.guarded === true ? "all" : "edited");
+  if (all.size === 0) return { loose: all, objections: [] };
+  const known = [...placeLooseFiles(ends, "none").keys()];
+  const paths = new Set([...all.values()].flat().map(({ path }) => path));
+  const others = [...paths].filter((path) => !known.includes(path));
+  const { objections } = raise(TO_FILES, { known, others, ...UNOPPOSED }, request);
+  const waived = new Set(listWaived({ objections }).map(({ name }) => name));
+  const kept = [...all]
+    .map(
+      ([host, files]) =>
+        [host, files.filter(({ path }) => !waived.has(`${UNMODELLED_FILE}:${path}`))] as const,
+    )
+    .filter(([, files]) => files.length > 0);
+  return { loose: new Map(kept), objections };
+}
+
+function doubtFile(path: string): UnknownOutcome {
+  return about([path], unproved(`The changes to \`${path}\` are not modelled.`));
+}
+
+/** The paths of those files, for each host that is down or left out and has some. */
 export function findMissedFiles(
   request: VerdictOptions,
   { down }: Network,
 ): ReadonlyMap<HostId, readonly string[]> {
   if (down === undefined) return new Map();
-  const missed = [...findLooseFiles(down.whole, countedFiles(request))].filter(([host]) =>
+  const missed = [...weighLooseFiles(request, down.whole).loose].filter(([host]) =>
     down.hosts.includes(host),
   );
   return new Map(missed.map(([host, files]) => [host, files.map(({ path }) => path)]));

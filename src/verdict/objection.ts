@@ -1,47 +1,159 @@
-import type { PlanOutcome, RefusedOutcome, UnknownOutcome } from "#plan/planner/index.js";
+import { grouped } from "#model/index.js";
+import type { AdverseOutcome, PlanOutcome, RefusedOutcome, UnknownOutcome } from "#plan/planner/index.js";
+import { invariantOfName } from "#plan/uses/index.js";
 
-/** One reason against a change. `guardable` makes the verdict unknown, unless guarded steps follow the proved part. */
-export type Objection<Change> = {
+/** One reason against a change. */
+export interface Objection {
+  /** Its kind and subject, as in `vip-taken:proxy`, or the name of a flow. */
   readonly name: string;
-  /** The option `overridesChecks` skips it. */
+  /** `guardable` makes the verdict unknown, unless guarded steps follow the proved part. */
+  readonly leadsTo: "refused" | "unknown" | "guardable";
+  readonly why: string;
+  /** `--accept` takes its name. */
+  readonly isWaivable: boolean;
+  /** The option that has waived it; missing if it stands. */
+  readonly waivedBy?: "accept" | "override-check";
+  /** The name of the row that has raised it, or the kind of the planner's own. */
+  readonly row: string;
+}
+
+/** One kind of objection, and how to find it. A row that needs a proved order finds nothing without one. */
+export type ObjectionRow<Change> = {
+  readonly name: string;
+  /** It can be waived: `--override-check` does so for all such rows. */
   readonly isCheck?: true;
 } & (
-  | { readonly leadsTo: "refused"; readonly find: (change: Change) => RefusedOutcome | null }
-  | { readonly leadsTo: "unknown" | "guardable"; readonly find: (change: Change) => UnknownOutcome | null }
+  | { readonly leadsTo: "refused"; readonly find: (change: Change) => Found<AdverseOutcome> }
+  | { readonly leadsTo: "unknown" | "guardable"; readonly find: (change: Change) => Found<UnknownOutcome> }
 );
 
-/** What lets a change pass some objections. */
-interface Waivers {
+type Found<Outcome> = readonly Outcome[] | Outcome | null | undefined;
+
+/** An outcome, with the objections that were raised on the way to it. */
+export interface Objected {
+  readonly outcome: PlanOutcome;
+  readonly objections: readonly Objection[];
+}
+
+/** Where a change starts: nothing speaks against it. */
+export const UNOPPOSED: Objected = { outcome: { kind: "nothing-to-do" }, objections: [] };
+
+/** What the operator has waived. */
+export interface WaiverOptions {
+  /** Waive all objections that can be waived by name, except for the loss of traffic in use. The plan lists them. */
   readonly overridesChecks?: boolean;
-  readonly isGuarded?: boolean;
+  /** The names of the objections, uses and flows to waive for this plan, as `objections` or `lostUses` has them. */
+  readonly accepted?: readonly string[];
 }
 
-/** The outcome of the first objection that a change meets, or null. */
-export function raiseFirst<Change>(
-  table: readonly Objection<Change>[],
-  change: Change,
-  waivers: Waivers,
-): PlanOutcome | null {
-  for (const { find } of table.filter((row) => !isWaived(row, waivers))) {
-    const outcome = find(change);
-    if (outcome !== null) return outcome;
+/** An objection with the part of the outcome that it stands for. */
+interface Raised {
+  readonly objection: Objection;
+  readonly outcome: AdverseOutcome;
+}
+
+/**
+ * Evaluates every row, and then applies the waivers. An earlier refusal is final. Otherwise the first refusal that stands is the outcome,
+ * or else the first doubt.
+ */
+export function raise<Change>(
+  table: readonly ObjectionRow<Change>[],
+  change: Change & Objected,
+  options: WaiverOptions,
+): Objected {
+  const raised = table.flatMap((row) =>
+    numberNamesakes([row.find(change) ?? []].flat().flatMap((outcome) => split(row, outcome))).map(
+      ({ objection, outcome }) => ({ objection: waive(objection, row, options), outcome }),
+    ),
+  );
+  const objections = [...change.objections, ...raised.map(({ objection }) => objection)];
+  const standing = raised.filter(({ objection }) => objection.waivedBy === undefined);
+  const first = standing.find(({ outcome }) => outcome.kind === "refused") ?? standing[0];
+  if (first === undefined || change.outcome.kind === "refused")
+    return { outcome: change.outcome, objections };
+  const { row } = first.objection;
+  const findings = standing.flatMap(({ objection, outcome }) =>
+    objection.row === row ? findingsOf(outcome) : [],
+  );
+  const outcome = { ...first.outcome, name: row };
+  return { outcome: outcome.kind === "refused" ? { ...outcome, findings } : outcome, objections };
+}
+
+/** The name of a flow works as an invariant. If the flow is still an objection, something else requires it. */
+function waive(objection: Objection, { isCheck }: ObjectionRow<never>, options: WaiverOptions): Objection {
+  const { name } = objection;
+  if (isCheck !== true) return objection;
+  if (options.accepted?.includes(name) && invariantOfName(name) === null)
+    return { ...objection, waivedBy: "accept" };
+  return options.overridesChecks === true ? { ...objection, waivedBy: "override-check" } : objection;
+}
+
+function findingsOf(outcome: AdverseOutcome): RefusedOutcome["findings"] {
+  return outcome.kind === "refused" ? outcome.findings : [];
+}
+
+/** One objection for each finding, each flow in use, or each subject. */
+function split(row: Omit<ObjectionRow<never>, "find">, outcome: AdverseOutcome): readonly Raised[] {
+  const isRefusal = outcome.kind === "refused";
+  const leadsTo = row.leadsTo === "guardable" ? row.leadsTo : outcome.kind;
+  const whole = { leadsTo, why: outcome.why, isWaivable: row.isCheck === true, row: row.name };
+  if (isRefusal && row.isCheck && outcome.findings.length > 0)
+    return outcome.findings.map((finding) => {
+      const { rule, host, message } = finding;
+      const objection = { ...whole, name: host === null ? rule : `${rule}:${host}`, why: message };
+      return { objection, outcome: { ...outcome, findings: [finding] } };
+    });
+  const inUse = isRefusal ? outcome.broken.filter(({ waiver }) => waiver !== undefined) : [];
+  if (inUse.length > 0)
+    return inUse.map(({ waiver = "", why }) => ({
+      objection: { ...whole, name: waiver, why: `${why}.`, isWaivable: true },
+      outcome,
+    }));
+  const names = outcome.subjects?.map((subject) => `${row.name}:${subject}`) ?? [row.name];
+  return names.map((name) => ({ objection: { ...whole, name }, outcome }));
+}
+
+/** None of them keeps the plain name, which the operator may have accepted while there was only one. */
+function numberNamesakes(raised: readonly Raised[]): readonly Raised[] {
+  const numbers = new Map(
+    grouped(raised, ({ objection }) => objection.name)
+      .filter(({ length }) => length > 1)
+      .flatMap((same) => same.map((each, index) => [each, index + 1] as const)),
+  );
+  return raised.map((each) => {
+    const { objection } = each;
+    return numbers.has(each)
+      ? { ...each, objection: { ...objection, name: `${objection.name}:${numbers.get(each)}` } }
+      : each;
+  });
+}
+
+/** The objections that the operator has waived. */
+export function listWaived({ objections }: Pick<Objected, "objections">): readonly Objection[] {
+  return objections.filter(({ waivedBy }) => waivedBy !== undefined);
+}
+
+/** The objections that the outcome of a search stands for. None if a table has raised it. */
+export function listOwnObjections({ outcome, objections }: Objected): readonly Objection[] {
+  if (outcome.kind === "impossible" || outcome.kind === "gave-up") {
+    const { name, leadsTo, why } = NO_ORDER[outcome.kind];
+    return [{ name, leadsTo, why, isWaivable: false, row: name }];
   }
-  return null;
+  if (outcome.kind !== "refused" && outcome.kind !== "unknown") return [];
+  const { kind: leadsTo, name = leadsTo === "refused" ? "broken-flows" : "no-proof" } = outcome;
+  if (objections.some(({ row, waivedBy }) => row === name && waivedBy === undefined)) return [];
+  return split({ name, leadsTo }, outcome).map(({ objection }) => objection);
 }
 
-/** The outcome after all objections. Each sees what those before it have left, and a refusal is final. */
-export function raiseAll<Change extends { readonly outcome: PlanOutcome }>(
-  table: readonly Objection<Change>[],
-  change: Change,
-  waivers: Waivers,
-): PlanOutcome {
-  let { outcome } = change;
-  for (const row of table)
-    if (outcome.kind !== "refused" && !isWaived(row, waivers))
-      outcome = row.find({ ...change, outcome }) ?? outcome;
-  return outcome;
-}
-
-function isWaived({ isCheck, leadsTo }: Objection<never>, { overridesChecks, isGuarded }: Waivers): boolean {
-  return (isCheck === true && overridesChecks === true) || (leadsTo === "guardable" && isGuarded === true);
-}
+const NO_ORDER = {
+  impossible: {
+    name: "no-safe-order",
+    leadsTo: "refused",
+    why: "Every order of the commands breaks traffic, even with the temporary settings that were tried.",
+  },
+  "gave-up": {
+    name: "search-limit",
+    leadsTo: "unknown",
+    why: "The search reached its limit without finding a safe order. One may still exist.",
+  },
+} as const;

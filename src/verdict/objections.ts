@@ -1,69 +1,84 @@
 import { causesFirst } from "#checks/index.js";
-import { refuseHarm } from "#edit/harm/index.js";
+import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
 import { stopAtSources } from "#edit/owners/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
-import { findSilencedPool, findStrandedService } from "#plan/guarded/index.js";
-import { type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
+import {
+  type NetworkEnds,
+  type RefusedOutcome,
+  refused,
+  type UnknownOutcome,
+  unproved,
+} from "#plan/planner/index.js";
 import {
   describeShrunkTunnel,
   describeSplitNodes,
   findBootRace,
+  findClosedNodePorts,
+  findEndedForwarding,
   findEndedLeases,
+  findFixedNetworks,
   findK3sDoubts,
-  findK3sRefusal,
   findLostPodNetwork,
   findNewWireguard,
   findRewiredSwitch,
+  findStaleAddresses,
   findUnknownMac,
   findUnlistedGuests,
   findUnmodelledBackend,
+  findUnreadK3s,
   isOpen,
   refuseForDownHosts,
   refuseOwnedRoutes,
   refuseUnownedHops,
   stopAtLines,
 } from "#plan/review/index.js";
-import { withTriedAdvice } from "#plan/safety/index.js";
 import { findMissedFiles } from "./loose-files.js";
-import type { Objection } from "./objection.js";
+import type { ObjectionRow } from "./objection.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange } from "./stages.js";
 
-/** Objections to the two states, before any order is searched. The first one decides. */
-export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
+/** The errors that the checks find in the target, and not in the start. */
+export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {
+  name: "new-errors",
+  leadsTo: "refused",
+  isCheck: true,
+  find: findNewErrors,
+};
+
+/** Objections to what the target does to the pods of a running cluster. */
+export const TO_PODS: readonly ObjectionRow<NetworkEnds>[] = [
+  {
+    name: "lost-pod-network",
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ before, after }) => findLostPodNetwork(before, after),
+  },
+  {
+    name: "ended-forwarding",
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ before, after }) => findEndedForwarding(before, after),
+  },
+];
+
+/** Objections to the two states. While one of them stands, no order is searched. */
+export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   {
     name: "down-hosts",
     leadsTo: "refused",
     find: ({ request, before, after }) =>
       refuseForDownHosts(before, after, [...findMissedFiles(request, before).keys()]),
   },
-  { name: "new-errors", leadsTo: "refused", isCheck: true, find: findNewErrors },
+  NEW_ERRORS,
+  ...TO_PODS,
+  { name: "k3s-fixed-network", leadsTo: "refused", isCheck: true, find: findFixedNetworks },
+  { name: "k3s-stale-address", leadsTo: "refused", isCheck: true, find: findStaleAddresses },
+  { name: "k3s-node-ports", leadsTo: "refused", isCheck: true, find: findClosedNodePorts },
+  { name: "stranded-service", leadsTo: "refused", isCheck: true, find: findStrandedServices },
+  { name: "silenced-pool", leadsTo: "refused", isCheck: true, find: findSilencedPools },
   {
-    name: "lost-pod-network",
-    leadsTo: "refused",
-    isCheck: true,
-    find: ({ before, after }) => refuseIf(findLostPodNetwork(before, after)),
-  },
-  {
-    name: "k3s-cannot-run",
-    leadsTo: "refused",
-    isCheck: true,
-    find: (ends) => refuseIf(findK3sRefusal(ends)),
-  },
-  {
-    name: "stranded-service",
-    leadsTo: "refused",
-    isCheck: true,
-    find: (ends) => refuseIf(findStrandedService(ends)),
-  },
-  {
-    name: "silenced-pool",
-    leadsTo: "refused",
-    isCheck: true,
-    find: (ends) => refuseIf(findSilencedPool(ends)),
-  },
-  {
-    name: "harmed-programs",
+    name: HARMED_PROGRAMS,
     leadsTo: "refused",
     isCheck: true,
     find: (ends) => refuseHarm(ends, ends.request.ports.openScans),
@@ -72,7 +87,9 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
   {
     name: "other-backend",
     leadsTo: "refused",
-    find: ({ before, after }) => refuseIf(findUnmodelledBackend(before, after)),
+    // The row above is the one case of this that can be guarded.
+    find: ({ before, after }) =>
+      findNewWireguard(before, after) === null ? refuseIf(findUnmodelledBackend(before, after)) : null,
   },
   {
     name: "unlisted-guests",
@@ -83,7 +100,7 @@ export const TO_TARGET: readonly Objection<CheckedEnds>[] = [
 ];
 
 /** Objections to what the search has found. */
-export const TO_ORDER: readonly Objection<OrderedChange>[] = [
+export const TO_ORDER: readonly ObjectionRow<OrderedChange>[] = [
   {
     name: "unowned-hops",
     leadsTo: "refused",
@@ -111,37 +128,43 @@ export const TO_ORDER: readonly Objection<OrderedChange>[] = [
   },
 ];
 
+/** Objections to what the firewall rules do, now or once they are loaded. */
+export const TO_RULES: readonly ObjectionRow<Pick<ReviewedChange, "rules">>[] = [
+  {
+    name: "emptied-firewalld",
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ rules }) => rules.emptiedFirewalld,
+  },
+  { name: "closed-port", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.closedPorts },
+  { name: "silenced-vrrp", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.silencedVrrp },
+  { name: "dropped-flows", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.droppedFlows },
+  { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.lostSsh },
+];
+
 /** Objections to what the proved steps leave undone. */
-export const TO_REST: readonly Objection<ReviewedChange>[] = [
+export const TO_REST: readonly ObjectionRow<ReviewedChange>[] = [
   {
     name: "ended-leases",
     leadsTo: "guardable",
     find: ({ outcome, given }) => findEndedLeases(outcome, given),
   },
+  { name: "k3s-unread", leadsTo: "guardable", find: ({ outcome, given }) => findUnreadK3s(outcome, given) },
   {
     name: "k3s-settings",
     leadsTo: "guardable",
-    find: ({ outcome, given, request }) => findK3sDoubts(outcome, given, request.overridesChecks === true),
+    isCheck: true,
+    find: ({ outcome, given }) => findK3sDoubts(outcome, given),
   },
   { name: "only-settings", leadsTo: "guardable", find: findOnlySettings },
-  {
-    name: "harmful-rules",
-    leadsTo: "refused",
-    find: ({ outcome, rules }) =>
-      hasFile(outcome) && rules.outcome.kind === "refused" ? rules.outcome : null,
-  },
+  ...TO_RULES,
   {
     name: "rules-cut-traffic",
     leadsTo: "refused",
     isCheck: true,
     find: ({ underNewRules }) => underNewRules && refuseLosses(underNewRules.losses),
   },
-  {
-    name: "changed-rules",
-    leadsTo: "guardable",
-    find: ({ outcome, rules }) =>
-      hasFile(outcome) && rules.outcome.kind === "unknown" ? rules.outcome : null,
-  },
+  { name: "changed-rules", leadsTo: "guardable", find: ({ rules }) => rules.unloaded },
   {
     name: "unmodelled-lines",
     leadsTo: "guardable",
@@ -163,22 +186,10 @@ function doubtIf(why: string | null): UnknownOutcome | null {
   return why === null ? null : unproved(why);
 }
 
-function findNewErrors({
-  request,
-  checked: { newErrors },
-  before,
-  after,
-}: CheckedEnds): RefusedOutcome | null {
+function findNewErrors({ checked: { newErrors }, before, after }: CheckedEnds): RefusedOutcome | null {
   if (newErrors.length === 0) return null;
   const why = `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}${describeSplitNodes(newErrors, after)}`;
-  return {
-    ...refused(why),
-    findings: withTriedAdvice(causesFirst(newErrors), {
-      now: before,
-      target: after,
-      openScans: request.ports.openScans,
-    }),
-  };
+  return { ...refused(why), findings: causesFirst(newErrors) };
 }
 
 function findWireguardBackend({ before, after }: CheckedEnds): UnknownOutcome | null {

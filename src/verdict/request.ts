@@ -6,17 +6,14 @@ import type { BadState, NetworkEnds, PlanOutcome } from "#plan/planner/index.js"
 import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import type { Objection, WaiverOptions } from "./objection.js";
 
 /** How disruptive and how uncertain a plan may be. */
-export interface VerdictOptions {
+export interface VerdictOptions extends WaiverOptions {
   /** `auto`, the default, picks the least disruptive strategy that can be proved. */
   readonly strategy?: Strategy | "auto";
   /** The kinds of temporary settings allowed if no order is safe. Defaults to all. */
   readonly helpers?: readonly TemporaryKind[];
-  /** Plan although the checks refuse the target; the findings stay in the result. */
-  readonly overridesChecks?: boolean;
-  /** The names of the objections, uses and flows to waive for this plan, as a refusal or `lostUses` has them. */
-  readonly accepted?: readonly string[];
   /** Guard what cannot be proved, instead of answering `unknown`. Never overrides a refusal. */
   readonly guarded?: boolean;
   /** An optional callback that receives the search's progress as short, human-readable text. */
@@ -35,6 +32,8 @@ export interface VerdictPorts {
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */
   readonly place: (network: Network) => Network;
+  /** The same for a sentence that may name the fleet file or the change file. */
+  readonly reword: (text: string) => string;
   /** The plan file of a result; null if there is no plan. */
   readonly store: (result: Omit<PlanResult, "file">, parts: StoredParts) => PlanFile | null;
 }
@@ -47,6 +46,8 @@ export interface VerdictRequest extends VerdictOptions {
 /** A plan or the reason why there is none, with everything found during planning. */
 export interface PlanResult {
   readonly outcome: PlanOutcome;
+  /** All that were raised, also those that are waived. If there is a plan, only those. */
+  readonly objections: readonly Objection[];
   /** For `unknown` and `gave-up`: whether the choice `guarded` would give a plan. */
   readonly isGuardable?: boolean;
   /** For `unknown`: the programs without which the firewalls of hosts were not read. */

@@ -16,7 +16,7 @@ import {
 } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { listCaveats, listPhaseCaveats } from "./caveats.js";
-import { raiseAll } from "./objection.js";
+import { raise } from "./objection.js";
 import { TO_REST } from "./objections.js";
 import type { PlanResult } from "./request.js";
 import { findOrder, hasPlan } from "./search-change.js";
@@ -26,8 +26,9 @@ import type { ReviewedChange, SearchedChange } from "./stages.js";
 export function reviewChange(change: SearchedChange, isGuarded = false): Omit<PlanResult, "file"> {
   const { request, checked, before, after, lines } = change;
   const reviewed = findRest(change, isGuarded);
-  const raised = raiseAll(TO_REST, reviewed, { ...request, isGuarded });
-  const caveats = listCaveats({ ...reviewed, outcome: raised });
+  const table = TO_REST.filter(({ leadsTo }) => !isGuarded || leadsTo !== "guardable");
+  const { outcome: raised, objections } = raise(table, reviewed, request);
+  const caveats = listCaveats({ ...reviewed, outcome: raised, objections });
   const isInPart = before.down !== undefined || listNotCovered({ caveats }).length > 0;
   const outcome = isInPart && !isGuarded ? putOneHostFirst(raised, planIntent(before, after)) : raised;
   const hops = findUnownedHops(outcome, checked);
@@ -40,6 +41,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
       outcome.kind === "refused"
         ? { ...outcome, findings: [...outcome.findings, ...hops], broken: freeing?.flows ?? outcome.broken }
         : outcome,
+    objections,
     checked,
     before,
     after,
@@ -62,7 +64,6 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
     outcome,
     isGuarded,
     hasLosses: (change.underNewRules?.losses.length ?? 0) > 0,
-    overridesChecks: request.overridesChecks === true,
     hasPlan: (start, end) => hasPlan({ request, measured, uses, before: start, after: end }),
   });
   return { ...change, isGuarded, placed, differences, rules };

@@ -8,15 +8,15 @@ import {
   planIntent,
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
-import { findSafeOrder, type SafeOrder, weighPackets } from "#plan/safety/index.js";
+import { findSafeOrder, type SafeOrder, weighPackets, withTriedAdvice } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
 import { forgetLeaving, noteMoves, shareNics } from "#simulate/boot/index.js";
-import { raiseAll, raiseFirst } from "./objection.js";
-import { TO_ORDER, TO_TARGET } from "./objections.js";
-import type { VerdictRequest } from "./request.js";
-import type { OrderedChange, SearchedChange } from "./stages.js";
+import { listWaived, type Objected, raise, UNOPPOSED } from "./objection.js";
+import { NEW_ERRORS, TO_ORDER, TO_TARGET } from "./objections.js";
+import { hasFile, type VerdictRequest } from "./request.js";
+import type { CheckedEnds, OrderedChange, SearchedChange } from "./stages.js";
 
-type Search = Omit<OrderedChange, "checked" | "outcome" | "packets">;
+type Search = Omit<OrderedChange, "checked" | "outcome" | "objections" | "packets">;
 
 /** Checks the target, and searches for a proved way to it. */
 export function searchChange(request: VerdictRequest, opened: NetworkEnds): SearchedChange {
@@ -26,15 +26,18 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
   const { place, openScans } = request.ports;
   const uses = listUses({ before: place(before), after }, planIntent(before, after), openScans(before));
   const search = { request, before, after, checked, uses, measured: findMeasuredFlows(before) };
-  const objection = raiseFirst(TO_TARGET, { ...given, request, checked }, request);
-  const found =
-    objection === null ? findOrder(search) : weighPackets(objection, search, planIntent(before, after), uses);
+  const target = raiseToTarget({ ...given, request, checked });
+  const isSearched = hasFile(target.outcome);
+  const found = isSearched
+    ? findOrder(search)
+    : weighPackets(target.outcome, search, planIntent(before, after), uses);
   const ordered = {
     ...search,
     ...found,
-    outcome: objection === null ? nameDownMembers(found.outcome, before) : found.outcome,
+    outcome: isSearched ? nameDownMembers(found.outcome, before) : found.outcome,
+    objections: target.objections,
   };
-  const outcome = raiseAll(TO_ORDER, ordered, request);
+  const { outcome, objections } = raise(TO_ORDER, ordered, request);
   const loaded = outcome.kind === "refused" ? null : loadChangedRules({ before, after });
   const underNewRules = loaded && withoutDoubts(comparePackets(loaded, planIntent(before, after), uses));
   return {
@@ -42,16 +45,33 @@ export function searchChange(request: VerdictRequest, opened: NetworkEnds): Sear
     opened,
     given,
     outcome,
+    objections,
     underNewRules,
     lines: accountForLines(before, after, outcome),
   };
 }
 
+function raiseToTarget(ends: CheckedEnds): Objected {
+  const { request, before, after } = ends;
+  const raised = raise(TO_TARGET, { ...ends, ...UNOPPOSED }, request);
+  const { outcome, objections } = raised;
+  if (outcome.kind === "refused") {
+    // Testing a fix takes a plan of its own, so that waits until it is known which findings stand.
+    const { openScans } = request.ports;
+    const findings = withTriedAdvice(outcome.findings, { now: before, target: after, openScans });
+    return { outcome: { ...outcome, findings }, objections };
+  }
+  if (listWaived(raised).length === 0) return raised;
+  // What is waived goes into the plan's digest, so its words must not have the checkout's path.
+  const placed = { before: request.ports.place(before), after: request.ports.place(after) };
+  return raise(TO_TARGET, { ...ends, ...placed, ...UNOPPOSED }, request);
+}
+
 /** Whether another change passes the checks and has a proved plan. */
 export function hasPlan(search: Search): boolean {
-  const isAllowed =
-    search.request.overridesChecks || checkChange(search.before, search.after).newErrors.length === 0;
-  return isAllowed && findOrder(search).outcome.kind === "proved";
+  const checked = checkChange(search.before, search.after);
+  const { outcome } = raise([NEW_ERRORS], { ...search, checked, ...UNOPPOSED }, search.request);
+  return hasFile(outcome) && findOrder(search).outcome.kind === "proved";
 }
 
 /** Searches as the request says, without checking the target. */

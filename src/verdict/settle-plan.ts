@@ -1,56 +1,84 @@
+import type { Finding } from "#checks/index.js";
 import { type GuardedStep, withCaveats } from "#plan/file/index.js";
-import { type NetworkEnds, refused } from "#plan/planner/index.js";
+import { type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findQuorumNeed, listWholeVoters, reviewQuorums, reviewReloads } from "#plan/review/index.js";
 import { statesOf } from "#plan/search/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { type ObjectionRow, raise } from "./objection.js";
 import { hasFile, type PlanResult, type VerdictOptions } from "./request.js";
 
-/** The search sees only the servers that run. This refuses a finished plan if etcd cannot spare those that are down. */
-export function settleDownHosts(
-  result: Omit<PlanResult, "file">,
+type Unstored = Omit<PlanResult, "file">;
+
+/** A plan whose steps are all known. */
+interface FinishedPlan extends Unstored {
+  readonly guarded: readonly GuardedStep[];
+  /** null without corosync and Ceph. */
+  readonly quorums: ReturnType<typeof reviewQuorums> | null;
+}
+
+/** Objections to the steps of a finished plan. */
+const TO_STEPS: readonly ObjectionRow<FinishedPlan>[] = [
+  { name: "down-hosts", leadsTo: "refused", find: findNeededServers },
+  {
+    name: "lost-quorum",
+    leadsTo: "refused",
+    find: ({ quorums }) => (quorums?.ok === false ? refused(quorums.error) : null),
+  },
+];
+
+/** Adds what a finished plan means for etcd, corosync and Ceph, which may refuse it. `target` includes the guarded steps. */
+export function settleQuorums(
+  result: Unstored,
   guarded: readonly GuardedStep[] = [],
-): Omit<PlanResult, "file"> {
-  const { outcome, before } = result;
-  if (before.down === undefined || !hasFile(outcome)) return result;
+  target = result.after,
+): Unstored {
+  const { before, caveats } = result;
+  if (!hasFile(result.outcome)) return result;
+  const quorums = reviewSteps(result, guarded, target);
+  const raised = raise(TO_STEPS, { ...result, guarded, quorums }, {});
+  if (!hasFile(raised.outcome)) return { ...result, ...raised, caveats: [] };
+  if (before.quorums === undefined || !quorums?.ok) return result;
+  return {
+    ...result,
+    before: { ...before, quorums: { ...before.quorums, found: quorums.value.quorums } },
+    caveats: [...quorums.value.caveats, ...caveats],
+  };
+}
+
+function reviewSteps(
+  { outcome, before }: Unstored,
+  guarded: readonly GuardedStep[],
+  target: Network,
+): FinishedPlan["quorums"] {
+  if (before.quorums === undefined) return null;
+  const { change, phases } =
+    outcome.kind === "proved" ? outcome : { change: { before: before.snapshot, changes: [] }, phases: [] };
+  const changes = new Map(change.changes.map((each) => [each.host, each]));
+  const starts = statesOf(change.before, phases, changes).slice(0, -1);
+  return reviewQuorums(before.quorums, { ...change, after: target.snapshot, guarded, starts });
+}
+
+/** The search sees only the servers that run, and etcd may not be able to spare those that are down. */
+function findNeededServers({ outcome, before, guarded }: FinishedPlan): RefusedOutcome | null {
+  if (before.down === undefined) return null;
   const isProved = outcome.kind === "proved";
   const why = findQuorumNeed(before.down.hosts, listWholeVoters(before.down), {
     strategy: isProved ? outcome.strategy : "live",
     changes: isProved ? outcome.change.changes : [],
     guarded,
   });
-  return why === null ? result : { ...result, caveats: [], outcome: refused(why) };
-}
-
-/** Adds what a finished plan means for corosync and Ceph, which may refuse it. `target` includes the guarded steps. */
-export function settleQuorums(
-  result: Omit<PlanResult, "file">,
-  guarded: readonly GuardedStep[] = [],
-  target = result.after,
-): Omit<PlanResult, "file"> {
-  const { outcome, before } = result;
-  if (before.quorums === undefined || !hasFile(outcome)) return result;
-  const { change, phases } =
-    outcome.kind === "proved" ? outcome : { change: { before: before.snapshot, changes: [] }, phases: [] };
-  const starts = statesOf(
-    change.before,
-    phases,
-    new Map(change.changes.map((each) => [each.host, each])),
-  ).slice(0, -1);
-  const review = reviewQuorums(before.quorums, { ...change, after: target.snapshot, guarded, starts });
-  if (!review.ok)
-    return {
-      ...result,
-      caveats: [],
-      outcome: { kind: "refused", why: review.error, findings: [], broken: [] },
-    };
-  return {
-    ...result,
-    before: { ...before, quorums: { ...before.quorums, found: review.value.quorums } },
-    caveats: [...review.value.caveats, ...result.caveats],
-  };
+  return why === null ? null : refused(why);
 }
 
 const WHY =
   "The change reloads config files that contain settings which are not active. That would load them too, and no proof covers them.";
+
+const UNLOADED: ObjectionRow<{ readonly findings: readonly Finding[] }> = {
+  name: "unloaded-settings",
+  leadsTo: "refused",
+  isCheck: true,
+  find: ({ findings }) => (findings.length === 0 ? null : { ...refused(WHY), findings }),
+};
 
 /** Refuses a plan whose reloads would load more than it states. Only the finished plan shows which hosts reload. */
 export function stopAtReloads(
@@ -60,18 +88,18 @@ export function stopAtReloads(
 ): PlanResult {
   if (result.file === null) return result;
   const { findings, caveats } = reviewReloads(result.file, before, after);
-  if (findings.length > 0 && request.overridesChecks !== true)
-    return {
-      ...result,
-      outcome: { kind: "refused", why: WHY, findings, broken: [] },
-      caveats: [],
-      file: null,
-    };
-  const overridden = findings.map(({ message }) => ({
+  const { outcome, objections } = raise([UNLOADED], { ...result, findings }, request);
+  if (outcome.kind === "refused") return { ...result, outcome, objections, caveats: [], file: null };
+  const waived = findings.map(({ message }) => ({
     kind: "request" as const,
     message: `${message} The run would load it, and no proof covers that.`,
   }));
-  const added = [...overridden, ...caveats];
+  const added = [...waived, ...caveats];
   if (added.length === 0) return result;
-  return { ...result, caveats: [...result.caveats, ...added], file: withCaveats(result.file, added) };
+  return {
+    ...result,
+    objections,
+    caveats: [...result.caveats, ...added],
+    file: withCaveats(result.file, added),
+  };
 }

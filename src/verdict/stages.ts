@@ -1,9 +1,10 @@
-import type { evaluateRules } from "#edit/firewall/index.js";
+import type { EvaluatedRules } from "#edit/firewall/index.js";
 import type { PacketComparison } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import type { DifferingFlow, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
+import type { DifferingFlow, NetworkEnds } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
 import type { Use } from "#plan/uses/index.js";
+import type { Objected } from "./objection.js";
 import type { VerdictRequest } from "./request.js";
 
 /** The start and target of a change, with the findings of the checks. */
@@ -13,10 +14,9 @@ export interface CheckedEnds extends NetworkEnds {
 }
 
 /** The same with the result of the search. */
-export interface OrderedChange extends CheckedEnds {
+export interface OrderedChange extends CheckedEnds, Objected {
   readonly measured: readonly DifferingFlow[];
   readonly uses: readonly Use[];
-  readonly outcome: PlanOutcome;
   readonly packets: PacketComparison;
 }
 
@@ -38,5 +38,5 @@ export interface ReviewedChange extends SearchedChange {
   /** Both ends, with locations as a plan file has them. */
   readonly placed: NetworkEnds;
   readonly differences: readonly Caveat[];
-  readonly rules: ReturnType<typeof evaluateRules>;
+  readonly rules: EvaluatedRules;
 }

@@ -20,6 +20,7 @@ export interface Site {
   readonly files?: readonly [Files, Files?];
   /** The names for `--accept`. */
   readonly accepted?: readonly string[];
+  readonly overridesChecks?: boolean;
 }
 
 /** Lines of ifupdown, separated by semicolons. `N` is the number of the host. */
@@ -89,6 +90,7 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
       plan({
         from: open("before"),
         to: open("after"),
+        overridesChecks: site.overridesChecks === true,
         accepted: site.accepted ?? [],
         guarded: (site.rules ?? site.files)?.[1] !== undefined,
       }),

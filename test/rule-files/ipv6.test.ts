@@ -131,7 +131,6 @@ function review(before: Network, after: Network): ReturnType<typeof evaluateRule
     before,
     after,
     outcome: { kind: "nothing-to-do" },
-    overridesChecks: false,
     isGuarded: false,
     hasPlan: () => false,
   });
@@ -142,17 +141,17 @@ it("names a rule with an IPv6 address that a change removes", () => {
     "ip6tables -A INPUT -s fd00::2 -j ACCEPT",
     "ip6tables -A FORWARD -s fd00::/64 -j ACCEPT",
   ]);
-  expect(review(dualStack(files), dualStack(files, "fd00::7")).caveats).toMatchObject([
+  expect(review(dualStack(files), dualStack(files, "fd00::7")).listCaveats(false)).toMatchObject([
     { message: expect.stringContaining("`fd00::2` of `a` (new: `fd00::7`). The rule is not updated.") },
   ]);
 });
 
 it("refuses new rules that drop IPv6 pings", () => {
-  const { outcome } = review(
+  const { droppedFlows } = review(
     dualStack(withIfupdown([])),
     dualStack(withIfupdown(["ip6tables -P FORWARD DROP"])),
   );
-  expect(outcome).toMatchObject({ kind: "refused", broken: [{ to: "fd09::2" }, { to: "fd00::2" }] });
+  expect(droppedFlows).toMatchObject({ kind: "refused", broken: [{ to: "fd09::2" }, { to: "fd00::2" }] });
 });
 
 it("lists the changed rules of each family, and a line for both only once", () => {

@@ -1,17 +1,32 @@
 import type { CommandContext } from "#output/terminal/index.js";
 import { listAccepted } from "#plan/file/index.js";
+import { invariantOfName } from "#plan/uses/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
 
 /** Warns of each name after `--accept` that waives nothing. That stops nothing, so that a command can be repeated. */
 export function warnOfIdleNames(
-  { file }: PlanResult,
+  result: PlanResult,
   { accept = [] }: ChangeOptions,
   context: CommandContext,
 ): void {
-  if (file === null) return;
-  const used = listAccepted(file);
-  for (const name of new Set(accept))
-    if (!used.includes(name))
-      context.note(`Warning: \`--accept ${name}\` has no effect: nothing in this plan has that name.\n`);
+  for (const name of new Set(accept)) {
+    const why = explainIdle(name, result);
+    if (why !== null) context.note(`Warning: \`--accept ${name}\` has no effect: ${why}.\n`);
+  }
+}
+
+function explainIdle(name: string, { file, objections }: PlanResult): string | null {
+  if (file !== null) return listAccepted(file).includes(name) ? null : "nothing in this plan has that name";
+  const objection = objections.find((each) => each.name === name);
+  if (objection === undefined) {
+    const isKind = objections.some((each) => each.row === name || each.name.startsWith(`${name}:`));
+    if (isKind) return "it takes the whole name of one objection, not a kind";
+    // The name of a flow removes its objection, and leaves no trace without a plan.
+    return invariantOfName(name) === null ? "none of the objections so far has that name" : null;
+  }
+  if (objection.waivedBy !== undefined) return null;
+  return invariantOfName(name) === null
+    ? "that objection cannot be waived"
+    : "an invariant in the fleet file requires that traffic";
 }

@@ -28,6 +28,7 @@ import { readPlannedTexts } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
+import { warnOfIdleNames } from "./idle-names.js";
 import { findOutdated } from "./outdated.js";
 import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
@@ -75,6 +76,7 @@ export async function makePlan(
   const details = detailsOf(result, edited, options);
   const { file } = result;
   if (file === null) {
+    warnOfIdleNames(result, options, context);
     await printNoPlan(options, result, { details, stale }, context);
     await writeCounterexampleScript(options, result, context);
     context.exitWith(EXIT.refused);

@@ -34,6 +34,7 @@ export function plan(request: PlanRequest, mask = maskForReview): Result<PlanRes
 }
 
 function buildPorts(request: PlanRequest, before: Network, mask: typeof maskForReview): VerdictPorts {
+  const { place, reword } = namingOf(request, before);
   return {
     openScans,
     withQuorums,
@@ -43,7 +44,8 @@ function buildPorts(request: PlanRequest, before: Network, mask: typeof maskForR
       const held = holdHosts(ends, hosts, nixUseOf(request));
       return held.ok ? ok(withPodNetworksAtEnds(held.value)) : held;
     },
-    place: namingOf(request, before).place,
+    place,
+    reword,
     store: (result, parts) => fileOf(request, result, parts),
   };
 }

@@ -198,6 +198,14 @@ describe("A plan that reloads config files", () => {
     expect(file?.caveats).toContainEqual({ kind: "request", message: expect.stringContaining(UNLOADED) });
   });
 
+  it("passes with the name of that setting's objection, and lists it", () => {
+    const { netplan } = FORMATS;
+    const accepted = planBeside(netplan, netplan.route(UNLOADED)).objections.map(({ name }) => name);
+    expect(accepted).toEqual(["configuration-not-in-force:h1"]);
+    const { file } = planBeside(netplan, netplan.route(UNLOADED), { accepted });
+    expect(file?.waived).toEqual([{ name: accepted[0], why: expect.stringContaining(UNLOADED) }]);
+  });
+
   it("is proved if it removes the line, and says what a rollback does", () => {
     const { netplan } = FORMATS;
     const { file } = planLive(siteOf(netplan, netplan.route(UNLOADED), netplan.route(PLANNED)));

@@ -6,7 +6,7 @@ import type { ChangeOptions } from "./change-option.js";
 /** Why there is no plan, as the text and JSON show it. */
 export function viewNoPlan(
   options: ChangeOptions,
-  { outcome, caveats, wayOut, unmodelledLines, isGuardable, missingTools }: PlanResult,
+  { outcome, objections, caveats, wayOut, unmodelledLines, isGuardable, missingTools }: PlanResult,
 ): NoPlanView {
   if (hasFile(outcome) || outcome.kind === "guarded")
     throw new RangeError("expected an outcome without a plan");
@@ -14,6 +14,9 @@ export function viewNoPlan(
   const base = {
     from: options.from ?? options.snapshot ?? "",
     to: options.to ?? options.change ?? options.toSnapshot ?? "",
+    objections: objections
+      .filter(({ waivedBy }) => waivedBy === undefined)
+      .map(({ name, leadsTo, why, isWaivable }) => ({ name, leadsTo, why, isWaivable })),
     findings: [],
     flows: [],
     tried: [],

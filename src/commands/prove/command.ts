@@ -93,7 +93,9 @@ function warningsOf({ checkout, fit }: ProveResult): readonly string[] {
 function proofJson({ plan, reproof, wayBack, caveats, omitted, gaps, checkout, fit }: ProveResult): string {
   const witness = "witness" in reproof ? reproof.witness : null;
   const { kind: result, ...rest } = reproof;
-  const back = "phases" in reproof ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind) } : {};
+  const { waived } = plan;
+  const back =
+    "phases" in reproof ? { wayBack, caveats, omitted: omitted.map(({ kind }) => kind), waived } : {};
   const stale = checkout?.flatMap(({ file: { host, path }, isStale }) => (isStale ? [{ host, path }] : []));
   const files = stale === undefined ? {} : { staleFiles: stale };
   return renderJson({

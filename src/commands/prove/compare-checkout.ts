@@ -17,6 +17,7 @@ import {
   comparePlanParts,
   findChangedFiles,
   findSnapshotName,
+  guessOverrides,
   listAccepted,
   listLoadingHosts,
   type PartDifference,
@@ -194,7 +195,8 @@ function makeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
   if (guarded === undefined) return storeEnds(acceptFlows(ends, accepted));
   // The diffs are compared too, and these releases masked every file like a config file.
   const mask = ["0.1.0", "0.2.0"].includes(tool.version) ? maskAsConfig : maskForReview;
-  for (const overridesChecks of [false, true]) {
+  const isOverridden = plan.waived?.some((each) => each.isOverridden) === true;
+  for (const overridesChecks of guessOverrides(plan) ?? [isOverridden]) {
     const again = planAgain(
       {
         ...asSources(ends),

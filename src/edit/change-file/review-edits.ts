@@ -1,5 +1,6 @@
-import { findHarm, findRisks } from "#edit/harm/index.js";
+import { findHarm, findRisks, HARMED_PROGRAMS } from "#edit/harm/index.js";
 import type { Snapshot } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import type { EditResult } from "./edit-result.js";
 
@@ -20,5 +21,7 @@ export function reviewEdits(
     findChangedFiles(before, after).flatMap(({ host, path }) => (hosts.has(host) ? path : [])),
   );
   const files = edits.files.filter(({ path }) => !theirs.has(path));
-  return { ...edits, after: null, refusals, files, tree: new Map() };
+  const options = [...hosts].map((host) => `--accept ${HARMED_PROGRAMS}:${host}`);
+  const notes = [`To plan the change anyway, pass ${fewQuoted(options)} to \`plan\`.`, ...edits.notes];
+  return { ...edits, after: null, refusals, notes, files, tree: new Map() };
 }

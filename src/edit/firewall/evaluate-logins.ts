@@ -1,5 +1,13 @@
 import { HOST_WORD, type Snapshot } from "#model/index.js";
-import { keepFilters, type PlanIntent, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import {
+  about,
+  keepFilters,
+  type PlanIntent,
+  type PlanOutcome,
+  planIntent,
+  type RefusedOutcome,
+  refused,
+} from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findLostLogins, type LostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
@@ -10,19 +18,18 @@ export interface Planned {
   readonly before: Network;
   readonly after: Network;
   readonly outcome: PlanOutcome;
-  readonly overridesChecks: boolean;
 }
 
 const NONE: LostLogins = { needed: [], others: [] };
 
 /**
  * Checks SSH access in the cases that a plan's proof does not cover: under the rules of the next reload or boot, and from any host if
- * the fleet file names no operator. Returns a refusal, or notes on the connections that break.
+ * the fleet file names no operator. Returns a refusal if a needed one breaks, and notes on all that do.
  */
 export function evaluateLogins(
-  { before, after, outcome, overridesChecks }: Planned,
+  { before, after, outcome }: Planned,
   hasOtherRules: boolean,
-): { readonly refusal: PlanOutcome | null; readonly messages: readonly string[] } {
+): { readonly refusal: RefusedOutcome | null; readonly messages: readonly string[] } {
   const isChange = outcome.kind === "proved" || (outcome.kind === "nothing-to-do" && hasOtherRules);
   if (!isChange) return { refusal: null, messages: [] };
   const intent = planIntent(before, after);
@@ -33,14 +40,19 @@ export function evaluateLogins(
   const later =
     hasOtherRules || namesOwnNetwork(after) ? findLostLogins(booted(before), booted(after), intent) : NONE;
   const broken = atOnce.needed.length > 0 ? atOnce.needed : later.needed;
-  if (broken.length > 0 && !overridesChecks) {
-    const reason =
-      broken === atOnce.needed
-        ? { why: say.endsSsh(isNamed) }
-        : { why: say.endsSshLater(isNamed), reloaded: booted(after) };
-    return { refusal: { kind: "refused", ...reason, findings: [], broken }, messages: [] };
-  }
-  return { refusal: null, messages: describeLost([atOnce, later], isNamed) };
+  const messages = describeLost([atOnce, later], isNamed);
+  if (broken.length === 0) return { refusal: null, messages };
+  const refusal =
+    broken === atOnce.needed
+      ? refused(say.endsSsh(isNamed), broken)
+      : { ...refused(say.endsSshLater(isNamed), broken), reloaded: booted(after) };
+  return {
+    refusal: about(
+      broken.map(({ to }) => to),
+      refusal,
+    ),
+    messages,
+  };
 }
 
 /**

@@ -1,25 +1,23 @@
-import { findFirewalldFiles } from "#formats/firewalld/index.js";
-import type { HostId } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { isOfFirewalld } from "#plan/guarded/index.js";
 import {
   keepFilters,
   type NetworkEnds,
   type PlanOutcome,
   planIntent,
-  refused,
+  type RefusedOutcome,
+  type UnknownOutcome,
   unproved,
 } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
-import { findNewlyClosed, findNewlySilenced } from "./closed-ports.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { evaluateLogins, type Planned } from "./evaluate-logins.js";
-import { findLostFlows, findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
+import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
+import { findRuleHarms, type Load, type RuleHarms } from "./rule-harms.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 interface PlannedChange extends Planned {
@@ -31,34 +29,41 @@ interface PlannedChange extends Planned {
   readonly hasPlan: (before: Network, after: Network) => boolean;
 }
 
-/**
- * Reports which rules refer to a removed address, and what happens to rules that differ. It never turns a result without a plan into a
- * plan.
- */
-export function evaluateRules(change: PlannedChange): {
-  readonly outcome: PlanOutcome;
-  readonly caveats: readonly Caveat[];
-} {
-  const { before, after } = change;
+/** What speaks against the firewall rules of a change, and what there is to say about them. */
+export interface EvaluatedRules extends Partial<RuleHarms> {
+  readonly lostSsh: RefusedOutcome | null;
+  /** The new rules need a guarded step. */
+  readonly unloaded: UnknownOutcome | null;
+  /** `isRefused`: one of these refusals stands. */
+  readonly listCaveats: (isRefused: boolean) => readonly Caveat[];
+}
+
+/** Finds what the new rules would break, which rules refer to a removed address, and what happens to rules that differ. */
+export function evaluateRules(change: PlannedChange): EvaluatedRules {
+  const { before, after, outcome } = change;
   const differences = findRuleDifferences(before, after);
-  const isReached =
-    differences.length > 0 && (change.outcome.kind === "proved" || change.outcome.kind === "nothing-to-do");
-  const load = buildLoad(change, differences);
-  const outcome = isReached ? reconsider(change, load, differences) : change.outcome;
-  const logins = evaluateLogins(
-    outcome.kind === "refused" ? { ...change, outcome } : change,
-    differences.length > 0,
-  );
-  const messages = [
-    ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
-      say.differs(...group),
-    ),
-    ...(differences.length === 0 || logins.refusal !== null ? [] : advise(change, differences)),
-  ];
+  const hasOtherRules = differences.length > 0;
+  const logins = evaluateLogins(change, hasOtherRules);
+  // Without a known order, the rules are judged when the change is guarded.
+  const isJudged = hasOtherRules && ["proved", "nothing-to-do", "refused"].includes(outcome.kind);
   return {
-    outcome: logins.refusal ?? outcome,
-    caveats: [...logins.messages.map(asCaveat), ...namePins(before, after), ...messages.map(asCaveat)],
+    ...(isJudged && findRuleHarms(change, buildLoad(change, differences))),
+    lostSsh: logins.refusal,
+    unloaded: hasOtherRules ? findUnloaded(outcome, differences) : null,
+    listCaveats: (isRefused) => [
+      ...(isRefused ? [] : logins.messages.map(asCaveat)),
+      ...namePins(before, after),
+      ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
+        asCaveat(say.differs(...group)),
+      ),
+      ...(hasOtherRules ? advise(change, differences, isRefused).map(asCaveat) : []),
+    ],
   };
+}
+
+function findUnloaded({ kind }: PlanOutcome, differences: readonly RuleDifference[]): UnknownOutcome | null {
+  if (kind === "nothing-to-do") return unproved(say.onlyRules);
+  return kind === "proved" && differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : null;
 }
 
 /** Both ends of a change, each with its own rules loaded; null if the rules do not differ. */
@@ -83,49 +88,6 @@ export function findRuleFaults(before: Network, after: Network): readonly string
     ),
     ...nameUntranslated(differences),
   ];
-}
-
-/** The checks of a live target see the current rules, so they miss whatever the new files will block. */
-function reconsider(change: PlannedChange, load: Load, differences: readonly RuleDifference[]): PlanOutcome {
-  const { outcome, overridesChecks, isGuarded } = change;
-  const refusal = overridesChecks ? null : findRefusal(change, load);
-  if (refusal !== null || isGuarded) return refusal ?? outcome;
-  if (outcome.kind === "nothing-to-do") return unproved(say.onlyRules);
-  return differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : outcome;
-}
-
-function findRefusal({ before, after }: PlannedChange, load: Load): PlanOutcome | null {
-  const emptied = findEmptiedFirewalld({ before, after });
-  if (emptied.length > 0) return refused(say.keepsRunning(emptied));
-  const loaded = ({ configurations }: Network): Network =>
-    withRulesOf(after, configurations, findRuledHosts(before, after));
-  const closed = findNewlyClosed(loaded(before), loaded(after));
-  if (closed.length > 0) return { kind: "refused", why: say.closesPorts(closed), findings: [], broken: [] };
-  const findings = findNewlySilenced(loaded(before), loaded(after));
-  if (findings.length > 0) return { kind: "refused", why: say.blocksVrrp, findings, broken: [] };
-  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
-  const reloaded = load(after, after);
-  const [current, { invariants, quorums = [] }] = [load(after, before), planIntent(before, after)];
-  const lost = [
-    ...findLostLinks(current, reloaded, quorums),
-    ...findLostPings(current, reloaded, invariants),
-  ];
-  const broken = lost.filter((flow) => !flow.after.includes("unknown"));
-  const why = broken[0]?.port === undefined ? say.dropsFlows : say.cutsQuorum;
-  return broken.length === 0
-    ? null
-    : { kind: "refused", why, findings: [], broken, reloaded: reloaded.snapshot };
-}
-
-/** The hosts on which the target has no firewalld, although its activation would only reload that. */
-function findEmptiedFirewalld({ before, after }: NetworkEnds): readonly HostId[] {
-  return (after.fleet?.hosts ?? []).flatMap((host) => {
-    const [had, has] = [before, after].map(({ tree }) => tree && findFirewalldFiles(host, tree).size > 0);
-    const hasCommand = after.requested
-      ?.get(host.id)
-      ?.files.some((file) => isOfFirewalld(file) && file.hasCommand);
-    return had === true && has === false && !hasCommand ? host.id : [];
-  });
 }
 
 function asCaveat(message: string): Caveat {
@@ -156,9 +118,6 @@ function namePins(before: Network, after: Network): readonly Caveat[] {
   ];
 }
 
-/** Loads the rules of one end of the change into a network; `files` overrides that end's files. */
-type Load = (network: Network, end: Network, files?: Network["configurations"]) => Network;
-
 function buildLoad(
   { before, after }: Pick<PlannedChange, "before" | "after">,
   differences: readonly RuleDifference[],
@@ -170,7 +129,11 @@ function buildLoad(
       : { ...network, snapshot: keepFilters(end.snapshot, network.snapshot) };
 }
 
-function advise(change: PlannedChange, differences: readonly RuleDifference[]): readonly string[] {
+function advise(
+  change: PlannedChange,
+  differences: readonly RuleDifference[],
+  isRefused: boolean,
+): readonly string[] {
   const { before, after, outcome } = change;
   const isOfFiles = differences.some((each) => each.isOfFiles);
   const load = buildLoad(change, differences);
@@ -180,6 +143,7 @@ function advise(change: PlannedChange, differences: readonly RuleDifference[]): 
     return [isSmall ? tryFirst(change, load, how) : say.notInForce];
   const lost = isSmall ? say.lost(findLostFlows(load(after, before), load(after, after))) : [say.notCompared];
   const effect = [...lost, ...nameUntranslated(differences)];
+  if (isRefused) return effect;
   if (change.isGuarded)
     return outcome.kind === "proved" && after.rulesFirst !== undefined && !isAllOpened(before, differences)
       ? [say.betterFirst, ...effect]

@@ -9,7 +9,7 @@
 export { findRuleDifferences } from "./differences.js";
 export { editRules, nameUnedited } from "./edit-rules.js";
 export { describeLostLogins } from "./evaluate-logins.js";
-export { evaluateRules, findRuleFaults, loadChangedRules } from "./evaluate-rules.js";
+export { type EvaluatedRules, evaluateRules, findRuleFaults, loadChangedRules } from "./evaluate-rules.js";
 export type { AddressSpan } from "./held-rules.js";
 export { findAllMoves, holds, leaves, type MovedAddress } from "./moves.js";
 export { keepOpen, openFirewalls } from "./open-first.js";

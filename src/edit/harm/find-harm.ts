@@ -3,6 +3,7 @@ import type { EditRefusal } from "#formats/editing/index.js";
 import type { Scans } from "#formats/pins/index.js";
 import {
   addressesOfLink,
+  distinctBy,
   formatSource,
   grouped,
   type Host,
@@ -16,7 +17,7 @@ import {
 import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { harm } from "./messages.js";
 import { leasingLinks, statedIps } from "./stated.js";
@@ -29,20 +30,27 @@ interface Collected {
   readonly openScans?: (network: Network) => Scans;
 }
 
-const MAX_REASONS = 3;
+/** The kind of the objections that `findHarm` leads to. Each has its host as its subject. */
+export const HARMED_PROGRAMS = "harmed-programs";
 
-/** `findHarm` as the outcome of a plan; null if there is none. */
-export function refuseHarm(ends: NetworkEnds, openScans: (network: Network) => Scans): RefusedOutcome | null {
+/** `findHarm` as the objections to a plan. */
+export function refuseHarm(
+  ends: NetworkEnds,
+  openScans: (network: Network) => Scans,
+): readonly RefusedOutcome[] {
   const live = ends.before.liveStart === undefined ? undefined : ends.before.snapshot;
-  const reasons = grouped(findHarm(ends, { live, openScans }), ({ message }) => message).map((same) => {
-    const [{ message, hint, source }] = same;
-    const place = source === null ? "" : ` (${formatSource(source)})`;
-    return `On ${fewQuoted(same.map(({ host }) => host))}${place}: ${message} ${hint}`;
+  const byHost = grouped(findHarm(ends, { live, openScans }), ({ host }) => host);
+  return grouped(byHost, (own) => own.map(({ message }) => message).join()).map((alike) => {
+    const hosts = alike.map(([{ host }]) => host);
+    const reasons = alike[0].map(({ message, hint, source }) => {
+      const place = source === null ? "" : ` (${formatSource(source)})`;
+      return `On ${fewQuoted(hosts)}${place}: ${message} ${hint}`;
+    });
+    return about(hosts, refused(reasons.join(" ")));
   });
-  return reasons.length === 0 ? null : refused(reasons.slice(0, MAX_REASONS).join(" "));
 }
 
-/** For each host, the first thing that the change is known to break there. Its location is one that the operator can open. */
+/** What the change is known to break on each host. Its location is one that the operator can open. */
 export function findHarm(ends: NetworkEnds, collected: Collected): readonly HostHarm[] {
   const moves = findLostLinks(ends).filter(({ to }) => to !== null);
   const live = collected.live?.hosts ?? new Map<HostId, Host>();
@@ -53,7 +61,7 @@ export function findHarm(ends: NetworkEnds, collected: Collected): readonly Host
     ...[...live.values()].flatMap((host) => findUntagged(ends, host)),
     ...findStoppedForwarding(ends),
   ];
-  return grouped(found, ({ host }) => host).map(([first]) => first);
+  return distinctBy(found, ({ host, message }) => `${host} ${message}`);
 }
 
 /** A firewall that also names the new interface has been prepared for the move. */

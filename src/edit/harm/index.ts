@@ -5,6 +5,6 @@
  * Not for: requests that are invalid or cannot be written (`edit/change-file`), or the verdict (`verdict`).
  * Law: only the two states are read, never the change file.
  */
-export { findHarm, findTaggedGuests, refuseHarm } from "./find-harm.js";
+export { findHarm, findTaggedGuests, HARMED_PROGRAMS, refuseHarm } from "./find-harm.js";
 export { findRisks } from "./find-risks.js";
 export { harm } from "./messages.js";

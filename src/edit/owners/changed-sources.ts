@@ -1,7 +1,7 @@
 import { type FileOwner, tryRead } from "#model/index.js";
 import { findIps, formatIp } from "#model/ip/index.js";
 import { type Caveat, listHostFiles } from "#plan/file/index.js";
-import { type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import { listUnreadPaths } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findEditedFiles } from "./edited-files.js";
@@ -32,7 +32,8 @@ const SOURCES: Readonly<Record<FileOwner, readonly RegExp[]>> = {
 /** A change to the sources of generated files that these files do not show has an unknown effect. */
 export function stopAtSources(ends: NetworkEnds): UnknownOutcome | null {
   const { owners, places } = findChangedSources(ends);
-  return places.length === 0 ? null : unproved(`${say.sources(owners, places)} ${say.render}`);
+  const paths = places.map((place) => place.slice(0, place.lastIndexOf(":")));
+  return places.length === 0 ? null : about(paths, unproved(`${say.sources(owners, places)} ${say.render}`));
 }
 
 /** The same for a plan that goes ahead anyway. */

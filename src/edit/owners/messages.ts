@@ -81,7 +81,7 @@ export const say = {
   sources: (owners: readonly FileOwner[], places: readonly string[]): string =>
     `Network values change in ${fewQuoted(places)}. The files that ${owners.map((owner) => (owner === "other" ? "another program" : OWNERS[owner].title)).join(" or ")} generates do not show that, so its effect is unknown.`,
   render:
-    "Render the hosts' files on both sides, and plan between them. If these lines do not reach those files, pass `--override-check`.",
+    "Render the hosts' files on both sides, and plan between them. Waive this only if these lines do not reach those files.",
   sourcesLeftOut: "changed variables or templates",
   peer: (from: string, to: string | null): string => (to === null ? `remove ${from}` : `${from} -> ${to}`),
   oldPeers: (values: readonly string[]): string =>

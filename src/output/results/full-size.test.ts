@@ -46,6 +46,7 @@ describe("The size of packets in words", () => {
   it("is part of why a target is refused", () => {
     const broken = { from: a, to: "10.0.0.2", size: "full", why: null } as const;
     const text = renderNoPlanText({
+      objections: [],
       result: "refused",
       from: "now",
       to: "then",

@@ -29,12 +29,16 @@ export function harmLines(plan: Harmful): readonly string[] {
 
 /** As in "cuts off `10.0.0.9` (`/etc/fstab:3` on `n1`)"; null if no use is harmed. */
 export function describeLostUses(plan: Harmful): string | null {
-  const describe = (use: LostUse): string =>
-    `\`${use.what}\` (${describePlace(use, fewQuoted)}${use.isAccepted ? ", accepted" : ""})`;
   const effects = grouped(listLostUses(plan), ({ effect }) => effect).map(
-    (same) => `${EFFECTS[same[0].effect]} ${list(same.map(describe), SHOWN_USES)}`,
+    (same) => `${EFFECTS[same[0].effect]} ${describeUses(same)}`,
   );
   return effects.length === 0 ? null : effects.join(", and ");
+}
+
+function describeUses(uses: readonly LostUse[]): string {
+  const describe = (use: LostUse): string =>
+    `\`${use.what}\` (${describePlace(use, fewQuoted)}${use.isAccepted ? ", accepted" : ""})`;
+  return list(uses.map(describe), SHOWN_USES);
 }
 
 /** The lines that follow a verdict, which has named the uses. */
@@ -44,21 +48,40 @@ export function lesserHarmLines(plan: Harmful): readonly string[] {
 
 /** The same without the details on hosts that are down. */
 export function lossLines(plan: Harmful): readonly string[] {
-  const lines = { "No longer reachable": listUnreachable(plan), "Not covered": listUnmodelled(plan) };
-  const losses = Object.entries(lines).flatMap(([label, parts]) =>
-    parts.length === 0 ? [] : `${label}: ${parts.join("; ")}.`,
-  );
-  return [...waiverLines(plan), ...losses];
+  return listLesserHarms(plan).map(({ label, text }) => `${label}: ${text}`);
 }
 
-/** One line for each thing that was waived, except for the uses, which the verdict calls accepted. */
-function waiverLines(plan: Harmful): readonly string[] {
+/** One rank of what a plan harms or leaves out. */
+interface Harm {
+  readonly label: string;
+  readonly text: string;
+}
+
+/** `harmLines` as labels and texts, for the head of a report. */
+export function listHarms(plan: Harmful): readonly Harm[] {
+  const ofUses = grouped(listLostUses(plan), ({ effect }) => effect).map((same) => ({
+    label: capitalize(EFFECTS[same[0].effect]),
+    text: `${describeUses(same)}.`,
+  }));
+  return [...ofUses, ...listLesserHarms(plan)];
+}
+
+function listLesserHarms(plan: Harmful): readonly Harm[] {
+  const ranks = { "No longer reachable": listUnreachable(plan), "Not covered": listUnmodelled(plan) };
+  const losses = Object.entries(ranks).flatMap(([label, parts]) =>
+    parts.length === 0 ? [] : { label, text: `${parts.join("; ")}.` },
+  );
+  return [...listWaivers(plan), ...losses];
+}
+
+/** What was waived, except for the uses, which the verdict calls accepted. */
+function listWaivers(plan: Harmful): readonly Harm[] {
   const uses = new Set(listLostUses(plan).map(({ name }) => name));
   const waived = (plan.waived ?? []).filter(({ name }) => !uses.has(name));
   // Findings of one rule read alike, and must not push another objection out of sight.
   return grouped(waived, ({ name }) => name.split(":")[0]).map((same) => {
-    const option = same.some(({ isOverridden }) => isOverridden) ? "--override-check" : "--accept";
-    return `Waived with \`${option}\`: ${fewQuoted(same.map(({ name }) => name))}. ${same[0].why}`;
+    const [reason] = same[0].why.split("\n");
+    return { label: "Waived", text: `${fewQuoted(same.map(({ name }) => name))}. ${reason}` };
   });
 }
 

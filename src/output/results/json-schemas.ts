@@ -37,6 +37,12 @@ export function noPlanJsonSchema(): JsonSchema {
     witnessesIpv6: z.array(counterexample()).optional(),
     helped: z.object({ kinds: texts(), sets: z.int(), proposals: z.int() }).nullable(),
   });
+  const objection = z.object({
+    name: z.string(),
+    leadsTo: z.enum(["refused", "unknown", "guardable"]),
+    why: z.string(),
+    isWaivable: z.boolean().describe("`--accept` takes its name."),
+  });
   const step = z.object({
     title: z.string(),
     text: z.string(),
@@ -50,6 +56,12 @@ export function noPlanJsonSchema(): JsonSchema {
     from: z.string(),
     to: z.string(),
     why: z.string(),
+    objections: z
+      .array(objection)
+      .optional()
+      .describe(
+        "Every reason why there is no plan. `why`, `findings` and `flows` have the first kind in full.",
+      ),
     findings: z.array(finding()).describe("What refuses the target, as `check` has it."),
     otherFindings: z
       .array(finding().extend({ isNew: z.boolean().describe("The change brings it.") }))
@@ -99,7 +111,7 @@ export function editJsonSchema(): JsonSchema {
 
 /** The JSON Schema for `prove --json`, as published in schemas/prove.schema.json. */
 export function proofJsonSchema(): JsonSchema {
-  const { digest, phases, caveats, gaps } = planFileSchema.shape;
+  const { digest, phases, caveats, gaps, waived } = planFileSchema.shape;
   const always = z.object({
     schemaVersion: z.literal(1),
     digest,
@@ -114,6 +126,7 @@ export function proofJsonSchema(): JsonSchema {
       caveats: caveats.unwrap(),
       omitted: texts().describe("The kinds of those caveats that the file does not list."),
       gaps,
+      waived,
       staleFiles: z
         .array(z.object({ host: z.string(), path: z.string() }))
         .optional()

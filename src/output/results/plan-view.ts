@@ -4,6 +4,7 @@ import type { Caveat, PlanFile, PlanFilePhase } from "#plan/file/index.js";
 import { listRunSteps, type RunStep, type Ways } from "#plan/file/index.js";
 import type { BrokenFlow, PlanCounterexample, TriedStrategy } from "#plan/planner/index.js";
 import type { ChangedLine, Guide } from "#plan/review/index.js";
+import type { Objection } from "#verdict/index.js";
 
 /** A plan as reports show it: its plan file, without what only the proof needs. */
 export interface PlanView
@@ -41,6 +42,8 @@ export interface NoPlanView {
   readonly from: string;
   readonly to: string;
   readonly why: string;
+  /** All that stand. */
+  readonly objections: readonly Pick<Objection, "name" | "leadsTo" | "why" | "isWaivable">[];
   readonly findings: readonly Finding[];
   readonly flows: readonly BrokenFlow[];
   readonly tried: readonly TriedStrategy[];

@@ -6,6 +6,7 @@ import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { RefusedChange } from "./drop-cause.js";
 import { countedList, wrap } from "./layout.js";
+import { listObjections } from "./objection-text.js";
 import { describeOthers, groupAcrossHosts, listNewFindings } from "./plan-findings.js";
 import type { NoPlanView } from "./plan-view.js";
 import { findRefusalCauses, type RefusalCause, sampleLostFlows } from "./refusal-causes.js";
@@ -41,6 +42,7 @@ export function renderNoPlanText(
     wrap(`${style.red(RESULT[none.result])} ${none.why}`, style),
     ...listUnmodelledLines(none, style),
     ...listCauses(none, style, details),
+    ...listObjections(none, style, isVerbose),
     ...describeUnread(details.network, none.result === "unknown", style),
     ...countedList(
       hasUnknownFlows(none) ? BESIDE_FLOWS : "Changes that cannot be checked",

@@ -24,7 +24,7 @@ export function renderNoPlanJson(none: NoPlanView, checked: CheckedChange): stri
     "flows",
     none.flows,
     ({ to, guest }) => guest === undefined && to.includes(":"),
-    ({ outsideLoss: _, ...flow }) => flow,
+    ({ outsideLoss: _, waiver: __, ...flow }) => flow,
   );
   const measured = checked.measured.map(findingJson);
   return renderJson({ ...none, findings, ...flows, tried, otherFindings, measured });

@@ -50,6 +50,7 @@ function asBrokenFlow(loss: PacketLoss): BrokenFlow {
     before: ["delivered"],
     after: ["lost"],
     why: `${describeUse(loss)}. It ${HARMS[harm.kind].words}: ${explainHarm(harm)}`,
+    waiver: nameOfFlow(host, peer),
     fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file, or pass \`--accept ${nameOfFlow(host, peer)}\` for this plan.`.trimStart(),
   };
 }

@@ -42,7 +42,7 @@ export {
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
-export { tellsRoutesApart } from "./released-plans.js";
+export { guessOverrides, tellsRoutesApart } from "./released-plans.js";
 export { renderPlanFile, streamPlanFile } from "./render.js";
 export { type Replay, replayPlan, simulatedIn, type Ways } from "./replay.js";
 export {

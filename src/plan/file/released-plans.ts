@@ -30,3 +30,8 @@ export function withoutNewDnsServers(plan: PlanFile): PlanFile {
 export function tellsRoutesApart({ tool }: PlanFile): boolean {
   return /^0\.[1-3]\./.test(tool.version);
 }
+
+/** The values of `overridesChecks` with which a plan may have been made, if its version did not record `waived`; otherwise null. */
+export function guessOverrides({ tool }: PlanFile): readonly boolean[] | null {
+  return /^0\.[1-3]\./.test(tool.version) ? [false, true] : null;
+}

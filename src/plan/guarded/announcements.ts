@@ -1,4 +1,5 @@
 import { findBalancers, listAt } from "#formats/pins/index.js";
+import { distinctBy } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import {
   type AddressPool,
@@ -12,32 +13,37 @@ import {
 } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findObjectChanges } from "./object-changes.js";
 import type { Obstacle } from "./refusals.js";
 import { findServiceMoves } from "./service-moves.js";
 
-/** Why nothing would announce the Services of a pool any more, or null. */
-export function findSilencedPool(ends: NetworkEnds): string | null {
+/** The pools whose Services nothing would announce any more. */
+export function findSilencedPools(ends: NetworkEnds): readonly RefusedOutcome[] {
   const { before, after } = ends;
   const changes = findObjectChanges(ends);
-  if (!changes.ok || before.balancers === undefined) return null;
+  if (!changes.ok || before.balancers === undefined) return [];
   const old = listInEffect(before);
   const used = listPools(old, before).filter((pool) => isAnnounced(pool) && mayBeUsed(pool, before));
-  const findSilenced = (objects: readonly BalancerObject[]): AddressPool | undefined => {
+  const findSilenced = (objects: readonly BalancerObject[]): readonly AddressPool[] => {
     const pools = listPools(objects, after);
-    return used.flatMap((pool) => findHeirsWithout(isAnnounced, pool, pools))[0];
+    return used.flatMap((pool) => findHeirsWithout(isAnnounced, pool, pools));
   };
-  // Objects change after the hosts, so the old ones must work with the new interfaces.
-  const unheard = findSilenced(old);
-  if (unheard !== undefined) return describeLostInterfaces(unheard, old, ends);
-  const silenced = findSilenced(applyChanges(old, changes.value));
-  if (silenced === undefined) return null;
   const doubt = before.balancers.isCollected
     ? ""
     : " If the cluster has one that the manifests lack, run `pointsman collect`, and plan from that snapshot.";
-  return `Nothing would announce the ${namePool(silenced)}, so its Services would be unreachable. It needs an announcement in layer 2 on an interface of the nodes, or one by BGP with a peer.${doubt}`;
+  const silenced = [
+    // Objects change after the hosts, so the old ones must work with the new interfaces.
+    ...findSilenced(old).map((pool) => ({ pool, why: describeLostInterfaces(pool, old, ends) })),
+    ...findSilenced(applyChanges(old, changes.value)).map((pool) => ({
+      pool,
+      why: `Nothing would announce the ${namePool(pool)}, so its Services would be unreachable. It needs an announcement in layer 2 on an interface of the nodes, or one by BGP with a peer.${doubt}`,
+    })),
+  ];
+  return distinctBy(silenced, ({ pool }) => namePool(pool)).map(({ pool, why }) =>
+    about([pool.name], refused(why)),
+  );
 }
 
 /** The cluster's objects if it was read, and otherwise those of the manifests. */

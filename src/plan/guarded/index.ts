@@ -5,7 +5,7 @@
  * Not for: the commands of each tool (`plan/activation`), or the order of hosts, which `plan/file` also checks.
  * Law: each difference that the proved phases leave gets a step or an obstacle. No step holds a secret.
  */
-export { findSilencedPool } from "./announcements.js";
+export { findSilencedPools } from "./announcements.js";
 export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
 export {
   findGuardedCaveats,
@@ -23,6 +23,6 @@ export { foreseeObjects } from "./foresee-objects.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
-export { findStrandedService } from "./service-moves.js";
+export { findStrandedServices } from "./service-moves.js";
 export { findMovedVips, findRemainingVips } from "./vip-steps.js";
 export type { PlannedWork } from "./work.js";

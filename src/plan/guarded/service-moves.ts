@@ -18,7 +18,7 @@ import {
 } from "#model/pools/index.js";
 import { fewQuoted, plural } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findObjectChanges } from "./object-changes.js";
 import type { PlannedWork } from "./work.js";
@@ -85,23 +85,31 @@ function findRebuiltBlocks(change: ObjectChange): readonly AddressRange[] {
   return rangesAt("from", [change]).filter((range) => !young.some((each) => isSameValue(each, range)));
 }
 
-/** Why the new pools would leave a Service without an address, or null. */
-export function findStrandedService(ends: NetworkEnds): string | null {
+/** Why the new pools would leave a Service without an address. */
+export function findStrandedServices(ends: NetworkEnds): readonly RefusedOutcome[] {
   const changes = findObjectChanges(ends);
-  if (!changes.ok) return null;
+  if (!changes.ok) return [];
   const { lost } = findServiceMoves(changes.value);
   const { services = [], isCollected = false } = ends.after.balancers ?? {};
   const kept = balancersAt("to", changes.value).pools.map(namePool);
   const removed = balancersAt("from", changes.value).pools.filter((pool) => !kept.includes(namePool(pool)));
-  for (const { object, requested, pool } of services) {
-    if (isCollected && object.server === null) continue;
+  const explain = ({ object, requested, pool }: (typeof services)[number]): string | null => {
+    if (isCollected && object.server === null) return null;
     const ip = requested.find((each) => lost.some((range) => isInRange(range, each)));
     if (ip !== undefined)
       return `Service \`${nameObject(object)}\` requests \`${formatIp(ip)}\`, which the change takes out of its pool. Change the Service's manifest too. Or add the new range, move the Service, and then remove the old range.`;
     if (removed.some(({ name }) => name === pool))
       return `Service \`${nameObject(object)}\` requests the pool \`${pool}\`, which the change removes. Change the Service's annotation too.`;
-  }
-  return findShortage(changes.value, ends.after, IPV4) ?? findShortage(changes.value, ends.after, IPV6);
+    return null;
+  };
+  const reasons = [
+    ...services.map((service) => ({ subject: nameObject(service.object), why: explain(service) })),
+    ...[IPV4, IPV6].map((family) => ({
+      subject: family.name,
+      why: findShortage(changes.value, ends.after, family),
+    })),
+  ];
+  return reasons.flatMap(({ subject, why }) => (why === null ? [] : about([subject], refused(why))));
 }
 
 function findShortage(

@@ -1,6 +1,6 @@
 import type { Strategy } from "#plan/search/index.js";
 import { findFailedStart } from "./find-failed-start.js";
-import { type PlanOutcome, refused } from "./plan-outcome.js";
+import { named, type PlanOutcome, refused } from "./plan-outcome.js";
 
 /**
  * Plans with the least disruptive strategy under which every k3s restart succeeds. If there is none, the first strategy's obstacle is
@@ -16,5 +16,5 @@ export function avoidFailedStarts(
   if (outcome.kind !== "proved" || why === null) return outcome;
   const left = strategies.slice(strategies.indexOf(outcome.strategy) + 1);
   const other = left.length === 0 ? null : avoidFailedStarts(planBy, left, files);
-  return other?.kind === "proved" ? other : refused(why);
+  return other?.kind === "proved" ? other : named("failed-start", refused(why));
 }

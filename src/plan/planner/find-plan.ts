@@ -27,6 +27,7 @@ import { noteBackends } from "./note-backends.js";
 import {
   type BrokenFlow,
   type NetworkChange,
+  named,
   type PlanOutcome,
   refused,
   type TriedStrategy,
@@ -94,8 +95,11 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const { before, after } = joinWiring(task.before, task.after);
   const found = findChanges(before, after);
   if (found.kind === "mismatch")
-    return refused(
-      `The two states must have the same hosts, but ${found.message}. To add or remove hosts, plan between two config directories with \`--own-fleets\` or \`--to-fleet\`.`,
+    return named(
+      "other-hosts",
+      refused(
+        `The two states must have the same hosts, but ${found.message}. To add or remove hosts, plan between two config directories with \`--own-fleets\` or \`--to-fleet\`.`,
+      ),
     );
   if (found.kind === "not-found") {
     const [{ host, remaining, refusal }] = found.unreached;
@@ -112,9 +116,9 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   if (touched !== null) return unproved(touched);
   if (found.changes.length === 0 && task.changesBeside !== true) return { kind: "nothing-to-do" };
   const unmovable = findUnmovableNode(found.changes);
-  if (unmovable !== null) return refused(unmovable);
+  if (unmovable !== null) return named("unmovable-node", refused(unmovable));
   const others = findOtherCni(found.changes);
-  if (others.length > 0) return refused(describeOtherCni(others));
+  if (others.length > 0) return named("other-cni", refused(describeOtherCni(others)));
   const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };
   return adviseOnMoves(
     takeTurns(change, task, (each) => orderChange(task, each)),
@@ -164,17 +168,18 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
 /** A refusal that follows from the start and target alone, or null. */
 function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
   const guests = findCutGuests(asked, asked.invariants);
-  if (guests.length > 0) return refused(CUTS_GUESTS, [...guests, ...findBrokenFlows(rated, asked.after)]);
+  if (guests.length > 0)
+    return named("cut-guests", refused(CUTS_GUESTS, [...guests, ...findBrokenFlows(rated, asked.after)]));
   const unknown = findUnknownFlows(rated);
   // A certain loss stands whatever the unknown flows do.
   const broken = findBrokenFlows(rated, asked.after).filter(
     (flow) => unknown.length === 0 || isCertain(flow),
   );
   if (broken.length > 0)
-    return { kind: "refused", why: describeAll(broken, asked), findings: [], broken, labels: rated.labels };
+    return named("broken-flows", { ...refused(describeAll(broken, asked), broken), labels: rated.labels });
   if (unknown.length > 0) return unproved(UNKNOWN_FLOWS, unknown);
   const left = findLeftGateway(asked.before, asked.after);
-  if (left !== null) return refused(left);
+  if (left !== null) return named("left-gateway", refused(left));
   const risk = tryLeases(asked, null);
   return risk === null ? null : unproved(risk.why, risk.flows);
 }
@@ -193,7 +198,7 @@ function admitTouchedLease(outcome: PlanOutcome, asked: MeasuredChange): PlanOut
 
 function admitRefusedPeer(outcome: PlanOutcome, clusters: readonly Cluster[]): PlanOutcome {
   const why = outcome.kind === "proved" ? findRefusedPeer({ ...outcome, ...outcome.change, clusters }) : null;
-  return why === null ? outcome : refused(`${why}.`);
+  return why === null ? outcome : named("refused-peer", refused(`${why}.`));
 }
 
 /** Why these flows refuse a change. */
@@ -219,7 +224,7 @@ export function describeOtherCni(hosts: readonly HostId[]): string {
 /** Nothing was searched, so nothing is known to be impossible. */
 function refuseAll(tried: readonly TriedStrategy[]): PlanOutcome {
   const reasons = tried.map(({ strategy, why }) => `With \`${strategy}\`: ${why ?? ""}.`);
-  return refused(`No strategy allows this change. ${reasons.join(" ")}`);
+  return named("no-strategy", refused(`No strategy allows this change. ${reasons.join(" ")}`));
 }
 
 /** A change that is impossible with the whole cluster stopped is also impossible with less of it stopped. */

@@ -43,6 +43,7 @@ export { putOneHostFirst } from "./one-host-first.js";
 export { findOutsideAddresses } from "./outside-addresses.js";
 export { type PlanIntent, planIntent } from "./plan-intent.js";
 export type {
+  AdverseOutcome,
   BrokenFlow,
   ExpectedFlow,
   PlannedPhase,
@@ -51,7 +52,7 @@ export type {
   TriedStrategy,
   UnknownOutcome,
 } from "./plan-outcome.js";
-export { refused, unproved } from "./plan-outcome.js";
+export { about, named, refused, unproved } from "./plan-outcome.js";
 export {
   buildProve,
   newWorkBudget,

@@ -80,8 +80,18 @@ export interface BrokenFlow extends Pick<Flow, "keptMtus" | "isService"> {
   readonly why: string | null;
   /** For traffic that is in use or needed: what to do. `why` then has the whole cause. */
   readonly fix?: string;
+  /** For such traffic: its name for `--accept`. Not in JSON output. */
+  readonly waiver?: string;
   /** For a flow that leaves the fleet: it loses its route, or a firewall drops it. Not in JSON output. */
   readonly outsideLoss?: "route" | "filter" | "replies";
+}
+
+/** How the operator knows a reason against a change. */
+interface ObjectionName {
+  /** Its kind, such as `broken-flows`. Missing if the table of objections names it. */
+  readonly name?: string;
+  /** The hosts, ports or files that it is about, if each is an objection of its own. */
+  readonly subjects?: readonly string[];
 }
 
 /** The answer of `plan`. Only `proved`, `guarded` and `nothing-to-do` are plans. */
@@ -102,7 +112,7 @@ export type PlanOutcome =
   /** Steps without a proof follow the `proved` part, which may be `nothing-to-do`. They are in the plan file. */
   | { readonly kind: "guarded"; readonly proved: PlanOutcome }
   /** A check, the kernel or the default invariant says no to the target itself. */
-  | {
+  | (ObjectionName & {
       readonly kind: "refused";
       readonly why: string;
       readonly findings: readonly Finding[];
@@ -111,19 +121,19 @@ export type PlanOutcome =
       readonly labels?: ReadonlyMap<HostId, string>;
       /** The target with its new firewall rules loaded, if `broken` fails only then. */
       readonly reloaded?: Snapshot;
-    }
+    })
   | {
       readonly kind: "impossible";
       readonly change: NetworkChange;
       readonly tried: readonly TriedStrategy[];
       readonly advice?: string;
     }
-  | {
+  | (ObjectionName & {
       readonly kind: "unknown";
       readonly why: string;
       readonly flows: readonly BrokenFlow[];
       readonly tried: readonly TriedStrategy[];
-    }
+    })
   | { readonly kind: "gave-up"; readonly tried: readonly TriedStrategy[]; readonly advice?: string };
 
 /** A change is known to be wrong. */
@@ -131,6 +141,9 @@ export type RefusedOutcome = Extract<PlanOutcome, { kind: "refused" }>;
 
 /** The effect of a change is not known. */
 export type UnknownOutcome = Extract<PlanOutcome, { kind: "unknown" }>;
+
+/** Either of the two: a reason against a change. */
+export type AdverseOutcome = RefusedOutcome | UnknownOutcome;
 
 /** The outcome of a change that is known to be wrong. */
 export function refused(why: string, broken: readonly BrokenFlow[] = []): RefusedOutcome {
@@ -140,4 +153,14 @@ export function refused(why: string, broken: readonly BrokenFlow[] = []): Refuse
 /** The outcome of a change whose effect is unknown: the operator must decide. */
 export function unproved(why: string, flows: readonly BrokenFlow[] = []): UnknownOutcome {
   return { kind: "unknown", why, flows, tried: [] };
+}
+
+/** The same outcome, with the name of its kind. */
+export function named<Outcome extends ObjectionName>(name: string, outcome: Outcome): Outcome {
+  return { ...outcome, name };
+}
+
+/** The same outcome, as one objection for each subject. */
+export function about<Outcome extends ObjectionName>(subjects: readonly string[], outcome: Outcome): Outcome {
+  return { ...outcome, subjects: [...new Set(subjects)] };
 }

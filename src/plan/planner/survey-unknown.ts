@@ -9,7 +9,7 @@ import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { describeAll, describeOtherCni, type PlanTask } from "./find-plan.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { noteBackends } from "./note-backends.js";
-import { type PlanOutcome, refused } from "./plan-outcome.js";
+import { named, type PlanOutcome, refused } from "./plan-outcome.js";
 import { rateMeasured } from "./rate-measured.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
@@ -49,10 +49,10 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
   ];
   // A node whose address is unknown has no modelled pod network, although it keeps its CNI.
   const others = findOtherCni(changes).filter((host) => !leased.has(host));
-  if (others.length > 0) return { hosts, refusal: refused(describeOtherCni(others)) };
+  if (others.length > 0) return { hosts, refusal: named("other-cni", refused(describeOtherCni(others))) };
   const asked = { ...task, ...ends, target, changes, pods: podLifeUnder(["live"]) };
   const guests = findCutGuests(asked, asked.invariants);
-  if (guests.length > 0) return { hosts, refusal: refused(CUTS_GUESTS, guests) };
+  if (guests.length > 0) return { hosts, refusal: named("cut-guests", refused(CUTS_GUESTS, guests)) };
   // A lease may give a host the address that it has now.
   const addressesIn = (end: Snapshot): readonly string[] =>
     [...leased].flatMap((host) => end.hosts.get(host)?.addresses.map(({ ip }) => formatIp(ip)) ?? []);
@@ -61,7 +61,10 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
   const broken = findBrokenFlows(rateMeasured(asked), ends.after).filter(
     (flow) => !open.has(flow.to) && isCertain(flow),
   );
-  return { hosts, refusal: broken.length === 0 ? null : refused(describeAll(broken, asked), broken) };
+  return {
+    hosts,
+    refusal: broken.length === 0 ? null : named("broken-flows", refused(describeAll(broken, asked), broken)),
+  };
 }
 
 function isUnmodelled({ unmodelled }: Host): boolean {

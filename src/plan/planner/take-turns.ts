@@ -5,7 +5,7 @@ import { findNativeUsers, findRetaggedPorts } from "#model/stack/index.js";
 import { isWiringHost, type Strategy } from "#plan/search/index.js";
 import { stageHosts } from "./change-to-rate.js";
 import { findInvariant, indexOwners } from "./invariants.js";
-import { type NetworkChange, type PlanOutcome, refused } from "./plan-outcome.js";
+import { type NetworkChange, named, type PlanOutcome, refused } from "./plan-outcome.js";
 
 interface Wishes {
   readonly strategies: readonly Strategy[];
@@ -30,14 +30,17 @@ export function takeTurns(
   const atSwitch = changes.filter((_, at) => retagged[at]?.length);
   const unfit = atSwitch.find((each) => cutoverOf(each) === null);
   if (unfit !== undefined)
-    return refused(
-      `\`${unfit.host}\` and its switch port must change the tag of the native VLAN together, but its commands cannot run as one batch. Change the tag in a plan of its own, and leave out devices without a login.`,
+    return named(
+      "native-vlan",
+      refused(
+        `\`${unfit.host}\` and its switch port must change the tag of the native VLAN together, but its commands cannot run as one batch. Change the tag in a plan of its own, and leave out devices without a login.`,
+      ),
     );
   if (!changes.some(cutoverOf)) return order(change);
   const inTurns = order({ ...change, changes });
   const forbidden = findForbiddenGap(inTurns, { ...change, changes }, invariants);
   // The search for temporary settings rarely avoids such a gap, and takes long, so it has to be asked for.
-  if (forbidden !== null && strategies.length > 1) return refused(forbidden);
+  if (forbidden !== null && strategies.length > 1) return named("forbidden-gap", refused(forbidden));
   if (inTurns.kind === "proved" || inTurns.kind === "refused" || atSwitch.length > 0) return inTurns;
   const plain = order(change);
   if (forbidden !== null || (plain.kind !== "impossible" && plain.kind !== "gave-up")) return plain;

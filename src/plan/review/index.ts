@@ -24,7 +24,12 @@ export { evaluateNetwork } from "./advice/evaluate-network.js";
 export { type Freeing, findFreeingInvariants } from "./advice/exempt-flows.js";
 export { findRewiredSwitch } from "./advice/open-vswitch.js";
 export { refuseOwnedRoutes } from "./advice/owned-routes.js";
-export { findLostPodNetwork, findNewWireguard, findUnmodelledBackend } from "./advice/pod-network.js";
+export {
+  findEndedForwarding,
+  findLostPodNetwork,
+  findNewWireguard,
+  findUnmodelledBackend,
+} from "./advice/pod-network.js";
 export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { findBusyboxHosts } from "./caveats/busybox-hosts.js";
@@ -62,10 +67,11 @@ export {
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
-export { type EvaluatedHosts, evaluateHosts } from "./hosts/evaluate-hosts.js";
+export { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "./hosts/evaluate-hosts.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
-export { findK3sDoubts, findK3sRefusal } from "./k3s/evaluate-k3s.js";
+export { findFixedNetworks } from "./k3s/cluster-networks.js";
+export { findClosedNodePorts, findK3sDoubts, findStaleAddresses, findUnreadK3s } from "./k3s/evaluate-k3s.js";
 export { aimQuorum } from "./quorums/aim-quorum.js";
 export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
 export { reviewQuorums } from "./quorums/review-quorums.js";

@@ -8,27 +8,27 @@ import {
 } from "#model/index.js";
 import { covers, formatPrefix, IPV6 } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { clusterNetwork } from "#plan/planner/index.js";
+import { about, clusterNetwork, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { backendOf, type Network, nodeFamiliesOf } from "#simulate/boot/index.js";
 import { listStatedSysctls } from "../changed-lines/stated-sysctls.js";
 
 /**
- * Why a running cluster cannot take the pod network of the target, or null. A node's slice is fixed when it joins, and the controller
+ * Why a running cluster cannot take the pod network of the target. A node's slice is fixed when it joins, and the controller
  * manager ends k3s at its start if a slice lies outside (https://github.com/k3s-io/k3s/issues/2603).
  */
-export function findLostPodNetwork(before: Network, after: Network): string | null {
-  for (const old of before.fleet?.clusters ?? []) {
+export function findLostPodNetwork(before: Network, after: Network): readonly RefusedOutcome[] {
+  return (before.fleet?.clusters ?? []).flatMap((old) => {
     const young = after.fleet?.clusters.find(({ name }) => name === old.name);
-    if (young === undefined || DISTRIBUTIONS[young.distribution].program === null) continue;
+    if (young === undefined || DISTRIBUTIONS[young.distribution].program === null) return [];
     const [was, is] = [clusterNetwork(before, old, "podCidr"), clusterNetwork(after, young, "podCidr")];
-    if (!covers(is, was))
-      return `The pod CIDR of \`${old.name}\` changes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`. Nodes keep their old pod subnets, so k3s would fail to start. Keep the CIDR, or rebuild the cluster. To plan the network for a rebuild, pass \`--override-check\`.`;
-  }
-  return findEndedForwarding(before, after);
+    if (covers(is, was)) return [];
+    const why = `The pod CIDR of \`${old.name}\` changes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`. Nodes keep their old pod subnets, so k3s would fail to start. Keep the CIDR, or rebuild the cluster.`;
+    return about([old.name], refused(why));
+  });
 }
 
 /** The model's pods are addresses of their node, so no simulated flow shows that real pods need it to forward. */
-function findEndedForwarding(before: Network, after: Network): string | null {
+export function findEndedForwarding(before: Network, after: Network): RefusedOutcome | null {
   const nodes = (after.fleet?.clusters ?? []).flatMap(({ servers, agents }) => [...servers, ...agents]);
   const cut = nodes.flatMap(({ host }) => {
     const [was, is] = [before, after].map(({ snapshot }) => {
@@ -46,9 +46,9 @@ function findEndedForwarding(before: Network, after: Network): string | null {
       ? host
       : [];
   });
-  return cut.length === 0
-    ? null
-    : `The change turns IP forwarding off on ${fewQuoted(cut)}, which would cut the pods off. Keep it on for cluster nodes.`;
+  if (cut.length === 0) return null;
+  const why = `The change turns IP forwarding off on ${fewQuoted(cut)}, which would cut the pods off. Keep it on for cluster nodes.`;
+  return about(cut, refused(why));
 }
 
 /** k3s turns forwarding on only when it starts. A file that turns it off does no harm at boot, but cuts the pods off when it is activated. */

@@ -1,42 +1,43 @@
 import type { Finding } from "#checks/index.js";
 import { type FleetHost, formatSource, hostId } from "#model/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
-import { type PlanOutcome, refused } from "#plan/planner/index.js";
+import { type AdverseOutcome, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { OtherHosts } from "#simulate/boot/index.js";
 import { type CheckedChange, checkChange } from "../advice/checked-change.js";
-import { findLostPodNetwork } from "../advice/pod-network.js";
 import { evaluateFlows, rateSides } from "./kept-flows.js";
 import { say } from "./messages.js";
 import { findNeededHosts } from "./needed-hosts.js";
 import { evaluateNewMembers } from "./new-members.js";
 
-/** The verdict on a change that adds or removes hosts. It has no steps, so it is never `proved`. */
+/** What speaks against a change that adds or removes hosts, and what its plan says if nothing does. */
 export interface EvaluatedHosts {
-  readonly outcome: PlanOutcome;
   readonly checked: CheckedChange;
+  readonly needed: readonly AdverseOutcome[];
+  readonly errors: RefusedOutcome | null;
+  readonly newMembers: readonly AdverseOutcome[];
+  readonly flows: readonly AdverseOutcome[];
   readonly caveats: readonly Caveat[];
 }
 
-/**
- * Checks only the start and target of a change that adds or removes hosts. `ofStaying` is the plan for the remaining hosts: unless it
- * has nothing to do, the change is refused. `overridesChecks` overrides everything else except broken flows.
- */
-export function evaluateHosts(
-  change: OtherHosts,
-  ofStaying: PlanOutcome,
-  overridesChecks: boolean,
-): EvaluatedHosts {
-  const checked = checkChange(change.before, change.after, identify);
-  if (ofStaying.kind !== "nothing-to-do") return { outcome: refuseMix(change), checked, caveats: [] };
+/** Checks only the start and target of a change that adds or removes hosts. */
+export function evaluateHosts(change: OtherHosts): EvaluatedHosts {
+  const checked = checkHosts(change);
   const sides = rateSides(change);
-  const ofChecks = (): readonly PlanOutcome[] => [
-    ...findNeededHosts(change),
-    ...refuseFindings(change, checked),
-    ...change.after.fleet.clusters.flatMap((cluster) => evaluateNewMembers(cluster, change, sides.is)),
-  ];
-  const all = [...(overridesChecks ? [] : ofChecks()), ...evaluateFlows(change, sides)];
-  const outcome = all.find(({ kind }) => kind === "refused") ?? all[0] ?? ofStaying;
-  return { outcome, checked, caveats: outcome === ofStaying ? findCaveats(change) : [] };
+  return {
+    checked,
+    needed: findNeededHosts(change),
+    errors: refuseFindings(change, checked),
+    newMembers: change.after.fleet.clusters.flatMap((cluster) =>
+      evaluateNewMembers(cluster, change, sides.is),
+    ),
+    flows: evaluateFlows(change, sides),
+    caveats: findCaveats(change),
+  };
+}
+
+/** The findings of the checks before and after such a change. */
+export function checkHosts({ before, after }: OtherHosts): CheckedChange {
+  return checkChange(before, after, identify);
 }
 
 /** A finding stays the same when hosts are added or removed, even if its message counts or lists them. */
@@ -44,7 +45,8 @@ function identify({ rule, severity, host, message, subject = message }: Finding)
   return `${rule} ${severity} ${rule === "next-hop-unowned" ? "" : host} ${subject}`;
 }
 
-function refuseMix({ after, added, removed, staying }: OtherHosts): PlanOutcome {
+/** Refuses such a change because the remaining hosts change too. */
+export function refuseMix({ after, added, removed, staying }: OtherHosts): RefusedOutcome {
   const coming = [...added, ...removed];
   const changed = new Set(findChangedFiles(staying.before, staying.after).map(({ host }) => host));
   const old = new Map(staying.before.fleet?.hosts.map((host) => [host.id, describeEntry(host)]));
@@ -66,17 +68,13 @@ function describeEntry({ device, macs, sysctls, ipv6Sysctls = new Map() }: Fleet
 /** These are only risks if an existing host works despite them; nothing shows that a new host would. */
 const TYPING_ERRORS = ["next-hop-unowned", "prefix-length-differs", "join-address-unowned"];
 
-function refuseFindings(
-  { before, after, added }: OtherHosts,
-  { newFindings }: CheckedChange,
-): readonly PlanOutcome[] {
+function refuseFindings({ added }: OtherHosts, { newFindings }: CheckedChange): RefusedOutcome | null {
   const isTyped = ({ rule, severity, host }: Finding): boolean =>
     severity === "warning" && TYPING_ERRORS.includes(rule) && host !== null && added.has(host);
   const findings = newFindings
     .filter((finding) => finding.severity === "error" || isTyped(finding))
     .map(({ advice: _, ...finding }) => finding);
-  const why = findings.length > 0 ? say.checked : findLostPodNetwork(before, after);
-  return why === null ? [] : [{ kind: "refused", why, findings, broken: [] }];
+  return findings.length === 0 ? null : { ...refused(say.checked), findings };
 }
 
 function findCaveats({ before, added, removed, replaced }: OtherHosts): readonly Caveat[] {

@@ -1,10 +1,10 @@
 import { distinctBy, type Flow, type HostId, type Snapshot, viewOf } from "#model/index.js";
 import {
+  type AdverseOutcome,
   type BrokenFlow,
   familiesOf,
   isDelivered,
   isLost,
-  type PlanOutcome,
   type RatedChange,
   rateNetwork,
   refused,
@@ -35,7 +35,7 @@ export function rateSides(change: OtherHosts): RatedSides {
  * Flows between the remaining hosts must keep working, invariants must also hold for new hosts, and each new host must reach some other
  * host.
  */
-export function evaluateFlows({ added }: OtherHosts, sides: RatedSides): readonly PlanOutcome[] {
+export function evaluateFlows({ added }: OtherHosts, sides: RatedSides): readonly AdverseOutcome[] {
   const flows = [sides.was, sides.is]
     .flatMap(familiesOf)
     .flatMap(([, { kinds }]) => kinds)
@@ -66,7 +66,7 @@ function findBroken(flow: Flow, { was, is }: RatedSides): readonly BrokenFlow[] 
   return [{ ...formatFlow(flow), before: before ?? ["lost"], after, why }];
 }
 
-function findAlone(id: HostId, { is, target }: RatedSides): readonly PlanOutcome[] {
+function findAlone(id: HostId, { is, target }: RatedSides): readonly AdverseOutcome[] {
   const host = target.hosts.get(id);
   const own = new Set(
     ownedAddresses(familiesOf(is).flatMap(([family]) => (host ? viewOf(host, family) : []))),

@@ -9,28 +9,32 @@ import {
 } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
-import { type PlanOutcome, refused, unproved } from "#plan/planner/index.js";
+import { type AdverseOutcome, about, refused, unproved } from "#plan/planner/index.js";
 import { buildWires, type Network, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
 import { say } from "./messages.js";
 
 /** What the remaining hosts need from the removed ones: a next hop, the `server` that they join, leases, and a quorum. */
-export function findNeededHosts(change: OtherHosts): readonly PlanOutcome[] {
+export function findNeededHosts(change: OtherHosts): readonly AdverseOutcome[] {
   const { before, removed } = change;
   const gone = [...before.snapshot.hosts.values()].filter(({ id }) => removed.has(id));
   return [
-    ...before.fleet.clusters.flatMap((cluster) => findLostQuorum(cluster, change)),
-    ...gone.flatMap((host) => [
-      ...FAMILIES.flatMap((family) =>
-        findLostHops(viewOf(host, family), snapshotIn(change.after.snapshot, family), change),
-      ),
-      ...findLostServer(host, change),
-      ...findLostLeases(host, change),
-    ]),
+    ...before.fleet.clusters.flatMap((cluster) =>
+      findLostQuorum(cluster, change).map((each) => about([cluster.name], each)),
+    ),
+    ...gone.flatMap((host) =>
+      [
+        ...FAMILIES.flatMap((family) =>
+          findLostHops(viewOf(host, family), snapshotIn(change.after.snapshot, family), change),
+        ),
+        ...findLostServer(host, change),
+        ...findLostLeases(host, change),
+      ].map((each) => about([host.id], each)),
+    ),
   ];
 }
 
-function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): readonly PlanOutcome[] {
+function findLostQuorum(cluster: Cluster, { before, removed }: OtherHosts): readonly AdverseOutcome[] {
   const goes = ({ host }: { readonly host: HostId }): boolean => removed.has(host);
   const { name, servers, agents } = cluster;
   if (!servers.some(goes)) return [];
@@ -46,7 +50,7 @@ function findLostHops(
   { id, links, addresses }: Host,
   after: Snapshot,
   { replaced }: OtherHosts,
-): readonly PlanOutcome[] {
+): readonly AdverseOutcome[] {
   const hosts = [...after.hosts.values()];
   const own = addresses.filter(({ link }) => links.some((one) => one.name === link && !isClusterLink(one)));
   return own.flatMap(({ ip }) => {
@@ -58,7 +62,7 @@ function findLostHops(
   });
 }
 
-function findLostServer(gone: Host, { after }: OtherHosts): readonly PlanOutcome[] {
+function findLostServer(gone: Host, { after }: OtherHosts): readonly AdverseOutcome[] {
   const hosts = [...after.snapshot.hosts.values()];
   const users = [...after.configurations.keys()].filter((id) => {
     const url = joinUrlOf(after, id);
@@ -68,7 +72,7 @@ function findLostServer(gone: Host, { after }: OtherHosts): readonly PlanOutcome
   return users.length === 0 ? [] : [refused(say.joined(gone.id, users))];
 }
 
-function findLostLeases({ id }: Host, { before, after }: OtherHosts): readonly PlanOutcome[] {
+function findLostLeases({ id }: Host, { before, after }: OtherHosts): readonly AdverseOutcome[] {
   if (!servesLeases(before, id)) return [];
   const [was, is] = [buildWires(before.snapshot), buildWires(after.snapshot)];
   const users = [...after.snapshot.hosts.values()].filter((user) =>

@@ -1,6 +1,13 @@
 import type { Cluster, Flow, HostId } from "#model/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
-import { isDelivered, type PlanOutcome, type RatedChange, refused, unproved } from "#plan/planner/index.js";
+import {
+  type AdverseOutcome,
+  about,
+  isDelivered,
+  type RatedChange,
+  refused,
+  unproved,
+} from "#plan/planner/index.js";
 import { nodeAddressOf, nodeFamiliesOf, type OtherHosts, tellEtcdMembers } from "#simulate/boot/index.js";
 import { joinUrlOf, leadsTo } from "./join-url.js";
 import { say } from "./messages.js";
@@ -10,7 +17,7 @@ export function evaluateNewMembers(
   cluster: Cluster,
   change: OtherHosts,
   rated: RatedChange,
-): readonly PlanOutcome[] {
+): readonly AdverseOutcome[] {
   const { after, added } = change;
   const { name, vip } = cluster;
   const holder = [...added].find((id) =>
@@ -21,12 +28,13 @@ export function evaluateNewMembers(
   return [
     ...(vip === null || holder === undefined || isNewVip || !joining.includes(holder)
       ? []
-      : [refused(say.takesVip(holder, vip, name))]),
-    ...evaluateServers(cluster, change),
-    ...joining.flatMap((host) => [
-      ...evaluateReach(host, cluster, change, rated),
-      ...evaluateJoinUrl(host, cluster, change),
-    ]),
+      : [about([holder], refused(say.takesVip(holder, vip, name)))]),
+    ...evaluateServers(cluster, change).map((each) => about([name], each)),
+    ...joining.flatMap((host) =>
+      [...evaluateReach(host, cluster, change, rated), ...evaluateJoinUrl(host, cluster, change)].map(
+        (each) => about([host], each),
+      ),
+    ),
   ];
 }
 
@@ -35,7 +43,7 @@ function membersOf({ servers, agents }: Cluster): readonly HostId[] {
 }
 
 /** A cluster takes its settings from its servers, so adding or removing one may change them for all members. */
-function evaluateServers(cluster: Cluster, { before, after, added }: OtherHosts): readonly PlanOutcome[] {
+function evaluateServers(cluster: Cluster, { before, after, added }: OtherHosts): readonly AdverseOutcome[] {
   const old = before.fleet.clusters.find(({ name }) => name === cluster.name);
   const first = cluster.servers.find(({ host }) => !added.has(host));
   if (old === undefined || first === undefined) return [];
@@ -56,7 +64,7 @@ function evaluateReach(
   cluster: Cluster,
   { after }: OtherHosts,
   rated: RatedChange,
-): readonly PlanOutcome[] {
+): readonly AdverseOutcome[] {
   const others = membersOf(cluster).filter((other) => other !== host);
   const pairs = nodeFamiliesOf(after, host).flatMap((family, place) =>
     others
@@ -90,7 +98,7 @@ function evaluateJoinUrl(
   host: HostId,
   cluster: Cluster,
   { after, added }: OtherHosts,
-): readonly PlanOutcome[] {
+): readonly AdverseOutcome[] {
   const url = joinUrlOf(after, host);
   if (url === null) return [];
   const isUsed = membersOf(cluster).some((id) => !added.has(id) && joinUrlOf(after, id)?.text === url.text);

@@ -1,24 +1,33 @@
-import { groupBy, networkIn, networksOf, statedNetworks, valuesOfFlag } from "#model/index.js";
+import { distinctBy, groupBy, networkIn, networksOf, statedNetworks, valuesOfFlag } from "#model/index.js";
 import { covers, familyOf, formatIp, formatPrefix, IPV6, offsetIp, type Prefix } from "#model/ip/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { type K3sMember, membersOf } from "./members.js";
 import { refusal } from "./messages.js";
 
 /**
- * Why a running cluster cannot take the networks of the target, or null. A Node gets its pod ranges and a Service its address once, when it
+ * Why a running cluster cannot take the networks of the target. A Node gets its pod ranges and a Service its address once, when it
  * is created (k3s-io/k3s issues 10726 and 3489). A server may take over a value that another one has already.
  */
-export function findFixedNetwork({ before, after }: NetworkEnds): string | null {
+export function findFixedNetworks({ before, after }: NetworkEnds): readonly RefusedOutcome[] {
   const current = groupBy(membersOf(before).filter(isReadServer), ({ cluster }) => cluster.name);
-  for (const server of membersOf(after).filter(isReadServer)) {
-    const servers = current.get(server.cluster.name);
-    if (servers === undefined) continue;
-    for (const { read, isKept, why } of FIXED) {
-      if (!servers.some((old) => isKept?.(old, server) ?? read(old) === read(server)))
-        return why(server.cluster.name, read(servers[0]), read(server));
-    }
-  }
-  return null;
+  const found = membersOf(after)
+    .filter(isReadServer)
+    .flatMap((server) => {
+      const { name } = server.cluster;
+      const servers = current.get(name);
+      if (servers === undefined) return [];
+      const changed = FIXED.filter(
+        ({ read, isKept }) => !servers.some((old) => isKept?.(old, server) ?? read(old) === read(server)),
+      );
+      // The IPv6 halves come and go with the families, and the DNS address follows the Service network.
+      const follows = ({ after }: Fixed): boolean => changed.some(({ setting }) => setting === after);
+      return changed
+        .filter((each) => !follows(each))
+        .map(({ setting, read, why }) =>
+          about([`${name}:${setting}`], refused(why(name, read(servers[0]), read(server)))),
+        );
+    });
+  return distinctBy(found, ({ subjects }) => `${subjects}`);
 }
 
 function isReadServer({ isServer, k3s }: K3sMember): boolean {
@@ -27,6 +36,9 @@ function isReadServer({ isServer, k3s }: K3sMember): boolean {
 
 /** A setting that is fixed once a cluster runs. */
 interface Fixed {
+  readonly setting: string;
+  /** The setting whose change includes that of this one. */
+  readonly after?: string;
   /** Empty if the cluster has none. */
   readonly read: (server: K3sMember) => string;
   /** If missing, the values must be equal. */
@@ -36,12 +48,19 @@ interface Fixed {
 
 const FIXED: readonly Fixed[] = [
   {
+    setting: "families",
     read: familiesOf,
     why: (cluster, from, to) =>
       (to.startsWith(from) ? refusal.secondFamily : refusal.families)(cluster, from, to),
   },
-  { read: (server) => ipv6Half(server, "podCidr"), why: refusal.podIpv6 },
   {
+    setting: "cluster-cidr-ipv6",
+    after: "families",
+    read: (server) => ipv6Half(server, "podCidr"),
+    why: refusal.podIpv6,
+  },
+  {
+    setting: "service-cidr",
     read: (server) => formatPrefix(serviceNetworkOf(server)),
     // The Service `kubernetes` has the first address.
     isKept: (old, young) => {
@@ -50,8 +69,13 @@ const FIXED: readonly Fixed[] = [
     },
     why: refusal.services,
   },
-  { read: (server) => ipv6Half(server, "serviceCidr"), why: refusal.services },
-  { read: dnsOf, why: refusal.dns },
+  {
+    setting: "service-cidr-ipv6",
+    after: "families",
+    read: (server) => ipv6Half(server, "serviceCidr"),
+    why: refusal.services,
+  },
+  { setting: "cluster-dns", after: "service-cidr", read: dnsOf, why: refusal.dns },
 ];
 
 function networksFor({ k3s, cluster }: K3sMember, key: "podCidr" | "serviceCidr"): readonly Prefix[] {

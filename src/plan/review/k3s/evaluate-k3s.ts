@@ -1,39 +1,39 @@
 import { type K3sOpaque, opaqueSetting } from "#model/index.js";
 import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
-import { type NetworkEnds, type PlanOutcome, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import {
+  about,
+  type NetworkEnds,
+  type PlanOutcome,
+  type RefusedOutcome,
+  refused,
+  type UnknownOutcome,
+  unproved,
+} from "#plan/planner/index.js";
 import { findUnprovedSettings } from "../caveats/k3s-settings.js";
 import { findRestarted } from "../caveats/restarts.js";
-import { findFixedNetwork } from "./cluster-networks.js";
 import { addressesOf, findRemoved, type K3sMember, membersOf } from "./members.js";
 import { doubt, refusal, type Stale } from "./messages.js";
 import { findUnreadSettings, findUnstatedIpv6 } from "./unread-settings.js";
 
-/** Why k3s cannot run with the target, whatever the order of the steps, or null. */
-export function findK3sRefusal(ends: NetworkEnds): string | null {
-  return findFixedNetwork(ends) ?? findStaleAddresses(ends) ?? findClosedNodePorts(ends);
-}
-
-/**
- * Names the unread k3s settings that the change depends on, and the unmodelled ones that it alters; null if there are none.
- * Overriding the checks turns changed settings into caveats.
- */
-export function findK3sDoubts(
-  outcome: PlanOutcome,
-  ends: NetworkEnds,
-  overridesChecks: boolean,
-): UnknownOutcome | null {
+/** Names the unread k3s settings that the change depends on; null if there are none. */
+export function findUnreadK3s(outcome: PlanOutcome, ends: NetworkEnds): UnknownOutcome | null {
   if (outcome.kind !== "proved" && outcome.kind !== "unknown") return null;
-  const changes = outcome.kind === "proved" ? outcome.change.changes : [];
-  const isAsked = outcome.kind === "proved" && !overridesChecks;
-  const changed = isAsked ? findUnprovedSettings(ends, findRestarted(changes)) : [];
-  const doubts = [
-    ...findUnreadSettings(ends, changes),
-    ...(isAsked ? findUnstatedIpv6(ends, findRestarted(changes)) : []),
-    ...(changed.length === 0 ? [] : [doubt.changed(changed)]),
-  ];
+  const doubts = findUnreadSettings(ends, outcome.kind === "proved" ? outcome.change.changes : []);
   if (doubts.length === 0) return null;
   const why = joinDoubts(doubts);
   return outcome.kind === "unknown" ? { ...outcome, why: `${why} ${outcome.why}` } : unproved(why);
+}
+
+/** Names the unmodelled k3s settings that a proved change alters, and the IPv6 addresses that k3s may have chosen. */
+export function findK3sDoubts(outcome: PlanOutcome, ends: NetworkEnds): readonly UnknownOutcome[] {
+  if (outcome.kind !== "proved") return [];
+  const restarted = findRestarted(outcome.change.changes);
+  const changed = findUnprovedSettings(ends, restarted);
+  const settings = changed.map((name) => name.replace(/^-+/, ""));
+  return [
+    ...findUnstatedIpv6(ends, restarted),
+    ...(changed.length === 0 ? [] : [about(settings, unproved(doubt.changed(changed)))]),
+  ];
 }
 
 /** The first reasons, and how many more there are. */
@@ -43,7 +43,7 @@ function joinDoubts([first = "", ...rest]: readonly string[]): string {
 }
 
 /** Explains the refusal of a target that removes an address which k3s settings still use; otherwise null. */
-function findStaleAddresses(ends: NetworkEnds): string | null {
+export function findStaleAddresses(ends: NetworkEnds): RefusedOutcome | null {
   const hosts = [...ends.after.snapshot.hosts.keys()];
   const kept = new Set(hosts.flatMap((host) => addressesOf(ends.after, host)));
   const gone = new Set(hosts.flatMap((host) => findRemoved(ends, host)).filter((each) => !kept.has(each)));
@@ -55,12 +55,13 @@ function findStaleAddresses(ends: NetworkEnds): string | null {
         .map((address) => ({ host: member.host, name, address, source: ends.after.placeOf(source) })),
     );
   });
-  return stale.length === 0 ? null : refusal.stale(stale);
+  const subjects = stale.map(({ host, name }) => `${host}:${name.replace(/^-+/, "")}`);
+  return stale.length === 0 ? null : about(subjects, refused(refusal.stale(stale)));
 }
 
 /** kube-proxy opens node ports only on addresses in the networks of `nodeport-addresses`. */
-function findClosedNodePorts(ends: NetworkEnds): string | null {
-  for (const { host, k3s } of membersOf(ends.after)) {
+export function findClosedNodePorts(ends: NetworkEnds): readonly RefusedOutcome[] {
+  return membersOf(ends.after).flatMap(({ host, k3s }) => {
     const networks = (k3s.otherSettings ?? [])
       .flatMap(({ value }) => /^-*nodeport-addresses=(.*)/.exec(value)?.[1]?.split(",") ?? [])
       .flatMap((text) => parseIpPrefix(text) ?? []);
@@ -70,9 +71,9 @@ function findClosedNodePorts(ends: NetworkEnds): string | null {
     };
     const kept = addressesOf(ends.after, host).filter(isOpen);
     const isLast = (old: string): boolean => !kept.some((other) => other.includes(":") === old.includes(":"));
-    if (findRemoved(ends, host).filter(isOpen).some(isLast)) return refusal.nodePorts(host);
-  }
-  return null;
+    const isClosed = findRemoved(ends, host).filter(isOpen).some(isLast);
+    return isClosed ? about([host], refused(refusal.nodePorts(host))) : [];
+  });
 }
 
 /** These need the address on the host itself: it does not help that another host takes it over. */

@@ -9,8 +9,6 @@ export interface Stale {
   readonly source: Source;
 }
 
-const OVERRIDE = "To plan the network for that, pass `--override-check`.";
-
 /** Why a target is refused for what it does to k3s, and what works instead. */
 export const refusal = {
   secondFamily: (cluster: string, from: string): string =>
@@ -26,11 +24,11 @@ export const refusal = {
   families: (cluster: string, from: string, to: string): string =>
     `The families in \`cluster-cidr\` of \`${cluster}\` change from ${shown(from)} to ${shown(to)}. Nodes keep their pod ranges, and Services their primary family. Keep the families and their order, or create a new cluster.`,
   podIpv6: (cluster: string, from: string, to: string): string =>
-    `The IPv6 pod network of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. A Node gets its pod ranges only when it is created, and k3s does not start with Nodes whose ranges do not match \`cluster-cidr\`. Plan the hosts' addresses without this. Then change \`cluster-cidr\`, delete each Node and restart k3s on it, or create a new cluster. ${OVERRIDE}`,
+    `The IPv6 pod network of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. A Node gets its pod ranges only when it is created, and k3s does not start with Nodes whose ranges do not match \`cluster-cidr\`. Plan the hosts' addresses without this. Then change \`cluster-cidr\`, delete each Node and restart k3s on it, or create a new cluster.`,
   services: (cluster: string, from: string, to: string): string =>
-    `The Service CIDR of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Restarting k3s is not enough. Services, including \`kubernetes\` and \`kube-dns\`, keep their addresses until recreated, and running pods keep using those two. Keep \`service-cidr\`, or recreate every Service and then every pod in a maintenance window. ${OVERRIDE}`,
+    `The Service CIDR of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Restarting k3s is not enough. Services, including \`kubernetes\` and \`kube-dns\`, keep their addresses until recreated, and running pods keep using those two. Keep \`service-cidr\`, or recreate every Service and then every pod in a maintenance window.`,
   dns: (cluster: string, from: string, to: string): string =>
-    `The DNS address of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Services keep their addresses until they are recreated, so new pods would query an address that \`kube-dns\` does not have. Keep \`cluster-dns\`, or delete the Service \`kube-dns\`, restart k3s on all nodes and recreate every pod in a maintenance window. ${OVERRIDE}`,
+    `The DNS address of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Services keep their addresses until they are recreated, so new pods would query an address that \`kube-dns\` does not have. Keep \`cluster-dns\`, or delete the Service \`kube-dns\`, restart k3s on all nodes and recreate every pod in a maintenance window.`,
   nodePorts: (host: HostId): string =>
     `\`${host}\` would lose its node ports: \`nodeport-addresses\` in its \`kube-proxy-arg\` covers none of its new addresses. Add the new network there first, as a guarded change of its own.`,
   stale: (all: readonly Stale[]): string => {

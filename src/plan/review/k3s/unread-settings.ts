@@ -8,7 +8,7 @@ import {
   valuesOfFlag,
 } from "#model/index.js";
 import { IPV6 } from "#model/ip/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { findRestarted } from "../caveats/restarts.js";
 import { findRemoved, type K3sMember, membersOf } from "./members.js";
@@ -75,7 +75,10 @@ function findHiddenServer({ k3s, isServer }: K3sMember): readonly K3sUnread[] {
 }
 
 /** Nodes that chose their IPv6 address themselves, and lose one without a restart. */
-export function findUnstatedIpv6(ends: NetworkEnds, restarted: ReadonlySet<HostId>): readonly string[] {
+export function findUnstatedIpv6(
+  ends: NetworkEnds,
+  restarted: ReadonlySet<HostId>,
+): readonly UnknownOutcome[] {
   return membersOf(ends.before)
     .filter(
       ({ host, cluster, k3s }) =>
@@ -83,6 +86,8 @@ export function findUnstatedIpv6(ends: NetworkEnds, restarted: ReadonlySet<HostI
     )
     .flatMap(({ host }) => {
       const address = findRemoved(ends, host).find((each) => each.includes(":"));
-      return address === undefined ? [] : [doubt.unstatedIpv6(host, address)];
+      return address === undefined
+        ? []
+        : about([`${host}:node-ip`], unproved(doubt.unstatedIpv6(host, address)));
     });
 }

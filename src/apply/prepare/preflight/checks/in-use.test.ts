@@ -9,7 +9,11 @@ const LAN = lanOf({ a: { links: { ...onLan("10.0.0.2/24").links, busy: bridge, i
 const links = hostIn(LAN, "a").links.map((link) => ({ ...link, hasCarrier: link.name !== "idle" }));
 
 /** Every address but 10.0.1.6 answers. */
-async function inspect(use: Partial<LostUse>, accepted: readonly string[] = []): Promise<readonly string[]> {
+async function inspect(
+  use: Partial<LostUse>,
+  accepted: readonly string[] = [],
+  acceptedByPlan: readonly string[] = [],
+): Promise<readonly string[]> {
   const lost: LostUse[] = [
     { name: "it", effect: "cuts-off", what: "it", place: "/etc/fstab", hosts: ["a"], ...use },
   ];
@@ -26,6 +30,7 @@ async function inspect(use: Partial<LostUse>, accepted: readonly string[] = []):
     nowMs: () => 0,
     skipped: [...PREFLIGHT_CHECKS, "in-use"],
     accepted,
+    acceptedByPlan,
     uses: { ofConnections: [], lost, live: withFields(LAN, { a: { links } }) },
   });
   return checks.flatMap(({ name, outcome }) => (outcome === "skipped" ? [] : `${name} ${outcome}`));
@@ -49,4 +54,8 @@ it.each<[string, Partial<LostUse>, readonly string[]]>([
 it("Only its own name lets it pass", async () => {
   expect(await inspect(ALIVE, ["it"])).toEqual(["in-use warning"]);
   expect(await inspect(ALIVE, ["other"])).toEqual(["in-use failed", "accept warning"]);
+});
+
+it("A name that the plan has used is not idle, although the run does not need it", async () => {
+  expect(await inspect({ ...ALIVE, isAccepted: true }, ["it"], ["it"])).toEqual([]);
 });

@@ -1,0 +1,75 @@
+import { grouped } from "#model/index.js";
+import { few, plural, shellQuote } from "#model/text/index.js";
+import { bulletList, wrap } from "./layout.js";
+import type { NoPlanView } from "./plan-view.js";
+import type { TextStyle } from "./style-text.js";
+
+type Listed = NoPlanView["objections"][number];
+
+/** Without `--verbose`, of each kind of objection. */
+const MAX_OF_KIND = 3;
+const MAX_OPTIONS = 8;
+
+/** The objections with their names, and how to waive them. A reason that the verdict has given is not repeated. */
+export function listObjections(none: NoPlanView, style: TextStyle, isVerbose: boolean): readonly string[] {
+  const { objections, result } = none;
+  const [only] = objections;
+  if (only === undefined) return [];
+  if (objections.length === 1) {
+    // The fix of a flow has its name already.
+    if (none.flows.some(({ waiver }) => waiver === only.name)) return [];
+    if (only.isWaivable)
+      return [wrap(`To waive this objection for one plan, pass \`${optionOf(only)}\`.`, style)];
+    return result === "refused" ? [wrap(`This objection, \`${only.name}\`, cannot be waived.`, style)] : [];
+  }
+  const reasonOf = (objection: Listed): string => (isTold(objection, none) ? "" : objection.why);
+  const entries = grouped(objections, kindOf).flatMap((same) => {
+    const alike = grouped(same, (each) => `${each.isWaivable} ${reasonOf(each)}`);
+    const shown = isVerbose ? alike : alike.slice(0, MAX_OF_KIND);
+    const more = alike.slice(shown.length).flat().length;
+    return [
+      ...shown.map((each) => describe(each, reasonOf(each[0]), isVerbose)),
+      ...(more === 0 ? [] : [`${plural(more, "more objection")} of this kind. \`--verbose\` lists them.`]),
+    ];
+  });
+  const isNews = objections.some((each) => !each.isWaivable || !isTold(each, none));
+  return [
+    ...(isNews ? bulletList(style.bold(`Objections (${objections.length}):`), entries, style) : []),
+    ...adviseOnWaiving(objections, style, isVerbose),
+  ];
+}
+
+/** A name that ends in a number does not show which of the findings above it stands for. */
+function isTold({ name, why }: Listed, none: NoPlanView): boolean {
+  if (none.why.startsWith(why) || none.flows.some(({ waiver }) => waiver === name)) return true;
+  return !/:\d+$/.test(name) && none.findings.some(({ message }) => message === why);
+}
+
+function optionOf({ name }: Listed): string {
+  return `--accept ${shellQuote(name)}`;
+}
+
+/** The names of flows have no kind in front. */
+function kindOf({ name }: Listed): string {
+  return /^[a-z\d-]+(?=:|$)/.exec(name)?.[0] ?? "";
+}
+
+/** These have the same reason, which is empty if it was given above. */
+function describe(same: readonly [Listed, ...Listed[]], reason: string, isVerbose: boolean): string {
+  const names = same.map(({ name }) => `\`${name}\``);
+  const label = `${isVerbose ? names.join(", ") : few(names)}${same[0].isWaivable ? "" : " (cannot be waived)"}`;
+  return reason === "" ? label : `${label}: ${reason}`;
+}
+
+/** The options are not wrapped, so that they can be copied. */
+function adviseOnWaiving(
+  objections: readonly Listed[],
+  style: TextStyle,
+  isVerbose: boolean,
+): readonly string[] {
+  const options = objections.filter(({ isWaivable }) => isWaivable).map(optionOf);
+  if (options.length === 0) return [];
+  const shown = isVerbose ? options : options.slice(0, MAX_OPTIONS);
+  const rest = shown.length === options.length ? "" : ` (\`--verbose\` lists all ${options.length})`;
+  return [`${wrap(`To waive objections for one plan, name each${rest}:`, style)}\n  \`${shown.join(" ")}\``];
+}

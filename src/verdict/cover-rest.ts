@@ -1,0 +1,134 @@
+import { fewQuoted } from "#model/text/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import {
+  findLooseFiles,
+  findMovedVips,
+  findObjectChanges,
+  type GuardedChange,
+  onlyResolvesNames,
+} from "#plan/guarded/index.js";
+import { type NetworkEnds, named, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import { choose, type UnprovedPart } from "./choose.js";
+import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
+import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
+import { describeMissingTool, findMissingTools } from "./missing-tools.js";
+import { listWaived } from "./objection.js";
+import { planGuarded } from "./plan-guarded.js";
+import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
+import { reviewChange } from "./review-change.js";
+import { settleQuorums } from "./settle-plan.js";
+import type { SearchedChange } from "./stages.js";
+
+/** Guards what the proof leaves, if there is anything and that is allowed. `reviewed` is the result without guarding. */
+export function coverRest(whole: SearchedChange, reviewed: Omit<PlanResult, "file">): PlanResult {
+  const { request, before } = whole;
+  // If nothing else changes, every file counts: leaving one out would leave nothing to do.
+  const { loose, objections } =
+    reviewed.outcome.kind === "nothing-to-do"
+      ? { loose: findLooseFiles(whole, "all"), objections: [] }
+      : weighLooseFiles(request, whole);
+  const ofDown = before.down ? listWaived(weighLooseFiles(request, before.down.whole)) : [];
+  const plain = { ...reviewed, objections: [...reviewed.objections, ...objections, ...ofDown] };
+  const cause = nameUnmodelled(loose, whole);
+  const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
+  if (rest === null) return withFile(request, plain);
+  const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
+  const mayGuard = request.guarded === true || isAskedFor(whole, plain);
+  const verdict = choose({ rest, guarding: guarding.kind, mayGuard });
+  if (verdict === "unknown") return withoutPlan(plain, cause, guarding, mayGuard || rest !== "unknown");
+  if (guarding.kind === "guarded") return planGuarded(whole, guarding);
+  if (guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
+  return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(guarding)] });
+}
+
+/** null if the proof leaves nothing. */
+function rateRest(
+  whole: SearchedChange,
+  { outcome }: Omit<PlanResult, "file">,
+  hasLooseFiles: boolean,
+): UnprovedPart["rest"] | null {
+  if (!hasFile(outcome)) return "unknown";
+  if (hasLooseFiles || whole.after.requested !== undefined) return "required";
+  if (!isBetterGuarded(whole)) return null;
+  return outcome.kind === "proved" ? "optional" : "required";
+}
+
+/** Whether a change has parts that a proved plan would write without testing them. */
+function isBetterGuarded(whole: SearchedChange): boolean {
+  const hosts = [...findStrandedIpv6(whole), ...findUnequippedHosts(whole)];
+  return whole.lines.dns.length + hosts.length > 0;
+}
+
+function explainUnguarded(guarding: Guarding): readonly Caveat[] {
+  if (guarding.kind !== "unguardable") return [];
+  const { obstacle } = guarding;
+  const message = `What is not proved cannot be guarded either. ${obstacle.message} ${obstacle.hint}`;
+  return [{ kind: "request", message: message.trimEnd() }];
+}
+
+/** Whether the objects of a load balancer change. */
+export function changesPools(ends: NetworkEnds): boolean {
+  const changes = findObjectChanges(ends);
+  return !changes.ok || changes.value.length > 0;
+}
+
+/** Whether a change file asks for guarded work, so that no option is needed. */
+function isAskedFor(ends: SearchedChange, { outcome }: Omit<PlanResult, "file">): boolean {
+  const { requested, renumbered } = ends.after;
+  return (
+    requested !== undefined ||
+    (hasFile(ends.outcome) && ends.after.editsRules === true) ||
+    (hasFile(outcome) && (renumbered !== undefined || findMovedVips(ends).length > 0))
+  );
+}
+
+/** The changed files that no reader reads, or else a change to what a cluster announces; null if there is neither. */
+function nameUnmodelled(loose: GuardedChange["loose"], ends: NetworkEnds): UnknownOutcome | null {
+  const unread = new Set(
+    [...loose.values()].flat().flatMap((file) => (onlyResolvesNames(file) ? [] : file.path)),
+  );
+  if (unread.size > 0)
+    return named(UNMODELLED_FILE, unproved(`The changes to ${fewQuoted([...unread])} are not modelled.`));
+  return changesPools(ends) || findMovedVips(ends).length > 0
+    ? named("virtual-addresses", unproved("A change to a load balancer or a virtual IP cannot be proved."))
+    : null;
+}
+
+/** An unknown result that says whether guarding would help. */
+function withoutPlan(
+  plain: Omit<PlanResult, "file">,
+  cause: UnknownOutcome | null,
+  guarding: Guarding,
+  isAllowed: boolean,
+): PlanResult {
+  const { outcome } = plain;
+  const unknown =
+    outcome.kind === "unknown" ? outcome : (cause ?? unproved("Part of the change is not modelled."));
+  const missingTools = findMissingTools(plain.before.snapshot, unknown.flows);
+  const isWanted = isAllowed || cause !== null || plain.unmodelledLines.length > 0;
+  const lacks = missingTools.map((each) => ` ${describeMissingTool(each)}`).join("");
+  const advice = lacks + adviseOnGuarding(guarding, isWanted);
+  return {
+    ...plain,
+    caveats: plain.caveats.filter(({ kind, notCovered }) => kind !== "request" || notCovered === undefined),
+    outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
+    isGuardable: guarding.kind === "guarded",
+    ...(missingTools.length > 0 && { missingTools: missingTools.map(({ tool }) => tool) }),
+    file: null,
+  };
+}
+
+function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {
+  if (guarding.kind === "guarded")
+    return " Pass `--guarded` to try it on one host first, under the rollback timer.";
+  if (guarding.kind !== "unguardable" || !isWanted) return "";
+  return ` It cannot be guarded. ${guarding.obstacle.message} ${guarding.obstacle.hint}`.trimEnd();
+}
+
+function withFile(request: VerdictRequest, reviewed: Omit<PlanResult, "file">): PlanResult {
+  const result = settleQuorums(reviewed);
+  return {
+    ...result,
+    file: request.ports.store(result, { files: findChangedFiles(result.before, result.after) }),
+  };
+}

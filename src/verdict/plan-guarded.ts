@@ -1,0 +1,79 @@
+import { findPinCaveats } from "#edit/pins/index.js";
+import { withoutDoubts } from "#plan/differential/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import {
+  findGuardedCaveats,
+  findIgnoredDns,
+  findIpv6Pauses,
+  findKeptGuests,
+  findRemovedSysctls,
+  isSettledBySteps,
+  offerCoreDnsRestart,
+  withoutMovedPins,
+} from "#plan/guarded/index.js";
+import { planIntent } from "#plan/planner/index.js";
+import { listLosses, listWholeCaveats } from "./caveats.js";
+import type { Guarding } from "./guard-change.js";
+import { hasFile, type PlanResult } from "./request.js";
+import { reviewChange } from "./review-change.js";
+import { settleQuorums } from "./settle-plan.js";
+import type { SearchedChange } from "./stages.js";
+
+/** The file stores the networks of the proved part, and the findings and files of the whole change. */
+export function planGuarded(
+  whole: SearchedChange,
+  { part, work }: Extract<Guarding, { kind: "guarded" }>,
+): PlanResult {
+  const { request, before, after, checked } = whole;
+  const { steps } = work;
+  const proved = settleQuorums(reviewChange(part, true), steps, after);
+  if (!hasFile(proved.outcome)) return { ...proved, file: null };
+  const outcome = { kind: "guarded", proved: proved.outcome } as const;
+  const { place, openScans } = request.ports;
+  const files = findChangedFiles(before, after);
+  const placed = { before: place(before), after: place(after), outcome, files };
+  const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
+  const caveats = [
+    ...explainMissingProof(whole),
+    ...work.caveats,
+    ...listWholeCaveats(whole),
+    ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) }),
+    ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
+      (caveat) => !isSettledBySteps(caveat, steps),
+    ),
+    ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
+    ...findIgnoredDns(steps, whole.lines, before.snapshot),
+    ...findRemovedSysctls(steps),
+    ...findIpv6Pauses(steps, before.snapshot),
+    ...findKeptGuests(steps, before.snapshot),
+    ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
+  ];
+  const result = {
+    ...proved,
+    caveats,
+    checked,
+    unmodelledLines: whole.lines.unmodelled,
+  };
+  const written = { files, guarded: steps, guardedGaps: work.gaps, target: after };
+  return {
+    ...result,
+    outcome,
+    target: after,
+    file: request.ports.store(result, written),
+  };
+}
+
+/** Whoever passes `--guarded` has seen the reason. A change file needs no option, so its plan gives it. */
+function explainMissingProof({ request, outcome }: SearchedChange): readonly Caveat[] {
+  if (request.guarded === true) return [];
+  if (outcome.kind === "gave-up")
+    return [{ kind: "request", message: "There is no proof, because the search for a safe order gave up." }];
+  if (outcome.kind !== "unknown") return [];
+  const [flow] = outcome.flows;
+  const cause = flow?.rule ?? flow?.why;
+  const message =
+    flow && cause
+      ? `There is no proof for traffic such as \`${flow.from}\` to \`${flow.to}\` (${cause}).`
+      : `There is no proof. ${outcome.why}`;
+  return [{ kind: "request", message }];
+}

@@ -1,0 +1,111 @@
+import { comparePackets, describeLosses, refuseLosses } from "#plan/differential/index.js";
+import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import {
+  type NetworkEnds,
+  named,
+  planIntent,
+  type RefusedOutcome,
+  refused,
+  unproved,
+} from "#plan/planner/index.js";
+import { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "#plan/review/index.js";
+import { alignRouters, type OtherHosts } from "#simulate/boot/index.js";
+import { changesPools } from "./cover-rest.js";
+import { weighLooseFiles } from "./loose-files.js";
+import { listWaived, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
+import { TO_PODS } from "./objections.js";
+import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
+import { reviewChange } from "./review-change.js";
+import { searchChange } from "./search-change.js";
+
+/** Objections to adding or removing hosts. Some of these rows also find mere doubts. */
+const TO_HOSTS: readonly ObjectionRow<EvaluatedHosts & NetworkEnds>[] = [
+  { name: "needed-host", leadsTo: "refused", isCheck: true, find: ({ needed }) => needed },
+  { name: "new-errors", leadsTo: "refused", isCheck: true, find: ({ errors }) => errors },
+  ...TO_PODS,
+  { name: "new-member", leadsTo: "refused", isCheck: true, find: ({ newMembers }) => newMembers },
+  { name: "broken-flows", leadsTo: "refused", find: ({ flows }) => flows },
+];
+
+const MUST_BE_GUARDED = named(
+  "mixed-change",
+  unproved(
+    "The remaining hosts have changes that must be guarded. Plan those apart from adding or removing hosts.",
+  ),
+);
+
+/** Such a plan has no steps. Its file has the target on both sides: the network after the operator has done the rest. */
+export function planOtherHosts(request: VerdictRequest, change: OtherHosts): PlanResult {
+  const { before, after } = change;
+  const searched = searchChange(request, change.staying);
+  const staying = reviewChange(searched);
+  const files = weighLooseFiles(request, searched);
+  if (hasFile(staying.outcome) && (searched.lines.dns.length + files.loose.size > 0 || changesPools(change)))
+    return { ...staying, outcome: MUST_BE_GUARDED, file: null };
+  if (staying.outcome.kind === "unknown" && staying.unmodelledLines.length > 0)
+    return { ...staying, file: null };
+  const evaluated =
+    staying.outcome.kind === "nothing-to-do" ? raiseToHosts(request, change) : raiseToMix(change);
+  const result = {
+    ...evaluated,
+    objections: [...listWaived(staying), ...listWaived(files), ...evaluated.objections],
+    caveats: evaluated.caveats.length === 0 ? [] : [...evaluated.caveats, ...staying.caveats],
+    before,
+    after,
+    assumptions: after.assumptions,
+    unmodelledLines: staying.unmodelledLines,
+    wayOut: null,
+    badState: null,
+  };
+  const written = {
+    files: hasFile(staying.outcome) ? findChangedFiles(staying.before, staying.after) : [],
+    start: before,
+  };
+  return { ...result, file: request.ports.store({ ...result, before: after }, written) };
+}
+
+type Evaluated = Pick<PlanResult, "outcome" | "objections" | "checked" | "caveats">;
+
+function raiseToMix(change: OtherHosts): Evaluated {
+  return {
+    outcome: named("mixed-change", refuseMix(change)),
+    objections: [],
+    checked: checkHosts(change),
+    caveats: [],
+  };
+}
+
+function raiseToHosts(request: VerdictRequest, change: OtherHosts): Evaluated {
+  const hosts = evaluateHosts(change);
+  const raised = {
+    ...raise(TO_HOSTS, { ...change, ...hosts, ...UNOPPOSED }, request),
+    checked: hosts.checked,
+  };
+  if (!hasFile(raised.outcome)) return { ...raised, caveats: [] };
+  return compareRouters(change, { ...raised, caveats: hosts.caveats });
+}
+
+/** Adds what a replaced router does with all other packets than pings: its firewall, its NAT and its routes out of the fleet. */
+function compareRouters(change: OtherHosts, evaluated: Evaluated): Evaluated {
+  if (change.replaced.size === 0) return evaluated;
+  const ends = alignRouters(change);
+  const packets = comparePackets(ends, planIntent(ends.before, ends.after));
+  const losses = describeLosses(packets);
+  const refusal = refuseLosses(packets.losses) ?? refuseCutOff(losses);
+  if (refusal !== null) return { ...evaluated, outcome: refusal, caveats: [] };
+  return { ...evaluated, caveats: [...evaluated.caveats, ...losses] };
+}
+
+/** No gate follows a swap, so a host that loses a whole network, such as the internet, is more than a caveat. */
+function refuseCutOff(losses: readonly Caveat[]): RefusedOutcome | null {
+  const whole = losses.find(
+    ({ kind, packets = [] }) =>
+      kind === "loss" &&
+      packets.some(
+        ({ effect, sender, ports }) => effect === "lost" && sender === "host" && ports === undefined,
+      ),
+  );
+  return whole === undefined
+    ? null
+    : refused(`${whole.message} If that is intended, add an invariant with \`expect: free\`.`);
+}

@@ -1,0 +1,44 @@
+import { distinctBy } from "#model/index.js";
+import { type Caveat, type Waiver, withWaivers } from "#plan/file/index.js";
+import { listOwnObjections, listWaived } from "./objection.js";
+import type { PlanResult, VerdictRequest } from "./request.js";
+
+/**
+ * Lists each objection once, the search's own first, and writes into a plan what it was allowed to pass over. `flows`: the accepted
+ * names that are among its invariants.
+ */
+export function recordObjections(
+  result: PlanResult,
+  { accepted = [], ports }: VerdictRequest,
+  flows: readonly string[],
+): PlanResult {
+  const raised =
+    result.file === null ? [...listOwnObjections(result), ...result.objections] : listWaived(result);
+  const objections = distinctBy(raised, ({ name }) => name);
+  if (result.file === null) return { ...result, objections };
+  const { caveats = [] } = result.file;
+  const all: readonly Waiver[] = [
+    ...objections.map(({ name, why, waivedBy }) => ({
+      name,
+      why: ports.reword(why),
+      ...(waivedBy === "override-check" && { isOverridden: true as const }),
+    })),
+    ...flows.map((name) => ({ name, why: findAllowed(caveats, name)?.message ?? UNPROTECTED })),
+    ...caveats.flatMap(({ uses = [], message }) =>
+      uses.filter(({ name }) => accepted.includes(name)).map(({ name }) => ({ name, why: message })),
+    ),
+  ];
+  if (all.length === 0) return { ...result, objections };
+  const file = withWaivers(
+    result.file,
+    distinctBy(all, ({ name }) => name),
+  );
+  return { ...result, objections, file, caveats: file.caveats ?? [] };
+}
+
+const UNPROTECTED = "Neither the proof nor the gates protect this traffic.";
+
+/** The loss that the name of a flow allows, if one is known. */
+export function findAllowed(caveats: readonly Caveat[], name: string): Caveat | undefined {
+  return caveats.find(({ waiver }) => waiver === name);
+}
