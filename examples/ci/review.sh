@@ -6,12 +6,29 @@ base=$1
 shift
 
 # Joins wrapped lines. Those at the margin become paragraphs, and the labelled lines below them a list.
+# Values in backticks become code, and nothing else becomes markup.
 as_markdown() {
   awk '
-    /^[^ ]/ { printf "\n\n%s", $0; next }
-    sub(/^  - /, "") || /^  [A-Z][a-z]*: / { sub(/^ +/, ""); sub(/: +/, ": "); printf "\n- %s", $0; next }
-    sub(/^ +/, "") { printf " %s", $0 }
-    END { print "\n" }
+    function escape(prose) { gsub(/[][\\`*_<>~&$]/, "\\\\&", prose); return prose }
+    function start(next_mark, next_text) {
+      printf "%s", mark
+      for (; match(text, /`[^`]+`/); text = substr(text, RSTART + RLENGTH))
+        printf "%s%s", escape(substr(text, 1, RSTART - 1)), substr(text, RSTART, RLENGTH)
+      printf "%s", escape(text)
+      mark = next_mark; text = next_text
+    }
+    /^[^ ]/ { start("\n\n", $0); next }
+    sub(/^  - /, "") || /^  [A-Z][a-z]*: / { sub(/^ +/, ""); sub(/: +/, ": "); start("\n- ", $0); next }
+    sub(/^ +/, "") { text = text " " $0 }
+    END { start(); print "\n" }
+  '
+}
+
+# What the plan harms, waives or leaves out, the worst first, from the head of its report.
+list_harms() {
+  printf '%s\n' "$report" | awk '
+    /^## / { exit }
+    /^- \*\*(Cuts off|Takes over|Waived|No longer reachable|Not covered)\*\*/ { if (!count++) print ""; print }
   '
 }
 
@@ -138,6 +155,7 @@ report=$([ ! -f plan.json ] || pointsman report --plan plan.json)
 {
   if [ "$code" = 0 ]; then printf '%s\n' "${report:-# This change was checked, but not planned}" | sed -n 1p; else echo "# This change does not pass"; fi
   # What only `--strict` refuses has a plan, and so a report.
+  [ "$code" = 0 ] || list_harms
   [ ! -f plan.json ] || awk '!/^ / { refused = /^Refused/ } refused' plan.txt | as_markdown
   [ -z "$unnamed" ] || printf '%s\n\n' "$unnamed"
   if [ -f plan.json ]; then

@@ -21,12 +21,12 @@ it("A review starts with the duplicates that `init` has skipped", () => {
 }, 120_000);
 
 /** The output for an edit of one host, in a repository without a fleet file. */
-function reviewEdit(edit: string, options = ""): string {
+function reviewEdit(edit: string, options = "", more: Readonly<Record<string, string>> = {}): string {
   const { path, remove } = makeScratch();
   onTestFinished(remove);
   const text = (last: number) =>
     `auto e0\niface e0 inet static\n address 10.0.0.${last}/24\n gateway 10.0.0.1\n`;
-  writeFiles(path, { "a/interfaces": text(2), "b/interfaces": text(3) });
+  writeFiles(path, { "a/interfaces": text(2), "b/interfaces": text(3), ...more });
   const script = `git init -q; git add -A; git -c user.name=test -c user.email=test@example.invalid commit -qm base
     sed -i '${edit}' a/interfaces; "$0" HEAD ${options} || echo "exit $?"`;
   const env = { ...process.env, PATH: `${join(ROOT, "bin")}:${process.env["PATH"]}` };
@@ -63,4 +63,21 @@ it("A review folds away the proof of a plan that `--strict` refuses, and of no o
   expect(shown).not.toMatch(/^Proved/m);
   expect(folded).toMatch(/^Proved.*<\/details>/ms);
   expect(reviewEdit("s/0.2/0.9/", REVIEW_ONLY)).not.toContain("The refused plan");
+}, 120_000);
+
+it("A review says first whether the plan cuts off something in use, or only a range", () => {
+  const headOf = (route: string): string => {
+    const edit = `$a up ip route add blackhole ${route}`;
+    return (
+      reviewEdit(edit, REVIEW_ONLY, { "a/etc/fstab": "10.60.0.10:/data /data nfs\n" }).split("\n")[2] ?? ""
+    );
+  };
+  expect(headOf("10.60.0.0/24")).toMatch(/^- \*\*Cuts off\*\*: `10\.60\.0\.10` \(`a\/etc\/fstab:1`/);
+  expect(headOf("93.184.0.0/16")).toMatch(/^- \*\*No longer reachable\*\*: `93\.184\.0\.0\/16`/);
+}, 120_000);
+
+it("A refusal's text does not become markup", () => {
+  const review = reviewEdit("$a <user> x", REVIEW_ONLY);
+  expect(review).toMatch(/`<user>`.* \\\[unreadable-input/);
+  expect(review.replaceAll(/`[^`\n]+`/g, "")).not.toMatch(/[^\\][<[]/);
 }, 120_000);

@@ -1,3 +1,4 @@
+import { listHarms } from "#output/results/index.js";
 import { mapTexts, tidyText } from "./document/map-texts.js";
 import type { Block, Page, PageFact, PageSection } from "./document/page.js";
 import { duration, folded, headed, list, many, moment, paragraph, table, value } from "./document/words.js";
@@ -34,11 +35,12 @@ export function buildPage(subjects: Subjects, isBrief = false): Page {
     { label: "Traces", blocks: story.paths.list() },
     { label: "Sources", blocks: listSources(story) },
   ];
+  const reviewed = story.run === null && !isOutage(story) ? story.plan : null;
   const page = {
     ...nameReport(story),
     badges: listBadges(story),
-    facts: listFacts(story),
-    isReview: story.plan !== null && story.run === null && !isOutage(story),
+    facts: [...(reviewed === null ? [] : listHarms(reviewed.plan)), ...listFacts(story)],
+    isReview: reviewed !== null,
     sections: sections.filter(({ blocks }) => blocks.length > 0),
   };
   return mapTexts(page, tidyText);
