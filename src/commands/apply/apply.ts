@@ -52,7 +52,7 @@ import {
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
 import { sshPortsOf } from "#plan/file/index.js";
-import { findRecentTraces } from "../refresh/read-hosts.js";
+import { findRecentTraces } from "../sync/run-traces.js";
 import { checkApproved } from "./check-approved.js";
 
 /**

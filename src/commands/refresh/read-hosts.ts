@@ -1,13 +1,9 @@
-import { statSync } from "node:fs";
-import { join } from "node:path";
 import {
   controllerOf,
   type HostsRequest,
-  JOURNAL,
   type OpenedHosts,
   openHosts,
   type RunFolder,
-  readPlanOfRun,
   say as sayOfRun,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
@@ -15,7 +11,8 @@ import type { HostSurvey } from "#hosts/discover/index.js";
 import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import { err, type Failure, type Fleet, type HostId, ok, type Result, STATE_FOLDER } from "#model/index.js";
 import { type CollectResult, collectFrom } from "../collect/collect.js";
-import { listTraces, surveyHosts } from "../sync/refresh-snapshot.js";
+import { surveyHosts } from "../sync/refresh-snapshot.js";
+import { findRecentTraces } from "../sync/run-traces.js";
 import { say } from "./messages.js";
 
 /** Which hosts are read, and how. */
@@ -49,18 +46,6 @@ export function readHosts(request: ReadingRequest): Promise<Result<HostsReading,
     const copied = request.copied.filter((host) => read.includes(host));
     return ok({ collected, surveys: await surveyHosts(opened.sessionOf, copied) });
   });
-}
-
-/** The kernel remembers a closed connection for two minutes (nf_conntrack_tcp_timeout_time_wait). */
-const TRACES_MS = 130_000;
-
-/** The test connections of a run that has just ended must not count as traffic in use. */
-export function findRecentTraces(runs: readonly RunFolder[]): ReturnType<typeof listTraces> {
-  const recent = runs.filter(({ path }) => {
-    const endedMs = statSync(join(path, JOURNAL), { throwIfNoEntry: false })?.mtimeMs ?? 0;
-    return Date.now() - endedMs < TRACES_MS;
-  });
-  return listTraces(recent.flatMap((run) => readPlanOfRun(run) ?? []));
 }
 
 /** Hosts in the middle of a run may hold a change that their timers are about to revert. The host program need not be installed. */

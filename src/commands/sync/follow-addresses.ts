@@ -1,9 +1,9 @@
-import { reachableAddresses } from "#apply/prepare/index.js";
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
 import { findKnownKeys } from "#hosts/transport/index.js";
-import { type Fleet, fixedAddresses, type HostId, hasNoLogin } from "#model/index.js";
-import { formatIp, formatPrefix, parseIPv6, parseIpPrefix } from "#model/ip/index.js";
-import { guardedStepsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
+import { type Fleet, hasNoLogin } from "#model/index.js";
+import { formatPrefix, parseIPv6, parseIpPrefix } from "#model/ip/index.js";
+import type { ReadPlan } from "#plan/file/index.js";
+import { addressesAt, type HeldAddress } from "./held-addresses.js";
 import type { RunEnd } from "./sync-files.js";
 
 /** A host whose SSH destination leads, or may lead, to an address that it no longer has. */
@@ -12,14 +12,6 @@ export type MovedLogin = { readonly host: string; readonly old: string; readonly
   /** Only the operator can change a `HostName` in the SSH config, or what a name resolves to. */
   | { readonly kind: "config" | "name"; readonly name: string }
 );
-
-/** An address of either family. A guarded step does not tell the link of those that it adds. */
-interface HeldAddress {
-  readonly address: string;
-  readonly link: string | null;
-  /** Stands in for an unknown link. */
-  readonly cidr?: string;
-}
 
 /** Finds those hosts at one end of a plan. The `known_hosts` lines repeat keys that are trusted already; no host is asked. */
 export async function findMovedLogins(
@@ -36,32 +28,6 @@ export async function findMovedLogins(
       logins.push(...(await followLogin(ssh ?? id, { host: id, old, now }, configFile)));
   }
   return logins;
-}
-
-/** The addresses of all hosts, before and after a plan. */
-export function listPlanAddresses(read: ReadPlan): ReadonlySet<string> {
-  const held = [...read.before.hosts.keys()].flatMap((id) => [
-    ...addressesAt(read, id, "before"),
-    ...addressesAt(read, id, "after"),
-  ]);
-  return new Set(held.map(({ address }) => address));
-}
-
-/** A plan's networks have only the addresses of its proved part. */
-function addressesAt(read: ReadPlan, id: HostId, end: RunEnd): readonly HeldAddress[] {
-  const host = replayPlan(read).ends[end].hosts.get(id);
-  if (host === undefined) return [];
-  const reachable = reachableAddresses([host]);
-  const proved = fixedAddresses(host)
-    .map(({ ip, link }) => ({ address: formatIp(ip), link }))
-    .filter(({ address }) => reachable.includes(address));
-  const guarded =
-    end === "after" ? guardedStepsOf(read.plan).find((step) => step.host === id)?.addresses : undefined;
-  const { removed = [], added = [] } = guarded ?? {};
-  return [
-    ...proved.filter(({ address }) => !removed.some((cidr) => cidr.startsWith(`${address}/`))),
-    ...added.map((cidr) => ({ address: cidr.replace(/\/.*/, ""), link: null, cidr })),
-  ].filter(({ address }) => !address.startsWith("fe80:"));
 }
 
 /** Each address that goes, with the one of its family in its place: a new one on its link, else any new one, else one that stays on its link. */

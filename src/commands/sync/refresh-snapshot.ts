@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
-import { closeAfter, type EndedRun } from "#hosts/collect/index.js";
+import { closeAfter } from "#hosts/collect/index.js";
 import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import { type Fleet, type HostId, hostId, loginsOf, ok, sha256Of } from "#model/index.js";
@@ -11,7 +11,7 @@ import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 import { askMachine } from "../init/machine.js";
-import { listPlanAddresses } from "./follow-addresses.js";
+import { listTraces } from "./run-traces.js";
 
 interface RefreshRequest {
   readonly fleet: Fleet;
@@ -63,14 +63,6 @@ export async function refreshSnapshot(
 export async function findFreeSnapshotFolder(fleetFile: string): Promise<string> {
   if (existsSync(newSnapshotFolder(fleetFile, Date.now()))) await passSecond(Date.now());
   return newSnapshotFolder(fleetFile, Date.now());
-}
-
-/** What the runs of these plans have left in the hosts' connection tables. */
-export function listTraces(plans: readonly ReadPlan[]): EndedRun {
-  return {
-    peers: plans.flatMap(({ plan }) => plan.peersInUse ?? []),
-    addresses: new Set(plans.flatMap((read) => [...listPlanAddresses(read)])),
-  };
 }
 
 /** A run also writes files of which its plan has no digest, such as `/etc/hosts`. */
