@@ -54,6 +54,10 @@ describe("The benches", () => {
     ]);
   });
 
+  it("blocklist.js plans beside a short list", () => {
+    expect(runBench("blocklist.js").results).toMatchObject([{ entries: 10, exit: 0 }]);
+  });
+
   it("diagnose.js finds a cause in one small cluster", () => {
     expect(runBench("diagnose.js").results).toMatchObject([{ nodes: 4, exit: 0 }]);
   });

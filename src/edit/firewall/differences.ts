@@ -5,6 +5,7 @@ import {
   isDefaultRoute,
   isIpv6Read,
   leasesOf,
+  type RuleCommand,
   type Source,
   snapshotIn,
 } from "#model/index.js";
@@ -39,7 +40,9 @@ export function findRuleDifferences(before: Network, after: Network): readonly R
     snapshot: snapshotIn(network.snapshot, IPV6),
   });
   return [...after.snapshot.hosts.keys()].flatMap((host): readonly RuleDifference[] => {
-    const inFiles = (family: Family): Sides => [written(before, host, family), written(after, host, family)];
+    const isSame = hasSameRules(before, after, host);
+    const inFiles = (family: Family): Sides =>
+      isSame ? [[], []] : [written(before, host, family), written(after, host, family)];
     const uplinks = listUplinks(after.snapshot.hosts.get(host));
     const ofFiles = compareFamilies(
       inFiles(IPV4),
@@ -86,6 +89,16 @@ function compareFamilies(
 function only(own: readonly Entry[], others: readonly Entry[]): readonly Entry[] {
   const keys = new Set(others.map(({ key }) => key));
   return own.filter(({ key }) => !keys.has(key));
+}
+
+/** A list of blocked networks is long, and seldom edited. */
+function hasSameRules(before: Network, after: Network, id: HostId): boolean {
+  const [old = [], young = []] = [before, after].map(({ configurations }) => configurations.get(id)?.rules);
+  const keyOf = (rule: RuleCommand | undefined): string => JSON.stringify({ ...rule, source: null });
+  return (
+    old.length === young.length &&
+    old.every((rule, at) => rule === young[at] || keyOf(rule) === keyOf(young[at]))
+  );
 }
 
 function written({ configurations, placeOf }: Network, id: HostId, family: Family): readonly Entry[] {

@@ -48,6 +48,7 @@ export function findOpenPins(
   { network, renumbering }: Moving,
   ids: readonly HostId[],
 ): readonly RulePin[] {
+  if (renumbering.moves.length === 0) return [];
   const { hosts } = withRulesOf(network, configurations, ids).snapshot;
   return ids
     .flatMap((id) => hosts.get(id) ?? [])

@@ -17,9 +17,13 @@ const MAX_COPIES = 1024;
  */
 export function moveAddresses(text: string, move: (word: string) => MovedWord): string {
   const elements = rootOf(text)?.children ?? [];
+  const moves = (part: XmlElement): boolean =>
+    wordOf(part) !== "" && move(wordOf(part)).successors.length > 0;
+  const moving = elements.filter((each) => canRepeat(each) && [each, ...each.children].some(moves));
+  if (moving.length === 0) return text;
   const present = new Set(elements.map(meaningOf));
   let edited = text;
-  for (const element of elements.filter(canRepeat).toReversed()) {
+  for (const element of moving.toReversed()) {
     const own = text.slice(element.start, element.end);
     const versions = listVersions(own, element, move).filter((version) => {
       const meaning = meaningOf(rootOf(version) ?? element);
@@ -34,6 +38,10 @@ export function moveAddresses(text: string, move: (word: string) => MovedWord): 
   return edited;
 }
 
+function wordOf(part: XmlElement): string {
+  return part.name === "entry" ? part.text.trim() : attributeOf(part, "address");
+}
+
 function listVersions(
   own: string,
   element: XmlElement,
@@ -41,7 +49,7 @@ function listVersions(
 ): readonly string[] {
   let versions: readonly string[] = [own];
   for (const part of [element, ...element.children]) {
-    const word = part.name === "entry" ? part.text.trim() : attributeOf(part, "address");
+    const word = wordOf(part);
     if (word === "") continue;
     const { successors, isKept } = move(word);
     const words = [...(isKept ? [word] : []), ...successors];

@@ -71,7 +71,7 @@ function writeSet(reading: FirewalldReading, name: string, set: XmlElement): voi
   const entries = childrenOf(set, "entry").flatMap((element) => {
     const text = element.text.trim();
     const span = parseAddressRange(text, family);
-    if (span !== null) return { ...span, text, source: element.source };
+    if (span !== null) return { from: span.from, to: span.to, text, source: element.source };
     draft.issues.push(sayOfRules.unread(element.source, "an address, a range or a network", text));
     return [];
   });

@@ -25,6 +25,8 @@ const TOKEN =
   /<!--.*?-->|<\?.*?\?>|<!\[CDATA\[.*?\]\]>|<\/(?<closed>[\w-]+)\s*>|<(?<opened>[\w-]+)(?<attributes>(?:\s+[\w:-]+\s*=\s*(?:"[^"<]*"|'[^'<]*'))*)\s*(?<empty>\/)?>|(?<words>[^<]+)/sy;
 const ATTRIBUTE = /([\w:-]+)\s*=\s*(?:"([^"]*)"|'([^']*)')/g;
 
+const NO_ATTRIBUTES: ReadonlyMap<string, string> = new Map();
+
 /** Reads the root element of a file. Entities stay as they are written: no name, address or port contains one. */
 export function parseXml({ file, text }: RuleFile): Result<XmlElement, Issue> {
   const parser: XmlParser = { root: undefined, open: [] };
@@ -35,7 +37,7 @@ export function parseXml({ file, text }: RuleFile): Result<XmlElement, Issue> {
     const source = { file, line, column: 1 };
     if (found === null || !take(parser, found, source))
       return err(sayOfRules.unread(source, "well-formed XML", quoteLine(file, text, line)));
-    line += found[0].split("\n").length - 1;
+    if (found[0].includes("\n")) line += found[0].split("\n").length - 1;
     start += found[0].length;
   }
   const unclosed = parser.open.at(-1);
@@ -68,8 +70,8 @@ function take(parser: XmlParser, token: RegExpExecArray, source: Source): boolea
   }
   if (closed !== undefined) return parser.open.pop()?.name === closed;
   if (opened === undefined) return parent !== undefined || words.trim() === "";
-  const element = { name: opened, attributes: parseAttributes(attributes), source, start, end };
-  const whole: OpenElement = { ...element, children: [], text: "" };
+  const own = attributes === "" ? NO_ATTRIBUTES : parseAttributes(attributes);
+  const whole: OpenElement = { name: opened, attributes: own, source, start, end, children: [], text: "" };
   if (empty === undefined) parser.open.push(whole);
   parent?.children.push(whole);
   parser.root ??= whole;

@@ -60,10 +60,11 @@ function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace
   const hostOf = indexHomes(before);
   return found.flatMap(({ place, lines }) => {
     const text = tryRead(() => after.tree?.readOriginal(place)) ?? "";
+    const isSame = text === tryRead(() => before.tree?.readOriginal(place));
     const { file } = before.placeOf({ file: place, line: 1, column: 1 });
     return lines.map(({ addresses, links = [], ...line }) => {
       const keepsVlan = line.vlan === undefined || text.includes(`tag=${line.vlan}`);
-      const isKept = (word: string): boolean => text.includes(word);
+      const isKept = (word: string): boolean => isSame || text.includes(word);
       const named = {
         ...line,
         addresses: addresses.filter(isKept),

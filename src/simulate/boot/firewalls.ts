@@ -86,6 +86,7 @@ function load(id: HostId, commands: readonly RuleCommand[], family: Family, cach
 
 /** If a rule refers to one value and the host has several, the rule may apply to each. */
 function fillIn(rule: RuleCommand, host: Host): readonly RuleCommand[] {
+  if (rule.verb === "add-member") return [rule];
   const word = Object.values(HOST_WORD).find((each) => rule.text.includes(each));
   if (word === undefined) return [rule];
   const family = familyOfRule(rule);
