@@ -20,6 +20,14 @@ it.each<[string, string[], string, string[]]>([
     "netplan/lan.yaml",
     [],
   ],
+  [
+    "is placed without a known tool if the repository is /",
+    ["etc/systemd/network"],
+    "usr/local/bin/up",
+    ["/usr/local/bin/up"],
+  ],
+  ["is placed in a copy of /etc if the host runs it", ["systemd/network"], "rc.local", ["/etc/rc.local"]],
+  ["has no place if it may be the repository's own", ["systemd/network"], "Makefile", []],
   ["has no place if the layout is not that of /etc", ["units"], "netplan/lan.yaml", []],
   ["has no place if it may be an inventory", ["systemd/network"], "hosts", []],
 ])("A changed file that no reader reads %s", (_, folders, path, places) => {

@@ -96,7 +96,8 @@ export function readPlacedFiles({ fleet, tree }: Network): ReadonlyMap<string, s
   if (fleet === null || tree === null) return new Map();
   const placesOf = buildPlacing(fleet.hosts, true);
   const copies = [...findCopiesOfEtc(fleet.hosts).keys()].map((folder) => folder.slice(0, -1) || ".");
-  const paths = [...fleet.hosts.flatMap(homesOf), ...copies].flatMap((home) => tree.list(home));
+  const atTop = copies.includes("etc") ? ["usr", "opt", "var"] : [];
+  const paths = [...fleet.hosts.flatMap(homesOf), ...copies, ...atTop].flatMap((home) => tree.list(home));
   return new Map(
     paths
       .filter((path) => placesOf(path).length > 0 && isText(originalTree(tree), path))
@@ -114,6 +115,10 @@ interface HostPlace {
   readonly at: string;
 }
 
+/** What a host runs by itself. In a directory that is not called `etc`, other files may be the repository's own. */
+const IS_RUN =
+  /^\/etc\/(?:rc\.local$|crontab$|(?:rc\.d|init\.d|cron\.\w+|systemd\/system|udev\/rules\.d|modprobe\.d|network\/if-[\w-]+\.d|networkd-dispatcher|NetworkManager\/dispatcher\.d)\/)/;
+
 function buildPlacing(
   hosts: readonly FleetHost[],
   includesAll: boolean,
@@ -128,7 +133,9 @@ function buildPlacing(
       (owners.get(path.slice(0, index)) ?? []).flatMap(({ host }) => {
         const rest = path.slice(index);
         const at = /^\/(?:etc|usr|opt|var)\//.test(rest) ? rest : `/etc${rest}`;
-        return (includesAll && at === rest) || hasTool(host, at) ? { host: host.id, at } : [];
+        return (includesAll && (at === rest || IS_RUN.test(at))) || hasTool(host, at)
+          ? { host: host.id, at }
+          : [];
       }),
     );
   const inCopies = (path: string): readonly HostPlace[] =>
@@ -136,12 +143,19 @@ function buildPlacing(
       const host = copies.get(folder);
       const at = `/etc/${path.slice(folder.length)}`;
       const mayBeInventory = at === "/etc/hosts" && !`/${path}`.endsWith(at);
-      return host !== undefined && hasTool(host, at) && !mayBeInventory ? { host: host.id, at } : [];
+      if (host === undefined || mayBeInventory) return [];
+      return (includesAll && IS_RUN.test(at)) || hasTool(host, at) ? { host: host.id, at } : [];
     });
+  // The config directory may itself be the root of a single host.
+  const atTop = (path: string): readonly HostPlace[] => {
+    const host = copies.get("etc/");
+    return host && includesAll && /^(?:etc|usr|opt|var)\//.test(path)
+      ? [{ host: host.id, at: `/${path}` }]
+      : [];
+  };
   return (path) => {
     if (BACKUP.test(path)) return [];
-    const places = inHomes(path);
-    return places.length > 0 ? places : inCopies(path);
+    return [inHomes, inCopies, atTop].map((find) => find(path)).find(({ length }) => length > 0) ?? [];
   };
 }
 
