@@ -63,7 +63,7 @@ export interface BootStep {
 export interface StatedTunnel {
   readonly link: LinkName;
   readonly addresses: readonly Cidr[];
-  /** It may get others, from a command or a value that was not understood. */
+  /** It may get others, from a command or a part of its file that was not read. */
   readonly isOpen: boolean;
 }
 

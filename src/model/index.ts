@@ -258,7 +258,14 @@ export {
   type SettingsStep,
 } from "./host-setting.js";
 export { type HostId, hostId, type LinkName, linkName, type SegmentId, segmentId } from "./identifiers.js";
-export { formatSource, type Issue, routeMtuIssue, type Severity, type Source } from "./issue.js";
+export {
+  formatSource,
+  type Issue,
+  type NotRead,
+  routeMtuIssue,
+  type Severity,
+  type Source,
+} from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
 export type { K3sOpaque, K3sStart, K3sUnread, MissingEnvironment } from "./k3s-start.js";
 export { K3S_DROP_IN, opaqueSetting, unreadConfigFile } from "./k3s-start.js";
@@ -331,6 +338,7 @@ export { consecutiveRuns, countBelow, firstPlace, isSameList, mostFrequent } fro
 export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
 export { memoized, memoizedSlot, withoutCaches } from "./memoized.js";
 export { nearestNames } from "./nearest-names.js";
+export { INPUT_NAMES, notRead } from "./not-read.js";
 export type { StackOperation } from "./operation.js";
 export {
   type EtcdOperation,

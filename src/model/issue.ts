@@ -24,9 +24,11 @@ export interface Issue {
    * Which behaviour of a host it makes uncertain; missing: all of it. `packet-filter`: the outcome of packets that meet its rules.
    * `sizes`: how large a packet may be, but not where it goes. `route`: the outcome of packets that take one route. `rule`: of those
    * that depend on one rule, which reports that itself. `lease`: of those that take a route of `lease`. `forwarding`: of those that
-   * arrive for other hosts on a link not known to forward.
+   * arrive for other hosts on a link not known to forward. `input`: none; see `notRead`.
    */
-  readonly concerns?: "packet-filter" | "route" | "rule" | "sizes" | "lease" | "forwarding";
+  readonly concerns?: "packet-filter" | "route" | "rule" | "sizes" | "lease" | "forwarding" | "input";
+  /** The input of another program that was not read. Not in JSON output. */
+  readonly notRead?: NotRead;
   readonly lease?: Lease;
   /** The routes of the files that depend on `lease`, so that the host lacks them. Not in JSON output. */
   readonly routesOnLease?: readonly string[];
@@ -38,6 +40,15 @@ export interface Issue {
   readonly unread?: string;
   /** What is `unread` is known to have network settings. */
   readonly setsNetwork?: true;
+}
+
+/** An input that was not read, other than a host's network files and firewall. */
+export interface NotRead {
+  readonly input: "tunnel" | "pools" | "pod-network" | "vrrp" | "quorum" | "connections" | "scan";
+  /** The hosts that it belongs to; missing: all. */
+  readonly hosts?: readonly string[];
+  /** A better source for the same facts was read, so no verdict depends on it. */
+  readonly isSuperseded?: true;
 }
 
 /** Writes `file:line:column`. */

@@ -15,6 +15,7 @@ import {
   findDnsCaveats,
   findEditedPodNetworks,
   findMeasuredCaveats,
+  findNotReadCaveats,
   findRollbackCaveats,
   findStepCaveats,
   findUnknownRules,
@@ -61,6 +62,7 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   sources: (ends) => findSourceCaveats(ends),
   flakeInputs: (ends) => findInputCaveats(ends),
   podNetworks: (ends) => findEditedPodNetworks(ends),
+  notRead: (ends) => findNotReadCaveats(ends),
   interfaces: ({ request: { ports }, before, after }) =>
     findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),
 };

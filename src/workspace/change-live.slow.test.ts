@@ -438,7 +438,7 @@ describe("The traffic in a snapshot", () => {
 
   it.each([
     [JSON.stringify({ connections: [used] }), 1],
-    ["", 0],
+    [JSON.stringify({ connections: [] }), 0],
   ])("reaches the start of a change, for the hosts that have the file: %s", (text, count) => {
     const files = need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null }));
     const { hosts } = need(changeLive(withTraffic(text), { before: files, after: files })).before.snapshot;
@@ -448,7 +448,7 @@ describe("The traffic in a snapshot", () => {
 
   it("leaves a plan as it is that does not touch it", () => {
     const change = "  - { hosts: role=node, gateway: 10.0.0.2 }\n";
-    const { digest } = planFile(withTraffic(""), change);
+    const { digest } = planFile(withTraffic(JSON.stringify({ connections: [] })), change);
     expect(planFile(withTraffic(JSON.stringify({ connections: [used] })), change).digest).toBe(digest);
   });
 

@@ -1,7 +1,9 @@
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { findFullSnapshot } from "./collected-inputs.js";
 import { FLEET_FILE, findWorkingState } from "./find-working-state.js";
 import { say } from "./messages.js";
 import type { FleetSource, LiveSource } from "./open-network.js";
+import { describePartial } from "./snapshot-gaps.js";
 import { renderAge } from "./snapshot-time.js";
 
 /** The network that a command uses if the command line names none. */
@@ -32,8 +34,10 @@ export function findSource(folder: string, search: SourceSearch): Result<FoundSo
       taken: `Using \`${file}\` and its config files (no snapshot found).`,
     });
   const { directory, timeMs } = snapshot;
+  const full = findFullSnapshot(directory);
+  const taken = `Using \`${file}\` and the snapshot \`${directory}\`, ${renderAge(nowMs - timeMs)}.`;
   return ok({
     source: { kind: "live", directory, fleet },
-    taken: `Using \`${file}\` and the snapshot \`${directory}\`, ${renderAge(nowMs - timeMs)}.`,
+    taken: full === null ? taken : `${taken} ${describePartial(full)}`,
   });
 }

@@ -32,7 +32,7 @@ export { loadSnapshot } from "./load-snapshot.js";
 export { locateEnds, placeBeside } from "./locate-ends.js";
 export { say } from "./messages.js";
 export { namePlace, nameTree, realPlace } from "./name-places.js";
-export { readBalancerFiles, withBalancers } from "./open-balancers.js";
+export { readBalancerFiles } from "./open-balancers.js";
 export { type EditRequest, edit, openEdits } from "./open-change.js";
 export {
   type FleetSource,
@@ -41,10 +41,10 @@ export {
   openNetwork,
   openWholeNetwork,
 } from "./open-network.js";
+export { withOtherInputs } from "./open-other-inputs.js";
 export { withPodNetworks, withPodNetworksAtEnds } from "./open-pod-networks.js";
 export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
-export { withVrrp } from "./open-vrrp.js";
 export { readPackageVersion } from "./package-version.js";
 export { readMarkedCopies, readPlannedTexts } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
@@ -53,5 +53,6 @@ export { MEASURED_FILE } from "./read-measured.js";
 export { type NixUse, readConfigurations } from "./read-nixos-file.js";
 export { decodePaste, isSnapshotFolder, MAX_PASTE, readPastes } from "./read-paste.js";
 export { readSavedFile } from "./read-saved-file.js";
+export { DIAGNOSIS_FILE } from "./snapshot-gaps.js";
 export { pathOnDisk } from "./stored-path.js";
 export { findCommit, isAheadOf, openTree, placeOfTree } from "./tree-reference.js";

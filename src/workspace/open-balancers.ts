@@ -1,78 +1,51 @@
-import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
-import {
-  type BalancerManifest,
-  findBalancers,
-  MANIFEST_NAME,
-  POOLS_FILE,
-  readManifest,
-  readManifestTree,
-} from "#formats/pins/index.js";
+import { findBalancers, POOLS_FILE, readManifest, readManifestTree } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { attempt, type ConfigurationTree, type Fleet, ok } from "#model/index.js";
+import { type Issue, notRead } from "#model/index.js";
+import type { UnreadPool } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { readNamedFile } from "./folder-tree.js";
-import { listFiles } from "./open-scans.js";
-import { pathOnDisk } from "./stored-path.js";
+import { readCollectedInputs } from "./collected-inputs.js";
+import { openManifestFiles } from "./manifest-files.js";
+import { noteIssues } from "./note-issues.js";
 
 /** A network with the load balancers of its snapshot and of the manifests in its config directory; the same one if there are none. */
 export function withBalancers(network: Network): Network {
-  const stated = readManifestTree(readOwnFiles(network));
-  const collected = readCollected(network);
+  const { directory, snapshot } = network;
+  const { texts, issues } = openOwnFiles(network);
+  const stated = readManifestTree(texts);
+  const files =
+    directory === undefined
+      ? []
+      : readCollectedInputs(directory, [...snapshot.hosts.keys()], POOLS_FILE, "pools");
+  const collected = files.flatMap(({ host, file, text }) =>
+    text.ok ? readManifest(text.value, file, host) : [],
+  );
+  const noted = noteIssues(network, [...issues, ...files.flatMap(({ text }) => (text.ok ? [] : text.error))]);
   const read = [...collected, stated];
   const [objects, unread] = [read.flatMap((each) => each.objects), read.flatMap((each) => each.unread)];
-  return objects.length + unread.length === 0
-    ? network
-    : {
-        ...network,
-        balancers: { ...stated, ...findBalancers({ objects, unread }), isCollected: collected.length > 0 },
-      };
+  if (objects.length + unread.length === 0) return noted;
+  const balancers = { ...stated, ...findBalancers({ objects, unread }), isCollected: collected.length > 0 };
+  const ofPools = balancers.unread.map((pool) =>
+    issueOf(pool, balancers.isCollected && texts.has(pool.source.file)),
+  );
+  return noteIssues({ ...noted, balancers }, ofPools);
+}
+
+/** No verdict depends on a manifest if the cluster's own pools are known. */
+function issueOf({ source, why }: UnreadPool, isSuperseded: boolean): Issue {
+  const hint =
+    "Correct the manifest. If it is a template, run `pointsman collect` to read the pool from the cluster.";
+  return notRead({ input: "pools", ...(isSuperseded && { isSuperseded }) }, source, why, hint);
 }
 
 /** The manifests with such objects. A copy of the config directory without some of them would remove those. */
 export function readBalancerFiles(network: Network): ReadonlyMap<string, string> {
-  const files = readOwnFiles(network);
-  const { objects, unread, unreadVariables, valueLines } = readManifestTree(files);
+  const { texts } = openOwnFiles(network);
+  const { objects, unread, unreadVariables, valueLines } = readManifestTree(texts);
   const sources = [...objects, ...unread, ...unreadVariables].map(({ source }) => source);
   const paths = new Set([...sources, ...valueLines].map(({ file }) => file));
-  return new Map([...files].filter(([path]) => paths.has(path)));
+  return new Map([...texts].filter(([path]) => paths.has(path)));
 }
 
-function readOwnFiles({ tree, fleet }: Network): ReadonlyMap<string, string> {
-  return tree === null ? new Map() : readManifestFiles(originalTree(tree), fleet);
-}
-
-const VARIABLES_NAME = /\.(?:env|tf|tfvars)$/;
-
-/** The texts of the files that may be manifests or their values. One that cannot be opened must not stop a command that does not need it. */
-export function readManifestFiles(tree: ConfigurationTree, fleet: Fleet | null): ReadonlyMap<string, string> {
-  const listed = attempt(() => ok(listFiles(tree, [])));
-  const paths = listed.ok ? listed.value : [];
-  const known = new Set(fleet?.hosts.flatMap(({ configuration }) => configuration.map(({ path }) => path)));
-  const ofSnapshots = new Set(paths.filter((path) => path.endsWith("/addr.json")).map(dirname));
-  return new Map(
-    paths.flatMap((path) => {
-      const mayHavePools = MANIFEST_NAME.test(path) || VARIABLES_NAME.test(path);
-      if (!mayHavePools || known.has(path) || ofSnapshots.has(dirname(path))) return [];
-      const text = attempt(() => ok(tree.read(path)));
-      if (!text.ok || text.value === null) return [];
-      // Other JSON, such as a plan, may quote a pool.
-      return path.endsWith(".json") && !text.value.includes('"apiVersion"') ? [] : [[path, text.value]];
-    }),
-  );
-}
-
-function readCollected({ directory, snapshot }: Network): readonly BalancerManifest[] {
-  if (directory === undefined) return [];
-  return [...snapshot.hosts.keys()].flatMap((host) => {
-    const file = `hosts/${host}/${POOLS_FILE}`;
-    const path = join(directory, pathOnDisk(`hosts/${host}`, directory), POOLS_FILE);
-    if (!existsSync(path)) return [];
-    const text = readNamedFile(path, "snapshot directory");
-    if (text.ok) return readManifest(text.value, file, host);
-    return {
-      objects: [],
-      unread: [{ why: "the file cannot be opened", digest: "", source: { file, line: 1, column: 1 } }],
-    };
-  });
+function openOwnFiles({ tree, fleet }: Network): ReturnType<typeof openManifestFiles> {
+  return tree === null ? { texts: new Map(), issues: [] } : openManifestFiles(originalTree(tree), fleet);
 }

@@ -5,8 +5,8 @@ import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snap
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { findLeftOut } from "./leave-out.js";
 import { loadFleet } from "./load-fleet.js";
+import { openManifestFiles } from "./manifest-files.js";
 import { nameTrees } from "./name-trees.js";
-import { readManifestFiles } from "./open-balancers.js";
 import type { FleetSource } from "./open-network.js";
 import { buildFileReader } from "./read-nixos-file.js";
 import { readSources } from "./read-sources.js";
@@ -73,7 +73,7 @@ export function openEdits(
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: withStatePorts(loaded.value, live ?? from.state),
       tree: readingOnce(tree.value),
-      readManifests: () => readManifestFiles(tree.value, loaded.value.fleet),
+      readManifests: () => openManifestFiles(tree.value, loaded.value.fleet).texts,
       live,
       leftOut: leftOut.value,
     }),

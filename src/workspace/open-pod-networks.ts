@@ -1,39 +1,50 @@
-import { existsSync } from "node:fs";
-import { join } from "node:path";
-import { findPodNetworkSetups, POD_NETWORK_FILE, readPodNetworkSettings } from "#formats/pins/index.js";
+import {
+  findDamagedDocuments,
+  findPodNetworkSetups,
+  findUnreadSettings,
+  POD_NETWORK_FILE,
+  type PodNetworkSettings,
+  readPodNetworkSettings,
+} from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
   DISTRIBUTIONS,
   grouped,
   type Host,
   type HostId,
+  type Issue,
   isSameValue,
   mapHosts,
   memoized,
+  notRead,
   type PodNetworkSetup,
 } from "#model/index.js";
 import { type ClusterNode, chooseSetup, findMovedSubnets, findNodes, modesOf } from "#model/nodes/index.js";
 import { backendOf, type Network } from "#simulate/boot/index.js";
 import type { ChangeEnds } from "./change-live.js";
-import { readNamedFile } from "./folder-tree.js";
-import { readManifestFiles } from "./open-balancers.js";
-import { pathOnDisk } from "./stored-path.js";
+import { readCollectedInputs } from "./collected-inputs.js";
+import { openManifestFiles } from "./manifest-files.js";
+import { noteIssues } from "./note-issues.js";
 
 type Setups = ReadonlyMap<HostId, PodNetworkSetup>;
 
 /** A network whose nodes know how their pod network runs: by the cluster's objects, else by manifests and by their interfaces. */
 export function withPodNetworks(network: Network): Network {
-  return withSetups(network, findSetups(network, network));
+  const { setups, issues } = findSetups(network, network);
+  return noteIssues(withSetups(network, setups), issues);
 }
 
 /** The same for a change. No plan deploys a pod network, so the settings of the start hold at both ends. */
 export function withPodNetworksAtEnds({ before, after }: ChangeEnds): ChangeEnds {
-  const next = findSetups(before, after, false);
-  const now = new Map([...next, ...findSetups(before, before)]);
-  const edited = findEdited(findSetups(before, before, false), next);
-  const target = withSetups(after, withTunnelsInUse(now, { before, after }));
+  const [start, next] = [findSetups(before, before), findSetups(before, after, false)];
+  const stated = findSetups(before, before, false);
+  const now = new Map([...next.setups, ...start.setups]);
+  const edited = findEdited(stated.setups, next.setups);
+  const isNew = (issue: Issue): boolean => !stated.issues.some(({ message }) => message === issue.message);
+  const unread = [...start.issues, ...next.issues.filter(isNew)];
+  const target = noteIssues(withSetups(after, withTunnelsInUse(now, { before, after })), unread);
   return {
-    before: withSetups(before, now),
+    before: noteIssues(withSetups(before, now), start.issues),
     after: edited.length === 0 ? target : { ...target, editedPodNetworks: edited },
   };
 }
@@ -73,51 +84,72 @@ function withTunnelsInUse(setups: Setups, { before, after }: ChangeEnds): Setups
   );
 }
 
-/** The setup of each node of `network`, with the manifests of `files`. */
-function findSetups(network: Network, files: Network, usesCluster = true): Setups {
+/** The setup of each node of `network`, with the manifests of `files`, and the issues of the settings that were not read. */
+function findSetups(
+  network: Network,
+  files: Network,
+  usesCluster = true,
+): { readonly setups: Setups; readonly issues: readonly Issue[] } {
   const nodes = findNodes(network.snapshot.hosts, network.fleet?.clusters ?? []);
-  return new Map(
-    grouped([...nodes.values()], ({ cluster }) => cluster).flatMap((own) => {
-      const hosts = own.map(({ host }) => host);
-      const collected = usesCluster ? readCollected(network, hosts) : [];
-      const stated = collected.length > 0 ? collected : readStated(files, own[0]);
-      const setup = chooseSetup(stated, hosts, collected.length > 0);
-      return setup === null ? [] : hosts.map(({ id }) => [id, setup] as const);
-    }),
+  const [setups, issues] = [new Map<HostId, PodNetworkSetup>(), [] as Issue[]];
+  for (const own of grouped([...nodes.values()], ({ cluster }) => cluster)) {
+    const hosts = own.map(({ host }) => host);
+    const ids = hosts.map(({ id }) => id);
+    const ofCluster = usesCluster ? readCollected(network, hosts, issues) : [];
+    const collected = findPodNetworkSetups(ofCluster, "the cluster's objects");
+    const stated = collected.length > 0 ? [] : readStated(files, own[0]);
+    const setup = chooseSetup([...collected, ...findPodNetworkSetups(stated)], hosts, collected.length > 0);
+    const used = [...ofCluster, ...stated].filter(({ program }) => program === (setup?.name ?? program));
+    issues.push(...findUnreadSettings(used, ids));
+    if (setup !== null) for (const id of ids) setups.set(id, setup);
+  }
+  return { setups, issues };
+}
+
+function readCollected(
+  { directory }: Network,
+  hosts: readonly Host[],
+  issues: Issue[],
+): readonly PodNetworkSettings[] {
+  if (directory === undefined) return [];
+  const ids = hosts.map(({ id }) => id);
+  const settings = readCollectedInputs(directory, ids, POD_NETWORK_FILE, "pod-network").flatMap(
+    ({ file, text }) => {
+      const issue = text.ok ? findYamlDamage(text.value, file) : text.error;
+      if (issue !== null) issues.push(issue);
+      return text.ok && issue === null ? readPodNetworkSettings(text.value, file) : [];
+    },
+  );
+  // Canal's `net-conf.json` may hold a key, so only its backend is collected, with flannel's objects.
+  const backend = hosts.find(({ flannel }) => flannel?.daemonSet)?.flannel?.daemonSet?.backend;
+  return settings.map((each) =>
+    each.program === "Canal" && backend ? { ...each, values: { ...each.values, backend } } : each,
   );
 }
 
-function readCollected({ directory }: Network, hosts: readonly Host[]): readonly PodNetworkSetup[] {
-  if (directory === undefined) return [];
-  const settings = hosts.flatMap(({ id }) => {
-    const path = join(directory, pathOnDisk(`hosts/${id}`, directory), POD_NETWORK_FILE);
-    const text = existsSync(path) ? readNamedFile(path, "snapshot directory") : null;
-    return text?.ok ? readPodNetworkSettings(text.value, POD_NETWORK_FILE) : [];
-  });
-  // Canal's `net-conf.json` may hold a key, so only its backend is collected, with flannel's objects.
-  const backend = hosts.find(({ flannel }) => flannel?.daemonSet)?.flannel?.daemonSet?.backend;
-  const whole = settings.map((each) =>
-    each.program === "Canal" && backend ? { ...each, values: { ...each.values, backend } } : each,
-  );
-  return findPodNetworkSetups(whole, "the cluster's objects");
+/** All that a server reports is about the pod network, so any mistake in it counts. */
+function findYamlDamage(text: string, file: string): Issue | null {
+  const [damaged] = findDamagedDocuments(text, file);
+  return damaged === undefined ? null : notRead({ input: "pod-network" }, damaged, "the file is damaged");
 }
 
 /** Among several clusters, a manifest belongs to the one that a directory in its path is named after. */
-function readStated(network: Network, node: ClusterNode): readonly PodNetworkSetup[] {
+function readStated(network: Network, node: ClusterNode): readonly PodNetworkSettings[] {
   const { fleet, configurations } = network;
   const cluster = fleet?.clusters.find(({ name }) => name === node.cluster);
   if (cluster === undefined) return [];
   if (DISTRIBUTIONS[cluster.distribution].hasFlannel && backendOf({ cluster, configurations }) !== "none")
     return [];
   const all = readSettings(network).filter(({ program }) => !cluster.statesFlannel || program === "Canal");
-  const own = all.filter(({ file }) => file.split("/").includes(cluster.name));
-  return findPodNetworkSetups(fleet?.clusters.length === 1 ? all : own);
+  return fleet?.clusters.length === 1
+    ? all
+    : all.filter(({ file }) => file.split("/").includes(cluster.name));
 }
 
 const readSettings = memoized(({ tree, fleet }: Network) =>
   tree === null
     ? []
-    : [...readManifestFiles(originalTree(tree), fleet)].flatMap(([file, text]) =>
+    : [...openManifestFiles(originalTree(tree), fleet).texts].flatMap(([file, text]) =>
         readPodNetworkSettings(text, file),
       ),
 );

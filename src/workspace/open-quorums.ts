@@ -1,11 +1,24 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { isQuorumFile, listCollected, type QuorumFile, readQuorums } from "#formats/quorum/index.js";
-import { homesOf, isSameValue, ownersOf, tryRead } from "#model/index.js";
+import { findSavedError, openInput } from "#formats/reading/index.js";
+import type { MaskedTree } from "#formats/secrets/index.js";
+import {
+  homesOf,
+  type Issue,
+  isSameValue,
+  memoized,
+  need,
+  ok,
+  ownersOf,
+  tryRead,
+  withOwnMark,
+} from "#model/index.js";
 import { aimQuorum } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ChangeEnds } from "./change-live.js";
 import { readNamedFile } from "./folder-tree.js";
+import { noteIssues } from "./note-issues.js";
 import { listFiles } from "./open-scans.js";
 import { pathOnDisk } from "./stored-path.js";
 
@@ -16,12 +29,12 @@ import { pathOnDisk } from "./stored-path.js";
 export function withQuorums(ends: ChangeEnds): ChangeEnds {
   const { before, after } = ends;
   const proxmox = new Set(before.fleet?.hosts.flatMap(({ id, os }) => (os === "proxmox" ? id : [])));
-  const [stated, collected] = [readStated(before), readCollected(before)];
+  const [stated, collected] = [readStated(before).files, readCollected(before).files];
   const known = new Set(collected.map(nameOf));
   const files = [...collected, ...stated.filter((file) => !known.has(nameOf(file)))];
-  const { found, unread } = readQuorums(files, before.snapshot, proxmox);
-  if (found.length + unread.length === 0) return ends;
-  const edited = readQuorums(findEdited(stated, readStated(after)), after.snapshot, proxmox);
+  const { found } = readQuorums(files, before.snapshot, proxmox);
+  if (found.length === 0) return ends;
+  const edited = readQuorums(findEdited(stated, readStated(after).files), after.snapshot, proxmox);
   // A copy may be stale, so it counts only if the edit changes its links.
   const unedited = readQuorums(stated, after.snapshot, proxmox).found;
   const changed = edited.found.filter(({ links }) => !unedited.some((old) => isSameValue(old.links, links)));
@@ -29,11 +42,16 @@ export function withQuorums(ends: ChangeEnds): ChangeEnds {
   const owners = ownersOf(before.snapshot);
   const current = found.filter(({ links }) => links[0]?.ends.some(({ ip }) => ip === null || owners.has(ip)));
   const snapshots = { before: before.snapshot, after: after.snapshot };
-  const quorums = {
-    found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
-    unread: [...unread, ...edited.unread],
-  };
+  const quorums = { found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)) };
   return { before: { ...before, quorums }, after };
+}
+
+/** A network with an issue for each file of corosync or Ceph that was not read. */
+export function withUnreadQuorums(network: Network): Network {
+  const opened = [readCollected(network), readStated(network)];
+  const files = opened.flatMap((each) => each.files);
+  const { unread } = readQuorums(files, network.snapshot, new Set());
+  return noteIssues(network, [...opened.flatMap(({ issues }) => issues), ...unread]);
 }
 
 /** An edit of one copy is enough. One of /etc/hosts may change what any of them means. */
@@ -45,28 +63,54 @@ function findEdited(before: readonly QuorumFile[], after: readonly QuorumFile[])
   return [...edited, ...after.filter((file) => isNeeded(nameOf(file)))];
 }
 
-function nameOf({ path }: QuorumFile): string {
+function nameOf({ path }: Pick<QuorumFile, "path">): string {
   return path.slice(path.lastIndexOf("/") + 1);
 }
 
-function readStated({ tree, fleet }: Network): readonly QuorumFile[] {
-  const paths = (tree && tryRead(() => listFiles(tree, []).filter(isQuorumFile))) ?? [];
+/** Files that could be used, and the issues of the others. */
+interface OpenedFiles {
+  readonly files: readonly QuorumFile[];
+  readonly issues: readonly Issue[];
+}
+
+const QUORUM = { input: "quorum" } as const;
+
+const listPaths = memoized(
+  (tree: MaskedTree) => tryRead(() => listFiles(tree, []).filter(isQuorumFile)) ?? [],
+);
+
+/** Only names, addresses and numbers are taken from these files, so they are not masked. */
+function readStated({ tree, fleet }: Network): OpenedFiles {
+  const [files, issues]: [QuorumFile[], Issue[]] = [[], []];
+  const paths = tree === null ? [] : listPaths(tree);
   const homes =
     paths.length === 0
       ? []
       : (fleet?.hosts ?? []).flatMap((host) => homesOf(host).map((home) => ({ ...host, home })));
-  return paths.map((path) => ({
-    path,
-    text: tryRead(() => tree?.read(path)) ?? "",
-    host: homes.find(({ home }) => path.startsWith(`${home}/`))?.id ?? null,
-  }));
+  for (const path of paths) {
+    const read = (): string => tree?.readOriginal(path) ?? "";
+    // A file called `hosts` may be anything. A name that it does not resolve has a caveat of its own.
+    const isOptional = nameOf({ path }) === "hosts";
+    const text = isOptional ? ok(tryRead(read) ?? "") : openInput(QUORUM, path, read);
+    const issue = text.ok ? findSavedError(withOwnMark(text.value), path) : text.error;
+    const host = homes.find(({ home }) => path.startsWith(`${home}/`))?.id ?? null;
+    if (issue !== null && !isOptional) issues.push(issue);
+    else if (text.ok) files.push({ path, text: text.value, host });
+  }
+  return { files, issues };
 }
 
-function readCollected({ directory, snapshot }: Network): readonly QuorumFile[] {
-  if (directory === undefined) return [];
-  return listCollected([...snapshot.hosts.keys()], (host, name) => {
+function readCollected({ directory, snapshot }: Network): OpenedFiles {
+  const issues: Issue[] = [];
+  if (directory === undefined) return { files: [], issues };
+  const files = listCollected([...snapshot.hosts.keys()], (host, name) => {
     const path = join(directory, pathOnDisk(`hosts/${host}`, directory), name);
-    const text = existsSync(path) ? readNamedFile(path, "snapshot directory") : null;
-    return text?.ok ? text.value : undefined;
+    if (!existsSync(path)) return undefined;
+    const text = openInput(QUORUM, `hosts/${host}/${name}`, () =>
+      need(readNamedFile(path, "snapshot directory")),
+    );
+    if (!text.ok) issues.push(text.error);
+    return text.ok ? text.value : undefined;
   });
+  return { files, issues };
 }

@@ -1,11 +1,21 @@
-import { existsSync, readdirSync } from "node:fs";
+import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { scanInTree } from "#edit/pins/index.js";
 import { PINS_FILE, parseScan, type Scan, type Scans, type UnreadPlace } from "#formats/pins/index.js";
-import { attempt, type ConfigurationTree, cached, type HostId, ok, tryRead } from "#model/index.js";
+import { startOf } from "#formats/reading/index.js";
+import {
+  attempt,
+  type ConfigurationTree,
+  cached,
+  type HostId,
+  type Issue,
+  notRead,
+  ok,
+  tryRead,
+} from "#model/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { isFolderTree, readNamedFile } from "./folder-tree.js";
-import { pathOnDisk } from "./stored-path.js";
+import { readCollectedInputs } from "./collected-inputs.js";
+import { isFolderTree } from "./folder-tree.js";
 
 /** The maximum number of directory entries to list: a fleet's config directory may be a home directory. */
 const MAX_ENTRIES = 50_000;
@@ -18,7 +28,7 @@ const PASSED_OVER = /(?:^|\/)(?:\.(?!kube\/)[^/]+|node_modules|snapshots)\//;
  * in the result, and do not stop a plan.
  */
 export function openScans({ directory, snapshot, tree, fleet }: Network): Scans {
-  const hosts = directory === undefined ? new Map() : readScans(directory, [...snapshot.hosts.keys()]);
+  const hosts = directory === undefined ? new Map() : readScans(directory, [...snapshot.hosts.keys()]).scans;
   if (hosts.size > 0 || tree === null) return { hosts, tree: null };
   const unread: UnreadPlace[] = [];
   // The scan keeps only addresses, interfaces and known keys, and an address may be next to a secret.
@@ -32,18 +42,25 @@ export function openScans({ directory, snapshot, tree, fleet }: Network): Scans 
   return { hosts, tree: { found: [...found], unread } };
 }
 
-/** The scans in a snapshot directory, for those hosts that have one. */
-export function readScans(directory: string, hosts: readonly HostId[]): ReadonlyMap<HostId, Scan> {
-  const damaged: Scan = { found: [], unread: [{ place: PINS_FILE, why: "failed" }] };
-  const known = new Map<string, Scan>();
-  return new Map(
-    hosts.flatMap((host) => {
-      const path = pathOnDisk(join(directory, "hosts", host, PINS_FILE));
-      if (!existsSync(path)) return [];
-      const text = readNamedFile(path, "snapshot directory");
-      return [[host, text.ok ? cached(known, text.value, () => parseScan(text.value) ?? damaged) : damaged]];
-    }),
-  );
+/** The scans in a snapshot directory, for those hosts that have one, and an issue for each that is damaged. */
+export function readScans(
+  directory: string,
+  hosts: readonly HostId[],
+): { readonly scans: ReadonlyMap<HostId, Scan>; readonly issues: readonly Issue[] } {
+  const [scans, issues] = [new Map<HostId, Scan>(), [] as Issue[]];
+  const known = new Map<string, Scan | null>();
+  for (const { host, file, text } of readCollectedInputs(directory, hosts, PINS_FILE, "scan")) {
+    const scan = text.ok ? cached(known, text.value, parseScan) : null;
+    scans.set(host, scan ?? { found: [], unread: [] });
+    if (scan !== null) continue;
+    const what = { input: "scan", hosts: [host] } as const;
+    issues.push(
+      text.ok
+        ? notRead(what, startOf(file), "the file is damaged", "Run `pointsman collect` again.")
+        : text.error,
+    );
+  }
+  return { scans, issues };
 }
 
 /** The files to scan. A directory's own `list` would descend into `.git`, follow links, and stop at the first unreadable directory. */

@@ -1,8 +1,10 @@
 import { findScannedInstances, parseVrrpInstances } from "#formats/pins/index.js";
-import { attempt, type Cluster, etcOf, type FleetHost, type HostId, ok } from "#model/index.js";
+import { findSavedError, openInput } from "#formats/reading/index.js";
+import { type Cluster, etcOf, type FleetHost, type HostId, type Issue } from "#model/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
+import { noteIssues } from "./note-issues.js";
 import { readScans } from "./open-scans.js";
 
 /**
@@ -12,26 +14,41 @@ import { readScans } from "./open-scans.js";
 export function withVrrp(network: Network): Network {
   const { directory, snapshot, fleet } = network;
   const hosts = [...snapshot.hosts.keys()];
-  const scans = directory === undefined ? null : readScans(directory, hosts);
+  const scans = directory === undefined ? null : readScans(directory, hosts).scans;
   const stated = new Map(fleet?.hosts.map((host) => [host.id, readOwnFiles(network, host)]));
   const running = hosts.flatMap((host) => {
     const scan = scans?.get(host);
     const scanned = scan === undefined ? [] : findScannedInstances(scan, host);
-    return stated.get(host) ?? (scanned.length > 0 ? scanned : findDeclared(network, host));
+    return stated.get(host)?.instances ?? (scanned.length > 0 ? scanned : findDeclared(network, host));
   });
   const vrrp = [...running, ...(fleet?.clusters ?? []).flatMap((cluster) => findComing(network, cluster))];
-  return vrrp.length === 0 ? network : { ...network, vrrp };
+  const issues = [...stated.values()].flatMap((own) => own.issues);
+  return noteIssues(vrrp.length === 0 ? network : { ...network, vrrp }, issues);
 }
 
-/** null if there is no such file, or it cannot be opened: that must not stop a command. */
-function readOwnFiles({ tree }: Network, host: FleetHost): readonly VrrpInstance[] | null {
+/** `instances` is null if no such file could be opened. Nothing but addresses and an interface is taken from the text. */
+function readOwnFiles(
+  { tree }: Network,
+  host: FleetHost,
+): { readonly instances: readonly VrrpInstance[] | null; readonly issues: readonly Issue[] } {
   const etc = etcOf(host);
-  if (tree === null || etc === null) return null;
-  const texts = attempt(() => {
-    const paths = tree.list(`${etc}/keepalived`).filter((path) => path.endsWith(".conf"));
-    return ok(paths.flatMap((path) => tree.read(path) ?? []));
+  if (tree === null || etc === null) return { instances: null, issues: [] };
+  const folder = `${etc}/keepalived`;
+  const files = openInput({ input: "vrrp", hosts: [host.id] }, folder, () =>
+    tree
+      .list(folder)
+      .filter((path) => path.endsWith(".conf"))
+      .map((path) => ({ path, text: tree.readOriginal(path) ?? "" })),
+  );
+  if (!files.ok) return { instances: null, issues: [files.error] };
+  const read = files.value.map(({ path, text }) => {
+    const error = findSavedError(text, path);
+    return error === null ? parseVrrpInstances(text, host.id, path) : { instances: [], issues: [error] };
   });
-  return texts.ok && texts.value.length > 0 ? parseVrrpInstances(texts.value.join("\n"), host.id) : null;
+  return {
+    instances: read.length === 0 ? null : read.flatMap(({ instances }) => instances),
+    issues: read.flatMap(({ issues }) => issues),
+  };
 }
 
 function findDeclared({ configurations }: Network, host: HostId): readonly VrrpInstance[] {

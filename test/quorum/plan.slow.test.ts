@@ -101,7 +101,11 @@ describe("The links of a quorum", () => {
 
   it("are reported if their file is damaged", () => {
     const { caveats } = planSite({ "corosync.conf": "totem {\n" }, JUMBO);
-    expect(caveats).toContainEqual({ kind: "quorum", message: expect.stringContaining("corosync.conf") });
+    expect(caveats).toContainEqual({
+      kind: "quorum",
+      message: expect.stringContaining("corosync.conf"),
+      notCovered: expect.stringContaining("not read"),
+    });
   });
 });
 

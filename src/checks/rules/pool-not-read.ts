@@ -6,14 +6,16 @@ export const poolNotRead = defineRule({
   title: "An address pool could not be read",
   explanation:
     "Templates are not rendered, and a variable is filled in only if the files give it exactly one value. The addresses of other pools are not checked.",
-  check: ({ balancers }) =>
-    (balancers?.unread ?? []).map(({ why, source }) => ({
-      severity: balancers?.isCollected ? "note" : "warning",
-      message: `An address pool was not checked: ${why}.`,
-      host: null,
-      source,
-      evidence: [],
-      wayOut:
-        "Correct the manifest. If it is a template, run `pointsman collect` to read the pool from the cluster.",
-    })),
+  check: ({ issues }) =>
+    issues
+      .filter(({ notRead }) => notRead?.input === "pools")
+      .map(({ code, notRead, message, source, hint }) => ({
+        severity: notRead?.isSuperseded || source === null ? "note" : "warning",
+        message,
+        host: null,
+        source,
+        evidence: [],
+        wayOut: hint,
+        ...(!notRead?.isSuperseded && { code }),
+      })),
 });

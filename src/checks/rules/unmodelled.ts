@@ -31,6 +31,7 @@ function check(input: CheckInput): readonly Found[] {
     for (const issue of host.unmodelled) add(issue, host.id);
   }
   for (const issue of input.issues) {
+    if (issue.notRead?.input === "pools") continue;
     if (issue.severity === "unmodelled" && !isOfHost(input, issue)) add(issue, hostOf(input, issue));
   }
   return [...found].map(([key, each]) => {

@@ -123,9 +123,13 @@ describe("VRRP peers", () => {
     "are not checked with `%s`",
     (line) => {
       const parse = (more: string) =>
-        parseVrrpInstances(`vrrp_instance x {\n${more}\nvirtual_ipaddress { 10.0.0.50 }\n}`, hostId("a"));
-      expect(parse("")).toHaveLength(1);
-      expect(parse(line)).toEqual([]);
+        parseVrrpInstances(
+          `vrrp_instance x {\n${more}\nvirtual_ipaddress { 10.0.0.50 }\n}`,
+          hostId("a"),
+          "a.conf",
+        );
+      expect(parse("").instances).toHaveLength(1);
+      expect(parse(line)).toMatchObject({ instances: [], issues: [{ code: "not-read/vrrp" }] });
     },
   );
 

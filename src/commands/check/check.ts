@@ -1,5 +1,5 @@
 import { type CheckRule, RULES } from "#checks/index.js";
-import { type Failure, ok, type Result } from "#model/index.js";
+import { attempt, type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
 import { evaluateNetwork } from "#plan/review/index.js";
 import { withTriedAdvice } from "#plan/safety/index.js";
@@ -8,9 +8,8 @@ import {
   type NetworkSource,
   openNetwork,
   openScans,
-  withBalancers,
+  withOtherInputs,
   withPodNetworks,
-  withVrrp,
 } from "#workspace/index.js";
 
 /** The findings for a network, with locations that can be opened from the working directory. */
@@ -23,14 +22,14 @@ export interface Check extends CheckResult {
 export function check(source: NetworkSource): Result<Check, Failure> {
   const network = openNetwork(source);
   if (!network.ok) return network;
-  return ok(checkNetwork(network.value));
+  return attempt(() => ok(checkNetwork(network.value)));
 }
 
 /** Runs every rule on an already open network. A fix that suggests a change has itself passed check and plan. */
 export function checkNetwork(network: Network): Check {
   return {
     hosts: [...network.snapshot.hosts.keys()],
-    findings: withTriedAdvice(evaluateNetwork(withVrrp(withBalancers(withPodNetworks(network)))), {
+    findings: withTriedAdvice(evaluateNetwork(withOtherInputs(withPodNetworks(network))), {
       now: network,
       target: network,
       openScans,

@@ -43,11 +43,21 @@ it.each<Parameters<typeof files>>([
 it.each<Parameters<typeof files>>([
   ["node-ip: 10.8.0.1", "# Address = 10.8.0.1/24\nAddress = 10.9.0.1/24"],
   ["node-ip: 10.8.0.2", "Address = 10.8.0.1/24\nPostUp = /usr/sbin/iptables -A FORWARD -j ACCEPT"],
+  ["node-ip: 10.8.0.1\nflannel-iface: wg0", "ListenPort = 51820"],
   ["node-ip: 10.8.0.2\nflannel-iface: wg0", "Address = 10.8.0.1/24"],
   ["node-ip: 10.8.0.1", "Address = 10.8.0.1/24", "too-long-for-an-interface"],
 ])("reports that the host lacks %j with %j", async (...given) => {
   expect(await errors(...given)).toEqual([expect.stringContaining("node-ip-ambiguous")]);
 });
+
+it.each(["Address = 10.8.0.300/24", "Adress = 10.8.0.1/24", "MTU = big", KEY])(
+  "reports the line %j, without quoting it",
+  async (line) => {
+    const { stdout } = await writeSite(files("tls-san: a", line)).run("check --fleet pointsman.yaml --json");
+    expect(JSON.parse(stdout).findings[0]).toMatchObject({ severity: "error", source: { line: 3 } });
+    expect(stdout).not.toContain(KEY.slice(0, 12));
+  },
+);
 
 it("suggests the tunnel's address for a wrong one in its subnet, and shows no key", async () => {
   const { run } = writeSite(files("node-ip: 10.8.0.9", "Address = 10.8.0.1/24"));

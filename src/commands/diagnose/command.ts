@@ -24,6 +24,7 @@ import {
   writeOutputTree,
 } from "#output/terminal/index.js";
 import {
+  DIAGNOSIS_FILE,
   decodePaste,
   FLEET_FILE,
   type FleetSource,
@@ -122,7 +123,7 @@ async function ofFleet(options: DiagnoseOptions, context: CommandContext): Promi
   const diagnosis = await saveFix(result, options, context);
   // Once the fault is fixed, it is too late to ask for this with `--json`.
   if (snapshot === undefined)
-    await writeOutputFile(join(result.source.directory, "diagnosis.json"), [renderJson(diagnosis)]);
+    await writeOutputFile(join(result.source.directory, DIAGNOSIS_FILE), [renderJson(diagnosis)]);
   return diagnosis;
 }
 

@@ -1,18 +1,17 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
 import { maskForReview } from "#formats/secrets/index.js";
-import { attempt, type Failure, ok, type Result } from "#model/index.js";
+import { attempt, type Failure, need, ok, type Result } from "#model/index.js";
 import { diffLines } from "#output/results/index.js";
 import { foreseeObjects } from "#plan/guarded/index.js";
-import { alignIpv6, cableSpareNics, type Network } from "#simulate/boot/index.js";
+import { alignIpv6, cableSpareNics, type Network, wholeNetwork } from "#simulate/boot/index.js";
 import { decide, type PlanResult, type VerdictPorts } from "#verdict/index.js";
 import {
   holdHosts,
   openScans,
   openWholeNetwork,
-  withBalancers,
+  withOtherInputs,
   withPodNetworksAtEnds,
   withQuorums,
-  withVrrp,
 } from "#workspace/index.js";
 import { nixUseOf, type PlanRequest } from "./plan-request.js";
 import { fileOf, namingOf } from "./store-plan.js";
@@ -24,13 +23,11 @@ export function plan(request: PlanRequest, mask = maskForReview): Result<PlanRes
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
   const { before, after } = alignIpv6(cableSpareNics({ before: from.value, after: to.value }));
-  const ends = foreseeObjects(
-    withPodNetworksAtEnds({
-      before: withVrrp(withBalancers(before)),
-      after: withVrrp(withBalancers(after)),
-    }),
-  );
-  return attempt(() => ok(decide({ ...request, ports: buildPorts(request, before, mask) }, ends)));
+  return attempt(() => {
+    const open = (network: Network): Network => need(wholeNetwork(ok(withOtherInputs(network))));
+    const ends = foreseeObjects(withPodNetworksAtEnds({ before: open(before), after: open(after) }));
+    return ok(decide({ ...request, ports: buildPorts(request, before, mask) }, ends));
+  });
 }
 
 function buildPorts(request: PlanRequest, before: Network, mask: typeof maskForReview): VerdictPorts {

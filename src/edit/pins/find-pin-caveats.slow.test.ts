@@ -142,8 +142,12 @@ describe("A plan from a snapshot", () => {
 
   it("reports what was not read, including a damaged scan file and hosts that were not scanned", () => {
     const denied: Scan = { found: [], unread: [{ place: "/etc/pve", why: "denied" }] };
-    expect(messagesOf(planLive({ a: denied }, { "state/hosts/b/pins.json": "{" }))).toEqual([
-      "The scan for hard-coded old addresses is incomplete: only root can read `/etc/pve` on `a`; could not read `pins.json` on `b`.",
+    const result = planLive({ a: denied }, { "state/hosts/b/pins.json": "{" });
+    expect(result.caveats).toContainEqual(
+      expect.objectContaining({ notCovered: "hard-coded addresses (not read)" }),
+    );
+    expect(messagesOf(result)).toEqual([
+      "The scan for hard-coded old addresses is incomplete: only root can read `/etc/pve` on `a`.",
       "The scan for hard-coded old addresses did not cover `rt`. Run `pointsman collect` as root, and plan from that snapshot.",
     ]);
   });

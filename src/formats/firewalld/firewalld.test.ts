@@ -63,8 +63,7 @@ describe("firewalld's files", () => {
   });
 
   it.each<[string, Files, string]>([
-    ["an empty zone file", { "zones/public.xml": "" }, "public.xml:1"],
-    ["an unclosed element", inPublic('<port port="1" protocol="tcp">'), "public.xml:4"],
+    ["a tag that an older copy lost to its mask", inPublic("<short>key: secret-not-copied"), "public.xml:4"],
     ["a mark", inPublic('<rule>\n<mark set="1"/></rule>'), "public.xml:4"],
     ["a mistyped source", inPublic('<source address="10.0.0.300"/>'), "public.xml:3"],
     ["a member of two zones", { ...inPublic(LINKS), "zones/a.xml": zone(LINKS) }, "public.xml:3"],
@@ -78,6 +77,14 @@ describe("firewalld's files", () => {
     const issues = open(fleet(files)).network.issues.filter(({ concerns }) => concerns === "packet-filter");
     expect(`${issues[0]?.source?.file}:${issues[0]?.source?.line}`).toContain(place);
     expect(verdictsOf(fleet(files))).toBe("????");
+  });
+
+  it.each<[string, Files, string]>([
+    ["an empty zone file", { "zones/public.xml": "" }, "found the end of the input"],
+    ["an unclosed element", inPublic('<port port="1" protocol="tcp">'), "well-formed XML"],
+    ["CR alone", { "zones/public.xml": zone(HTTP).replaceAll("\n", "\r") }, "carriage return"],
+  ])("are an error with %s", (_, files, message) => {
+    expect(() => open(fleet(files))).toThrow(message);
   });
 });
 

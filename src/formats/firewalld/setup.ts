@@ -1,4 +1,5 @@
 import { type RuleFile, sayOfRules } from "#formats/netfilter/index.js";
+import { isPlaceholderText } from "#formats/reading/index.js";
 import type { Issue, Source } from "#model/index.js";
 import { renderStockService, STOCK_FILES } from "./stock.js";
 import { parseXml, renderTag, type XmlElement } from "./xml.js";
@@ -85,7 +86,9 @@ function parseSettings({ file, text }: RuleFile, issues: Issue[]): ReadonlyMap<s
 function parseFile(name: string, file: RuleFile, issues: Issue[]): readonly XmlElement[] {
   const parsed = parseXml(file);
   if (!parsed.ok) {
-    issues.push(parsed.error);
+    // Release 0.3.0 could mask a closing tag in its copies.
+    const mayBeValid = isPlaceholderText(file.text) || file.text.includes("<!DOCTYPE");
+    issues.push(mayBeValid ? parsed.error : { ...parsed.error, severity: "error" });
     return [];
   }
   const root = parsed.value;

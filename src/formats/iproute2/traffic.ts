@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Host, Traffic } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
-import { type FolderReading, parseJson, readText } from "./reading.js";
+import { type FolderReading, readJson } from "./reading.js";
 import { addressText } from "./schema.js";
 
 /** The name of the file in a host's directory. */
@@ -28,13 +28,9 @@ export const trafficSchema = z.object({
     .default({ public: 0, overLimit: 0 }),
 });
 
-/** Reads a host's `traffic.json`. A missing file was not read, and an empty one holds nothing. */
+/** Reads a host's `traffic.json`. A missing file was not read, and an empty one is an error. */
 export function readTraffic(reading: FolderReading, folder: string): Pick<Host, "traffic"> {
-  const path = `${folder}/${TRAFFIC_FILE}`;
-  const text = readText(reading, path);
-  if (text === "missing" || text === null) return {};
-  if (text.trim() === "") return { traffic: trafficSchema.parse({ connections: [] }) };
-  const traffic = parseJson(reading, path, text, trafficSchema);
+  const traffic = readJson(reading, `${folder}/${TRAFFIC_FILE}`, trafficSchema);
   return traffic === null ? {} : { traffic };
 }
 

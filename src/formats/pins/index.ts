@@ -31,11 +31,16 @@ export {
   type UnreadPlace,
 } from "./look.js";
 export { MANIFEST_NAME, readManifestTree } from "./manifest-tree.js";
-export { type BalancerManifest, readManifest, splitDocuments } from "./manifests.js";
+export { findDamagedDocuments, readManifest, splitDocuments } from "./manifests.js";
 export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
-export { POD_NETWORK_FILE, POD_NETWORK_OBJECTS, readPodNetworkSettings } from "./pod-network-settings.js";
-export { findPodNetworkSetups } from "./pod-network-setups.js";
+export {
+  POD_NETWORK_FILE,
+  POD_NETWORK_OBJECTS,
+  type PodNetworkSettings,
+  readPodNetworkSettings,
+} from "./pod-network-settings.js";
+export { findPodNetworkSetups, findUnreadSettings } from "./pod-network-setups.js";
 export { findBalancers, replaceRanges } from "./pools.js";
 export {
   type AddressNaming,

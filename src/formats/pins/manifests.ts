@@ -1,6 +1,6 @@
 import { withoutMark } from "#formats/reading/index.js";
 import { entryOf, parseYaml, type YamlTree } from "#formats/yaml/index.js";
-import { type HostId, sha256Of, withOwnMark } from "#model/index.js";
+import { type HostId, type Source, sha256Of, withOwnMark } from "#model/index.js";
 import type { BalancerObject, UnreadPool } from "#model/pools/index.js";
 import { reduceObject } from "./balancer-kinds.js";
 import { textAt, toJson } from "./json-values.js";
@@ -29,7 +29,7 @@ export interface BalancerManifest {
 }
 
 /** Most YAML in a repository is about something else, and is not parsed. */
-const MAY_MATTER = /metallb|cilium\.io|BGPPeer|kube-?vip|svclb-|address-pools|LoadBalancer/;
+const MAY_MATTER = /metallb|cilium\.io|BGPPeer|kube-?vip|svclb-|address-pools|AddressPool|LoadBalancer/;
 
 /** Whether a document defines a pool, even as a template. */
 export const HAS_POOL =
@@ -44,14 +44,17 @@ export function readManifest(
 ): BalancerManifest {
   const [objects, unread]: [BalancerObject[], UnreadPool[]] = [[], []];
   for (const document of splitDocuments(withoutMark(withOwnMark(text)))) {
-    if (!MAY_MATTER.test(document.text) || /^kind: CustomResourceDefinition/m.test(document.text)) continue;
+    if (server === null && !MAY_MATTER.test(document.text)) continue;
+    if (/^kind: CustomResourceDefinition/m.test(document.text)) continue;
     const { tree, problems } = parseYaml(document.text, file);
     const at = (line: number) => ({ file, line: above + document.above + line, column: 1 });
     const found = itemsOf(tree).flatMap((item) =>
       readObject(toJson(item), { server, source: at(item.source.line) }),
     );
     objects.push(...found);
-    if (found.length > 0 || !HAS_POOL.test(document.text)) continue;
+    // All that a server reports is about load balancers.
+    const mayHavePool = HAS_POOL.test(document.text) || (server !== null && isDamaged({ tree, problems }));
+    if (found.length > 0 || !mayHavePool) continue;
     const why =
       tree === null
         ? "it is a template, or not valid YAML"
@@ -59,6 +62,19 @@ export function readManifest(
     unread.push({ why, digest: sha256Of(document.text), source: at(problems[0]?.source.line ?? 1) });
   }
   return { objects, unread };
+}
+
+/** Whether a document has a mistake, or is only words, such as the message of a command. */
+export function isDamaged({ tree, problems }: ReturnType<typeof parseYaml>): boolean {
+  return tree === null ? problems.length > 0 : tree.kind !== "map" && textAt(toJson(tree)) !== "";
+}
+
+/** Where a text has such documents. */
+export function findDamagedDocuments(text: string, file: string): readonly Source[] {
+  return splitDocuments(withoutMark(text)).flatMap(({ text: document, above }) => {
+    const parsed = parseYaml(document, file);
+    return isDamaged(parsed) ? { file, line: above + (parsed.problems[0]?.source.line ?? 1), column: 1 } : [];
+  });
 }
 
 /** `kubectl get -o yaml` prints a list. */

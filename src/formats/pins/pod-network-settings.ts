@@ -2,7 +2,7 @@ import { withoutMark } from "#formats/reading/index.js";
 import { parseYaml } from "#formats/yaml/index.js";
 import { withOwnMark } from "#model/index.js";
 import { fieldsAt, hasFields, listAt, textAt, toJson, valueAt } from "./json-values.js";
-import { splitDocuments } from "./manifests.js";
+import { isDamaged, splitDocuments } from "./manifests.js";
 
 /** The name of the file in a server's snapshot directory that has the objects of its cluster's pod network. */
 export const POD_NETWORK_FILE = "pod-network.yaml";
@@ -20,7 +20,12 @@ export interface PodNetworkSettings {
   readonly program: Program;
   readonly file: string;
   readonly values: Values;
+  /** The line of the document, or of its mistake. */
+  readonly line: number;
 }
+
+/** The key that stands for all settings of a document that cannot be parsed. */
+export const ALL_SETTINGS = "*";
 
 /** The keys of `cilium-config`, each with its place in the chart's values; install/kubernetes/cilium/templates/cilium-configmap.yaml. */
 const CILIUM_KEYS: Values = {
@@ -66,23 +71,46 @@ const MAY_MATTER = /cilium|calico|canal|tigera/i;
 /** Reads a manifest, a Helm release or a file of Helm values. Never throws. */
 export function readPodNetworkSettings(text: string, file: string): readonly PodNetworkSettings[] {
   if (!MAY_MATTER.test(file) && !MAY_MATTER.test(text)) return [];
-  return splitDocuments(withoutMark(withOwnMark(text))).flatMap(({ text: document }) => {
+  return splitDocuments(withoutMark(withOwnMark(text))).flatMap(({ text: document, above }) => {
     if (/^kind: (?:CustomResourceDefinition|ClusterRole|Secret)/m.test(document)) return [];
     if (!MAY_MATTER.test(file) && !MAY_MATTER.test(document)) return [];
-    const object = parse(document);
-    if (object === null && /cilium/.test(file) && /routingMode|tunnel/.test(document))
-      return [{ program: "Cilium", file, values: { "routing-mode": UNREAD } }];
+    const { tree, problems } = parseYaml(document, file);
+    const object = toJson(tree);
     const items = valueAt(object, "items") === null ? [object] : listAt(object, "items");
-    return items
-      .flatMap((item) => readObject(item, file))
-      .map(([program, values]) => ({ program, file, values }));
+    const found = isDamaged({ tree, problems })
+      ? guessDamaged(document, file)
+      : items.flatMap((item) => readObject(item, file));
+    const line = above + (problems[0]?.source.line ?? 1);
+    return found.map(([program, values]) => ({ program, file, values, line }));
   });
+}
+
+/** The objects and charts that `readObject` reads. */
+const HAS_SETTINGS =
+  /\b(?:name|chart): *["']?(?:\S*\/)?(?:rke2-)?(?:(?:cilium|calico|canal)(?:-config|-node)?|tigera-operator)["']?\s*$|\bkind: *(?:IPPool|Installation|(?:Felix|BGP)Configuration)\b/m;
+
+/** Of a document that cannot be parsed, only whether it would have settings, and whose. */
+function guessDamaged(document: string, file: string): Found {
+  const keys: readonly string[] = document.match(/(?<=^[ \t]*)\w+(?=:)/gm) ?? [];
+  const isValues =
+    !keys.includes("kind") && (/values[^/]*$/.test(file) || keys.some((key) => CHART_KEYS.test(key)));
+  const name = HAS_SETTINGS.test(document) ? document : isValues ? file : "";
+  return readDamaged(name, /routingMode|tunnel/.test(document));
+}
+
+function readDamaged(name: string, mayStateTunnel: boolean): Found {
+  const all = { [ALL_SETTINGS]: UNREAD };
+  if (/cilium/.test(name)) return [["Cilium", mayStateTunnel ? { ...all, "routing-mode": UNREAD } : all]];
+  if (/canal/.test(name)) return [["Canal", all]];
+  return /calico|tigera/.test(name) ? [["Calico", all]] : [];
 }
 
 type Found = readonly (readonly [Program, Values])[];
 
+/** The YAML in a string; `UNREAD` if it has a mistake. */
 function parse(text: string): unknown {
-  return toJson(parseYaml(text, "").tree);
+  const { tree, problems } = parseYaml(text, "");
+  return tree === null && problems.length > 0 ? UNREAD : toJson(tree);
 }
 
 function readObject(object: unknown, file: string): Found {
@@ -200,6 +228,8 @@ const CHART_KEYS =
 
 /** A release without values says nothing, since they may be anywhere. */
 function readRelease(chart: string, values: unknown): Found {
+  if (values === UNREAD)
+    return readDamaged(/(?:cilium|calico|canal|tigera-operator)$/.exec(chart)?.[0] ?? "", false);
   if (!hasFields(values)) return [];
   if (/(?:^|[/-])cilium$/.test(chart)) return [["Cilium", readCiliumValues(values)]];
   // RKE2 has its own key for Felix; rancher/rke2-charts, packages/rke2-calico, values.yaml.patch.

@@ -1,6 +1,6 @@
-import { grouped, type PodNetworkSetup } from "#model/index.js";
+import { grouped, type HostId, type Issue, notRead, type PodNetworkSetup } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { encapsulationOf, type PodNetworkSettings, UNREAD } from "./pod-network-settings.js";
+import { ALL_SETTINGS, encapsulationOf, type PodNetworkSettings, UNREAD } from "./pod-network-settings.js";
 
 /** The settings of one program that are set, from all of its files. */
 type Settings = ReadonlyMap<string, string>;
@@ -12,7 +12,8 @@ export function findPodNetworkSetups(
   all: readonly PodNetworkSettings[],
   origin?: string,
 ): readonly PodNetworkSetup[] {
-  return grouped(all, ({ program }) => program).flatMap((own) => {
+  const known = all.filter(({ values }) => Object.keys(values).join() !== ALL_SETTINGS);
+  return grouped(known, ({ program }) => program).flatMap((own) => {
     const [{ program }] = own;
     const facts = { Calico: describeCalico, Canal: describeCanal, Cilium: describeCilium }[program](
       merge(own),
@@ -20,6 +21,31 @@ export function findPodNetworkSetups(
     const telling = own.filter(({ values }) => Object.keys(values).length > 0);
     const files = [...new Set(telling.map(({ file }) => file))];
     return facts === null ? [] : [{ name: program, origin: origin ?? fewQuoted(files), ...facts }];
+  });
+}
+
+/** An issue for each document of these nodes' pod network that cannot be parsed, and one for the settings that have no single value. */
+export function findUnreadSettings(
+  all: readonly PodNetworkSettings[],
+  hosts: readonly HostId[],
+): readonly Issue[] {
+  const issueAt = ({ file, line }: PodNetworkSettings, why: string): Issue =>
+    notRead({ input: "pod-network", hosts }, { file, line, column: 1 }, why);
+  return grouped(all, ({ program }) => program).flatMap((own) => {
+    const [{ program }] = own;
+    const damaged = own.filter(({ values }) => ALL_SETTINGS in values);
+    const parsed = own.filter((each) => !damaged.includes(each));
+    const keys = [...merge(parsed)].flatMap(([key, value]) => (value === UNREAD ? key : []));
+    const stating = parsed.filter(({ values }) => keys.some((key) => values[key]));
+    const files = fewQuoted([...new Set(stating.map(({ file }) => file))]);
+    return [
+      ...damaged.map((each) => issueAt(each, `${program}'s file is a template, or not valid YAML`)),
+      ...stating
+        .slice(0, 1)
+        .map((first) =>
+          issueAt(first, `there is no single value for ${program}'s ${fewQuoted(keys)} in ${files}`),
+        ),
+    ];
   });
 }
 

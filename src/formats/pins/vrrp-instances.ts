@@ -1,41 +1,69 @@
-import { type HostId, linkName } from "#model/index.js";
+import { err, type HostId, type Issue, linkName, notRead, ok, type Result } from "#model/index.js";
 import { familyOf, type Ip, parseIp } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
 import type { Scan } from "./look.js";
 
-/**
- * The VRRP instances of a keepalived.conf(5). One is left out if its advertisements are not plain VRRP between known addresses, as with
- * AH, another multicast group, or a variable.
- */
-export function parseVrrpInstances(text: string, host: HostId): readonly VrrpInstance[] {
-  const bare = text.replace(/[#!].*/g, "");
-  if (/\bvrrp_mcast_group[46]\b/.test(bare)) return [];
-  return bare
-    .split(/\bvrrp_instance\s/)
-    .slice(1)
-    .map(firstBlock)
-    .filter((block) => !/\bauth_type\s+AH\b|\buse_vmac\b|[$@]/.test(block))
-    .map((block) => {
-      const link = /\binterface\s+([\w.-]{1,15})(?!\S)/.exec(block)?.[1];
-      return {
-        host,
-        link: link === undefined ? null : linkName(link),
-        addresses: listedIn(block, /\bvirtual_ipaddress\s*\{([^{}]*)/),
-        peers: listedIn(block, /\bunicast_peer\s*\{([^{}]*)/),
-        sender: listedIn(block, /\b(?:unicast|mcast)_src_ip\s+(\S+)/)[0] ?? null,
-      };
-    })
-    .filter(({ addresses, peers }) => addresses.length + peers.length > 0);
+/** What one keepalived.conf(5) says. */
+interface VrrpReading {
+  readonly instances: readonly VrrpInstance[];
+  readonly issues: readonly Issue[];
 }
 
-/** The text up to the brace that closes its first block. */
-function firstBlock(text: string): string {
+/** Comments, quoted commands and passwords, which may contain anything. */
+const FREE_TEXT = /[#!].*|(?<=\b(?:notify\w*|script)[ \t]+)".*"|(?<=\bauth_pass[ \t]+)[^\s}]+/g;
+
+/**
+ * The VRRP instances of a file. One is not read if its advertisements are not plain VRRP between known addresses, as with AH, another
+ * multicast group, or a variable.
+ */
+export function parseVrrpInstances(text: string, host: HostId, file: string): VrrpReading {
+  const bare = text.replace(FREE_TEXT, "");
+  const issueAt = (index: number, why: string): Issue => {
+    const source = { file, line: bare.slice(0, index).split("\n").length, column: 1 };
+    return notRead(
+      { input: "vrrp", hosts: [host] },
+      source,
+      why,
+      "Make sure that firewalls pass its advertisements.",
+    );
+  };
+  const group = bare.search(/\bvrrp_mcast_group[46]\b/);
+  if (group !== -1)
+    return { instances: [], issues: [issueAt(group, "another multicast group is not modelled")] };
+  const [instances, issues]: [VrrpInstance[], Issue[]] = [[], []];
+  let end = 0;
+  for (const part of bare.split(/(?=\bvrrp_instance\s)/)) {
+    const start = end;
+    end += part.length;
+    if (!/^vrrp_instance\s/.test(part)) continue;
+    const read = readInstance(firstBlock(part), host);
+    if (read.ok) instances.push(read.value);
+    else issues.push(issueAt(start, `this instance ${read.error}`));
+  }
+  return { instances, issues };
+}
+
+function readInstance(block: string | null, host: HostId): Result<VrrpInstance, string> {
+  if (block === null) return err("lacks a closing brace");
+  if (/\bauth_type\s+AH\b|\buse_vmac\b/.test(block))
+    return err("uses AH or `use_vmac`, which is not modelled");
+  if (/[$@]/.test(block)) return err("has a variable");
+  const link = /\binterface\s+([\w.-]{1,15})(?!\S)/.exec(block)?.[1];
+  const addresses = listedIn(block, /\bvirtual_ipaddress\s*\{([^{}]*)/);
+  const peers = listedIn(block, /\bunicast_peer\s*\{([^{}]*)/);
+  const sender = listedIn(block, /\b(?:unicast|mcast)_src_ip\s+(\S+)/)[0] ?? null;
+  if (addresses.length + peers.length === 0) return err("has no valid virtual address or peer");
+  return ok({ host, link: link === undefined ? null : linkName(link), addresses, peers, sender });
+}
+
+/** The text up to the brace that closes its first block; null if there is none. */
+function firstBlock(text: string): string | null {
   let depth = 0;
   for (const { 0: brace, index } of text.matchAll(/[{}]/g)) {
     depth += brace === "{" ? 1 : -1;
     if (depth <= 0) return text.slice(0, index);
   }
-  return text;
+  return null;
 }
 
 function listedIn(block: string, list: RegExp): readonly Ip[] {

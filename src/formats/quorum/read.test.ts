@@ -55,7 +55,10 @@ describe("corosync.conf", () => {
   });
 
   it.each(["", "}", "totem {", "a {\n".repeat(99), "\0"])("is reported if it is damaged (%#)", (text) => {
-    expect(read({ "corosync.conf": text })).toMatchObject({ found: [], unread: [{ path: "corosync.conf" }] });
+    expect(read({ "corosync.conf": text })).toMatchObject({
+      found: [],
+      unread: [{ source: { file: "corosync.conf" } }],
+    });
   });
 });
 

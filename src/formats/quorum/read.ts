@@ -1,8 +1,11 @@
+import { startOf } from "#formats/reading/index.js";
 import {
   distinctBy,
   grouped,
   type HostId,
+  type Issue,
   isDevice,
+  notRead,
   ownersOf,
   type Snapshot,
   snapshotIn,
@@ -23,7 +26,7 @@ export interface QuorumFile {
 /** The clusters that were found, and the files that could not be read. */
 export interface QuorumReading {
   readonly found: readonly Quorum[];
-  readonly unread: readonly { readonly path: string; readonly why: string }[];
+  readonly unread: readonly Issue[];
 }
 
 const NAMES = /(?:^|\/)(corosync\.conf|ceph\.conf|resources\.cfg|hosts)$/;
@@ -84,7 +87,9 @@ export function readQuorums(
     .sort((a, b) => countHeld(b) - countHeld(a));
   return {
     found: grouped(all, (each) => `${each.kind} ${each.name}`).map(([best]) => best),
-    unread: read.flatMap(({ path, result }) => (result.ok ? [] : { path, why: result.error })),
+    unread: read.flatMap(({ path, result }) =>
+      result.ok ? [] : notRead({ input: "quorum" }, startOf(path), result.error),
+    ),
   };
 }
 

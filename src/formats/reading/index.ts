@@ -29,8 +29,9 @@ export { baseName, filesIn } from "./files.js";
 export { isPattern, matchesGlob } from "./glob.js";
 export { cutIssues, MAX_ISSUES, printable, startOf } from "./issues.js";
 export { matchPorts, type PortMatch } from "./match-ports.js";
+export { isPlaceholderText, isTooLarge, openInput } from "./other-input.js";
 export { type KeptReading, readOnce, recallReading } from "./remembered-reads.js";
-export { findMergeConflict, watchSavedFiles, withoutMark } from "./saved-text.js";
+export { findMergeConflict, findSavedError, watchSavedFiles, withoutMark } from "./saved-text.js";
 export {
   effectTable,
   type FileStatement,

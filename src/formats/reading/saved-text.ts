@@ -44,7 +44,7 @@ export function withoutMark(text: string): string {
  */
 export function watchSavedFiles(
   tree: ConfigurationTree,
-  configFormat: ConfigFormat,
+  configFormat?: ConfigFormat,
 ): {
   readonly tree: ConfigurationTree;
   readonly errors: ReadonlyMap<string, Issue>;
@@ -54,24 +54,24 @@ export function watchSavedFiles(
     const saved = tree.read(path);
     // netplan's libyaml and k3s's go-yaml go by the byte-order mark (yaml_parser_determine_encoding of both).
     const text = saved !== null && isYaml(configFormat, path) ? withOwnMark(saved) : saved;
-    const error =
-      text === null
-        ? null
-        : (findUtf16(text, path) ??
-          findLoneReturn(text, path, configFormat) ??
-          findMergeConflict(text, path));
+    const error = text === null ? null : findSavedError(text, path, configFormat);
     if (error !== null) errors.set(path, error);
     return text;
   };
   return { tree: { ...tree, read }, errors };
 }
 
-function isYaml(configFormat: ConfigFormat, path: string): boolean {
+/** The same for one text. A file of another program has no config format. */
+export function findSavedError(text: string, path: string, configFormat?: ConfigFormat): Issue | null {
+  return findUtf16(text, path) ?? findLoneReturn(text, path, configFormat) ?? findMergeConflict(text, path);
+}
+
+function isYaml(configFormat: ConfigFormat | undefined, path: string): boolean {
   return configFormat === "netplan" || (configFormat === "k3s" && /\.ya?ml$/.test(path));
 }
 
 /** YAML and systemd end a line at any CR, but our parsers do not; that of Nix does. Elsewhere, only a file without LF is suspect. */
-function findLoneReturn(text: string, file: string, configFormat: ConfigFormat): Issue | null {
+function findLoneReturn(text: string, file: string, configFormat?: ConfigFormat): Issue | null {
   const at = text.search(/\r[ \t]*\S/);
   if (at === -1 || configFormat === "nixos") return null;
   return configFormat === "networkd" || isYaml(configFormat, file) || !text.trimEnd().includes("\n")

@@ -13,6 +13,7 @@ import {
   emptyConfiguration,
   type FleetHost,
   type HostConfiguration,
+  type Issue,
   type Source,
 } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
@@ -32,15 +33,25 @@ export function readUfw(host: FleetHost, tree: ConfigurationTree): HostConfigura
   const scripts = [open("default/ufw") ?? [], main].flat();
   const settings = new Map(scripts.flatMap(parseSettings));
   const enabled = settings.get("ENABLED");
-  if (enabled === undefined || !YES.test(enabled.value)) return emptyConfiguration();
+  if (/^(?:no|NO)$/.test(enabled?.value ?? "")) return emptyConfiguration();
+  const doubts = YES.test(enabled?.value ?? "") ? [] : [doubtSwitch(enabled, main)];
   const refused = scripts.flatMap(
     ({ file, text }) => findRefusedForm(text, "ufw", (index) => lineOf(file, index)) ?? [],
   );
-  const { rules, issues } = forBothFamilies((family) => readRules(family, settings, open, enabled.source));
-  return { ...emptyConfiguration(), rules, issues: [...refused, ...issues] };
+  const source = enabled?.source ?? lineOf(main.file, 0);
+  const { rules, issues } = forBothFamilies((family) => readRules(family, settings, open, source));
+  return { ...emptyConfiguration(), rules, issues: [...doubts, ...refused, ...issues] };
 }
 
 const YES = /^(?:yes|YES)$/;
+
+/** ufw always writes one of the two values, so this copy does not tell whether the host's firewall is on. */
+function doubtSwitch(enabled: UfwSetting | undefined, { file }: RuleFile): Issue {
+  const expected = "`ENABLED=yes` or `ENABLED=no`";
+  return enabled === undefined
+    ? sayOfRules.cutOff(lineOf(file, 0), expected)
+    : sayOfRules.unread(enabled.source, expected, enabled.value);
+}
 
 function readRules(
   family: Family,

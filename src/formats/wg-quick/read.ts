@@ -1,5 +1,17 @@
-import { baseName, filesIn, parseAddressText } from "#formats/reading/index.js";
-import { type ConfigurationTree, linkName, type StatedTunnel, tryRead } from "#model/index.js";
+import { baseName, filesIn, isPlaceholderText, openInput, parseAddressText } from "#formats/reading/index.js";
+import {
+  type ConfigurationTree,
+  emptyConfiguration,
+  type HostConfiguration,
+  type HostId,
+  type Issue,
+  issuesOf,
+  linkName,
+  mergeConfigurations,
+  type NotRead,
+  notRead,
+} from "#model/index.js";
+import { findMistake, parseSettings, type TunnelSetting, wordsOf } from "./settings.js";
 
 /** wg-quick names the interface after the file, and refuses other names; wireguard-tools, src/wg-quick/linux.bash. */
 const FILE = /\/[\w=+.-]{1,15}\.conf$/;
@@ -7,32 +19,46 @@ const FILE = /\/[\w=+.-]{1,15}\.conf$/;
 const MAY_ADD_ADDRESS =
   /\bip\s+(?:-\S+\s+)*a\w*\s|\bifconfig\b|(?:^|[;&]\s*)(?:(?:ba)?sh\s|\S*\/(?!(?:ip6?tables|ip|nft|wg|sysctl)\s)[^\s/]+(?:\s|$))/;
 
-/** The tunnels in a copy of /etc. Only root may read these files on a host, so one that cannot be read is no failure. */
-export function readWgQuick(tree: ConfigurationTree, etc: string): readonly StatedTunnel[] {
-  return (tryRead(() => filesIn(tree, `${etc}/wireguard`, FILE)) ?? []).map((path) => {
-    const link = linkName(baseName(path).slice(0, -".conf".length));
-    const settings = parseInterface(tryRead(() => tree.read(path)) ?? "");
-    const parsed = settings
-      .flatMap(([key, value]) => (key === "address" ? (value.match(/[^\s,]+/g) ?? []) : []))
-      .map(parseAddressText);
-    const hasHook = settings.some(
-      ([key, value]) => /^p(?:re|ost)up$/.test(key) && MAY_ADD_ADDRESS.test(value),
-    );
-    return {
-      link,
-      addresses: parsed.filter((cidr) => cidr !== null),
-      isOpen: hasHook || parsed.length === 0 || parsed.includes(null),
-    };
-  });
+const invalid = issuesOf("wg-quick").error("invalid", (expected: string) => ({
+  message: `Expected ${expected}. wg-quick cannot start the tunnel with this line.`,
+  hint: "Correct the line. If the host does not use the file, delete it from the config directory.",
+}));
+
+/** The tunnels in a copy of /etc. Only root may read these files on a host, so one that cannot be opened is no failure. */
+export function readWgQuick(tree: ConfigurationTree, etc: string, host: HostId): HostConfiguration {
+  const [folder, what] = [`${etc}/wireguard`, { input: "tunnel", hosts: [host] } as const];
+  const paths = openInput(what, folder, () => filesIn(tree, folder, FILE));
+  if (!paths.ok) return { ...emptyConfiguration(), issues: [paths.error] };
+  return mergeConfigurations(paths.value.map((path) => readTunnel(tree, path, what)));
 }
 
-/** The settings of `[Interface]`, with keys in lower case: wg-quick ignores their case, and all that follows a `#`. */
-function parseInterface(text: string): readonly (readonly [string, string])[] {
-  let section = "";
-  return text.split("\n").flatMap((line) => {
-    const [name = "", ...rest] = (line.split("#")[0] ?? "").split("=");
-    const key = name.trim().toLowerCase();
-    if (key.startsWith("[")) section = key;
-    return section === "[interface]" ? [[key, rest.join("=").trim()] as const] : [];
-  });
+function readTunnel(tree: ConfigurationTree, path: string, what: NotRead): HostConfiguration {
+  const text = openInput(what, path, () => tree.read(path) ?? "");
+  const settings = text.ok ? parseSettings(text.value, path) : [];
+  const issues = text.ok ? findIssues(settings, what) : [text.error];
+  const own = settings.filter(({ section }) => section === "[interface]");
+  const tunnel = {
+    link: linkName(baseName(path).slice(0, -".conf".length)),
+    addresses: own
+      .flatMap(({ key, value }) => (key === "address" ? wordsOf(value) : []))
+      .flatMap((word) => parseAddressText(word) ?? []),
+    isOpen:
+      issues.length > 0 ||
+      own.some(({ key, value }) => /^p(?:re|ost)up$/.test(key) && MAY_ADD_ADDRESS.test(value)),
+  };
+  return { ...emptyConfiguration(), tunnels: [tunnel], issues };
+}
+
+/** The first line that wg-quick would reject. No line is quoted, since it may be a key. */
+function findIssues(settings: readonly TunnelSetting[], what: NotRead): readonly Issue[] {
+  for (const setting of settings) {
+    const { key, value, source } = setting;
+    const expected = findMistake(setting);
+    if (expected === null) continue;
+    if (!isPlaceholderText(key + value) && !/^<.*>/.test(value)) return [invalid(source, expected)];
+    // Of the values, only the addresses are used.
+    if (key === "address" || value === "")
+      return [notRead(what, source, "the file is a template, or encrypted")];
+  }
+  return [];
 }

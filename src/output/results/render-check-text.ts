@@ -47,6 +47,7 @@ function findGaps(findings: readonly Finding[]): readonly string[] {
     if (code === "live/no-state") return `the snapshot has no data for ${fewQuoted(missing)}`;
     if (code === "live/no-files")
       return "config files were not found (pass `--tree`), so only live state was checked";
+    if (code?.startsWith("not-read/")) return "some input could not be read, and was not checked";
     if (rule === "unmodelled" || rule === "rule-not-understood")
       return "some input is not modelled, and was not checked";
     return rule === "unreadable-input" && severity === "error"

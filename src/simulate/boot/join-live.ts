@@ -33,9 +33,9 @@ export function joinLive(live: Network, files: Network, state: Snapshot = live.s
   };
 }
 
-/** Rules and pools are read lazily, so their locations are recognised by file name. */
+/** Rules, scans and objects are read lazily, so their locations are recognised by file name. */
 const COLLECTED_RULES =
-  /^hosts\/[^/]+\/(?:(?:ip6?tables-(?:nft|legacy)|ipset|ipvs|conntrack)\.txt|nft\.json|pools\.yaml)$/;
+  /^(?:\.\.\/\w+\/)?hosts\/[^/]+\/(?:(?:ip6?tables-(?:nft|legacy)|ipset|ipvs|conntrack|corosync|ceph|ha)\.txt|(?:nft|pins)\.json|(?:pools|pod-network)\.yaml)$/;
 
 /** Whether an issue is about the files. Predictions about a boot or flannel are irrelevant once the hosts' state is known. */
 function isOfFiles({ code }: Issue): boolean {

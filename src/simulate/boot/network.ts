@@ -53,7 +53,7 @@ export interface Network {
   /** Missing if there are none, or if the command does not need them. */
   readonly vrrp?: readonly VrrpInstance[];
   /** For the start of a change: its corosync and Ceph clusters; missing if there are none. */
-  readonly quorums?: QuorumReading | undefined;
+  readonly quorums?: Pick<QuorumReading, "found"> | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** A boot of its files gives every host IPv6. */

@@ -34,7 +34,7 @@ import {
 } from "#model/index.js";
 import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
-import { readMasked } from "./read-masked.js";
+import { readMasked, readWatched } from "./read-masked.js";
 import { recordingTree } from "./recording-tree.js";
 import { withDeclarationHint } from "./unread-modules.js";
 
@@ -113,10 +113,17 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
   }));
   const listed = joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration);
   // These start before the network.
-  const firewalls = [readUfw(host, tree), readFirewalld(host, tree, () => listManagedLinks(host, tree))];
+  const firewalls = [readWatched(tree, (files) => readUfw(host, files)), readFirewalldOnce(host, tree)];
   const network = mergeConfigurations([...firewalls, ...listed, readUnlisted(host, tree)]);
   const sysctls = hostEntries(host).find(({ dialect }) => dialect === "sysctl");
   return sysctls === undefined ? network : withSysctls(network, readFile(tree, sysctls));
+}
+
+/** An IP set may have many thousands of entries, and most changes leave it alone. */
+function readFirewalldOnce(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
+  const read = (files: ConfigurationTree): HostConfiguration =>
+    readFirewalld(host, files, () => listManagedLinks(host, files));
+  return recallReading(readingsOf(host), tree, (asked) => readWatched(asked, read));
 }
 
 function listManagedLinks({ configuration }: FleetHost, tree: ConfigurationTree): readonly ManagedLink[] {
@@ -129,7 +136,8 @@ function listManagedLinks({ configuration }: FleetHost, tree: ConfigurationTree)
 function readUnlisted(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
   const etc = etcOf(host);
   if (etc === null) return emptyConfiguration();
-  return { ...emptyConfiguration(), tunnels: readWgQuick(tree, etc), issues: readUnsupported(tree, etc) };
+  const tunnels = readWatched(tree, (files) => readWgQuick(files, etc, host.id));
+  return { ...tunnels, issues: [...tunnels.issues, ...readUnsupported(tree, etc)] };
 }
 
 /**
@@ -178,7 +186,7 @@ function isMissing(tree: ConfigurationTree, { path }: ConfigurationFile): boolea
 export const readFormat: FileReader = (tree, file) =>
   recallReading(readingsOf(file), { ...tree, host: file.host }, (asked) => readMasked(asked, file));
 
-const readingsOf = memoized((_file: ConfigurationFile): KeptReading[] => []);
+const readingsOf = memoized((_owner: ConfigurationFile | FleetHost): KeptReading[] => []);
 
 /** The files that an entry of a host's configuration reads. */
 export function filesOfEntry(tree: ConfigurationTree, entry: ConfigurationFile): readonly string[] {

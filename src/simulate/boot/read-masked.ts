@@ -2,6 +2,7 @@ import { CONFIG_FORMATS } from "#formats/index.js";
 import { readOnce, watchSavedFiles } from "#formats/reading/index.js";
 import { maskSecrets } from "#formats/secrets/index.js";
 import {
+  type ConfigFormat,
   type ConfigurationFile,
   type ConfigurationTree,
   cached,
@@ -37,8 +38,17 @@ function findHiddenErrors(real: HostConfiguration, masked: HostConfiguration): r
 }
 
 function readSaved(tree: ConfigurationTree, { dialect, path }: ConfigurationFile): HostConfiguration {
-  const watched = watchSavedFiles(tree, dialect);
-  const configuration = readOnce(CONFIG_FORMATS[dialect].read, watched.tree, path);
+  return readWatched(tree, (watched) => readOnce(CONFIG_FORMATS[dialect].read, watched, path), dialect);
+}
+
+/** What a reader finds, or only the errors of the files that are not valid text. */
+export function readWatched(
+  tree: ConfigurationTree,
+  read: (tree: ConfigurationTree) => HostConfiguration,
+  configFormat?: ConfigFormat,
+): HostConfiguration {
+  const watched = watchSavedFiles(tree, configFormat);
+  const configuration = read(watched.tree);
   const issues = [...watched.errors.values()];
   return issues.length === 0 ? configuration : { ...emptyConfiguration(), issues };
 }

@@ -27,10 +27,6 @@ export const refusal = {
 
 /** What a plan means for them. */
 export const caveat = {
-  unread: ({ path, why }: { readonly path: string; readonly why: string }): Caveat => ({
-    kind: "quorum",
-    message: `Cannot read \`${path}\`: ${why}. What it says is not considered.`,
-  }),
   unresolved: ({ kind }: Quorum, names: readonly string[]): Caveat => ({
     kind: "quorum",
     message: `\`${kind}.conf\` and \`/etc/hosts\` give no IPv4 address for ${fewQuoted(names)}, so only the gates protect those links.`,

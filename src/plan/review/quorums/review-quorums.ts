@@ -17,7 +17,7 @@ interface PhasedWork extends QuorumWork {
 
 /** Decides when each cluster moves and whether HA stops, or says why the plan must be refused. */
 export function reviewQuorums(
-  { found, unread }: QuorumReading,
+  { found }: Pick<QuorumReading, "found">,
   work: PhasedWork,
 ): Result<{ readonly quorums: readonly Quorum[]; readonly caveats: readonly Caveat[] }, string> {
   const quorums: Quorum[] = [];
@@ -27,12 +27,7 @@ export function reviewQuorums(
     if (!settled.ok) return settled;
     quorums.push(settled.value);
   }
-  const isIdle = work.changes.length + work.guarded.length === 0;
-  const caveats = [
-    ...(isIdle ? [] : unread.map(caveat.unread)),
-    ...quorums.flatMap((quorum) => findCaveats(quorum, work)),
-  ];
-  return ok({ quorums, caveats });
+  return ok({ quorums, caveats: quorums.flatMap((quorum) => findCaveats(quorum, work)) });
 }
 
 /** A move that no phase depends on is left for afterwards, so that `apply` need not wait for it. */

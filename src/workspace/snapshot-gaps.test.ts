@@ -1,0 +1,55 @@
+import { expect, it } from "vitest";
+import { renderSnapshot } from "#formats/iproute2/index.js";
+import { renderScan } from "#formats/pins/index.js";
+import { need } from "#model/index.js";
+import { controlPlane } from "../../test/builders/control-plane.js";
+import { type Files, withFiles } from "../../test/builders/plan-files.js";
+import { writeSite } from "../../test/builders/written-site.js";
+import { openNetwork } from "./open-network.js";
+
+const SITE = controlPlane({ servers: 1 });
+const POOL = `apiVersion: metallb.io/v1beta1
+kind: IPAddressPool
+metadata: { name: lan, namespace: metallb-system }
+spec: { addresses: [10.0.0.200-10.0.0.220] }
+`;
+const scan = (place?: string): string =>
+  renderScan({ found: [], unread: place ? [{ place, why: "failed" }] : [] });
+const FULL = { "hosts/s1/pins.json": scan(), "hosts/s1/pools.yaml": POOL };
+
+/** Plans a further address in a directory whose snapshots, the oldest first, have these files besides the kernel's state. */
+async function planAfter(address: string, ...snapshots: readonly Files[]) {
+  const state = withFiles(SITE, (folder) =>
+    renderSnapshot(need(openNetwork({ kind: "fleet", file: `${folder}/pointsman.yaml` })).snapshot),
+  );
+  const saved = snapshots.flatMap((own, index) =>
+    [...state, ...Object.entries(own)].map(([path, text]) => [
+      `snapshots/2026010${index + 1}T000000Z/${path}`,
+      text,
+    ]),
+  );
+  const change = `version: 1\nchanges:\n  - { hosts: a1, link: eth0, addresses: { add: [${address}/24] } }\n`;
+  const { run } = writeSite({ ...SITE, ...Object.fromEntries(saved), "change.yaml": change });
+  const { stdout, stderr } = await run("plan --change change.yaml");
+  return { stdout: stdout.replace(/\s+/g, " "), stderr };
+}
+
+it("A partial snapshot takes the pools from the last full one, and says so", async () => {
+  const { stdout, stderr } = await planAfter("10.0.0.207", FULL, {}, {});
+  expect(stdout).toMatch(/^Refused.*pool-covers-address/);
+  expect(stderr).toContain("20260101T000000Z");
+});
+
+it("A plan from a partial snapshot does not cover the open connections", async () => {
+  expect((await planAfter("10.0.0.99", FULL, {})).stdout).toMatch(
+    /^Proved in part.*open connections \(not read\)/,
+  );
+  expect((await planAfter("10.0.0.99", FULL)).stdout).not.toContain("(not read)");
+});
+
+it.each<[string, Files[]]>([
+  ["the only snapshot is that of `diagnose`", [{ "diagnosis.json": "{}" }]],
+  ["the cluster no longer answers", [FULL, { "hosts/s1/pins.json": scan("Kubernetes") }]],
+])("The pools are not covered if %s", async (_, snapshots) => {
+  expect((await planAfter("10.0.0.207", ...snapshots)).stdout).toContain("address pools (not read)");
+});

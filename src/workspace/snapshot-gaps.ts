@@ -1,0 +1,73 @@
+import { existsSync } from "node:fs";
+import { basename, join } from "node:path";
+import { PINS_FILE, POD_NETWORK_FILE, POOLS_FILE, type UnreadPlace } from "#formats/pins/index.js";
+import { type Host, type Issue, type NotRead, notRead } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { findEarlierWith, findFullSnapshot, hasFile } from "./collected-inputs.js";
+import { noteIssues } from "./note-issues.js";
+import { readScans } from "./open-scans.js";
+
+/** `diagnose` saves its result under this name in its snapshot. */
+export const DIAGNOSIS_FILE = "diagnosis.json";
+
+const COLLECT = "Run `pointsman collect` as root.";
+
+/** The files of a cluster's objects, each with the place that a scan names if it could not get them. */
+const OF_CLUSTER = [
+  { input: "pools", file: POOLS_FILE, place: "address pools" },
+  { input: "pod-network", file: POD_NETWORK_FILE, place: "pod network settings" },
+] as const;
+
+/** A network with an issue for each part of a full snapshot that its own lacks. One that was made by hand is not held to that. */
+export function withSnapshotGaps(network: Network): Network {
+  const { directory, snapshot, fleet } = network;
+  if (directory === undefined) return network;
+  const devices = new Set(fleet?.hosts.flatMap(({ id, device }) => (device ? id : [])));
+  const hosts = [...snapshot.hosts.values()].filter(
+    ({ id }) => !devices.has(id) && !existsSync(join(directory, "hosts", id, "not-reached.txt")),
+  );
+  const full = findFullSnapshot(directory);
+  const isPartial =
+    full !== null || (existsSync(join(directory, DIAGNOSIS_FILE)) && !hasFile(directory, PINS_FILE));
+  const { scans, issues } = readScans(directory, [...snapshot.hosts.keys()]);
+  const scanned = hosts.some(({ traffic }) => traffic) ? hosts.filter(({ id }) => scans.has(id)) : [];
+  const unread = [...scans.values()].flatMap((scan) => scan.unread);
+  const noted = noteIssues(network, [
+    ...issues,
+    ...findMissingObjects(directory, unread),
+    ...findMissingTraffic(isPartial ? hosts : scanned),
+    ...(isPartial ? listLeftOut(network, full) : []).map((input) =>
+      notRead({ input }, null, "the snapshot is partial", COLLECT),
+    ),
+  ]);
+  if (full === null) return noted;
+  return { ...noted, assumptions: [...noted.assumptions, describePartial(full)] };
+}
+
+/** Says which parts a partial snapshot takes from the full one before it. */
+export function describePartial(full: string): string {
+  return `The snapshot is partial, so pools, the pod network's settings and hard-coded addresses are taken from \`${basename(full)}\`.`;
+}
+
+/** A cluster that never answered may have no such objects at all. */
+function findMissingObjects(directory: string, unread: readonly UnreadPlace[]): readonly Issue[] {
+  const lacks = (wanted: string): boolean => unread.some(({ place }) => place === wanted);
+  return OF_CLUSTER.filter(
+    ({ file, place }) => lacks(place) || (lacks("Kubernetes") && findEarlierWith(directory, file) !== null),
+  ).map(({ input }) =>
+    notRead({ input }, null, "the cluster did not answer when the snapshot was taken", COLLECT),
+  );
+}
+
+function findMissingTraffic(expected: readonly Host[]): readonly Issue[] {
+  const hosts = expected.flatMap(({ id, traffic }) => (traffic === undefined ? id : []));
+  const why = `the snapshot has no \`traffic.json\` for ${fewQuoted(hosts)}`;
+  return hosts.length === 0 ? [] : [notRead({ input: "connections", hosts }, null, why, COLLECT)];
+}
+
+/** flannel's objects name the nodes' addresses, so those of an older snapshot could contradict the state. */
+function listLeftOut({ fleet }: Network, full: string | null): readonly NotRead["input"][] {
+  if (full !== null) return hasFile(full, "flannel.json") ? ["pod-network"] : [];
+  return fleet?.clusters.length ? ["scan", "pools", "pod-network"] : ["scan"];
+}
