@@ -55,7 +55,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "fb9b73becad6",
-    pins: "7745030c8635",
+    pins: "328de7508641",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",
   },

@@ -75,9 +75,30 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     harmless: eth0(route("10.50.0.0/16 via 10.0.0.2")),
     lost: "cuts-off a-10.50.0.0/20",
   },
+  "a route covers a part of a Compose network": {
+    path: "a/opt/shop/compose.yml",
+    text: "networks:\n  shop:\n    ipam:\n      config:\n        - subnet: 10.50.0.0/20\n",
+    harmful: eth0(route("10.50.1.0/24 via 10.0.0.2")),
+    harmless: eth0(route("10.50.16.0/24 via 10.0.0.2")),
+    lost: "cuts-off a-10.50.0.0/20",
+  },
+  "a route pulls addresses out of a tunnel": {
+    path: "a/etc/wireguard/wg0.conf",
+    text: "[Interface]\nAddress = 10.8.0.2/24\n[Peer]\nAllowedIPs = 10.8.0.0/24, 10.70.0.0/16\n",
+    harmful: eth0(route("10.70.5.0/24 via 10.0.0.1")),
+    harmless: eth0(route("10.71.5.0/24 via 10.0.0.1")),
+    lost: "cuts-off a-10.70.0.0/16",
+  },
+  "a host takes the address of a Service": {
+    path: "b/var/lib/rancher/k3s/server/manifests/ingress.yaml",
+    text: "kind: Service\nspec:\n  loadBalancerIP: 10.0.0.200\n",
+    harmful: spare("10.0.0.200/24"),
+    harmless: spare("10.0.0.201/24"),
+    lost: "takes-over 10.0.0.200",
+  },
   "a trunk loses the VLAN of a guest": {
     path: "a/etc/pve/qemu-server/101.conf",
-    text: "net0: virtio=BC:24:11:00:01:01,bridge=br0,tag=30\n",
+    text: "net0: virtio=BC:24:11:00:01:01,bridge=br0,trunks=20;30\n",
     now: trunk("20 30"),
     harmful: trunk("20"),
     harmless: trunk("20 30 40"),
@@ -178,6 +199,27 @@ it.each([
     expect(result.file?.lostUses?.filter(({ test }) => test !== undefined) ?? []).toEqual([]);
   },
 );
+
+it.each([
+  [8080, ["10.0.0.11"]],
+  [9090, undefined],
+])("Closing port %i of a proxy's backend cuts off %j", (port, lost) => {
+  const rules = ["", `chain in { type filter hook input priority 0; tcp dport ${port} drop; }`] as const;
+  const files = [{ "b/etc/haproxy/haproxy.cfg": "server web 10.0.0.11:8080 check\n" }] as const;
+  const { file } = planSite(eth0(), eth0(), { rules, files });
+  expect(file?.result).toBe("guarded");
+  expect(file?.lostUses?.map(({ what }) => what)).toEqual(lost);
+});
+
+it.each([
+  ["10.0.0.11(rw)", ["10.0.0.11"]],
+  ["10.0.0.11(rw) 10.0.0.61(rw)", undefined],
+])("A new source address, beside an export to %s, cuts off %j", (clients, lost) => {
+  const after = eth0("iface eth0 inet static;address 10.0.0.N/24", "10.0.0.61/24");
+  const { file } = planWith("b/etc/exports", `/srv ${clients}\n`, eth0(), after);
+  expect(file?.result).toBe("proved");
+  expect(file?.lostUses?.map(({ what }) => what)).toEqual(lost);
+});
 
 it("Of thousands of named machines, the one that is lost is found", () => {
   const lines = Array.from({ length: 5000 }, (_, at) => `10.${100 + (at >> 8)}.0.${at % 256} m${at}\n`);

@@ -33,7 +33,8 @@ export function findPins(
 ): ReadonlyMap<PinKind, readonly Pin[]> {
   const pins = new Map<PinKind, Map<string, Pin>>();
   for (const { host, place, named, lost } of findLostLines(searched, changed)) {
-    const { kind, addresses: _, links: _links, vlan: _vlan, ...at } = named;
+    const { kind, line, key } = named;
+    const at = { ...(line !== undefined && { line }), ...(key !== undefined && { key }) };
     const ofKind = cached(pins, kind, () => new Map<string, Pin>());
     const { hosts } = cached(ofKind, `${place} ${at.line} ${at.key} ${lost}`, () => ({
       ...{ hosts: [], place, ...at },

@@ -80,13 +80,13 @@ function scanObjects(text: string, links?: readonly string[]): readonly NamingLi
   });
 }
 
-function lineOf({ line, key, addresses, links, vlan }: AddressNaming, kind: PinKind): NamingLine {
+function lineOf({ line, key, addresses, links, ...more }: AddressNaming, kind: PinKind): NamingLine {
   return {
     kind,
     line,
     ...(key === "" ? {} : { key }),
     addresses: [...addresses],
     ...(links.length > 0 && { links: [...links] }),
-    ...(vlan !== undefined && { vlan }),
+    ...more,
   };
 }

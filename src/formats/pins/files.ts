@@ -47,7 +47,7 @@ export const OTHER_FILES: FileSource = source(
     "/etc/caddy/Caddyfile /etc/apache2/sites-enabled/* /etc/httpd/conf.d/*.conf /etc/traefik/*.y*ml",
     "/etc/avahi/avahi-daemon.conf /etc/snmp/snmpd.conf /etc/rsyslog.conf /etc/rsyslog.d/*.conf",
   ].join(" "),
-  { comment: `^ *(;|//)|${HASH}|${XML}`, keys: "interfaces?" },
+  { comment: `^ *(;|//)|${HASH}|${XML}`, keys: "interfaces?|subnet|AllowedIPs" },
 );
 
 /** All files that are scanned. A file belongs to the first source that matches its name, or else its path on a host. */

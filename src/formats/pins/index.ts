@@ -44,6 +44,7 @@ export { findPodNetworkSetups, findUnreadSettings } from "./pod-network-setups.j
 export { findBalancers, replaceRanges } from "./pools.js";
 export {
   type AddressNaming,
+  isPort,
   LINK_PATTERNS,
   MAX_CONTEXT,
   namesLink,

@@ -45,7 +45,12 @@ const line = z.strictObject({
   key: z.string().min(1).exactOptional().describe("The setting; for a socket, its program."),
   addresses: z.array(z.string().min(1)).describe("Addresses, networks and ranges as they are written."),
   links: z.array(z.string().min(1)).exactOptional().describe("Interfaces. A final `*` matches any ending."),
-  vlan: z.int().min(1).exactOptional().describe("The tag of a Proxmox guest on that interface."),
+  vlans: z
+    .string()
+    .min(1)
+    .exactOptional()
+    .describe("A Proxmox guest's VLANs on that interface, as in `20;40-42`."),
+  port: z.int().min(1).max(65_535).exactOptional().describe("The port that follows an address."),
 });
 
 const place = z.strictObject({
@@ -117,7 +122,7 @@ export function renderScan({ found, unread }: Scan): string {
 function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly ScannedPlace[] {
   return found.flatMap((each) => {
     const lines = each.lines
-      .map(({ links: _, vlan: __, ...one }) => ({
+      .map(({ links: _, vlans: __, ...one }) => ({
         ...one,
         addresses: one.addresses.filter((word) => word.includes(":") === isIpv6),
       }))
@@ -128,7 +133,9 @@ function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly Sca
 
 function ofLinks(found: readonly ScannedPlace[]): readonly ScannedPlace[] {
   return found.flatMap((each) => {
-    const lines = each.lines.flatMap((one) => (one.links === undefined ? [] : { ...one, addresses: [] }));
+    const lines = each.lines.flatMap(({ port: _, ...one }) =>
+      one.links === undefined ? [] : { ...one, addresses: [] },
+    );
     return lines.length === 0 ? [] : { ...each, lines };
   });
 }

@@ -16,8 +16,10 @@ export interface AddressNaming {
   readonly addresses: readonly string[];
   /** A pattern such as `eth+` or `eth.*` is given as `eth*`. */
   readonly links: readonly string[];
-  /** The tag of a Proxmox guest on that interface. */
-  readonly vlan?: number;
+  /** The VLANs of a Proxmox guest on that interface, as in `30` or `20;40-42`. */
+  readonly vlans?: string;
+  /** The port after its last address that has one. */
+  readonly port?: number;
 }
 
 /** mawk does not find the longest match for `[0-9][0-9]?[0-9]?`. */
@@ -41,6 +43,8 @@ export const PATTERNS = {
   address: `[^A-Za-z0-9_.](${quad(OCTET)}|${GROUPS})`,
   goesOn: "^([A-Za-z0-9_]|[.][A-Za-z0-9])",
   extent: `^(/[0-9][0-9]?|/1[0-2][0-9]|-${GROUPS}|/${quad("255")}|-${quad(OCTET)})[^A-Za-z0-9_./-]`,
+  /** After an address; IPv6 has its bracket in between. */
+  port: "^]?:[1-9][0-9]*",
   /** Unspecified (block lists contain thousands), loopback, multicast, netmasks, numbers that are not octets, and too few groups. */
   nobody: `^(0|127|22[4-9]|2[3-5][0-9])[.]|^[^:]*[0-9][0-9][0-9][0-9][^:]*$|^${HEX}+${`(:${HEX}+)?`.repeat(6)}:?([/-]|$)`,
 } as const;
@@ -53,8 +57,8 @@ export const LINK_PATTERNS = {
   usual: "^(eth|en[ops]|bond|team|br|vmbr|vlan)[0-9]+(([sfduv.]|np)[0-9]+)*$",
   /** A name without a digit, such as `lan`, may be any word. It counts only beside one of these, in lower case. */
   context: "interface|iface|ifname|(^|[^a-z])([io]if|dev|devices?|master|parent|bridge)[^a-z]| -[io] ",
-  /** As in `net0: virtio=...,bridge=vmbr0,tag=30`. Its number starts after five characters. */
-  tag: ",tag=[1-9][0-9]*[, ]",
+  /** As in `net0: virtio=...,bridge=vmbr0,tag=30`. */
+  vlans: ",(tag|trunks)=[0-9][0-9;-]*",
   /** These commands tune a NIC, wherever its addresses are. */
   tuning: "(^|[^a-z])(ethtool|tc|txqueuelen) ",
 } as const;
@@ -67,7 +71,8 @@ const WILDCARD = new RegExp(LINK_PATTERNS.wildcard);
 const USUAL = new RegExp(LINK_PATTERNS.usual);
 const CONTEXT = new RegExp(LINK_PATTERNS.context);
 const TUNING = new RegExp(LINK_PATTERNS.tuning);
-const TAG = new RegExp(LINK_PATTERNS.tag);
+const VLANS = new RegExp(LINK_PATTERNS.vlans);
+const PORT = new RegExp(PATTERNS.port);
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
 const FIRST_WORD = new RegExp(`${PATTERNS.beforeWord}(${PATTERNS.word})(.*)`);
 const AFTER_KEY = new RegExp(PATTERNS.afterKey);
@@ -91,10 +96,8 @@ export function scanText(text: string, syntax: Syntax, names?: readonly string[]
     for (const statement of line.replace(JSON_KEY, ";$&").split(/[;{]/)) {
       key = keyOf(statement, { known, through }) ?? key;
       if (SECRET.test(FIRST_WORD.exec(statement)?.[1] ?? "")) continue;
-      const addresses = findAddresses(statement);
-      const links = findLinks(statement, `${key} ${line.length > MAX_CONTEXT ? statement : line}`, names);
-      if (addresses.length + links.length > 0)
-        found.push({ line: index + 1, key, addresses, links, ...findVlan(statement, links) });
+      const named = readStatement(statement, { key, line }, names);
+      if (named.addresses.length + named.links.length > 0) found.push({ line: index + 1, key, ...named });
     }
   }
   return found;
@@ -127,8 +130,21 @@ function keyOf(statement: string, { known, through }: Record<"known" | "through"
   return LEAD.test(first) && known.test(second) ? second : "";
 }
 
-function findAddresses(statement: string): readonly string[] {
+/** A list of VLANs has semicolons, so it is read from the whole line. */
+function readStatement(
+  statement: string,
+  { key, line }: Readonly<Record<"key" | "line", string>>,
+  names?: readonly string[],
+): Omit<AddressNaming, "line" | "key"> {
+  const around = `${key} ${line.length > MAX_CONTEXT ? statement : line}`;
+  const links = findLinks(statement, around, names);
+  const vlans = links.length > 0 ? VLANS.exec(around)?.[0].split("=")[1] : undefined;
+  return { ...findAddresses(statement), links, ...(vlans !== undefined && { vlans }) };
+}
+
+function findAddresses(statement: string): Pick<AddressNaming, "addresses" | "port"> {
   const addresses: string[] = [];
+  let port = 0;
   let rest = ` ${statement} `;
   for (let found = ADDRESS.exec(rest); found !== null; found = ADDRESS.exec(rest)) {
     rest = rest.slice(found.index + found[0].length);
@@ -136,9 +152,11 @@ function findAddresses(statement: string): readonly string[] {
     const extent = EXTENT.exec(rest)?.[1] ?? "";
     const address = found[0].slice(1) + extent;
     rest = rest.slice(extent.length);
-    if (!NOBODY.test(address)) addresses.push(address);
+    if (NOBODY.test(address)) continue;
+    addresses.push(address);
+    port = Number(PORT.exec(rest)?.[0].split(":")[1] ?? port);
   }
-  return addresses;
+  return { addresses, ...(isPort(port) && { port }) };
 }
 
 function findLinks(statement: string, around: string, names?: readonly string[]): readonly string[] {
@@ -150,9 +168,9 @@ function findLinks(statement: string, around: string, names?: readonly string[])
     .filter((word) => /\d/.test(word) || CONTEXT.test(around.toLowerCase()));
 }
 
-function findVlan(statement: string, links: readonly string[]): Pick<AddressNaming, "vlan"> {
-  const tag = links.length > 0 ? TAG.exec(`${statement} `)?.[0] : undefined;
-  return tag === undefined ? {} : { vlan: Number(tag.slice(",tag=".length, -1)) };
+/** Whether a scanned number can be a port. */
+export function isPort(number: number): boolean {
+  return number >= 1 && number <= 65_535;
 }
 
 /** Whether a scanned name or pattern stands for an interface. */

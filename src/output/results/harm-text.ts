@@ -6,6 +6,7 @@ import {
   listLostUses,
   listNotCovered,
   listUnreachable,
+  nameLostUse,
   type Waiver,
 } from "#plan/file/index.js";
 import { downLines } from "./down-text.js";
@@ -37,7 +38,7 @@ export function describeLostUses(plan: Harmful): string | null {
 
 function describeUses(uses: readonly LostUse[]): string {
   const describe = (use: LostUse): string =>
-    `\`${use.what}\` (${describePlace(use, fewQuoted)}${use.isAccepted ? ", accepted" : ""})`;
+    `${nameLostUse(use)} (${describePlace(use, fewQuoted)}${use.isAccepted ? ", accepted" : ""})`;
   return list(uses.map(describe), SHOWN_USES);
 }
 

@@ -133,7 +133,7 @@ function isLeftToPlanner(
 }
 
 /**
- * A file names no port, so only the loss of all counts. A server may admit its clients by address, as storage does. The cluster uses
+ * If a file names no port, only the loss of all counts. A server may admit its clients by address, as storage does. The cluster uses
  * certificates, and the class of a DNS server is named anyway.
  */
 function matters(
@@ -142,7 +142,9 @@ function matters(
   { harm, ports }: ClassResult["harms"][number],
 ): boolean {
   if (use?.evidence.kind === "file")
-    return ports === null && (!("was" in harm) || use.evidence.purpose === "storage");
+    return (
+      (ports === null || use.port !== undefined) && (!("was" in harm) || use.evidence.purpose === "storage")
+    );
   if (!("was" in harm) && harm.kind !== "taken") return true;
   if (to.kind === "pods") {
     // flannel's backend decides whether a node sends from its address in the pod network.

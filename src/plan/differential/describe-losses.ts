@@ -228,7 +228,7 @@ function nameEnds(shown: readonly StoredLoss[]): string {
     const [{ to, ports }] = same;
     return `${ports === undefined ? "" : `${few(ports)} at `}${nameNetworks(to)} from ${nameSenders(same)}`;
   });
-  return list(ends, 2);
+  return [...ends.slice(0, 2), ...(ends.length > 2 ? ["and more"] : [])].join("; ");
 }
 
 function nameSenders(losses: readonly StoredLoss[]): string {

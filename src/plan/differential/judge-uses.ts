@@ -1,7 +1,16 @@
 import { distinctBy, fixedAddresses, type HostId, leasesOf, type Snapshot, viewOf } from "#model/index.js";
-import { contains, covers, familyOf, formatIp, formatPrefix, type Ip, samePrefix } from "#model/ip/index.js";
+import {
+  contains,
+  covers,
+  familyOf,
+  formatIp,
+  formatPrefix,
+  type Ip,
+  type Prefix,
+  samePrefix,
+} from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
+import { type Caveat, describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
 import { nodeAddressesIn } from "#simulate/boot/index.js";
@@ -22,12 +31,18 @@ interface Harmed extends Pick<LostUse, "name" | "effect" | "what" | "test"> {
 
 type Judge<Kind extends Use["kind"]> = (use: Extract<Use, { kind: Kind }>) => Harmed | null;
 
-/** One caveat for each address, network, VLAN and name in use that the change harms. Flows are judged with all other packets. */
+/**
+ * One caveat for each address, network, VLAN and name in use that the change harms, and for each client that a list no longer admits.
+ * What becomes of the packets of flows is described with all other packets.
+ */
 export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): readonly Caveat[] {
-  const judge = buildJudge(change);
+  const judge = buildJudge(change, uses);
   const harmed = uses.flatMap((use) => {
     const harm = judge(use);
-    return harm === null || use.kind === "flow" ? [] : { harm, use };
+    const { host, evidence } = use;
+    return harm && (evidence.kind === "file" || evidence.kind === "bridge")
+      ? { harm, use: { host, evidence } }
+      : [];
   });
   return distinctBy(harmed, ({ harm }) => harm.name).map(
     ({ harm: { why, ...harm }, use: { host, evidence } }) => {
@@ -39,19 +54,19 @@ export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): 
       return {
         kind: "loss",
         message: why + source,
-        notCovered: `\`${harm.what}\``,
+        notCovered: nameLostUse(harm),
         uses: [{ ...harm, ...place }],
       };
     },
   );
 }
 
-function buildJudge(change: JudgedChange): (use: Use) => Harmed | null {
-  const [address, vlan] = [judgeAddresses(change), judgeVlans(change)];
+function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => Harmed | null {
+  const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
   return (use) => {
     switch (use.kind) {
       case "flow":
-        return null;
+        return client(use);
       case "address":
         return address(use);
       case "network":
@@ -61,6 +76,23 @@ function buildJudge(change: JudgedChange): (use: Use) => Harmed | null {
       case "name":
         return judgeName(change, use);
     }
+  };
+}
+
+/** An export or allow-list admits a host by an address from which that host no longer sends. */
+function judgeClients({ losses }: JudgedChange, uses: readonly Use[]): Judge<"flow"> {
+  const sources = losses.flatMap(({ harm, host, owner, allowedBy }) =>
+    "was" in harm && allowedBy === null ? { ...harm, host, owner } : [],
+  );
+  const admits = (use: Use, ip: Ip): boolean =>
+    use.kind === "flow" && use.from.kind === "address" && use.from.ip === ip && use.evidence.kind === "file";
+  return (use) => {
+    const moved = sources.find(({ was, owner }) => owner === use.host && admits(use, was));
+    if (moved === undefined || uses.some((other) => other.host === use.host && admits(other, moved.is)))
+      return null;
+    const what = formatIp(moved.was);
+    const why = `\`${use.host}\` admits \`${what}\`, but \`${moved.host}\` will connect from \`${formatIp(moved.is)}\`. Add that address first.`;
+    return { name: what, effect: "cuts-off", what, why };
   };
 }
 
@@ -89,58 +121,69 @@ function isFreed({ invariants }: PlanIntent, from: HostId, to: Ip): boolean {
   return stated !== null && stated.expect !== "delivered";
 }
 
-function judgeNetwork(change: JudgedChange, use: Extract<Use, { kind: "network" }>): Harmed | null {
+type NetworkUse = Extract<Use, { kind: "network" }>;
+
+function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
   const { host, network, evidence } = use;
   const what = formatPrefix(network);
-  const cause = findCover(change, use) ?? findCut(change, use);
-  if (cause === null) return null;
-  const why = `The containers or guests of \`${host}\` in \`${what}\` ${cause}.`;
+  const name = `${host}-${what}`;
+  const cover = findCover(change, use);
+  if (cover !== undefined) {
+    const why = `The new route of \`${host}\` to \`${formatPrefix(cover)}\` covers addresses of its containers, guests or tunnel in \`${what}\`.`;
+    return { name, effect: "cuts-off", what, why };
+  }
+  const effects = listOwnLosses(change, use).map(({ harm }) => HARMS[harm.kind].effect);
+  if (effects.length === 0) return null;
+  const subject = `The containers or guests of \`${host}\` in \`${what}\``;
+  if (!effects.includes("lost"))
+    return { name, effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
   const test = evidence.kind === "bridge" && { test: { host, link: evidence.link } };
-  return { name: `${host}-${what}`, effect: "cuts-off", what, why, ...test };
+  return {
+    name,
+    effect: "cuts-off",
+    what,
+    why: `${subject} lose their host, or traffic that it keeps.`,
+    ...test,
+  };
 }
 
-/** Config files do not show the bridge that a container runtime makes, so no simulated packet meets it. */
+/** Config files show neither the bridge that a container runtime makes nor the routes of a tunnel, so no simulated packet meets them. */
 function findCover(
   { before, after, intent }: JudgedChange,
-  { host, network, evidence }: Extract<Use, { kind: "network" }>,
-): string | null {
-  const [old, next] = [before, after].map(({ snapshot }) => {
+  { host, network, evidence }: NetworkUse,
+): Prefix | undefined {
+  if (evidence.kind !== "file") return undefined;
+  const [old = [], next = []] = [before, after].map(({ snapshot }) => {
     const state = snapshot.hosts.get(host);
-    return state
-      ? viewOf(state, familyOf(network.address)).routes.filter(
-          ({ type }) => type !== "local" && type !== "broadcast",
-        )
-      : [];
+    return state && viewOf(state, familyOf(network.address)).routes;
   });
-  const cover = next?.find(
-    ({ destination }) =>
-      covers(network, destination) && !old?.some((route) => samePrefix(route.destination, destination)),
-  );
-  if (evidence.kind !== "file" || cover === undefined || isFreed(intent, host, cover.destination.address))
-    return null;
-  return `lose the addresses that the new route to \`${formatPrefix(cover.destination)}\` covers`;
+  return next
+    .filter(
+      ({ type, destination }) => type !== "local" && type !== "broadcast" && covers(network, destination),
+    )
+    .filter(({ link }) => !evidence.place.endsWith(`/wireguard/${link}.conf`))
+    .map(({ destination }) => destination)
+    .find(
+      (to) =>
+        !old.some(({ destination }) => samePrefix(destination, to)) && !isFreed(intent, host, to.address),
+    );
 }
 
 /** Whatever their host loses itself is lost to them too, and is no harm to their network as such. */
-function findCut(
-  { losses }: JudgedChange,
-  { host, network }: Extract<Use, { kind: "network" }>,
-): string | null {
-  const lost = losses.filter(
+function listOwnLosses({ losses }: JudgedChange, { host, network }: NetworkUse): readonly PacketLoss[] {
+  const whole = losses.filter(
     ({ harm, hosts, ports, allowedBy, use }) =>
-      HARMS[harm.kind].effect === "lost" &&
+      harm.kind !== "unmodelled" &&
+      HARMS[harm.kind].effect !== "interrupted" &&
       ports === null &&
       allowedBy === null &&
       use === undefined &&
       hosts.includes(host),
   );
-  const ofHost = lost.filter(({ from }) => from === null).map(({ to }) => to);
-  if (ofHost.some(({ sample }) => contains(network, sample))) return "are no longer reached by it";
-  const isCut = lost.some(
-    ({ from, to }) =>
-      from !== null && contains(network, from.sample) && !ofHost.some(({ sample }) => sample === to.sample),
+  const ofHost = new Set(whole.flatMap(({ from, to }) => (from === null ? to.sample : [])));
+  return whole.filter(({ from, to }) =>
+    from === null ? contains(network, to.sample) : contains(network, from.sample) && !ofHost.has(to.sample),
   );
-  return isCut ? "no longer reach what their host does" : null;
 }
 
 function judgeVlans(change: JudgedChange): Judge<"vlan"> {
@@ -148,9 +191,9 @@ function judgeVlans(change: JudgedChange): Judge<"vlan"> {
   return (use) => {
     if (!losesVlan(use)) return null;
     const { host, bridge, vlan } = use;
-    const what = vlan === null ? bridge : `${bridge}.${vlan}`;
-    const why = `A guest on \`${host}:${bridge}\` no longer reaches ${vlan === null ? "the network" : `VLAN ${vlan}`}.`;
-    return { name: `${host}-${what}`, effect: "cuts-off", what, why };
+    const [name, what] = vlan === null ? [bridge, bridge] : [`${bridge}.${vlan}`, `VLAN ${vlan}`];
+    const why = `A guest on \`${host}:${bridge}\` no longer reaches ${vlan === null ? "the network" : what}.`;
+    return { name: `${host}-${name}`, effect: "cuts-off", what, why };
   };
 }
 

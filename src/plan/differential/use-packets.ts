@@ -1,5 +1,5 @@
 import { distinctBy, grouped, type HostId, isDevice, roleOf } from "#model/index.js";
-import { contains, familyOf, type Ip, isLinkLocalIp } from "#model/ip/index.js";
+import { contains, familyOf, formatIp, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import { clusterPortsOn } from "#model/nodes/index.js";
 import type { FlowEnd, FlowUse } from "#plan/uses/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
@@ -38,10 +38,10 @@ export function* listNamedPackets(
   countLosses: () => number,
 ): Generator<PacketClass, void> {
   const groupOf = new Map(groups.flatMap((group, index) => group.map(({ id }) => [id, index] as const)));
-  const named = sides.uses.filter((use) => use.evidence.kind === "file" && isOfMachine(sides, peerOf(use)));
+  const named = sides.uses.filter((use) => use.evidence.kind === "file" && isOfMachine(sides, use));
   const keyOf = (use: FlowUse): string => {
     const peer = peerOf(use);
-    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${peer && space.keyOf(peer)}`;
+    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${peer && (use.port ? `${formatIp(peer)} ${use.port.number}` : space.keyOf(peer))}`;
   };
   const anyHost = groups.flatMap(([first]) => (first && !isDevice(first.before) ? first : []));
   for (const same of grouped(named, keyOf))
@@ -60,10 +60,12 @@ function peerOf({ from, to }: FlowUse): Ip | null {
   return from.kind === "address" ? from.ip : null;
 }
 
-/** The planner protects the addresses of hosts, and a host that takes a named address is reported as that. */
-function isOfMachine(sides: ComparedSides, ip: Ip | null): boolean {
-  if (ip === null || familyOf(ip) !== sides.family || sides.after.world.owners.has(ip)) return false;
-  return classify(sides, ip).kind === "others";
+/** The planner protects pings between hosts. A named address that a host takes or gives up is reported as that. */
+function isOfMachine(sides: ComparedSides, use: FlowUse): boolean {
+  const ip = peerOf(use);
+  if (ip === null || familyOf(ip) !== sides.family) return false;
+  const { kind } = classify(sides, ip);
+  return sides.after.world.owners.has(ip) ? kind === "host" && use.port !== undefined : kind === "others";
 }
 
 function pairOf({ hosts, before }: ComparedSides, id: HostId | null): HostPair | undefined {

@@ -10,7 +10,7 @@ export const lostUseSchema = z.strictObject({
   name: z.string().min(1),
   /** `may-cut-off`: its traffic goes a way that is not known to work, or gets another source. */
   effect: z.enum(EFFECTS),
-  /** An address, a network, an interface, a DNS name, or a VLAN of a bridge as in `vmbr0.30`. */
+  /** An address, a network, an interface, a DNS name, or a VLAN as in `VLAN 30`. */
   what: z.string().min(1),
   /** The address or interface that replaces it. */
   replacement: z.string().min(1).exactOptional(),
@@ -51,6 +51,11 @@ export function listLostUses({ caveats = [] }: WithLosses): readonly LostUse[] {
 /** The certain losses that nothing is known to use, each in a few words. */
 export function listUnreachable({ caveats = [] }: WithLosses): readonly string[] {
   return [...new Set(caveats.flatMap(({ unreachable }) => unreachable ?? []))];
+}
+
+/** What a use is of, for a sentence. A single word is an address or a name. */
+export function nameLostUse({ what }: Pick<LostUse, "what">): string {
+  return what.includes(" ") ? what : `\`${what}\``;
 }
 
 /** Where a use is named, as in `` `/etc/fstab:3` on `n1` ``. `nameHosts` decides how many hosts are listed. */

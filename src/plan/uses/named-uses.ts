@@ -1,6 +1,16 @@
 import type { NamingLine, PinKind, ScannedPlace, Scans } from "#formats/pins/index.js";
-import { etcOf, type HostId, homesOf, linkName, linkOf, tryRead } from "#model/index.js";
+import {
+  addressesOfLink,
+  etcOf,
+  type HostId,
+  homesOf,
+  linkName,
+  linkOf,
+  networkOf,
+  tryRead,
+} from "#model/index.js";
 import { type Ip, lastIpOf, offsetIp, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
+import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { FileEvidence, Use } from "./use.js";
@@ -25,13 +35,14 @@ const ROLES: Readonly<Partial<Record<PinKind, "server" | "client" | "machine" | 
   other: "server",
   "nfs-export": "client",
   access: "client",
+  manifest: "machine",
   dns: "machine",
   dhcp: "machine",
 };
 
 /** Settings of those kinds that name no other machine: own addresses and names, ranges to hand out, and clients to keep out. */
 const OF_NOBODY =
-  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|loadBalancerIP|dhcp-range|range6?|pool|subnet6?|deny)$/;
+  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|dhcp-range|range6?|pool|subnet6?|deny)$/;
 
 /** One setting, and the host whose program reads it; null if that is not known. */
 interface Setting {
@@ -46,7 +57,7 @@ export function listNamedUses(ends: NetworkEnds, scans: Scans): readonly Use[] {
     ...[...scans.hosts].flatMap(([host, { found }]) => found.flatMap((place) => readOnHost(place, host))),
     ...readInTree(ends, scans.tree?.found ?? []),
   ];
-  return settings.flatMap((setting) => [...listAddresses(setting), ...listVlans(ends.before, setting)]);
+  return settings.flatMap((setting) => [...listAddresses(setting), ...listOfGuest(ends.before, setting)]);
 }
 
 function readOnHost({ place, lines, isOfCluster }: ScannedPlace, scanned: HostId): readonly Setting[] {
@@ -63,7 +74,7 @@ function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace
     const isSame = text === tryRead(() => before.tree?.readOriginal(place));
     const { file } = before.placeOf({ file: place, line: 1, column: 1 });
     return lines.map(({ addresses, links = [], ...line }) => {
-      const keepsVlan = line.vlan === undefined || text.includes(`tag=${line.vlan}`);
+      const keepsVlan = line.vlans === undefined || text.includes(`=${line.vlans}`);
       const isKept = (word: string): boolean => isSame || text.includes(word);
       const named = {
         ...line,
@@ -89,11 +100,13 @@ function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId |
   return { kind: "file", purpose: kind, on, place, line, key };
 }
 
-function listAddresses({ host, named: { kind, key, addresses }, evidence }: Setting): readonly Use[] {
-  if (evidence.place.endsWith("docker/daemon.json") && key === undefined)
-    return host === null ? [] : addresses.flatMap((word) => readDockerNetwork(word, host, evidence));
+function listAddresses(setting: Setting): readonly Use[] {
+  const { host, named, evidence } = setting;
+  const { kind, key = "", addresses } = named;
+  if (namesNetworks(setting))
+    return host === null ? [] : addresses.flatMap((word) => readNetwork(word, host, evidence));
   const role = ROLES[kind];
-  if (role === undefined || OF_NOBODY.test(key ?? "") || evidence.place.endsWith("hosts.deny")) return [];
+  if (role === undefined || OF_NOBODY.test(key) || evidence.place.endsWith("hosts.deny")) return [];
   return addresses.flatMap((word): readonly Use[] => {
     const ip = sampleOf(word, role === "client");
     if (ip === null) return [];
@@ -101,12 +114,26 @@ function listAddresses({ host, named: { kind, key, addresses }, evidence }: Sett
     if (role === "client") return [{ kind: "flow", host, from: other, to: self, evidence }];
     const held = { kind: "address", host, ip, evidence } as const;
     if (role === "guest") return [held];
-    return [held, { kind: "flow", host: role === "machine" ? null : host, from: self, to: other, evidence }];
+    const flow = {
+      kind: "flow",
+      host: role === "machine" ? null : host,
+      from: self,
+      to: other,
+      evidence,
+    } as const;
+    // A file seldom names the protocol, and nearly all that name a port mean TCP.
+    if (named.port === undefined || addresses.length > 1) return [held, flow];
+    return [held, flow, { ...flow, port: { protocol: "tcp", number: named.port } }];
   });
 }
 
-/** `bip`, `fixed-cidr` and the address pools are the only networks there that the scan knows no key for. */
-function readDockerNetwork(word: string, host: HostId, evidence: FileEvidence): readonly Use[] {
+/** The networks of Compose and WireGuard have a key. In Docker's daemon.json, only `bip`, `fixed-cidr` and the pools have none. */
+function namesNetworks({ named: { kind, key }, evidence: { place } }: Setting): boolean {
+  if (place.endsWith("docker/daemon.json")) return key === undefined;
+  return kind === "other" && (key === "subnet" || key === "AllowedIPs");
+}
+
+function readNetwork(word: string, host: HostId, evidence: FileEvidence): readonly Use[] {
   const cidr = word.includes("/") ? parseIpCidr(word) : null;
   return cidr === null
     ? []
@@ -123,11 +150,32 @@ function sampleOf(word: string, isOfClients: boolean): Ip | null {
   return isOfClients ? offsetIp(last, -1) : null;
 }
 
-function listVlans({ snapshot }: Network, { host, named, evidence }: Setting): readonly Use[] {
+/** A guest needs its VLANs on a bridge. On one without a NIC, it needs the host to route that bridge's subnets. */
+function listOfGuest({ snapshot }: Network, { host, named, evidence }: Setting): readonly Use[] {
   const hypervisor = host !== null && named.kind === "guest" ? snapshot.hosts.get(host) : undefined;
   if (hypervisor === undefined) return [];
+  const own = { host: hypervisor.id, evidence };
+  const vlans = named.vlans === undefined ? [null] : parseVlans(named.vlans);
   return (named.links ?? [])
     .map(linkName)
     .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge")
-    .map((bridge) => ({ kind: "vlan", host: hypervisor.id, bridge, vlan: named.vlan ?? null, evidence }));
+    .flatMap((bridge): readonly Use[] =>
+      listExits(hypervisor, bridge).length > 0
+        ? vlans.map((vlan) => ({ ...own, kind: "vlan", bridge, vlan }))
+        : addressesOfLink(hypervisor, bridge).map((address) => ({
+            ...own,
+            kind: "network",
+            network: networkOf(address),
+          })),
+    );
+}
+
+/** A wider range only says that the guest may use any VLAN. */
+const MAX_RANGE = 16;
+
+function parseVlans(text: string): readonly number[] {
+  return [...text.matchAll(/(\d+)(?:-(\d+))?/g)].flatMap(([, first, last = first]) => {
+    const length = Number(last) - Number(first) + 1;
+    return length > MAX_RANGE ? [] : Array.from({ length }, (_, at) => Number(first) + at);
+  });
 }

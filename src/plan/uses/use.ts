@@ -32,7 +32,7 @@ interface AddressUse {
   readonly evidence: FileEvidence;
 }
 
-/** The containers or guests of a host live in a network that the host routes. */
+/** A host routes a network of its own: that of its containers or guests, or one behind its tunnel. */
 interface NetworkUse {
   readonly kind: "network";
   readonly host: HostId;

@@ -1,5 +1,6 @@
 import {
   FILE_SOURCES,
+  isPort,
   kindOfKey,
   kindOfObject,
   type NamingLine,
@@ -61,14 +62,16 @@ function addLine(open: OpenPlace | undefined, [number, key = "-", ...words]: rea
   const line = Number(number);
   if (open === undefined || kind === null || !Number.isInteger(line) || line < 1) return;
   const links = words.filter((word) => /^%./.test(word)).map((word) => word.slice(1));
-  const vlan = Number(words.find((word) => word.startsWith("#"))?.slice(1));
+  const vlans = words.find((word) => /^#./.test(word))?.slice(1);
+  const port = Number(words.findLast((word) => /^@\d+$/.test(word))?.slice(1));
   open.place.lines.push({
     kind,
     ...(open.isFile ? { line } : {}),
     ...(key === "-" ? {} : { key }),
-    addresses: words.filter((word) => !/^[%#]/.test(word)),
+    addresses: words.filter((word) => !/^[%#@]/.test(word)),
     ...(links.length > 0 && { links }),
-    ...(Number.isSafeInteger(vlan) && vlan > 0 && { vlan }),
+    ...(vlans !== undefined && { vlans }),
+    ...(isPort(port) && { port }),
   });
 }
 

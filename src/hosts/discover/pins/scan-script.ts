@@ -27,7 +27,7 @@ function links(text, around,  words, count, at, one, found) {
     if (!(one in own) && one !~ /${LINK_PATTERNS.usual}/) continue
     if (one ~ /[0-9]/ || tolower(around) ~ /${LINK_PATTERNS.context}/) found = found " %" one
   }
-  if (found != "" && match(text " ", /${LINK_PATTERNS.tag}/)) found = found " #" substr(text, RSTART + 5, RLENGTH - 6)
+  if (found != "" && match(around, /${LINK_PATTERNS.vlans}/)) { one = substr(around, RSTART, RLENGTH); sub(/.*=/, " #", one); found = found one }
   return found
 }
 function readLinks(table,  name, size) {
@@ -49,7 +49,9 @@ function statement(text, line,  first, second, found, one) {
     one = substr(text, RSTART + 1, RLENGTH - 1); text = substr(text, RSTART + RLENGTH)
     if (text ~ goesOn) continue
     if (match(text, extent)) { one = one substr(text, 1, RLENGTH - 1); text = substr(text, RLENGTH) }
-    if (one !~ nobody) found = found " " one
+    if (one ~ nobody) continue
+    found = found " " one
+    if (match(text, port)) { one = substr(text, 1, RLENGTH); sub(/.*:/, " @", one); found = found one }
   }
   if (found == "") return
   if (head != "") print head
@@ -92,7 +94,7 @@ ${Object.entries(PATTERNS)
 
 /**
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
- * for each statement with addresses or interfaces, the latter as `%NAME` and a guest's tag as `#VLAN`;
+ * for each statement with addresses or interfaces, the latter as `%NAME`, a guest's VLANs as `#LIST` and a port as `@NUMBER`;
  * `unread WHY PLACE` for what it did not read to the end.
  * Nothing else of a text is printed.
  */

@@ -101,13 +101,25 @@ describe.each([
     ).toEqual(named);
   });
 
-  it("finds the VLAN of a Proxmox guest as a scan of the config directory does", () => {
-    const path = "/etc/pve/qemu-server/101.conf";
-    const text =
-      "net0: virtio=BC:24:11:00:01:01,bridge=vmbr0,tag=30\nnet1: bridge=vmbr1,tag=4,mtu=1\nnet2: bridge=vmbr2\n";
-    put({ [path]: text });
-    for (const found of [scan().found, scanInTree(null, [path], () => text, [])])
-      expect(found.flatMap(({ lines }) => lines.map(({ vlan }) => vlan))).toEqual([30, 4, undefined]);
+  it("finds the VLANs of a Proxmox guest and the ports of servers as a scan of the config directory does", () => {
+    const texts: Record<string, string> = {
+      "/etc/pve/qemu-server/101.conf":
+        "net0: bridge=vmbr0,tag=30\nnet1: bridge=vmbr1,trunks=4;6-8,mtu=1\nnet2: bridge=vmbr2\n",
+      "/etc/haproxy/haproxy.cfg": "server a 10.0.0.5:8080\nserver b [fd00::5]:443\nserver c 10.0.0.6:70000\n",
+    };
+    put(texts);
+    for (const found of [
+      scan().found,
+      scanInTree(null, Object.keys(texts), (path) => texts[path] ?? null, []),
+    ])
+      expect(found.flatMap(({ lines }) => lines.map(({ vlans, port }) => vlans ?? port))).toEqual([
+        "30",
+        "4;6-8",
+        undefined,
+        8080,
+        443,
+        undefined,
+      ]);
   });
 
   it("reports unreadable files and directories, and reads the rest", () => {
