@@ -8,11 +8,12 @@ import {
   isUnstatedWay,
   networkOf,
   readSysctl,
+  type Snapshot,
   type StagedHost,
 } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
+import type { HostChange } from "#plan/search/index.js";
 import { buildSnapshotWorld, evaluateFlow, packetsOf } from "#simulate/dataplane/index.js";
-import type { ChangeToRate } from "../change-to-rate.js";
 import { listChangedHosts, type ReachOfHost } from "../reach/host-reach.js";
 import { findRouters } from "../reach/routers.js";
 
@@ -22,7 +23,7 @@ import { findRouters } from "../reach/routers.js";
  * and each of its legs is a flow that works now: the proof protects those.
  */
 export function findDeviceReplies(
-  { before, changes }: ChangeToRate,
+  { before, changes }: { readonly before: Snapshot; readonly changes: readonly HostChange[] },
   staged: readonly StagedHost[],
 ): (flow: Flow) => boolean {
   const routerIds = findRouters(staged);
