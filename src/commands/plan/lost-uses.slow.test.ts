@@ -221,6 +221,16 @@ it.each([
   expect(file?.lostUses?.map(({ what }) => what)).toEqual(lost);
 });
 
+it("A machine is harmed as a whole if its ports fare differently, but none is kept", () => {
+  const rules = [
+    'chain out { type filter hook output priority 0; oifname "eth1" udp dport 514 drop; }',
+  ] as const;
+  const side = "auto eth1;iface eth1 inet static;address 10.9.0.N/24;";
+  const files = [{ "a/etc/fstab": "10.60.0.10:/a /a nfs\n" }] as const;
+  const { file } = planSite(eth0(side), eth0(side + route("10.60.0.0/24 via 10.9.0.1")), { rules, files });
+  expect(file?.lostUses).toMatchObject([{ what: "10.60.0.10", effect: "may-cut-off" }]);
+});
+
 it("Of thousands of named machines, the one that is lost is found", () => {
   const lines = Array.from({ length: 5000 }, (_, at) => `10.${100 + (at >> 8)}.0.${at % 256} m${at}\n`);
   const { file } = planWith("a/etc/hosts", lines.join(""), eth0(), eth0(route("blackhole 10.110.0.77/32")));

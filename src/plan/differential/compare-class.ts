@@ -150,13 +150,9 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     typeof result === "string" ? [] : { ports, harm: result },
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
-  const isMany = use === undefined ? harmed.some(({ ports }) => isMost(ports)) : use.port === undefined;
-  const isAll = isMany && kept.length === 0;
+  const keepsNone = use?.port === undefined && kept.length === 0;
   return {
-    harms: grouped(harmed, ({ harm }) => harm.kind).map((same) => ({
-      harm: same[0].harm,
-      ports: isAll && same.length === harmed.length ? null : same.map(({ ports }) => ports),
-    })),
+    harms: keepsNone && use !== undefined ? describeMachine(harmed) : describePorts(harmed, keepsNone),
     losesPing: harmed.some(({ ports, harm }) => ports.ranges.length === 0 && !("was" in harm)),
     watched: kept.filter(
       ({ trial }) =>
@@ -164,4 +160,23 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     ),
     hops: tried.reduce((sum, { trial }) => sum + trial.hops, 0),
   };
+}
+
+interface HarmedPorts {
+  readonly ports: PortClass;
+  readonly harm: Harm;
+}
+
+function describePorts(harmed: readonly HarmedPorts[], keepsNone: boolean): ClassResult["harms"] {
+  const isAll = keepsNone && harmed.some(({ ports }) => isMost(ports));
+  return grouped(harmed, ({ harm }) => harm.kind).map((same) => ({
+    harm: same[0].harm,
+    ports: isAll && same.length === harmed.length ? null : same.map(({ ports }) => ports),
+  }));
+}
+
+/** A machine that keeps no port is harmed as a whole, by what happens to most of them. */
+function describeMachine(harmed: readonly HarmedPorts[]): ClassResult["harms"] {
+  const main = harmed.find(({ ports }) => isMost(ports)) ?? harmed[0];
+  return main === undefined ? [] : [{ harm: main.harm, ports: null }];
 }
