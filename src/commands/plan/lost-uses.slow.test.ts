@@ -231,6 +231,17 @@ it("A machine is harmed as a whole if its ports fare differently, but none is ke
   expect(file?.lostUses).toMatchObject([{ what: "10.60.0.10", effect: "may-cut-off" }]);
 });
 
+it.each([
+  ["eth0 eth1", "eth0", ["10.0.0.70"]],
+  ["eth0", "eth0 eth1", undefined],
+])("A bridge whose ports go from `%s` to `%s` may cut off %j", (now, then, lost) => {
+  const ports = (names: string): string =>
+    `iface eth0 inet manual;iface eth1 inet manual;auto br0;iface br0 inet static;address 10.0.0.N/24;gateway 10.0.0.1;hwaddress 52:54:00:00:00:N;bridge-ports ${names}`;
+  const { file } = planWith("a/etc/fstab", "10.0.0.70:/a /a nfs\n", ports(now), ports(then));
+  expect(file?.result).toBe("proved");
+  expect(file?.lostUses?.map(({ what }) => what)).toEqual(lost);
+});
+
 it("Of thousands of named machines, the one that is lost is found", () => {
   const lines = Array.from({ length: 5000 }, (_, at) => `10.${100 + (at >> 8)}.0.${at % 256} m${at}\n`);
   const { file } = planWith("a/etc/hosts", lines.join(""), eth0(), eth0(route("blackhole 10.110.0.77/32")));

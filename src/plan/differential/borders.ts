@@ -64,6 +64,13 @@ export function isSameWire(sides: BothSides<Side>, { before, after }: BothSides<
   return isSameLink && listOwnWires(sides.before, before).every(({ kind }) => kind === "inner");
 }
 
+/** Whether a machine that is asked for directly may be on a wire that the link no longer reaches. */
+export function losesWire(sides: BothSides<Side>, { before, after }: BothSides<PacketEnd>): boolean {
+  if (!isDirect(before) || !isDirect(after)) return false;
+  const later = new Set(listWires(sides.after, after).map(({ name }) => name));
+  return listWires(sides.before, before).some(({ kind, name }) => kind !== "inner" && !later.has(name));
+}
+
 function isDirect({ nextHop, packet }: PacketEnd): boolean {
   return nextHop === packet.destination;
 }

@@ -1,7 +1,7 @@
 import { type Address, isDefaultRoute, networkOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
-import { compareArrivals, isSameBorder } from "./borders.js";
+import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
 import { countHops, explainEnd, listOutcomes, stateIn, type Walked } from "./send.js";
@@ -65,6 +65,7 @@ function judge(compared: Compared): Trial["result"] {
   const harm =
     findFailure(compared) ??
     findDetour(compared) ??
+    findLostWire(compared) ??
     findNewSource(compared) ??
     findLostGateway(compared) ??
     findLostWayBack(compared) ??
@@ -105,6 +106,17 @@ function findDetour({ sides, before, after }: Compared): Harm | null {
   const compare = (was: PacketEnd | null, is: PacketEnd | null): Harm | null =>
     was && is && compareArrivals(sides, { before: was, after: is });
   return compare(before.request, after.request) ?? compare(before.reply, after.reply);
+}
+
+/** The frames that a bridge loses are named anyway. A machine that a file names is worth its own word. */
+function findLostWire({
+  sides,
+  packets,
+  before: { request: before },
+  after: { request: after },
+}: Compared): Harm | null {
+  if (packets.use?.evidence.kind !== "file" || before === null || after === null) return null;
+  return losesWire(sides, { before, after }) ? { kind: "fewer-segments", host: packets.host } : null;
 }
 
 /** Beyond another router, the source is that router's business. */

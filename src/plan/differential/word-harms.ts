@@ -23,6 +23,7 @@ export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   "other-router": { effect: "unsure", words: "may be lost" },
   "no-gateway": { effect: "unsure", words: "may be lost", isDoubt: true },
   "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
+  "fewer-segments": { effect: "unsure", words: "may be lost", isDoubt: true },
   unmodelled: { effect: "unsure", words: "is not proved", isDoubt: true },
   "new-source": { effect: "new-source", words: "will get another source address" },
   "no-way-back": { effect: "unsure", words: "will get another source address, and may be lost" },
@@ -46,6 +47,8 @@ export function explainHarm(harm: Harm): string {
       return `the network moves to another VLAN or segment on \`${harm.host}\``;
     case "other-nic":
       return `\`${harm.host}\` will use another NIC or VLAN tag, and the fleet file does not show where it leads`;
+    case "fewer-segments":
+      return `\`${harm.host}\` will no longer reach one of the segments that the machine may be on`;
     case "other-router":
       return `it will go to \`${harm.router}\`, which is not known to forward it`;
     case "no-gateway":
