@@ -91,3 +91,11 @@ export function findUnnamedMounts(lost: readonly Mount[], { caveats }: Plan): re
   const message = `after a cold start: ${examples.join("; ")} (${unnamed.length} in all)`;
   return [{ kind: "loss of a mount not named", message, spoilsSite: false }];
 }
+
+/** The verdict on a harmless edit must name no use. */
+export function findFalseAlarms({ caveats }: Plan): readonly Violation[] {
+  const named = caveats.flatMap(({ uses = [] }) => uses).map(({ what, place }) => `${what} (${place})`);
+  return named.length === 0
+    ? []
+    : [{ kind: "harmless edit names a use", message: named.join(", "), spoilsSite: false }];
+}

@@ -4,7 +4,7 @@ import { addressesOf } from "./host-state.js";
 import type { Kernel, States } from "./kernel.js";
 import { type Compared, findLosses, flowOf } from "./losses.js";
 import { type Roots, withGuests } from "./machines.js";
-import { findLostMounts, findUnnamedMounts, isToMount, packetsToMounts } from "./mounts.js";
+import { findFalseAlarms, findLostMounts, findUnnamedMounts, isToMount, packetsToMounts } from "./mounts.js";
 import { endsOf, hostOf, randomPackets } from "./packets.js";
 import type { Plan } from "./plan-file.js";
 import { type Files, filesOf, renderTree } from "./site-files.js";
@@ -81,6 +81,7 @@ export async function surveyTarget(
       ...failures.map((message) => ({ kind: "the target does not start", message, spoilsSite: false })),
       ...findLosses(compared, { site: change.before, plan, freed, removed, ended }),
       ...findUnnamedMounts(lostMounts, plan),
+      ...(change.safety === "safe" ? findFalseAlarms(plan) : []),
       ...mislabelled.map((each) => ({
         kind: "the edit is not harmless",
         message: JSON.stringify(each),
