@@ -74,7 +74,8 @@ function findOpening(host: FleetHost, ends: NetworkEnds): FirewallOpening | null
   const files = findFirewalldChanges(host, ends).flatMap(({ text: young, ...file }) => {
     if (young === null || !file.at.endsWith(".xml")) return [];
     const text = file.old === undefined ? young : addNewEntries(file.old, young);
-    return text === file.old ? [] : { ...file, text: withoutSecrets(file.at, text) };
+    const clean = text === file.old ? null : withoutSecrets(file.at, text);
+    return clean === null ? [] : { ...file, text: clean };
   });
   const profiles = findZonedProfiles(host, ends);
   if (files.length + profiles.length === 0) return null;

@@ -1,4 +1,4 @@
-import { maskForReview, maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
+import { maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import { attributeOf, parseXml, type XmlElement } from "./xml.js";
 
 /** What becomes of an address or network that hosts leave. */
@@ -91,10 +91,14 @@ export function addNewEntries(old: string, young: string): string {
 
 const REMARK = /<!--.*?-->|<(short|description)>.*?<\/\1>/gs;
 
-/** A file with the same rules that a plan may hold: if it may have a secret, it loses its comments and descriptions. */
-export function withoutSecrets(path: string, text: string): string {
-  if (maskForReview(path, text) === text && !text.includes(SECRET_MARK)) return text;
-  return maskSecrets(path, text.replace(REMARK, "")).replaceAll(SECRET_MARK, "hidden");
+/**
+ * A file with the same rules that a plan may hold: if it may have a secret, it loses its comments and descriptions. null if a rule
+ * itself may have one.
+ */
+export function withoutSecrets(path: string, text: string): string | null {
+  const isClean = (some: string): boolean =>
+    maskForReview(path, some) === some && !some.includes(SECRET_MARK);
+  return [text, text.replace(REMARK, "")].find(isClean) ?? null;
 }
 
 function rootOf(text: string): XmlElement | undefined {

@@ -108,6 +108,12 @@ describe("Edits of a zone", () => {
     expect(withoutSecrets("zones/a.xml", OLD)).toBe(OLD);
   });
 
+  it("stay out of a plan if a rule may have a secret, and are never written with a mask", () => {
+    const rule =
+      '<rule ipv="ipv4" table="filter" chain="INPUT" priority="0">-m string --string "password=admin" -j DROP</rule>';
+    expect(withoutSecrets("direct.xml", `<direct>${rule}</direct>`)).toBeNull();
+  });
+
   it("do not repeat a rule for all but one address", () => {
     const text = zone('<rule family="ipv4"><source address="10.0.0.1" invert="True"/><drop/></rule>');
     expect(moveAddresses(text, move(true))).toBe(text);
