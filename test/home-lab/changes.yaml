@@ -3,7 +3,7 @@
 
 harmless:
   point apps and backup at the pihole with the router as fallback:
-    change: { hosts: [ apps, backup ], dns: { servers: [ 192.168.1.53, 192.168.1.1 ] } }
+    change: { hosts: [apps, backup], dns: { servers: [192.168.1.53, 192.168.1.1] } }
     expect: { code: 0, result: guarded, notCovered: [] }
   add a public fallback resolver on pve by hand:
     edit:
@@ -19,13 +19,13 @@ harmless:
         \        search: [lan, home.arpa]\n"
     expect: { code: 0, result: guarded, notCovered: [] }
   make media use the pihole instead of the dns of its lease:
-    change: { hosts: media, dns: { servers: [ 192.168.1.53 ] } }
+    change: { hosts: media, dns: { servers: [192.168.1.53] } }
     expect: { code: 0, result: guarded, notCovered: [] }
   make the lease of media static:
     change: { hosts: media, dhcp: false }
     expect: { code: 0, result: guarded, notCovered: [] }
   give media a static address by hand:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: media/etc/NetworkManager/system-connections/wired.nmconnection
       old: |
@@ -38,7 +38,7 @@ harmless:
         dns=192.168.1.1;
     expect: { code: 0, result: guarded, notCovered: [] }
   remove the left-over address of backup:
-    change: { hosts: backup, addresses: { remove: [ 192.168.1.41 ] } }
+    change: { hosts: backup, addresses: { remove: [192.168.1.41] } }
     expect: { code: 0, result: proved }
   delete the left-over route of backup by hand:
     edit:
@@ -85,10 +85,10 @@ harmless:
         #opnsense test wan\n"
     expect: { code: 0, result: proved, notCovered: [] }
   set up a direct storage link with jumbo frames on the spare nic:
-    change: { hosts: pve, link: eno2, addresses: { add: [ 10.10.10.1/30 ] }, mtu: 9000 }
+    change: { hosts: pve, link: eno2, addresses: { add: [10.10.10.1/30] }, mtu: 9000 }
     expect: { code: 0, result: proved, notCovered: [] }
   add a nat bridge for test guests as in the proxmox wiki:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: pve/etc/network/interfaces
       new: "
@@ -112,7 +112,7 @@ harmless:
         \tpost-down iptables -t nat -D POSTROUTING -s '10.20.30.0/24' -o vmbr0 -j MASQUERADE\n"
     expect: { code: 0, result: guarded }
   turn off offloads on the intel nic of pve:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: pve/etc/network/interfaces
       old: "iface eno1 inet manual\n"
@@ -124,7 +124,7 @@ harmless:
     change: { hosts: apps, link: ens18, vlan: { id: 30 }, network: 192.168.30.0/24 }
     expect: { code: 0, result: proved, notCovered: [] }
   add a second address on apps for a reverse proxy:
-    change: { hosts: apps, addresses: { add: [ 192.168.1.21/24 ] } }
+    change: { hosts: apps, addresses: { add: [192.168.1.21/24] } }
     expect: { code: 0, result: proved, notCovered: [] }
   give the pihole a stable ula address by hand:
     edit:
@@ -135,11 +135,11 @@ harmless:
         Address=fd42:1::53/64
     expect: { code: 0, result: proved, notCovered: [] }
   route a new lab network through the second router:
-    change: { hosts: [ apps, pve, media ], routes: { add: [ 10.50.0.0/24 via 192.168.1.254 ] } }
-    routers: { 192.168.1.254: { forwards: [ 10.50.0.0/24 ] } }
+    change: { hosts: [apps, pve, media], routes: { add: [10.50.0.0/24 via 192.168.1.254] } }
+    routers: { 192.168.1.254: { forwards: [10.50.0.0/24] } }
     expect: { code: 0, result: proved, notCovered: [] }
   let media reach the tailnet through the pihole:
-    change: { hosts: media, routes: { add: [ 100.64.0.0/10 via 192.168.1.53 ] } }
+    change: { hosts: media, routes: { add: [100.64.0.0/10 via 192.168.1.53] } }
     expect: { code: 0, result: proved, notCovered: [] }
   add a fallback default route on apps through the second router:
     edit:
@@ -158,11 +158,11 @@ harmless:
       {
         hosts: backup,
         activate: "ufw allow from 192.168.1.20 to any port 9100 proto tcp",
-        undo: "ufw delete allow from 192.168.1.20 to any port 9100 proto tcp"
+        undo: "ufw delete allow from 192.168.1.20 to any port 9100 proto tcp",
       }
     expect: { code: 0, result: guarded, notCovered: [] }
   close the unused port 8080 on backup by hand:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: backup/etc/ufw/user.rules
       old: |+
@@ -172,7 +172,7 @@ harmless:
       new: ""
     expect: { code: 0, result: guarded }
   limit ssh on backup to the lan:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: backup/etc/ufw/user.rules
       old: |
@@ -193,7 +193,7 @@ harmless:
     expect: { code: 3, result: unknown, notCovered: [] }
     says: tailscale0
   switch backup to bbr with a new sysctl file:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: backup/etc/sysctl.d/90-bbr.conf
       new: |
@@ -206,7 +206,7 @@ harmless:
       new: "192.168.20.10 nas.lan nas\n"
     expect: { code: 0, result: guarded, notCovered: [] }
   turn on wake-on-lan on media:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: media/etc/NetworkManager/system-connections/wired.nmconnection
       old: "[ethernet]\n"
@@ -229,7 +229,7 @@ harmful:
     expect: { code: 3 }
     says: tap100i0
   add the address of the printer to apps:
-    change: { hosts: apps, addresses: { add: [ 192.168.1.60/24 ] } }
+    change: { hosts: apps, addresses: { add: [192.168.1.60/24] } }
     expect: { code: 3, result: refused, notCovered: [] }
     says: "duplicate-address"
   give apps a vlan leg in the subnet of the nas:
@@ -237,7 +237,7 @@ harmful:
     expect: { code: 3, result: refused, notCovered: [] }
     says: "apps to 192.168.20.10, port 2049"
   close the dns port on the pihole by hand:
-    options: [ --guarded ]
+    options: [--guarded]
     edit:
       file: pihole/etc/ufw/user.rules
       old: |+
