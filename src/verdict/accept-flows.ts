@@ -1,4 +1,4 @@
-import type { Fleet, Invariant } from "#model/index.js";
+import { type Fleet, holdsIp, type Invariant } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { invariantOfName } from "#plan/uses/index.js";
 
@@ -26,4 +26,13 @@ export function listFlowNames({ before }: NetworkEnds, names: readonly string[])
   const isOfFleet = (invariant: Invariant | null): boolean =>
     invariant !== null && (invariant.from.kind !== "host" || before.snapshot.hosts.has(invariant.from.host));
   return [...new Set(names)].filter((name) => isOfFleet(invariantOfName(name))).sort();
+}
+
+/** Whether a name stands for a flow to an address of a host. */
+export function leadsToHost({ before }: NetworkEnds, name: string): boolean {
+  const to = invariantOfName(name)?.to;
+  return (
+    to?.kind === "prefix" &&
+    [...before.snapshot.hosts.values()].some((host) => holdsIp(host, to.prefix.address))
+  );
 }

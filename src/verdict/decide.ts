@@ -1,7 +1,7 @@
 import { openFirewalls } from "#edit/firewall/index.js";
 import { canLeadIn, type NetworkEnds } from "#plan/planner/index.js";
 import { findOtherHosts } from "#simulate/boot/index.js";
-import { acceptFlows, listFlowNames } from "./accept-flows.js";
+import { acceptFlows, leadsToHost, listFlowNames } from "./accept-flows.js";
 import { coverRest } from "./cover-rest.js";
 import { planOtherHosts } from "./plan-other-hosts.js";
 import { findAllowed, recordObjections } from "./record-objections.js";
@@ -14,12 +14,29 @@ import type { SearchedChange } from "./stages.js";
 /** The verdict on a change between two networks, with its plan if there is one. */
 export function decide(request: VerdictRequest, ends: NetworkEnds): PlanResult {
   const flows = listFlowNames(ends, request.accepted ?? []);
+  const refusal = findOtherRefusal(flows, request, ends);
+  if (refusal !== null) return refusal;
   const result = decideWithout(flows, request, ends);
   // A mistyped name must not take its flow from the gates. What a guarded step loses is not known, so there all names count.
   const needed = flows.filter((name) => findAllowed(result.caveats, name) !== undefined);
   if (!hasFile(result.outcome) || needed.length === flows.length) return result;
   const stricter = decideWithout(needed, request, ends);
   return hasFile(stricter.outcome) ? stricter : result;
+}
+
+/** Between hosts, the invariant of a name would also free the way in and the cluster's flows. Their objections must still stand. */
+function findOtherRefusal(
+  flows: readonly string[],
+  request: VerdictRequest,
+  ends: NetworkEnds,
+): PlanResult | null {
+  if (!flows.some((name) => leadsToHost(ends, name))) return null;
+  const plain = decideWithout([], request, ends);
+  const objections = plain.objections.map((each) =>
+    flows.includes(each.name) ? { ...each, waivedBy: "accept" as const } : each,
+  );
+  const stands = objections.some(({ leadsTo, waivedBy }) => leadsTo === "refused" && waivedBy === undefined);
+  return stands ? { ...plain, objections } : null;
 }
 
 /** The verdict if these flows need not work. */

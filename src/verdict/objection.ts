@@ -40,7 +40,7 @@ export const UNOPPOSED: Objected = { outcome: { kind: "nothing-to-do" }, objecti
 
 /** What the operator has waived. */
 export interface WaiverOptions {
-  /** Waive all objections that can be waived by name, except for the loss of traffic in use. The plan lists them. */
+  /** Waive all objections that can be waived by name, but the loss of traffic in use only if new rules cause it. The plan lists them. */
   readonly overridesChecks?: boolean;
   /** The names of the objections, uses and flows to waive for this plan, as `objections` or `lostUses` has them. */
   readonly accepted?: readonly string[];

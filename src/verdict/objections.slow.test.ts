@@ -140,7 +140,7 @@ const WAIVABLE: Readonly<Record<string, Case>> = {
     edits: { "lb/etc/firewalld/firewalld.conf": null },
     guarded: true,
   },
-  "closed-port:tcp-6443": { edits: { [RULES]: table("tcp dport 6443 drop") }, guarded: true },
+  "closed-port:s1:tcp-6443": { edits: { [RULES]: table("tcp dport 6443 drop") }, guarded: true },
   "vrrp-blocked:s1": {
     now: { ...vrrp("s1"), ...vrrp("a1") },
     edits: { [RULES]: table("ip protocol 112 drop") },
@@ -262,6 +262,19 @@ describe("On the command line,", () => {
       expect((await run("prove plan.json --fleet pointsman.yaml")).code).toBe(0);
     },
   );
+
+  it.each([
+    ["lost-ssh:10.0.0.11", "desk-to-10.0.0.11", { [RULES]: table("tcp dport 22 drop") }],
+    [
+      "broken-flows",
+      "desk-to-10.0.0.20",
+      { [lan("lb")]: stanza(20, " up ip route add prohibit 10.0.0.30/32\n") },
+    ],
+  ])("the name of a flow does not waive `%s`", async (objection, flow, edits) => {
+    const { code, stdout } = await open({ edits })(`${PLAN} --guarded --json --accept ${flow}`);
+    expect(code).toBe(3);
+    expect(JSON.parse(stdout).objections).toContainEqual(expect.objectContaining({ name: objection }));
+  });
 
   it("an objection that cannot be waived has a name, and trying says so", async () => {
     const run = open({ edits: { [lan("lb")]: stanza(20, " up ip route add prohibit 10.0.0.30/32\n") } });

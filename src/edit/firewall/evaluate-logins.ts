@@ -1,4 +1,4 @@
-import { HOST_WORD, type Snapshot } from "#model/index.js";
+import { distinctBy, HOST_WORD, type Snapshot } from "#model/index.js";
 import {
   about,
   keepFilters,
@@ -39,11 +39,11 @@ export function evaluateLogins(
   const atOnce = findLostAtOnce(before.snapshot, after.snapshot, intent);
   const later =
     hasOtherRules || namesOwnNetwork(after) ? findLostLogins(booted(before), booted(after), intent) : NONE;
-  const broken = atOnce.needed.length > 0 ? atOnce.needed : later.needed;
+  const broken = distinctBy([...atOnce.needed, ...later.needed], ({ from, to }) => `${from} ${to}`);
   const messages = describeLost([atOnce, later], isNamed);
   if (broken.length === 0) return { refusal: null, messages };
   const refusal =
-    broken === atOnce.needed
+    atOnce.needed.length > 0
       ? refused(say.endsSsh(isNamed), broken)
       : { ...refused(say.endsSshLater(isNamed), broken), reloaded: booted(after) };
   return {

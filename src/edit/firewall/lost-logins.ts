@@ -18,6 +18,7 @@ import {
   ownAddresses,
   type PlanIntent,
 } from "#plan/planner/index.js";
+import { withoutAccepted } from "#plan/uses/index.js";
 import { buildSnapshotWorld, evaluateFlow, type World } from "#simulate/dataplane/index.js";
 
 /** The SSH connections that a change breaks. */
@@ -108,8 +109,8 @@ function evaluateLogin(
   const addresses = ownAddresses(host).map(({ ip }) => ip);
   if (addresses.some((to) => !isLost(evaluate(second, to)))) return "open";
   const isOwed = (to: Ip): boolean =>
-    (findInvariant(invariants, { from, to }, new Map([[to, host.id]]))?.expect ?? "delivered") ===
-    "delivered";
+    (findInvariant(withoutAccepted(invariants), { from, to }, new Map([[to, host.id]]))?.expect ??
+      "delivered") === "delivered";
   const oldIp = ownAddresses(old).find(({ ip }) => isOwed(ip) && isDelivered(evaluate(first, ip)))?.ip;
   if (oldIp === undefined) return "no-loss";
   for (const to of addresses.filter(isOwed)) {

@@ -2,6 +2,7 @@ import { findFirewalldFiles } from "#formats/firewalld/index.js";
 import type { HostId } from "#model/index.js";
 import { isOfFirewalld } from "#plan/guarded/index.js";
 import { about, type NetworkEnds, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { withoutAccepted } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findNewlyClosed, findNewlySilenced, namePort } from "./closed-ports.js";
 import { findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
@@ -24,7 +25,9 @@ export function findRuleHarms(ends: NetworkEnds, load: Load): RuleHarms {
   const [old, young] = [loaded(before), loaded(after)];
   const emptied = findEmptiedFirewalld(ends);
   const closed = findNewlyClosed(old, young);
-  const ports = closed.map(({ port }) => namePort(port).toLowerCase().replaceAll(" ", "-"));
+  const ports = closed.map(
+    ({ host, port }) => `${host}:${namePort(port).toLowerCase().replaceAll(" ", "-")}`,
+  );
   const findings = findNewlySilenced(old, young);
   return {
     emptiedFirewalld: emptied.length === 0 ? null : about(emptied, refused(say.keepsRunning(emptied))),
@@ -51,7 +54,7 @@ function findDroppedFlows({ before, after }: NetworkEnds, load: Load): RefusedOu
   const [current, { invariants, quorums = [] }] = [load(after, before), planIntent(before, after)];
   const lost = [
     ...findLostLinks(current, reloaded, quorums),
-    ...findLostPings(current, reloaded, invariants),
+    ...findLostPings(current, reloaded, withoutAccepted(invariants)),
   ];
   const broken = lost.filter((flow) => !flow.after.includes("unknown"));
   if (broken.length === 0) return null;

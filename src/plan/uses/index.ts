@@ -7,5 +7,5 @@
  */
 
 export { listUses } from "./list-uses.js";
-export { invariantOfName, nameOfFlow, nameOfInvariant } from "./names.js";
+export { invariantOfName, nameOfFlow, nameOfInvariant, withoutAccepted } from "./names.js";
 export type { FileEvidence, FlowEnd, FlowUse, Use, UseEvidence } from "./use.js";

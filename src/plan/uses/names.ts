@@ -28,3 +28,8 @@ export function nameOfInvariant({ from, to, source }: Invariant): string | null 
   if (source.file !== OPTION || to.kind !== "prefix") return null;
   return nameOfFlow(from.kind === "host" ? from.host : null, to.prefix.address);
 }
+
+/** The fleet file's own invariants. An accepted flow allows the loss of that traffic, and never that of a login or a ping. */
+export function withoutAccepted(invariants: readonly Invariant[]): readonly Invariant[] {
+  return invariants.filter((each) => nameOfInvariant(each) === null);
+}
