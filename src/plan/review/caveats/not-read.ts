@@ -61,12 +61,17 @@ function findUnknownFirewalls(ends: NetworkEnds): readonly Caveat[] {
   ];
 }
 
-/** A file that was not understood may change although its rules do not. */
+/** A file that was not understood may change although its rules do not. One that also sets interfaces is compared line by line. */
 function editsFirewall(ends: NetworkEnds, host: HostId): boolean {
   const [old = [], young = []] = [ends.before, ends.after].map((end) => end.configurations.get(host)?.rules);
+  const { steps = [] } = ends.after.configurations.get(host) ?? {};
   const unread = [ends.before, ends.after]
     .flatMap((end) => end.configurations.get(host)?.issues ?? [])
-    .filter(({ concerns }) => concerns === "packet-filter");
+    .filter(({ concerns }) => concerns === "packet-filter")
+    .filter(
+      ({ source }) =>
+        !steps.some((step) => step.source.file === source?.file && step.operation.kind !== "sysctl"),
+    );
   return (
     old.length !== young.length ||
     old.some(({ name, text }, index) => name !== young[index]?.name || text !== young[index]?.text) ||
