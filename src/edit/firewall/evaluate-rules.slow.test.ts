@@ -164,12 +164,12 @@ describe("`--strict`", () => {
     withIfupdown([`iptables -t nat -A PREROUTING -p tcp --dport 443 -j DNAT --to-destination ${to}`]);
   const exporting = (...clients: readonly string[]): Files => ({
     ...withIfupdown([]),
-    "etc/exports": `/srv ${clients.map((client) => `${client}(rw)`).join(" ")}\n`,
+    "nas/exports": `/srv ${clients.map((client) => `${client}(rw)`).join(" ")}\n`,
   });
 
   it.each([
     ["rule", forwarding("10.0.0.2"), forwarding("10.0.0.7"), "new/etc/network/interfaces:4: "],
-    ["pin", exporting("10.0.0.2"), exporting("10.0.0.2", "10.0.0.7"), "new/etc/exports:1` has `10.0.0.2`"],
+    ["pin", exporting("10.0.0.2"), exporting("10.0.0.2", "10.0.0.7"), "new/nas/exports:1` has `10.0.0.2`"],
   ])(
     "refuses a %s that refers to a removed address, until the target fixes it",
     async (kind, old, fixed, place) => {
