@@ -244,7 +244,7 @@ describe("pointsman init on hosts as they are", () => {
       readHere(`snapshots/20260102T030405Z/hosts/${host}/pins.json`),
     );
     expect(looks[1]).toContain(
-      '{"kind":"cluster-config","line":2,"key":"server","addresses":["10.7.0.100"]}',
+      '{"kind":"cluster-config","line":2,"key":"server","addresses":["10.7.0.100"],"port":6443}',
     );
     expect(looks.filter((look) => look.includes('{"place":"Kubernetes","why":"failed"}'))).toHaveLength(1);
   });
