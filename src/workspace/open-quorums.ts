@@ -32,8 +32,8 @@ export function withQuorums(ends: ChangeEnds): ChangeEnds {
   const [stated, collected] = [readStated(before).files, readCollected(before).files];
   const known = new Set(collected.map(nameOf));
   const files = [...collected, ...stated.filter((file) => !known.has(nameOf(file)))];
-  const { found } = readQuorums(files, before.snapshot, proxmox);
-  if (found.length === 0) return ends;
+  const { found, unread } = readQuorums(files, before.snapshot, proxmox);
+  if (found.length + unread.length === 0) return ends;
   const edited = readQuorums(findEdited(stated, readStated(after).files), after.snapshot, proxmox);
   // A copy may be stale, so it counts only if the edit changes its links.
   const unedited = readQuorums(stated, after.snapshot, proxmox).found;
@@ -42,7 +42,13 @@ export function withQuorums(ends: ChangeEnds): ChangeEnds {
   const owners = ownersOf(before.snapshot);
   const current = found.filter(({ links }) => links[0]?.ends.some(({ ip }) => ip === null || owners.has(ip)));
   const snapshots = { before: before.snapshot, after: after.snapshot };
-  const quorums = { found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)) };
+  const quorums = {
+    found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
+    unread: [...unread, ...edited.unread].map(({ source, message }) => ({
+      path: source?.file ?? "",
+      why: message,
+    })),
+  };
   return { before: { ...before, quorums }, after };
 }
 

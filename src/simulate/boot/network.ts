@@ -53,7 +53,7 @@ export interface Network {
   /** Missing if there are none, or if the command does not need them. */
   readonly vrrp?: readonly VrrpInstance[];
   /** For the start of a change: its corosync and Ceph clusters; missing if there are none. */
-  readonly quorums?: Pick<QuorumReading, "found"> | undefined;
+  readonly quorums?: NetworkQuorums | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** A boot of its files gives every host IPv6. */
@@ -95,6 +95,12 @@ export interface Network {
   readonly down?: DownHosts | undefined;
   /** The location of a fact of this network, as a path from here. */
   readonly placeOf: PlaceSource;
+}
+
+/** The clusters that a change starts with. */
+interface NetworkQuorums extends Pick<QuorumReading, "found"> {
+  /** @deprecated Only for users of the library; read the network's `issues`. */
+  readonly unread: readonly { readonly path: string; readonly why: string }[];
 }
 
 /** What a host's firewalld allows during a change: what it does now, and what the target adds. */
