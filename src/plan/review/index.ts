@@ -69,6 +69,7 @@ export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
 export { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "./hosts/evaluate-hosts.js";
+export { joinUrlOf, leadsTo } from "./hosts/join-url.js";
 export { findUnknownMac } from "./hosts/unknown-mac.js";
 export { findUnlistedGuests } from "./hosts/unlisted-guests.js";
 export { findFixedNetworks } from "./k3s/cluster-networks.js";

@@ -8,7 +8,6 @@ import {
   hasRole,
   type Link,
   networkOf,
-  parseServerUrl,
   portsOfLink,
   roleOf,
 } from "#model/index.js";
@@ -17,6 +16,7 @@ import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { isInRange } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
+import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, Use } from "./use.js";
@@ -133,13 +133,15 @@ function listClusterNeeds({ before }: NetworkEnds, cluster: Cluster, host: HostI
 /** The name of a server by which a node joins its cluster, if it still does after the change. */
 function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host: HostId): readonly Use[] {
   const { server, serverSource } = before.configurations.get(host)?.k3s ?? {};
-  const url = parseServerUrl(server);
+  const url = joinUrlOf(before, host);
   if (url === null || url.ip !== null || serverSource === undefined) return [];
-  const owner = servers.find((each) => `${url.name}.`.startsWith(`${each.host}.`));
+  const owner = servers
+    .flatMap((each) => before.snapshot.hosts.get(each.host) ?? [])
+    .find((each) => leadsTo(url, each));
   if (owner === undefined || after.configurations.get(host)?.k3s?.server !== server) return [];
   const { file: place, line } = before.placeOf(serverSource);
   const evidence = { kind: "file", purpose: "cluster-config", on: null, place, line } as const;
-  return [{ kind: "name", host: owner.host, name: url.name, evidence }];
+  return [{ kind: "name", host: owner.id, name: url.name, evidence }];
 }
 
 /** The steps that move a virtual IP declare what happens to its clients. */
