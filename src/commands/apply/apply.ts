@@ -13,24 +13,17 @@ import {
   attemptRun,
   CHECKOUT_NOTE,
   carryOut,
-  checkLiveState,
   checkStops,
   checkWindow,
   copySystem,
   createRunFolder,
-  evaluateLiveFilters,
   excuseBaseline,
-  findRunAtWork,
-  fitFiles,
   fitGates,
   fitTimeLimits,
-  fitToConnections,
   fitToDownHosts,
   fitToOutage,
   HEALTH_NOTE,
-  inspectBefore,
   keepText,
-  listRuns,
   type NamedReach,
   noteDownHosts,
   type OpenedHosts,
@@ -39,21 +32,18 @@ import {
   type PreparedRun,
   prepareRun,
   type RunFolder,
-  readConnections,
   renderStartNote,
   START_NOTE,
   say,
-  surveyQuorums,
   watchHealth,
   withFleetLock,
   withNotes,
   withStateFolders,
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
-import { err, type Failure, ok, type Result, type Snapshot, sha256Of } from "#model/index.js";
-import { sshPortsOf } from "#plan/file/index.js";
-import { findRecentTraces } from "../sync/run-traces.js";
+import { type Failure, ok, type Result, sha256Of } from "#model/index.js";
 import { checkApproved } from "./check-approved.js";
+import { inspectAround, type Looked } from "./inspect-hosts.js";
 
 /**
  * Applies a plan to its hosts, all or nothing: proves it again, takes the fleet lock, compares the live state with the plan, runs the
@@ -122,84 +112,6 @@ async function copySystems(
     }
   }
   return ok(null);
-}
-
-/** A run under the hosts' current firewall rules, with the results of its checks. */
-interface Looked {
-  readonly prepared: PreparedRun;
-  readonly checks: readonly PreflightCheck[];
-  readonly live: Snapshot;
-}
-
-/** If another run holds one of the hosts, it may be the cause of any problem, so that run is reported instead. */
-async function inspectAround(
-  request: ApplyRequest,
-  prepared: PreparedRun,
-  hosts: OpenedHosts,
-): Promise<Result<Looked, Failure>> {
-  const looked = await inspection(request, prepared, hosts);
-  if (looked.ok) return looked;
-  const other = await findRunAtWork(prepared.program.hosts, hosts, request.stateFolder);
-  return other === null ? looked : err(say.claimed(other.host, other.run));
-}
-
-async function inspection(
-  request: ApplyRequest,
-  given: PreparedRun,
-  hosts: OpenedHosts,
-): Promise<Result<Looked, Failure>> {
-  const { program, ready } = given;
-  request.tell?.(say.inspectsHosts(program.hosts.length));
-  const fits = await checkLiveState(program, ready, hosts);
-  if (!fits.ok) return fits;
-  const evaluated = evaluateLiveFilters(given, fits.value.snapshot);
-  if (!evaluated.ok) return evaluated;
-  const { warnings = [], ...underRules } = evaluated.value;
-  const [files, used] = await Promise.all([
-    fitFiles(underRules.program, hosts.sessionOf, given.markedCopies),
-    surveyConnections(request, underRules, fits.value.snapshot, hosts),
-  ]);
-  if (!files.ok) return files;
-  const quorums = await surveyQuorums({
-    ready,
-    program: files.value.program,
-    files: fits.value.files,
-    sessionOf: hosts.sessionOf,
-  });
-  const prepared = { ...given, ready: used?.ready ?? underRules.ready, program: quorums.program };
-  request.tell?.(say.inspectionsBefore());
-  const { skippedChecks: skipped, accepted = [], clock } = request;
-  const checks = await inspectBefore(
-    {
-      ...prepared,
-      skipped,
-      accepted,
-      ofQuorums: quorums.findings,
-      ofConnections: used?.findings,
-      live: fits.value.snapshot,
-      now: clock.now,
-    },
-    hosts,
-  );
-  if (!checks.ok) return checks;
-  return ok({
-    prepared,
-    checks: [...checks.value, ...warnings, ...files.value.checks],
-    live: fits.value.snapshot,
-  });
-}
-
-/** null for a plan without steps, and for a fix: in an outage, the hosts' tables do not show what works. */
-async function surveyConnections(
-  { stateFolder, accepted = [] }: ApplyRequest,
-  { ready, program }: Pick<PreparedRun, "ready" | "program">,
-  live: Snapshot,
-  { sessionOf }: OpenedHosts,
-): Promise<ReturnType<typeof fitToConnections> | null> {
-  if (program.fix !== undefined || program.phases.length === 0) return null;
-  const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
-  const traffic = await readConnections(sessionOf, live, { sshPorts: sshPortsOf(ready.plan), recentRuns });
-  return fitToConnections(ready, { live, traffic, accepted });
 }
 
 async function begin(

@@ -1,0 +1,97 @@
+import type { PreflightCheck } from "#apply/engine/index.js";
+import {
+  type ApplyRequest,
+  checkLiveState,
+  evaluateLiveFilters,
+  findRunAtWork,
+  fitFiles,
+  fitToConnections,
+  inspectBefore,
+  listRuns,
+  type OpenedHosts,
+  type PreparedRun,
+  readConnections,
+  say,
+  surveyQuorums,
+} from "#apply/prepare/index.js";
+import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
+import { sshPortsOf } from "#plan/file/index.js";
+import { findRecentTraces } from "../sync/run-traces.js";
+
+/** A run under the hosts' current firewall rules, with the results of its checks. */
+export interface Looked {
+  readonly prepared: PreparedRun;
+  readonly checks: readonly PreflightCheck[];
+  readonly live: Snapshot;
+}
+
+/** If another run holds one of the hosts, it may be the cause of any problem, so that run is reported instead. */
+export async function inspectAround(
+  request: ApplyRequest,
+  prepared: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<Looked, Failure>> {
+  const looked = await inspection(request, prepared, hosts);
+  if (looked.ok) return looked;
+  const other = await findRunAtWork(prepared.program.hosts, hosts, request.stateFolder);
+  return other === null ? looked : err(say.claimed(other.host, other.run));
+}
+
+async function inspection(
+  request: ApplyRequest,
+  given: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<Looked, Failure>> {
+  const { program, ready } = given;
+  request.tell?.(say.inspectsHosts(program.hosts.length));
+  const fits = await checkLiveState(program, ready, hosts);
+  if (!fits.ok) return fits;
+  const evaluated = evaluateLiveFilters(given, fits.value.snapshot);
+  if (!evaluated.ok) return evaluated;
+  const { warnings = [], ...underRules } = evaluated.value;
+  const [files, used] = await Promise.all([
+    fitFiles(underRules.program, hosts.sessionOf, given.markedCopies),
+    surveyConnections(request, underRules, fits.value.snapshot, hosts),
+  ]);
+  if (!files.ok) return files;
+  const quorums = await surveyQuorums({
+    ready,
+    program: files.value.program,
+    files: fits.value.files,
+    sessionOf: hosts.sessionOf,
+  });
+  const prepared = { ...given, ready: used?.ready ?? underRules.ready, program: quorums.program };
+  request.tell?.(say.inspectionsBefore());
+  const { skippedChecks: skipped, accepted = [], clock } = request;
+  const checks = await inspectBefore(
+    {
+      ...prepared,
+      skipped,
+      accepted,
+      ofQuorums: quorums.findings,
+      ofConnections: used?.findings,
+      live: fits.value.snapshot,
+      now: clock.now,
+    },
+    hosts,
+  );
+  if (!checks.ok) return checks;
+  return ok({
+    prepared,
+    checks: [...checks.value, ...warnings, ...files.value.checks],
+    live: fits.value.snapshot,
+  });
+}
+
+/** null for a plan without steps, and for a fix: in an outage, the hosts' tables do not show what works. */
+async function surveyConnections(
+  { stateFolder, accepted = [] }: ApplyRequest,
+  { ready, program }: Pick<PreparedRun, "ready" | "program">,
+  live: Snapshot,
+  { sessionOf }: OpenedHosts,
+): Promise<ReturnType<typeof fitToConnections> | null> {
+  if (program.fix !== undefined || program.phases.length === 0) return null;
+  const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
+  const traffic = await readConnections(sessionOf, live, { sshPorts: sshPortsOf(ready.plan), recentRuns });
+  return fitToConnections(ready, { live, traffic, accepted });
+}
