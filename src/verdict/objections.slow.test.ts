@@ -209,6 +209,14 @@ describe("Of several objections", () => {
     expect(outcome).toMatchObject({ kind: "refused", name: "lost-pod-network", findings: [] });
   });
 
+  it("a new DNS address is not waived with the Service network, unless it only follows that", () => {
+    const server = (lines: string): Case => ({ edits: { ...ROUTE, [k3s("s1")]: SERVER + lines } });
+    const [moved, accepted] = ["service-cidr: 10.96.0.0/16\n", ["k3s-fixed-network:c:service-cidr"]];
+    const dns = "k3s-fixed-network:c:cluster-dns";
+    expect(standingOf(planCase(server(`${moved}cluster-dns: 10.96.0.53\n`), { accepted }))).toContain(dns);
+    expect(standingOf(planCase(server(moved), { accepted }))).not.toContain(dns);
+  });
+
   it.each(["new-errors", "vip-taken", "vip-taken:desk"])("`%s` waives none", (name) => {
     expect(standingOf(planCase(both, { accepted: [name] }))).toHaveLength(2);
   });

@@ -19,7 +19,7 @@ export function findFixedNetworks({ before, after }: NetworkEnds): readonly Refu
       const changed = FIXED.filter(
         ({ read, isKept }) => !servers.some((old) => isKept?.(old, server) ?? read(old) === read(server)),
       );
-      // The IPv6 halves come and go with the families, and the DNS address follows the Service network.
+      // The IPv6 halves come and go with the families.
       const follows = ({ after }: Fixed): boolean => changed.some(({ setting }) => setting === after);
       return changed
         .filter((each) => !follows(each))
@@ -75,7 +75,13 @@ const FIXED: readonly Fixed[] = [
     read: (server) => ipv6Half(server, "serviceCidr"),
     why: refusal.services,
   },
-  { setting: "cluster-dns", after: "service-cidr", read: dnsOf, why: refusal.dns },
+  {
+    setting: "cluster-dns",
+    read: dnsOf,
+    // An address that neither side states follows the Service network, which has its own row.
+    isKept: (old, young) => dnsOf(old) === dnsOf(young) || statedDns(old) + statedDns(young) === "",
+    why: refusal.dns,
+  },
 ];
 
 function networksFor({ k3s, cluster }: K3sMember, key: "podCidr" | "serviceCidr"): readonly Prefix[] {
@@ -98,8 +104,12 @@ function serviceNetworkOf({ k3s, cluster }: K3sMember): K3sMember["cluster"]["se
   return k3s.serviceCidr ?? cluster.serviceCidr;
 }
 
+function statedDns({ k3s }: K3sMember): string {
+  return valuesOfFlag(k3s, "cluster-dns").join();
+}
+
 /** Without the flag k3s takes the tenth address of the Service network. */
 function dnsOf(server: K3sMember): string {
-  const stated = valuesOfFlag(server.k3s, "cluster-dns").join();
+  const stated = statedDns(server);
   return stated === "" ? formatIp(offsetIp(serviceNetworkOf(server).address, 10)) : stated;
 }
