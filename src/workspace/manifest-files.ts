@@ -37,7 +37,7 @@ export function openManifestFiles(tree: ConfigurationTree, fleet: Fleet | null):
     if (!opened.ok) issues.push(opened.error);
     if (!opened.ok || opened.value === null || !mayBeManifest(path, opened.value)) continue;
     const error = findSavedError(withOwnMark(opened.value), path);
-    if (error !== null && MAY_MATTER.test(path + opened.value)) issues.push(error);
+    if (error !== null && mentionsNetwork(path, opened.value)) issues.push(error);
     texts.set(path, opened.value);
   }
   return { texts, issues };
@@ -59,8 +59,12 @@ function mayMatter(path: string, failure: Failure): boolean {
     ? readNamedFile(failure.where ?? "", "config directory", MAX_SNAPSHOT_BYTES)
     : null;
   return whole?.ok
-    ? mayBeManifest(path, whole.value) && MAY_MATTER.test(path + whole.value)
+    ? mayBeManifest(path, whole.value) && mentionsNetwork(path, whole.value)
     : MAY_MATTER.test(path);
+}
+
+function mentionsNetwork(path: string, text: string): boolean {
+  return MAY_MATTER.test(path + text.replace(/(?:^|[ \t])#.*/gm, ""));
 }
 
 /** Other JSON, such as a plan, may quote a pool. */

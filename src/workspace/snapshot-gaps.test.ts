@@ -15,7 +15,7 @@ spec: { addresses: [10.0.0.200-10.0.0.220] }
 `;
 const scan = (place?: string): string =>
   renderScan({ found: [], unread: place ? [{ place, why: "failed" }] : [] });
-const FULL = { "hosts/s1/pins.json": scan(), "hosts/s1/pools.yaml": POOL };
+const FULL = { "hosts/s1/pins.json": scan(), "hosts/a1/pins.json": scan(), "hosts/s1/pools.yaml": POOL };
 
 /** Plans a further address in a directory whose snapshots, the oldest first, have these files besides the kernel's state. */
 async function planAfter(address: string, ...snapshots: readonly Files[]) {
@@ -52,4 +52,20 @@ it.each<[string, Files[]]>([
   ["the cluster no longer answers", [FULL, { "hosts/s1/pins.json": scan("Kubernetes") }]],
 ])("The pools are not covered if %s", async (_, snapshots) => {
   expect((await planAfter("10.0.0.207", ...snapshots)).stdout).toContain("address pools (not read)");
+});
+
+it.each<[string, Files]>([
+  ["a scan could not open a file", { ...FULL, "hosts/a1/pins.json": scan("/etc/fstab") }],
+  ["only other hosts were scanned", { "hosts/s1/pins.json": scan() }],
+])("The addresses in other programs' files are not covered if %s", async (_, snapshot) => {
+  expect((await planAfter("10.0.0.99", snapshot)).stdout).toContain("hard-coded addresses (not read)");
+});
+
+it.each([
+  ["# works with calico\n", false],
+  ["cni: calico\n", true],
+])("A merge conflict in a file that starts with %j stops a plan: %s", async (line, stops) => {
+  const values = `${line}<<<<<<< HEAD\na: 1\n=======\na: 2\n>>>>>>> main\n`;
+  const { stderr } = await writeSite({ ...SITE, "apps/values.yaml": values }).run("plan --from . --to .");
+  expect(stderr.includes("merge conflict")).toBe(stops);
 });

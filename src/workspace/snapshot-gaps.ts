@@ -1,6 +1,12 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
-import { PINS_FILE, POD_NETWORK_FILE, POOLS_FILE, type UnreadPlace } from "#formats/pins/index.js";
+import {
+  PINS_FILE,
+  POD_NETWORK_FILE,
+  POOLS_FILE,
+  type Scans,
+  type UnreadPlace,
+} from "#formats/pins/index.js";
 import { type Host, type Issue, type NotRead, notRead } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -36,6 +42,7 @@ export function withSnapshotGaps(network: Network): Network {
   const noted = noteIssues(network, [
     ...issues,
     ...findMissingObjects(directory, unread),
+    ...(scans.size === 0 ? [] : findMissingScans(hosts, scans)),
     ...findMissingTraffic(isPartial ? hosts : scanned),
     ...(isPartial ? listLeftOut(network, full) : []).map((input) =>
       notRead({ input }, null, "the snapshot is partial", COLLECT),
@@ -58,6 +65,19 @@ function findMissingObjects(directory: string, unread: readonly UnreadPlace[]): 
   ).map(({ input }) =>
     notRead({ input }, null, "the cluster did not answer when the snapshot was taken", COLLECT),
   );
+}
+
+/** The hosts that were not scanned although others were, and the files that a scan could not open. */
+function findMissingScans(expected: readonly Host[], scans: Scans["hosts"]): readonly Issue[] {
+  return expected.flatMap(({ id }) => {
+    const what = { input: "scan", hosts: [id] } as const;
+    const scan = scans.get(id);
+    if (scan === undefined)
+      return notRead(what, null, `the snapshot has no \`${PINS_FILE}\` for \`${id}\``, COLLECT);
+    const files = scan.unread.flatMap(({ place }) => (place.startsWith("/") ? place : []));
+    const why = `on \`${id}\`, ${fewQuoted(files)} could not be opened or searched to the end`;
+    return files.length === 0 ? [] : notRead(what, null, why, COLLECT);
+  });
 }
 
 function findMissingTraffic(expected: readonly Host[]): readonly Issue[] {
