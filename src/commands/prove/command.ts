@@ -6,10 +6,11 @@ import {
   commitLines,
   counterexampleJson,
   describeGuardedOrder,
+  describeHarmful,
   describeProof,
   describeStaleFiles,
   gapLines,
-  harmLines,
+  lesserHarmLines,
   renderCounterexample,
   renderJson,
   type TextStyle,
@@ -124,7 +125,7 @@ function proofText(
       const phases = reproof.phases.map(
         (proof, index) => `  Phase ${index + 1}: ${describeProof({ ...proof, states: `${proof.states}` })}`,
       );
-      const gaps = [...harmLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
+      const gaps = [...lesserHarmLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
       return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(result)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":
@@ -151,11 +152,14 @@ function headline(
   const { plan, fit, checkout: texts } = result;
   const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
   const warnings = warningsOf(result);
+  const [word, colour] = plan.result === "guarded" ? ["Guarded", style.yellow] : ["Proved", style.green];
+  const harmful = describeHarmful(word, plan, style);
   if (fit === null || fleetFile === undefined || warnings.length === 0)
-    return `${plan.result === "guarded" ? style.yellow("Guarded") : style.green("Proved")}: ${name}`;
+    return `${harmful ?? colour(word)}: ${name}`;
   return [
     `${style.red("Does not match the checkout")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit }).join("\n  Next: ")}`,
     ...warnings,
+    ...(harmful === null ? [] : [`${harmful}.`]),
     "The proof applies only to the states stored in the plan file:",
   ].join("\n\n");
 }

@@ -18,7 +18,7 @@ export { escapeXml } from "./escape-xml.js";
 export { fixLines } from "./fix-text.js";
 export { gapLines } from "./gap-text.js";
 export { describeGuardedOrder, listGuardedEntries, renderGuardedText } from "./guarded-text.js";
-export { harmLines, listHarms, lossLines } from "./harm-text.js";
+export { harmLines, lesserHarmLines, listHarms, lossLines } from "./harm-text.js";
 export { listHolderCommands, listHolderFiles } from "./holder-files.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { wrap } from "./layout.js";
@@ -28,6 +28,7 @@ export { type ChangeGroup, listPlanChanges, renderPlanChanges } from "./plan-cha
 export { listScripts } from "./plan-commands.js";
 export {
   commitLines,
+  describeHarmful,
   FINDINGS_ARE,
   findingLines,
   isClusterEvaluated,
