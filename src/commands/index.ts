@@ -77,15 +77,14 @@ export {
 export type { CheckedChange } from "#plan/review/index.js";
 export type { Reproof } from "#plan/safety/index.js";
 export type {
+  ChangeEnds,
   DerivedNetwork,
+  LibraryNetwork as Network,
   LoadedFleet,
-  Network,
   PlaceSource,
 } from "#simulate/boot/index.js";
 export type { Objection, PlanResult } from "#verdict/index.js";
 export {
-  type ChangeEnds,
-  changeLive,
   type EditRequest,
   FLEET_FILE,
   type FleetSource,
@@ -124,6 +123,7 @@ export {
   removeLab,
   specifyLab,
 } from "./lab/lab.js";
+export { changeLive } from "./library/change-live.js";
 export {
   check,
   collect,

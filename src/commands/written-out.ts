@@ -12,16 +12,18 @@ export function deriveSnapshot(...given: Parameters<typeof derive.deriveSnapshot
 }
 
 /** Reads a snapshot directory, derives what a cold boot of the fleet's configuration gives, or joins the two. */
-export function openNetwork(source: workspace.NetworkSource): Result<derive.Network, Failure> {
+export function openNetwork(source: workspace.NetworkSource): Result<derive.LibraryNetwork, Failure> {
   return writeOutNetwork(workspace.openNetwork(source));
 }
 
 /** Like `openNetwork`, but damaged input is a failure. */
-export function openWholeNetwork(source: workspace.NetworkSource): Result<derive.Network, Failure> {
+export function openWholeNetwork(source: workspace.NetworkSource): Result<derive.LibraryNetwork, Failure> {
   return writeOutNetwork(workspace.openWholeNetwork(source));
 }
 
-function writeOutNetwork(opened: Result<derive.Network, Failure>): Result<derive.Network, Failure> {
+function writeOutNetwork(
+  opened: Result<derive.LibraryNetwork, Failure>,
+): Result<derive.LibraryNetwork, Failure> {
   if (!opened.ok) return opened;
   const { snapshot, booted } = opened.value;
   return ok({

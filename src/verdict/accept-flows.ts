@@ -1,6 +1,7 @@
 import { type Fleet, holdsIp, type Invariant } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { invariantOfName } from "#plan/uses/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** Two snapshots have no fleet file, but their plan needs a place for its invariants too. */
 const NO_FLEET: Fleet = {
@@ -12,7 +13,7 @@ const NO_FLEET: Fleet = {
  * Makes an invariant of each name of a flow, so that the proof and the gates follow it. The first invariant that matches a flow
  * decides, so these come after all that demand something.
  */
-export function acceptFlows(ends: NetworkEnds, names: readonly string[]): NetworkEnds {
+export function acceptFlows(ends: OpenedChange, names: readonly string[]): OpenedChange {
   const accepted = listFlowNames(ends, names).flatMap((name) => invariantOfName(name) ?? []);
   if (accepted.length === 0) return ends;
   const fleet = ends.after.fleet ?? ends.before.fleet ?? NO_FLEET;

@@ -10,7 +10,7 @@ import {
 } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import { findAwakenedServers, findRemainingVips } from "#plan/guarded/index.js";
-import { type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import {
   findDnsCaveats,
   findEditedPodNetworks,
@@ -21,14 +21,13 @@ import {
   findUnknownRules,
 } from "#plan/review/index.js";
 import { findUnwrittenFiles } from "./loose-files.js";
-import { hasFile } from "./request.js";
+import { hasFile, placeEnds } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
 
 /** Everything that a verdict says besides its headline, in the order in which it is shown. */
 const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Caveat[]>> = {
-  edits: ({ after }) => (after.caveats ?? []).map((message) => ({ kind: "request", message })),
-  remarks: ({ after }) =>
-    (after.remarks ?? []).map((message) => ({ kind: "request", message, isRemark: true })),
+  edits: ({ caveats }) => caveats.map((message) => ({ kind: "request", message })),
+  remarks: ({ remarks }) => remarks.map((message) => ({ kind: "request", message, isRemark: true })),
   whole: (change) => (hasFile(change.outcome) && !change.isGuarded ? listWholeCaveats(change) : []),
   oldPeers: (change) => (change.outcome.kind === "unknown" ? findOldPeers(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
@@ -44,15 +43,14 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
       : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
   awakenedDns: (change) => (change.outcome.kind === "proved" ? findAwakenedServers(change) : []),
-  pins: ({ request, before, after, placed, outcome }) =>
+  pins: ({ request, placed, outcome, ...change }) =>
     findPinCaveats(
-      { ...placed, outcome, files: hasFile(outcome) ? findChangedFiles(before, after) : [] },
+      { ...placed, outcome, files: hasFile(outcome) ? findChangedFiles(change) : [] },
       request.ports.openScans,
     ),
-  measured: ({ outcome, measured, before, after }) =>
-    outcome.kind === "proved" ? findMeasuredCaveats(measured, before, planIntent(before, after)) : [],
-  steps: ({ outcome, before, after }) =>
-    outcome.kind === "proved" ? findStepCaveats(outcome, planIntent(before, after)) : [],
+  measured: ({ outcome, measured, before, intent }) =>
+    outcome.kind === "proved" ? findMeasuredCaveats(measured, before, intent) : [],
+  steps: ({ outcome, intent }) => (outcome.kind === "proved" ? findStepCaveats(outcome, intent) : []),
 };
 
 /** The caveats that follow from the two states of the whole change. The proved part of a guarded plan may lack the hosts in question. */
@@ -63,8 +61,7 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   flakeInputs: (ends) => findInputCaveats(ends),
   podNetworks: (ends) => findEditedPodNetworks(ends),
   notRead: (ends) => findNotReadCaveats(ends),
-  interfaces: ({ request: { ports }, before, after }) =>
-    findLinkCaveats({ before: ports.place(before), after: ports.place(after) }, ports.openScans),
+  interfaces: (ends) => findLinkCaveats(placeEnds(ends.request, ends), ends.request.ports.openScans),
 };
 
 /** The caveats that are the same whether a change is proved or guarded. */
@@ -81,11 +78,11 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
 export function listLosses({
   before,
   after,
+  intent,
   uses,
   packets,
   underNewRules,
 }: SearchedChange): readonly Caveat[] {
-  const intent = planIntent(before, after);
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   return [
     ...describeHarmedUses({ before, after, intent, losses: compared.losses }, uses),
@@ -96,10 +93,10 @@ export function listLosses({
 }
 
 /** The caveats that depend on how the steps are split into phases. */
-export function listPhaseCaveats({ outcome, before, after, request }: ReviewedChange): readonly Caveat[] {
+export function listPhaseCaveats({ outcome, intent, request }: ReviewedChange): readonly Caveat[] {
   if (outcome.kind !== "proved") return [];
   return [
-    ...findRollbackCaveats(outcome, planIntent(before, after)),
+    ...findRollbackCaveats(outcome, intent),
     ...request.ports.findRunbookOnly({ ...outcome, ...outcome.change }),
   ];
 }

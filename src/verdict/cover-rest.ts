@@ -7,27 +7,28 @@ import {
   type GuardedChange,
   onlyResolvesNames,
 } from "#plan/guarded/index.js";
-import { type NetworkEnds, named, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import { named, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
 import { listWaived } from "./objection.js";
 import { planGuarded } from "./plan-guarded.js";
-import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
+import { type DecidedChange, hasFile, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { settleQuorums } from "./settle-plan.js";
 import type { SearchedChange } from "./stages.js";
 
 /** Guards what the proof leaves, if there is anything and that is allowed. `reviewed` is the result without guarding. */
-export function coverRest(whole: SearchedChange, reviewed: Omit<PlanResult, "file">): PlanResult {
-  const { request, before } = whole;
+export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "file">): DecidedChange {
+  const { request, down } = whole;
   // If nothing else changes, every file counts: leaving one out would leave nothing to do.
   const { loose, objections } =
     reviewed.outcome.kind === "nothing-to-do"
       ? { loose: findLooseFiles(whole, "all"), objections: [] }
       : weighLooseFiles(request, whole);
-  const ofDown = before.down ? listWaived(weighLooseFiles(request, before.down.whole)) : [];
+  const ofDown = down ? listWaived(weighLooseFiles(request, down.whole)) : [];
   const plain = { ...reviewed, objections: [...reviewed.objections, ...objections, ...ofDown] };
   const cause = nameUnmodelled(loose, whole);
   const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
@@ -44,11 +45,11 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<PlanResult, "fil
 /** null if the proof leaves nothing. */
 function rateRest(
   whole: SearchedChange,
-  { outcome }: Omit<PlanResult, "file">,
+  { outcome }: Omit<DecidedChange, "file">,
   hasLooseFiles: boolean,
 ): UnprovedPart["rest"] | null {
   if (!hasFile(outcome)) return "unknown";
-  if (hasLooseFiles || whole.after.requested !== undefined) return "required";
+  if (hasLooseFiles || whole.isWorkRequested) return "required";
   if (!isBetterGuarded(whole)) return null;
   return outcome.kind === "proved" ? "optional" : "required";
 }
@@ -67,23 +68,22 @@ function explainUnguarded(guarding: Guarding): readonly Caveat[] {
 }
 
 /** Whether the objects of a load balancer change. */
-export function changesPools(ends: NetworkEnds): boolean {
+export function changesPools(ends: OpenedChange): boolean {
   const changes = findObjectChanges(ends);
   return !changes.ok || changes.value.length > 0;
 }
 
 /** Whether a change file asks for guarded work, so that no option is needed. */
-function isAskedFor(ends: SearchedChange, { outcome }: Omit<PlanResult, "file">): boolean {
-  const { requested, renumbered } = ends.after;
+function isAskedFor(ends: SearchedChange, { outcome }: Omit<DecidedChange, "file">): boolean {
   return (
-    requested !== undefined ||
-    (hasFile(ends.outcome) && ends.after.editsRules === true) ||
-    (hasFile(outcome) && (renumbered !== undefined || findMovedVips(ends).length > 0))
+    ends.isWorkRequested ||
+    (hasFile(ends.outcome) && ends.editsRules) ||
+    (hasFile(outcome) && (ends.renumbered.length > 0 || findMovedVips(ends).length > 0))
   );
 }
 
 /** The changed files that no reader reads, or else a change to what a cluster announces; null if there is neither. */
-function nameUnmodelled(loose: GuardedChange["loose"], ends: NetworkEnds): UnknownOutcome | null {
+function nameUnmodelled(loose: GuardedChange["loose"], ends: OpenedChange): UnknownOutcome | null {
   const unread = new Set(
     [...loose.values()].flat().flatMap((file) => (onlyResolvesNames(file) ? [] : file.path)),
   );
@@ -96,15 +96,15 @@ function nameUnmodelled(loose: GuardedChange["loose"], ends: NetworkEnds): Unkno
 
 /** An unknown result that says whether guarding would help. */
 function withoutPlan(
-  plain: Omit<PlanResult, "file">,
+  plain: Omit<DecidedChange, "file">,
   cause: UnknownOutcome | null,
   guarding: Guarding,
   isAllowed: boolean,
-): PlanResult {
+): DecidedChange {
   const { outcome } = plain;
   const unknown =
     outcome.kind === "unknown" ? outcome : (cause ?? unproved("Part of the change is not modelled."));
-  const missingTools = findMissingTools(plain.before.snapshot, unknown.flows);
+  const missingTools = findMissingTools(plain.change.before.snapshot, unknown.flows);
   const isWanted = isAllowed || cause !== null || plain.unmodelledLines.length > 0;
   const lacks = missingTools.map((each) => ` ${describeMissingTool(each)}`).join("");
   const advice = lacks + adviseOnGuarding(guarding, isWanted);
@@ -125,10 +125,10 @@ function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {
   return ` It cannot be guarded. ${guarding.obstacle.message} ${guarding.obstacle.hint}`.trimEnd();
 }
 
-function withFile(request: VerdictRequest, reviewed: Omit<PlanResult, "file">): PlanResult {
+function withFile(request: VerdictRequest, reviewed: Omit<DecidedChange, "file">): DecidedChange {
   const result = settleQuorums(reviewed);
   return {
     ...result,
-    file: request.ports.store(result, { files: findChangedFiles(result.before, result.after) }),
+    file: request.ports.store(result, { files: findChangedFiles(result.change) }),
   };
 }

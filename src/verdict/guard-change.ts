@@ -9,7 +9,7 @@ import {
   type Obstacle,
   type PlannedWork,
 } from "#plan/guarded/index.js";
-import { leadIn, planIntent, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
+import { leadIn, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
 import {
   findBusyboxHosts,
   findNewWireguard,
@@ -21,7 +21,7 @@ import {
 import type { Network } from "#simulate/boot/index.js";
 import { listWaived, raise, UNOPPOSED } from "./objection.js";
 import { TO_RULES } from "./objections.js";
-import { hasFile } from "./request.js";
+import { hasFile, placeEnds } from "./request.js";
 import { searchChange } from "./search-change.js";
 import type { SearchedChange } from "./stages.js";
 
@@ -36,15 +36,13 @@ export type Guarding =
 
 /** Splits a change into a part that is proved, and guarded steps for the rest. */
 export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]): Guarding {
-  const { before, after, lines } = whole;
+  const { before, after, intent, quorums } = whole;
   if (before.tree === null || after.tree === null) return { kind: "idle" };
   const part = findProvedPart(whole);
   if (!part.ok) return part.error;
   const { outcome } = part.value;
   const work = buildGuardedSteps({
-    before,
-    after,
-    lines,
+    ...whole,
     loose,
     display: whole.request.ports.display,
     proved: part.value.after,
@@ -54,13 +52,8 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   });
   if (!work.ok) return { kind: "unguardable", obstacle: work.error };
   if (work.value.steps.length === 0) return { kind: "idle" };
-  const intent = planIntent(before, after);
   const fleet = after.fleet && { ...after.fleet, ...intent };
-  const first = batchOpenings(work.value.steps, {
-    fleet,
-    before: before.snapshot,
-    quorums: before.quorums?.found,
-  });
+  const first = batchOpenings(work.value.steps, { fleet, before: before.snapshot, quorums });
   const led = leadIn(outcome, first.length, intent);
   return led === null
     ? { kind: "unguardable", obstacle: NOT_FIRST }
@@ -92,7 +85,7 @@ function findProvedPart(whole: SearchedChange): Result<SearchedChange, Guarding>
   // The target has no pod network in the model, so a survey would find every pod lost.
   if (findNewWireguard(before, after) !== null) return holdMoreHosts(whole, [...after.snapshot.hosts.keys()]);
   const ends = { before: before.snapshot, after: after.snapshot };
-  const survey = hasFile(outcome) ? null : surveyUnknown({ ...planIntent(before, after), ...ends, measured });
+  const survey = hasFile(outcome) ? null : surveyUnknown({ ...whole.intent, ...ends, measured });
   if (survey?.refusal) return err({ kind: "refused", part: { ...whole, outcome: survey.refusal } });
   const ruled = raiseToRules(whole);
   if (ruled.outcome.kind === "refused") return err({ kind: "refused", part: ruled });
@@ -110,8 +103,7 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
   for (const [...held] of choices.filter(({ size }, index) => size > (choices[index - 1]?.size ?? 0))) {
     const rest = whole.request.ports.holdHosts(whole.opened, held);
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
-    const before = { ...rest.value.before, quorums: whole.before.quorums };
-    const searched = searchChange(whole.request, keepOpen({ ...rest.value, before }, whole.before.opening));
+    const searched = searchChange(whole.request, keepOpen(rest.value));
     const part = { ...searched, objections: [...listWaived(whole), ...searched.objections] };
     if (isProved(part)) return ok(part);
     if (part.outcome.kind === "impossible") return err({ kind: "refused", part });
@@ -138,9 +130,9 @@ function blameOrder(refused: RefusedOutcome, held: readonly HostId[], ends: Sear
 /** New rules are judged on the target, whether or not there is a proved way to it. */
 function raiseToRules(whole: SearchedChange): SearchedChange {
   const { request } = whole;
-  const [before, after] = [request.ports.place(whole.before), request.ports.place(whole.after)];
+  const placed = placeEnds(request, whole);
   const unordered = { ...UNOPPOSED, objections: whole.objections };
-  const rules = evaluateRules({ ...unordered, before, after, isGuarded: true, hasPlan: () => false });
+  const rules = evaluateRules({ ...placed, ...unordered, isGuarded: true, hasPlan: () => false });
   const { outcome, objections } = raise(TO_RULES, { ...unordered, rules }, request);
   return { ...whole, objections, ...(outcome.kind === "refused" && { outcome }) };
 }
@@ -154,15 +146,15 @@ function isProved(change: SearchedChange): boolean {
 
 /** Hosts for which proved commands would be wrong: they would drop or change a setting that is not modelled, or work against a DHCP client. */
 function findMisledHosts(change: SearchedChange): readonly HostId[] {
-  const { lines, before, after } = change;
+  const { lines, before, after, requested, opening } = change;
   return [
     ...lines.unmodelled.flatMap(({ change, hosts }) => (change === "affected" ? hosts : [])),
     ...findOtherClients({ before, after }),
     ...findTunedHosts(change),
     ...findRewritingHosts(change),
-    ...findChangedFiles(before, after)
+    ...findChangedFiles(change)
       .map(({ host }) => hostId(host))
-      .filter((host) => after.requested?.get(host)?.isUnproved || before.opening?.get(host)?.needsProfile),
+      .filter((host) => requested.get(host)?.isUnproved || opening.get(host)?.needsProfile),
     ...findStrandedIpv6(change),
     ...findUnequippedHosts(change),
   ];
@@ -176,8 +168,12 @@ export function findStrandedIpv6(change: SearchedChange): readonly HostId[] {
 }
 
 /** If guarding is allowed, a host whose `ip` lacks a proved command has its daemon make the change. */
-export function findUnequippedHosts({ request, after, outcome }: SearchedChange): readonly HostId[] {
-  const mayGuard = request.guarded === true || after.requested !== undefined;
+export function findUnequippedHosts({
+  request,
+  isWorkRequested,
+  outcome,
+}: SearchedChange): readonly HostId[] {
+  const mayGuard = request.guarded === true || isWorkRequested;
   if (!mayGuard || outcome.kind !== "proved") return [];
   return findBusyboxHosts(outcome.change.changes).map(({ host }) => host);
 }

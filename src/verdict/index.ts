@@ -12,6 +12,7 @@ export { decide } from "./decide.js";
 export { findMissedFiles } from "./loose-files.js";
 export type { Objection } from "./objection.js";
 export {
+  type DecidedChange,
   hasFile,
   type PlanResult,
   type StoredParts,

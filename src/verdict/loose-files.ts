@@ -2,8 +2,8 @@ import type { HostId } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { findLooseFiles, type GuardedChange, placeLooseFiles } from "#plan/guarded/index.js";
-import { about, type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { about, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { listWaived, type Objected, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
 import type { VerdictOptions } from "./request.js";
 
@@ -25,7 +25,7 @@ const TO_FILES: readonly ObjectionRow<Record<"known" | "others", readonly string
  * A file without a known tool can be waived, and the plan then leaves it out. One that only one side has may just be ignored by git, or
  * left out of a copy, so it counts only if guarding is asked for.
  */
-export function weighLooseFiles(request: VerdictOptions, ends: NetworkEnds): LooseFiles {
+export function weighLooseFiles(request: VerdictOptions, ends: OpenedChange): LooseFiles {
   const all = findLooseFiles(ends, request.guarded === true ? "all" : "edited");
   if (all.size === 0) return { loose: all, objections: [] };
   const known = [...placeLooseFiles(ends, "none").keys()];
@@ -49,9 +49,9 @@ function doubtFile(path: string): UnknownOutcome {
 /** The paths of those files, for each host that is down or left out and has some. */
 export function findMissedFiles(
   request: VerdictOptions,
-  { down }: Network,
+  { down }: OpenedChange,
 ): ReadonlyMap<HostId, readonly string[]> {
-  if (down === undefined) return new Map();
+  if (down === null) return new Map();
   const missed = [...weighLooseFiles(request, down.whole).loose].filter(([host]) =>
     down.hosts.includes(host),
   );
@@ -59,7 +59,7 @@ export function findMissedFiles(
 }
 
 /** Names the changed files of hosts that do not stop a proved plan, and that it does not write either. */
-export function findUnwrittenFiles(ends: NetworkEnds): readonly Caveat[] {
+export function findUnwrittenFiles(ends: OpenedChange): readonly Caveat[] {
   const paths = [...placeLooseFiles(ends, "all").keys()];
   if (paths.length === 0) return [];
   const message = `The plan leaves out the changes to ${fewQuoted(paths)}, which are not modelled. To include them, pass \`--guarded\`.`;

@@ -67,8 +67,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   {
     name: "down-hosts",
     leadsTo: "refused",
-    find: ({ request, before, after }) =>
-      refuseForDownHosts(before, after, [...findMissedFiles(request, before).keys()]),
+    find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
   NEW_ERRORS,
   ...TO_PODS,

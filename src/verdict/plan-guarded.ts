@@ -11,10 +11,9 @@ import {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "#plan/guarded/index.js";
-import { planIntent } from "#plan/planner/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import type { Guarding } from "./guard-change.js";
-import { hasFile, type PlanResult } from "./request.js";
+import { type DecidedChange, hasFile, placeEnds } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { settleQuorums } from "./settle-plan.js";
 import type { SearchedChange } from "./stages.js";
@@ -23,15 +22,15 @@ import type { SearchedChange } from "./stages.js";
 export function planGuarded(
   whole: SearchedChange,
   { part, work }: Extract<Guarding, { kind: "guarded" }>,
-): PlanResult {
-  const { request, before, after, checked } = whole;
+): DecidedChange {
+  const { request, before, after, intent, checked } = whole;
   const { steps } = work;
   const proved = settleQuorums(reviewChange(part, true), steps, after);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const outcome = { kind: "guarded", proved: proved.outcome } as const;
-  const { place, openScans } = request.ports;
-  const files = findChangedFiles(before, after);
-  const placed = { before: place(before), after: place(after), outcome, files };
+  const { openScans } = request.ports;
+  const files = findChangedFiles(whole);
+  const placed = { ...placeEnds(request, whole), outcome, files };
   const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
   const caveats = [
     ...explainMissingProof(whole),
@@ -41,12 +40,12 @@ export function planGuarded(
     ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
       (caveat) => !isSettledBySteps(caveat, steps),
     ),
-    ...offerCoreDnsRestart(steps, planIntent(before, after).clusters, whole.lines),
+    ...offerCoreDnsRestart(steps, intent.clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
     ...findIpv6Pauses(steps, before.snapshot),
     ...findKeptGuests(steps, before.snapshot),
-    ...findGuardedCaveats(steps, planIntent(before, after).clusters, before.snapshot),
+    ...findGuardedCaveats(steps, intent.clusters, before.snapshot),
   ];
   const result = {
     ...proved,
@@ -54,13 +53,9 @@ export function planGuarded(
     checked,
     unmodelledLines: whole.lines.unmodelled,
   };
-  const written = { files, guarded: steps, guardedGaps: work.gaps, target: after };
-  return {
-    ...result,
-    outcome,
-    target: after,
-    file: request.ports.store(result, written),
-  };
+  const stored = { ...whole, before: proved.change.before };
+  const written = { files, guarded: steps, guardedGaps: work.gaps, whole: stored };
+  return { ...result, outcome, whole, file: request.ports.store(result, written) };
 }
 
 /** Whoever passes `--guarded` has seen the reason. A change file needs no option, so its plan gives it. */

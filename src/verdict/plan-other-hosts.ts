@@ -9,12 +9,13 @@ import {
   unproved,
 } from "#plan/planner/index.js";
 import { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "#plan/review/index.js";
-import { alignRouters, type OtherHosts } from "#simulate/boot/index.js";
+import { listUses } from "#plan/uses/index.js";
+import { alignRouters, type OpenedChange, type OtherHosts } from "#simulate/boot/index.js";
 import { changesPools } from "./cover-rest.js";
 import { weighLooseFiles } from "./loose-files.js";
 import { listWaived, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
 import { TO_PODS } from "./objections.js";
-import { hasFile, type PlanResult, type VerdictRequest } from "./request.js";
+import { type DecidedChange, hasFile, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { searchChange } from "./search-change.js";
 
@@ -35,12 +36,16 @@ const MUST_BE_GUARDED = named(
 );
 
 /** Such a plan has no steps. Its file has the target on both sides: the network after the operator has done the rest. */
-export function planOtherHosts(request: VerdictRequest, change: OtherHosts): PlanResult {
-  const { before, after } = change;
+export function planOtherHosts(
+  request: VerdictRequest,
+  whole: OpenedChange,
+  change: OtherHosts,
+): DecidedChange {
+  const { after } = whole;
   const searched = searchChange(request, change.staying);
   const staying = reviewChange(searched);
   const files = weighLooseFiles(request, searched);
-  if (hasFile(staying.outcome) && (searched.lines.dns.length + files.loose.size > 0 || changesPools(change)))
+  if (hasFile(staying.outcome) && (searched.lines.dns.length + files.loose.size > 0 || changesPools(whole)))
     return { ...staying, outcome: MUST_BE_GUARDED, file: null };
   if (staying.outcome.kind === "unknown" && staying.unmodelledLines.length > 0)
     return { ...staying, file: null };
@@ -50,21 +55,18 @@ export function planOtherHosts(request: VerdictRequest, change: OtherHosts): Pla
     ...evaluated,
     objections: [...listWaived(staying), ...listWaived(files), ...evaluated.objections],
     caveats: evaluated.caveats.length === 0 ? [] : [...evaluated.caveats, ...staying.caveats],
-    before,
-    after,
+    change: whole,
     assumptions: after.assumptions,
     unmodelledLines: staying.unmodelledLines,
     wayOut: null,
     badState: null,
   };
-  const written = {
-    files: hasFile(staying.outcome) ? findChangedFiles(staying.before, staying.after) : [],
-    start: before,
-  };
-  return { ...result, file: request.ports.store({ ...result, before: after }, written) };
+  const written = { files: hasFile(staying.outcome) ? findChangedFiles(staying.change) : [], whole };
+  const stored = { ...result, change: { ...whole, before: after } };
+  return { ...result, file: request.ports.store(stored, written) };
 }
 
-type Evaluated = Pick<PlanResult, "outcome" | "objections" | "checked" | "caveats">;
+type Evaluated = Pick<DecidedChange, "outcome" | "objections" | "checked" | "caveats">;
 
 function raiseToMix(change: OtherHosts): Evaluated {
   return {
@@ -89,7 +91,8 @@ function raiseToHosts(request: VerdictRequest, change: OtherHosts): Evaluated {
 function compareRouters(change: OtherHosts, evaluated: Evaluated): Evaluated {
   if (change.replaced.size === 0) return evaluated;
   const ends = alignRouters(change);
-  const packets = comparePackets(ends, planIntent(ends.before, ends.after));
+  const intent = planIntent(ends);
+  const packets = comparePackets(ends, intent, listUses(ends, intent));
   const losses = describeLosses(packets);
   const refusal = refuseLosses(packets.losses) ?? refuseCutOff(losses);
   if (refusal !== null) return { ...evaluated, outcome: refusal, caveats: [] };

@@ -1,17 +1,17 @@
 import { distinctBy } from "#model/index.js";
 import { type Caveat, type Waiver, withWaivers } from "#plan/file/index.js";
 import { listOwnObjections, listWaived } from "./objection.js";
-import type { PlanResult, VerdictRequest } from "./request.js";
+import type { DecidedChange, VerdictRequest } from "./request.js";
 
 /**
  * Lists each objection once, the search's own first, and writes into a plan what it was allowed to pass over. `flows`: the accepted
  * names that are among its invariants.
  */
 export function recordObjections(
-  result: PlanResult,
+  result: DecidedChange,
   { accepted = [], ports }: VerdictRequest,
   flows: readonly string[],
-): PlanResult {
+): DecidedChange {
   const raised =
     result.file === null ? [...listOwnObjections(result), ...result.objections] : listWaived(result);
   const objections = distinctBy(raised, ({ name }) => name);

@@ -2,10 +2,10 @@ import type { Scans } from "#formats/pins/index.js";
 import type { Failure, HostId, Result } from "#model/index.js";
 import type { Caveat, ChangedFile, GuardedGap, GuardedStep, PlanFile } from "#plan/file/index.js";
 import type { GuardedChange } from "#plan/guarded/index.js";
-import type { BadState, NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
+import type { BadState, PlanOutcome } from "#plan/planner/index.js";
 import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { LibraryNetwork, Network, OpenedChange } from "#simulate/boot/index.js";
 import type { Objection, WaiverOptions } from "./objection.js";
 
 /** How disruptive and how uncertain a plan may be. */
@@ -25,9 +25,9 @@ type Proved = Extract<PlanOutcome, { kind: "proved" }>;
 /** What a verdict needs of the code that opens files and prepares runs. */
 export interface VerdictPorts {
   readonly openScans: (network: Network) => Scans;
-  readonly withQuorums: (ends: NetworkEnds) => NetworkEnds;
+  readonly withQuorums: (change: OpenedChange) => OpenedChange;
   /** The same change, but these hosts keep their old files. */
-  readonly holdHosts: (ends: NetworkEnds, hosts: readonly HostId[]) => Result<NetworkEnds, Failure>;
+  readonly holdHosts: (change: OpenedChange, hosts: readonly HostId[]) => Result<OpenedChange, Failure>;
   readonly display: GuardedChange["display"];
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */
@@ -35,16 +35,16 @@ export interface VerdictPorts {
   /** The same for a sentence that may name the fleet file or the change file. */
   readonly reword: (text: string) => string;
   /** The plan file of a result; null if there is no plan. */
-  readonly store: (result: Omit<PlanResult, "file">, parts: StoredParts) => PlanFile | null;
+  readonly store: (result: Omit<DecidedChange, "file">, parts: StoredParts) => PlanFile | null;
 }
 
-/** All that a verdict depends on, besides the two networks. */
+/** All that a verdict depends on, besides the change. */
 export interface VerdictRequest extends VerdictOptions {
   readonly ports: VerdictPorts;
 }
 
 /** A plan or the reason why there is none, with everything found during planning. */
-export interface PlanResult {
+export interface DecidedChange {
   readonly outcome: PlanOutcome;
   /** All that were raised, also those that are waived. If there is a plan, only those. */
   readonly objections: readonly Objection[];
@@ -60,24 +60,30 @@ export interface PlanResult {
   readonly unmodelledLines: readonly ChangedLine[];
   /** Lines for the fleet file that would make a plan possible, or null. */
   readonly wayOut: string | null;
-  readonly before: Network;
-  /** For a guarded plan, the network after its proved phases. */
-  readonly after: Network;
-  /** For a guarded plan, the network after all of its steps. */
-  readonly target?: Network;
+  /** For a guarded plan, the part that its proved phases make. */
+  readonly change: OpenedChange;
+  /** For a guarded plan, what all of its steps make. */
+  readonly whole?: OpenedChange;
   /** null unless there is a plan. */
   readonly file: PlanFile | null;
   /** The counterexample, as a state that a script can build; null if there is none. */
   readonly badState: BadState | null;
 }
 
+/** The same for users of the library. */
+export interface PlanResult extends Omit<DecidedChange, "change" | "whole"> {
+  readonly before: LibraryNetwork;
+  /** For a guarded plan, the network after its proved phases. */
+  readonly after: LibraryNetwork;
+  /** For a guarded plan, the network after all of its steps. */
+  readonly target?: LibraryNetwork;
+}
+
 /** What a plan file records about the operator's files. */
 export interface StoredParts {
   readonly files: readonly ChangedFile[];
-  /** The start as it was read, if the plan file has a different one. */
-  readonly start?: Network;
-  /** The same for the target. */
-  readonly target?: Network;
+  /** The whole change, if the plan file has other networks. */
+  readonly whole?: OpenedChange;
   readonly guarded?: readonly GuardedStep[];
   readonly guardedGaps?: readonly GuardedGap[];
 }
@@ -87,4 +93,9 @@ export function hasFile(
   outcome: PlanOutcome,
 ): outcome is Extract<PlanOutcome, { kind: "proved" | "nothing-to-do" }> {
   return outcome.kind === "proved" || outcome.kind === "nothing-to-do";
+}
+
+/** The same change, with locations as a plan file has them. */
+export function placeEnds({ ports }: VerdictRequest, change: OpenedChange): OpenedChange {
+  return { ...change, before: ports.place(change.before), after: ports.place(change.after) };
 }

@@ -1,12 +1,6 @@
 import { evaluateRules } from "#edit/firewall/index.js";
 import { listNotCovered } from "#plan/file/index.js";
-import {
-  findBadState,
-  type PlanIntent,
-  type PlanOutcome,
-  planIntent,
-  putOneHostFirst,
-} from "#plan/planner/index.js";
+import { findBadState, type PlanIntent, type PlanOutcome, putOneHostFirst } from "#plan/planner/index.js";
 import {
   assumeMeasured,
   compareEnds,
@@ -14,28 +8,27 @@ import {
   findFreeingInvariants,
   findUnownedHops,
 } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
 import { listCaveats, listPhaseCaveats } from "./caveats.js";
 import { raise } from "./objection.js";
 import { TO_REST } from "./objections.js";
-import type { PlanResult } from "./request.js";
+import { type DecidedChange, placeEnds } from "./request.js";
 import { findOrder, hasPlan } from "./search-change.js";
 import type { ReviewedChange, SearchedChange } from "./stages.js";
 
 /** Adds the caveats, and what the model does not hold. That makes the outcome unknown, unless guarded steps will cover it. */
-export function reviewChange(change: SearchedChange, isGuarded = false): Omit<PlanResult, "file"> {
-  const { request, checked, before, after, lines } = change;
+export function reviewChange(change: SearchedChange, isGuarded = false): Omit<DecidedChange, "file"> {
+  const { request, checked, before, after, intent, lines } = change;
   const reviewed = findRest(change, isGuarded);
   const table = TO_REST.filter(({ leadsTo }) => !isGuarded || leadsTo !== "guardable");
   const { outcome: raised, objections } = raise(table, reviewed, request);
   const caveats = listCaveats({ ...reviewed, outcome: raised, objections });
-  const isInPart = before.down !== undefined || listNotCovered({ caveats }).length > 0;
-  const outcome = isInPart && !isGuarded ? putOneHostFirst(raised, planIntent(before, after)) : raised;
+  const isInPart = change.down !== null || listNotCovered({ caveats }).length > 0;
+  const outcome = isInPart && !isGuarded ? putOneHostFirst(raised, intent) : raised;
   const hops = findUnownedHops(outcome, checked);
   const freeing =
     hops.length > 0
       ? null
-      : freeBroken(outcome, before, after, (invariants) => findOrder(change, invariants).outcome);
+      : freeBroken(outcome, change, (invariants) => findOrder(change, invariants).outcome);
   return {
     outcome:
       outcome.kind === "refused"
@@ -43,8 +36,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
         : outcome,
     objections,
     checked,
-    before,
-    after,
+    change,
     assumptions: [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])],
     caveats: [...caveats, ...listPhaseCaveats({ ...reviewed, outcome })],
     badState: findBadState(outcome, after.snapshot),
@@ -54,9 +46,9 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<Pl
 }
 
 function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
-  const { request, before, after, measured, uses, outcome } = change;
-  const placed = { before: request.ports.place(before), after: request.ports.place(after) };
-  const differences = compareEnds(before, after, outcome).filter(
+  const { request, outcome } = change;
+  const placed = placeEnds(request, change);
+  const differences = compareEnds(change, outcome).filter(
     ({ kind }) => !isGuarded || (kind !== "setting" && kind !== "known-setting"),
   );
   const rules = evaluateRules({
@@ -64,7 +56,7 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
     outcome,
     isGuarded,
     hasLosses: (change.underNewRules?.losses.length ?? 0) > 0,
-    hasPlan: (start, end) => hasPlan({ request, measured, uses, before: start, after: end }),
+    hasPlan: (start, end) => hasPlan(change, { before: start, after: end }),
   });
   return { ...change, isGuarded, placed, differences, rules };
 }
@@ -75,14 +67,13 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
  */
 function freeBroken(
   outcome: PlanOutcome,
-  before: Network,
-  after: Network,
+  { before, intent }: SearchedChange,
   planAgain: (invariants: PlanIntent["invariants"]) => PlanOutcome,
 ): Freeing | null {
   if (before.snapshot.hosts.size > MAX_ADVISED_HOSTS) return null;
   const isMeasured = outcome.kind === "unknown" && before.measurement !== undefined;
   const broken = outcome.kind === "refused" ? outcome.broken : isMeasured ? outcome.flows : [];
-  return findFreeingInvariants(broken, planIntent(before, after), planAgain, before.snapshot);
+  return findFreeingInvariants(broken, intent, planAgain, before.snapshot);
 }
 
 /** Each try plans the whole change again. */

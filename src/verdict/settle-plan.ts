@@ -1,13 +1,13 @@
 import type { Finding } from "#checks/index.js";
 import { type GuardedStep, withCaveats } from "#plan/file/index.js";
-import { type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findQuorumNeed, listWholeVoters, reviewQuorums, reviewReloads } from "#plan/review/index.js";
 import { statesOf } from "#plan/search/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { type ObjectionRow, raise } from "./objection.js";
-import { hasFile, type PlanResult, type VerdictOptions } from "./request.js";
+import { type DecidedChange, hasFile, type VerdictOptions } from "./request.js";
 
-type Unstored = Omit<PlanResult, "file">;
+type Unstored = Omit<DecidedChange, "file">;
 
 /** A plan whose steps are all known. */
 interface FinishedPlan extends Unstored {
@@ -30,39 +30,39 @@ const TO_STEPS: readonly ObjectionRow<FinishedPlan>[] = [
 export function settleQuorums(
   result: Unstored,
   guarded: readonly GuardedStep[] = [],
-  target = result.after,
+  target = result.change.after,
 ): Unstored {
-  const { before, caveats } = result;
+  const { change, caveats } = result;
   if (!hasFile(result.outcome)) return result;
   const quorums = reviewSteps(result, guarded, target);
   const raised = raise(TO_STEPS, { ...result, guarded, quorums }, {});
   if (!hasFile(raised.outcome)) return { ...result, ...raised, caveats: [] };
-  if (before.quorums === undefined || !quorums?.ok) return result;
+  if (!quorums?.ok) return result;
   return {
     ...result,
-    before: { ...before, quorums: { ...before.quorums, found: quorums.value.quorums } },
+    change: { ...change, quorums: quorums.value.quorums },
     caveats: [...quorums.value.caveats, ...caveats],
   };
 }
 
 function reviewSteps(
-  { outcome, before }: Unstored,
+  { outcome, change: { before, quorums } }: Unstored,
   guarded: readonly GuardedStep[],
   target: Network,
 ): FinishedPlan["quorums"] {
-  if (before.quorums === undefined) return null;
+  if (quorums.length === 0) return null;
   const { change, phases } =
     outcome.kind === "proved" ? outcome : { change: { before: before.snapshot, changes: [] }, phases: [] };
   const changes = new Map(change.changes.map((each) => [each.host, each]));
   const starts = statesOf(change.before, phases, changes).slice(0, -1);
-  return reviewQuorums(before.quorums, { ...change, after: target.snapshot, guarded, starts });
+  return reviewQuorums(quorums, { ...change, after: target.snapshot, guarded, starts });
 }
 
 /** The search sees only the servers that run, and etcd may not be able to spare those that are down. */
-function findNeededServers({ outcome, before, guarded }: FinishedPlan): RefusedOutcome | null {
-  if (before.down === undefined) return null;
+function findNeededServers({ outcome, change: { down }, guarded }: FinishedPlan): RefusedOutcome | null {
+  if (down === null) return null;
   const isProved = outcome.kind === "proved";
-  const why = findQuorumNeed(before.down.hosts, listWholeVoters(before.down), {
+  const why = findQuorumNeed(down.hosts, listWholeVoters(down), {
     strategy: isProved ? outcome.strategy : "live",
     changes: isProved ? outcome.change.changes : [],
     guarded,
@@ -83,11 +83,11 @@ const UNLOADED: ObjectionRow<{ readonly findings: readonly Finding[] }> = {
 /** Refuses a plan whose reloads would load more than it states. Only the finished plan shows which hosts reload. */
 export function stopAtReloads(
   request: VerdictOptions,
-  { before, after }: NetworkEnds,
-  result: PlanResult,
-): PlanResult {
+  change: OpenedChange,
+  result: DecidedChange,
+): DecidedChange {
   if (result.file === null) return result;
-  const { findings, caveats } = reviewReloads(result.file, before, after);
+  const { findings, caveats } = reviewReloads(result.file, change);
   const { outcome, objections } = raise([UNLOADED], { ...result, findings }, request);
   if (outcome.kind === "refused") return { ...result, outcome, objections, caveats: [], file: null };
   const waived = findings.map(({ message }) => ({

@@ -1,20 +1,21 @@
 import type { EvaluatedRules } from "#edit/firewall/index.js";
 import type { PacketComparison } from "#plan/differential/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import type { DifferingFlow, NetworkEnds } from "#plan/planner/index.js";
+import type { Change, DifferingFlow } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
 import type { Use } from "#plan/uses/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import type { Objected } from "./objection.js";
 import type { VerdictRequest } from "./request.js";
 
 /** The start and target of a change, with the findings of the checks. */
-export interface CheckedEnds extends NetworkEnds {
+export interface CheckedEnds extends OpenedChange {
   readonly request: VerdictRequest;
   readonly checked: CheckedChange;
 }
 
-/** The same with the result of the search. */
-export interface OrderedChange extends CheckedEnds, Objected {
+/** The prepared change with those findings and the result of the search. */
+export interface OrderedChange extends Change, CheckedEnds, Objected {
   readonly measured: readonly DifferingFlow[];
   readonly uses: readonly Use[];
   readonly packets: PacketComparison;
@@ -23,9 +24,7 @@ export interface OrderedChange extends CheckedEnds, Objected {
 /** The same with its changed lines. What the model does not hold has not been considered yet. */
 export interface SearchedChange extends OrderedChange {
   /** As read. */
-  readonly opened: NetworkEnds;
-  /** As checked: without the notes on host settings. */
-  readonly given: NetworkEnds;
+  readonly opened: OpenedChange;
   readonly lines: AccountedLines;
   /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. */
   readonly underNewRules: PacketComparison | null;
@@ -36,7 +35,7 @@ export interface ReviewedChange extends SearchedChange {
   /** Guarded steps follow. */
   readonly isGuarded: boolean;
   /** Both ends, with locations as a plan file has them. */
-  readonly placed: NetworkEnds;
+  readonly placed: OpenedChange;
   readonly differences: readonly Caveat[];
   readonly rules: EvaluatedRules;
 }

@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { plan } from "#commands/index.js";
+import { changeLive, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { withFiles } from "../../test/builders/plan-files.js";
-import { changeLive } from "./change-live.js";
 import { openNetwork } from "./open-network.js";
 
 const FLEET = `version: 1

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { plan } from "#commands/index.js";
+import { changeLive, edit, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type Host, hostId, linkName, writeOutSnapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
@@ -11,9 +11,7 @@ import { reprovePlan } from "#plan/safety/index.js";
 import { buildHost, ip } from "../../test/builders/fleet-builder.js";
 import { need } from "../../test/builders/saved-fleet.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
-import { changeLive } from "./change-live.js";
 import { loadSnapshot } from "./load-snapshot.js";
-import { edit } from "./open-change.js";
 import { openNetwork } from "./open-network.js";
 
 const FLEET = `version: 1

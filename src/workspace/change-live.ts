@@ -23,7 +23,9 @@ import {
   followsFlannelPods,
   joinLive,
   type Network,
+  type NetworkEnds,
   noteFlannelPods,
+  type OpenedChange,
   type SeededNetwork,
   servicesOf,
   setHostsAside,
@@ -47,12 +49,6 @@ import { startFromHeldFiles } from "./left-behind.js";
 import { say } from "./messages.js";
 import { openSnapshot } from "./open-network.js";
 
-/** The start and target of a change, from files or from the hosts that have them. */
-export interface ChangeEnds {
-  readonly before: Network;
-  readonly after: Network;
-}
-
 /**
  * Maps a change of files onto the live hosts: the start is their current state, and the target is their state with the new files
  * applied. Both keep their files, and neither has the hosts that are down.
@@ -60,9 +56,9 @@ export interface ChangeEnds {
  */
 export function changeLive(
   directory: string,
-  whole: ChangeEnds,
+  whole: OpenedChange,
   collected = openSnapshot(directory),
-): Result<ChangeEnds, Failure> {
+): Result<OpenedChange, Failure> {
   if (!collected.ok) return collected;
   const held = startFromHeldFiles(
     directory,
@@ -70,17 +66,17 @@ export function changeLive(
   );
   if (!held.ok) return held;
   const files = held.value;
-  const running = collectedWithout(collected.value, files.before.down?.hosts);
-  const live = carryWithFlannel(directory, files, withoutMovedVips(running, files.after));
+  const running = collectedWithout(collected.value, files.down?.hosts);
+  const live = carryWithFlannel(directory, files, withoutMovedVips(running, files));
   const wired = live.ok ? assumeCables(files, live.value) : null;
   return wired === null ? live : changeLive(directory, wired, collected);
 }
 
 function carryWithFlannel(
   directory: string,
-  files: ChangeEnds,
+  files: OpenedChange,
   collected: Network,
-): Result<ChangeEnds, Failure> {
+): Result<OpenedChange, Failure> {
   const noted = noteFlannelPods(files, collected.snapshot);
   const live = carryChange(directory, noted, collected);
   return noted !== files && live.ok && !followsFlannelPods(live.value)
@@ -90,9 +86,10 @@ function carryWithFlannel(
 
 function carryChange(
   directory: string,
-  { before, after }: ChangeEnds,
+  files: OpenedChange,
   collected: Network,
-): Result<ChangeEnds, Failure> {
+): Result<OpenedChange, Failure> {
+  const { before, after } = files;
   const { configurations, fleet } = before;
   const podNetworks = (fleet?.clusters ?? []).flatMap((cluster) =>
     networksOf(tellNetworks(cluster, configurations), "podCidr"),
@@ -116,9 +113,8 @@ function carryChange(
   if (conflicts.length > 0) return err(say.notAsItsFiles(conflicts));
   if (cutOff.length > 0) return err(say.cutsOff(cutOff));
   const isSaid = [...hosts].every(([id, host]) => host === snapshot.hosts.get(id));
-  const isIdle = isSaid && after.requested === undefined && after.loaded === undefined;
-  const unheld =
-    isIdle && findChangedFiles(before, after).length === 0 ? findUnheld(snapshot, booted.whole) : [];
+  const isIdle = isSaid && !files.isWorkRequested && !files.isLoad;
+  const unheld = isIdle && findChangedFiles(files).length === 0 ? findUnheld(snapshot, booted.whole) : [];
   if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
   const state = {
     hosts: carrySysctls(hosts, configurations, after.configurations),
@@ -137,13 +133,18 @@ function carryChange(
   const told = fleet === null ? snapshot : tellOwners(snapshot, fleet.clusters, servicesOf(fleet));
   const withPods = notePodMtus(snapshot, collected.snapshot, told);
   const unloaded = listUnloaded(snapshot.hosts, before, booted.snapshot);
-  const start = { ...joined, snapshot: withPods, assumptions, liveStart: directory, unloaded };
-  const end = {
-    ...changed,
-    issues,
-    unloaded: unloaded.length === 0 ? [] : listUnloaded(hosts, after, target.snapshot),
-  };
-  return ok({ before: start, after: warnOfUnread(end, start) });
+  const start = { directory, ...joined, snapshot: withPods, assumptions };
+  return ok({
+    ...files,
+    before: start,
+    after: { ...changed, issues },
+    liveStart: directory,
+    unloaded: {
+      before: unloaded,
+      after: unloaded.length === 0 ? [] : listUnloaded(hosts, after, target.snapshot),
+    },
+    caveats: [...files.caveats, ...warnOfUnread(changed, start)],
+  });
 }
 
 function listUnloaded(
@@ -159,22 +160,22 @@ function listUnloaded(
 }
 
 /** The proof starts from the live state, but the changed host is rebuilt from all its modules. */
-function warnOfUnread(after: Network, { issues, configurations }: Network): Network {
+function warnOfUnread(after: Network, { issues, configurations }: Network): readonly string[] {
   const unsettled = new Set(issues.filter(({ unread }) => unread !== undefined));
   const hosts = [...configurations].filter(
     ([id, own]) =>
       own.issues.some((issue) => unsettled.has(issue)) &&
       !isSameValue(own.steps, after.configurations.get(id)?.steps),
   );
-  if (hosts.length === 0) return after;
+  if (hosts.length === 0) return [];
   const caveat = `Some modules of ${fewQuoted(hosts.map(([id]) => id))} were not read, and the snapshot differs from the rest. If they set the network, they may override this change. Install \`nix\` to find out.`;
-  return { ...after, caveats: [...(after.caveats ?? []), caveat] };
+  return [caveat];
 }
 
 type BootedFiles = Omit<SeededNetwork, "issues">;
 
 /** Both boots have IPv6 or neither: the kernel's own must not look like a difference. */
-function bootEnds(live: Snapshot, { before, after }: ChangeEnds): readonly [BootedFiles, BootedFiles] {
+function bootEnds(live: Snapshot, { before, after }: NetworkEnds): readonly [BootedFiles, BootedFiles] {
   const hasIpv6 =
     [before, after].some(({ snapshot }) => [...snapshot.hosts.values()].some(({ ipv6 }) => ipv6)) ||
     [...after.configurations].some(

@@ -10,20 +10,26 @@ import {
   type Result,
 } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import { alignIpv6, type Network, networkOf } from "#simulate/boot/index.js";
-import { type ChangeEnds, changeLive } from "./change-live.js";
+import {
+  alignIpv6,
+  changeBetween,
+  type Network,
+  networkOf,
+  type OpenedChange,
+} from "#simulate/boot/index.js";
+import { changeLive } from "./change-live.js";
 import { buildFileReader, type NixUse } from "./read-nixos-file.js";
 
 /** The same change, but these hosts keep their old files. So do the hosts that share a changed file with them. */
 export function holdHosts(
-  ends: ChangeEnds,
+  ends: OpenedChange,
   hosts: readonly HostId[],
   nix: NixUse,
-): Result<ChangeEnds, Failure> {
+): Result<OpenedChange, Failure> {
   const { before, after } = ends;
   if (before.tree === null || after.tree === null || before.fleet === null || after.fleet === null)
     return ok(ends);
-  const files = findChangedFiles(before, after);
+  const files = findChangedFiles(ends);
   const [byHost, byPath] = [groupBy(files, ({ host }) => host), groupBy(files, ({ path }) => path)];
   const start = originalTree(before.tree);
   const held = new Set<string>(hosts);
@@ -49,21 +55,29 @@ export function holdHosts(
       : mixed;
   const target = boot(after, { ...after.fleet, hosts: fleetHosts }, tree, nix);
   if (!target.ok) return target;
-  if (before.liveStart === undefined) return ok(alignIpv6({ before, after: target.value }));
+  const part = partOf(ends, target.value);
+  if (ends.liveStart === null) return ok(alignIpv6(part));
   const booted = boot(before, before.fleet, start, nix);
   if (!booted.ok) return booted;
-  return changeLive(before.liveStart, {
-    before: { ...booted.value, down: before.down },
-    after: target.value,
-  });
+  return changeLive(ends.liveStart, { ...part, before: booted.value });
+}
+
+/** A part has the start and the notes of the whole change. Its rules, subnets and unread files are left to the guarded steps. */
+function partOf(whole: OpenedChange, after: Network): OpenedChange {
+  const { before, down, quorums, unreadQuorums, opening, requested, caveats, remarks } = whole;
+  return {
+    ...changeBetween(before, after),
+    ...{ down, quorums, unreadQuorums, opening, requested, caveats, remarks },
+    isWorkRequested: true,
+  };
 }
 
 function boot(
-  { placeOf, requested = new Map(), caveats = [], remarks = [] }: Network,
+  { placeOf }: Network,
   fleet: Fleet,
   tree: ConfigurationTree,
   nix: NixUse,
 ): Result<Network, Failure> {
   const network = networkOf({ fleet, issues: [] }, tree, { read: buildFileReader(nix), placeOf });
-  return network.ok ? ok({ ...network.value, placeOf, requested, caveats, remarks }) : network;
+  return network.ok ? ok({ ...network.value, placeOf }) : network;
 }

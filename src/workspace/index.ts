@@ -15,7 +15,7 @@ export {
   readAppliedFiles,
   renderAppliedFiles,
 } from "./applied-files.js";
-export { type ChangeEnds, changeLive } from "./change-live.js";
+export { changeLive } from "./change-live.js";
 export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";
 export { FLEET_FILE, findWorkingState, listSnapshots, newSnapshotFolder } from "./find-working-state.js";
 export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFile } from "./folder-tree.js";

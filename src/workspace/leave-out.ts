@@ -9,11 +9,10 @@ import {
   type Result,
 } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { setHostsAside } from "#simulate/boot/index.js";
-import type { ChangeEnds } from "./change-live.js";
+import { type OpenedChange, setHostsAside } from "#simulate/boot/index.js";
 
 /** The same change of files, for all hosts but the named ones. */
-export function leaveOut(files: ChangeEnds, names: readonly string[] = []): Result<ChangeEnds, Failure> {
+export function leaveOut(files: OpenedChange, names: readonly string[] = []): Result<OpenedChange, Failure> {
   const hosts = findLeftOut(files.before.fleet, names);
   return hosts.ok ? ok(setHostsAside(files, hosts.value, { isLeftOut: true })) : hosts;
 }

@@ -1,30 +1,33 @@
 import { originalTree } from "#formats/secrets/index.js";
 import { type Failure, type FileTexts, ok, overlayTree, type Result, sha256Of } from "#model/index.js";
 import { fileDigest } from "#plan/file/index.js";
-import { deriveSnapshot, type Network, networkOf } from "#simulate/boot/index.js";
+import {
+  deriveSnapshot,
+  type Network,
+  type NetworkEnds,
+  networkOf,
+  type OpenedChange,
+} from "#simulate/boot/index.js";
 import { type AppliedFiles, maskedDigest, readAppliedFiles } from "./applied-files.js";
 import { buildFileReader } from "./read-nixos-file.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
  * After a run that left hosts out, no config directory or commit says what all hosts have: those hosts have older files than the rest.
  * This starts a change from the files as the snapshot records them, so that it also brings those hosts up to date.
  */
-export function startFromHeldFiles(directory: string, ends: Ends): Result<Ends, Failure> {
+export function startFromHeldFiles(directory: string, ends: OpenedChange): Result<OpenedChange, Failure> {
   const applied = readAppliedFiles(directory);
   if (applied?.behind === undefined) return ok(ends);
-  const { before, after } = ends;
-  const { down } = before;
+  const { before, down } = ends;
   const start = bootHeld(before, findHeldTexts(applied, ends));
   if (!start.ok) return start;
-  if (down === undefined) return ok({ before: start.value, after });
+  if (down === null) return ok({ ...ends, before: start.value });
   const held = bootHeld(down.whole.before, findHeldTexts(applied, down.whole));
-  return held.ok ? ok({ before: { ...start.value, down: { ...down, held: held.value } }, after }) : held;
+  return held.ok ? ok({ ...ends, before: start.value, down: { ...down, held: held.value } }) : held;
 }
 
 /** The texts that hosts have, where the start of a change has others. */
-function findHeldTexts({ behind = [], digests }: AppliedFiles, { before, after }: Ends): FileTexts {
+function findHeldTexts({ behind = [], digests }: AppliedFiles, { before, after }: NetworkEnds): FileTexts {
   if (before.tree === null || after.tree === null) return new Map();
   const start = originalTree(before.tree);
   const target = originalTree(after.tree);

@@ -1,20 +1,20 @@
 import { err, type Failure, type HostId, ok, type Result } from "#model/index.js";
 import { renderLine } from "#plan/steps/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { changeBetween, type OpenedChange } from "#simulate/boot/index.js";
 import { carryOut } from "#simulate/live/index.js";
-import { type ChangeEnds, changeLive } from "./change-live.js";
+import { changeLive } from "./change-live.js";
 import { say } from "./messages.js";
 
 /** The change that loads what the config files of these hosts set beyond their live state. The files stay as they are. */
 export function loadLive(
   directory: string,
-  files: Network,
+  { before: files, down }: Pick<OpenedChange, "before" | "down">,
   ids: readonly HostId[],
-): Result<ChangeEnds, Failure> {
-  const same = changeLive(directory, { before: files, after: { ...files, loaded: [] } });
+): Result<OpenedChange, Failure> {
+  const same = changeLive(directory, { ...changeBetween(files, files), down, isLoad: true });
   if (!same.ok) return same;
-  const { before, after } = same.value;
-  const loaded = (before.unloaded ?? []).filter(({ host }) => ids.includes(host));
+  const { after, unloaded } = same.value;
+  const loaded = unloaded.before.filter(({ host }) => ids.includes(host));
   const lease = loaded.find(({ operations }) => operations.length === 0);
   if (lease !== undefined) return err(say.leaseNotLoadable(lease));
   const hosts = new Map(after.snapshot.hosts);
@@ -29,6 +29,11 @@ export function loadLive(
     if (reasons.length > 0) return err(say.notLoadable([{ host: id, reasons }]));
     hosts.set(id, host);
   }
-  const unloaded = (after.unloaded ?? []).filter(({ host }) => !ids.includes(host));
-  return ok({ before, after: { ...after, snapshot: { ...after.snapshot, hosts }, unloaded, loaded } });
+  const left = unloaded.after.filter(({ host }) => !ids.includes(host));
+  return ok({
+    ...same.value,
+    after: { ...after, snapshot: { ...after.snapshot, hosts } },
+    unloaded: { ...unloaded, after: left },
+    loaded,
+  });
 }

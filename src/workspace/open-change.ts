@@ -1,4 +1,4 @@
-import { type EditResult, editFleet } from "#edit/change-file/index.js";
+import { type EditedFleet, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
@@ -33,7 +33,7 @@ export interface EditRequest {
 }
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
-export function edit(request: EditRequest): Result<EditResult, Failure> {
+export function edit(request: EditRequest): Result<EditedFleet, Failure> {
   const edited = openEdits(request);
   if (!edited.ok) return edited;
   const { storedPath, ...result } = edited.value;
@@ -47,7 +47,7 @@ export function edit(request: EditRequest): Result<EditResult, Failure> {
 /** As `edit`, but paths are spelt as in the fleet file and in plans, not as they are stored. */
 export function openEdits(
   request: EditRequest,
-): Result<EditResult & Pick<StoredTree, "storedPath">, Failure> {
+): Result<EditedFleet & Pick<StoredTree, "storedPath">, Failure> {
   const { from, change, live, isRulesOnly = false } = request;
   const text = request.text === undefined ? readNamedFile(change, "change file") : ok(request.text);
   if (!text.ok) return text;

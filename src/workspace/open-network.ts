@@ -7,7 +7,13 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { joinLive, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
+import {
+  joinLive,
+  type LibraryNetwork,
+  type Network,
+  networkOf,
+  wholeNetwork,
+} from "#simulate/boot/index.js";
 import { findUnsynced } from "./applied-files.js";
 import { readingOnce } from "./folder-tree.js";
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
@@ -26,7 +32,7 @@ export type NetworkSource =
   | FleetSource
   | LiveSource
   /** One that is open already, such as that of edited files. */
-  | { readonly kind: "open"; readonly network: Network };
+  | { readonly kind: "open"; readonly network: LibraryNetwork };
 
 /** A fleet file and the configuration that it names. */
 export interface FleetSource {

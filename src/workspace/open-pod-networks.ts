@@ -20,8 +20,7 @@ import {
   type PodNetworkSetup,
 } from "#model/index.js";
 import { type ClusterNode, chooseSetup, findMovedSubnets, findNodes, modesOf } from "#model/nodes/index.js";
-import { backendOf, type Network } from "#simulate/boot/index.js";
-import type { ChangeEnds } from "./change-live.js";
+import { backendOf, type Network, type NetworkEnds, type OpenedChange } from "#simulate/boot/index.js";
 import { readCollectedInputs } from "./collected-inputs.js";
 import { openManifestFiles } from "./manifest-files.js";
 import { noteIssues } from "./note-issues.js";
@@ -35,7 +34,8 @@ export function withPodNetworks(network: Network): Network {
 }
 
 /** The same for a change. No plan deploys a pod network, so the settings of the start hold at both ends. */
-export function withPodNetworksAtEnds({ before, after }: ChangeEnds): ChangeEnds {
+export function withPodNetworksAtEnds(change: OpenedChange): OpenedChange {
+  const { before, after } = change;
   const [start, next] = [findSetups(before, before), findSetups(before, after, false)];
   const stated = findSetups(before, before, false);
   const now = new Map([...next.setups, ...start.setups]);
@@ -44,8 +44,10 @@ export function withPodNetworksAtEnds({ before, after }: ChangeEnds): ChangeEnds
   const unread = [...start.issues, ...next.issues.filter(isNew)];
   const target = noteIssues(withSetups(after, withTunnelsInUse(now, { before, after })), unread);
   return {
+    ...change,
     before: noteIssues(withSetups(before, now), start.issues),
-    after: edited.length === 0 ? target : { ...target, editedPodNetworks: edited },
+    after: target,
+    editedPodNetworks: edited,
   };
 }
 
@@ -68,7 +70,7 @@ function findEdited(old: Setups, next: Setups): readonly PodNetworkSetup[] {
 }
 
 /** While nodes move to another subnet, a tunnel that is only for other subnets is needed between all of them. */
-function withTunnelsInUse(setups: Setups, { before, after }: ChangeEnds): Setups {
+function withTunnelsInUse(setups: Setups, { before, after }: NetworkEnds): Setups {
   const nodes = [...setups.keys()].flatMap((id) => {
     const [old, next] = [before.snapshot.hosts.get(id), after.snapshot.hosts.get(id)];
     return old && next ? [[old, next] as const] : [];

@@ -15,18 +15,17 @@ import {
   withOwnMark,
 } from "#model/index.js";
 import { aimQuorum } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
-import type { ChangeEnds } from "./change-live.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { readNamedFile } from "./folder-tree.js";
 import { noteIssues } from "./note-issues.js";
 import { listFiles } from "./open-scans.js";
 import { pathOnDisk } from "./stored-path.js";
 
 /**
- * A change whose start has its corosync and Ceph clusters; the same one if there are none. What the hosts said counts before the config
+ * A change with the corosync and Ceph clusters of its start; the same one if there are none. What the hosts said counts before the config
  * directory. The files that the change edits give the target.
  */
-export function withQuorums(ends: ChangeEnds): ChangeEnds {
+export function withQuorums(ends: OpenedChange): OpenedChange {
   const { before, after } = ends;
   const proxmox = new Set(before.fleet?.hosts.flatMap(({ id, os }) => (os === "proxmox" ? id : [])));
   const [stated, collected] = [readStated(before).files, readCollected(before).files];
@@ -42,14 +41,14 @@ export function withQuorums(ends: ChangeEnds): ChangeEnds {
   const owners = ownersOf(before.snapshot);
   const current = found.filter(({ links }) => links[0]?.ends.some(({ ip }) => ip === null || owners.has(ip)));
   const snapshots = { before: before.snapshot, after: after.snapshot };
-  const quorums = {
-    found: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
-    unread: [...unread, ...edited.unread].map(({ source, message }) => ({
+  return {
+    ...ends,
+    quorums: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
+    unreadQuorums: [...unread, ...edited.unread].map(({ source, message }) => ({
       path: source?.file ?? "",
       why: message,
     })),
   };
-  return { before: { ...before, quorums }, after };
 }
 
 /** A network with an issue for each file of corosync or Ceph that was not read. */

@@ -56,8 +56,8 @@ export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree,
     const where = source === null ? null : formatSource(source);
     return err(failure("refused", message, { where, hint }));
   }
-  const { tree, after } = edited.value;
-  const requested = [...(after?.requested?.values() ?? [])]
+  const { tree, details } = edited.value;
+  const requested = [...details.requested.values()]
     .flatMap(({ files }) => files)
     .flatMap(({ path, text }) => (text === null ? [] : [[path, text] as const]));
   return ok(treeOf(new Map([...requested, ...tree])));

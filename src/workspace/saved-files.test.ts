@@ -1,14 +1,13 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { plan } from "#commands/index.js";
+import { edit, plan } from "#commands/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
 import { need, saveFiles } from "../../test/builders/saved-fleet.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";
 import { loadSnapshot } from "./load-snapshot.js";
-import { edit } from "./open-change.js";
 import { openWholeNetwork } from "./open-network.js";
 
 const crlf = (text: string): string => text.replaceAll("\n", "\r\n");

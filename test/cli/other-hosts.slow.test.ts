@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
+import { changeBetween, findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
@@ -228,7 +228,7 @@ describe("A change that removes a host", () => {
     const [now, next] = ["now", "next"].map((side) =>
       openNetwork({ kind: "fleet", file: join(folder, side, FLEET), tree: null }),
     );
-    const change = now?.ok && next?.ok ? findOtherHosts(now.value, next.value) : null;
+    const change = now?.ok && next?.ok ? findOtherHosts(changeBetween(now.value, next.value)) : null;
     const { addresses = [] } = (change && keepPodSlices(change).hosts.get(hostId("a1"))) ?? {};
     expect(addresses.map(({ ip }) => formatIp(ip))).toContain("10.42.3.1");
   });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
-import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
+import { changeBetween, deriveFirewalls, type Network } from "#simulate/boot/index.js";
 import { ask, saved } from "../builders/firewall-builder.js";
 import { withIpv6 } from "../builders/ipv6-builder.js";
 import {
@@ -128,8 +128,7 @@ networking.nat = { enable = true; enableIPv6 = true; internalIPv6s = [ "fd00::/6
 
 function review(before: Network, after: Network): ReturnType<typeof evaluateRules> {
   return evaluateRules({
-    before,
-    after,
+    ...changeBetween(before, after),
     outcome: { kind: "nothing-to-do" },
     isGuarded: false,
     hasPlan: () => false,

@@ -1,4 +1,4 @@
-import type { EditResult } from "#edit/change-file/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { maskAsConfig, maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import type { RequestedWork } from "#model/index.js";
 import { type EditView, renderDiff } from "#output/results/index.js";
@@ -6,9 +6,9 @@ import { type EditView, renderDiff } from "#output/results/index.js";
 type Names = Pick<EditView, "from" | "change">;
 
 /** The edits for display: secrets are masked, with a note if that makes the diff unusable as a patch. */
-export function editView(result: EditResult, names: Names): EditView {
+export function editView(result: EditedFleet, names: Names): EditView {
   const patch = patchView(result, names);
-  const copied = [...(result.after?.requested?.values() ?? [])].flatMap(({ files }) => files);
+  const copied = [...result.details.requested.values()].flatMap(({ files }) => files);
   const places = new Map(copied.map(({ path, at }) => [path.normalize(), at]));
   const mask = (path: string, text: string): string => {
     const at = places.get(path.normalize());
@@ -27,10 +27,10 @@ export function editView(result: EditResult, names: Names): EditView {
 }
 
 /** The edits with unmasked text, only for `edit --diff` and `edit --json`, whose patch must apply. */
-export function patchView(result: EditResult, names: Names): EditView {
+export function patchView(result: EditedFleet, names: Names): EditView {
   const { files, refusals, notes, unchecked } = result;
   const hosts = result.hosts.map((each) => ({ ...each, host: each.host.id }));
-  const guarded = [...(result.after?.requested ?? [])]
+  const guarded = [...result.details.requested]
     .map(([host, requested]) => ({ host, work: describeWork(requested) }))
     .filter(({ work }) => work.length > 0);
   return { ...names, hosts, files, refusals, notes, unchecked, ...(guarded.length > 0 && { guarded }) };

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { persistItems } from "#apply/prepare/index.js";
-import { type EditResult, editFleet } from "#edit/change-file/index.js";
+import { type EditedFleet, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { changeEditor, type Proposal } from "#formats/editing/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
@@ -12,7 +12,7 @@ import { hostId, overlayTree } from "#model/index.js";
 import { renderDiff, renderEditJson } from "#output/results/index.js";
 import { orFail, writeOutputTree } from "#output/terminal/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import { readFormat } from "#simulate/boot/index.js";
+import { changeBetween, readFormat } from "#simulate/boot/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { type Files, treeOf } from "../../../test/contract/files.js";
 import { editView, patchView } from "./edit-view.js";
@@ -50,7 +50,7 @@ function readAll(root: string): Files {
 }
 
 /** Sets the MTU of `a` with a networkd editor that has only this proposal. All hosts read the same files. */
-async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditResult> {
+async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditedFleet> {
   const entries = hosts.map((host) => `  ${host}: { configuration: [{ networkd: ${FOLDER} }] }\n`);
   const root = await write("fleet", { "f.yaml": `version: 1\nname: t\nhosts:\n${entries.join("")}` });
   const change = parseChange("version: 1\nchanges: [{ hosts: a, link: eth0, mtu: 9000 }]\n", "change.yaml");
@@ -109,7 +109,7 @@ describe("An editor that creates and deletes files", () => {
 
   it("gives a plan whose run creates and deletes them on the host", async () => {
     const { before, after, tree } = await editWith(MOVE);
-    const files = findChangedFiles(before, after ?? before);
+    const files = findChangedFiles(changeBetween(before, after ?? before));
     const request = {
       host: hostId("a"),
       files,

@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import type { EditResult } from "#edit/change-file/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { holdsSecret } from "#formats/secrets/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { readPlacedFiles } from "#plan/guarded/index.js";
@@ -9,13 +9,13 @@ import { placeOfTree, readBalancerFiles } from "#workspace/index.js";
 /** Writes the edited config directory, with its real secrets. Nothing is written if an edit was refused. */
 export async function writeEditedCopy(
   output: string,
-  { before, after, tree }: EditResult,
+  { before, after, details, tree }: EditedFleet,
   { fleetFile, from }: { readonly fleetFile: string; readonly from: string | null },
 ): Promise<void> {
   if (after === null) return;
   // git does not store who may read a file, so the working files stand in for a revision.
   const root = from === null || from.startsWith("git:") ? dirname(fleetFile) : placeOfTree(fleetFile, from);
-  const copied = [...(after.requested?.values() ?? [])].flatMap(({ files }) => files);
+  const copied = [...details.requested.values()].flatMap(({ files }) => files);
   const fromPrivate = new Set(copied.flatMap(({ path, isPrivate }) => (isPrivate ? path : [])));
   await writeOutputTree(output, new Map([...readBalancerFiles(before), ...readPlacedFiles(after), ...tree]), {
     accessOf: (path, text) => {

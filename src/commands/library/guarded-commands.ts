@@ -1,5 +1,6 @@
 import { z } from "zod";
-import { err, type Failure, failure, type Result } from "#model/index.js";
+import { type EditResult, toEditResult } from "#edit/change-file/index.js";
+import { err, type Failure, failure, ok, type Result } from "#model/index.js";
 import { TEMPORARY_KINDS } from "#plan/search/index.js";
 import { type EditRequest, edit as editFiles, type FleetSource } from "#workspace/index.js";
 import { check as checkSource } from "../check/check.js";
@@ -79,7 +80,10 @@ const hostNames = z.array(z.string()).optional();
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
 export const edit = guard(
-  editFiles,
+  (request: EditRequest): Result<EditResult, Failure> => {
+    const edited = editFiles(request);
+    return edited.ok ? ok(toEditResult(edited.value)) : edited;
+  },
   withKeys<EditRequest>(
     {
       from: fleet,

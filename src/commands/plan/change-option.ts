@@ -1,4 +1,4 @@
-import type { EditResult } from "#edit/change-file/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
 import { loadSnapshot, type NixUse } from "#workspace/index.js";
@@ -28,7 +28,7 @@ export interface ChangeOptions {
 
 /** The edits that `--change` asks for, and how they are shown. */
 export interface EditedChange {
-  readonly result: EditResult;
+  readonly result: EditedFleet;
   readonly view: EditView;
   readonly inputs: GivenInputs;
 }

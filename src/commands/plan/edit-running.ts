@@ -1,4 +1,4 @@
-import type { EditResult } from "#edit/change-file/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { HARMED_PROGRAMS } from "#edit/harm/index.js";
 import { err, type Failure, failure, type Result } from "#model/index.js";
 import { describeTouched } from "#plan/review/index.js";
@@ -7,7 +7,7 @@ import type { VerdictOptions } from "#verdict/index.js";
 import { type EditRequest, edit, openNetwork } from "#workspace/index.js";
 
 /** As `edit`. Some edits need a host's live state, so if they fail only for hosts that are down, the failure says that instead. */
-export function editRunning(request: EditRequest): Result<EditResult, Failure> {
+export function editRunning(request: EditRequest): Result<EditedFleet, Failure> {
   const { from, live, leaveOut = [] } = request;
   const edited = edit(request);
   if (live === undefined || isEdited(edited)) return edited;
@@ -24,6 +24,6 @@ export function leavesHarmToPlan({ overridesChecks, accepted }: VerdictOptions):
   );
 }
 
-function isEdited(edited: Result<EditResult, Failure>): boolean {
+function isEdited(edited: Result<EditedFleet, Failure>): boolean {
   return edited.ok && edited.value.after !== null;
 }

@@ -5,6 +5,8 @@ import { hostId, need } from "#model/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
 import { comparePackets, findInterruptions } from "#plan/differential/index.js";
 import { planIntent } from "#plan/planner/index.js";
+import { listUses } from "#plan/uses/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { eth0, planSite, type Site, writeSite } from "../../../test/builders/loss-site.js";
@@ -15,9 +17,9 @@ function compareSite(files: Files) {
   return withFiles(files, (folder) => {
     const open = (tree: string) =>
       need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
-    const ends = { before: open("before"), after: open("after") };
-    const intent = planIntent(ends.before, ends.after);
-    return { ...comparePackets(ends, intent), intent };
+    const ends = changeBetween(open("before"), open("after"));
+    const intent = planIntent(ends);
+    return { ...comparePackets(ends, intent, listUses(ends, intent)), intent };
   });
 }
 

@@ -3,6 +3,7 @@ import { findPinCaveats } from "#edit/pins/index.js";
 import { hostId } from "#model/index.js";
 import { guardedStepsOf, listLostUses } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
+import { fromLibraryEnds } from "#simulate/boot/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { POOLS } from "../../../test/kubernetes/pool-manifests.js";
@@ -36,7 +37,7 @@ it.each([
   const lines = [{ kind: "metallb" as const, addresses: [POOL] }];
   const found = [{ place, lines, ...(place === "the cluster" && { isOfCluster: true as const }) }];
   const scan = () => ({ hosts: new Map([[hostId("s1"), { found, unread: [] }]]), tree: null });
-  const change = { before, after: target, outcome, files: [] };
+  const change = { ...fromLibraryEnds({ before, after: target }), outcome, files: [] };
   const caveats = findPinCaveats(change, scan).filter((caveat) => !isSettledBySteps(caveat, steps));
   expect(listLostUses({ caveats })).toHaveLength(count);
 });

@@ -1,4 +1,4 @@
-import type { EditResult } from "#edit/change-file/index.js";
+import { type EditResult, toEditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
@@ -39,9 +39,9 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
     ...(state === null ? {} : { live: state.value.snapshot }),
   });
   if (!edits.ok) return edits;
-  const { before, after } = edits.value;
-  if (after === null) return ok({ edits: edits.value, plan: null });
-  const files = leaveOut({ before, after }, leftOut);
+  const { before, after, details } = edits.value;
+  if (after === null) return ok({ edits: toEditResult(edits.value), plan: null });
+  const files = leaveOut({ ...details, before, after }, leftOut);
   const ends =
     files.ok && from.kind === "live" && state !== null
       ? changeLive(from.directory, files.value, state)
@@ -53,5 +53,5 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
     nix: fleet.nix,
     ...asSources(ends.value),
   });
-  return planned.ok ? ok({ edits: edits.value, plan: planned.value }) : planned;
+  return planned.ok ? ok({ edits: toEditResult(edits.value), plan: planned.value }) : planned;
 }

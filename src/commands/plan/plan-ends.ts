@@ -9,9 +9,8 @@ import {
   orFail,
   usageFailure,
 } from "#output/terminal/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { fromLibraryEnds, type LibraryNetwork, type OpenedChange } from "#simulate/boot/index.js";
 import {
-  type ChangeEnds,
   changeLive,
   findSource,
   isAheadOf,
@@ -77,18 +76,20 @@ export function readEnds(
     return files;
   const collected =
     snapshot === undefined ? undefined : openNetwork({ kind: "snapshot", directory: snapshot });
-  const open = (end: NetworkSource): Network =>
+  const open = (end: NetworkSource): LibraryNetwork =>
     orFail(
       openWholeNetwork(
         end.kind === "fleet" && collected?.ok ? { ...end, state: collected.value.snapshot } : end,
       ),
     );
-  const ends = orFail(leaveOut({ before: open(files.from), after: open(files.to) }, options.leaveOut));
+  const ends = orFail(
+    leaveOut(fromLibraryEnds({ before: open(files.from), after: open(files.to) }), options.leaveOut),
+  );
   if (snapshot === undefined) return { ...files, ...asSources(ends) };
   const live = orFail(
     options.load === undefined
       ? changeLive(snapshot, ends, collected)
-      : loadLive(snapshot, ends.before, options.load.map(hostId)),
+      : loadLive(snapshot, ends, options.load.map(hostId)),
   );
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
@@ -97,7 +98,7 @@ export function readEnds(
 }
 
 /** A plan that has steps for a host which the operator has not edited needs to say why. */
-function noteCatchUp(snapshot: string, { before }: ChangeEnds, context: CommandContext): void {
+function noteCatchUp(snapshot: string, { before }: OpenedChange, context: CommandContext): void {
   const behind = new Set(readAppliedFiles(snapshot)?.behind?.map(({ host }) => host));
   const hosts = [...before.snapshot.hosts.keys()].filter((host) => behind.has(host));
   if (hosts.length > 0)
@@ -105,8 +106,8 @@ function noteCatchUp(snapshot: string, { before }: ChangeEnds, context: CommandC
 }
 
 /** The plan's start and target: the current files and the edited files. */
-function endsOf({ result: { before, after }, inputs }: EditedChange): PlanEnds {
-  return { ...asSources({ before, after: after ?? before }), inputs };
+function endsOf({ result: { before, after, details }, inputs }: EditedChange): PlanEnds {
+  return { ...asSources({ ...details, before, after: after ?? before }), inputs };
 }
 
 const NEXT =

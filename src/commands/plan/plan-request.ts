@@ -1,6 +1,7 @@
 import type { PlanFile } from "#plan/file/index.js";
+import { type OpenedChange, toLibraryEnds } from "#simulate/boot/index.js";
 import type { VerdictOptions } from "#verdict/index.js";
-import type { ChangeEnds, NetworkSource, NixUse } from "#workspace/index.js";
+import type { NetworkSource, NixUse } from "#workspace/index.js";
 import type { GivenInputs } from "./name-inputs.js";
 
 /** The start and target to plan for, as the operator names them. */
@@ -23,8 +24,9 @@ export interface PlanChoices extends VerdictOptions {
   readonly version?: string;
 }
 
-/** Wraps two open networks as the start and target of a request. */
-export function asSources({ before, after }: ChangeEnds): Pick<PlanRequest, "from" | "to"> {
+/** Wraps an open change as the start and target of a request. */
+export function asSources(change: OpenedChange): Pick<PlanRequest, "from" | "to"> {
+  const { before, after } = toLibraryEnds(change);
   return { from: { kind: "open", network: before }, to: { kind: "open", network: after } };
 }
 

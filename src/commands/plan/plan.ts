@@ -3,8 +3,16 @@ import { maskForReview } from "#formats/secrets/index.js";
 import { attempt, type Failure, need, ok, type Result } from "#model/index.js";
 import { diffLines } from "#output/results/index.js";
 import { foreseeObjects } from "#plan/guarded/index.js";
-import { alignIpv6, cableSpareNics, type Network, wholeNetwork } from "#simulate/boot/index.js";
-import { decide, type PlanResult, type VerdictPorts } from "#verdict/index.js";
+import {
+  alignIpv6,
+  cableSpareNics,
+  fromLibraryEnds,
+  type Network,
+  type OpenedChange,
+  toLibraryEnds,
+  wholeNetwork,
+} from "#simulate/boot/index.js";
+import { type DecidedChange, decide, type PlanResult, type VerdictPorts } from "#verdict/index.js";
 import {
   holdHosts,
   openScans,
@@ -22,16 +30,21 @@ export function plan(request: PlanRequest, mask = maskForReview): Result<PlanRes
   if (!from.ok) return from;
   const to = openWholeNetwork(request.to);
   if (!to.ok) return to;
-  const { before, after } = alignIpv6(cableSpareNics({ before: from.value, after: to.value }));
+  const given = alignIpv6(cableSpareNics(fromLibraryEnds({ before: from.value, after: to.value })));
   return attempt(() => {
     const open = (network: Network): Network => need(wholeNetwork(ok(withOtherInputs(network))));
-    const ends = foreseeObjects(withPodNetworksAtEnds({ before: open(before), after: open(after) }));
-    return ok(decide({ ...request, ports: buildPorts(request, before, mask) }, ends));
+    const read = { ...given, before: open(given.before), after: open(given.after) };
+    const opened = foreseeObjects(withPodNetworksAtEnds(read));
+    return ok(toPlanResult(decide({ ...request, ports: buildPorts(request, opened, mask) }, opened)));
   });
 }
 
-function buildPorts(request: PlanRequest, before: Network, mask: typeof maskForReview): VerdictPorts {
-  const { place, reword } = namingOf(request, before);
+function toPlanResult({ change, whole, ...result }: DecidedChange): PlanResult {
+  return { ...result, ...toLibraryEnds(change), ...(whole && { target: toLibraryEnds(whole).after }) };
+}
+
+function buildPorts(request: PlanRequest, change: OpenedChange, mask: typeof maskForReview): VerdictPorts {
+  const { place, reword } = namingOf(request, change);
   return {
     openScans,
     withQuorums,

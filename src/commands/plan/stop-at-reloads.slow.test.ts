@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { hostId, type Result } from "#model/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { changeLive, loadLive, openWholeNetwork } from "#workspace/index.js";
 import { type Files, withFiles } from "../../../test/builders/plan-files.js";
@@ -85,8 +86,8 @@ function planLive(files: Files, choices: PlanChoices & { readonly load?: string 
     const state = join(folder, "state");
     const ends =
       choices.load === undefined
-        ? changeLive(state, { before: open("before"), after: open("after") })
-        : loadLive(state, open("before"), [hostId(choices.load)]);
+        ? changeLive(state, changeBetween(open("before"), open("after")))
+        : loadLive(state, { before: open("before"), down: null }, [hostId(choices.load)]);
     return orThrow(plan({ ...asSources(orThrow(ends)), ...choices }));
   });
 }

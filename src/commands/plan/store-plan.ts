@@ -7,8 +7,8 @@ import { planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import { choosePeersInUse } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
-import type { Network } from "#simulate/boot/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 import { findMissedFiles, hasFile, type StoredParts } from "#verdict/index.js";
 import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
 import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
@@ -18,19 +18,21 @@ import { nixUseOf } from "./plan-request.js";
 /** The plan file of a result; null if there is no plan. */
 export function fileOf(
   request: PlanRequest,
-  { outcome, before, after, assumptions, caveats, checked }: Omit<PlanResult, "file">,
-  { files, start = before, target = after, guarded = [], guardedGaps = [] }: StoredParts,
+  { outcome, change, assumptions, caveats, checked }: Omit<DecidedChange, "file">,
+  { files, whole = change, guarded = [], guardedGaps = [] }: StoredParts,
 ): PlanFile | null {
   if (!hasFile(outcome)) return null;
-  const naming = namingOf(request, before);
-  const ends = describeEnds(before, after);
+  const { before, quorums } = change;
+  const { before: start, after: target } = whole;
+  const naming = namingOf(request, change);
+  const ends = describeEnds(change);
   const clusters = ends.fleet?.clusters ?? [];
-  const down = foreseeReturn(start, checked.newFindings, findMissedFiles(request, start));
+  const down = foreseeReturn(whole, checked.newFindings, findMissedFiles(request, whole));
   const isProved = outcome.kind === "proved";
   const gaps = isProved ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [];
   const allGaps = [...gaps, ...guardedGaps];
   const stopsNodes = isProved && outcome.strategy !== "live";
-  const uses = listUses({ before, after }, planIntent(before, after));
+  const uses = listUses(change, planIntent(change));
   return buildPlanFile(outcome, {
     ...ends,
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
@@ -42,9 +44,18 @@ export function fileOf(
     assumptions: assumptions.map(naming.reword),
     caveats,
     down,
-    quorums: before.quorums?.found,
+    quorums,
     gaps,
-    peersInUse: choosePeersInUse({ ...ends, uses, start: before, stopsNodes, guarded, gaps: allGaps, down }),
+    peersInUse: choosePeersInUse({
+      ...ends,
+      uses,
+      quorums,
+      start: before,
+      stopsNodes,
+      guarded,
+      gaps: allGaps,
+      down,
+    }),
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, target),
     ),
@@ -53,20 +64,20 @@ export function fileOf(
     guarded,
     guardedGaps,
     vrrp: target.vrrp,
-    unreadFiles: findUnreadFiles(start, target, [
-      ...(guarded.length === 0 ? [] : listGuardedPaths(start, target)),
+    unreadFiles: findUnreadFiles(whole, [
+      ...(guarded.length === 0 ? [] : listGuardedPaths(whole)),
       ...guarded.flatMap((step) => step.files.flatMap(({ source }) => source?.path ?? [])),
       ...[...files, ...down.flatMap((host) => host.files)].map(({ path }) => path),
       ...down.flatMap((host) => host.guardedFiles ?? []),
-      ...listCoveredManifests({ before: start, after: target }),
+      ...listCoveredManifests(whole),
       ...[start, target].flatMap((end) => ownFleets(naming, end)),
     ]),
   });
 }
 
-function listGuardedPaths(before: Network, after: Network): readonly string[] {
-  const requested = [...(after.requested?.values() ?? [])].map(({ files }) => files);
-  return [...requested, ...findLooseFiles({ before, after }, "none").values()].flat().map(({ path }) => path);
+function listGuardedPaths(change: OpenedChange): readonly string[] {
+  const requested = [...change.requested.values()].map(({ files }) => files);
+  return [...requested, ...findLooseFiles(change, "none").values()].flat().map(({ path }) => path);
 }
 
 /** The fleet file at the top of both config directories, if each side is read with its own. */
@@ -75,27 +86,27 @@ function ownFleets({ names }: InputNaming, { fleet }: Network): readonly string[
   return names.readWith === undefined || file === undefined ? [] : [basename(file)];
 }
 
-function findUnfixed({ findings, newFindings }: PlanResult["checked"]): readonly string[] {
+function findUnfixed({ findings, newFindings }: DecidedChange["checked"]): readonly string[] {
   const brought = new Set(newFindings);
   return findings.flatMap((each) => (each.severity === "error" && !brought.has(each) ? [each.rule] : []));
 }
 
 /** The parts of a plan file that describe its two networks, regardless of the steps between them. */
 export function describeEnds(
-  before: Network,
-  after: Network,
+  change: OpenedChange,
 ): Pick<Parameters<typeof buildPlanFile>[1], "fleet" | "before" | "after"> {
+  const { before, after } = change;
   const fleet = after.fleet ?? before.fleet;
   return {
-    fleet: fleet === null ? null : { ...fleet, ...planIntent(before, after) },
+    fleet: fleet === null ? null : { ...fleet, ...planIntent(change) },
     ...{ before: before.snapshot, after: after.snapshot },
   };
 }
 
 /** How the plan file of a request names its inputs. */
-export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: Network): InputNaming {
+export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: OpenedChange): InputNaming {
   const given = inputs ?? inputsOf(from, to);
-  if (given !== null) return buildNaming(given, liveStart);
+  if (given !== null) return buildNaming(given, liveStart ?? undefined);
   const names = { from: nameOf(from), to: nameOf(to), ...(liveStart && { snapshot: liveStart }) };
   return { names, place: (same) => same, reword: (same) => same };
 }

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, mapHosts } from "#model/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import type { PlanResult } from "#verdict/index.js";
 import { changeLive, openNetwork } from "#workspace/index.js";
 import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
@@ -144,7 +145,7 @@ segments: { lan: { ports: [{ host: a, link: e0 }] } }
     path.endsWith("addr.json") ? text.replaceAll("00:00:00:00:00:00", "aa:55:79:31:7e:7a") : text,
   ]);
   const { after } = withFiles({ ...files, ...Object.fromEntries(state) }, (folder) =>
-    need(changeLive(join(folder, "state"), { before: open(folder, "was"), after: open(folder, "is") })),
+    need(changeLive(join(folder, "state"), changeBetween(open(folder, "was"), open(folder, "is")))),
   );
   const host = after.snapshot.hosts.get(hostId("a"));
   expect(host?.links.find(({ name }) => name === "zone")?.mac).toBe("aa:55:79:31:7e:7a");

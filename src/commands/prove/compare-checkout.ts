@@ -26,19 +26,17 @@ import {
   type PlanPart,
   type ReadPlan,
 } from "#plan/file/index.js";
-import { noteSettings } from "#plan/planner/index.js";
+import { prepareChange } from "#plan/planner/index.js";
 import {
   alignIpv6,
+  changeBetween,
   findOtherHosts,
   fleetWithout,
-  forgetLeaving,
   type Network,
-  noteMoves,
-  shareNics,
+  type OpenedChange,
 } from "#simulate/boot/index.js";
 import { acceptFlows } from "#verdict/index.js";
 import {
-  type ChangeEnds,
   changeLive,
   edit,
   findCommit,
@@ -141,7 +139,7 @@ const ALL_PARTS: readonly PlanPart[] = [...OF_FLEET_FILE, "start", "target", "fi
  * A change file that edits a revision is compared with the working files, since the revision does not show the fleet's current state.
  * If the working files already contain the edits, only the revision can provide the start.
  */
-function openCompared(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, string> {
+function openCompared(plan: PlanFile, planned: PlannedTree): Result<OpenedChange, string> {
   const isRevision = planned.from.startsWith("git:");
   const working = isRevision && isChangeFile(planned) ? dirname(planned.fleetFile) : planned.from;
   const start = [working, planned.from].find((from) => !hasNewTexts(plan, { ...planned, from }));
@@ -179,7 +177,7 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
 }
 
 /** Older plans have no place for the files of a k3s directory. */
-function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
+function storeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
   const again = makeAgain(plan, ends);
   const unplaced = plan.files.flatMap(({ dialect, at, path }) =>
     dialect === "k3s" && at === null ? path : [],
@@ -189,7 +187,7 @@ function storeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
 }
 
 /** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function makeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
+function makeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
   const { guarded, strategy, readWith, tool } = plan;
   const accepted = listAccepted(plan);
   if (guarded === undefined) return storeEnds(acceptFlows(ends, accepted));
@@ -214,11 +212,11 @@ function makeAgain(plan: PlanFile, ends: ChangeEnds): PlanFile {
 }
 
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
-function storeEnds(ends: ChangeEnds): PlanFile {
-  const others = findOtherHosts(ends.before, ends.after);
-  const { before, after } = noteSettings(noteMoves(forgetLeaving(shareNics(others?.staying ?? ends))));
-  const described = others === null ? describeEnds(before, after) : describeEnds(others.after, others.after);
-  return store({ ...described, files: findChangedFiles(before, after) });
+function storeEnds(ends: OpenedChange): PlanFile {
+  const others = findOtherHosts(ends);
+  const change = prepareChange(others?.staying ?? ends);
+  const described = describeEnds(others === null ? change : { ...ends, before: ends.after });
+  return store({ ...described, files: findChangedFiles(change) });
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */
@@ -230,9 +228,8 @@ function storeFleet(read: ReadPlan, fleet: Fleet, { fleetFile, from, nix = "auto
     ...{ snapshot, fleet, configurations, ...rest },
     placeOf: (source) => source,
   });
-  const ends = { before: networkOf(read.before), after: networkOf(read.after) };
-  const { before, after } = acceptFlows(ends, listAccepted(read.plan));
-  const stored = store(describeEnds(before, after));
+  const ends = changeBetween(networkOf(read.before), networkOf(read.after));
+  const stored = store(describeEnds(acceptFlows(ends, listAccepted(read.plan))));
   // No fleet file has the routers that a change file adds.
   const stated = read.plan.hosts.filter(
     ({ name, device }) =>
@@ -249,7 +246,7 @@ function store(
 }
 
 /** Reads both networks of a plan from a checkout, as `plan` did; the error says in words why they cannot be read. */
-function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, string> {
+function openEnds(plan: PlanFile, planned: PlannedTree): Result<OpenedChange, string> {
   if (plan.readWith?.snapshots === true) return err("the plan was made from two snapshots");
   const name = findSnapshotName(plan);
   if (name === null) {
@@ -266,11 +263,11 @@ function openEnds(plan: PlanFile, planned: PlannedTree): Result<ChangeEnds, stri
   const files = whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole;
   if (!files.ok) return inWords(files);
   const loading = listLoadingHosts(plan);
-  if (loading.length > 0) return inWords(loadLive(directory, files.value.before, loading));
+  if (loading.length > 0) return inWords(loadLive(directory, files.value, loading));
   return inWords(changeLive(directory, files.value, collected));
 }
 
-function inWords(ends: Result<ChangeEnds, Failure>): Result<ChangeEnds, string> {
+function inWords(ends: Result<OpenedChange, Failure>): Result<OpenedChange, string> {
   return ends.ok ? ends : err(`the checkout cannot be read. ${ends.error.message.replace(/\.$/, "")}`);
 }
 
@@ -278,7 +275,7 @@ function openFiles(
   { readWith = {} }: PlanFile,
   planned: PlannedTree,
   state: Snapshot | undefined,
-): Result<ChangeEnds, Failure> {
+): Result<OpenedChange, Failure> {
   const { fleetFile: file, from, to, nix = "auto" } = planned;
   const source = {
     kind: "fleet",
@@ -295,12 +292,12 @@ function openFiles(
       ...(state && { live: state }),
     });
     if (!edited.ok) return edited;
-    const { before, after } = edited.value;
-    return ok({ before, after: after ?? before });
+    const { before, after, details } = edited.value;
+    return ok({ ...details, before, after: after ?? before });
   }
   const toFleet = readWith.toFleet === undefined ? file : placeBeside(file, readWith.toFleet);
   const before = openWholeNetwork({ ...source, file, tree: from });
   if (!before.ok) return before;
   const after = openWholeNetwork({ ...source, file: toFleet, tree: to });
-  return after.ok ? ok({ before: before.value, after: after.value }) : after;
+  return after.ok ? ok(changeBetween(before.value, after.value)) : after;
 }

@@ -1,5 +1,10 @@
 import type { FleetHost, HostId } from "#model/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import {
+  type ChangeDetails,
+  type LibraryNetwork,
+  type Network,
+  toLibraryEnds,
+} from "#simulate/boot/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
 import type { ConfigurationEdit } from "./listed-edits.js";
 
@@ -22,10 +27,12 @@ export interface EditedHost {
 }
 
 /** The edits that a change needs, proved to mean the change and nothing else. */
-export interface EditResult {
+export interface EditedFleet {
   readonly before: Network;
   /** The network of the edited files; null where an edit is refused. */
   readonly after: Network | null;
+  /** What else a plan needs to know of the change; nothing where an edit is refused. */
+  readonly details: ChangeDetails;
   /** Hosts whose files do not match the request yet, including refused hosts. */
   readonly hosts: readonly EditedHost[];
   /** Sorted by path; files of refused hosts are not among them. */
@@ -36,4 +43,17 @@ export interface EditResult {
   readonly notes: readonly string[];
   /** All files that the fleet reads, with the edits applied: a file tree that can be the target of a plan. */
   readonly tree: ReadonlyMap<string, string>;
+}
+
+/** The same for users of the library. */
+export interface EditResult extends Omit<EditedFleet, "before" | "after" | "details"> {
+  readonly before: LibraryNetwork;
+  /** The network of the edited files; null where an edit is refused. */
+  readonly after: LibraryNetwork | null;
+}
+
+/** Puts the details of the change on its networks. */
+export function toEditResult({ details, ...edits }: EditedFleet): EditResult {
+  const { before, after } = edits;
+  return after === null ? edits : { ...edits, ...toLibraryEnds({ ...details, before, after }) };
 }

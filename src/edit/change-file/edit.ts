@@ -24,6 +24,7 @@ import {
   deriveSeeded,
   type LoadedFleet,
   type Network,
+  NO_DETAILS,
   networkOf,
   type PlaceSource,
   recordingTree,
@@ -32,7 +33,7 @@ import {
 } from "#simulate/boot/index.js";
 import { changeDevices } from "./device-aims.js";
 import { editHosts, type FileTools, type HostEdits } from "./edit-hosts.js";
-import type { EditedHost, EditResult, FileEdit } from "./edit-result.js";
+import type { EditedFleet, EditedHost, FileEdit } from "./edit-result.js";
 import { editSettings } from "./edit-settings.js";
 import { findHostEdits } from "./find-edits.js";
 import { grantChange } from "./grant-change.js";
@@ -64,7 +65,7 @@ interface Opened extends FileTools {
  * Rule edits are known only after the network edits. Those are then redone on top of the edited rules, so that the two can be applied
  * separately.
  */
-export function editFleet(opened: Opened): Result<EditResult, Failure> {
+export function editFleet(opened: Opened): Result<EditedFleet, Failure> {
   const { tree, loaded, live, isRulesOnly } = opened;
   const plain = editAndReview(opened);
   if (!plain.ok) return plain;
@@ -91,12 +92,15 @@ export function editFleet(opened: Opened): Result<EditResult, Failure> {
   const target = {
     ...whole.value.after,
     placeOf: withOriginalColumns(overlayTree(tree, texts), placesOfEdited(opened.placeOf, texts)),
-    ...(files.texts.size > 0 && { editsRules: true as const }),
-    ...(first.files.texts.size > 0 ? { rulesFirst: first.files.configurations } : {}),
   };
   return ok({
     ...whole.value,
     ...{ before, after: target, files: filesOf(tree, texts) },
+    details: {
+      ...whole.value.details,
+      editsRules: files.texts.size > 0,
+      ...(first.files.texts.size > 0 && { rulesFirst: first.files.configurations }),
+    },
     hosts: markRuleEdits(loaded, whole.value.hosts, files),
     notes: [...whole.value.notes, ...notes, ...nameUnedited(before, target)],
   });
@@ -114,12 +118,12 @@ function markRuleEdits(
   });
 }
 
-function editAndReview(opened: Opened): Result<EditResult, Failure> {
+function editAndReview(opened: Opened): Result<EditedFleet, Failure> {
   const edited = editTree(opened);
   return edited.ok ? ok(reviewEdits(edited.value, opened)) : edited;
 }
 
-function editTree(opened: Opened): Result<EditResult, Failure> {
+function editTree(opened: Opened): Result<EditedFleet, Failure> {
   const { change, loaded, tree, live, read, placeOf } = opened;
   const boot = (fleet: Fleet): Result<Network, Failure> =>
     wholeNetwork(networkOf({ ...loaded, fleet }, tree, { read, placeOf }));
@@ -148,18 +152,17 @@ function editTree(opened: Opened): Result<EditResult, Failure> {
   const start = fleets.before === loaded.fleet ? before : boot(fleets.before);
   if (!start.ok) return start;
   const target = withChangedClusters(fleets.after, granted.changedClusters);
-  const renumbered = renumberManifests(granted, opened.readManifests, edited);
+  renumberManifests(granted, opened.readManifests, edited);
   const after = afterOf(opened, target, edited.refusals.length > 0 ? null : edited.texts);
   if (!after.ok) return after;
   const exported = noteExports(start.value, after.value.network, wanted);
+  const details = { caveats, remarks, renumbered: granted.renumbered, requested };
   return ok({
     before: start.value,
-    after: after.value.network && {
-      ...after.value.network,
-      caveats,
-      remarks,
-      ...renumbered,
-      ...(requested.size > 0 && { requested }),
+    after: after.value.network,
+    details: {
+      ...NO_DETAILS,
+      ...(after.value.network && { ...details, isWorkRequested: requested.size > 0 }),
     },
     hosts: listHosts(loaded.fleet, wanted, settings),
     files: filesOf(tree, edited.texts),

@@ -40,10 +40,10 @@ function run(change: string, isLive = true) {
     ...(isLive ? { live } : {}),
   });
   if (!result.ok) throw new Error(result.error.message);
-  const { files, refusals, after } = result.value;
+  const { files, refusals, details } = result.value;
   return {
     files: files.map(({ path }) => path),
-    ...(after?.remarks?.length ? { caveats: after.remarks } : {}),
+    ...(details.remarks.length > 0 ? { caveats: details.remarks } : {}),
     refusals: refusals.map(({ host, message, hint }) => [host, message, hint]),
   };
 }

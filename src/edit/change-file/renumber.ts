@@ -15,7 +15,6 @@ import {
   replaceIps,
 } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
-import type { Network } from "#simulate/boot/index.js";
 import type { EditedTexts } from "./edit-hosts.js";
 import type { Granting } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
@@ -151,13 +150,12 @@ export function givenUp(aims: readonly HostAim[]): ReadonlySet<string> {
   return new Set(had.filter((ip) => !kept.has(ip)).map(formatIp));
 }
 
-/** Moves the pools and Services of manifests with their subnet. The result tells the plan to do the same in the cluster. */
+/** Moves the pools and Services of manifests with their subnet. A plan does the same in the cluster. */
 export function renumberManifests(
   { renumbered }: Pick<Granting, "renumbered">,
   readManifests: () => ReadonlyMap<string, string>,
   { texts }: EditedTexts,
-): Pick<Network, "renumbered"> {
-  if (renumbered.length === 0) return {};
+): void {
+  if (renumbered.length === 0) return;
   for (const [path, text] of moveManifests(readManifests(), renumbered)) texts.set(path, text);
-  return { renumbered };
 }

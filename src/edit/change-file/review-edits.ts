@@ -2,26 +2,26 @@ import { findHarm, findRisks, HARMED_PROGRAMS } from "#edit/harm/index.js";
 import type { Snapshot } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import type { EditResult } from "./edit-result.js";
+import { NO_DETAILS } from "#simulate/boot/index.js";
+import type { EditedFleet } from "./edit-result.js";
 
 /** Refuses the hosts that the edited files would harm, and notes the risks. A plan finds the same in the two states. */
 export function reviewEdits(
-  edits: EditResult,
+  edits: EditedFleet,
   { live, overridesChecks }: { readonly live: Snapshot | undefined; readonly overridesChecks?: boolean },
-): EditResult {
-  const { before, after } = edits;
+): EditedFleet {
+  const { before, after, details } = edits;
   if (after === null) return edits;
-  const refusals = overridesChecks ? [] : findHarm({ before, after }, { live });
+  const change = { ...details, before, after };
+  const refusals = overridesChecks ? [] : findHarm(change, { live });
   if (refusals.length === 0) {
-    const risks = findRisks({ before, after }, live).map(({ message }) => message);
+    const risks = findRisks(change, live).map(({ message }) => message);
     return { ...edits, notes: [...risks, ...edits.notes] };
   }
   const hosts = new Set<string>(refusals.map(({ host }) => host));
-  const theirs = new Set(
-    findChangedFiles(before, after).flatMap(({ host, path }) => (hosts.has(host) ? path : [])),
-  );
+  const theirs = new Set(findChangedFiles(change).flatMap(({ host, path }) => (hosts.has(host) ? path : [])));
   const files = edits.files.filter(({ path }) => !theirs.has(path));
   const options = [...hosts].map((host) => `--accept ${HARMED_PROGRAMS}:${host}`);
   const notes = [`To plan the change anyway, pass ${fewQuoted(options)} to \`plan\`.`, ...edits.notes];
-  return { ...edits, after: null, refusals, notes, files, tree: new Map() };
+  return { ...edits, after: null, details: NO_DETAILS, refusals, notes, files, tree: new Map() };
 }

@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import type { EditResult } from "#edit/change-file/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import { edit } from "#workspace/index.js";
 import {
   ENABLED,
@@ -193,7 +194,9 @@ describe("The rules that a renumbering edits", () => {
     ["UCI", withOpenwrt(ZONES + uci("rule src=lan src_ip=10.0.0.2 target=DROP")), "/etc/config/firewall"],
   ])("are written to their host like its other files: %s", (_, files, place) => {
     const { before, after } = editOf(files, ONE, false);
-    const changed = findChangedFiles(before, after ?? before).filter(({ host }) => host === "r");
+    const changed = findChangedFiles(changeBetween(before, after ?? before)).filter(
+      ({ host }) => host === "r",
+    );
     expect(changed.map(({ at }) => at)).toEqual([place]);
   });
 });

@@ -8,15 +8,13 @@ import {
   type RefusedOutcome,
   refused,
 } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findLostLogins, type LostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
 
 /** A change, and the result of planning it under the current rules. */
-export interface Planned {
-  readonly before: Network;
-  readonly after: Network;
+export interface Planned extends OpenedChange {
   readonly outcome: PlanOutcome;
 }
 
@@ -27,12 +25,12 @@ const NONE: LostLogins = { needed: [], others: [] };
  * the fleet file names no operator. Returns a refusal if a needed one breaks, and notes on all that do.
  */
 export function evaluateLogins(
-  { before, after, outcome }: Planned,
+  { before, after, quorums, outcome }: Planned,
   hasOtherRules: boolean,
 ): { readonly refusal: RefusedOutcome | null; readonly messages: readonly string[] } {
   const isChange = outcome.kind === "proved" || (outcome.kind === "nothing-to-do" && hasOtherRules);
   if (!isChange) return { refusal: null, messages: [] };
-  const intent = planIntent(before, after);
+  const intent = planIntent({ before, after, quorums });
   const isNamed = intent.operator !== null;
   const ruled = findRuledHosts(before, after);
   const booted = (network: Network): Snapshot => withRulesOf(network, network.configurations, ruled).snapshot;

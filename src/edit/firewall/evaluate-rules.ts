@@ -8,7 +8,7 @@ import {
   type UnknownOutcome,
   unproved,
 } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { evaluateLogins, type Planned } from "./evaluate-logins.js";
@@ -52,7 +52,7 @@ export function evaluateRules(change: PlannedChange): EvaluatedRules {
     unloaded: hasOtherRules ? findUnloaded(outcome, differences) : null,
     listCaveats: (isRefused) => [
       ...(isRefused ? [] : logins.messages.map(asCaveat)),
-      ...namePins(before, after),
+      ...namePins(change),
       ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
         asCaveat(say.differs(...group)),
       ),
@@ -96,10 +96,10 @@ function asCaveat(message: string): Caveat {
 
 const MAX_PINS = 40;
 
-function namePins(before: Network, after: Network): readonly Caveat[] {
+function namePins({ before, after, opening }: OpenedChange): readonly Caveat[] {
   // A host that is opened first ends with the rules of the target.
   const hosts = [...before.snapshot.hosts.values()]
-    .map((host) => (before.opening?.has(host.id) ? (after.snapshot.hosts.get(host.id) ?? host) : host))
+    .map((host) => (opening.has(host.id) ? (after.snapshot.hosts.get(host.id) ?? host) : host))
     .filter(({ firewall, ipv6 }) => (firewall ?? ipv6?.firewall) !== undefined);
   if (hosts.length === 0) return [];
   const renumbering = findAllMoves(before.snapshot, after.snapshot);
@@ -145,15 +145,15 @@ function advise(
   const effect = [...lost, ...nameUntranslated(differences)];
   if (isRefused) return effect;
   if (change.isGuarded)
-    return outcome.kind === "proved" && after.rulesFirst !== undefined && !isAllOpened(before, differences)
+    return outcome.kind === "proved" && change.rulesFirst.size > 0 && !isAllOpened(change, differences)
       ? [say.betterFirst, ...effect]
       : effect;
   if (outcome.kind === "proved" && !isOfFiles) return [say.notInForce, ...effect];
   return effect.length > 0 || change.hasLosses ? effect : [say.byHand(how)];
 }
 
-function isAllOpened({ opening }: Network, differences: readonly RuleDifference[]): boolean {
-  return differences.every(({ host }) => opening?.has(host));
+function isAllOpened({ opening }: OpenedChange, differences: readonly RuleDifference[]): boolean {
+  return differences.every(({ host }) => opening.has(host));
 }
 
 function nameUntranslated(differences: readonly RuleDifference[]): readonly string[] {
@@ -167,15 +167,17 @@ function nameUntranslated(differences: readonly RuleDifference[]): readonly stri
  * Live rules cannot be edited here, so the rules in the files are used instead. That is meaningful only if the old files also block the
  * change.
  */
-function tryFirst({ before, after, hasPlan }: PlannedChange, load: Load, how: string): string {
-  const [old, start] = [load(before, before), load(before, after, after.rulesFirst)];
+function tryFirst(change: PlannedChange, load: Load, how: string): string {
+  const { before, after, rulesFirst, hasPlan } = change;
+  const first = rulesFirst.size > 0 ? rulesFirst : after.configurations;
+  const [old, start] = [load(before, before), load(before, after, first)];
   const { dropped, unknown } = findLostFlows(old, start);
-  const { needed } = findLostLogins(old.snapshot, start.snapshot, planIntent(before, after));
+  const { needed } = findLostLogins(old.snapshot, start.snapshot, planIntent(change));
   const lost = [...needed.map(({ from, to }) => `SSH from \`${from}\` to \`${to}\``), ...dropped, ...unknown];
   if (lost.length > 0) return say.notFirst(lost);
   const helps =
     hasPlan(start, load(after, after)) && (before.booted === undefined || !hasPlan(old, load(after, before)));
-  return helps ? say.first(how, after.rulesFirst !== undefined) : say.notEnough;
+  return helps ? say.first(how, rulesFirst.size > 0) : say.notEnough;
 }
 
 function describeReload({ fleet }: Network, differences: readonly RuleDifference[]): string {

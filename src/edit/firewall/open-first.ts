@@ -5,7 +5,13 @@ import { formatIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { findFirewalldChanges, isOfFirewalld } from "#plan/guarded/index.js";
 import { type NetworkEnds, planIntent } from "#plan/planner/index.js";
-import { type FirewallOpening, type Network, readFormat, readHost } from "#simulate/boot/index.js";
+import {
+  type FirewallOpening,
+  type Network,
+  type OpenedChange,
+  readFormat,
+  readHost,
+} from "#simulate/boot/index.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences } from "./differences.js";
 import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
@@ -18,7 +24,7 @@ type Openings = ReadonlyMap<HostId, FirewallOpening>;
  * The same change, from a start at which firewalld also has the sources, interfaces and ports of the target. Null if the change does
  * not need that, or if those rules would block traffic that works now. On these hosts, the rules of the files replace collected ones.
  */
-export function openFirewalls(ends: NetworkEnds): NetworkEnds | null {
+export function openFirewalls(ends: OpenedChange): OpenedChange | null {
   const { before, after } = ends;
   const found = (after.fleet?.hosts ?? []).flatMap((host) => {
     const opening = findOpening(host, ends);
@@ -33,14 +39,15 @@ export function openFirewalls(ends: NetworkEnds): NetworkEnds | null {
   const isNeeded =
     gainsAddress(before.snapshot, after.snapshot) ||
     findNewlyClosed(now, withRulesOf(after, before.configurations, hosts)).length > 0;
-  if (hosts.length === 0 || !isNeeded || losesTraffic(now, start, after)) return null;
-  if (needsOtherRules(before, start, after)) return null;
-  return { before: { ...start, opening }, after: withRulesOf(after, after.configurations, hosts) };
+  if (hosts.length === 0 || !isNeeded || losesTraffic({ ...ends, before: now }, start)) return null;
+  if (needsOtherRules(ends, start)) return null;
+  return { ...ends, before: start, after: withRulesOf(after, after.configurations, hosts), opening };
 }
 
 /** Both ends of a part of that change. The target's own rules come only after the rest. */
-export function keepOpen({ before, after }: NetworkEnds, opening: Openings | undefined): NetworkEnds {
-  if (opening === undefined) return { before, after };
+export function keepOpen(part: OpenedChange): OpenedChange {
+  const { before, after, opening } = part;
+  if (opening.size === 0) return part;
   const configurations = new Map(after.configurations);
   for (const [host, { configuration }] of opening)
     configurations.set(host, {
@@ -48,7 +55,8 @@ export function keepOpen({ before, after }: NetworkEnds, opening: Openings | und
       rules: configuration.rules ?? [],
     });
   return {
-    before: { ...withOpenedRules(before, opening), opening },
+    ...part,
+    before: withOpenedRules(before, opening),
     after: { ...withOpenedRules(after, opening), configurations },
   };
 }
@@ -59,16 +67,16 @@ function withOpenedRules(network: Network, opening: Openings): Network {
 }
 
 /** A firewalld that the change switches on blocks nothing until then. One that the operator's own command reloads is left to that. */
-function findOpening(host: FleetHost, ends: NetworkEnds): FirewallOpening | null {
-  const { before, after } = ends;
+function findOpening(host: FleetHost, ends: OpenedChange): FirewallOpening | null {
+  const { before } = ends;
   const [listed, now] = [
     before.fleet?.hosts.find(({ id }) => id === host.id),
     before.configurations.get(host.id),
   ];
   if (before.tree === null || listed === undefined || now?.rules === undefined) return null;
   const start = originalTree(before.tree);
-  const hasCommand = after.requested
-    ?.get(host.id)
+  const hasCommand = ends.requested
+    .get(host.id)
     ?.files.some((file) => isOfFirewalld(file) && file.hasCommand);
   if (hasCommand || findFirewalldFiles(host, start).size === 0) return null;
   const files = findFirewalldChanges(host, ends).flatMap(({ text: young, ...file }) => {
@@ -108,15 +116,17 @@ function gainsAddress(before: Snapshot, after: Snapshot): boolean {
   return listIn(after).some((address) => !held.has(address));
 }
 
-function losesTraffic(now: Network, start: Network, after: Network): boolean {
-  if (findLostLogins(now.snapshot, start.snapshot, planIntent(now, after)).needed.length > 0) return true;
+function losesTraffic(change: OpenedChange, start: Network): boolean {
+  const { before: now } = change;
+  if (findLostLogins(now.snapshot, start.snapshot, planIntent(change)).needed.length > 0) return true;
   if (now.snapshot.hosts.size > MAX_COMPARED_HOSTS) return findNewlyClosed(now, start).length > 0;
   const { dropped, unknown } = findLostFlows(now, start);
   return dropped.length + unknown.length > 0;
 }
 
 /** Runtime settings outlast the reload, but keep their old addresses. A proof from the files would not miss the traffic that they allow. */
-function needsOtherRules(collected: Network, start: Network, after: Network): boolean {
-  const logins = findLostLogins(collected.snapshot, start.snapshot, planIntent(collected, after));
+function needsOtherRules(change: OpenedChange, start: Network): boolean {
+  const { before: collected } = change;
+  const logins = findLostLogins(collected.snapshot, start.snapshot, planIntent(change));
   return logins.needed.length + findNewlyClosed(collected, start).length > 0;
 }

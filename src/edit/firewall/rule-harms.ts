@@ -1,9 +1,9 @@
 import { findFirewalldFiles } from "#formats/firewalld/index.js";
 import type { HostId } from "#model/index.js";
 import { isOfFirewalld } from "#plan/guarded/index.js";
-import { about, type NetworkEnds, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { about, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { withoutAccepted } from "#plan/uses/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findNewlyClosed, findNewlySilenced, namePort } from "./closed-ports.js";
 import { findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { say } from "./messages.js";
@@ -18,7 +18,7 @@ export type RuleHarms = Readonly<
 >;
 
 /** The checks of a live target see the current rules, so they miss whatever the new files will block. */
-export function findRuleHarms(ends: NetworkEnds, load: Load): RuleHarms {
+export function findRuleHarms(ends: OpenedChange, load: Load): RuleHarms {
   const { before, after } = ends;
   const loaded = ({ configurations }: Network): Network =>
     withRulesOf(after, configurations, findRuledHosts(before, after));
@@ -38,22 +38,24 @@ export function findRuleHarms(ends: NetworkEnds, load: Load): RuleHarms {
 }
 
 /** The hosts on which the target has no firewalld, although its activation would only reload that. */
-function findEmptiedFirewalld({ before, after }: NetworkEnds): readonly HostId[] {
+function findEmptiedFirewalld(ends: OpenedChange): readonly HostId[] {
+  const { before, after } = ends;
   return (after.fleet?.hosts ?? []).flatMap((host) => {
     const [had, has] = [before, after].map(({ tree }) => tree && findFirewalldFiles(host, tree).size > 0);
-    const hasCommand = after.requested
-      ?.get(host.id)
+    const hasCommand = ends.requested
+      .get(host.id)
       ?.files.some((file) => isOfFirewalld(file) && file.hasCommand);
     return had === true && has === false && !hasCommand ? host.id : [];
   });
 }
 
-function findDroppedFlows({ before, after }: NetworkEnds, load: Load): RefusedOutcome | null {
+function findDroppedFlows(ends: OpenedChange, load: Load): RefusedOutcome | null {
+  const { before, after } = ends;
   if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
   const reloaded = load(after, after);
-  const [current, { invariants, quorums = [] }] = [load(after, before), planIntent(before, after)];
+  const [current, { invariants }] = [load(after, before), planIntent(ends)];
   const lost = [
-    ...findLostLinks(current, reloaded, quorums),
+    ...findLostLinks(current, reloaded, ends.quorums),
     ...findLostPings(current, reloaded, withoutAccepted(invariants)),
   ];
   const broken = lost.filter((flow) => !flow.after.includes("unknown"));

@@ -18,7 +18,7 @@ import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { harm } from "./messages.js";
 import { leasingLinks, statedIps } from "./stated.js";
 
@@ -35,10 +35,10 @@ export const HARMED_PROGRAMS = "harmed-programs";
 
 /** `findHarm` as the objections to a plan. */
 export function refuseHarm(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   openScans: (network: Network) => Scans,
 ): readonly RefusedOutcome[] {
-  const live = ends.before.liveStart === undefined ? undefined : ends.before.snapshot;
+  const live = ends.liveStart === null ? undefined : ends.before.snapshot;
   const byHost = grouped(findHarm(ends, { live, openScans }), ({ host }) => host);
   return grouped(byHost, (own) => own.map(({ message }) => message).join()).map((alike) => {
     const hosts = alike.map(([{ host }]) => host);
@@ -51,7 +51,7 @@ export function refuseHarm(
 }
 
 /** What the change is known to break on each host. Its location is one that the operator can open. */
-export function findHarm(ends: NetworkEnds, collected: Collected): readonly HostHarm[] {
+export function findHarm(ends: OpenedChange, collected: Collected): readonly HostHarm[] {
   const moves = findLostLinks(ends).filter(({ to }) => to !== null);
   const live = collected.live?.hosts ?? new Map<HostId, Host>();
   const found = [
@@ -99,7 +99,7 @@ function names(text: string, link: string | null): boolean {
 }
 
 function findHolders(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   moves: readonly LostLink[],
   { live, openScans }: Collected,
 ): readonly HostHarm[] {

@@ -15,13 +15,13 @@ import {
 import { contains, findIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { filesOfEntry, type Network } from "#simulate/boot/index.js";
+import { filesOfEntry, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { risk } from "./messages.js";
 import { leasingLinks, statedIps, statedOperations } from "./stated.js";
 
 /** What a change of files relies on, and only the operator can check. `live` is the hosts' state, if it was collected. */
 export function findRisks(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   live = ends.before.directory === undefined ? undefined : ends.before.snapshot,
 ): readonly Caveat[] {
   const hosts = (ends.after.fleet?.hosts ?? []).filter(({ id }) => ends.before.configurations.has(id));

@@ -3,7 +3,7 @@ import { findIps, formatIp } from "#model/ip/index.js";
 import { type Caveat, listHostFiles } from "#plan/file/index.js";
 import { about, type NetworkEnds, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import { listUnreadPaths } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findEditedFiles } from "./edited-files.js";
 import { findOwner } from "./find-owner.js";
 import { say } from "./messages.js";
@@ -30,27 +30,27 @@ const SOURCES: Readonly<Record<FileOwner, readonly RegExp[]>> = {
 };
 
 /** A change to the sources of generated files that these files do not show has an unknown effect. */
-export function stopAtSources(ends: NetworkEnds): UnknownOutcome | null {
+export function stopAtSources(ends: OpenedChange): UnknownOutcome | null {
   const { owners, places } = findChangedSources(ends);
   const paths = places.map((place) => place.slice(0, place.lastIndexOf(":")));
   return places.length === 0 ? null : about(paths, unproved(`${say.sources(owners, places)} ${say.render}`));
 }
 
 /** The same for a plan that goes ahead anyway. */
-export function findSourceCaveats(ends: NetworkEnds): readonly Caveat[] {
+export function findSourceCaveats(ends: OpenedChange): readonly Caveat[] {
   const { owners, places } = findChangedSources(ends);
   if (places.length === 0) return [];
   return [{ kind: "request", message: say.sources(owners, places), notCovered: say.sourcesLeftOut }];
 }
 
-function findChangedSources(ends: NetworkEnds): {
+function findChangedSources(ends: OpenedChange): {
   readonly owners: readonly FileOwner[];
   /** `FILE:LINE` of the first such line in each file. */
   readonly places: readonly string[];
 } {
   const { before, after } = ends;
   const patterns = Object.values(SOURCES).flat();
-  const paths = listUnreadPaths(before, after, (path) => isAmong(patterns, path) && !path.endsWith(".md"));
+  const paths = listUnreadPaths(ends, (path) => isAmong(patterns, path) && !path.endsWith(".md"));
   if (paths.length === 0) return { owners: [], places: [] };
   const links = listLinks(ends);
   const edited = findEditedFiles(ends);

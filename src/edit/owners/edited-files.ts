@@ -1,6 +1,6 @@
 import type { FileOwner, HostId } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { findOwner } from "./find-owner.js";
 
 /** A host's file that another program generates. */
@@ -12,11 +12,12 @@ export interface OwnedFile {
 }
 
 /** The files with an owner in which more than comments change. */
-export function findEditedFiles({ before, after }: NetworkEnds): readonly OwnedFile[] {
+export function findEditedFiles(ends: OpenedChange): readonly OwnedFile[] {
+  const { before, after } = ends;
   const [old, young] = [before.tree, after.tree];
   if (old === null || young === null) return [];
   const hosts = new Map(after.fleet?.hosts.map((host) => [`${host.id}`, host]));
-  return findChangedFiles(before, after).flatMap((file) => {
+  return findChangedFiles(ends).flatMap((file) => {
     const { path, at } = file;
     const host = hosts.get(file.host);
     const [was, is] = [old.read(path), young.read(path)];

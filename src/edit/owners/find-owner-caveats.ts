@@ -4,12 +4,13 @@ import { findIps, formatIp } from "#model/ip/index.js";
 import { hostList } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { compareValues, listValues, renderProxmoxOptions } from "./changed-values.js";
 import { findEditedFiles, type OwnedFile } from "./edited-files.js";
 import { say } from "./messages.js";
 
 /** One caveat for each program that would write the old values back, with the values to set in its sources. */
-export function findOwnerCaveats(ends: NetworkEnds): readonly Caveat[] {
+export function findOwnerCaveats(ends: OpenedChange): readonly Caveat[] {
   const edited = grouped(findEditedFiles(ends), ({ owner }) => owner).flatMap((files): readonly Caveat[] => {
     const hosts = grouped(files, ({ host }) => host).flatMap((own) => describeHost(own, ends));
     if (hosts.length === 0) return [];

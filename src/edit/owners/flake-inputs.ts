@@ -1,15 +1,16 @@
 import { listChangedInputs } from "#formats/nixos/index.js";
 import { few, fewHosts } from "#model/text/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** Names the inputs of a flake that are updated along with a change. They may change any program of its hosts, and nothing proves that. */
-export function findInputCaveats({ before, after }: NetworkEnds): readonly Caveat[] {
+export function findInputCaveats(ends: OpenedChange): readonly Caveat[] {
+  const { before, after } = ends;
   if (
     !after.fleet?.hosts.some(({ configuration }) => configuration.some(({ dialect }) => dialect === "nixos"))
   )
     return [];
-  const locks = findChangedFiles(before, after).filter(({ path }) => /(?:^|\/)flake\.lock$/.test(path));
+  const locks = findChangedFiles(ends).filter(({ path }) => /(?:^|\/)flake\.lock$/.test(path));
   const inputs = [...new Set(locks.map(({ path }) => path))].flatMap((path) =>
     listChangedInputs(before.tree?.read(path) ?? null, after.tree?.read(path) ?? null),
   );

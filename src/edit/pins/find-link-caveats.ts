@@ -2,7 +2,7 @@ import type { Scans } from "#formats/pins/index.js";
 import { grouped, hasNoLogin } from "#model/index.js";
 import type { Caveat, Pin } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findLinkUses, type LinkUse } from "./find-link-uses.js";
 import { findLosses } from "./losses.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
@@ -11,7 +11,7 @@ import { asLostUses, placePin } from "./stale-pins.js";
 
 /** Names the settings that use an interface which the change takes away. `openScans` is called only if there is such an interface. */
 export function findLinkCaveats(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   openScans: (network: Network) => Scans,
 ): readonly Caveat[] {
   const devices = new Set(ends.before.fleet?.hosts.filter(hasNoLogin).map(({ id }) => id));

@@ -8,8 +8,7 @@ import {
 import { originalTree } from "#formats/secrets/index.js";
 import { type FleetHost, grouped, type HostId, roleOf, tryRead } from "#model/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
 import { buildOwnership, listOwnFiles } from "./own-files.js";
 import { scanInTree } from "./scan-in-tree.js";
@@ -26,12 +25,12 @@ export interface LinkUse {
 
 /** The settings that still name these interfaces once the change has written its files. */
 export function findLinkUses(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   links: readonly LostLink[],
   scans: Scans,
 ): readonly LinkUse[] {
   const { before, after } = ends;
-  const changed = scans.hosts.size === 0 ? [] : findChangedFiles(before, after);
+  const changed = scans.hosts.size === 0 ? [] : findChangedFiles(ends);
   const shared = listShared(before, scans);
   return grouped(links, ({ host }) => host).flatMap((ofHost) => {
     const [{ host }] = ofHost;
@@ -49,7 +48,7 @@ export function findLinkUses(
 }
 
 /** The hosts on which a change also rewrites such a setting. Proved steps would leave it stale until a guarded step activates it. */
-export function findRewritingHosts(ends: NetworkEnds): readonly HostId[] {
+export function findRewritingHosts(ends: OpenedChange): readonly HostId[] {
   const moves = findLostLinks(ends).filter(({ to }) => to !== null);
   return grouped(moves, ({ host }) => host).flatMap((ofHost) => {
     const count = (end: Network): number => {
@@ -86,10 +85,11 @@ function scanCopies(network: Network, links: HostLinks): readonly ScannedPlace[]
 }
 
 /** The findings on the host, with the new text of each file that a guarded step replaces. */
-function scanHost({ before, after }: NetworkEnds, links: HostLinks, scans: Scans): readonly ScannedPlace[] {
+function scanHost(ends: OpenedChange, links: HostLinks, scans: Scans): readonly ScannedPlace[] {
+  const { before, after } = ends;
   const [{ host }] = links;
   const listed = fleetHostOf(after, links);
-  const texts = new Map(after.requested?.get(host)?.files.map(({ at, text }) => [at, text]));
+  const texts = new Map(ends.requested.get(host)?.files.map(({ at, text }) => [at, text]));
   const copies = listed && after.tree ? listOwnFiles(listed, after.tree) : [];
   const isEdited = (path: string): boolean =>
     tryRead(() => before.tree?.read(path) !== after.tree?.read(path)) === true;

@@ -5,7 +5,7 @@ import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import { findFirewalldChanges } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { type Changed, findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
@@ -14,9 +14,7 @@ import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, isKeptOnPurpose, placePin } from "./stale-pins.js";
 
 /** A change, and the result of planning it. */
-export interface PinnedChange {
-  readonly before: Network;
-  readonly after: Network;
+export interface PinnedChange extends OpenedChange {
   readonly outcome: PlanOutcome;
   readonly files: readonly ChangedFile[];
 }
@@ -52,7 +50,7 @@ export function findPinCaveats(
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const { what, when, advice } = ADVICE[kind];
     const [now, stale] = [pins, left].map((found) =>
-      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, before)),
+      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, change)),
     );
     const places = now?.length
       ? now.map((pin) => placePin(pin, before))
@@ -105,9 +103,9 @@ function listZones(change: PinnedChange): Changed["files"] {
 }
 
 /** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */
-function hasSteps({ place, key = "", names }: Pin, { quorums }: Network): boolean {
+function hasSteps({ place, key = "", names }: Pin, { quorums }: OpenedChange): boolean {
   if (names.some(({ old }) => old.includes(":"))) return false;
-  return (quorums?.found ?? []).some(
+  return quorums.some(
     ({ kind, target }) =>
       target &&
       (place.endsWith(`${kind}.conf`) ||

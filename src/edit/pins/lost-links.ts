@@ -11,8 +11,7 @@ import {
   linksBelow,
 } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 
 /** An interface that a change deletes, recreates, or leaves without addresses. */
 export interface LostLink {
@@ -35,8 +34,8 @@ interface End {
 }
 
 /** Compares the interfaces of each host. Live hosts are compared by their files, since a virtual IP would stay behind in their state. */
-export function findLostLinks({ before, after }: NetworkEnds): readonly LostLink[] {
-  const isLive = before.liveStart !== undefined;
+export function findLostLinks({ before, after, liveStart }: OpenedChange): readonly LostLink[] {
+  const isLive = liveStart !== null;
   return [...before.snapshot.hosts.keys()].flatMap((id) => {
     const old = readEnd(before, id, isLive);
     const next = readEnd(after, id, isLive);

@@ -4,6 +4,8 @@ import { expect, it } from "vitest";
 import { need } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
 import { planIntent } from "#plan/planner/index.js";
+import { listUses } from "#plan/uses/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { withFiles } from "../../../test/builders/plan-files.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -39,8 +41,9 @@ segments: { one: { ports: [{ host: r, link: e1 }] }, two: { ports: [{ host: r, l
     (folder) => {
       const open = (tree: string) =>
         need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }));
-      const ends = { before: open("before"), after: open("after") };
-      return comparePackets(ends, planIntent(ends.before, ends.after)).losses;
+      const ends = changeBetween(open("before"), open("after"));
+      const intent = planIntent(ends);
+      return comparePackets(ends, intent, listUses(ends, intent)).losses;
     },
   );
 }

@@ -1,7 +1,7 @@
 import type { HostId, Invariant } from "#model/index.js";
 import { contains, type Family, type Ip } from "#model/ip/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
-import { listUses, type Use } from "#plan/uses/index.js";
+import type { Use } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { listClusterNetworks, splitAddresses } from "./address-classes.js";
 import { buildCompare, type ClassResult } from "./compare-class.js";
@@ -42,7 +42,7 @@ const MAX_HOPS = 2_000_000;
 export function comparePackets(
   networks: NetworkEnds,
   intent: PlanIntent,
-  uses: readonly Use[] = listUses(networks, intent),
+  uses: readonly Use[],
 ): PacketComparison {
   return joinFamilies(openSides(networks, intent, uses).map(compareFamily));
 }

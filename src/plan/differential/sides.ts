@@ -113,8 +113,8 @@ export function groupAlike({
 }
 
 /** Whether a network is the state of running hosts, and not derived from config files. */
-export function isCollected({ directory, liveStart }: NetworkEnds["before"]): boolean {
-  return (directory ?? liveStart) !== undefined;
+export function isCollected({ directory }: NetworkEnds["before"]): boolean {
+  return directory !== undefined;
 }
 
 function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {

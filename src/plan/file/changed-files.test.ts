@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { sha256Of } from "#model/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { changeBetween, type Network } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { makeScratch, planIncident } from "../../../test/run/incident-plan.js";
 import { findChangedFiles } from "./changed-files.js";
@@ -29,7 +29,7 @@ function changed(
     if (!network.ok) throw new Error(network.error.message);
     return network.value;
   };
-  return findChangedFiles(open("before", before), open("after", after));
+  return findChangedFiles(changeBetween(open("before", before), open("after", after)));
 }
 
 /** `path -> place before>after`, with what is there on each side. */

@@ -10,7 +10,7 @@ import {
   placeOnHost,
   sha256Of,
 } from "#model/index.js";
-import { findOpenedFiles, type Network, readFormat } from "#simulate/boot/index.js";
+import { findOpenedFiles, type Network, type OpenedChange, readFormat } from "#simulate/boot/index.js";
 import type { ChangedFile, PlanFile } from "./schema.js";
 
 /** A changed file of a plan, with its masked contents from a checkout: empty if there is no file, null if no text matches the digest. */
@@ -28,11 +28,15 @@ export interface PlannedText {
  * The configuration files that differ between two networks, by host: those that the fleet names and those read with them. Empty if
  * either network is a snapshot, because its files are unknown.
  */
-export function findChangedFiles(before: Network, after: Network): readonly ChangedFile[] {
+export function findChangedFiles({
+  before,
+  after,
+  loaded,
+}: Pick<OpenedChange, "before" | "after" | "loaded">): readonly ChangedFile[] {
   if (before.tree === null || after.tree === null) return [];
   const trees = [originalTree(before.tree), originalTree(after.tree)] as const;
-  const old = new Map([...listFiles(before, after), ...listLoadedFiles(after)]);
-  const young = new Map([...listFiles(after, before), ...listLoadedFiles(after)]);
+  const old = new Map([...listFiles(before, after), ...listLoadedFiles(after, loaded)]);
+  const young = new Map([...listFiles(after, before), ...listLoadedFiles(after, loaded)]);
   const names = [...new Set([...old.keys(), ...young.keys()])].sort();
   const read = names.flatMap((name) => {
     const [was, is] = [old.get(name), young.get(name)];
@@ -133,7 +137,10 @@ export function listLoadingHosts({ files }: Pick<PlanFile, "files">): readonly H
 }
 
 /** The files with the settings that `plan --load` loads. They are written as they are, so that their daemon reads them. */
-function listLoadedFiles({ fleet, tree, loaded = [] }: Network): ReadonlyMap<string, ReadFile> {
+function listLoadedFiles(
+  { fleet, tree }: Network,
+  loaded: OpenedChange["loaded"],
+): ReadonlyMap<string, ReadFile> {
   if (fleet === null || tree === null || loaded.length === 0) return new Map();
   const files = fleet.hosts.flatMap((host) => {
     const sources = loaded.flatMap((setting) => (setting.host === host.id ? [setting.source] : []));

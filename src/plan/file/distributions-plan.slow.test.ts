@@ -1,13 +1,12 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { edit, type PlanResult, plan } from "#commands/index.js";
+import { changeLive, edit, type PlanResult, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { ok, writeOutSnapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
-import { changeLive } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { renumberedCluster } from "../../../test/builders/renumbered-cluster.js";
 import { parsePlanFile } from "./read.js";

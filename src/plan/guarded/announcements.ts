@@ -14,13 +14,13 @@ import {
 import { fewQuoted } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
 import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findObjectChanges } from "./object-changes.js";
 import type { Obstacle } from "./refusals.js";
 import { findServiceMoves } from "./service-moves.js";
 
 /** The pools whose Services nothing would announce any more. */
-export function findSilencedPools(ends: NetworkEnds): readonly RefusedOutcome[] {
+export function findSilencedPools(ends: OpenedChange): readonly RefusedOutcome[] {
   const { before, after } = ends;
   const changes = findObjectChanges(ends);
   if (!changes.ok || before.balancers === undefined) return [];

@@ -11,7 +11,7 @@ import {
 import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
 import { chooseActivations } from "./choose-activations.js";
 import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
@@ -32,7 +32,7 @@ import { buildWireguardWork } from "./wireguard-steps.js";
 import { type FoundWork, joinWork } from "./work.js";
 
 /** A change, and what its proved phases leave undone. */
-export interface GuardedChange extends NetworkEnds {
+export interface GuardedChange extends OpenedChange {
   /** The target of the proved phases, in which some hosts may keep their old files. */
   readonly proved: Network;
   /** The nodes that the proved phases restart. */
@@ -89,7 +89,7 @@ function buildHostSteps(change: GuardedChange): Result<readonly GuardedStep[], O
 function buildOpeningWork(change: GuardedChange): FoundWork {
   return joinWork(
     (change.after.fleet?.hosts ?? []).flatMap((host): readonly FoundWork[] => {
-      const opening = change.before.opening?.get(host.id);
+      const opening = change.opening.get(host.id);
       if (opening === undefined || opening.files.length === 0) return [];
       const files = listOwnFiles(host, change).filter(isOfFirewalld);
       const obstacle = files.map((file) => refuseFile(host, file)).find((each) => each !== null);
@@ -102,16 +102,10 @@ function buildOpeningWork(change: GuardedChange): FoundWork {
 }
 
 /** The changed config files that the proved phases do not put into effect. A tool reads all of its files, so they go together. */
-function findPendingFiles({
-  before,
-  proved,
-  after,
-  lines,
-  rules,
-  restarted,
-}: GuardedChange): readonly ChangedFile[] {
+function findPendingFiles(change: GuardedChange): readonly ChangedFile[] {
+  const { before, proved, after, lines, rules, restarted } = change;
   const pending = new Set([
-    ...(proved === after ? [] : findChangedFiles(proved, after)).map(
+    ...(proved === after ? [] : findChangedFiles({ ...change, before: proved })).map(
       ({ host, dialect }) => `${host} ${dialect}`,
     ),
     ...[...lines.unmodelled, ...lines.dns].flatMap(({ hosts, dialect }) =>
@@ -122,7 +116,7 @@ function findPendingFiles({
       .flatMap(({ host }) => [`${host} k3s`, `${host} nixos`]),
   ]);
   const ruled = new Set<string>(rules.keys());
-  return findChangedFiles(before, after).filter(
+  return findChangedFiles(change).filter(
     ({ host, dialect }) => pending.has(`${host} ${dialect}`) || (ruled.has(host) && dialect !== "k3s"),
   );
 }
@@ -136,9 +130,9 @@ function buildStep(
   change: GuardedChange,
 ): Result<GuardedStep, Obstacle> {
   const { before, proved, after, display } = change;
-  const asked = after.requested?.get(host.id);
+  const asked = change.requested.get(host.id);
   const modules = pending.filter(({ dialect }) => dialect === "nixos").map((file) => readFile(file, change));
-  const isOpened = (before.opening?.get(host.id)?.files.length ?? 0) > 0;
+  const isOpened = (change.opening.get(host.id)?.files.length ?? 0) > 0;
   const own = listOwnFiles(host, change).filter((file) => !isOpened || !isOfFirewalld(file));
   const read = pending.filter(
     ({ dialect, at }) => dialect !== "nixos" && !own.some((file) => file.at === at),
@@ -179,10 +173,7 @@ function buildStep(
 
 /** The files that a change file or the host's directory adds to its config files. */
 function listOwnFiles(host: FleetHost, change: GuardedChange): readonly RequestedFile[] {
-  const named = [
-    ...(change.after.requested?.get(host.id)?.files ?? []),
-    ...(change.loose.get(host.id) ?? []),
-  ];
+  const named = [...(change.requested.get(host.id)?.files ?? []), ...(change.loose.get(host.id) ?? [])];
   const edited = findFirewalldChanges(host, change);
   return [...named, ...edited.filter(({ at }) => !named.some((file) => file.at === at))];
 }

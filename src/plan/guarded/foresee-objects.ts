@@ -1,14 +1,13 @@
 import { findBalancers, readManifestTree } from "#formats/pins/index.js";
 import { isSameValue } from "#model/index.js";
 import { type BalancerObject, formatRanges, isSameObject, namePool } from "#model/pools/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findObjectChanges } from "./object-changes.js";
 
 /** The target with the cluster's objects as the change leaves them, so that the checks judge those. */
-export function foreseeObjects(given: NetworkEnds): NetworkEnds {
+export function foreseeObjects(given: OpenedChange): OpenedChange {
   const ends = withCopiedManifests(given);
-  const { balancers, caveats = [] } = ends.after;
+  const { balancers } = ends.after;
   const changes = findObjectChanges(ends);
   if (balancers === undefined || !changes.ok) return ends;
   const objects = balancers.objects.flatMap((object) => {
@@ -20,18 +19,19 @@ export function foreseeObjects(given: NetworkEnds): NetworkEnds {
     from === null && object.server !== null ? object : [],
   );
   const after = withObjects(ends.after, [...created, ...objects]);
-  return { ...ends, after: { ...after, caveats: [...caveats, ...describeDrift(ends.before, after)] } };
+  return { ...ends, after, caveats: [...ends.caveats, ...describeDrift(ends.before, after)] };
 }
 
 /** A manifest that a change file copies to a host belongs to the target alone, wherever the file is kept. */
-function withCopiedManifests(ends: NetworkEnds): NetworkEnds {
-  const files = [...(ends.after.requested?.values() ?? [])].flatMap((request) => request.files);
+function withCopiedManifests(ends: OpenedChange): OpenedChange {
+  const files = [...ends.requested.values()].flatMap((request) => request.files);
   const texts = new Map(files.flatMap(({ path, text }) => (text === null ? [] : [[path, text]])));
   const { objects } = readManifestTree(texts);
   if (objects.length === 0) return ends;
   const others = ({ balancers }: Network) =>
     balancers?.objects.filter(({ source }) => !texts.has(source.file)) ?? [];
   return {
+    ...ends,
     before: withObjects(ends.before, others(ends.before)),
     after: withObjects(ends.after, [...others(ends.after), ...objects]),
   };

@@ -19,7 +19,7 @@ import { fewQuoted } from "#model/text/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { backendOf, type Network, nodeAddressesIn } from "#simulate/boot/index.js";
+import { backendOf, changeBetween, type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
 
 /**
@@ -77,7 +77,7 @@ export function findRemovedTunnels(steps: readonly GuardedStep[], { snapshot }: 
 /** Names a change to a cluster that takes more than new files and a restart on one host at a time; otherwise null. */
 export function refuseClusterChange(before: Network, after: Network): Obstacle | null {
   const hint = "Plan that as a change of its own, so that it can be proved.";
-  for (const cluster of before === after ? [] : planIntent(before, after).clusters) {
+  for (const cluster of before === after ? [] : planIntent(changeBetween(before, after)).clusters) {
     const [was, is] = [before, after].map(({ configurations, fleet }) => {
       const ofPods = fleet?.clusters.find(({ name, flannelPods }) => name === cluster.name && flannelPods);
       return backendOf({ cluster: ofPods ?? cluster, configurations });

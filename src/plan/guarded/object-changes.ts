@@ -10,8 +10,7 @@ import { type BalancerObject, isMetalLbPeer, isSameObject, nameObject } from "#m
 import { fewQuoted } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
 import { addValueChanges, SEPARATELY } from "./value-changes.js";
 
@@ -21,11 +20,11 @@ type Changes = Result<readonly ObjectChange[], Obstacle>;
 type Reason = readonly [why: string, hint?: string];
 
 /** What edited manifests or a renumbering do to the objects of load balancers. If the cluster was read, its objects are the start. */
-export function findObjectChanges({ before, after }: NetworkEnds): Changes {
+export function findObjectChanges(ends: OpenedChange): Changes {
+  const { before, after, renumbered } = ends;
   const known = before.balancers ?? after.balancers;
   const live = known?.isCollected ? known.objects.filter(({ server }) => server !== null) : null;
-  const { renumbered } = after;
-  if (renumbered !== undefined && live !== null)
+  if (renumbered.length > 0 && live !== null)
     return ok(
       live
         .map((object) => ({ object, from: object.content, to: moveObject(object, renumbered).content }))
@@ -41,13 +40,11 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
       message: "The two snapshots have different address pools or BGP peers.",
       hint: "Plan that change from manifests.",
     });
-  if (lacksManifests({ before, after })) return ok([]);
+  if (lacksManifests(ends)) return ok([]);
   const unread = findNewlyUnread(after, before) ?? findNewlyUnread(before, after);
   if (unread !== null) return err(unread);
   // A manifest that a change file copies to a host has its own activation.
-  const copied = new Set(
-    [...(after.requested?.values() ?? [])].flatMap(({ files }) => files.map(({ path }) => path)),
-  );
+  const copied = new Set([...ends.requested.values()].flatMap(({ files }) => files.map(({ path }) => path)));
   const [old = [], young = []] = [before, after].map((end) =>
     statedIn(end).filter(({ role, source }) => role !== "values" && !copied.has(source.file)),
   );
@@ -59,12 +56,13 @@ export function findObjectChanges({ before, after }: NetworkEnds): Changes {
     if (!found.ok) return found;
     changes.push(...found.value);
   }
-  return addValueChanges(changes, { before, after }, copied);
+  return addValueChanges(changes, ends, copied);
 }
 
 /** The manifests that differ in nothing but what is read of load balancers. */
-export function listCoveredManifests({ before, after }: NetworkEnds): readonly string[] {
-  if (lacksManifests({ before, after })) return [];
+export function listCoveredManifests(ends: OpenedChange): readonly string[] {
+  const { before, after } = ends;
+  if (lacksManifests(ends)) return [];
   const sources = [before, after].flatMap(statedIn).map(({ source }) => source);
   const paths = new Set([...sources, ...(after.balancers?.valueLines ?? [])].map(({ file }) => file));
   const rest = ({ tree, balancers }: Network, path: string): string =>
@@ -76,9 +74,10 @@ export function listCoveredManifests({ before, after }: NetworkEnds): readonly s
 }
 
 /** A target with new files for hosts and no manifest at all is a partial copy. Nobody means it to delete every pool. */
-function lacksManifests({ before, after }: NetworkEnds): boolean {
+function lacksManifests(ends: OpenedChange): boolean {
+  const { before, after } = ends;
   const count = (end: Network): number => statedIn(end).length + (end.balancers?.unread.length ?? 0);
-  return count(before) > 0 && count(after) === 0 && findChangedFiles(before, after).length > 0;
+  return count(before) > 0 && count(after) === 0 && findChangedFiles(ends).length > 0;
 }
 
 function haveSameSettings(...ends: readonly (readonly BalancerObject[])[]): boolean {

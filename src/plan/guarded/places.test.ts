@@ -1,4 +1,5 @@
 import { expect, it } from "vitest";
+import { fromLibraryEnds } from "#simulate/boot/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { onBothSides } from "../../../test/builders/small-site.js";
 import { findLooseFiles } from "./places.js";
@@ -42,6 +43,8 @@ it.each<[string, string[], string, string[]]>([
     ...onBothSides(Object.fromEntries(units)),
     [`after/${path}`]: "network: {}\n",
   });
-  expect([...findLooseFiles(planned, "all").values()].flat().map(({ at }) => at)).toEqual(places);
+  expect([...findLooseFiles(fromLibraryEnds(planned), "all").values()].flat().map(({ at }) => at)).toEqual(
+    places,
+  );
   expect(planned.outcome.kind).toBe(places.length > 0 ? "unknown" : "nothing-to-do");
 });

@@ -16,9 +16,8 @@ import {
   type RequestedFile,
 } from "#model/index.js";
 import { listHostFiles } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
 import { listUnreadPaths } from "#plan/review/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { hasTool } from "./choose-activations.js";
 
 /** Where the config directory has a copy of a host's file, or where a reader would find a new one; otherwise null. */
@@ -55,12 +54,13 @@ const BACKUP = /(?:~|\.(?:bak|orig|rej|old|sw[op]|DS_Store|gitkeep|gitignore|md)
  * count although no known tool activates them. A change file names its files itself.
  */
 export function findLooseFiles(
-  { before, after }: NetworkEnds,
+  ends: OpenedChange,
   others: "none" | "edited" | "all",
 ): ReadonlyMap<HostId, readonly RequestedFile[]> {
+  const { before, after } = ends;
   const found = new Map<HostId, RequestedFile[]>();
   if (before.tree === null || after.tree === null) return found;
-  for (const [path, places] of placeLooseFiles({ before, after }, others)) {
+  for (const [path, places] of placeLooseFiles(ends, others)) {
     const text = after.tree.readOriginal(path);
     const old = before.tree.readOriginal(path);
     for (const { host, at } of places) addTo(found, host, { at, path, text, ...(old !== null && { old }) });
@@ -70,17 +70,18 @@ export function findLooseFiles(
 
 /** The paths of the same files, with their places on hosts. These files may be too large to read. */
 export function placeLooseFiles(
-  { before, after }: NetworkEnds,
+  ends: OpenedChange,
   others: "none" | "edited" | "all",
 ): ReadonlyMap<string, readonly HostPlace[]> {
-  if (before.tree === null || after.tree === null || after.requested !== undefined) return new Map();
+  const { before, after } = ends;
+  if (before.tree === null || after.tree === null || ends.isWorkRequested) return new Map();
   const start = originalTree(before.tree);
   const hosts = after.fleet?.hosts ?? [];
   const ofEdited = buildPlacing(hosts, others !== "none");
   const ofNewOrGone = buildPlacing(hosts, others === "all");
   const isWanted = (path: string, isInBoth: boolean): boolean =>
     (isInBoth ? ofEdited : ofNewOrGone)(path).length > 0;
-  const paths = listUnreadPaths(before, after, isWanted);
+  const paths = listUnreadPaths(ends, isWanted);
   const { readOriginal } = after.tree;
   const isGone = (path: string): boolean => {
     const read = attempt(() => ok(readOriginal(path)));

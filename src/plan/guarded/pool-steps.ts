@@ -2,15 +2,14 @@ import { type Cluster, configuredAddresses, DISTRIBUTIONS, err, groupBy, ok, rol
 import { formatRanges, isMetalLbPeer, namePool, rangeOfNetwork, shareAddresses } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { changeObjects, type ObjectChange } from "#plan/activation/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findBgpRisks, refuseUntestedPeer } from "./announcements.js";
 import { findObjectChanges } from "./object-changes.js";
 import { balancersAt, findServiceGaps, findServiceMoves, rangesAt } from "./service-moves.js";
 import { commandStep, type FoundWork, joinWork } from "./work.js";
 
 /** One step for each cluster whose pools change, on one of its servers. */
-export function buildPoolWork(ends: NetworkEnds): FoundWork {
+export function buildPoolWork(ends: OpenedChange): FoundWork {
   const changes = findObjectChanges(ends);
   if (!changes.ok) return changes;
   const byCluster = groupBy(changes.value, (change) => findCluster(change, ends.after));
@@ -40,9 +39,9 @@ function findCluster(change: ObjectChange, { fleet, snapshot }: Network): Cluste
 function buildStep(
   cluster: Cluster | undefined,
   changes: readonly ObjectChange[],
-  ends: NetworkEnds,
+  ends: OpenedChange,
 ): FoundWork {
-  const { before, after } = ends;
+  const { before } = ends;
   const host = changes[0]?.object.server ?? cluster?.servers[0]?.host;
   if (cluster === undefined || host === undefined)
     return err({
@@ -69,14 +68,12 @@ function buildStep(
   const services = before.balancers?.isCollected ? before.balancers.services : null;
   const { kubectl, ownKubectl } = DISTRIBUTIONS[cluster.distribution];
   const ordered = changes.toSorted((a, b) => rank(a) - rank(b));
+  const messages = [...describeChanges(ordered), ...(ends.renumbered.length > 0 ? [POOLS_FOLLOW] : [])];
   return ok({
     steps: [
       commandStep(host, "pools", changeObjects(ownKubectl ?? kubectl, ordered, findServiceMoves(changes))),
     ],
-    caveats: [...describeChanges(ordered), ...(after.renumbered ? [POOLS_FOLLOW] : [])].map((message) => ({
-      kind: "request",
-      message,
-    })),
+    caveats: messages.map((message) => ({ kind: "request", message })),
     gaps: findServiceGaps(host, changes, services, findBgpRisks(changes, ends)),
   });
 }

@@ -18,8 +18,8 @@ import {
 } from "#model/pools/index.js";
 import { fewQuoted, plural } from "#model/text/index.js";
 import type { ObjectChange } from "#plan/activation/index.js";
-import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { about, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findObjectChanges } from "./object-changes.js";
 import type { PlannedWork } from "./work.js";
 
@@ -86,7 +86,7 @@ function findRebuiltBlocks(change: ObjectChange): readonly AddressRange[] {
 }
 
 /** Why the new pools would leave a Service without an address. */
-export function findStrandedServices(ends: NetworkEnds): readonly RefusedOutcome[] {
+export function findStrandedServices(ends: OpenedChange): readonly RefusedOutcome[] {
   const changes = findObjectChanges(ends);
   if (!changes.ok) return [];
   const { lost } = findServiceMoves(changes.value);

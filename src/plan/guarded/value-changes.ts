@@ -10,6 +10,7 @@ import {
 import type { ObjectChange } from "#plan/activation/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { listUnreadPaths } from "#plan/review/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
 
 /** The advice for a file whose change no step can make. */
@@ -21,7 +22,7 @@ export const SEPARATELY = "Deploy that file separately.";
  */
 export function addValueChanges(
   known: readonly ObjectChange[],
-  ends: NetworkEnds,
+  ends: OpenedChange,
   copied: ReadonlySet<string>,
 ): Result<readonly ObjectChange[], Obstacle> {
   const live = ends.before.balancers?.pools.filter(({ object }) => object.server !== null) ?? [];
@@ -84,12 +85,13 @@ function optionsOf(pool: AddressPool): unknown {
 }
 
 /** A file in any other format that no longer has a range of the cluster's. NixOS deploys its own, and prose deploys nothing. */
-function findMissedEdit(pools: readonly AddressPool[], { before, after }: NetworkEnds): Obstacle | null {
+function findMissedEdit(pools: readonly AddressPool[], ends: OpenedChange): Obstacle | null {
+  const { before, after } = ends;
   if (pools.length === 0) return null;
   const read = new Set(after.balancers?.pools.map(({ object }) => object.source.file));
   const isWanted = (path: string, isInBoth: boolean): boolean =>
     isInBoth && !read.has(path) && !/\.(?:md|txt|rst|adoc|nix)$/.test(path);
-  for (const path of listUnreadPaths(before, after, isWanted)) {
+  for (const path of listUnreadPaths(ends, isWanted)) {
     const [old = "", young = ""] = [before, after].map(({ tree }) => {
       const text = attempt(() => ok(tree?.readOriginal(path)));
       return text.ok ? text.value?.replaceAll(" ", "") : "";

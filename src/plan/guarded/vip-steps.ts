@@ -18,6 +18,7 @@ import {
 } from "#plan/activation/index.js";
 import type { Caveat, GuardedGap } from "#plan/file/index.js";
 import { findVipHolding, type NetworkEnds, type VipHolding } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { commandStep, type FoundWork, joinWork } from "./work.js";
 
 /** A cluster whose virtual IP a change file replaces. */
@@ -28,14 +29,14 @@ interface MovedVip extends VipHolding {
 }
 
 /** The virtual IPs that Pointsman itself has to move. A renumbering has no manual step for one. */
-export function findMovedVips(ends: NetworkEnds): readonly MovedVip[] {
-  return findReplaced(ends).filter(({ isAutomatic }) => isAutomatic || ends.after.renumbered !== undefined);
+export function findMovedVips(ends: OpenedChange): readonly MovedVip[] {
+  return findReplaced(ends).filter(({ isAutomatic }) => isAutomatic || ends.renumbered.length > 0);
 }
 
 /** Names the old virtual IPs that the operator has to take down. */
-export function findRemainingVips(ends: NetworkEnds): readonly Caveat[] {
+export function findRemainingVips(ends: OpenedChange): readonly Caveat[] {
   return findReplaced(ends)
-    .filter(({ isAutomatic }) => !isAutomatic && ends.after.renumbered === undefined)
+    .filter(({ isAutomatic }) => !isAutomatic && ends.renumbered.length === 0)
     .map(({ from }) => ({
       kind: "request",
       message: `The old virtual IP \`${from}\` stays up. Move kubeconfigs and DNS records to the new one, and then remove it.`,
@@ -43,14 +44,14 @@ export function findRemainingVips(ends: NetworkEnds): readonly Caveat[] {
 }
 
 /** The proved phases move the members to the new virtual IP. Then the servers give up the old one. */
-export function buildVipWork(ends: NetworkEnds, isLive: boolean): FoundWork {
+export function buildVipWork(ends: OpenedChange, isLive: boolean): FoundWork {
   return joinWork(
     findMovedVips(ends).map((moved) => {
       if (moved.isAutomatic && isLive) return buildSteps(moved, ends);
       const message = moved.isAutomatic
         ? `The virtual IP \`${moved.from}\` moves only in a proved plan that stops no node.`
         : `The kube-vip that holds \`${moved.from}\` cannot be copied: it needs ARP, and a DaemonSet or a static pod of kubeadm.`;
-      return err({ message, hint: ends.after.renumbered === undefined ? "" : MOVE_FIRST });
+      return err({ message, hint: ends.renumbered.length === 0 ? "" : MOVE_FIRST });
     }),
   );
 }
@@ -66,12 +67,12 @@ function findReplaced({ before, after }: NetworkEnds): readonly MovedVip[] {
   });
 }
 
-function buildSteps(moved: MovedVip, { before, after }: NetworkEnds): FoundWork {
+function buildSteps(moved: MovedVip, { before, renumbered }: OpenedChange): FoundWork {
   const { cluster, from, to, daemonSet } = moved;
   const hosts = cluster.servers.map(({ host }) => host);
   const pairsOf = (host: HostId): AddressPairs =>
     configuredAddresses(before.snapshot.hosts.get(host) ?? { addresses: [] }).flatMap(({ ip, length }) => {
-      const next = moveAddress(ip, after.renumbered ?? []);
+      const next = moveAddress(ip, renumbered);
       return next === ip || ip === cluster.oldVip || length === familyOf(ip).bits
         ? []
         : [[formatIp(ip), formatIp(next)] as const];
@@ -89,7 +90,7 @@ function buildSteps(moved: MovedVip, { before, after }: NetworkEnds): FoundWork 
     ...{ hosts, addresses: [from], seconds: null },
     message: `The virtual IP ${from} stops answering, after the nodes have moved to ${to}. Update kubeconfigs, DNS records and your copies of ${moved.program}'s config.`,
   };
-  const caveats = explain(moved, after.renumbered !== undefined);
+  const caveats = explain(moved, renumbered.length > 0);
   return ok({ steps, gaps: [gap], caveats: caveats.map((message) => ({ kind: "request", message })) });
 }
 

@@ -14,6 +14,7 @@
  */
 
 export { buildStraightEvaluator } from "#plan/proof/index.js";
+export type { NetworkEnds } from "#simulate/boot/index.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";
 export {
@@ -37,7 +38,7 @@ export { canLeadIn, leadIn } from "./lead-in.js";
 export { findTriedHosts } from "./lease-trials.js";
 export { routeTo } from "./moved-ways.js";
 export { type AddressMoves, findAddressMoves, ownAddresses } from "./moving-hosts.js";
-export { type NetworkEnds, noteSettings } from "./note-endpoints.js";
+export { noteSettings } from "./note-endpoints.js";
 export { buildWorldIn, stagedIn, stageIn } from "./one-family.js";
 export { putOneHostFirst } from "./one-host-first.js";
 export { findOutsideAddresses } from "./outside-addresses.js";
@@ -53,6 +54,7 @@ export type {
   UnknownOutcome,
 } from "./plan-outcome.js";
 export { about, named, refused, unproved } from "./plan-outcome.js";
+export { type Change, prepareChange } from "./prepare-change.js";
 export {
   buildProve,
   newWorkBudget,

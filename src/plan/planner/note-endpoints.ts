@@ -17,16 +17,10 @@ import {
 import { contains, familyOf, formatIp, formatUrlHost, type Ip, prefix } from "#model/ip/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
 import { findChanges } from "#plan/search/index.js";
-import { type Network, nodeAddressOf } from "#simulate/boot/index.js";
+import { type Network, type NetworkEnds, nodeAddressOf } from "#simulate/boot/index.js";
 import { noteBackends, type SnapshotEnds, withHosts } from "./note-backends.js";
 import { noteResizedPods } from "./note-pod-mtus.js";
 import { findVipHolding } from "./vip-holding.js";
-
-/** The two ends of a change, with their files. */
-export interface NetworkEnds {
-  readonly before: Network;
-  readonly after: Network;
-}
 
 /**
  * Annotates both networks with the settings that members change: the MTU of pods, the flannel backend or, if the network itself is unchanged,

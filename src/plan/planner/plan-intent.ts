@@ -2,7 +2,7 @@ import { type Cluster, type Host, type HostId, type Invariant, MAIN_TABLE, roleO
 import { covers, overlaps, type Prefix } from "#model/ip/index.js";
 import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { Quorum } from "#model/quorum/index.js";
-import { type Network, tellEtcdMembers } from "#simulate/boot/index.js";
+import { type Network, type OpenedChange, tellEtcdMembers } from "#simulate/boot/index.js";
 import { clusterNetwork } from "./cluster-needs.js";
 
 /** The requirements of a change besides its target: which services run where, and the constraints on flows. */
@@ -15,12 +15,16 @@ export interface PlanIntent {
 }
 
 /** The fleet file's declarations, the target's first, followed by the implicit ones. */
-export function planIntent(before: Network, after: Network): PlanIntent {
+export function planIntent({
+  before,
+  after,
+  quorums,
+}: Pick<OpenedChange, "before" | "after" | "quorums">): PlanIntent {
   const fleet = after.fleet ?? before.fleet;
   return {
     clusters:
       fleet?.clusters.map((cluster) => tellServiceNetwork(tellEtcdMembers(cluster, before), before)) ?? [],
-    quorums: before.quorums?.found,
+    quorums,
     operator: fleet?.operator ?? null,
     sshPorts: findSshPorts(fleet?.hosts ?? []),
     invariants: [...(fleet?.invariants ?? []), ...findIdleAnswers(before, after)],

@@ -212,7 +212,7 @@ function rateOnce(change: ChangeToRate): RatedChange {
   const rewired = target?.segments === after.segments ? undefined : target;
   const ports = String([...(change.sshPorts ?? [])]);
   const made = [before, after, rewired, operator, ports, unlike, pods, change.tellsRoutesApart === true];
-  const stated = [clusters, invariants, change.quorums];
+  const stated = [clusters, invariants, change.quorums ?? []];
   const last = lastRated(change.changes).value;
   if (last !== undefined && isSameList(last.made, made) && isSameValue(last.stated, stated))
     return last.rated;

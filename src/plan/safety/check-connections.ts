@@ -6,9 +6,9 @@ import {
   refuseLosses,
 } from "#plan/differential/index.js";
 import { intentOf, type PlanFile, type Ways } from "#plan/file/index.js";
-import { type BrokenFlow, keepFilters, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
+import { type BrokenFlow, keepFilters, type PlanIntent } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/index.js";
 
 /** A plan file with its replayed steps. The first state has the wiring that both ends share. */
 export interface ReplayedPlan extends Ways {
@@ -40,7 +40,7 @@ export function checkConnections(replayed: ReplayedPlan, uses: readonly Use[]): 
 }
 
 /** The change that a plan was made for, without the config files. No command changes the firewalls. */
-export function reopenChange({ plan, ends }: Pick<ReplayedPlan, "plan" | "ends">): NetworkEnds & {
+export function reopenChange({ plan, ends }: Pick<ReplayedPlan, "plan" | "ends">): OpenedChange & {
   readonly intent: PlanIntent;
 } {
   const networkOf = (snapshot: Snapshot): Network => ({
@@ -52,12 +52,11 @@ export function reopenChange({ plan, ends }: Pick<ReplayedPlan, "plan" | "ends">
     damage: [],
     assumptions: [],
     placeOf: (source) => source,
-    ...(plan.snapshot !== undefined && { liveStart: plan.snapshot }),
+    ...(plan.snapshot !== undefined && { directory: plan.snapshot }),
   });
   const stored = intentOf(plan);
   return {
-    before: networkOf(ends.before),
-    after: networkOf(keepFilters(ends.before, ends.after)),
+    ...changeBetween(networkOf(ends.before), networkOf(keepFilters(ends.before, ends.after))),
     intent: { ...stored, clusters: stored.clusters.map((each) => withPodNetwork(each, ends.before)) },
   };
 }

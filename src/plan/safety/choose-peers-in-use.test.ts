@@ -74,10 +74,7 @@ it.each<[string, Partial<PeerScene>]>([
   ["is renumbered by a guarded step", moveTo("10.0.0.9/24")],
   ["is freed by an invariant", { fleet: { clusters, invariants } }],
   ["is on a node that stops", { stopsNodes: true }],
-  [
-    "is in a quorum that moves",
-    { start: { quorums: { found: [{ ...quorumOf({ b: "10.0.0.2" }), movesIn: 1 }] } } },
-  ],
+  ["is in a quorum that moves", { quorums: [{ ...quorumOf({ b: "10.0.0.2" }), movesIn: 1 }] }],
   ["is in a declared gap", { gaps: [{ kind: "interruption", addresses: ["10.0.0.2"], seconds: null }] }],
   ["is down", { down: [{ addresses: ["10.0.0.2"] }] }],
   [

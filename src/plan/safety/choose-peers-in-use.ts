@@ -45,9 +45,9 @@ export interface PeerScene {
   readonly guarded: readonly GuardedStep[];
   readonly gaps: readonly Pick<Gap, "kind" | "addresses" | "seconds">[];
   readonly down: readonly Pick<DownHost, "addresses">[];
+  readonly quorums?: readonly Quorum[] | undefined;
   /** What else is known of the current network. */
   readonly start: {
-    readonly quorums?: { readonly found: readonly Quorum[] } | undefined;
     readonly balancers?: { readonly pools: readonly Pick<AddressPool, "ranges">[] };
   };
 }
@@ -104,8 +104,7 @@ function addressesOf(host: Host): readonly Ip[] {
 
 /** The addresses that the plan removes, or whose services it stops or does without. */
 function findEnding(scene: PeerScene): ReadonlySet<Ip> {
-  const { before, after, guarded, gaps, down, start } = scene;
-  const quorums = start.quorums?.found ?? [];
+  const { before, after, guarded, gaps, down, quorums = [] } = scene;
   const stopped = new Set([
     ...(scene.stopsNodes ? listNodes(scene) : []),
     ...quorums.filter(({ movesIn }) => movesIn !== undefined).flatMap(hostsOfQuorum),

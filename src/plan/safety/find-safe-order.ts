@@ -22,6 +22,7 @@ import {
 } from "#plan/planner/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
 import { listUses, type Use } from "#plan/uses/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** What a search may do, and what is known of the running network. */
 interface OrderOptions {
@@ -57,7 +58,7 @@ const UNFORWARDED = {
  * Searches for an order that keeps the planner's flows and all that is in use. The classes of packets beyond those flows are tried on the
  * order that it finds. Only if one fails in between is the search repeated with them.
  */
-export function findSafeOrder(ends: NetworkEnds, stated: PlanIntent, options: OrderOptions = {}): SafeOrder {
+export function findSafeOrder(ends: OpenedChange, stated: PlanIntent, options: OrderOptions = {}): SafeOrder {
   const intent = { ...stated, budget: newWorkBudget() };
   const { outcome, packets } = weighPackets(planFlows(ends, intent, options), ends, intent, options.uses);
   const interrupted = outcome.kind === "proved" ? findInterruptions(outcome, packets.watched, intent) : [];
@@ -79,16 +80,17 @@ export function findSafeOrder(ends: NetworkEnds, stated: PlanIntent, options: Or
 /** A certain loss of traffic in use is a refusal, whatever else is unknown. No command changes the firewalls. */
 export function weighPackets(
   outcome: PlanOutcome,
-  { before, after }: NetworkEnds,
+  ends: OpenedChange,
   intent: PlanIntent,
   uses?: readonly Use[],
 ): SafeOrder {
+  const { before, after } = ends;
   if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
     return { outcome, packets: NO_PACKETS };
   const packets = comparePackets(
     { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
     intent,
-    uses ?? listUses({ before, after }, intent),
+    uses ?? listUses(ends, intent),
   );
   return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
 }

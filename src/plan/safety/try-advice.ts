@@ -13,22 +13,28 @@ import { formatIp } from "#model/ip/index.js";
 import { joinPortOf } from "#model/nodes/index.js";
 import { describeHarmedUses, describeLosses } from "#plan/differential/index.js";
 import { listLostUses } from "#plan/file/index.js";
-import { type NetworkEnds, noteSettings, planIntent } from "#plan/planner/index.js";
+import { noteSettings, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
 import { listUses } from "#plan/uses/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { ChangeDetails, Network, OpenedChange } from "#simulate/boot/index.js";
 import { findSafeOrder } from "./find-safe-order.js";
 
 /** The starting point for advice: the current network, and the network that a finding is about. */
 export interface AdviceTrial {
   readonly now: Network;
   readonly target: Network;
+  /** Of the change that leads from one to the other. */
+  readonly details: ChangeDetails;
   /** Called only for advice that has passed the checks. */
   readonly openScans: (network: Network) => Scans;
 }
 
 /** Whether advice may be printed: it resolves the finding, causes no new error, has a proved plan, and harms nothing in use. */
-export function passes({ now, target, openScans }: AdviceTrial, finding: Finding, advice: Advice): boolean {
+export function passes(
+  { now, target, details, openScans }: AdviceTrial,
+  finding: Finding,
+  advice: Advice,
+): boolean {
   const snapshot = carryOut(target.snapshot, advice);
   if (snapshot === null) return false;
   const { virtualAddress } = advice;
@@ -40,12 +46,13 @@ export function passes({ now, target, openScans }: AdviceTrial, finding: Finding
   const changed = new Set<string | null>(advice.steps.map(({ host }) => host));
   const isWrong = findings.some(({ severity, host }) => severity === "error" && changed.has(host));
   if (isLeft || isWrong || newErrors.length > 0) return false;
-  return isHarmless(noteSettings({ before: now, after: advised }), openScans(now));
+  const { before, after } = noteSettings({ before: now, after: advised });
+  return isHarmless({ ...details, before, after }, openScans(now));
 }
 
 /** `plan` accepts the loss of what only a file names, and says so first. Advice has no room for that warning. */
-function isHarmless(ends: NetworkEnds, scans: Scans): boolean {
-  const intent = planIntent(ends.before, ends.after);
+function isHarmless(ends: OpenedChange, scans: Scans): boolean {
+  const intent = planIntent(ends);
   const uses = listUses(ends, intent, scans);
   const { outcome, packets } = findSafeOrder(ends, intent, { strategy: "live", helpers: [], uses });
   if (outcome.kind !== "proved") return false;

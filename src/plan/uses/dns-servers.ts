@@ -2,13 +2,13 @@ import { type DnsEndpoint, dnsPortOf, parseSystemdServer } from "#model/dns/inde
 import { type HostId, listRemoteServers } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { findLooseFiles, isResolverFile } from "#plan/guarded/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** The DNS servers that a host uses now, by whether it still does after the change. */
 export type HostDnsServers = Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
 
 /** Compares a host's settings. With a new resolv.conf, no server counts as kept: its guarded step tests them. */
-export function indexDnsServers(ends: NetworkEnds): (host: HostId) => HostDnsServers {
+export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsServers {
   const { before, after } = ends;
   let loose: ReturnType<typeof findLooseFiles> | undefined;
   return (host) => {
@@ -19,7 +19,7 @@ export function indexDnsServers(ends: NetworkEnds): (host: HostId) => HostDnsSer
       stated;
     if (used.length === 0) return { kept: [], dropped: [] };
     loose ??= findLooseFiles(ends, "none");
-    const files = after.requested?.get(host)?.files ?? loose.get(host) ?? [];
+    const files = ends.requested.get(host)?.files ?? loose.get(host) ?? [];
     const later = listRemoteServers(after.configurations.get(host)?.dns);
     const dropped = files.some(isResolverFile) ? used : without(stated, later);
     return { dropped, kept: without(used, dropped) };

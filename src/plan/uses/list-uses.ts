@@ -17,6 +17,7 @@ import { isInRange } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, Use } from "./use.js";
@@ -27,7 +28,7 @@ const SELF: FlowEnd = { kind: "self" };
  * Everything that is in use at the start of a change, except for what the change itself replaces: a DNS server that it drops, a virtual
  * IP that it moves, a line that it deletes. Without `scans`, what other programs' files name is left out.
  */
-export function listUses(ends: NetworkEnds, intent: PlanIntent, scans?: Scans): readonly Use[] {
+export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans): readonly Use[] {
   const dnsServersOf = indexDnsServers(ends);
   const ofHosts = [...ends.before.snapshot.hosts.values()].flatMap((host) => {
     const dns = dnsServersOf(host.id);
@@ -145,7 +146,7 @@ function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host
 }
 
 /** The steps that move a virtual IP declare what happens to its clients. */
-function leadsToMovedVip({ before, after }: NetworkEnds, use: Use): boolean {
+function leadsToMovedVip({ before, after, renumbered }: OpenedChange, use: Use): boolean {
   const end = use.kind === "flow" ? use.to : use;
   if (end.kind !== "address" || (use.evidence.kind !== "connection" && use.evidence.kind !== "file"))
     return false;
@@ -154,6 +155,6 @@ function leadsToMovedVip({ before, after }: NetworkEnds, use: Use): boolean {
     (fleet?.clusters ?? []).some(({ vip }) => vip === address) ||
     vrrp.some(({ addresses }) => addresses.includes(address)) ||
     (balancers?.pools ?? []).some(({ ranges }) => ranges.some((range) => isInRange(range, address)));
-  const isRenumbered = after.renumbered?.some(({ from }) => contains(from, address)) === true;
+  const isRenumbered = renumbered.some(({ from }) => contains(from, address));
   return isVirtualIn(before) && (isRenumbered || !isVirtualIn(after));
 }

@@ -10,6 +10,7 @@ import {
   topLinkOf,
   tryOperation,
 } from "#model/index.js";
+import type { OpenedChange } from "./change.js";
 import { bootAgain, type Network } from "./network.js";
 
 interface Sides<Side> {
@@ -18,17 +19,17 @@ interface Sides<Side> {
 }
 
 /** Makes the IPv6 of two sets of files comparable. If only one uses it, the other still has what its tools set by themselves. */
-export function alignIpv6(ends: Sides<Network>): Sides<Network> {
+export function alignIpv6(ends: OpenedChange): OpenedChange {
   const { before, after } = ends;
   if (
     [before, after].some(({ fleet, directory }) => fleet === null || directory !== undefined) ||
-    before.liveStart !== undefined
+    ends.liveStart !== null
   )
     return ends;
-  if (!before.hasIpv6 && !after.hasIpv6) return withIpv6Habits(ends);
+  if (!before.hasIpv6 && !after.hasIpv6) return { ...ends, ...withIpv6Habits(ends) };
   const start = (network: Network): Network =>
     network.hasIpv6 ? network : bootAgain({ ...network, hasIpv6: true });
-  return { before: start(before), after: start(after) };
+  return { ...ends, before: start(before), after: start(after) };
 }
 
 type Booted = Pick<Network, "snapshot" | "configurations">;

@@ -19,10 +19,9 @@ import {
 } from "#model/index.js";
 import { contains, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
+import type { NetworkEnds, OpenedChange } from "./change.js";
 import { bootAgain, type Network, nodeAddressOf } from "./network.js";
 import { shareNics } from "./share-nics.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /** A NIC, and a network in which it carries an address. */
 interface Member {
@@ -43,7 +42,11 @@ interface Guess extends Segment {
  *
  * @returns `files` with one more such guess in their fleets and a caveat; null if there is none.
  */
-export function assumeCables(files: Ends, live: Ends, exists = (_: Port) => true): Ends | null {
+export function assumeCables(
+  files: OpenedChange,
+  live: NetworkEnds,
+  exists = (_: Port) => true,
+): OpenedChange | null {
   const segments = files.after.fleet?.segments ?? [];
   const source = segments[0]?.source;
   const sockets = indexSockets([...(files.before.fleet?.segments ?? []), ...segments]);
@@ -55,16 +58,20 @@ export function assumeCables(files: Ends, live: Ends, exists = (_: Port) => true
   if (guess === null || source === undefined) return null;
   const added = { id: guess.id, ports: guess.ports, mtu: null, source };
   const caveat = `The cabling of ${fewQuoted(guess.ports.map(nameOf))} is unknown. The plan assumes that ${guess.assumption} share a segment. If they do not, edit \`segments\` in the fleet file.`;
-  const after = { ...files.after, caveats: [...(files.after.caveats ?? []), caveat] };
-  return { before: withPorts(files.before, added), after: withPorts(after, added) };
+  return {
+    ...files,
+    before: withPorts(files.before, added),
+    after: withPorts(files.after, added),
+    caveats: [...files.caveats, caveat],
+  };
 }
 
 /** The same without a snapshot, for the NICs that the current files name. A new name may be a typo. */
-export function cableSpareNics(ends: Ends): Ends {
+export function cableSpareNics(ends: OpenedChange): OpenedChange {
   if (ends.before.directory !== undefined) return ends;
   const wired = assumeCables(ends, shareNics(ends), (port) => isNamed(ends.before, port));
   if (wired === null) return ends;
-  return cableSpareNics({ before: bootAgain(wired.before), after: bootAgain(wired.after) });
+  return cableSpareNics({ ...wired, before: bootAgain(wired.before), after: bootAgain(wired.after) });
 }
 
 function isNamed({ snapshot, fleet, tree }: Network, { host, link }: Port): boolean {
@@ -76,7 +83,11 @@ function isNamed({ snapshot, fleet, tree }: Network, { host, link }: Port): bool
   );
 }
 
-function guessByBond({ after }: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {
+function guessByBond(
+  { after }: NetworkEnds,
+  sockets: Sockets,
+  isSpare: (port: Port) => boolean,
+): Guess | null {
   const joining = [...after.snapshot.hosts.values()].flatMap((host) =>
     host.links.flatMap(({ name, type }) => {
       const nics = type.kind === "bond" ? portsOfLink(host, name) : [];
@@ -90,7 +101,7 @@ function guessByBond({ after }: Ends, sockets: Sockets, isSpare: (port: Port) =>
   return { id: same[0].id, ports: same.map(({ port }) => port), assumption: "the ports of a bond" };
 }
 
-function guessByNetwork(live: Ends, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {
+function guessByNetwork(live: NetworkEnds, sockets: Sockets, isSpare: (port: Port) => boolean): Guess | null {
   const all = [...live.after.snapshot.hosts.values()].flatMap(listMembers);
   for (const [network, members] of groupBy(all, (member) => formatPrefix(member.network))) {
     const nics = [...new Map(members.map((member) => [nameOf(member.port), member])).values()];
@@ -140,7 +151,7 @@ function listMembers(host: Host): readonly Member[] {
 }
 
 /** Whether the network has a gateway, a tunnel's end or a node's address, or an address that moves to another NIC. */
-function isInUse(members: readonly Member[], { before, after }: Ends): boolean {
+function isInUse(members: readonly Member[], { before, after }: NetworkEnds): boolean {
   return members.some(({ port, network }) => {
     const isInside = (ip: Ip | null): boolean => ip !== null && contains(network, ip);
     const [old, host] = [before, after].map(({ snapshot }) => snapshot.hosts.get(port.host));

@@ -9,12 +9,11 @@ import {
 } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
 import type { MeasuredPair } from "#model/probes/index.js";
+import type { OpenedChange } from "./change.js";
 import type { Network } from "./network.js";
 import { withPodSlices } from "./other-hosts.js";
 import { deriveSnapshot } from "./snapshot.js";
 import { fleetWithout, snapshotWithout } from "./without-hosts.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
  * The hosts that have a login but no state in a snapshot. The operator's machine is never among them, nor is a host without config
@@ -32,21 +31,29 @@ export function findDownHosts({ fleet, snapshot }: Network, collected: Snapshot)
 }
 
 /**
- * A change of files for the hosts that run: both ends lose the others, and the start remembers them in `down`. `isLeftOut`: the operator
+ * A change of files for the hosts that run: both ends lose the others, and `down` remembers them. `isLeftOut`: the operator
  * has named them, so the change may differ in their files.
  */
-export function setHostsAside(ends: Ends, hosts: readonly HostId[], { isLeftOut = false } = {}): Ends {
+export function setHostsAside(
+  ends: OpenedChange,
+  hosts: readonly HostId[],
+  { isLeftOut = false } = {},
+): OpenedChange {
   if (hosts.length === 0) return ends;
   const gone = new Set(hosts);
-  const known = ends.before.down ?? { hosts: [], leftOut: [], whole: ends };
+  const known = ends.down ?? { hosts: [], leftOut: [], whole: ends };
   const down = {
     whole: known.whole,
     hosts: [...known.hosts, ...hosts],
     leftOut: isLeftOut ? [...known.leftOut, ...hosts] : known.leftOut,
   };
   return {
-    before: { ...keepRunning(ends.before, ends.before, gone), down },
+    ...ends,
+    before: keepRunning(ends.before, ends.before, gone),
     after: keepRunning(ends.after, ends.before, gone),
+    down,
+    rulesFirst: ofOthers(ends.rulesFirst, gone),
+    requested: ofOthers(ends.requested, gone),
   };
 }
 
@@ -56,17 +63,12 @@ function keepRunning(network: Network, start: Network, gone: ReadonlySet<HostId>
     ...fleetWithout(withPodSlices(network.fleet, start), gone),
     invariants: network.fleet.invariants.filter((each) => !needsAnswer(each, start.snapshot, gone)),
   };
-  const ofOthers = <T>(byHost: ReadonlyMap<HostId, T>) =>
-    new Map([...byHost].filter(([id]) => !gone.has(id)));
-  const configurations = ofOthers(network.configurations);
-  return {
-    ...network,
-    ...deriveSnapshot(fleet, configurations, network.hasIpv6),
-    fleet,
-    configurations,
-    ...(network.rulesFirst && { rulesFirst: ofOthers(network.rulesFirst) }),
-    ...(network.requested && { requested: ofOthers(network.requested) }),
-  };
+  const configurations = ofOthers(network.configurations, gone);
+  return { ...network, ...deriveSnapshot(fleet, configurations, network.hasIpv6), fleet, configurations };
+}
+
+function ofOthers<T>(byHost: ReadonlyMap<HostId, T>, gone: ReadonlySet<HostId>): ReadonlyMap<HostId, T> {
+  return new Map([...byHost].filter(([id]) => !gone.has(id)));
 }
 
 /** An invariant that names a host matches nothing without it. One that names its address would fail. */

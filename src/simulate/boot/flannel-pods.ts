@@ -18,16 +18,14 @@ import {
 } from "#model/index.js";
 import { IPV4, IPV6, isIPv6, parseIp } from "#model/ip/index.js";
 import { flannelFlagsOn, startFlannel } from "#simulate/dataplane/index.js";
-import type { Network } from "./network.js";
+import type { NetworkEnds, OpenedChange } from "./change.js";
 import { FLANNEL_PORT } from "./overlay-vxlan.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
  * Notes on both ends of a change the clusters whose flannel runs in pods, and runs as the model would start it. Its settings are in the
  * cluster, so no files tell them. The target keeps the running backend, unless its fleet file or the change file asks for another.
  */
-export function noteFlannelPods(ends: Ends, live: Snapshot): Ends {
+export function noteFlannelPods(ends: OpenedChange, live: Snapshot): OpenedChange {
   const [old, next] = [ends.before.fleet, ends.after.fleet];
   if (old === null || next === null) return ends;
   const running = old.clusters.flatMap((each) => findRunning(each, live) ?? []);
@@ -41,14 +39,18 @@ export function noteFlannelPods(ends: Ends, live: Snapshot): Ends {
       return { ...cluster, flannelPods, backend: asked === "vxlan" || asked === "host-gw" ? asked : backend };
     }),
   });
-  return { before: { ...ends.before, fleet: note(old) }, after: { ...ends.after, fleet: note(next) } };
+  return {
+    ...ends,
+    before: { ...ends.before, fleet: note(old) },
+    after: { ...ends.after, fleet: note(next) },
+  };
 }
 
 /**
  * Whether a plan can follow flannel's pods through a change that they were noted for. It cannot if one fails to start, which
  * `flannel-next-start` reports. And it resizes the pods only if no address, interface or backend changes too.
  */
-export function followsFlannelPods({ before, after }: Ends): boolean {
+export function followsFlannelPods({ before, after }: NetworkEnds): boolean {
   if (after.issues.some(({ code }) => NO_START.includes(code))) return false;
   return (after.fleet?.clusters ?? []).every((cluster) => {
     if (cluster.flannelPods === undefined) return true;

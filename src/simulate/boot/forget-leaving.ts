@@ -1,7 +1,6 @@
 import { changeViews, type Host, linkOf, mapHosts, type Neighbour, type Snapshot } from "#model/index.js";
+import type { NetworkEnds } from "./change.js";
 import type { Network } from "./network.js";
-
-type Ends = Readonly<Record<"before" | "after", Network>>;
 
 /**
  * Removes, from both ends of a change, correctly learnt entries for addresses that are removed or get a new MAC address. Every live
@@ -9,7 +8,7 @@ type Ends = Readonly<Record<"before" | "after", Network>>;
  * work after its address is removed. A router would also send a packet for the old address to a node, which forwards it back: a loop
  * for a packet that no host would have answered.
  */
-export function forgetLeaving(ends: Ends): Ends {
+export function forgetLeaving(ends: NetworkEnds): NetworkEnds {
   const leaving = findLeaving(ends.before.snapshot, ends.after.snapshot);
   if (leaving.size === 0) return ends;
   const isKept = ({ ip, mac, state }: Neighbour): boolean =>

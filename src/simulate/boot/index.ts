@@ -9,6 +9,15 @@
 export { alignIpv6, withIpv6Habits } from "./align-ipv6.js";
 export { assumeCables, cableSpareNics } from "./assume-cables.js";
 export { assume } from "./assumptions.js";
+export {
+  type ChangeDetails,
+  changeBetween,
+  type DownHosts,
+  type FirewallOpening,
+  type NetworkEnds,
+  NO_DETAILS,
+  type OpenedChange,
+} from "./change.js";
 export { deriveSeeded, type SeededNetwork } from "./derive-seeded.js";
 export { collectedWithout, findDownHosts, setHostsAside } from "./down-hosts.js";
 export { tellEtcdMembers } from "./etcd-members.js";
@@ -18,9 +27,8 @@ export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
-export type { FirewallOpening } from "./network.js";
+export { type ChangeEnds, fromLibraryEnds, type LibraryNetwork, toLibraryEnds } from "./library-networks.js";
 export {
-  type DownHosts,
   type LoadedFleet,
   type Network,
   networkOf,

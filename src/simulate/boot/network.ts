@@ -1,4 +1,3 @@
-import type { QuorumReading } from "#formats/quorum/index.js";
 import { type MaskedTree, maskTree, originalColumn, SECRET_MARK } from "#formats/secrets/index.js";
 import {
   attempt,
@@ -14,9 +13,6 @@ import {
   type Issue,
   nodeIpIn,
   ok,
-  type PodNetworkSetup,
-  type RequestedFile,
-  type RequestedWork,
   type Result,
   roleOf,
   type Snapshot,
@@ -25,9 +21,8 @@ import {
   viewOf,
 } from "#model/index.js";
 import { type Family, IPV4, type Ip } from "#model/ip/index.js";
-import type { Balancers, SubnetMove, VrrpInstance } from "#model/pools/index.js";
+import type { Balancers, VrrpInstance } from "#model/pools/index.js";
 import type { Measurement } from "#model/probes/index.js";
-import type { UnloadedSetting } from "#simulate/live/index.js";
 import { nodeAddress } from "./overlay-nodes.js";
 import { type FileReader, readHosts } from "./read-configurations.js";
 import { deriveSnapshot } from "./snapshot.js";
@@ -41,7 +36,7 @@ export interface LoadedFleet {
   readonly issues: readonly Issue[];
 }
 
-/** A network as a command uses it, whatever its origin. */
+/** A network as a command uses it, whatever its origin. What describes a change between two of them is in `ChangeDetails`. */
 export interface Network {
   readonly snapshot: Snapshot;
   /** The result of a cold boot, if the snapshot is live and the configuration is known. */
@@ -52,8 +47,6 @@ export interface Network {
   readonly balancers?: Balancers;
   /** Missing if there are none, or if the command does not need them. */
   readonly vrrp?: readonly VrrpInstance[];
-  /** For the start of a change: its corosync and Ceph clusters; missing if there are none. */
-  readonly quorums?: NetworkQuorums | undefined;
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
   /** A boot of its files gives every host IPv6. */
@@ -62,22 +55,6 @@ export interface Network {
   readonly fleet: Fleet | null;
   /** Empty for a snapshot directory. */
   readonly configurations: ReadonlyMap<HostId, HostConfiguration>;
-  /** For edited files: the old configurations plus the rule edits that can be active before the change; missing if there are none. */
-  readonly rulesFirst?: ReadonlyMap<HostId, HostConfiguration>;
-  /** For the start of a change: the hosts that load more firewall rules first. The snapshot has those rules already. */
-  readonly opening?: ReadonlyMap<HostId, FirewallOpening>;
-  /** For the target of a change file that edits firewall rules, and so allows a guarded plan. */
-  readonly editsRules?: true;
-  /** For the target of a change file that allows a guarded plan: what it asks of hosts besides edits. */
-  readonly requested?: ReadonlyMap<HostId, RequestedWork>;
-  /** For the target of a change: the pod networks whose manifests have other settings than at the start. */
-  readonly editedPodNetworks?: readonly PodNetworkSetup[];
-  /** For the target of a change file; missing if no subnet moves. */
-  readonly renumbered?: readonly SubnetMove[];
-  /** For edited files: how the edits differ from what the change file asks. It has no bearing on the verdict. */
-  readonly remarks?: readonly string[];
-  /** For the target of a change: what was assumed in reading it. */
-  readonly caveats?: readonly string[];
   /** The files that it was read from, without their secrets; null for a snapshot directory. */
   readonly tree: MaskedTree | null;
   readonly issues: readonly Issue[];
@@ -85,42 +62,8 @@ export interface Network {
   readonly damage: readonly Issue[];
   /** Assumptions about facts that are in no file. */
   readonly assumptions: readonly string[];
-  /** For the start of a change to live hosts: the snapshot directory with their state. */
-  readonly liveStart?: string;
-  /** For either end of a change to live hosts: what their config files set beyond that state. */
-  readonly unloaded?: readonly UnloadedSetting[];
-  /** For the target of `plan --load`: the settings that it loads. Their files count as changed, so that daemons read them. */
-  readonly loaded?: readonly UnloadedSetting[];
-  /** For the start of a change: the hosts that both ends were reduced by; missing if there are none. */
-  readonly down?: DownHosts | undefined;
   /** The location of a fact of this network, as a path from here. */
   readonly placeOf: PlaceSource;
-}
-
-/** The clusters that a change starts with. */
-interface NetworkQuorums extends Pick<QuorumReading, "found"> {
-  /** @deprecated Only for users of the library; read the network's `issues`. */
-  readonly unread: readonly { readonly path: string; readonly why: string }[];
-}
-
-/** What a host's firewalld allows during a change: what it does now, and what the target adds. */
-export interface FirewallOpening {
-  /** The files that give it those rules. */
-  readonly files: readonly (RequestedFile & { readonly text: string })[];
-  /** A new profile of NetworkManager names a zone. Only its activation puts the interface there. */
-  readonly needsProfile: boolean;
-  readonly configuration: HostConfiguration;
-}
-
-/** The hosts that take no part in a change, because they did not answer or were left out. */
-export interface DownHosts {
-  readonly hosts: readonly HostId[];
-  /** Those that the operator has named. */
-  readonly leftOut: readonly HostId[];
-  /** Both ends of the change with all hosts, from their files. */
-  readonly whole: Readonly<Record<"before" | "after", Network>>;
-  /** The start with the files that they really have, if an earlier run left them out. */
-  readonly held?: Network;
 }
 
 /** Derives a fleet's network from a config directory. */

@@ -10,6 +10,7 @@ import {
   withSlices,
 } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import type { OpenedChange } from "./change.js";
 import type { Network } from "./network.js";
 import { assignLeases } from "./pod-leases.js";
 import { findReplacedRouters } from "./replaced-routers.js";
@@ -28,25 +29,26 @@ export interface OtherHosts {
   /** The old routers, by the name of the machine that replaces each. They count as removed, and those machines as added. */
   readonly replaced: ReadonlyMap<HostId, HostId>;
   /** Both sides as if they had only the hosts that stay. */
-  readonly staying: Readonly<Record<"before" | "after", Network>>;
+  readonly staying: OpenedChange;
 }
 
 /**
  * The hosts that only one side has. Returns null if there are none, or if a side is live state, where a missing host may just be
  * silent.
  */
-export function findOtherHosts(before: Network, after: Network): OtherHosts | null {
+export function findOtherHosts(change: OpenedChange): OtherHosts | null {
+  const { before, after } = change;
   if (!isOfFiles(before) || !isOfFiles(after)) return null;
   const replaced = findReplacedRouters(before, after);
   const added = new Set([...onlyIn(after, before), ...replaced.keys()]);
   const removed = new Set([...onlyIn(before, after), ...replaced.values()]);
   if (added.size + removed.size === 0) return null;
-  const staying = { before: without(before, removed), after: without(after, added) };
+  const staying = { ...change, before: without(before, removed), after: without(after, added) };
   return { before, after, added, removed, replaced, staying };
 }
 
 /** Both sides with the hosts that stay and the routers that are swapped. An old router has the name of its replacement. */
-export function alignRouters({ before, after, added, removed, replaced }: OtherHosts): OtherHosts["staying"] {
+export function alignRouters({ before, after, added, removed, replaced, staying }: OtherHosts): OpenedChange {
   const names = new Map([...replaced].map(([name, old]) => [old, name]));
   const rename = (id: HostId): HostId => names.get(id) ?? id;
   const fleet = {
@@ -60,6 +62,7 @@ export function alignRouters({ before, after, added, removed, replaced }: OtherH
   };
   const configurations = new Map([...before.configurations].map(([id, own]) => [rename(id), own]));
   return {
+    ...staying,
     before: without(
       { ...before, fleet, configurations },
       new Set([...removed].filter((id) => !names.has(id))),

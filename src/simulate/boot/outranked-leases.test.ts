@@ -5,6 +5,7 @@ import { changeLive, openNetwork } from "#workspace/index.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
 import { folderOf, open } from "../../../test/rule-files/fleets.js";
 import { makeScratch } from "../../../test/run/incident-plan.js";
+import { changeBetween } from "./change.js";
 
 const scratch = makeScratch();
 afterAll(scratch.remove);
@@ -51,7 +52,7 @@ it.each([
     }).network;
   const before = siteWith("");
   const state = folderOf(Object.fromEntries(renderSnapshot(before.snapshot)));
-  const ends = changeLive(state, { before, after: siteWith(`Address=${address}`) });
+  const ends = changeLive(state, changeBetween(before, siteWith(`Address=${address}`)));
   if (!ends.ok) throw new Error(ends.error.message);
   expect(ends.value.after.issues.filter(({ code }) => code === "overlay/lease-outranked")).toMatchObject([
     { severity },

@@ -1,10 +1,9 @@
 import { isSameButSource, mapHosts, withNicsOf } from "#model/index.js";
+import type { NetworkEnds } from "./change.js";
 import type { Network } from "./network.js";
 
-type Ends = Readonly<Record<"before" | "after", Network>>;
-
 /** Gives both ends of a change the same NICs. A NIC named in only one end's files exists unconfigured at the other. */
-export function shareNics({ before, after }: Ends): Ends {
+export function shareNics({ before, after }: NetworkEnds): NetworkEnds {
   return { before: withNics(before, after), after: withSysctls(withNics(after, before), before) };
 }
 

@@ -1,15 +1,16 @@
 import { changeViews, type Host, mapHosts } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { withoutTargets } from "#model/probes/index.js";
+import type { OpenedChange } from "./change.js";
 import type { Network } from "./network.js";
 
 /**
  * Collected state without the virtual IPs that a renumbering takes along. Guarded steps move those, so the proof must neither keep one
  * reachable nor take it for its holder's own address.
  */
-export function withoutMovedVips(live: Network, { fleet, renumbered }: Network): Network {
-  const moved = new Set(fleet?.clusters.flatMap(({ oldVip }) => oldVip ?? []));
-  if (renumbered === undefined || moved.size === 0) return live;
+export function withoutMovedVips(live: Network, { after, renumbered }: OpenedChange): Network {
+  const moved = new Set(after.fleet?.clusters.flatMap(({ oldVip }) => oldVip ?? []));
+  if (renumbered.length === 0 || moved.size === 0) return live;
   const { snapshot, measurement } = live;
   return {
     ...live,

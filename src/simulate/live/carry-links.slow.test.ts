@@ -4,6 +4,7 @@ import { renderOperation, renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, type Snapshot } from "#model/index.js";
 import { findPlan, revertCommands } from "#plan/planner/index.js";
 import { findChanges } from "#plan/search/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
 import { changeLive, loadSnapshot, openNetwork } from "#workspace/index.js";
 import { filesOf } from "../../../test/builders/link-changes.js";
 import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
@@ -39,7 +40,7 @@ function withSnapshot<T>(
       "hosts/node/addr.json": JSON.stringify(links),
       "hosts/node/route.json": JSON.stringify(routes),
     });
-    return work(`${folder}/state`, ends);
+    return work(`${folder}/state`, changeBetween(ends.before, ends.after));
   });
 }
 

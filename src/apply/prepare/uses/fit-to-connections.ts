@@ -78,7 +78,8 @@ function joinPeers(ready: ReadyPlan, uses: readonly Use[]): readonly RunPeer[] {
     guarded: guardedStepsOf(plan),
     gaps: plan.gaps ?? [],
     down: plan.down ?? [],
-    start: { quorums: { found: plan.quorums ?? [] } },
+    quorums: plan.quorums,
+    start: {},
   });
   const all = distinctBy<RunPeer>(
     [...(plan.peersInUse ?? []), ...current.map((peer) => ({ ...peer, isNew: true }) as const)],

@@ -14,7 +14,8 @@ export function listLiveUses(
   live: Snapshot,
   traffic: LiveTraffic,
 ): readonly FlowUse[] {
-  const { before, after, intent } = reopenChange(ready);
+  const change = reopenChange(ready);
+  const { before, intent } = change;
   const snapshot = mapHosts(before.snapshot, (host) => {
     const own = traffic.get(host.id);
     return own === undefined ? host : { ...host, traffic: own };
@@ -23,7 +24,7 @@ export function listLiveUses(
   const unplanned = new Map(
     [...live.hosts].map(([id, host]) => [id, listUnplannedNetworks(host, snapshot.hosts.get(id))]),
   );
-  return listUses({ before: { ...before, snapshot }, after }, intent).flatMap((use) => {
+  return listUses({ ...change, before: { ...before, snapshot } }, intent).flatMap((use) => {
     if (use.kind !== "flow" || use.evidence.kind !== "connection" || use.host === null) return [];
     // The plan has judged DNS servers by the settings, which say which ones the change drops. Pre-flight queries them too.
     if (use.port?.number === DNS_PORT && use.evidence.direction !== "in") return [];

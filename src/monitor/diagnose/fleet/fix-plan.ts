@@ -13,7 +13,7 @@ import {
 import { planIntent } from "#plan/planner/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { actionsOf } from "#plan/steps/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { changeBetween, type Network } from "#simulate/boot/index.js";
 import { faultOf, fixed } from "../hypotheses/hypothesis.js";
 import { outcomeOf, type SceneFlow } from "../scene/flows.js";
 import { buildGuardedFix } from "./guarded-fix.js";
@@ -56,7 +56,7 @@ export function buildFixPlan(
   if (device !== undefined) return err(`\`${device.host}\` has no login, so its fix is manual.`);
   const context: PlanContext = {
     ...origin,
-    fleet: { ...network.fleet, ...planIntent(before, after), invariants },
+    fleet: { ...network.fleet, ...planIntent(changeBetween(before, after)), invariants },
     before: before.snapshot,
     after: after.snapshot,
     assumptions: [],

@@ -13,10 +13,10 @@ import {
 } from "#model/index.js";
 import { formatIp, hostPrefix, type Ip, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { few } from "#model/text/index.js";
-import { type BrokenFlow, type NetworkEnds, type PlanOutcome, planIntent } from "#plan/planner/index.js";
+import { type BrokenFlow, type PlanOutcome, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
 import { findSafeOrder, listDoubtedFlows } from "#plan/safety/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import { type FixStep, fixed, type Hypothesis } from "../hypotheses/hypothesis.js";
 
@@ -82,9 +82,10 @@ function keepAccepted(start: Host, operations: readonly Operation[]): readonly O
 }
 
 function search(before: Network, after: Network, faults: readonly Hypothesis[]): Searched {
-  const intent = planIntent(before, after);
+  const change = changeBetween(before, after);
+  const intent = planIntent(change);
   const plan = (invariants: readonly Invariant[], gap: string | null): Searched =>
-    searchPastDoubts({ before, after }, invariants, gap === null ? [] : [gap]);
+    searchPastDoubts(change, invariants, gap === null ? [] : [gap]);
   const disputed = faults.flatMap((fault) => fault.disputed ?? []);
   if (disputed.length > 0)
     return plan(
@@ -106,14 +107,14 @@ const ROUNDS_OF_DOUBT = 3;
 
 /** A fix moves traffic on purpose, often during an outage. So only a certain loss refuses it, and what may be lost is named. */
 function searchPastDoubts(
-  ends: NetworkEnds,
+  ends: OpenedChange,
   stated: readonly Invariant[],
   gaps: readonly string[],
 ): Searched {
   const doubted: BrokenFlow[] = [];
   for (let round = 0; ; round += 1) {
     const invariants = [...doubted.flatMap(exemptFlow), ...stated];
-    const intent = { ...planIntent(ends.before, ends.after), invariants };
+    const intent = { ...planIntent(ends), invariants };
     const order = findSafeOrder(ends, intent, { strategy: "live", helpers: [] });
     const more = round < ROUNDS_OF_DOUBT ? listDoubtedFlows(ends, intent, order) : [];
     if (more.length === 0) {

@@ -20,7 +20,7 @@ export function findAdvertisedCaveats(changes: readonly HostChange[]): readonly 
 
 /** Config files do not show whether a router advertises a prefix. A snapshot has the addresses. */
 export function findEndedAutoconfiguration(before: Network, after: Network): readonly Caveat[] {
-  if ((before.directory ?? before.liveStart) !== undefined) return [];
+  if (before.directory !== undefined) return [];
   const links = [...before.snapshot.hosts.values()].flatMap((host) =>
     listUnadvertised(host, after.snapshot.hosts.get(host.id) ?? host).map((link) => `${host.id}:${link}`),
   );

@@ -14,7 +14,7 @@ import {
 } from "#plan/planner/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import { actionsOf, describeSwitchPorts, instructionOf, listUntestedPorts } from "#plan/steps/index.js";
-import { type Network, nodeAddressOf, nodeFamiliesOf } from "#simulate/boot/index.js";
+import { type Network, nodeAddressOf, nodeFamiliesOf, type OpenedChange } from "#simulate/boot/index.js";
 import { listMoves } from "../gaps/moves.js";
 import { findAdvertisedCaveats, findEndedAutoconfiguration } from "./advertised.js";
 import { findBoundCnis } from "./bound-cnis.js";
@@ -35,11 +35,12 @@ import { findIpv6Caveats } from "./unproved-ipv6.js";
 import { findUnusedRoutes } from "./unused-routes.js";
 
 /** Differences between two networks that no step covers: other distributions, restarts, settings, and anything unmodelled. */
-export function compareEnds(before: Network, after: Network, outcome: PlanOutcome): readonly Caveat[] {
+export function compareEnds(change: OpenedChange, outcome: PlanOutcome): readonly Caveat[] {
+  const { before, after } = change;
   const restarted = findRestarted(outcome.kind === "proved" ? outcome.change.changes : []);
   return [
     ...findPodNetworkCaveats(before, after),
-    ...findPodNetworkWork({ before, after }, outcome, restarted),
+    ...findPodNetworkWork(change, outcome, restarted),
     ...findFilterCaveats(before),
     ...findRestartCaveats(before, after, restarted),
     ...findSettingCaveats(before, after, restarted),

@@ -8,7 +8,8 @@ import {
 } from "#model/nodes/index.js";
 import { fewQuoted, list, quotedAnd } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import type { NetworkEnds, PlanOutcome } from "#plan/planner/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** The sentences that say what is checked of a pod network that is not modelled; empty if nothing is known of it. */
 export function describeNeeds(setup: PodNetworkSetup | undefined): string {
@@ -34,10 +35,11 @@ export function describeNeeds(setup: PodNetworkSetup | undefined): string {
 
 /** What a pod network needs beside the steps of hosts: while nodes move, or if only its own manifests change. */
 export function findPodNetworkWork(
-  { before, after }: NetworkEnds,
+  ends: OpenedChange,
   outcome: PlanOutcome,
   restarted: ReadonlySet<HostId>,
 ): readonly Caveat[] {
+  const { before, after } = ends;
   const isInTurns = outcome.kind === "proved" && outcome.strategy !== "full-stop";
   const ofMoves = (after.fleet?.clusters ?? []).flatMap(({ servers, agents }) => {
     const nodes = [...servers, ...agents].flatMap(({ host }) => {
@@ -55,12 +57,12 @@ export function findPodNetworkWork(
       ...(modesOf(setup).some(({ needs }) => needs === "routers") ? [reroute(setup)] : []),
     ];
   });
-  return outcome.kind === "nothing-to-do" ? findEditedPodNetworks({ before, after }) : ofMoves;
+  return outcome.kind === "nothing-to-do" ? findEditedPodNetworks(ends) : ofMoves;
 }
 
 /** The pod networks whose manifests change. */
-export function findEditedPodNetworks({ after }: NetworkEnds): readonly Caveat[] {
-  return (after.editedPodNetworks ?? []).map(notDeployed);
+export function findEditedPodNetworks({ editedPodNetworks }: OpenedChange): readonly Caveat[] {
+  return editedPodNetworks.map(notDeployed);
 }
 
 function admit({ name }: PodNetworkSetup, sources: readonly string[], isDriven: boolean): Caveat {

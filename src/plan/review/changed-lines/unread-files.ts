@@ -1,7 +1,7 @@
 import { originalTree } from "#formats/secrets/index.js";
 import { attempt, type ConfigurationTree, ok } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
 import { listOpenedFiles } from "./changed-readings.js";
 
 const MAX_LISTED = 20;
@@ -16,20 +16,15 @@ const OWN_OUTPUT = /^\{\s*"schemaVersion": ?1,/;
  * The files that differ between two config directories and that no host's configuration reads; undefined if there are none. Files
  * present in both come first. Snapshots, plan files and the `known` files are omitted.
  */
-export function findUnreadFiles(
-  start: Network,
-  target: Network,
-  known: readonly string[],
-): PlanFile["unreadFiles"] {
+export function findUnreadFiles(change: OpenedChange, known: readonly string[]): PlanFile["unreadFiles"] {
   const omitted = new Set(known.map(withoutDots));
-  const paths = listUnreadPaths(start, target, (path) => !omitted.has(path));
+  const paths = listUnreadPaths(change, (path) => !omitted.has(path));
   return paths.length === 0 ? undefined : { count: paths.length, paths: paths.slice(0, MAX_LISTED) };
 }
 
 /** All such files among the wanted ones. */
 export function listUnreadPaths(
-  start: Network,
-  target: Network,
+  { before: start, after: target, quorums }: OpenedChange,
   isWanted: (path: string, isInBoth: boolean) => boolean,
 ): readonly string[] {
   const [old, young] = [start.tree, target.tree];
@@ -42,7 +37,7 @@ export function listUnreadPaths(
   if (others.length === 0) return [];
   const read = new Set([...listOpenedFiles(start), ...listOpenedFiles(target)].map(withoutDots));
   // Manual steps change these.
-  const moved = start.quorums?.found.flatMap(({ kind, target }) => (target ? `${kind}.conf` : [])) ?? [];
+  const moved = quorums.flatMap(({ kind, target }) => (target ? `${kind}.conf` : []));
   const unread = others.filter((path) => !read.has(path) && !moved.includes(path.replace(/.*\//s, "")));
   const isOwn = (path: string): boolean =>
     path.endsWith(".json") && OWN_OUTPUT.test(textOf(after.has(path) ? young : old, path) ?? "");

@@ -9,6 +9,8 @@ import {
   deriveSeeded,
   deriveSnapshot,
   type Network,
+  type NetworkEnds,
+  type OpenedChange,
 } from "#simulate/boot/index.js";
 import { checkChange } from "../advice/checked-change.js";
 import { listStatedAddresses, listWholeVoters } from "./review-down.js";
@@ -20,21 +22,22 @@ type ReturnFinding = DownHost["onReturn"]["findings"][number];
  * new ones. `known`: the findings that the change brings without them. `missed`: their changed files that no reader reads.
  */
 export function foreseeReturn(
-  start: Network,
+  change: OpenedChange,
   known: readonly Finding[],
   missed: ReadonlyMap<HostId, readonly string[]>,
 ): readonly DownHost[] {
-  const { down } = start;
-  if (down === undefined) return [];
-  const { before, after } = bootReturn(start, down);
+  const { down } = change;
+  if (down === null) return [];
+  const { before, after } = bootReturn(change, down);
   const ends = { before: before.snapshot, after: after.snapshot };
-  const { refusal } = surveyUnknown({ ...planIntent(before, after), ...ends, unlike: new Set(down.hosts) });
+  const intent = planIntent({ ...down.whole, before, after });
+  const { refusal } = surveyUnknown({ ...intent, ...ends, unlike: new Set(down.hosts) });
   const broken = refusal?.kind === "refused" ? refusal.broken : [];
   const findings = checkChange(before, after).newFindings.filter(
     ({ severity, rule, host }) =>
       severity !== "note" && !known.some((other) => other.rule === rule && other.host === host),
   );
-  const files = findChangedFiles(down.whole.before, down.whole.after);
+  const files = findChangedFiles(down.whole);
   const voters = listWholeVoters(down).filter(({ hasEtcd }) => hasEtcd);
   return (after.fleet?.hosts ?? []).flatMap(({ id, ssh }) => {
     const host = after.snapshot.hosts.get(id);
@@ -58,8 +61,11 @@ export function foreseeReturn(
 }
 
 /** The running hosts lend both boots their leases, MAC addresses and pod networks. */
-function bootReturn(start: Network, { hosts, whole, held = whole.before }: DownHosts): DownHosts["whole"] {
-  const { before, after } = alignIpv6({ before: held, after: whole.after });
+function bootReturn(
+  { before: start, liveStart }: OpenedChange,
+  { hosts, whole, held = whole.before }: DownHosts,
+): NetworkEnds {
+  const { before, after } = alignIpv6({ ...whole, before: held });
   const keep = <T>(id: HostId, old: T | undefined, young: T): T =>
     hosts.includes(id) ? (old ?? young) : young;
   const boot = (
@@ -70,7 +76,7 @@ function bootReturn(start: Network, { hosts, whole, held = whole.before }: DownH
     if (fleet === null) return network;
     const hasIpv6 = before.hasIpv6 ?? after.hasIpv6;
     const { snapshot } =
-      start.liveStart === undefined
+      liveStart === null
         ? deriveSnapshot(fleet, configurations, hasIpv6)
         : deriveSeeded(start.snapshot, { fleet, configurations }, before.configurations, hasIpv6);
     // What the readers report about the files is the same with or without these hosts.

@@ -14,24 +14,20 @@ import { fewQuoted, shellQuote } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { type PlanOutcome, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import type { DownHosts, Network } from "#simulate/boot/index.js";
+import { changeBetween, type DownHosts, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { findQuorumNeed, findRouteNeed, type Voters } from "./find-need.js";
 
 /**
  * Refuses a change that touches a host that is down, or whose traffic or cluster cannot do without one. Null otherwise. `guarded`: the
  * hosts with changed files that no reader reads.
  */
-export function refuseForDownHosts(
-  before: Network,
-  after: Network,
-  guarded: readonly HostId[],
-): RefusedOutcome | null {
-  const { down } = before;
-  if (down === undefined) return null;
+export function refuseForDownHosts(change: OpenedChange, guarded: readonly HostId[]): RefusedOutcome | null {
+  const { before, after, down } = change;
+  if (down === null) return null;
   const states = [before, after].map(({ snapshot }) => withBootedHosts(snapshot, down));
   const needed =
     findQuorumNeed(down.hosts, listWholeVoters(down), { strategy: "live", changes: [], guarded: [] }) ??
-    findRouteNeed(down.hosts, states, planIntent(before, after));
+    findRouteNeed(down.hosts, states, planIntent(change));
   if (needed !== null) return refused(needed);
   const touched = findTouchedHosts(down, guarded).filter((host) => !down.leftOut.includes(host));
   return touched.length === 0 ? null : refused(describeTouched(touched));
@@ -45,11 +41,9 @@ export function describeTouched(hosts: readonly HostId[]): string {
 }
 
 /** Giving a host's address to another one touches it too. A host that leaves the fleet file needs no step. */
-function findTouchedHosts(
-  { hosts, whole: { before, after } }: DownHosts,
-  guarded: readonly HostId[],
-): readonly HostId[] {
-  const edited = new Set([...guarded, ...findChangedFiles(before, after).map(({ host }) => host)]);
+function findTouchedHosts({ hosts, whole }: DownHosts, guarded: readonly HostId[]): readonly HostId[] {
+  const { before, after } = whole;
+  const edited = new Set([...guarded, ...findChangedFiles(whole).map(({ host }) => host)]);
   const stepsOf = ({ configurations }: Network, id: HostId) =>
     configurations.get(id)?.steps.map(({ operation }) => operation);
   const sharersOf = ({ snapshot }: Network, id: HostId): number => {
@@ -58,7 +52,7 @@ function findTouchedHosts(
   };
   const isTouched = (id: HostId): boolean =>
     edited.has(id) ||
-    after.requested?.has(id) === true ||
+    whole.requested.has(id) ||
     !isSameValue(stepsOf(before, id), stepsOf(after, id)) ||
     sharersOf(after, id) > sharersOf(before, id);
   return hosts.filter((id) => after.snapshot.hosts.has(id) && isTouched(id));
@@ -72,8 +66,8 @@ export function listStatedAddresses(host: Host | undefined): string[] {
 }
 
 /** The search counts only the etcd members that run, so its refusal may not make sense without those that are down. */
-export function nameDownMembers(outcome: PlanOutcome, { down }: Network): PlanOutcome {
-  if (down === undefined || outcome.kind !== "refused" || outcome.broken.length > 0) return outcome;
+export function nameDownMembers(outcome: PlanOutcome, { down }: OpenedChange): PlanOutcome {
+  if (down === null || outcome.kind !== "refused" || outcome.broken.length > 0) return outcome;
   const members = listWholeVoters(down).flatMap((voters) => (voters.hasEtcd ? voters.members : []));
   const lost = down.hosts.filter((host) => members.includes(host));
   if (lost.length === 0) return outcome;
@@ -106,7 +100,9 @@ function withBootedHosts(state: Snapshot, { hosts, whole }: DownHosts): Snapshot
 
 /** The voters of each cluster, including those that are down. */
 export function listWholeVoters({ whole: { before } }: DownHosts): readonly Voters[] {
-  return planIntent(before, before).clusters.map((cluster) => votersOf(cluster, before.snapshot));
+  return planIntent(changeBetween(before, before)).clusters.map((cluster) =>
+    votersOf(cluster, before.snapshot),
+  );
 }
 
 /** The servers that a cluster depends on. */

@@ -48,7 +48,7 @@ function identify({ rule, severity, host, message, subject = message }: Finding)
 /** Refuses such a change because the remaining hosts change too. */
 export function refuseMix({ after, added, removed, staying }: OtherHosts): RefusedOutcome {
   const coming = [...added, ...removed];
-  const changed = new Set(findChangedFiles(staying.before, staying.after).map(({ host }) => host));
+  const changed = new Set(findChangedFiles(staying).map(({ host }) => host));
   const old = new Map(staying.before.fleet?.hosts.map((host) => [host.id, describeEntry(host)]));
   const entry = staying.after.fleet?.hosts.find((host) => old.get(host.id) !== describeEntry(host));
   if (changed.size > 0 || entry === undefined) return refused(say.mixed(coming, [...changed].map(hostId)));

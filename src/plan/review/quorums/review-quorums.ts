@@ -1,4 +1,3 @@
-import type { QuorumReading } from "#formats/quorum/index.js";
 import { err, isDevice, ok, type Result, type Snapshot } from "#model/index.js";
 import { hostsOfQuorum, movesOfQuorum, type Quorum, type QuorumLink } from "#model/quorum/index.js";
 import type { Caveat } from "#plan/file/index.js";
@@ -17,7 +16,7 @@ interface PhasedWork extends QuorumWork {
 
 /** Decides when each cluster moves and whether HA stops, or says why the plan must be refused. */
 export function reviewQuorums(
-  { found }: Pick<QuorumReading, "found">,
+  found: readonly Quorum[],
   work: PhasedWork,
 ): Result<{ readonly quorums: readonly Quorum[]; readonly caveats: readonly Caveat[] }, string> {
   const quorums: Quorum[] = [];

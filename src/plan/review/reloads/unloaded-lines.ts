@@ -8,7 +8,7 @@ import {
   listLoadingHosts,
   type PlanFile,
 } from "#plan/file/index.js";
-import { findOpenedFiles, type Network } from "#simulate/boot/index.js";
+import { findOpenedFiles, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { adviseOnUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
 import { findUnstated } from "./unstated-settings.js";
 
@@ -22,9 +22,9 @@ export interface ReviewedReloads {
 const NETIFD_FILE = "/etc/config/network";
 
 /** Compares what a plan's reloads would load with the hosts' live state. Finds nothing for a plan that starts from files. */
-export function reviewReloads(plan: PlanFile, before: Network, after: Network): ReviewedReloads {
-  const remaining = new Set((after.unloaded ?? []).map(keyOf));
-  const atRisk = (before.unloaded ?? []).filter(buildReloadTest(plan, before));
+export function reviewReloads(plan: PlanFile, { before, after, unloaded }: OpenedChange): ReviewedReloads {
+  const remaining = new Set(unloaded.after.map(keyOf));
+  const atRisk = unloaded.before.filter(buildReloadTest(plan, before));
   const kept = atRisk.filter((each) => remaining.has(keyOf(each)));
   return {
     findings: kept.map((each) => describeUnloaded(each, before)),
