@@ -1,16 +1,15 @@
 import { z } from "zod";
 import { TEMPORARY_KINDS } from "#plan/search/index.js";
+import { caveatSchema } from "./caveat-schema.js";
 import { changedFile } from "./changed-file-schema.js";
 import { downHostSchema } from "./down-hosts.js";
 import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
 import { hostIpv6Schema } from "./ipv6-summary.js";
-import { frameLossSchema, packetLossSchema } from "./losses.js";
 import { lostUseSchema } from "./lost-uses.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { peerInUseSchema } from "./peers-in-use.js";
-import { pinGroup } from "./pins.js";
 import { quorumSchema } from "./quorum-schema.js";
 import { storedClusterSchema } from "./stored-clusters.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
@@ -122,69 +121,6 @@ const unmodelled = z.record(
   ),
 );
 
-/** One sentence on something that a plan's headline does not cover, printed directly below it. */
-const caveat = z.strictObject({
-  kind: z.enum([
-    "distribution",
-    "restart",
-    "setting",
-    "known-setting",
-    "unmodelled",
-    "lease",
-    "freed",
-    "quorum",
-    "packet-filter",
-    "rules",
-    "pins",
-    "outside",
-    "measured",
-    "unused-route",
-    "by-hand",
-    "ipv6",
-    "way-back",
-    "source-address",
-    "runbook-only",
-    "pod-gap",
-    "partly-read",
-    "policy-gap",
-    "failed-starts",
-    "backend",
-    "no-spare",
-    "api-away",
-    "datastore",
-    "unsupported",
-    "hosts",
-    "mtu",
-    "dns",
-    "request",
-    "ha",
-    "quorum-moves",
-    "cut-off",
-    "loss",
-    "owner",
-  ]),
-  message: z.string().min(1),
-  /** It only says how a change file was applied, and has no bearing on the verdict. */
-  isRemark: z.literal(true).exactOptional(),
-  /** For kind `pins`: all locations. The message names only the first. */
-  pins: pinGroup.exactOptional(),
-  /** For kind `owner`: all values to set in the sources of generated files. The message has only the first. */
-  values: z.array(z.string()).exactOptional(),
-  /** The part of the network that the proof leaves out, in a few words. With it, a plan is proved only in part. */
-  notCovered: z.string().min(1).exactOptional(),
-  /** The fleet file accepts that, so `--strict` does too. */
-  isAccepted: z.literal(true).exactOptional(),
-  /** For kind `freed`: the name with which `--accept` allowed the loss. */
-  waiver: z.string().min(1).exactOptional(),
-  /** What may be lost; mostly for kind `loss`. */
-  packets: z.array(packetLossSchema).exactOptional(),
-  frames: z.array(frameLossSchema).exactOptional(),
-  /** The part of that which is known to be in use. Missing if there is none, and in older plans. */
-  uses: z.array(lostUseSchema).exactOptional(),
-  /** The part of it that is lost for certain, in a few words, if nothing is known to use it. */
-  unreachable: z.string().min(1).exactOptional(),
-});
-
 /** A finding in the target that the current network does not have. */
 const finding = z.strictObject({
   severity: z.string(),
@@ -234,7 +170,7 @@ export const planFileSchema = z.strictObject({
   /** The assumptions stated in the fleet file. Missing if there are none, and in older plans. */
   fleetAssumptions: z.array(z.string()).exactOptional(),
   /** Missing in plans that predate caveats; what those left out is unknown. */
-  caveats: z.array(caveat).exactOptional(),
+  caveats: z.array(caveatSchema).exactOptional(),
   /** What the verdict leaves out, from `down` and `caveats`; missing if nothing, and in older plans. */
   notCovered: z.array(z.string()).exactOptional(),
   /** The worst that the plan does, from `caveats`: what it cuts off or takes over, and then what it loses besides. */
@@ -304,6 +240,6 @@ export type PlanFile = z.infer<typeof planFileSchema>;
 /** One phase of a plan file. */
 export type PlanFilePhase = PlanFile["phases"][number];
 /** What a headline does not cover. */
-export type Caveat = z.infer<typeof caveat>;
+export type Caveat = z.infer<typeof caveatSchema>;
 /** One changed configuration file of a plan file. */
 export type ChangedFile = PlanFile["files"][number];
