@@ -1,5 +1,6 @@
 import { hasNoLogin } from "./device.js";
 import type { ConfigurationFile, FleetHost } from "./fleet.js";
+import type { HostId } from "./identifiers.js";
 import { memoized } from "./memoized.js";
 
 type HostPaths = Pick<FleetHost, "id"> & {
@@ -18,6 +19,18 @@ export function homesOf(host: HostPaths): readonly string[] {
     return names.includes(host.id) ? names.slice(0, names.indexOf(host.id) + 1).join("/") : [];
   });
   return [...new Set([findRootInTree(host) ?? [], named, host.id].flat())];
+}
+
+/** The same, with `etc` if the config directory is itself the host's root. */
+export function foldersOf(host: FleetHost): readonly string[] {
+  return etcOf(host) === "etc" ? [...homesOf(host), "etc"] : homesOf(host);
+}
+
+/** Finds the host whose directory holds a path, the innermost if several do; null if there is none. */
+export function indexHomes(hosts: readonly FleetHost[]): (path: string) => HostId | null {
+  const owners = new Map(hosts.flatMap((host) => foldersOf(host).map((home) => [home, host.id] as const)));
+  return (path) =>
+    [...path.matchAll(/\//g)].flatMap(({ index }) => owners.get(path.slice(0, index)) ?? []).at(-1) ?? null;
 }
 
 /** A copy of /etc under any name, by the network files in it. A netplan file without a number may be one of many hosts'. */

@@ -235,7 +235,15 @@ export {
   type UnknownFilter,
 } from "./host.js";
 export { type HostFacts, isAtLeast, type KnownPort } from "./host-facts.js";
-export { etcOf, findRootInTree, homesOf, hostEntries, listEtcFolders } from "./host-homes.js";
+export {
+  etcOf,
+  findRootInTree,
+  foldersOf,
+  homesOf,
+  hostEntries,
+  indexHomes,
+  listEtcFolders,
+} from "./host-homes.js";
 export { HOST_LIMITS, type HostLimits } from "./host-limits.js";
 export {
   type CommandWords,

@@ -1,4 +1,11 @@
-import { type ConfigurationTree, etcOf, type Fleet, type FleetHost, homesOf, tryRead } from "#model/index.js";
+import {
+  type ConfigurationTree,
+  type Fleet,
+  type FleetHost,
+  foldersOf,
+  indexHomes,
+  tryRead,
+} from "#model/index.js";
 
 /** The paths in a config directory that belong to a host: those in its own directories, and those that the fleet file lists for it. */
 export function listOwnFiles(host: FleetHost, tree: ConfigurationTree): readonly string[] {
@@ -11,16 +18,12 @@ export function listOwnFiles(host: FleetHost, tree: ConfigurationTree): readonly
 /** Tells why a path belongs to some host: the fleet file lists it, or it is in a host's directory. null if it belongs to none. */
 export function buildOwnership(hosts: Fleet["hosts"]): (path: string) => "listed" | "beside" | null {
   const entries = new Set(hosts.flatMap(entriesOf));
-  const folders = new Set(hosts.flatMap(foldersOf));
+  const hostOf = indexHomes(hosts);
   return (path) => {
-    const parents = [...path.matchAll(/\//g)].map(({ index }) => path.slice(0, index));
-    if (entries.has(path) || entries.has(parents.at(-1) ?? ".")) return "listed";
-    return parents.some((parent) => folders.has(parent)) ? "beside" : null;
+    const parent = path.includes("/") ? path.slice(0, path.lastIndexOf("/")) : ".";
+    if (entries.has(path) || entries.has(parent)) return "listed";
+    return hostOf(path) === null ? null : "beside";
   };
-}
-
-function foldersOf(host: FleetHost): readonly string[] {
-  return etcOf(host) === "etc" ? [...homesOf(host), "etc"] : homesOf(host);
 }
 
 /** The entry of a NixOS host may be a whole repository. */

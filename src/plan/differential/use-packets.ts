@@ -40,7 +40,7 @@ export function* listNamedPackets(
   const groupOf = new Map(groups.flatMap((group, index) => group.map(({ id }) => [id, index] as const)));
   const named = sides.uses.filter((use) => use.evidence.kind === "file" && isOfMachine(sides, use));
   const keyOf = (use: FlowUse): string => {
-    const peer = peerOf(use);
+    const peer = namedAddressOf(use);
     return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${peer && (use.port ? `${formatIp(peer)} ${use.port.number}` : space.keyOf(peer))}`;
   };
   const anyHost = groups.flatMap(([first]) => (first && !isDevice(first.before) ? first : []));
@@ -55,14 +55,14 @@ export function* listNamedPackets(
 }
 
 /** The end that a file names. */
-function peerOf({ from, to }: FlowUse): Ip | null {
+function namedAddressOf({ from, to }: FlowUse): Ip | null {
   if (to.kind === "address") return to.ip;
   return from.kind === "address" ? from.ip : null;
 }
 
 /** The planner protects pings between hosts. A named address that a host takes or gives up is reported as that. */
 function isOfMachine(sides: ComparedSides, use: FlowUse): boolean {
-  const ip = peerOf(use);
+  const ip = namedAddressOf(use);
   if (ip === null || familyOf(ip) !== sides.family) return false;
   const { kind } = classify(sides, ip);
   return sides.after.world.owners.has(ip) ? kind === "host" && use.port !== undefined : kind === "others";

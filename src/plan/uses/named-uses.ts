@@ -1,9 +1,8 @@
 import type { NamingLine, PinKind, ScannedPlace, Scans } from "#formats/pins/index.js";
 import {
   addressesOfLink,
-  etcOf,
   type HostId,
-  homesOf,
+  indexHomes,
   linkName,
   linkOf,
   networkOf,
@@ -68,7 +67,7 @@ function readOnHost({ place, lines, isOfCluster }: ScannedPlace, scanned: HostId
 /** What the target's copy of a file no longer has is not needed afterwards. */
 function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace[]): readonly Setting[] {
   if (found.length === 0) return [];
-  const hostOf = indexHomes(before);
+  const hostOf = indexHomes(before.fleet?.hosts ?? []);
   return found.flatMap(({ place, lines }) => {
     const text = tryRead(() => after.tree?.readOriginal(place)) ?? "";
     const isSame = text === tryRead(() => before.tree?.readOriginal(place));
@@ -84,16 +83,6 @@ function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace
       return { host: hostOf(place), named, evidence: evidenceOf(named, file, null) };
     });
   });
-}
-
-function indexHomes({ fleet }: Network): (path: string) => HostId | null {
-  const owners = new Map(
-    (fleet?.hosts ?? []).flatMap((host) =>
-      [...homesOf(host), ...(etcOf(host) === "etc" ? ["etc"] : [])].map((home) => [home, host.id] as const),
-    ),
-  );
-  return (path) =>
-    [...path.matchAll(/\//g)].flatMap(({ index }) => owners.get(path.slice(0, index)) ?? []).at(-1) ?? null;
 }
 
 function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId | null): FileEvidence {
