@@ -26,6 +26,25 @@ function verdictsOf(files: Files): string {
     .join("");
 }
 
+describe("a comment on a direct rule", () => {
+  const withRule = (text: string): Files =>
+    fleet({
+      ...inPublic(HTTP),
+      "direct.xml": `<direct><rule ipv="ipv4" table="filter" chain="INPUT" priority="0">${text}</rule></direct>`,
+    });
+
+  it.each(['"ask hush"', "'it'\"'\"'s hush'", "&quot;password md5 hush&quot;", "key=", '"-j ACCEPT hush"'])(
+    "is dropped, and the rule still applies: %s",
+    (comment) => {
+      const files = withRule(`-p tcp --dport 80 -m comment --comment ${comment} -j DROP`);
+      const rules = [...open(files).network.configurations.values()].flatMap((each) => each.rules ?? []);
+      expect(rules.map(({ text }) => text)).toContain("-p tcp --dport 80 -m comment -j DROP");
+      expect(verdictsOf(files)).toBe("dlll");
+      expect(verdictsOf(withRule(`-p tcp --dport 81 -m comment --comment ${comment} -j DROP`))).toBe("dldl");
+    },
+  );
+});
+
 describe("firewalld's files", () => {
   it.each<[string, Files, string]>([
     ["use the stock zone if they have none", { "firewalld.conf": "" }, "ddll"],

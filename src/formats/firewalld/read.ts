@@ -105,8 +105,19 @@ function writeDirectRules(reading: FirewalldReading, direct: XmlElement): void {
     if (!isPlain || table === undefined || chain === undefined)
       reportUnread(reading, element, "a direct rule or chain for IPv4 or IPv6");
     else if (ipv === familyWord(reading.family)) {
-      const rules = element.name === "rule" ? [maskSecrets("rule", element.text.replace(/\s+/g, " "))] : [];
+      const rules = element.name === "rule" ? [maskSecrets("rule", withoutComment(element.text))] : [];
       openChain(reading.draft, table, chain, element.source).add(element.source, ...rules);
     }
   }
+}
+
+/** A word as the shell splits it. XML may write its quotes as entities. */
+const WORD = /(?:"(?:[^"\\]|\\.)*"|'[^']*'|&quot;.*?&quot;|&apos;.*?&apos;|\S)+/g;
+
+/** A comment has no effect on packets, and may hold a secret that no mask would find. */
+function withoutComment(rule: string): string {
+  const words = rule.replace(/\s+/g, " ").match(WORD) ?? [];
+  return words
+    .filter((word, at) => !/^--comment(?:=|$)/.test(word) && words[at - 1] !== "--comment")
+    .join(" ");
 }
