@@ -1,4 +1,4 @@
-import type { Scans } from "#formats/pins/index.js";
+import type { PinKind, Scans } from "#formats/pins/index.js";
 import type { Failure, HostId, Result } from "#model/index.js";
 import type { Caveat, ChangedFile, GuardedGap, GuardedStep, PlanFile } from "#plan/file/index.js";
 import type { GuardedChange } from "#plan/guarded/index.js";
@@ -24,7 +24,7 @@ type Proved = Extract<PlanOutcome, { kind: "proved" }>;
 
 /** What a verdict needs of the code that opens files and prepares runs. */
 export interface VerdictPorts {
-  readonly openScans: (network: Network) => Scans;
+  readonly openScans: (network: Network, kinds?: readonly PinKind[]) => Scans;
   readonly withQuorums: (change: OpenedChange) => OpenedChange;
   /** The same change, but these hosts keep their old files. */
   readonly holdHosts: (change: OpenedChange, hosts: readonly HostId[]) => Result<OpenedChange, Failure>;

@@ -10,7 +10,7 @@ import {
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
 import { findSafeOrder, type SafeOrder, weighPackets, withTriedAdvice } from "#plan/safety/index.js";
-import { listUses } from "#plan/uses/index.js";
+import { listUses, NAMING_KINDS } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { listWaived, type Objected, raise, UNOPPOSED } from "./objection.js";
 import { NEW_ERRORS, TO_ORDER, TO_TARGET } from "./objections.js";
@@ -25,7 +25,7 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
   const { before, given, intent } = change;
   const checked = checkChange(given.before, given.after);
   const { place, openScans } = request.ports;
-  const uses = listUses({ ...change, before: place(before) }, intent, openScans(before));
+  const uses = listUses({ ...change, before: place(before) }, intent, openScans(before, NAMING_KINDS));
   const search = { ...change, request, checked, uses, measured: findMeasuredFlows(before) };
   const target = raiseToTarget({ ...given, request, checked });
   const isSearched = hasFile(target.outcome);

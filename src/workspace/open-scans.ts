@@ -1,7 +1,15 @@
 import { readdirSync } from "node:fs";
 import { join, posix } from "node:path";
 import { scanInTree } from "#edit/pins/index.js";
-import { PINS_FILE, parseScan, type Scan, type Scans, type UnreadPlace } from "#formats/pins/index.js";
+import {
+  mayHold,
+  PINS_FILE,
+  type PinKind,
+  parseScan,
+  type Scan,
+  type Scans,
+  type UnreadPlace,
+} from "#formats/pins/index.js";
 import { startOf } from "#formats/reading/index.js";
 import {
   attempt,
@@ -25,9 +33,9 @@ const PASSED_OVER = /(?:^|\/)(?:\.(?!kube\/)[^/]+|node_modules|snapshots)\//;
 
 /**
  * The findings on the hosts of a network's snapshot or, if they were not scanned, in its config directory. Unreadable places are listed
- * in the result, and do not stop a plan.
+ * in the result, and do not stop a plan. With `kinds`, files that can have none of these are not scanned.
  */
-export function openScans({ directory, snapshot, tree, fleet }: Network): Scans {
+export function openScans({ directory, snapshot, tree, fleet }: Network, kinds?: readonly PinKind[]): Scans {
   const hosts = directory === undefined ? new Map() : readScans(directory, [...snapshot.hosts.keys()]).scans;
   if (hosts.size > 0 || tree === null) return { hosts, tree: null };
   const unread: UnreadPlace[] = [];
@@ -38,7 +46,8 @@ export function openScans({ directory, snapshot, tree, fleet }: Network): Scans 
     return text.ok ? text.value : null;
   };
   const links = new Set([...snapshot.hosts.values()].flatMap((host) => host.links.map(({ name }) => name)));
-  const found = scanInTree(fleet, listFiles(tree, unread), read, [...links]);
+  const paths = listFiles(tree, unread).filter((path) => kinds === undefined || mayHold(path, kinds));
+  const found = scanInTree(fleet, paths, read, [...links]);
   return { hosts, tree: { found: [...found], unread } };
 }
 

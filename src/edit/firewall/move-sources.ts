@@ -7,7 +7,10 @@ import { type EditableRuleFiles, linesOf, withLines } from "./rule-files.js";
 
 /** Adds the new addresses to firewalld's zones, policies and IP sets, next to the old ones. */
 export function addSources(files: EditableRuleFiles, renumbering: MovedAddresses): EditableRuleFiles {
-  return editFiles(files, (word) => ({ successors: successorsOf(word, renumbering), isKept: true }));
+  return editFiles(files, renumbering, (word) => ({
+    successors: successorsOf(word, renumbering),
+    isKept: true,
+  }));
 }
 
 /** Removes the old ones that no host needs in the target. */
@@ -16,7 +19,7 @@ export function removeSources(
   renumbering: MovedAddresses,
   target: Snapshot,
 ): EditableRuleFiles {
-  return editFiles(files, (word) => {
+  return editFiles(files, renumbering, (word) => {
     const successors = successorsOf(word, renumbering);
     return { successors, isKept: isNeeded(word, successors, target) };
   });
@@ -33,7 +36,12 @@ function isNeeded(word: string, [next, other]: readonly string[], { hosts }: Sna
   });
 }
 
-function editFiles(start: EditableRuleFiles, move: (word: string) => MovedWord): EditableRuleFiles {
+function editFiles(
+  start: EditableRuleFiles,
+  { moves }: MovedAddresses,
+  move: (word: string) => MovedWord,
+): EditableRuleFiles {
+  if (moves.length === 0) return start;
   return [...start.files].reduce((files, [path, { dialect }]) => {
     if (dialect !== "firewalld") return files;
     const text = linesOf(files, path).join("\n");

@@ -1,4 +1,4 @@
-import { DISTRIBUTIONS, NODE_PROGRAM_PATTERN, NODE_PROGRAMS } from "#model/index.js";
+import { DISTRIBUTIONS, memoized, NODE_PROGRAM_PATTERN, NODE_PROGRAMS } from "#model/index.js";
 import { PIN_KINDS, type PinKind } from "./look.js";
 import type { Syntax } from "./scan.js";
 
@@ -204,17 +204,29 @@ export const FILE_SOURCES: readonly FileSource[] = [
   OTHER_FILES,
 ];
 
-const BY_PATH = FILE_SOURCES.map((each) => {
-  const globs = each.paths.replaceAll(".", "\\.").replaceAll("[!", "[^").replaceAll("*", "[^/]*");
-  return { source: each, pattern: new RegExp(`(${globs.replaceAll(" ", "|")})$`) };
-});
+/** Each with the text before its first wildcard, which rules out most paths without compiling a pattern. */
+const GLOBS = FILE_SOURCES.flatMap((each) =>
+  each.paths.split(" ").map((glob) => ({ source: each, glob, start: glob.replace(/[*?[].*/, "") })),
+);
+
+const patternOf = memoized(
+  (glob: string) =>
+    new RegExp(`${glob.replaceAll(".", "\\.").replaceAll("[!", "[^").replaceAll("*", "[^/]*")}$`),
+);
 
 /** The source that a file of this name belongs to. */
 export function sourceOfPath(path: string): FileSource | undefined {
+  const rooted = `/${path}`;
   return (
     FILE_SOURCES.find(({ name }) => name.test(path)) ??
-    BY_PATH.find(({ pattern }) => pattern.test(`/${path}`))?.source
+    GLOBS.find(({ glob, start }) => rooted.includes(start) && patternOf(glob).test(rooted))?.source
   );
+}
+
+/** Whether a file may have a setting of one of these kinds. Only its name can rule that out. */
+export function mayHold(path: string, kinds: readonly PinKind[]): boolean {
+  const known = FILE_SOURCES.find(({ name }) => name.test(path));
+  return known === undefined || kinds.some((kind) => kind === known.kind || kind in known.kinds);
 }
 
 /** What a setting of such a file is for. */

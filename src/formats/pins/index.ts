@@ -15,7 +15,7 @@ export {
   POOL_ANNOTATIONS,
   POOLS_FILE,
 } from "./balancer-kinds.js";
-export { FILE_SOURCES, type FileSource, kindOfKey, OTHER_FILES, sourceOfPath } from "./files.js";
+export { FILE_SOURCES, type FileSource, kindOfKey, mayHold, OTHER_FILES, sourceOfPath } from "./files.js";
 export { applyMergePatch, findMergePatch, hasFields, listAt, textAt, valueAt } from "./json-values.js";
 export {
   type NamingLine,

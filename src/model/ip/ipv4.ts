@@ -49,7 +49,7 @@ export const LOCALHOST: IPv4 = ipv4(0x7f000001);
 /** 255.255.255.255; RFC 919. */
 export const LIMITED_BROADCAST: IPv4 = ipv4(0xffffffff);
 
-const DOTTED_QUAD = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/;
+const DOTTED_QUAD = /^(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})\.(0|[1-9]\d{0,2})$/;
 
 /**
  * Reads a dotted quad as inet_pton(3) does: four decimal parts, no leading zeros, nothing around it.
@@ -61,9 +61,9 @@ export function parseIPv4(text: string): IPv4 | null {
   const match = DOTTED_QUAD.exec(text);
   if (match === null) return null;
   let value = 0;
-  for (const part of match.slice(1)) {
-    const octet = Number(part);
-    if (octet > 255 || (part.length > 1 && part.startsWith("0"))) return null;
+  for (let at = 1; at <= 4; at++) {
+    const octet = Number(match[at]);
+    if (octet > 255) return null;
     value = value * 256 + octet;
   }
   return ipv4(value);

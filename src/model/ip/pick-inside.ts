@@ -9,6 +9,9 @@ import { isPublicIp } from "./private.js";
 /** 2000::/3; RFC 4291, 2.4. Other addresses would get another source, or be refused. */
 const GLOBAL_UNICAST: Prefix = { address: ipv6(1n << 125n), length: 3 };
 
+/** Where a network is tried, as parts of its size. */
+const PLACES = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09];
+
 /**
  * An address for which this network is the longest match. Tries the middle and the ends first, where most networks have room, and
  * prefers a public address, which is known to exist.
@@ -21,13 +24,14 @@ export function pickInside(
   const isAll = isIPv6(prefix.address) && prefix.length === 0;
   const { address: first, length } = isAll ? GLOBAL_UNICAST : prefix;
   const size = 2 ** (familyOf(first).bits - length);
-  const offsets = [0.93, 0.77, 0.61, 0.5, 0.37, 0.21, 0.09].map(
-    (part) => BigInt(Math.floor(size * part)) | 1n,
-  );
-  const candidates = offsets.map((offset) => offsetIp(first, offset));
-  const isOwn = (address: Ip): boolean => table.lookup(address)?.[0] === prefix;
-  const free = candidates.filter((address) => isUnicastIp(address) && !owned.has(address) && isOwn(address));
-  return free.find(isPublicIp) ?? free[0] ?? findRoom(prefix, owned, table);
+  let firstFree: Ip | null = null;
+  for (const part of PLACES) {
+    const address = offsetIp(first, BigInt(Math.floor(size * part)) | 1n);
+    if (!isUnicastIp(address) || owned.has(address) || table.lookup(address)?.[0] !== prefix) continue;
+    if (isPublicIp(address)) return address;
+    firstFree ??= address;
+  }
+  return firstFree ?? findRoom(prefix, owned, table);
 }
 
 /** The network's first address that is unowned and in no longer prefix; null if there is none. */

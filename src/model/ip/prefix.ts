@@ -126,6 +126,7 @@ export function wideSpanOf({ address, length }: Prefix): { readonly from: bigint
 
 /** The last address of a network. */
 export function lastIpOf(network: Prefix): Ip {
+  if (!isIPv6(network.address)) return broadcastOf(network.address, network.length);
   return familyOf(network.address).fromBits(wideSpanOf(network).to);
 }
 
@@ -138,6 +139,9 @@ export function* hostsDownward(network: Prefix): Generator<Ip, void> {
 /** The fewest networks that cover a range exactly, including both its ends. */
 export function networksBetween(first: Ip, last: Ip): readonly Prefix[] {
   const { bits, fromBits } = familyOf(first);
+  // Nearly every range is one network.
+  const around = prefix(first, commonLength(first, last));
+  if (around.address === first && lastIpOf(around) === last) return [around];
   const end = wideBitsOf(last);
   const networks: Prefix[] = [];
   for (let at = wideBitsOf(first); at <= end; ) {

@@ -138,8 +138,8 @@ function termsOfTest(test: Test, ipsets: Firewall["ipsets"]): readonly Term[] {
       return termsOfTest(test.test, ipsets);
     case "ipset": {
       const set = ipsets?.get(test.name);
-      return (set?.kind === "list" ? set.members.map((name) => ipsets?.get(name)) : [set]).flatMap(
-        termsOfSet,
+      return (set?.kind === "list" ? set.members.map((name) => ipsets?.get(name)) : [set]).flatMap((each) =>
+        each === undefined ? [] : termsOfSet(each),
       );
     }
     default:
@@ -154,13 +154,13 @@ const DIMENSIONS = {
   link: ["other"],
 } as const;
 
-function termsOfSet(set: IpSet | undefined): readonly Term[] {
-  if (set?.kind !== "elements") return [];
+const termsOfSet = memoized((set: IpSet): readonly Term[] => {
+  if (set.kind !== "elements") return [];
   return termsOfElements(
     set.dimensions.flatMap((each) => DIMENSIONS[each]),
     set.elements(),
   );
-}
+});
 
 /** The port that a request goes to is the source port of its reply, so both count. */
 function partsOf(key: FilterExpression): readonly Term["of"][] {
@@ -178,7 +178,7 @@ function termsOfElements(
   return grouped(elements, (element) => (parts.length === 1 ? element.value : element)).flatMap((alike) =>
     parts.map((of, at) => ({
       of,
-      ranges: alike.flatMap(({ key }) => key.slice(at, at + 1).filter((pattern) => "from" in pattern)),
+      ranges: alike.map(({ key }) => key[at]).filter((pattern) => pattern !== undefined && "from" in pattern),
     })),
   );
 }

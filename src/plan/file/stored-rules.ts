@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { renderFirewalls } from "#formats/netfilter/index.js";
-import type { Host, Snapshot } from "#model/index.js";
+import { cached, type Host, type Snapshot } from "#model/index.js";
 
 /** Runs of lines, each as start and count: `0+120 300+1`. */
 const filesSchema = z.record(z.string(), z.string().regex(/^[\d+ ]*$/));
@@ -17,10 +17,12 @@ type StoredRules = z.infer<typeof storedRulesSchema>;
 /** Stores the rules of both networks; empty if no host has any. */
 export function storeRules(before: Snapshot, after: Snapshot): { readonly rules?: StoredRules } {
   const numbers = new Map<string, number>();
+  const known = new Map<string, string>();
+  const runsOf = (text: string): string => cached(known, text, () => toRuns(text, numbers));
   const store = ({ hosts }: Snapshot): StoredRules["before"] =>
     Object.fromEntries(
       [...hosts.values()].flatMap((host) =>
-        [...filesOf(host)].map(([name, text]) => [`hosts/${host.id}/${name}`, toRuns(text, numbers)]),
+        [...filesOf(host)].map(([name, text]) => [`hosts/${host.id}/${name}`, runsOf(text)]),
       ),
     );
   const ends = { before: store(before), after: store(after) };

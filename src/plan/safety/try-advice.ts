@@ -1,5 +1,5 @@
 import type { Advice, Finding } from "#checks/index.js";
-import type { Scans } from "#formats/pins/index.js";
+import type { PinKind, Scans } from "#formats/pins/index.js";
 import {
   applyAll,
   type Cluster,
@@ -15,7 +15,7 @@ import { describeHarmedUses, describeLosses } from "#plan/differential/index.js"
 import { listLostUses } from "#plan/file/index.js";
 import { noteSettings, planIntent } from "#plan/planner/index.js";
 import { checkChange } from "#plan/review/index.js";
-import { listUses } from "#plan/uses/index.js";
+import { listUses, NAMING_KINDS } from "#plan/uses/index.js";
 import type { ChangeDetails, Network, OpenedChange } from "#simulate/boot/index.js";
 import { findSafeOrder } from "./find-safe-order.js";
 
@@ -26,7 +26,7 @@ export interface AdviceTrial {
   /** Of the change that leads from one to the other. */
   readonly details: ChangeDetails;
   /** Called only for advice that has passed the checks. */
-  readonly openScans: (network: Network) => Scans;
+  readonly openScans: (network: Network, kinds?: readonly PinKind[]) => Scans;
 }
 
 /** Whether advice may be printed: it resolves the finding, causes no new error, has a proved plan, and harms nothing in use. */
@@ -47,7 +47,7 @@ export function passes(
   const isWrong = findings.some(({ severity, host }) => severity === "error" && changed.has(host));
   if (isLeft || isWrong || newErrors.length > 0) return false;
   const { before, after } = noteSettings({ before: now, after: advised });
-  return isHarmless({ ...details, before, after }, openScans(now));
+  return isHarmless({ ...details, before, after }, openScans(now, NAMING_KINDS));
 }
 
 /** `plan` accepts the loss of what only a file names, and says so first. Advice has no room for that warning. */

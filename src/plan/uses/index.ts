@@ -7,5 +7,6 @@
  */
 
 export { listUses } from "./list-uses.js";
+export { NAMING_KINDS } from "./named-uses.js";
 export { invariantOfName, nameOfFlow, nameOfInvariant, withoutAccepted } from "./names.js";
 export type { FileEvidence, FlowEnd, FlowUse, Use, UseEvidence } from "./use.js";

@@ -1,4 +1,10 @@
-import type { NamingLine, PinKind, ScannedPlace, Scans } from "#formats/pins/index.js";
+import {
+  type NamingLine,
+  PIN_KINDS,
+  type PinKind,
+  type ScannedPlace,
+  type Scans,
+} from "#formats/pins/index.js";
 import {
   addressesOfLink,
   type HostId,
@@ -38,6 +44,9 @@ const ROLES: Readonly<Partial<Record<PinKind, "server" | "client" | "machine" | 
   dns: "machine",
   dhcp: "machine",
 };
+
+/** The kinds of settings that can name a use. */
+export const NAMING_KINDS: readonly PinKind[] = PIN_KINDS.filter((kind) => kind in ROLES);
 
 /** Settings of those kinds that name no other machine: own addresses and names, ranges to hand out, and clients to keep out. */
 const OF_NOBODY =

@@ -6,8 +6,17 @@ import { z } from "zod";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { type ConfigFormat, hostId } from "#model/index.js";
 import { openWholeNetwork } from "#workspace/index.js";
-import { ENABLED, type Files, follow, uci, ZONES } from "../../../test/rule-files/fleets.js";
+import {
+  ENABLED,
+  type Files,
+  follow,
+  open,
+  uci,
+  withIfupdown,
+  ZONES,
+} from "../../../test/rule-files/fleets.js";
 import { deriveFirewalls } from "./firewalls.js";
+import type { Network } from "./network.js";
 
 /** States of real nodes with the kernel's results, stored next to the checkout if available. */
 const FOLDER = fileURLToPath(new URL("../../../../shared/field/live", import.meta.url));
@@ -71,3 +80,28 @@ describe.skipIf(!existsSync(FOLDER))(
     });
   },
 );
+
+describe("A host's rules", () => {
+  const openRouter = () => open(withIfupdown(["iptables -A INPUT -p tcp --dport 80 -j DROP"])).network;
+  const firewallOf = ({ snapshot, configurations }: Network) =>
+    deriveFirewalls(snapshot.hosts, configurations, []).hosts.get(hostId("r"))?.firewall;
+
+  it("are loaded once while they stay the same", () => {
+    const network = openRouter();
+    expect(firewallOf(network)).toBeDefined();
+    expect(firewallOf(network)).toBe(firewallOf(network));
+  });
+
+  it("are loaded again if only a later one differs", () => {
+    const network = openRouter();
+    for (const text of ["-p tcp --dport 81 -j DROP", "-p tcp --dport 82 -j DROP"]) {
+      const configurations = new Map(
+        [...network.configurations].map(([id, { rules = [], ...rest }]) => {
+          const added = rules.slice(-1).map((rule) => ({ ...rule, text }));
+          return [id, { ...rest, rules: [...rules, ...added] }];
+        }),
+      );
+      expect(firewallOf({ ...network, configurations })?.files.get("iptables-nft.txt")).toContain(text);
+    }
+  });
+});

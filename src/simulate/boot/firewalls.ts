@@ -21,6 +21,7 @@ import {
   type HostConfiguration,
   type HostId,
   type Issue,
+  memoized,
   type RuleCommand,
   roleOf,
   viewOf,
@@ -53,7 +54,7 @@ export function deriveFirewalls(
     const derive = (host: Host): Host => {
       const unread = findUnread(host, family, configurations);
       if (unread === null && !hasRules) return host;
-      const filters = unread ?? load(host.id, listCommands(host), family, cache);
+      const filters = unread ?? loadOnce(host.id, listCommands(host), family, cache);
       if (unread === null && family === IPV4 && filters.filter) issues.push(filters.filter.issue);
       return withView(host, { ...viewOf(host, family), ...filters });
     };
@@ -72,6 +73,32 @@ function findUnread({ id, filter }: Host, family: Family, configurations: Config
     .get(id)
     ?.issues.find(({ concerns }) => family === IPV6 && concerns === "packet-filter");
   return issue === undefined ? null : { filter: { issue, seesBridged: true } };
+}
+
+interface Loaded {
+  readonly commands: readonly RuleCommand[];
+  readonly filters: Filters;
+}
+
+/** The last rules of each host that began with this command. It lasts as long as the reading of its file. */
+const loadedFrom = memoized((_first: RuleCommand) => new Map<HostId, Loaded>());
+
+/** Most changes leave a host's rules alone. Both ends then share one firewall, and all that is computed from its sets. */
+function loadOnce(id: HostId, commands: readonly RuleCommand[], family: Family, cache: RuleCache): Filters {
+  const known = commands[0] && loadedFrom(commands[0]);
+  const last = known?.get(id);
+  if (last !== undefined && areSame(last.commands, commands)) return last.filters;
+  const filters = load(id, commands, family, cache);
+  known?.set(id, { commands, filters });
+  return filters;
+}
+
+/** The cluster's rules, and those that are filled in, are new objects each time. */
+function areSame(some: readonly RuleCommand[], others: readonly RuleCommand[]): boolean {
+  return (
+    some.length === others.length &&
+    some.every((one, at) => one === others[at] || JSON.stringify(one) === JSON.stringify(others[at]))
+  );
 }
 
 function load(id: HostId, commands: readonly RuleCommand[], family: Family, cache: RuleCache): Filters {
