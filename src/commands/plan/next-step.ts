@@ -1,9 +1,10 @@
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { foreseeRefusal, readRun, selectRuns } from "#apply/prepare/index.js";
+import { isFoundInFiles } from "#hosts/discover/index.js";
 import { type Failure, loginsOf, tryRead } from "#model/index.js";
 import { wrap } from "#output/results/index.js";
 import { type CommandContext, stateFolder } from "#output/terminal/index.js";
-import { openFile } from "../init/init.js";
+import { FLEET_FILE, readNamedFile } from "#workspace/index.js";
 import type { MadePlan } from "./make-plan.js";
 import { say } from "./messages.js";
 import type { PlanOptions } from "./plan-options.js";
@@ -29,8 +30,8 @@ function findObstacle(made: MadePlan): Failure | null {
 function findMissingLogins({ options: { fleet: file, snapshot }, result }: MadePlan): Failure | null {
   const { fleet } = result.before;
   if (file === undefined || snapshot !== undefined || fleet === null) return null;
-  const opened = openFile(dirname(file));
-  if (!opened.ok || !opened.value.isFromFiles) return null;
+  const text = readNamedFile(join(dirname(file), FLEET_FILE), "fleet file");
+  if (!text.ok || !isFoundInFiles(text.value)) return null;
   const logins = loginsOf(fleet).filter((host) => host !== fleet.operator);
   const missing = fleet.hosts.filter(({ id, ssh }) => ssh === null && logins.includes(id));
   return missing.length === 0 ? null : say.noLogins(missing.map(({ id }) => id));

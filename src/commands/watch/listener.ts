@@ -1,4 +1,4 @@
-import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { cached, err, type Failure, memoized, ok, type Result } from "#model/index.js";
 import { metricsOf, renderMetrics, type WatchView } from "#monitor/watch/index.js";
@@ -38,6 +38,8 @@ export function openListener(
   { host, port }: ListenAddress,
   viewNow: () => WatchView | null,
 ): Promise<Result<WatchListener, Failure>> {
+  // Loaded here, because no other command needs it.
+  const { createServer } = process.getBuiltinModule("node:http");
   const server = createServer(
     { requestTimeout: REQUEST_MS, headersTimeout: REQUEST_MS },
     (request, response) => answer(request, response, viewNow()),

@@ -81,7 +81,8 @@ function checkShape<Document>(
 ): Result<ParsedDocument<Document>, readonly Issue[]> {
   const value = plainValue(tree, kind.isTextAt);
   // We supply the messages; zod's own also throw on a value with a `constructor` key.
-  const checked = schema.safeParse(value, { error: (issue) => issue.code });
+  // Compiling a parser for each kind of object would take longer than reading one document.
+  const checked = schema.safeParse(value, { error: (issue) => issue.code, jitless: true });
   if (checked.success) return ok({ document: checked.data, tree });
   return err(schemaIssues({ ...kind, tree, value, schema }, checked.error.issues));
 }

@@ -1,5 +1,4 @@
 import { writeSync } from "node:fs";
-import { Worker } from "node:worker_threads";
 import type { CommandContext } from "./context.js";
 
 /** Reports a search's progress. Each text replaces the previous one. */
@@ -43,6 +42,8 @@ export function startProgress(
   line: ProgressLine,
 ): { readonly say: Say; readonly end: () => void } {
   const state = new Int32Array(new SharedArrayBuffer(8));
+  // Loaded here, because only a terminal needs it.
+  const { Worker } = process.getBuiltinModule("node:worker_threads");
   const worker = new Worker(DRAWER, {
     eval: true,
     workerData: { ...line, state, first, started: performance.timeOrigin },

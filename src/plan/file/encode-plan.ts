@@ -7,9 +7,14 @@ export interface WithMatrices {
   readonly digest?: string;
 }
 
+/** zod otherwise writes and compiles a function for each kind of object, which a plan has too few of to repay. */
+export const UNCOMPILED = { jitless: true } as const;
+
 /** The plan as its file stores it. Throws if the plan would not be read back. */
 export function encodePlan(plan: WithMatrices): WithMatrices {
-  return besideMatrices(plan, (rest) => z.encode<z.ZodType<object, WithMatrices>>(planFileSchema, rest));
+  return besideMatrices(plan, (rest) =>
+    z.encode<z.ZodType<object, WithMatrices>>(planFileSchema, rest, UNCOMPILED),
+  );
 }
 
 /** Converts all of a plan but its matrices, which are most of it and are stored as they are. */

@@ -2,7 +2,7 @@ import { encodePlan } from "./encode-plan.js";
 import type { PlanFile } from "./schema.js";
 import { shortenMatrices } from "./stored-matrices.js";
 
-/** Values at this depth are written whole: a phase's steps or matrix, or one file of a host. */
+/** Values at this depth are written whole: a phase's steps or matrix, or one file of a host. So is a list of texts. */
 const WHOLE = 3;
 
 /** The text of a plan file. */
@@ -18,7 +18,8 @@ export function* streamPlanFile(plan: PlanFile): Generator<string> {
 
 /** Writes what `JSON.stringify(value, null, 1)` would write at this depth. */
 function* streamJson(value: unknown, depth: number): Generator<string> {
-  const isOpened = depth < WHOLE && typeof value === "object" && value !== null;
+  const isLines = Array.isArray(value) && typeof value[0] === "string";
+  const isOpened = depth < WHOLE && typeof value === "object" && value !== null && !isLines;
   const entries = isOpened ? Object.entries(value).filter(([, item]) => item !== undefined) : [];
   if (entries.length === 0) return yield renderIndented(value, depth);
   const isList = Array.isArray(value);

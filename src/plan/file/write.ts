@@ -23,7 +23,7 @@ import {
 } from "#plan/planner/index.js";
 import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
 import type { DownHost } from "./down-hosts.js";
-import { besideMatrices, encodePlan, type WithMatrices } from "./encode-plan.js";
+import { besideMatrices, encodePlan, UNCOMPILED, type WithMatrices } from "./encode-plan.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
@@ -194,7 +194,9 @@ function seal<T extends WithMatrices & Parameters<typeof listNotCovered>[0]>(bod
     ...(unreachable.length > 0 && { unreachable }),
     digest: digestOf({}),
   });
-  const stored = besideMatrices(json, (rest) => planFileSchema.parse({ ...rest, digest: digestOf(json) }));
+  const stored = besideMatrices(json, (rest) =>
+    planFileSchema.parse({ ...rest, digest: digestOf(json) }, UNCOMPILED),
+  );
   const phases = completeMatrices(stored.phases);
   if (!phases.ok) throw new RangeError(`cannot store the plan: ${phases.error}`);
   return { ...stored, phases: phases.value };

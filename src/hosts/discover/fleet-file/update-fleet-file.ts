@@ -50,12 +50,17 @@ export function openFleetFile(text: string | null): Result<OpenFleetFile, string
   return ok({
     known: readKnownFleet(value),
     name: typeof name === "string" ? name : null,
-    isFromFiles: text.includes(FROM_FILES),
+    isFromFiles: isFoundInFiles(text),
     update: (now, last) => {
       const { splices, removals, changes } = mergeFindings(file, { last, now });
       return { text: removeEntries(applySplices(text, splices) ?? text, removals), changes };
     },
   });
+}
+
+/** Whether the text of a fleet file has the line that marks a fleet as found in config files. */
+export function isFoundInFiles(text: string): boolean {
+  return text.includes(FROM_FILES);
 }
 
 const NEW_FILE: OpenFleetFile = {
