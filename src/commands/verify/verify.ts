@@ -151,7 +151,7 @@ async function queryDns(sessionOf: SessionOf, result: VerifyResult): Promise<Pic
  * failure.
  */
 export async function verifyNetwork(
-  network: Network,
+  network: LibraryNetwork,
   { sessionOf, ...part }: VerifyPart & { readonly sessionOf: SessionOf },
 ): Promise<Result<VerifyResult, Failure>> {
   const scope = scopeOf(network, part);
