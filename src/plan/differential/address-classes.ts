@@ -169,7 +169,8 @@ function listInRules(
   const networksOf = (ranges: readonly FilterRange[]): readonly Prefix[] =>
     ranges.flatMap(({ from, to }) => networksBetween(ipOfValue(from), ipOfValue(to)));
   return {
-    singles: singles.map(networksOf),
+    // Many rules may test one set.
+    singles: [...new Set(singles)].map(networksOf),
     pairs: pairs.filter(needsBothEnds).map((pair) => pair.map(networksOf)),
   };
 }
