@@ -24,6 +24,17 @@ function leasesOf({ dhcpReservations = [], issues }: HostConfiguration): readonl
 }
 
 describe("The DHCP server of dnsmasq", () => {
+  it.each([
+    ["interface=eth0\ndhcp-range=fd00::,ra-stateless", ["eth0"]],
+    ["interface=eth0\ndhcp-range=::,constructor:br0,ra-only", ["br0"]],
+    ["dhcp-range=fd00::,ra-stateless", undefined],
+    ["interface=eth0\ndhcp-range=fd00::2,fd00::ff", undefined],
+  ])("with %j advertises on %j, or else leaves IPv6 unknown", (text, links) => {
+    const { ipv6Daemons, issues } = read(`${text}\n`);
+    expect(ipv6Daemons?.map(({ link }) => link)).toEqual(links);
+    expect(issues.map(({ code }) => code)).toEqual(links ? [] : ["dnsmasq/ipv6-range"]);
+  });
+
   it("has ranges and reservations, and no steps", () => {
     const configuration = read(
       `${RANGE}dhcp-range=10.1.0.0,static\ndhcp-range=::1,::ff,constructor:eth0\n${HOST}`,

@@ -8,6 +8,7 @@ import {
   emptyConfiguration,
   type HostConfiguration,
   type Issue,
+  linkName,
   readDnsServers,
 } from "#model/index.js";
 import { formatIp, type Ip, prefix } from "#model/ip/index.js";
@@ -24,7 +25,11 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
   const settings = loadSettings(tree, path, issues);
   const all = (pattern: RegExp): readonly DnsmasqSetting[] =>
     settings.filter(({ name }) => pattern.test(name));
-  const ranges = all(/^dhcp-range$/).flatMap((setting) => parseRange(setting, issues) ?? []);
+  const advertisersOf = (range: DnsmasqSetting) => listAdvertisers(range, all(/^interface$/));
+  const ipv6Daemons = all(/^dhcp-range$/).flatMap(advertisersOf);
+  const ranges = all(/^dhcp-range$/)
+    .filter((setting) => advertisersOf(setting).length === 0)
+    .flatMap((setting) => parseRange(setting, issues) ?? []);
   const clients = readClients(all(/^dhcp-host$/), issues);
   const options = all(/^dhcp-option(?:-force)?$/).flatMap((setting) => parseOption(setting) ?? []);
   const ignored = all(/^dhcp-ignore$/).map(({ fields }) =>
@@ -40,9 +45,22 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
     ...emptyConfiguration(),
     dhcpRanges: server.ranges.flatMap(poolOf),
     dhcpReservations,
+    ...(ipv6Daemons.length > 0 && { ipv6Daemons }),
     dns: all(/^(?:server|local|rev-server)$/).flatMap(readUpstream),
     issues: cutIssues(issues, say.tooMany),
   };
+}
+
+/** A range that only sends router advertisements hands out no address. Empty for other ranges, and if its interfaces are not known. */
+function listAdvertisers(
+  { fields, source }: DnsmasqSetting,
+  interfaces: readonly DnsmasqSetting[],
+): NonNullable<HostConfiguration["ipv6Daemons"]> {
+  if (!fields.includes("ra-stateless") && !fields.includes("ra-only")) return [];
+  const constructed = fields.flatMap((field) => /^constructor:(.+)/.exec(field)?.[1] ?? []);
+  const names = constructed.length > 0 ? constructed : interfaces.flatMap((each) => each.fields);
+  if (!names.every((name) => /^[\w.-]{1,15}$/.test(name))) return [];
+  return names.map((name) => ({ role: "advertises", link: linkName(name), protocol: "ra", source }));
 }
 
 /** `rev-server` has a subnet before its server. */
