@@ -7,7 +7,7 @@ import { findLinkUses, type LinkUse } from "./find-link-uses.js";
 import { findLosses } from "./losses.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
 import { LINK_ADVICE, say } from "./messages.js";
-import { asLostUses, placePin } from "./stale-pins.js";
+import { asLostUses, placeInTarget, placePin } from "./stale-pins.js";
 
 /** Names the settings that use an interface which the change takes away. `openScans` is called only if there is such an interface. */
 export function findLinkCaveats(
@@ -56,7 +56,7 @@ function listPins(uses: readonly LinkUse[], { before, after }: NetworkEnds): Pin
       ...(key !== undefined && { key }),
       names: [{ old: lost.link, ...(lost.to !== null && { new: lost.to }) }],
     };
-    return placePin(pin, where === "copy" ? after : before);
+    return where === "copy" ? placeInTarget(pin, { before, after }) : placePin(pin, before);
   });
 }
 

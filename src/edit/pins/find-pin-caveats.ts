@@ -11,7 +11,7 @@ import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
-import { asLostUses, isKeptOnPurpose, placePin } from "./stale-pins.js";
+import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
 
 /** A change, and the result of planning it. */
 export interface PinnedChange extends OpenedChange {
@@ -58,7 +58,7 @@ export function findPinCaveats(
     if (places.length === 0) return [];
     const uses = (stale ?? [])
       .filter((pin) => !isKeptOnPurpose(pin, when, later))
-      .flatMap((pin) => asLostUses(placePin(pin, after)));
+      .flatMap((pin) => asLostUses(placeInTarget(pin, change)));
     return [
       {
         kind: "pins",

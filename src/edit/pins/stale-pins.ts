@@ -1,5 +1,7 @@
+import { tryRead } from "#model/index.js";
 import { canonicalIps } from "#model/ip/index.js";
 import type { LostUse, Pin, PinGroup } from "#plan/file/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { Searched } from "./find-pins.js";
 
@@ -29,6 +31,16 @@ export function asLostUses({ names, ...place }: Pin): readonly LostUse[] {
     ...(replacement !== undefined && { replacement }),
     ...place,
   }));
+}
+
+/** A line of the target that the change does not touch is named as the start has it, like all other evidence. */
+export function placeInTarget(pin: Pin, { before, after }: NetworkEnds): Pin {
+  const { place, line = 0 } = pin;
+  if (pin.hosts.length > 0) return pin;
+  const [was, is] = [before, after].map(
+    ({ tree }) => tryRead(() => tree?.read(place))?.split("\n")[line - 1],
+  );
+  return placePin(pin, was !== undefined && was === is ? before : after);
 }
 
 /** Names a file in the config directory the same way as the network names its own files. */
