@@ -1,5 +1,7 @@
+import { distinctBy } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { withoutDoubts } from "#plan/differential/index.js";
+import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
 import {
   findLooseFiles,
   findMovedVips,
@@ -9,6 +11,7 @@ import {
 } from "#plan/guarded/index.js";
 import { named, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
+import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
 import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
@@ -36,7 +39,13 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "
   const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
   const mayGuard = request.guarded === true || isAskedFor(whole, plain);
   const verdict = choose({ rest, guarding: guarding.kind, mayGuard });
-  if (verdict === "unknown") return withoutPlan(plain, cause, guarding, mayGuard || rest !== "unknown");
+  if (verdict === "unknown") {
+    const caveats = distinctBy(
+      [...plain.caveats, ...listKnownHarms(whole, guarding)],
+      ({ message }) => message,
+    );
+    return withoutPlan({ ...plain, caveats }, cause, guarding, mayGuard || rest !== "unknown");
+  }
   if (guarding.kind === "guarded") return planGuarded(whole, guarding);
   if (guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
   return withFile(request, { ...plain, caveats: [...plain.caveats, ...explainUnguarded(guarding)] });
@@ -92,6 +101,15 @@ function nameUnmodelled(loose: GuardedChange["loose"], ends: OpenedChange): Unkn
   return changesPools(ends) || findMovedVips(ends).length > 0
     ? named("virtual-addresses", unproved("A change to a load balancer or a virtual IP cannot be proved."))
     : null;
+}
+
+/** What is known to be lost, however much else is unknown. Guarded steps may mend some of it, so their plan decides if there is one. */
+function listKnownHarms(whole: SearchedChange, guarding: Guarding): readonly Caveat[] {
+  const caveats =
+    guarding.kind === "guarded"
+      ? planGuarded(whole, guarding).caveats
+      : [...listWholeCaveats(whole), ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) })];
+  return caveats.filter(namesLoss);
 }
 
 /** An unknown result that says whether guarding would help. */

@@ -1,4 +1,9 @@
-import { comparePackets, describeLosses, refuseLosses } from "#plan/differential/index.js";
+import {
+  comparePackets,
+  describeHarmedUses,
+  describeLosses,
+  refuseLosses,
+} from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
   type NetworkEnds,
@@ -84,16 +89,24 @@ function raiseToHosts(request: VerdictRequest, change: OtherHosts): Evaluated {
     checked: hosts.checked,
   };
   if (!hasFile(raised.outcome)) return { ...raised, caveats: [] };
-  return compareRouters(change, { ...raised, caveats: hosts.caveats });
+  return compareRouters(request, change, { ...raised, caveats: hosts.caveats });
 }
 
 /** Adds what a replaced router does with all other packets than pings: its firewall, its NAT and its routes out of the fleet. */
-function compareRouters(change: OtherHosts, evaluated: Evaluated): Evaluated {
+function compareRouters({ ports }: VerdictRequest, change: OtherHosts, evaluated: Evaluated): Evaluated {
   if (change.replaced.size === 0) return evaluated;
   const ends = alignRouters(change);
   const intent = planIntent(ends);
-  const packets = comparePackets(ends, intent, listUses(ends, intent));
-  const losses = describeLosses(packets);
+  const uses = listUses(
+    { ...ends, before: ports.place(ends.before) },
+    intent,
+    ports.openScans(change.before),
+  );
+  const packets = comparePackets(ends, intent, uses);
+  const losses = [
+    ...describeHarmedUses({ ...ends, intent, losses: packets.losses }, uses),
+    ...describeLosses(packets),
+  ];
   const refusal = refuseLosses(packets.losses) ?? refuseCutOff(losses);
   if (refusal !== null) return { ...evaluated, outcome: refusal, caveats: [] };
   return { ...evaluated, caveats: [...evaluated.caveats, ...losses] };

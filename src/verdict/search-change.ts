@@ -1,5 +1,6 @@
-import { loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
-import { comparePackets, withoutDoubts } from "#plan/differential/index.js";
+import { isAdmittedBeforeUfw, loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
+import { familyOf } from "#model/ip/index.js";
+import { comparePackets, type PacketComparison, withoutDoubts } from "#plan/differential/index.js";
 import {
   canLeadIn,
   findMeasuredFlows,
@@ -37,8 +38,7 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
     objections: target.objections,
   };
   const { outcome, objections } = raise(TO_ORDER, ordered, request);
-  const loaded = outcome.kind === "refused" ? null : loadChangedRules(change);
-  const underNewRules = loaded && withoutDoubts(comparePackets(loaded, intent, uses));
+  const underNewRules = outcome.kind === "refused" ? null : compareUnderNewRules(change, intent, uses);
   const lines = accountForLines(before, change.after, outcome);
   return { ...ordered, opened, outcome, objections, underNewRules, lines };
 }
@@ -51,6 +51,23 @@ export function searchWithOpenFirewalls(
   const opened = openFirewalls(change);
   const whole = opened && searchChange(request, opened);
   return whole !== null && whole.outcome.kind !== "nothing-to-do" && canLeadIn(whole.outcome) ? whole : null;
+}
+
+/** null if the rules stay the same. Rules from files lack the chains that a VPN adds, so what those admit is no loss. */
+function compareUnderNewRules(
+  change: OpenedChange,
+  intent: PlanIntent,
+  uses: Search["uses"],
+): PacketComparison | null {
+  const loaded = loadChangedRules(change);
+  if (loaded === null) return null;
+  const packets = withoutDoubts(comparePackets(loaded, intent, uses));
+  const losses = packets.losses.filter(({ host, owner, to, harm, ports, exchanges }) => {
+    const link = exchanges.after.incoming;
+    if (harm.kind !== "dropped" || ports === null || host !== owner || link === undefined) return true;
+    return !isAdmittedBeforeUfw(change.after, { host, link, family: familyOf(to.sample) });
+  });
+  return { ...packets, losses };
 }
 
 function raiseToTarget(ends: CheckedEnds): Objected {

@@ -14,6 +14,10 @@ export interface Site {
   readonly rules?: readonly [string, string?];
   /** Such as `10.0.0.11 10.20.0.5 2049`, as `a` reports them. */
   readonly connections?: readonly string[];
+  /** The TCP ports on which `a` listens at all addresses. */
+  readonly listeners?: readonly number[];
+  /** Defaults to whether the rules or the other files change. */
+  readonly guarded?: boolean;
   /** How many more hosts change like `a`. */
   readonly more?: number;
   /** More files of both config directories, and what replaces them in the target. */
@@ -74,7 +78,10 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
     const port = { protocol: "tcp", number: Number(text.split(" ")[2]) } as const;
     return client && server ? ({ direction: "out", client, server, port, count: 1 } as const) : [];
   });
-  const traffic = { connections, listeners: [], unlisted: { public: 0, overLimit: 0 } };
+  const listeners = (site.listeners ?? []).map(
+    (number) => ({ address: null, port: { protocol: "tcp", number } }) as const,
+  );
+  const traffic = { connections, listeners, unlisted: { public: 0, overLimit: 0 } };
   const withTraffic = (host: Host): Host => (host.id === "a" ? { ...host, traffic } : host);
   return withFiles(writeSite(before, after, site), (folder) => {
     const open = (tree: string) => {
@@ -92,7 +99,7 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
         to: open("after"),
         overridesChecks: site.overridesChecks === true,
         accepted: site.accepted ?? [],
-        guarded: (site.rules ?? site.files)?.[1] !== undefined,
+        guarded: site.guarded ?? (site.rules ?? site.files)?.[1] !== undefined,
       }),
     );
   });

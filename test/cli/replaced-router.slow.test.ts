@@ -85,6 +85,7 @@ segments:
     writeFiles(join(folder, side), {
       ...files,
       "pointsman.yaml": fleet,
+      "haproxy.cfg": "server shop 192.168.1.50:8443 check\n",
       "web.yaml": netplan(link("eth0", "10.0.0.11", "10.0.0.1")),
     });
   }
@@ -124,6 +125,15 @@ describe("A router that is replaced", () => {
       expect(await runHere(folder, ["show", "plan.json"])).toMatchObject(saying(0, "(tcp/443) will be lost"));
       expect((await swapFor(router, "--strict")).code).toBe(3);
     });
+  });
+
+  it.each([
+    [8443, true],
+    [8444, false],
+  ])("by one that closes port %i cuts off the backend that a file names: %s", async (port, isCut) => {
+    const rule = section("rule", `src lan, dest wan, proto tcp, dest_port ${port}, target REJECT`);
+    const { code, stdout } = await swapFor(openwrt("box", ["config forwarding", `${rule}config forwarding`]));
+    expect([code, /^Cuts off 192.168.1.50 \(haproxy.cfg:1\)/m.test(stdout)], stdout).toEqual([0, isCut]);
   });
 
   it("is refused if the new one lacks the address that hosts use", async () => {

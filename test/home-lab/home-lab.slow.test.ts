@@ -78,4 +78,29 @@ describe("`plan` on a home lab, as `init` found it", () => {
   );
 
   it.each(Object.entries(CASES.harmful))("refuses to %s", (_, item) => expectVerdict(item));
+
+  const planEdit = async (edit: Edit, ...options: readonly string[]): Promise<string> => {
+    const home = checkOut();
+    editCopy(home, edit);
+    return (await runHere(home, ["plan", ...options])).stdout;
+  };
+
+  it.each([
+    [
+      { file: "pihole/etc/systemd/network/10-eth0.network", new: "IPv6AcceptRA=no\n" },
+      /^Unknown, but the change cuts off 2001:db8:1:0:70:6dff:fe15:3509 /,
+    ],
+    [{ file: "apps/etc/netplan/00-installer-config.yaml", new: "      accept-ra: false\n" }, /^Unknown: /],
+  ])("names an advertised address that ends only if it is in use: %j", async (edit, verdict) => {
+    expect(await planEdit(edit)).toMatch(verdict);
+  });
+
+  it("names the listener behind a port that ufw closes, and no peer that Tailscale admits itself", async () => {
+    const old = "-A ufw-user-input -p tcp --dport 80 -j ACCEPT\n";
+    const edit = { file: "pihole/etc/ufw/user.rules", old, new: "" };
+    const { lostUses, caveats } = JSON.parse(await planEdit(edit, "--guarded", "--json"));
+    expect(lostUses).toMatchObject([{ name: "pihole-tcp-80" }]);
+    expect(JSON.stringify(caveats)).toContain("192.168.1.0/24");
+    expect(JSON.stringify(caveats)).not.toContain("100.70.9.9");
+  });
 });

@@ -1,4 +1,5 @@
 import { findRuleFaults } from "#edit/firewall/index.js";
+import { covers, parseIpCidr } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
 import { type Caveat, describePin, type LostUse, type PlanFile } from "#plan/file/index.js";
@@ -46,8 +47,18 @@ function isOnlyOfAccepted(
   if (packets === undefined) return false;
   if (uses !== undefined && unreachable === undefined) return uses.every(({ isAccepted }) => isAccepted);
   const isInside = (hosts: readonly string[], networks: readonly string[] | undefined): boolean =>
-    networks?.every((network) => hosts.every((host) => accepted.has(`${host}-${network}`))) === true;
+    networks?.every((network) => hosts.every((host) => isInAccepted(network, host, [...accepted]))) === true;
   return packets.every(({ hosts, sources, to }) => isInside(hosts, sources) || isInside(hosts, to));
+}
+
+/** The name of a host's network, such as `a-10.5.0.0/24`, also accepts the loss of a part of it. */
+function isInAccepted(network: string, host: string, names: readonly string[]): boolean {
+  const part = parseIpCidr(network);
+  return names.some((name) => {
+    const whole =
+      name.startsWith(`${host}-`) && name.includes("/") && parseIpCidr(name.slice(host.length + 1));
+    return whole && part !== null && covers(whole, part);
+  });
 }
 
 function namePossibleLoss({ kind, message, packets, frames, pins, uses }: Caveat): readonly string[] {

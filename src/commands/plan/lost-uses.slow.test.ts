@@ -212,7 +212,7 @@ it.each([
 });
 
 it.each([
-  ["10.0.0.11(rw)", ["10.0.0.11"]],
+  ["10.0.0.11(rw)", ["`a` from `b`, which admits its old source address `10.0.0.11`"]],
   ["10.0.0.11(rw) 10.0.0.61(rw)", undefined],
 ])("A new source address, beside an export to %s, cuts off %j", (clients, lost) => {
   const after = eth0("iface eth0 inet static;address 10.0.0.N/24", "10.0.0.61/24");
@@ -228,7 +228,7 @@ it("A machine is harmed as a whole if its ports fare differently, but none is ke
   const side = "auto eth1;iface eth1 inet static;address 10.9.0.N/24;";
   const files = [{ "a/etc/fstab": "10.60.0.10:/a /a nfs\n" }] as const;
   const { file } = planSite(eth0(side), eth0(side + route("10.60.0.0/24 via 10.9.0.1")), { rules, files });
-  expect(file?.lostUses).toMatchObject([{ what: "10.60.0.10", effect: "may-cut-off" }]);
+  expect(file?.lostUses).toMatchObject([{ name: "a-to-10.60.0.10", effect: "may-cut-off" }]);
 });
 
 it.each([

@@ -6,6 +6,7 @@
  * Law: no plan relies on a rule that is not loaded yet, unless its own first steps load it.
  */
 
+export { isAdmittedBeforeUfw } from "./admitted-links.js";
 export { findRuleDifferences } from "./differences.js";
 export { editRules, nameUnedited } from "./edit-rules.js";
 export { describeLostLogins } from "./evaluate-logins.js";

@@ -2,9 +2,11 @@ import type { Finding } from "#checks/index.js";
 import { isSymptom } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
+import { type Caveat, listUnreachable, namesLoss } from "#plan/file/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { RefusedChange } from "./drop-cause.js";
+import { describeLostUses } from "./harm-text.js";
 import { countedList, wrap } from "./layout.js";
 import { listObjections } from "./objection-text.js";
 import { describeOthers, groupAcrossHosts, listNewFindings } from "./plan-findings.js";
@@ -32,24 +34,25 @@ export function renderNoPlanText(
   details: RefusalDetails = {},
 ): string {
   const { isVerbose = false, added = [] } = details;
-  const caveats = (isOfRules: boolean): readonly string[] =>
-    (none.caveats ?? []).flatMap(({ kind, message }) => ((kind === "rules") === isOfRules ? [message] : []));
+  const caveats = (topic: ReturnType<typeof topicOf>): readonly string[] =>
+    (none.caveats ?? []).flatMap((each) => (topicOf(each) === topic ? each.message : []));
   const shown = new Set(none.findings.map(({ message }) => message));
   const hasCause = none.findings.length + none.flows.length > 0;
   const isDetail = (each: Finding): boolean => each.severity === "note" || (hasCause && isSymptom(each));
   const warnings = added.filter((each) => !shown.has(each.message) && (isVerbose || !isDetail(each)));
   const blocks = [
-    wrap(`${style.red(RESULT[none.result])} ${none.why}`, style),
+    renderVerdict(none, style),
+    ...countedList("Known losses", caveats("losses"), style),
     ...listUnmodelledLines(none, style),
     ...listCauses(none, style, details),
     ...listObjections(none, style, isVerbose),
     ...describeUnread(details.network, none.result === "unknown", style),
     ...countedList(
       hasUnknownFlows(none) ? BESIDE_FLOWS : "Changes that cannot be checked",
-      caveats(false),
+      caveats("other"),
       style,
     ),
-    ...countedList("Firewall rules", caveats(true), style),
+    ...countedList("Firewall rules", caveats("rules"), style),
     ...listStrategies(none.tried, style, isVerbose),
     ...listNewFindings(warnings, style, isVerbose),
     ...listDetails(details, style),
@@ -60,11 +63,26 @@ export function renderNoPlanText(
   return `${blocks.join("\n\n")}\n`;
 }
 
+function topicOf(caveat: Caveat): "rules" | "losses" | "other" {
+  if (caveat.kind === "rules") return "rules";
+  return namesLoss(caveat) ? "losses" : "other";
+}
+
+/** A known harm comes before a doubt. The cause of a refusal is worse than either. */
+function renderVerdict({ result, why, caveats = [] }: NoPlanView, style: TextStyle): string {
+  const known = { caveats: result === "unknown" || result === "gave-up" ? caveats : [] };
+  const harm = describeLostUses(known);
+  const start = harm === null ? `${RESULT[result]}:` : `${RESULT[result]}, but the change ${harm}.`;
+  const ranges = listUnreachable(known);
+  const lesser = ranges.length === 0 ? [] : [style.yellow(`No longer reachable: ${ranges.join("; ")}.`)];
+  return [`${style.red(start)} ${why}`, ...lesser].map((line) => wrap(line, style)).join("\n");
+}
+
 const RESULT: Readonly<Record<NoPlanView["result"], string>> = {
-  refused: "Refused:",
-  impossible: "Proved impossible:",
-  unknown: "Unknown:",
-  "gave-up": "Gave up:",
+  refused: "Refused",
+  impossible: "Proved impossible",
+  unknown: "Unknown",
+  "gave-up": "Gave up",
 };
 
 const BESIDE_FLOWS = "Also changed, but not the reason for this verdict";

@@ -1,5 +1,14 @@
 import { type FilterRange, ipOfValue } from "#model/filter/index.js";
-import { cached, clustersIn, distinctBy, grouped, type Host, leasesOf, type Route } from "#model/index.js";
+import {
+  cached,
+  clustersIn,
+  distinctBy,
+  groupBy,
+  grouped,
+  type Host,
+  leasesOf,
+  type Route,
+} from "#model/index.js";
 import {
   buildLongestPrefixMatch,
   contains,
@@ -62,11 +71,13 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   const alike = grouped(pickSamples(sides, mentions), ({ sample }) => keyOf(sample));
   const touchesAll = sides.hosts.some(({ change }) => change === "more");
   const touched = new Map<Ip, boolean>();
+  const listInner = buildListInner(mentions, table);
   const outside = alike.map(
     (same): AddressClass => ({
       kind: "others",
       sample: same[0].sample,
       networks: same.map(({ prefix }) => prefix),
+      listInner,
     }),
   );
   return {
@@ -77,6 +88,28 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
       : (_, targets) => targets,
     isTouched: (address) =>
       touchesAll || cached(touched, address, () => hasOtherRoute(listAround(table, address))),
+  };
+}
+
+/** Only a change with losses asks, so the index waits for that. */
+function buildListInner(
+  mentions: readonly Mention[],
+  table: LongestPrefixMatch<Mention>,
+): (network: Prefix) => readonly Prefix[] {
+  const findOuter = ({ address, length }: Prefix): Prefix | undefined =>
+    listAround(table, address).find(({ prefix }) => prefix.length < length)?.prefix;
+  const buildIndex = () =>
+    groupBy(
+      mentions.map(({ prefix }) => prefix),
+      (network) => {
+        const outer = findOuter(network);
+        return outer && prefixKey(outer);
+      },
+    );
+  let index: ReturnType<typeof buildIndex> | undefined;
+  return (network) => {
+    index ??= buildIndex();
+    return index.get(prefixKey(network)) ?? [];
   };
 }
 

@@ -4,6 +4,7 @@ import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/
 import type { Use } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { listClusterNetworks, splitAddresses } from "./address-classes.js";
+import { markClosedListeners } from "./closed-listeners.js";
 import { buildCompare, type ClassResult } from "./compare-class.js";
 import { listClasses } from "./list-classes.js";
 import type { PacketClass, PacketLoss } from "./packet-class.js";
@@ -119,7 +120,7 @@ function compareGroups(
       if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
       if (packets.use !== undefined || isAsked(packets)) hops += add(packets);
     }
-  return { losses, watched, isComplete: true };
+  return { losses: markClosedListeners(sides, losses, { ...space, hosts }), watched, isComplete: true };
 }
 
 /** A lost ping between hosts is refused or named by the planner, which also knows what was measured. */

@@ -4,6 +4,7 @@ import { few, fewQuoted, list } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
+import { withoutSpared } from "./class-extent.js";
 import type { PacketComparison } from "./compare-packets.js";
 import type { PacketLoss, PortClass } from "./packet-class.js";
 import { adviseOn, describeUse, explainHarm, HARMS, peerOf, storeEvidence } from "./word-harms.js";
@@ -91,8 +92,9 @@ export function describeLosses({ losses, isComplete }: Omit<PacketComparison, "w
   return [...grouped(losses, keyOf).map(describeGroup), ...(isComplete ? [] : [TOO_MANY])];
 }
 
-function describeGroup(losses: Group<PacketLoss>): Caveat {
-  const { harm, allowedBy } = losses.find(({ use }) => use === undefined) ?? losses[0];
+function describeGroup(group: Group<PacketLoss>): Caveat {
+  const { harm, allowedBy } = group.find(({ use }) => use === undefined) ?? group[0];
+  const losses = withoutSpared(group);
   const { words, kind = "loss" } = HARMS[harm.kind];
   const packets = joinLosses(losses);
   const ranges = joinLosses(losses.filter(({ use }) => use === undefined));
@@ -124,6 +126,8 @@ function storeUse(loss: PacketLoss): readonly LostUse[] {
   const [host, peer] = [nearHostOf(loss), peerOf(loss)];
   const what = formatIp(peer);
   const named = { name: nameOfFlow(use.host && host, peer), what, ...storeEvidence(use.evidence) };
+  if ("was" in harm)
+    return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];
   if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];
   return [{ ...named, effect: "cuts-off", test: { host, address: what } }];
 }

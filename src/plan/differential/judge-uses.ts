@@ -1,21 +1,32 @@
-import { distinctBy, fixedAddresses, type HostId, leasesOf, type Snapshot, viewOf } from "#model/index.js";
+import { distinctBy, fixedAddresses, type HostId, leasesOf, viewOf } from "#model/index.js";
 import {
   contains,
   covers,
   familyOf,
   formatIp,
   formatPrefix,
+  hostPrefix,
   type Ip,
+  isLinkLocalIp,
   type Prefix,
   samePrefix,
 } from "#model/ip/index.js";
+import { isInRange } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
-import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
-import type { Use } from "#plan/uses/index.js";
+import {
+  findInvariant,
+  indexOwners,
+  type NetworkEnds,
+  type PlanIntent,
+  stageHosts,
+} from "#plan/planner/index.js";
+import type { FlowUse, NetworkUse, Use } from "#plan/uses/index.js";
 import { nodeAddressesIn } from "#simulate/boot/index.js";
+import { isInClass } from "./class-extent.js";
 import { buildLosesVlan } from "./compare-frames.js";
-import type { PacketLoss } from "./packet-class.js";
+import { findEndedAddresses } from "./ended-addresses.js";
+import type { AddressClass, PacketLoss } from "./packet-class.js";
 import { HARMS, storeEvidence } from "./word-harms.js";
 
 /** A change, with what it does to packets. */
@@ -32,43 +43,52 @@ interface Harmed extends Pick<LostUse, "name" | "effect" | "what" | "test"> {
 type Judge<Kind extends Use["kind"]> = (use: Extract<Use, { kind: Kind }>) => Harmed | null;
 
 /**
- * One caveat for each address, network, VLAN and name in use that the change harms, and for each client that a list no longer admits.
+ * One caveat for each address, listener, network, VLAN and name in use that the change harms, and for each client that a list no longer admits.
  * What becomes of the packets of flows is described with all other packets.
  */
 export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): readonly Caveat[] {
   const judge = buildJudge(change, uses);
   const harmed = uses.flatMap((use) => {
     const harm = judge(use);
-    const { host, evidence } = use;
-    return harm && (evidence.kind === "file" || evidence.kind === "bridge")
-      ? { harm, use: { host, evidence } }
-      : [];
+    return harm === null ? [] : { harm, use };
   });
-  return distinctBy(harmed, ({ harm }) => harm.name).map(
-    ({ harm: { why, ...harm }, use: { host, evidence } }) => {
-      const place =
-        evidence.kind === "file"
-          ? storeEvidence(evidence)
-          : { place: evidence.link, hosts: host === null ? [] : [host] };
-      const source = evidence.kind === "file" ? ` It is named in ${describePlace(place, fewQuoted)}.` : "";
-      return {
-        kind: "loss",
-        message: why + source,
-        notCovered: nameLostUse(harm),
-        uses: [{ ...harm, ...place }],
-      };
-    },
-  );
+  return distinctBy(harmed, ({ harm }) => harm.name).map(({ harm: { why, ...harm }, use }) => {
+    const place = placeUse(use);
+    const source = use.evidence.kind === "file" ? ` It is named in ${describePlace(place, fewQuoted)}.` : "";
+    return {
+      kind: "loss",
+      message: why + source,
+      notCovered: nameLostUse(harm),
+      uses: [{ ...harm, ...place }],
+    };
+  });
+}
+
+/** A socket is named by its port, as the scan of a host does. */
+function placeUse(use: Use): ReturnType<typeof storeEvidence> {
+  const { host, evidence } = use;
+  if (evidence.kind === "file") return storeEvidence(evidence);
+  const hosts = host === null ? [] : [host];
+  if (evidence.kind === "bridge") return { place: evidence.link, hosts };
+  const port = "port" in use ? use.port : undefined;
+  return { place: `${port?.protocol} port ${port?.number}`, hosts };
 }
 
 function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => Harmed | null {
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
+  const [advertised, listener, leased] = [
+    judgeAdvertised(change),
+    judgeListeners(change),
+    judgeRanges(change),
+  ];
   return (use) => {
     switch (use.kind) {
       case "flow":
-        return client(use);
+        return client(use) ?? (use.evidence.kind === "connection" ? advertised(listEnds(use)) : null);
       case "address":
-        return address(use);
+        return address(use) ?? leased(use) ?? advertised([use.ip]);
+      case "listener":
+        return listener(use) ?? advertised([use.address ?? []].flat());
       case "network":
         return judgeNetwork(change, use);
       case "vlan":
@@ -76,6 +96,35 @@ function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => H
       case "name":
         return judgeName(change, use);
     }
+  };
+}
+
+function listEnds({ from, to }: FlowUse): readonly Ip[] {
+  return [from, to].flatMap((end) => (end.kind === "address" ? end.ip : []));
+}
+
+/** Whether one of the addresses of a use is one that its host got from router advertisements, and gives up. */
+function judgeAdvertised(change: JudgedChange): (addresses: readonly Ip[]) => Harmed | null {
+  const ended = findEndedAddresses(change);
+  return (addresses) => {
+    const ip = addresses.find((each) => ended.has(each));
+    if (ip === undefined) return null;
+    const what = formatIp(ip);
+    const why = `\`${ended.get(ip)}\` no longer gets \`${what}\` from router advertisements, but that address is in use. To keep it, add it as a static address.`;
+    return { name: what, effect: "cuts-off", what, why };
+  };
+}
+
+function judgeListeners({ losses }: JudgedChange): Judge<"listener"> {
+  const closed = new Map(losses.flatMap(({ closes = [], to }) => closes.map((use) => [use, to] as const)));
+  return (use) => {
+    const at = closed.get(use);
+    if (at === undefined) return null;
+    const { protocol, number } = use.port;
+    const address = `\`${formatIp(at.sample)}\``;
+    const why = `A program on \`${use.host}\` listens on ${protocol}/${number}, and no other machine will reach it at ${address}.`;
+    const name = `${use.host}-${protocol}-${number}`;
+    return { name, effect: "cuts-off", what: `the program that listens at ${address}`, why };
   };
 }
 
@@ -90,16 +139,20 @@ function judgeClients({ losses }: JudgedChange, uses: readonly Use[]): Judge<"fl
     const moved = sources.find(({ was, owner }) => owner === use.host && admits(use, was));
     if (moved === undefined || uses.some((other) => other.host === use.host && admits(other, moved.is)))
       return null;
-    const what = formatIp(moved.was);
-    const why = `\`${use.host}\` admits \`${what}\`, but \`${moved.host}\` will connect from \`${formatIp(moved.is)}\`. Add that address first.`;
-    return { name: what, effect: "cuts-off", what, why };
+    const name = formatIp(moved.was);
+    const what = `\`${moved.host}\` from \`${use.host}\`, which admits its old source address \`${name}\``;
+    const why = `\`${use.host}\` admits \`${name}\`, but \`${moved.host}\` will connect from \`${formatIp(moved.is)}\`. Add that address first.`;
+    return { name, effect: "cuts-off", what, why };
   };
 }
 
 /** A host whose lease is not known may have the address already. A host that moves is meant to get a reservation beforehand. */
 function judgeAddresses({ before, after, intent }: JudgedChange): Judge<"address"> {
-  const [had, has] = [indexOwners(before.snapshot), indexOwners(after.snapshot)];
-  const moving = new Set([...had].flatMap(([ip, host]) => (has.has(ip) ? [] : host)));
+  const [had, has] = [
+    indexOwners(stageHosts(before.snapshot, [])),
+    indexOwners(stageHosts(after.snapshot, [])),
+  ];
+  const moving = new Set([...had].flatMap(([ip, host]) => (has.has(ip) || isLinkLocalIp(ip) ? [] : host)));
   return ({ host, ip, evidence }) => {
     const taker = had.has(ip) ? undefined : has.get(ip);
     const old = taker && before.snapshot.hosts.get(taker);
@@ -112,8 +165,23 @@ function judgeAddresses({ before, after, intent }: JudgedChange): Judge<"address
   };
 }
 
-function indexOwners({ hosts }: Snapshot): ReadonlyMap<Ip, HostId> {
-  return new Map([...hosts.values()].flatMap((host) => fixedAddresses(host).map(({ ip }) => [ip, host.id])));
+/** A DHCP range grows over an address that no reservation keeps for its machine. The checks cover the addresses of hosts. */
+function judgeRanges({ before, after }: JudgedChange): Judge<"address"> {
+  const [old = [], next = []] = [before, after].map(({ configurations }) =>
+    [...configurations].flatMap(([host, { dhcpRanges }]) => dhcpRanges.map((range) => ({ ...range, host }))),
+  );
+  const reserved = new Set(
+    [...after.configurations.values()].flatMap(({ dhcpReservations = [] }) =>
+      dhcpReservations.map(({ ip }) => ip),
+    ),
+  );
+  return ({ ip, evidence }) => {
+    const [was, is] = [old, next].map((ranges) => ranges.find((range) => isInRange(range, ip)));
+    if (was !== undefined || is === undefined || reserved.has(ip) || evidence.purpose === "dhcp") return null;
+    const what = formatIp(ip);
+    const why = `The DHCP server on \`${is.host}\` may lease \`${what}\` to a client, although another machine may have it. Reserve it, or leave it out of the range.`;
+    return { name: what, effect: "takes-over", what, why };
+  };
 }
 
 function isFreed({ invariants }: PlanIntent, from: HostId, to: Ip): boolean {
@@ -121,25 +189,33 @@ function isFreed({ invariants }: PlanIntent, from: HostId, to: Ip): boolean {
   return stated !== null && stated.expect !== "delivered";
 }
 
-type NetworkUse = Extract<Use, { kind: "network" }>;
-
 function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
-  const { host, network, evidence } = use;
-  const what = formatPrefix(network);
-  const name = `${host}-${what}`;
-  const cover = findCover(change, use);
+  const { host, network, members } = use;
+  const name = `${host}-${formatPrefix(network)}`;
+  const parts = members?.map(hostPrefix) ?? [network];
+  const harms = parts.flatMap((part) => judgePart(change, use, part) ?? []);
+  const worst = harms.find(({ effect }) => effect === "cuts-off") ?? harms[0];
+  return worst === undefined ? null : { ...worst, name };
+}
+
+/** `part` is the whole network, or one of its members. */
+function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Harmed, "name"> | null {
+  const { host, members, evidence } = use;
+  const what = members === undefined ? formatPrefix(part) : formatIp(part.address);
+  const cover = listCovers(change, use).find((to) => covers(part, to) || covers(to, part));
   if (cover !== undefined) {
-    const why = `The new route of \`${host}\` to \`${formatPrefix(cover)}\` covers addresses of its containers, guests or tunnel in \`${what}\`.`;
-    return { name, effect: "cuts-off", what, why };
+    const why = `The new route of \`${host}\` to \`${formatPrefix(cover)}\` covers addresses of its containers, guests or tunnel in \`${formatPrefix(use.network)}\`.`;
+    return { effect: "cuts-off", what, why };
   }
-  const effects = listOwnLosses(change, use).map(({ harm }) => HARMS[harm.kind].effect);
+  const isIn = (end: AddressClass): boolean =>
+    members === undefined ? contains(part, end.sample) : isInClass(end, part.address);
+  const effects = listOwnLosses(change, host, isIn).map(({ harm }) => HARMS[harm.kind].effect);
   if (effects.length === 0) return null;
-  const subject = `The containers or guests of \`${host}\` in \`${what}\``;
+  const subject = `The containers or guests of \`${host}\` ${members === undefined ? "in" : "at"} \`${what}\``;
   if (!effects.includes("lost"))
-    return { name, effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
+    return { effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
   const test = evidence.kind === "bridge" && { test: { host, link: evidence.link } };
   return {
-    name,
     effect: "cuts-off",
     what,
     why: `${subject} lose their host, or traffic that it keeps.`,
@@ -148,29 +224,35 @@ function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
 }
 
 /** Config files show neither the bridge that a container runtime makes nor the routes of a tunnel, so no simulated packet meets them. */
-function findCover(
+function listCovers(
   { before, after, intent }: JudgedChange,
   { host, network, evidence }: NetworkUse,
-): Prefix | undefined {
-  if (evidence.kind !== "file") return undefined;
+): readonly Prefix[] {
+  if (evidence.kind !== "file") return [];
   const [old = [], next = []] = [before, after].map(({ snapshot }) => {
     const state = snapshot.hosts.get(host);
     return state && viewOf(state, familyOf(network.address)).routes;
   });
+  const bridge = old.find(({ destination }) => samePrefix(destination, network))?.link;
   return next
     .filter(
       ({ type, destination }) => type !== "local" && type !== "broadcast" && covers(network, destination),
     )
     .filter(({ link }) => !evidence.place.endsWith(`/wireguard/${link}.conf`))
+    .filter(({ link, gateway }) => link !== bridge || gateway !== null)
     .map(({ destination }) => destination)
-    .find(
+    .filter(
       (to) =>
         !old.some(({ destination }) => samePrefix(destination, to)) && !isFreed(intent, host, to.address),
     );
 }
 
 /** Whatever their host loses itself is lost to them too, and is no harm to their network as such. */
-function listOwnLosses({ losses }: JudgedChange, { host, network }: NetworkUse): readonly PacketLoss[] {
+function listOwnLosses(
+  { losses }: JudgedChange,
+  host: HostId,
+  isIn: (end: AddressClass) => boolean,
+): readonly PacketLoss[] {
   const whole = losses.filter(
     ({ harm, hosts, ports, allowedBy, use }) =>
       harm.kind !== "unmodelled" &&
@@ -181,9 +263,7 @@ function listOwnLosses({ losses }: JudgedChange, { host, network }: NetworkUse):
       hosts.includes(host),
   );
   const ofHost = new Set(whole.flatMap(({ from, to }) => (from === null ? to.sample : [])));
-  return whole.filter(({ from, to }) =>
-    from === null ? contains(network, to.sample) : contains(network, from.sample) && !ofHost.has(to.sample),
-  );
+  return whole.filter(({ from, to }) => (from === null ? isIn(to) : isIn(from) && !ofHost.has(to.sample)));
 }
 
 function judgeVlans(change: JudgedChange): Judge<"vlan"> {

@@ -1,6 +1,6 @@
 import type { HostId, Invariant, ServicePort } from "#model/index.js";
 import type { Ip, Prefix } from "#model/ip/index.js";
-import type { FlowUse } from "#plan/uses/index.js";
+import type { FlowUse, ListenerUse } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 
 /** One value for the start of a change, and one for its target. */
@@ -13,6 +13,8 @@ export interface AddressClass {
   readonly sample: Ip;
   /** Each without the smaller networks in it that belong to other classes. */
   readonly networks: readonly Prefix[];
+  /** Those smaller networks, for one of `networks`. Missing if there are none. */
+  readonly listInner?: (network: Prefix) => readonly Prefix[];
 }
 
 /** Ports that every rule on a path treats alike. */
@@ -65,4 +67,6 @@ export interface PacketLoss extends PacketClass {
   /** The host that has the destination address. */
   readonly owner: HostId | undefined;
   readonly allowedBy: Invariant | null;
+  /** The listeners at the destination that no other machine reaches afterwards. */
+  readonly closes?: readonly ListenerUse[];
 }

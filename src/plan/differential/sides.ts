@@ -27,7 +27,7 @@ import {
   settleEnds,
   stageIn,
 } from "#plan/planner/index.js";
-import type { FlowUse, Use } from "#plan/uses/index.js";
+import type { FlowUse, ListenerUse, Use } from "#plan/uses/index.js";
 import { classifyHosts, type World } from "#simulate/dataplane/index.js";
 import type { BothSides } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
@@ -56,6 +56,7 @@ export interface ComparedSides extends BothSides<Side> {
   readonly hosts: readonly HostPair[];
   readonly moves: AddressMoves;
   readonly uses: readonly FlowUse[];
+  readonly listeners: readonly ListenerUse[];
 }
 
 /** The sides of each family in which some host changes. */
@@ -81,6 +82,7 @@ export function openSides(
       hosts,
       moves,
       uses,
+      listeners: all.filter((use) => use.kind === "listener"),
       before: openSide(before, family),
       after: openSide(after, family),
     };

@@ -68,7 +68,7 @@ const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
     "Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.",
   "other-nic": "Check the switch yourself.",
   "other-router":
-    "If it does, list the network under `routers` in the change file, or under the device's `routes` in the fleet file.",
+    "If it does, list the network under the device's `routes` in the fleet file. A change file can also list it under `routers`.",
   "new-source": "Check the servers and firewalls that admit the old one, such as NFS exports.",
   "no-way-back":
     "Check that the servers have a route to the new one, and that their firewalls and NFS exports admit it.",

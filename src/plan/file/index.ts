@@ -22,7 +22,14 @@ export type { Gap } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export { guardedStepsOf, openingStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";
 export { changesIpv6 } from "./ipv6-summary.js";
-export { describePlace, type LostUse, listLostUses, listUnreachable, nameLostUse } from "./lost-uses.js";
+export {
+  describePlace,
+  type LostUse,
+  listLostUses,
+  listUnreachable,
+  nameLostUse,
+  namesLoss,
+} from "./lost-uses.js";
 export { newFileMode } from "./new-file-mode.js";
 export { listNotCovered } from "./not-covered.js";
 export { batchOpenings } from "./opening-batches.js";

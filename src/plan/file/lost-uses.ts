@@ -4,17 +4,17 @@ import { distinctBy } from "#model/index.js";
 /** The worst first. */
 const EFFECTS = ["cuts-off", "takes-over", "may-cut-off"] as const;
 
-/** Something that a file names, or a network of containers or guests, and that the change harms. */
+/** Something that a file names, a listener, or a network of containers or guests, and that the change harms. */
 export const lostUseSchema = z.strictObject({
   /** `--accept` takes it. */
   name: z.string().min(1),
   /** `may-cut-off`: its traffic goes a way that is not known to work, or gets another source. */
   effect: z.enum(EFFECTS),
-  /** An address, a network, an interface, a DNS name, or a VLAN as in `VLAN 30`. */
+  /** An address, a network, an interface, a DNS name, or a few words such as `VLAN 30`. */
   what: z.string().min(1),
   /** The address or interface that replaces it. */
   replacement: z.string().min(1).exactOptional(),
-  /** The evidence: a file, a mount, a Kubernetes object, or the bridge of running containers. */
+  /** The evidence: a file, a mount, a Kubernetes object, a socket, or the bridge of running containers. */
   place: z.string().min(1),
   line: z.int().min(1).exactOptional(),
   key: z.string().min(1).exactOptional(),
@@ -51,6 +51,11 @@ export function listLostUses({ caveats = [] }: WithLosses): readonly LostUse[] {
 /** The certain losses that nothing is known to use, each in a few words. */
 export function listUnreachable({ caveats = [] }: WithLosses): readonly string[] {
   return [...new Set(caveats.flatMap(({ unreachable }) => unreachable ?? []))];
+}
+
+/** Whether a caveat has a part in `listLostUses` or `listUnreachable`. */
+export function namesLoss(caveat: NonNullable<WithLosses["caveats"]>[number]): boolean {
+  return (caveat.uses ?? []).length > 0 || caveat.unreachable !== undefined;
 }
 
 /** What a use is of, for a sentence. A single word is an address or a name. */

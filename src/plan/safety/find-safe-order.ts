@@ -50,7 +50,7 @@ const NO_PACKETS: PacketComparison = { losses: [], watched: [], isComplete: true
 const UNFORWARDED = {
   kind: "refused",
   name: "unforwarded",
-  why: "The new router may not forward everything that the old one does. If it does, list those networks under `routers` in the change file, or under the device's `routes` in the fleet file.",
+  why: "The new router may not forward everything that the old one does. If it does, list those networks under the device's `routes` in the fleet file. A change file can also list them under `routers`.",
   findings: [],
 } as const;
 

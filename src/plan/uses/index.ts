@@ -1,7 +1,7 @@
 /**
  * The one list of what is in use: who needs what, and the evidence for it.
  *
- * For: connections, DNS servers, tunnel endpoints, the cluster's needs, networks of containers, and what files name.
+ * For: connections, listeners, DNS servers, tunnel endpoints, the cluster's needs, networks of containers, and what files name.
  * Not for: what a change does to a use (`plan/differential`), or the pings and invariants that `plan/planner` protects.
  * Law: every use has evidence in an input that was read anyway; nothing is guessed from a range of addresses.
  */
@@ -9,4 +9,4 @@
 export { listUses } from "./list-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
 export { invariantOfName, nameOfFlow, nameOfInvariant, withoutAccepted } from "./names.js";
-export type { FileEvidence, FlowEnd, FlowUse, Use, UseEvidence } from "./use.js";
+export type { FileEvidence, FlowEnd, FlowUse, ListenerUse, NetworkUse, Use, UseEvidence } from "./use.js";

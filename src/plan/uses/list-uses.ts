@@ -3,6 +3,7 @@ import { dnsPortOf } from "#model/dns/index.js";
 import {
   type Cluster,
   fixedAddresses,
+  groupBy,
   type Host,
   type HostId,
   hasRole,
@@ -11,7 +12,7 @@ import {
   portsOfLink,
   roleOf,
 } from "#model/index.js";
-import { contains, type Ip } from "#model/ip/index.js";
+import { contains, type Ip, samePrefix } from "#model/ip/index.js";
 import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { isInRange } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
@@ -20,7 +21,7 @@ import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
 import { listNamedUses } from "./named-uses.js";
-import type { FlowEnd, FlowUse, Use } from "./use.js";
+import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
 
 const SELF: FlowEnd = { kind: "self" };
 
@@ -30,19 +31,24 @@ const SELF: FlowEnd = { kind: "self" };
  */
 export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans): readonly Use[] {
   const dnsServersOf = indexDnsServers(ends);
+  const named = scans === undefined ? [] : listNamedUses(ends, scans);
+  const guests = groupBy(
+    named.filter((use) => use.kind === "network"),
+    ({ host }) => host,
+  );
   const ofHosts = [...ends.before.snapshot.hosts.values()].flatMap((host) => {
     const dns = dnsServersOf(host.id);
     const cluster = intent.clusters.find((each) => roleOf(each, host.id) !== null);
     return [
       ...listConnections(host, dns),
       ...listServers(host, dns),
-      ...listInnerNetworks(host),
+      ...listListeners(host),
+      ...listInnerNetworks(host, guests.get(host.id) ?? []),
       ...(cluster
         ? [...listClusterNeeds(ends, cluster, host.id), ...listJoinName(ends, cluster, host.id)]
         : []),
     ];
   });
-  const named = scans === undefined ? [] : listNamedUses(ends, scans);
   return [...ofHosts, ...named].filter((use) => !leadsToMovedVip(ends, use));
 }
 
@@ -57,6 +63,15 @@ function listConnections({ id: host, traffic }: Host, { dropped }: HostDnsServer
       const evidence = { kind: "connection", direction, count } as const;
       return { kind: "flow", host, from: at(client), to: at(server), port, evidence };
     });
+}
+
+function listListeners({ id: host, traffic }: Host): readonly Use[] {
+  return (traffic?.listeners ?? []).map((each) => ({
+    ...each,
+    kind: "listener",
+    host,
+    evidence: { kind: "listener" },
+  }));
 }
 
 /** The DNS servers that a host keeps, and the ends of its WireGuard tunnels. */
@@ -86,7 +101,7 @@ function listServers({ id: host, wireguard = [] }: Host, { kept }: HostDnsServer
 }
 
 /** The subnets of bridges that lead only to pods, containers or guests. */
-function listInnerNetworks(host: Host): readonly Use[] {
+function listInnerNetworks(host: Host, guests: readonly NetworkUse[]): readonly Use[] {
   const bridges = host.links
     .filter(({ name, type }) => type.kind === "bridge" && listExits(host, name).length === 0)
     .filter((link) => hasUsers(host, link))
@@ -94,12 +109,23 @@ function listInnerNetworks(host: Host): readonly Use[] {
   if (bridges.length === 0) return [];
   return fixedAddresses(host)
     .filter(({ link, scope }) => scope === "global" && bridges.includes(link))
-    .map((address) => ({
-      kind: "network",
-      host: host.id,
-      network: networkOf(address),
-      evidence: { kind: "bridge", link: address.link },
-    }));
+    .map((address) => {
+      const network = networkOf(address);
+      const inside = guests.filter((guest) => samePrefix(guest.network, network));
+      const members = findMembers(portsOfLink(host, address.link), inside);
+      const evidence = { kind: "bridge", link: address.link } as const;
+      return { kind: "network", host: host.id, network, ...(members && { members }), evidence };
+    });
+}
+
+/** Proxmox names a port after its guest, as in `veth201i0` for `201.conf`. null unless the addresses behind every port are known. */
+function findMembers(ports: readonly Link[], guests: readonly NetworkUse[]): readonly Ip[] | null {
+  const running = ports.map(({ name }) => {
+    const id = /^(?:veth|tap|fwpr)(\d+)[ip]\d+$/.exec(name)?.[1];
+    return guests.filter(({ evidence }) => "place" in evidence && evidence.place.endsWith(`/${id}.conf`));
+  });
+  const isKnown = running.every((own) => own.length > 0 && own.every(({ members }) => members));
+  return isKnown && ports.length > 0 ? running.flat().flatMap(({ members = [] }) => members) : null;
 }
 
 /** Pods come at any time. The ports of containers are not part of a change, but they give their bridge a carrier. */

@@ -14,7 +14,7 @@ import {
   networkOf,
   tryRead,
 } from "#model/index.js";
-import { type Ip, lastIpOf, offsetIp, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
+import { contains, type Ip, lastIpOf, offsetIp, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
@@ -154,17 +154,19 @@ function listOfGuest({ snapshot }: Network, { host, named, evidence }: Setting):
   if (hypervisor === undefined) return [];
   const own = { host: hypervisor.id, evidence };
   const vlans = named.vlans === undefined ? [null] : parseVlans(named.vlans);
+  // A container's own address has a prefix length, and its gateway has none.
+  const ownAddresses = named.addresses.flatMap((word) => (word.includes("/") && sampleOf(word, false)) || []);
   return (named.links ?? [])
     .map(linkName)
     .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge")
     .flatMap((bridge): readonly Use[] =>
       listExits(hypervisor, bridge).length > 0
         ? vlans.map((vlan) => ({ ...own, kind: "vlan", bridge, vlan }))
-        : addressesOfLink(hypervisor, bridge).map((address) => ({
-            ...own,
-            kind: "network",
-            network: networkOf(address),
-          })),
+        : addressesOfLink(hypervisor, bridge).map((address) => {
+            const network = networkOf(address);
+            const members = ownAddresses.filter((ip) => contains(network, ip));
+            return { ...own, kind: "network", network, ...(members.length > 0 && { members }) };
+          }),
     );
 }
 

@@ -1,9 +1,9 @@
 import type { PinKind } from "#formats/pins/index.js";
-import type { HostId, LinkName, ServicePort, UsedConnection } from "#model/index.js";
+import type { HostId, LinkName, Listener, ServicePort, UsedConnection } from "#model/index.js";
 import type { Ip, Prefix } from "#model/ip/index.js";
 
 /** Something that is needed now, and how that is known. */
-export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | NameUse;
+export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | NameUse | ListenerUse;
 
 /** Packets must get from one end to the other. */
 export interface FlowUse {
@@ -33,10 +33,12 @@ interface AddressUse {
 }
 
 /** A host routes a network of its own: that of its containers or guests, or one behind its tunnel. */
-interface NetworkUse {
+export interface NetworkUse {
   readonly kind: "network";
   readonly host: HostId;
   readonly network: Prefix;
+  /** The addresses in it that are in use; missing if any may be. */
+  readonly members?: readonly Ip[];
   readonly evidence: FileEvidence | { readonly kind: "bridge"; readonly link: LinkName };
 }
 
@@ -56,6 +58,13 @@ interface NameUse {
   readonly host: HostId;
   readonly name: string;
   readonly evidence: FileEvidence;
+}
+
+/** A program waits for clients, although none may be connected now. */
+export interface ListenerUse extends Listener {
+  readonly kind: "listener";
+  readonly host: HostId;
+  readonly evidence: { readonly kind: "listener" };
 }
 
 /** How it is known that a flow is needed. */
