@@ -96,7 +96,7 @@ apart() {
   is_openwrt || takes_long || return 0 # on a router, any command may outlast a request
   POINTSMAN_APART=1 POINTSMAN_STATE=$S
   export POINTSMAN_APART POINTSMAN_STATE
-  set -- /bin/sh "$0" "$verb" "$1"
+  set -- /bin/sh "$0" "$verb" "$@"
   if has_systemd; then
     # A shutdown waits for it too, because SIGCONT does not kill.
     set -- systemd-run --quiet --collect --pipe --wait --unit="pointsman-$ID-$verb-$$" -p KillSignal=SIGCONT -p TimeoutStopSec=15min \

@@ -46,7 +46,9 @@ settle_boot() {
   become "$state" reverted && note "rebooted before confirmation and came up with its old config files" && beside_down || :
 }
 writes_early() { [ -e "$R/node" ] || is_guarded; } # whether the change reaches the disk, or etcd, before it is confirmed
+awaits_login() { [ -e "$R/login" ] && get "$R/login" && [ "$got" = "$boot" ]; } # see 8-login.sh
 over() { # nothing is left to do in the record
+  ! awaits_login || return 1
   persisted_of
   case $state:$persisted in
     reverted:* | confirmed:yes) ;;

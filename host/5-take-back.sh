@@ -290,6 +290,7 @@ take_back() {
     beside_down
   fi
   get "$R/timer" 2>/dev/null && stop_timer "$got"
+  await_login
   tend_boot_unit
   to_disk
   # The files are still the old ones. After `revert` the operator decides, who has just reached the host.

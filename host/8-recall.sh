@@ -183,8 +183,9 @@ refuse_if_active() {
     refuse "process $holder is still working on $ID"
   fi
   case $state in
-    armed | switching | switched | reverting)
-      now
-      if timer_lives; then refuse "the rollback timer of $ID is still running, for $((deadline - up)) s"; fi ;;
+    armed | switching | switched | reverting) ;;
+    *) awaits_login || return 0 ;;
   esac
+  now
+  if timer_lives; then refuse "the rollback timer of $ID is still running, for $((deadline - up)) s"; fi
 }

@@ -57,12 +57,13 @@ confirm() {
   say "confirmed $ID persisted $persisted"
   [ -z "$unchecked" ] || say "note unchecked$unchecked"
 }
-revert() {
+revert() { # [SECONDS for a new login]
   [ -d "$S/arming.$ID" ] && lock "$S" && (disarm "$ID")
   [ -d "$R" ] || recall_it
   state_of || refuse "no record \`$ID\` on this host"
   lock_by_force
   open_record
+  if [ -n "$1" ]; then guard_login "$1"; else forget_login; fi
   if [ "$state" = confirmed ] && [ -e "$R/recalled" ] && ! is_guarded; then accept_later_changes; fi
   while [ "$state" != reverted ]; do
     from=$state
@@ -109,7 +110,7 @@ expire() {
   [ "$up" -ge "$deadline" ] || exit 0
   while :; do
     from=$state
-    case $from in armed | switching | switched | reverting) ;; *) exit 0 ;; esac
+    case $from in armed | switching | switched | reverting) ;; *) apply_again; exit 0 ;; esac
     [ "$from" = reverting ] || become "$from" reverting || { state_of; continue; }
     { is_guarded && [ -s "$R/note" ]; } || note 'the rollback timer expired'
     take_back "$from" || fail "$problem"
@@ -122,30 +123,32 @@ watch() {
   ln -s "$$:$start" "${0%/*}/loop" 2>/dev/null || [ "$(readlink "${0%/*}/loop")" = "$$:$start" ] || exit 4
   while :; do
     if ! state_of && [ ! -d "$S/arming.$ID" ]; then state_of || exit 0; fi
-    case $state in
-      '') ;;
-      armed | switching | switched | reverting)
-        now
-        deadline_of
-        [ "$up" -lt "$deadline" ] || /bin/sh "$R/program" expire "$ID" || sleep 5 ;;
-      *) exit 0 ;;
-    esac
+    case $state in '' | armed | switching | switched | reverting) ;; *) awaits_login || exit 0 ;; esac
+    if [ -n "$state" ]; then
+      now
+      deadline_of
+      [ "$up" -lt "$deadline" ] || /bin/sh "$R/program" expire "$ID" || sleep 5
+    fi
     sleep 1
   done
 }
 extend() {
   open_record
   case $state in armed | switching | switched) ;; *) refuse "record $ID is $state" ;; esac
-  now
-  if ! timer_lives || [ "$timer" != loop ]; then
-    old=$timer
-    trouble=$(start_timer "$R" "pointsman-${ID}_$$" $((up + $1)) 2>&1) || refuse "the new rollback timer failed to start: $trouble; the old one still applies"
-  fi
-  { say $((up + $1)) >"$R/deadline.new" && mv -f "$R/deadline.new" "$R/deadline"; } 2>/dev/null || refuse 'the new deadline cannot be written; the old one still applies'
-  [ -z "${old:-}" ] || stop_timer "$old"
+  restart_timer "$1" "pointsman-${ID}_$$" || refuse "$trouble; the old one still applies"
   state_of
   case $state in armed | switching | switched) ;; *) refuse "record $ID is $state" ;; esac
   say "extended $ID deadline $((up + $1)) boot $boot"
+}
+restart_timer() { # SECONDS UNIT
+  local old=''
+  now
+  if ! timer_lives || [ "$timer" != loop ]; then
+    old=$timer
+    trouble=$(start_timer "$R" "$2" $((up + $1)) 2>&1) || { trouble="the new rollback timer failed to start: $trouble"; return 1; }
+  fi
+  store deadline $((up + $1)) || { trouble='the new deadline cannot be written'; return 1; }
+  [ -z "$old" ] || stop_timer "$old"
 }
 # allow START [ACTIVATION]: replaces the time limits of a record, also of a released one.
 allow() {

@@ -51,6 +51,8 @@ export type ContractStep =
   | { readonly file: "new" | "old" }
   /** States of records, oldest first, as `status` has them: `ID STATE persisted`. */
   | { readonly records: readonly string[] }
+  /** The same, once the host has finished its work. */
+  | { readonly soon: readonly string[] }
   | { readonly claim: string | null };
 
 const TEXTS = {
@@ -194,6 +196,44 @@ const HOST_PROGRAM_CASES: readonly {
       { records: [`${ID} reverted no`] },
       { tell: ["confirm", ID], code: 3, says: "reverted" },
       { file: "old" },
+    ],
+  },
+  {
+    name: "keeps a late rollback that a login confirms",
+    steps: [
+      { tell: ["claim", "run@a"], code: 0 },
+      ...armed(60),
+      { tell: ["switch", ID], code: 0 },
+      { tell: ["confirm", ID], code: 0 },
+      { tell: ["release", ID], code: 0 },
+      { tell: ["revert", `${ID}@a`, "60"], code: 0 },
+      { kernel: "old" },
+      { file: "old" },
+      { tell: ["release", ID], code: 3 },
+      { tell: ["confirm-revert", `${ID}@a`], code: 0 },
+      { tell: ["release", ID], code: 0 },
+    ],
+  },
+  {
+    name: "applies a confirmed change again if no login follows its rollback, and lets only the next controller retry",
+    steps: [
+      { tell: ["claim", "run@a"], code: 0 },
+      ...armed(60),
+      { tell: ["switch", ID], code: 0 },
+      { tell: ["confirm", ID], code: 0 },
+      { tell: ["revert", `${ID}@a`, "1"], code: 0, says: `reverted ${ID}` },
+      { wait: 2 },
+      { soon: [`${ID} confirmed yes`] },
+      { kernel: "new" },
+      { file: "new" },
+      { tell: ["confirm-revert", `${ID}@a`], code: 3, says: "reason returned" },
+      { tell: ["revert", `${ID}@a`, "60"], code: 3, says: "reason returned" },
+      { tell: ["claim", "run@b", "a"], code: 0 },
+      { tell: ["revert", `${ID}@b`, "60"], code: 0 },
+      { tell: ["revert", ID], code: 0 },
+      { kernel: "old" },
+      { file: "old" },
+      { tell: ["release", ID], code: 0 },
     ],
   },
   {
@@ -439,6 +479,7 @@ async function take(host: ContractHost, step: ContractStep): Promise<void> {
   else if ("joined" in step) expect(await host.hasJoined(), where).toBe(step.joined);
   else if ("kernel" in step) expect(await host.kernel(), where).toBe(step.kernel);
   else if ("file" in step) expect(await host.file(), where).toBe(step.file);
+  else if ("soon" in step) await vi.waitFor(() => look(host, { records: step.soon }, where), PATIENCE);
   else await look(host, step, where);
 }
 

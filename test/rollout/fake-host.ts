@@ -17,6 +17,9 @@ interface FakeRecord {
   readonly filesBefore: Map<string, string | undefined>;
   /** Until when its boot loader runs; it cannot be interrupted. */
   writingUntilMs: number;
+  /** The controller whose late rollback waits for a new login, and the one whose rollback the timer has undone. */
+  awaits?: string | undefined;
+  returned?: string | undefined;
 }
 
 /** The result of a command on a host. */
@@ -41,7 +44,16 @@ const PROGRAMS = [
   "service-stop",
   "service-start",
 ];
-const RECORD_VERBS = ["switch", "check", "extend", "confirm", "revert", "recall", "release"];
+const RECORD_VERBS = [
+  "switch",
+  "check",
+  "extend",
+  "confirm",
+  "revert",
+  "confirm-revert",
+  "recall",
+  "release",
+];
 const LIVE: readonly RecordState[] = ["armed", "switching", "switched"];
 
 /**
@@ -92,6 +104,7 @@ export class FakeHost {
     this.#bootedMs = this.#clock.monotonicMs();
     for (const unit of this.services.keys()) this.services.set(unit, "active");
     for (const record of this.records) {
+      record.awaits = undefined;
       if (!LIVE.includes(record.state) && record.state !== "reverting") continue;
       if (record.state !== "armed") this.#undo(record);
       record.state = "reverted";
@@ -182,11 +195,11 @@ export class FakeHost {
       case "arm":
         return this.#arm(first, Number(second));
       default:
-        return this.#onRecord(verb, first, Number(second));
+        return this.#onRecord(verb, first, Number(second), controller);
     }
   }
 
-  #onRecord(verb: string, id: string, seconds: number): FakeAnswer {
+  #onRecord(verb: string, id: string, seconds: number, controller: string): FakeAnswer {
     if (!RECORD_VERBS.includes(verb)) return { code: 64, stdout: `why no verb \`${verb}\`\n` };
     const gone = this.records.some((one) => one.id === id)
       ? undefined
@@ -214,11 +227,19 @@ export class FakeHost {
       case "confirm":
         return this.#confirm(record);
       case "revert":
-        return this.#revert(record);
+        return this.#guardLogin(record, seconds, controller) ?? this.#revert(record);
+      case "confirm-revert":
+        if (record.state !== "reverted")
+          return refused(
+            `record ${id} is ${record.state}`,
+            record.returned === undefined ? undefined : "returned",
+          );
+        record.awaits = undefined;
+        return done(`reverted ${id}`);
       case "recall":
         return this.#recall(record);
       default:
-        if (record.state !== "confirmed" && record.state !== "reverted")
+        if ((record.state !== "confirmed" && record.state !== "reverted") || record.awaits !== undefined)
           return refused(`record ${id} is ${record.state}`);
         this.records.splice(this.records.indexOf(record), 1);
         if (record.state === "confirmed") this.history.push(record);
@@ -256,9 +277,10 @@ export class FakeHost {
       `uptime ${upSeconds}`,
       `claim ${this.claim ?? "-"}`,
       ...this.records.map((record) => {
-        const left = LIVE.includes(record.state)
-          ? String(Math.max(0, Math.floor((record.deadlineMs - this.#clock.monotonicMs()) / 1000)))
-          : "-";
+        const left =
+          LIVE.includes(record.state) || record.awaits !== undefined
+            ? String(Math.max(0, Math.floor((record.deadlineMs - this.#clock.monotonicMs()) / 1000)))
+            : "-";
         const rebooted = record.boot === this.#boot ? "no" : "yes";
         return `record ${record.id} ${record.state} rebooted ${rebooted} left ${left} persisted ${record.persisted} note ${record.note}`;
       }),
@@ -349,6 +371,23 @@ export class FakeHost {
       if (this.isDead || record.deadlineMs !== deadlineMs || record.boot !== this.#boot) return;
       if (LIVE.includes(record.state)) this.#rollBack(record);
     });
+  }
+
+  /** Starts or stops the timer of a late rollback. Returns the refusal, if there is one. */
+  #guardLogin(record: FakeRecord, seconds: number, controller: string): FakeAnswer | null {
+    if (seconds === 0) record.awaits = undefined;
+    if (seconds === 0 || (record.state !== "confirmed" && record.awaits === undefined)) return null;
+    if (controller !== "" && record.returned === controller)
+      return refused("its timer has applied the last step again", "returned");
+    const deadlineMs = Math.max(this.#clock.monotonicMs(), record.writingUntilMs) + seconds * 1000;
+    Object.assign(record, { awaits: controller, deadlineMs });
+    this.#clock.at(deadlineMs, () => {
+      if (this.isDead || record.deadlineMs !== deadlineMs || record.awaits === undefined) return;
+      Object.assign(record, { state: "armed", boot: this.#boot, awaits: undefined, returned: controller });
+      this.#switch(record);
+      this.#confirm(record);
+    });
+    return null;
   }
 
   #switch(record: FakeRecord): FakeAnswer {

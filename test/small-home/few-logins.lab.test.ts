@@ -92,6 +92,45 @@ describe("a login with passwordless sudo", () => {
   });
 });
 
+describe("a late rollback that would cost the login", () => {
+  const SHORT = ["--deadline", "40", "--gate-timeout", "10", "--request-timeout", "5"];
+  const rollBack = async (...args: readonly string[]) => {
+    const { code, stdout, stderr } = await home.runIn("late", "rollback", "--yes", ...args);
+    return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
+  };
+
+  it("is refused if a check foresees that, and otherwise undone by the timer", {
+    timeout: 600_000,
+  }, async () => {
+    await runIn("late", "init", "root@10.7.0.11", "root@10.7.0.13", ...ssh());
+    writeFileSync(
+      join(home.desk, "late/move.yaml"),
+      "version: 1\nchanges:\n  - renumber: { n3: 10.7.0.33 }\n",
+    );
+    await runIn("late", "plan", "--change", "move.yaml", "-o", "plan.json");
+    expect(await runIn("late", "apply", "plan.json", "--check")).toMatch(/^Ready: /m);
+    await runIn("late", "apply", "plan.json", "--yes", "--log-watch", "0", "--sync");
+    const file = "/etc/ssh/sshd_config.d/listen.conf";
+    await home.on("n3", `echo ListenAddress 10.7.0.33 >${file}; systemctl restart ssh`);
+    expect(await rollBack()).toEqual({
+      code: 3,
+      text: expect.stringContaining("sshd listens only on `10.7.0.33`"),
+    });
+    await home.on("n3", `rm ${file}; systemctl restart ssh`);
+    await home.on("n3", "iptables-nft -A INPUT -d 10.7.0.13 -p tcp --dport 22 -j REJECT");
+    expect(await rollBack(...SHORT)).toEqual({
+      code: 8,
+      text: expect.stringContaining("`n3` accepted no new login"),
+    });
+    expect(await home.on("n3", "ip -o addr show dev eth0")).toContain("10.7.0.33/24");
+    await home.on("n3", "iptables-nft -F INPUT");
+    expect(await rollBack()).toMatchObject({ code: 4 });
+    expect(await home.on("n3", "ip -o addr show dev eth0; systemctl list-timers 'pointsman*'")).not.toMatch(
+      /10\.7\.0\.33|pointsman/,
+    );
+  });
+});
+
 describe("a directory that `init` wrote", () => {
   it("gets the files that a run writes, and loses them after a rollback", async () => {
     const folder = join(home.desk, "sudo");

@@ -95,7 +95,7 @@ export type {
 } from "./request.js";
 export { requestAbort, requestConfirm } from "./requests.js";
 export { findRunAtWork } from "./run-at-work.js";
-export { hostsOfRun, readPlanOfRun } from "./run-hosts.js";
+export { hostsOfRun, type RunHosts, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
 export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
 export {

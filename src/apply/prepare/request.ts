@@ -69,6 +69,8 @@ export interface ApplyRequest extends RunSurroundings {
   readonly accepted?: readonly string[];
   /** A maintenance window such as `Sat 22:00-23:30`: the run must end before it does; null: any time. */
   readonly window: string | null;
+  /** Ends after the checks and `mayBegin`, as if that had declined. The window is ignored. */
+  readonly isCheck?: boolean;
   /** Reports what is being checked before the run can begin, which may take a while. */
   readonly tell?: (what: string) => void;
   /** Called once, after all checks pass and before anything changes; if missing, the run begins. */
@@ -96,6 +98,8 @@ export interface ContinueRequest extends RunSurroundings, RunSelection {
   readonly limits?: TimeLimits;
   /** Rolls a finished run back even if that harms what has come to depend on it. */
   readonly isForced?: boolean;
+  /** The names of single findings that do not stop such a rollback. Missing: none. */
+  readonly accepted?: readonly string[];
 }
 
 /** What `status` is asked. */

@@ -22,6 +22,8 @@ import { type RunFolder, readRunFile } from "./store/run-folder.js";
 export interface RunHosts {
   readonly request: HostsRequest;
   readonly clusters: readonly Cluster[];
+  /** null if its file is gone. */
+  readonly fleet: Fleet | null;
 }
 
 /** Uses the settings recorded when the run was started; those given now take precedence. */
@@ -54,6 +56,7 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),
     },
+    fleet: fleet.value,
     clusters: fleet.value?.clusters ?? (plan === null ? [] : wholeClustersOf(plan.plan)),
   });
 }

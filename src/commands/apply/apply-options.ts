@@ -14,6 +14,7 @@ import { addTimeOptions, readTimes, type TimeOptions } from "./time-options.js";
 
 /** The command-line options that control how a plan is applied. */
 export interface ApplyOptions extends WatchOptions, TimeOptions {
+  readonly check?: true;
   readonly digest?: string;
   readonly configuration?: string;
   readonly system?: readonly string[];
@@ -37,6 +38,7 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
 export function addApplyOptions(command: Command): Command {
   command
     .option("-y, --yes", "do not ask for confirmation")
+    .option("--check", "only run the pre-flight checks, and change nothing; exits 0 if the run could start")
     .option("--digest <sha256>", "apply only if the plan has this digest and matches the checkout")
     .option(
       "--window <window>",
@@ -98,6 +100,7 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
     skippedChecks: options.skipCheck ?? [],
     accepted: options.accept ?? [],
     window: options.window ?? null,
+    isCheck: options.check === true,
   };
 }
 

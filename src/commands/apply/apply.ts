@@ -54,7 +54,7 @@ export function apply(request: ApplyRequest): Promise<Result<RunReport, Failure>
   return attemptRun(async () => {
     const fits = checkApproved(request);
     if (!fits.ok) return fits;
-    const prepared = await prepareRun(request);
+    const prepared = await prepareRun(request.isCheck ? { ...request, window: null } : request);
     if (!prepared.ok) return prepared;
     const { program, ready } = prepared.value;
     const stops = checkStops(ready.plan, request);
@@ -83,6 +83,7 @@ async function applyOpened(
   const { clock } = request;
   const looked = await inspectAround(request, prepared, hosts);
   if (!looked.ok) return looked;
+  if (request.isCheck) return endCheck(request, looked.value, hosts);
   const askedMs = clock.monotonicMs();
   const mayBegin = request.mayBegin === undefined || (await request.mayBegin(program, looked.value.checks));
   if (!mayBegin) return ok(notBegun(prepared, looked.value.checks));
@@ -95,6 +96,19 @@ async function applyOpened(
   const window = checkWindow(request.window, program, clock.now());
   if (!window.ok) return window;
   return begin(request, again.value, hosts);
+}
+
+/** Preparing the gates is the last thing that can stop a run before it locks the hosts. */
+async function endCheck(
+  request: ApplyRequest,
+  looked: Looked,
+  hosts: OpenedHosts,
+): Promise<Result<RunReport, Failure>> {
+  const { prepared, checks, live } = looked;
+  const fitted = await fitGates(prepared, live, hosts, request.skippedChecks);
+  if (!fitted.ok) return fitted;
+  await request.mayBegin?.(prepared.program, checks);
+  return ok(notBegun(prepared, checks));
 }
 
 /** Runs before the window because it may be slow. It does not change any host's network. */

@@ -59,7 +59,7 @@ function checkInputs(
 }
 
 function checkTerminal(path: string | undefined, options: ApplyOptions, { terminal }: CommandContext): void {
-  if (terminal.isInteractive) return;
+  if (terminal.isInteractive || options.check === true) return;
   if (options.yes !== true) {
     // `--yes` would not help with a file that is no plan.
     const read = path !== undefined && existsSync(path) ? loadPlan(path) : null;
@@ -92,6 +92,7 @@ Examples:
   pointsman apply --change change.yaml
   pointsman apply --change change.yaml --yes --guarded
   pointsman apply --from git:HEAD --to .
+  pointsman apply plan.json --check
   pointsman apply plan.json
   pointsman apply plan.json --persist never
   pointsman apply plan.json --pause --window "Sat 22:00-23:30"

@@ -1,3 +1,6 @@
+import type { RunReport } from "#apply/engine/index.js";
+import { plural } from "#model/text/index.js";
+import { renderJson } from "#output/results/index.js";
 import {
   type CommandContext,
   EXIT,
@@ -30,15 +33,25 @@ export async function runPlanFile(
   const request = readRequest(path, options);
   const watch = new RunWatch(options, context);
   const { style } = context.terminal;
-  const mayBegin = consent({ path, isGiven: options.yes === true, isShown: kind === "fresh", watch, style });
+  const isGiven = options.yes === true || options.check === true;
+  const mayBegin = consent({ path, isGiven, isShown: kind === "fresh", watch, style });
   const report = orFail(
     await watch.carryOut(() =>
       apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayBegin }),
     ),
   );
+  if (options.check === true) return context.print(renderChecked(report, options, context));
   const isDeclined = report.folder === "";
   await printReport(report, options, context, isDeclined ? [] : undefined);
   const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
   context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
   await syncAfterRun(report, given, context, kind);
+}
+
+/** A failed check is a failure, as without `--check`, so this is the result of a run that could start. */
+function renderChecked({ checks }: RunReport, { json }: ApplyOptions, { style }: CommandContext): string {
+  if (json === true) return renderJson({ result: "ready", checks });
+  const warnings = checks.filter(({ outcome }) => outcome === "warning").length;
+  const rest = warnings === 0 ? "" : `, with ${plural(warnings, "warning")}`;
+  return `${style.green("Ready:")} The pre-flight checks passed${rest}. Nothing was changed.\n`;
 }

@@ -26,6 +26,7 @@ export interface ContinueOptions extends WatchOptions, TimeOptions {
   readonly repairJournal?: true;
   readonly yes?: true;
   readonly force?: true;
+  readonly accept?: readonly string[];
 }
 
 /** Adds the `resume` command. */
@@ -89,6 +90,7 @@ export async function continueRun(
     limits,
     repairsJournal: options.repairJournal === true,
     isForced: options.force === true,
+    accepted: options.accept ?? [],
   };
   const result = await watch.carryOut(async () => {
     if (asks && !(await isMeant(watch, request.run))) return null;

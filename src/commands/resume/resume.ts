@@ -18,14 +18,17 @@ import {
   findRemainingFaults,
   hostsOfRun,
   JOURNAL,
+  listRuns,
   openFileJournals,
   openHosts,
   type ReadyRun,
   type RunFolder,
+  type RunHosts,
   readHealthNote,
   readPlanOfRun,
   readRollbackBaseline,
   readRun,
+  readStartNote,
   reviewHa,
   reviewRollback,
   say,
@@ -36,6 +39,7 @@ import {
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
+import { findRecentTraces } from "../sync/run-traces.js";
 
 /**
  * Brings an interrupted run to a consistent end, based on its journal and the hosts' current state. Continues if it can and rolls back
@@ -82,7 +86,7 @@ async function continueLocked(
   if (!reached.ok) return reached;
   return closeAfter(openHosts(reached.value.request), async (opened) => {
     const hasWork = summary.canResume || summary.ended?.kind === "done" || summary.ended?.kind === "kept";
-    const { clusters } = reached.value;
+    const { clusters, fleet } = reached.value;
     const begun = { program: limited.value, read: hasWork ? readPlanOfRun(folder) : null, clusters };
     const { hosts, down, notes, program: running } = await continueWithout(begun, opened);
     const reviewed = hasWork ? await reviewHa(running, hosts.sessionOf) : ok(running);
@@ -101,7 +105,7 @@ async function continueLocked(
       checks: [],
     };
     const worked = hasWork
-      ? await workOn(ready, request, continuation)
+      ? await workOn({ ...ready, fleet }, request, continuation)
       : await carryOut(ready, request, (ports) => continuation.work(entries, ports, program));
     const report = { ...worked, notes: [...notes, ...worked.notes] };
     // A refused attempt also leaves the journal unchanged.
@@ -112,7 +116,7 @@ async function continueLocked(
 
 /** The rollback of a finished run is compared with the day on which it began, also if a later attempt finishes it. */
 async function workOn(
-  run: ReadyRun,
+  run: ReadyRun & Pick<RunHosts, "fleet">,
   request: ContinueRequest,
   { work, mayHaveEnded }: Continuation,
 ): Promise<RunReport> {
@@ -121,8 +125,15 @@ async function workOn(
   const today = begins ? await takeRollbackBaseline(run) : readRollbackBaseline(run.folder);
   if (today === null) return carryOut(run, request, (ports) => work(entries, ports, run.program));
   const ready = withRollbackBaseline(run, today);
-  const review: ReviewRollback = (steps) => reviewRollback(ready, steps, today, request.isForced === true);
-  const report = await carryOut(ready, request, (ports) => work(entries, ports, ready.program, review));
+  const { isForced = false, accepted = [], stateFolder } = request;
+  const skipped = readStartNote(run.folder)?.skippedChecks ?? [];
+  const review: ReviewRollback = (steps) => {
+    const recentRuns = findRecentTraces(listRuns(stateFolder, run.program.fleet));
+    return reviewRollback({ ...ready, skipped, accepted, recentRuns }, steps, today, isForced);
+  };
+  const report = await carryOut(ready, request, (ports) =>
+    work(entries, { ...ports, keepsLogins: !isForced }, ready.program, review),
+  );
   const faults = report.outcome.kind === "rolled-back" ? await findRemainingFaults(run, today) : [];
   return faults.length === 0 ? report : { ...report, notes: [...report.notes, say.remainingFaults(faults)] };
 }

@@ -1,5 +1,5 @@
 import type { Command } from "commander";
-import { type CommandContext, usageFailure } from "#output/terminal/index.js";
+import { type CommandContext, gather, usageFailure } from "#output/terminal/index.js";
 import { addContinueOptions, type ContinueOptions, continueRun } from "../resume/command.js";
 import { rollback } from "./rollback.js";
 
@@ -10,9 +10,14 @@ export function registerRollback(program: Command, context: CommandContext): voi
     .argument("[run]", "a run (default: the latest)")
     .summary("roll back a finished or interrupted run")
     .description(
-      "Rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state. Exits 4 (rolled back) on success, never 0.",
+      "Rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 4 (rolled back) on success, never 0.",
     )
-    .option("--force", "roll back even if that harms what has come to depend on the run")
+    .option(
+      "--accept <name>",
+      "accept one thing that stopped the rollback, by the name that the stop printed",
+      gather,
+    )
+    .option("--force", "roll back without a timer, even if that harms what has come to depend on the run")
     .option("-y, --yes", "do not ask for confirmation");
   addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
     runRollback(run, options, context),

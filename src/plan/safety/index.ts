@@ -6,7 +6,7 @@
  * Law: an order that loses or interrupts something in use is refused, whoever asks.
  */
 
-export { checkConnections, reopenChange } from "./check-connections.js";
+export { checkConnections, type ReplayedPlan, reopenChange } from "./check-connections.js";
 export { checkOrder, type OrderCheck, orderOf } from "./check-order.js";
 export { choosePeersInUse } from "./choose-peers-in-use.js";
 export { findSafeOrder, listDoubtedFlows, type SafeOrder, weighPackets } from "./find-safe-order.js";

@@ -119,7 +119,7 @@ async function clearTheWay(run: RunContext, phase: RunPhase, host: HostId): Prom
       verb: "revert",
       record: record.id,
       hosts: [host],
-      act: (to) => revert(to, record.id, false, patienceMsOf(phase)),
+      act: (to) => revert(to, record.id, false, { patienceMs: patienceMsOf(phase) }),
     });
     const [failure] = failuresOf(replies);
     if (failure !== undefined) return halt(messages.notTakenBack([host], messages.reply(failure.reply)));

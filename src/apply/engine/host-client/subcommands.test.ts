@@ -203,7 +203,7 @@ for (const [patience, seconds] of [
 ] as const)
   scenes(
     `A rollback with ${patience} s of patience`,
-    async (run) => (await revert(speakTo(run, H1), "r-p1", true, patience * 1000)).kind,
+    async (run) => (await revert(speakTo(run, H1), "r-p1", true, { patienceMs: patience * 1000 })).kind,
     { takes: { status: 450 }, answers: { revert: [LOST], status: [status([record("r-p1", "reverting")])] } },
     { "may work for twice that, and at least 15 minutes": [{}, { result: "unknown", seconds }] },
   );

@@ -45,6 +45,14 @@ export interface Arming {
   readonly keep: readonly string[];
 }
 
+/** The times of a rollback. */
+interface RevertLimits {
+  /** Needed if it may take longer than a request. */
+  readonly patienceMs?: number | undefined;
+  /** If given, the host applies a confirmed change again unless `confirmRevert` follows in that time. */
+  readonly loginSeconds?: number | undefined;
+}
+
 /** Claims the host for a run. `done` says nothing more. */
 export function claim(to: Speaking, run: string): Promise<HostReply<OrderEvidence>> {
   return ask(to, ["claim", run], (status) => effectOfClaim(status, run));
@@ -167,13 +175,20 @@ export function revert(
   to: Speaking,
   record: string,
   mustBeThere: boolean,
-  patienceMs?: number,
+  { patienceMs, loginSeconds }: RevertLimits = {},
 ): Promise<HostReply<OrderEvidence>> {
-  return ask(to, ["revert", record], (status) => effectOfRevert(recordOf(status, record), mustBeThere), {
+  const words = ["revert", record, ...(loginSeconds === undefined ? [] : [String(loginSeconds)])];
+  return ask(to, words, (status) => effectOfRevert(recordOf(status, record), mustBeThere), {
     looksBehindRefusal: true,
     patienceMs,
     workMs: Math.max(WRITING_MS, 2 * (patienceMs ?? 0)),
   });
+}
+
+/** Stops the timer of a rollback. Refused if that has applied the change again. */
+export function confirmRevert(to: Speaking, record: string): Promise<HostReply<OrderEvidence>> {
+  // Asking again does no harm.
+  return ask(to, ["confirm-revert", record], () => ({ kind: "to-do" }));
 }
 
 /**

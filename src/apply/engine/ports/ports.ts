@@ -107,6 +107,8 @@ export interface RunPorts {
     readings: readonly CellReading[],
     withinMs: number,
   ) => Promise<void>;
+  /** Set for the rollback of a finished run, unless it is forced: a step that costs a login is then applied again. */
+  readonly keepsLogins?: boolean;
   readonly clock: Clock;
   readonly control: RunControl;
   readonly hooks: RunHooks;

@@ -111,7 +111,7 @@ export function whyOf(stdout: string): string {
 /** The line `reason CODE [WORD]` of a refusal; null if there is none, or its code is unknown. Never throws. */
 export function reasonOf(stdout: string): RefusalReason | null {
   const [code, by] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
-  if (code === "busy" || code === "edited") return { code };
+  if (code === "busy" || code === "edited" || code === "returned") return { code };
   return (code === "taken-over" || code === "claimed" || code === "later") && by !== undefined
     ? { code, by }
     : null;

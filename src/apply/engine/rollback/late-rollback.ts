@@ -2,6 +2,7 @@ import { err, type HostId, ok, type Result } from "#model/index.js";
 import { inspectServers } from "../cluster/inspect-batches.js";
 import type { Speaking } from "../host-client/subcommands.js";
 import { recall } from "../host-client/subcommands.js";
+import type { PreflightCheck } from "../journal/run-report.js";
 import { isKept, type Standing } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { askEach } from "../rounds/round.js";
@@ -22,6 +23,10 @@ export interface KeptStep {
 export interface RollbackReview {
   /** One sentence for each harm. */
   readonly objections: readonly string[];
+  /** The names by which `--accept` lets some of them pass. Missing: none. */
+  readonly waivers?: readonly string[];
+  /** What the pre-flight checks have found besides. Missing: nothing. */
+  readonly warnings?: readonly PreflightCheck[];
   /** The operator wants the rollback despite them. */
   readonly isForced: boolean;
   /** The run's program, without the probes that later changes have made pointless. */
@@ -55,13 +60,16 @@ export async function clearLateRollback(
   if (refusal !== null) return err(refusal);
   if (review === undefined) return ok(run.program);
   const reviewed = await review(all.flatMap(({ steps }) => steps));
-  const { isForced, program, leftOut } = reviewed;
+  const { isForced, program, leftOut, waivers = [], warnings = [] } = reviewed;
   const objections = [...reviewed.objections, ...(await inspectServers(run)).map(messages.wouldStopHalfWay)];
   if (objections.length > 0) {
     const why = messages.objections(objections);
-    if (!isForced) return err({ kind: "refused", why, hint: messages.objectionsHint(program.runId) });
+    if (!isForced)
+      return err({ kind: "refused", why, hint: messages.objectionsHint(program.runId, waivers) });
     await note(run, "forced", objections.join(" "));
   }
+  for (const { name, detail } of warnings)
+    await note(run, `check ${name}: warning`, detail, { kind: "check" });
   if (leftOut !== null) await note(run, "probes-outdated", leftOut);
   return ok(program);
 }

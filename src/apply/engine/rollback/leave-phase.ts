@@ -28,6 +28,7 @@ export async function leavePhase(run: RunContext, number: number, trouble: Troub
   const needed = confirmed.size > 0 ? await clearForRollback(run, phase) : null;
   if (needed !== null) return needed;
   await rollBackPhase(run, number, trouble);
+  if (trouble.lockOuts.length > 0) return trouble.lockOuts.join("; ");
   await undoManualSteps(run, phase, trouble);
   const what = `cluster-on-way-back-${number}` as const;
   if (phase.turns === undefined || standingOf(run).notes.has(what)) return null;

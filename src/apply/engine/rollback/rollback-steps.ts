@@ -157,8 +157,11 @@ async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<
 }
 
 function byTrouble({ why, trouble }: Back): RunOutcome | null {
+  const { lockOuts } = trouble;
+  if (lockOuts.length > 0 && trouble.silent.size > 0)
+    return { kind: "unknown", why: `${why}. ${lockOuts.join(". ")}.`, hosts: [...trouble.silent].sort() };
   if (trouble.failed.size > 0) {
-    const what = describeFailed(trouble).join("; ");
+    const what = [describeFailed(trouble).join("; "), ...lockOuts].join(". ");
     return incomplete(messages.backIncomplete(why, what), [...trouble.failed.keys()]);
   }
   if (trouble.silent.size === 0) return null;

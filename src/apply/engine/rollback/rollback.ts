@@ -1,5 +1,5 @@
 import { type HostId, isSameValue } from "#model/index.js";
-import { recordOf, revert } from "../host-client/subcommands.js";
+import { recordOf, revert, type Speaking } from "../host-client/subcommands.js";
 import {
   confirmedHosts,
   holders,
@@ -9,13 +9,15 @@ import {
 } from "../journal/where-it-stood.js";
 import { note, type RunContext, standingOf } from "../rounds/context.js";
 import { waitForRollbackTimers } from "../rounds/rollback-timers.js";
-import { askEach, failuresOf, goRound, hostsWith, type RoundReplies } from "../rounds/round.js";
+import { askEach, failuresOf, goRound, hostsWith, type RoundReplies, recordRound } from "../rounds/round.js";
 import { holdServices, startServices, stoppedIn } from "../rounds/services.js";
 import { type HearReply, withCueForSwitch } from "../rounds/switch-turn.js";
+import type { HostReply } from "../terms/host-reply.js";
 import { patienceMsOf, startSecondsOf } from "../terms/restart-time.js";
 import type { RunProgram } from "../terms/run-program.js";
 import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
+import { revertKeepingLogins } from "./keep-logins.js";
 
 /** Hosts that are not restored: `failed` ones reported it, `silent` ones did not answer. */
 export interface Trouble {
@@ -25,11 +27,19 @@ export interface Trouble {
   readonly unflushed: Set<HostId>;
   /** Those that may hold records that the journal lacks. */
   readonly unread: Set<HostId>;
+  /** The lost logins for which a late rollback was not confirmed. It goes no further. */
+  readonly lockOuts: string[];
 }
 
 /** Nothing is wrong yet. */
 export function noTrouble(unread: readonly HostId[] = []): Trouble {
-  return { failed: new Map(), silent: new Set(), unflushed: new Set(), unread: new Set(unread) };
+  return {
+    failed: new Map(),
+    silent: new Set(),
+    unflushed: new Set(),
+    unread: new Set(unread),
+    lockOuts: [],
+  };
 }
 
 /**
@@ -53,6 +63,7 @@ export async function rollBackPhase(run: RunContext, number: number, trouble: Tr
       rollBackRecord(run, record, { trouble, hear }),
     );
   }
+  if (trouble.lockOuts.length > 0) return;
   if (phase.steps.some(({ guarded }) => guarded !== undefined))
     for (const record of records) await noteOutput(run, record, trouble);
   await forgetPhase(run, number, trouble);
@@ -98,6 +109,10 @@ interface Listeners {
 async function rollBackRecord(run: RunContext, record: RecordStanding, listeners: Listeners): Promise<void> {
   const silent = await askBack(run, record, holders(record), listeners);
   if (silent.length === 0) return;
+  if (listeners.trouble.lockOuts.length > 0) {
+    for (const host of silent) listeners.trouble.silent.add(host);
+    return;
+  }
   const armed = silent.filter((host) => !wasConfirmed(record, host));
   if (armed.length > 0) await waitForRollbackTimers(run, record.id, armed);
   const lost = await askBack(run, record, silent, listeners);
@@ -114,11 +129,16 @@ async function askBack(
   const phase = run.program.phases.find(({ number }) => number === record.phase);
   const patienceMs = phase === undefined ? undefined : patienceMsOf(phase);
   await sendLimits(run, record, hosts);
-  const replies = await goRound(run, {
-    verb: "revert",
-    record: record.id,
-    hosts,
-    act: (to, host) => hear(host, revert(to, record.id, wasConfirmed(record, host), patienceMs)),
+  const order = { verb: "revert", record: record.id, hosts } as const;
+  const act = (to: Speaking, host: HostId, loginSeconds?: number): Promise<HostReply<unknown>> =>
+    hear(host, revert(to, record.id, wasConfirmed(record, host), { patienceMs, loginSeconds }));
+  if (!run.ports.keepsLogins || phase === undefined || !hosts.every((host) => wasConfirmed(record, host)))
+    return collectFailed(await goRound(run, { ...order, act }), trouble);
+  const logins = run.program.hosts.filter((host) => !trouble.silent.has(host));
+  const replies = await recordRound(run, order, async () => {
+    const ended = await revertKeepingLogins(run, { ...order, phase, logins, revert: act });
+    if (ended.lockOut !== null) trouble.lockOuts.push(ended.lockOut);
+    return ended.replies;
   });
   return collectFailed(replies, trouble);
 }

@@ -35,12 +35,21 @@ const LONGEST_NOTE = 400;
  *
  * @throws TakenOver if a host now obeys another controller of the run.
  */
-export async function goRound<T>(run: RunContext, order: RoundOrder<T>): Promise<RoundReplies<T>> {
+export function goRound<T>(run: RunContext, order: RoundOrder<T>): Promise<RoundReplies<T>> {
+  return recordRound(run, order, () => askEach(run, order.hosts, order.act));
+}
+
+/** The same for a subcommand that needs several requests, between which the hosts wait for each other. */
+export async function recordRound<T>(
+  run: RunContext,
+  order: Omit<RoundOrder<T>, "act">,
+  askAll: () => Promise<RoundReplies<T>>,
+): Promise<RoundReplies<T>> {
   const { verb, record, hosts } = order;
   if (hosts.length === 0) return new Map();
   leaveIfWished(run);
   await append(run, { kind: "intent", verb, record, hosts });
-  const replies = await askEach(run, hosts, order.act);
+  const replies = await askAll();
   for (const [host, reply] of replies) tellHost(run, order, { host, reply });
   await append(run, {
     kind: "result",
@@ -110,7 +119,7 @@ const STATE_AFTER: ReadonlyMap<HostSubcommand, RecordState | "idle"> = new Map([
 
 function tellHost<T>(
   run: RunContext,
-  { verb, record }: RoundOrder<T>,
+  { verb, record }: Omit<RoundOrder<T>, "act">,
   { host, reply }: { readonly host: HostId; readonly reply: HostReply<T> },
 ): void {
   const isSilent = reply.kind === "unknown" || reply.kind === "unreachable";

@@ -184,7 +184,7 @@ export async function startServices(run: RunContext, held = servicesHeld(run)): 
       verb: "revert",
       record,
       hosts,
-      act: (to) => revert(to, record, false, servicesSeconds(run.program.policy) * 1000),
+      act: (to) => revert(to, record, false, { patienceMs: servicesSeconds(run.program.policy) * 1000 }),
     });
     left.push(...failuresOf(replies).map(({ host }) => host));
     await releaseRecord(run, record, hostsWith(replies, ["done"]));

@@ -45,8 +45,14 @@ export const messages = {
   objections: (objections: readonly string[]): string =>
     `The network has changed since the run, and the rollback would do harm. ${objections.join(" ")}`,
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
-  objectionsHint: (run: string): string =>
-    `Repair that, or move what depends on the run, and try again. Or plan the old settings as a new change. To accept the harm, run \`pointsman rollback ${run} --force\`.`,
+  objectionsHint: (run: string, waivers: readonly string[] = []): string =>
+    [
+      "Repair that, or move what depends on the run, and try again. Or plan the old settings as a new change.",
+      ...(waivers.length === 0
+        ? []
+        : [`To give up the connections, add \`${waivers.map((name) => `--accept ${name}`).join(" ")}\`.`]),
+      `To accept all harm, and roll back without a timer, run \`pointsman rollback ${run} --force\`.`,
+    ].join(" "),
   edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
   editedHint: (run: string): string =>
     `Do that as root on the host and run \`pointsman rollback ${run}\` again. Then redo the edit from your copy.`,
@@ -68,6 +74,12 @@ export const messages = {
   lostAfter: (host: string, why: string): string => `\`${host}\` stopped answering after the change (${why})`,
   noNewLogin: (host: string, reply: FailedReply): string =>
     `Cannot log in to \`${host}\` after the change: ${said(reply)}`,
+  newLogin: (hosts: readonly string[]): string => `a new login to ${fewQuoted(hosts)}`,
+  lockedOut: (hosts: readonly string[], why: string): string =>
+    `After the step was rolled back, ${fewQuoted(hosts)} accepted no new login (${why.replace(/\.$/, "")})`,
+  loginTimers: (hosts: readonly string[]): string =>
+    `the login is lost, so the timer on ${fewQuoted(hosts)} will apply the last step again`,
+  returned: (): string => "its timer has applied the last step again, to keep the login",
   notExtended: (host: string, reply: FailedReply): string =>
     `Cannot extend the rollback timer on \`${host}\`: ${said(reply)}`,
   notConfirmed: (host: string, reply: FailedReply): string => `\`${host}\` was not confirmed: ${said(reply)}`,

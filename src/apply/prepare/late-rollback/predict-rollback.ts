@@ -18,6 +18,8 @@ import { type HostFact, listFacts, withoutFacts } from "./host-facts.js";
 export interface HostRollback {
   readonly today: Host;
   readonly rolledBack: Host;
+  /** What leads from the one to the other. */
+  readonly operations: readonly Operation[];
   /** What has come since the run. */
   readonly later: readonly HostFact[];
   /** What the run's proved steps have added, and what they have removed. */
@@ -88,9 +90,11 @@ function predictHost(
   const acts = [...forward, ...back].flatMap((each) => (each.kind === "owner-acts" ? [each] : []));
   const ofPods = acts.filter(({ isLease }) => isLease !== true);
   const reaction = ofPods.some(({ isRestart }) => isRestart) ? "restarts" : "follows";
+  const operations = [...effect.rollback, ...ofKernel];
   return {
     today,
-    rolledBack: [...effect.rollback, ...ofKernel, ...later.flatMap(addAgain)].reduce(tryOperation, today),
+    rolledBack: [...operations, ...later.flatMap(addAgain)].reduce(tryOperation, today),
+    operations,
     later,
     added: withoutFacts(planned, old),
     removed: withoutFacts(old, planned),

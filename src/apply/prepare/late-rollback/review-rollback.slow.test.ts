@@ -7,6 +7,7 @@ import { fleet } from "../../../../test/builders/fleet-text.js";
 import { renderLivePlan } from "../../../../test/builders/proved-plan.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { scratchRun } from "../../../../test/run/scratch-run.js";
+import { hostsIn } from "../../../../test/run/scripted-sessions.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { reviewRollback } from "./review-rollback.js";
 import { readRollbackBaseline } from "./rollback-baseline.js";
@@ -23,19 +24,23 @@ interface Case {
   readonly guarded?: string;
   /** Those of the probes that the last gate has passed too, and that are lost today. */
   readonly lost?: readonly string[];
+  /** The addresses that answer pings today. */
+  readonly alive?: readonly string[];
 }
 
-function collecting(snapshot: Snapshot, outcome = "whole"): OpenedHosts {
+function collecting(snapshot: Snapshot, outcome = "whole", alive: readonly string[] = []): OpenedHosts {
   const hosts = [...snapshot.hosts.keys()].map((host) => ({ host, outcome }));
-  const measure = async (cells: readonly Cell[]) => cells.map((cell) => ({ cell, observed: "lost" }));
+  const measure = async (cells: readonly Cell[]) =>
+    cells.map((cell) => ({ cell, observed: alive.includes(cell.to) ? "delivered" : "lost" }));
   return {
+    ...hostsIn(snapshot),
     collect: async () => ({ files: renderSnapshot(snapshot), hosts }),
     measure,
   } as unknown as OpenedHosts;
 }
 
 async function review(
-  { before, after, since = "", today, probes = [], guarded, lost = [] }: Case,
+  { before, after, since = "", today, probes = [], guarded, lost = [], alive }: Case,
   outcome?: string,
 ) {
   const text = renderLivePlan({ before: fleet(before), after: fleet(after) }, { to: "after", files: [] });
@@ -61,7 +66,16 @@ async function review(
     ],
     movingAddresses: ["10.5.0.100"],
   };
-  const run = { folder: scratchRun({ "plan.json": text }), program, hosts: collecting(live, outcome) };
+  const run = {
+    folder: scratchRun({ "plan.json": text }),
+    program,
+    hosts: collecting(live, outcome, alive),
+    fleet: null,
+    clusters: [],
+    skipped: [],
+    accepted: [],
+    recentRuns: { peers: [], addresses: new Set<string>() },
+  };
   const well = { health: { units: {}, kubernetes: {} }, quorums: [], leftOut: [] };
   const reviewed = await reviewRollback(run, steps.toReversed(), well, false);
   return { ...reviewed, saved: readRollbackBaseline(run.folder) };
@@ -81,6 +95,10 @@ const GATEWAY = {
   before: `a: e0 on=lan 10.0.0.1/24; route default via 10.0.0.2; ${ROUTERS}`,
   after: `a: e0 on=lan 10.0.0.1/24; route default via 10.0.0.3; ${ROUTERS}`,
   probes: ["10.9.0.9"],
+};
+const ROUTER = {
+  before: `${PLAIN}; a: route default via 10.0.0.8`,
+  after: `${PLAIN}; a: route default via 10.0.0.9`,
 };
 const TRUNK = "a: e0 on=lan master=br0 pvid=1 untagged=1; br0 bridge aware pvid=1 untagged=1";
 const GUARDED_BRIDGE = [
@@ -103,6 +121,7 @@ describe("A late rollback", () => {
     ["nothing has changed", BRIDGE],
     ["it only ends what the run has made work", { ...SUBNET, probes: ["10.0.0.2"] }],
     ["the old gateway still works", GATEWAY],
+    ["the old router outside the fleet still answers", { ...ROUTER, alive: ["10.0.0.8", "10.0.0.9"] }],
     ["an unrelated route has come", { ...SUBNET, since: "route 10.7.0.0/16 via 10.0.0.2" }],
     ["an unrelated address has come", { ...SUBNET, since: "e0 10.2.0.1/24" }],
     ["a guest has come to another bridge", { ...BRIDGE, since: "br1 bridge; tap0 master=br1" }],
@@ -130,6 +149,7 @@ describe("A late rollback", () => {
       { ...BRIDGE, since: "flannel.1 vxlan=1 local=10.5.0.1 lower=br0" },
       "On `a`, it would remove the interface `flannel.1` on `br0`. That cuts off the node's pods",
     ],
+    ["the end of the old router", { ...ROUTER, alive: ["10.0.0.9"] }, "10.0.0.8"],
     ["a guest on its bridge", { ...BRIDGE, since: "tap0 master=br0" }, "the port `tap0` of `br0`"],
     ["a VLAN on its bridge", { ...BRIDGE, since: "v7 vlan=7 lower=br0" }, "the interface `v7` on `br0`"],
     [

@@ -1,4 +1,4 @@
-import type { KeptStep, RollbackReview, RunProgram } from "#apply/engine/index.js";
+import type { KeptStep, PreflightCheck, RollbackReview, RunProgram } from "#apply/engine/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import {
   errorMessage,
@@ -19,16 +19,17 @@ import type { ReadyRun } from "../carry-out.js";
 import { excuseBaseline } from "../excuse-baseline.js";
 import { type CellEnds, nameOfCell } from "../program/gates.js";
 import { readPlanOfRun } from "../run-hosts.js";
+import { type CheckedRun, checkRollback } from "./check-rollback.js";
 import { compareFlows } from "./compare-flows.js";
 import { findDependants } from "./find-dependants.js";
 import { findHarmedGuests, findNewErrors } from "./find-harm.js";
-import { predictRollback } from "./predict-rollback.js";
+import { predictRollback, type RollbackStates } from "./predict-rollback.js";
 import { type RollbackBaseline, saveRollbackBaseline, withoutProbes } from "./rollback-baseline.js";
 
-type ReviewedRun = Pick<ReadyRun, "folder" | "program" | "hosts">;
+type ReviewedRun = Pick<ReadyRun, "folder"> & CheckedRun;
 
 /** What the simulator says of a rollback. */
-interface Simulated extends Pick<RollbackReview, "objections"> {
+interface Simulated extends Pick<RollbackReview, "objections" | "waivers" | "warnings"> {
   /** The probes that would no longer give the result of before the run. */
   readonly outdated: readonly CellEnds[];
 }
@@ -47,12 +48,12 @@ export async function reviewRollback(
   isForced: boolean,
 ): Promise<RollbackReview> {
   const failing = await findFailing(run);
-  const { objections, outdated } = await simulateRollback(run, steps, failing);
+  const { outdated, ...found } = await simulateRollback(run, steps, failing);
   const probes = [...new Set([...outdated, ...failing])];
   const leftOut = probes.map(nameOfCell);
   saveRollbackBaseline(run.folder, { ...today, leftOut });
   return {
-    objections,
+    ...found,
     isForced,
     program: withoutProbes(run.program, leftOut),
     leftOut:
@@ -63,10 +64,11 @@ export async function reviewRollback(
 }
 
 async function simulateRollback(
-  { folder, program, hosts }: ReviewedRun,
+  run: ReviewedRun,
   steps: readonly KeptStep[],
   failing: readonly Cell[],
 ): Promise<Simulated> {
+  const { folder, program, hosts } = run;
   const untested = (why: string): Simulated => ({
     objections: [`It cannot be tested: ${why}.`],
     outdated: [],
@@ -83,7 +85,10 @@ async function simulateRollback(
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
-    return evaluateRollback({ read, program, steps, failing }, { ...snapshot, hosts: live });
+    const whole = { ...snapshot, hosts: live };
+    const states = predictRollback(replayPlan(read), steps, asPlanned(whole, read, program));
+    const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states });
+    return withChecks(evaluateRollback({ read, program, failing }, states), checks);
   } catch (error) {
     if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
@@ -99,20 +104,28 @@ async function findFailing({ program, hosts }: ReviewedRun): Promise<readonly Ce
   return kept.filter((cell) => !working.has(cell));
 }
 
-/** A run, its steps that are in effect, and its probes that fail already. */
+function withChecks({ objections, outdated }: Simulated, checks: readonly PreflightCheck[]): Simulated {
+  const failed = checks.filter(({ outcome }) => outcome === "failed");
+  return {
+    objections: [...failed.map(({ detail, hint }) => `${detail} ${hint}`.trimEnd()), ...objections],
+    waivers: failed.flatMap(({ waivers = [] }) => waivers),
+    warnings: checks.filter(({ outcome }) => outcome === "warning"),
+    outdated,
+  };
+}
+
+/** A run, and its probes that fail already. */
 interface FinishedRun {
   readonly failing: readonly Cell[];
   readonly read: ReadPlan;
   readonly program: RunProgram;
-  readonly steps: readonly KeptStep[];
 }
 
 /**
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-function evaluateRollback({ read, program, steps, failing }: FinishedRun, live: Snapshot): Simulated {
-  const states = predictRollback(replayPlan(read), steps, asPlanned(live, read, program));
+function evaluateRollback({ read, program, failing }: FinishedRun, states: RollbackStates): Simulated {
   // What was measured as lost does not work today, whatever the model says.
   const measured = new Set(failing);
   const { broken, outdated } = compareFlows(

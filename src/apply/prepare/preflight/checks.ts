@@ -68,3 +68,33 @@ export const OF_WORKING_NETWORK: readonly PreflightRule[] = [
   firstHost,
   baseline,
 ];
+
+/**
+ * The checks that do not apply to the rollback of a finished run. It arms no record and builds no system, `recall` tests its files, and
+ * it must work while the cluster or the network is broken. Its review has its own baseline.
+ */
+export const OF_NEW_STEPS: readonly PreflightRule[] = [
+  committed,
+  consoleNoted,
+  sessions,
+  hostProgram,
+  bootIds,
+  leftovers,
+  commands,
+  guardable,
+  clockSkew,
+  oldSystem,
+  newSystem,
+  ifupdown2,
+  kernelModules,
+  cloudInit,
+  networkManager,
+  etcdMembers,
+  etcdSnapshot,
+  virtualAddress,
+  newDns,
+  workloads,
+  peers,
+  firstHost,
+  baseline,
+];

@@ -3,7 +3,7 @@ import { cached, errorMessage, grouped, type HostId } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 import type { CheckContext, PreflightContext, PreflightFinding, PreflightRule } from "./checks/check.js";
 import { failed } from "./checks/finding.js";
-import { CHECKS, OF_WORKING_NETWORK } from "./checks.js";
+import { CHECKS, OF_NEW_STEPS, OF_WORKING_NETWORK } from "./checks.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
 /** Names of the checks that can be skipped, in the order in which they are made. */
@@ -25,9 +25,11 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
     accepted: [...accepted, ...acceptedByPlan],
     firstStatusOf: askedOnce(context.statusOf),
   };
-  const checks = CHECKS.filter(
-    (check) => context.program.fix === undefined || !OF_WORKING_NETWORK.includes(check),
-  );
+  const leftOut = [
+    ...(context.program.fix === undefined ? [] : OF_WORKING_NETWORK),
+    ...(context.isRollback ? OF_NEW_STEPS : []),
+  ];
+  const checks = CHECKS.filter((check) => !leftOut.includes(check));
   for (const check of checks) results.push(...(await inspect(check, shared)));
   const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name));
   return [...results, ...listUnusedWaivers(results, ofRun)];

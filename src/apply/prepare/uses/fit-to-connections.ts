@@ -2,7 +2,7 @@ import { distinctBy, grouped, hostId, type Snapshot } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
-import { checkConnections, choosePeersInUse, reopenChange } from "#plan/safety/index.js";
+import { checkConnections, choosePeersInUse, type ReplayedPlan, reopenChange } from "#plan/safety/index.js";
 import { nameOfFlow, type Use } from "#plan/uses/index.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { failed, fine, warning } from "../preflight/checks/finding.js";
@@ -23,25 +23,22 @@ interface FittedPlan {
   readonly findings: readonly PreflightFinding[];
 }
 
-const CUT_HINT =
-  "If it is still needed, run `pointsman collect`, then `pointsman plan`, which keeps it or says how to.";
+const CUT_HINTS = {
+  plan: "If it is still needed, run `pointsman collect`, then `pointsman plan`, which keeps it or says how to.",
+  rollback: "",
+} as const;
 
 /** Compares a plan with the connections that the hosts have now. Some may have been opened while it waited for approval. */
 export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: LiveReading): FittedPlan {
   const uses = listLiveUses(ready, live, traffic);
-  const { cut, doubts } = checkConnections(ready, uses);
-  const failures = cut.map(({ from, to, why = "" }) => ({
-    ...failed(`The plan would cut a connection. ${why}.`, CUT_HINT),
-    waiver: nameOf({ host: from, address: to }),
-  }));
+  const judged = findCutConnections(ready, uses, "plan");
   const peers = joinPeers(ready, uses);
   const dropped = [...new Set(peers.map(nameOf))].filter(
-    (name) => accepted.includes(name) && !failures.some(({ waiver }) => waiver === name),
+    (name) => accepted.includes(name) && !judged.some(({ waiver }) => waiver === name),
   );
   const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
   const findings = [
-    ...failures,
-    ...doubts.map((doubt) => warning(doubt, "")),
+    ...judged,
     ...dropped.map((name) => ({
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
@@ -60,6 +57,20 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
     findings:
       findings.length > 0 ? findings : [fine("The proved phases cut none of the hosts' connections.")],
   };
+}
+
+/** A failure for each connection that the steps would cut, and a warning for each that the model cannot follow. */
+export function findCutConnections(
+  replayed: ReplayedPlan,
+  uses: readonly Use[],
+  subject: keyof typeof CUT_HINTS,
+): readonly PreflightFinding[] {
+  const { cut, doubts } = checkConnections(replayed, uses);
+  const failures = cut.map(({ from, to, why = "" }) => ({
+    ...failed(`The ${subject} would cut a connection. ${why}.`, CUT_HINTS[subject]),
+    waiver: nameOf({ host: from, address: to }),
+  }));
+  return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
 }
 
 function nameOf({ host, address }: Omit<PeerInUse, "port">): string {

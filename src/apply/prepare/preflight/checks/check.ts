@@ -12,6 +12,8 @@ import type { GuardedStep, LostUse, PeerInUse } from "#plan/file/index.js";
 /** The input of the preflight checks. */
 export interface PreflightContext {
   readonly program: RunProgram;
+  /** The program is the rollback of a finished run, whose commands it has as `forward`. */
+  readonly isRollback?: true;
   /** null: only the plan file is known; what only the fleet file says is skipped. */
   readonly fleet: Fleet | null;
   readonly clusters: readonly Cluster[];

@@ -30,11 +30,18 @@ export const sshAddress: PreflightRule = {
 /** An address that is added again, for example with a new prefix length, does not count. */
 function addressesThatGo(context: PreflightContext, host: HostId): readonly string[] {
   const balance = new Map<string, number>();
+  const count = (cidr: string, change: number): void => {
+    const [address = ""] = cidr.split("/");
+    balance.set(address, (balance.get(address) ?? 0) + change);
+  };
   for (const words of commandsOf(context, host)) {
     const [tool, object, subcommand, cidr = ""] = words.filter((word) => word !== "-6");
-    const [address = ""] = cidr.split("/");
     if (tool === "ip" && object === "addr" && subcommand !== "change")
-      balance.set(address, (balance.get(address) ?? 0) + (subcommand === "add" ? 1 : -1));
+      count(cidr, subcommand === "add" ? 1 : -1);
   }
-  return [...balance].flatMap(([address, count]) => (count < 0 ? [address] : []));
+  for (const { addresses } of context.guardedSteps?.filter((step) => step.host === host) ?? []) {
+    for (const cidr of addresses?.added ?? []) count(cidr, 1);
+    for (const cidr of addresses?.removed ?? []) count(cidr, -1);
+  }
+  return [...balance].flatMap(([address, sum]) => (sum < 0 ? [address] : []));
 }

@@ -1,0 +1,92 @@
+import type { KeptStep, PreflightCheck, RunProgram } from "#apply/engine/index.js";
+import type { EndedRun } from "#hosts/collect/index.js";
+import type { Cluster, Fleet, Snapshot } from "#model/index.js";
+import { type GuardedStep, guardedStepsOf, type PlanFile, sshPortsOf } from "#plan/file/index.js";
+import { listReloadedHosts } from "#plan/review/index.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
+import type { PreflightFinding } from "../preflight/checks/check.js";
+import { findGatewaySwaps } from "../preflight/checks/new-gateway.js";
+import { preflight } from "../preflight/preflight.js";
+import { findCutConnections } from "../uses/fit-to-connections.js";
+import { listLiveUses } from "../uses/list-live-uses.js";
+import { readConnections } from "../uses/read-connections.js";
+import { comparable } from "./find-harm.js";
+import type { RollbackStates } from "./predict-rollback.js";
+
+/** A finished run, and what its pre-flight checks need to know. */
+export interface CheckedRun {
+  readonly program: RunProgram;
+  readonly hosts: OpenedHosts;
+  /** null if its file is gone. */
+  readonly fleet: Fleet | null;
+  readonly clusters: readonly Cluster[];
+  /** The checks that the run itself has skipped. */
+  readonly skipped: readonly string[];
+  readonly accepted: readonly string[];
+  readonly recentRuns: EndedRun;
+}
+
+/** A rollback as the kernel model predicts it. */
+export interface PredictedRollback {
+  readonly plan: PlanFile;
+  readonly steps: readonly KeptStep[];
+  /** As collected just now. */
+  readonly live: Snapshot;
+  readonly states: RollbackStates;
+}
+
+/** Makes the pre-flight checks of `apply` for a rollback, which is a change from today's state to the predicted one. */
+export async function checkRollback(
+  run: CheckedRun,
+  back: PredictedRollback,
+): Promise<readonly PreflightCheck[]> {
+  const { plan, live, states } = back;
+  const { today, rolledBack } = states;
+  const changes = states.hosts.map(({ today: host, operations }) => ({
+    host: host.id,
+    stages: [host],
+    operations,
+  }));
+  return preflight({
+    ...run,
+    ...run.hosts,
+    isRollback: true,
+    program: reverse(run.program, back.steps),
+    gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack]),
+    guardedSteps: guardedStepsOf(plan).map(reverseAddresses),
+    uses: { ofConnections: await findCut(run, back), lost: [], live },
+    reloads: { hosts: listReloadedHosts(plan), loading: [], live, start: today, end: rolledBack },
+    configurationFolder: null,
+    nowMs: Date.now,
+  });
+}
+
+/** The steps that are in effect, from last to first, with the commands of their rollbacks. Only the hosts have the old files. */
+function reverse(program: RunProgram, kept: readonly KeptStep[]): RunProgram {
+  const names = new Set(kept.map(({ host, phase }) => `${host} ${phase}`));
+  const phases = program.phases.toReversed().map((phase) => ({
+    ...phase,
+    steps: phase.steps
+      .filter(({ host }) => names.has(`${host} ${phase.number}`))
+      .map(({ host, forward, revert }) => ({ host, forward: revert, revert: forward, persist: [] })),
+  }));
+  return { ...program, phases };
+}
+
+function reverseAddresses(step: GuardedStep): GuardedStep {
+  const { addresses } = step;
+  return addresses ? { ...step, addresses: { added: addresses.removed, removed: addresses.added } } : step;
+}
+
+/** The prediction lacks what a guarded step or a DHCP client will restore, so it cannot tell what those cut. */
+async function findCut(
+  { hosts, recentRuns }: CheckedRun,
+  { plan, live, states }: PredictedRollback,
+): Promise<readonly PreflightFinding[]> {
+  if (!states.hosts.every(({ isExact }) => isExact)) return [];
+  const { today: before, rolledBack: after } = comparable(states);
+  const traffic = await readConnections(hosts.sessionOf, live, { sshPorts: sshPortsOf(plan), recentRuns });
+  const ends = { plan, ends: { before, after } };
+  const replayed = { ...ends, states: [before], phases: [], changes: new Map() } as const;
+  return findCutConnections(replayed, listLiveUses(ends, live, traffic), "rollback");
+}
