@@ -24,6 +24,8 @@ export interface UsedConnection {
   readonly server: Ip;
   readonly port: ServicePort;
   readonly count: number;
+  /** `login`: Pointsman has logged in this way. `session`: the SSH session in which Pointsman itself runs. */
+  readonly wayIn?: "login" | "session" | undefined;
 }
 
 /** A socket that waits for other hosts. */

@@ -54,7 +54,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "3a8c8120b67f",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
-    snapshot: "fb9b73becad6",
+    snapshot: "5ac59b45404f",
     pins: "328de7508641",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",

@@ -16,6 +16,7 @@ const connection = z
     server: addressText,
     port,
     count: z.int().min(1).default(1),
+    wayIn: z.enum(["login", "session"]).optional(),
   })
   .refine(({ client, server }) => familyOf(client) === familyOf(server), "expected addresses of one family");
 

@@ -1,7 +1,7 @@
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
-import type { FileEvidence, UseEvidence } from "#plan/uses/index.js";
+import type { FileEvidence, UseEvidence, WayIn } from "#plan/uses/index.js";
 import type { Harm, PacketLoss } from "./packet-class.js";
 
 interface HarmFacts {
@@ -89,16 +89,22 @@ const USES: Readonly<Record<Exclude<UseEvidence["kind"], "file">, string>> = {
   tunnel: "A WireGuard tunnel needs this traffic",
 };
 
+const WAYS_IN: Readonly<Record<WayIn, string>> = {
+  login: "Pointsman logs in this way",
+  session: "The SSH session in which Pointsman runs comes this way",
+  recorded: "An SSH login comes this way now",
+};
+
 /** Why some packets matter, and their ends. */
 export function describeUse(loss: PacketLoss): string {
   const { host, from, to, use } = loss;
   if (use === undefined) return "";
-  const { evidence, port } = use;
+  const { evidence, port, wayIn } = use;
   if (evidence.kind === "file")
     return `\`${formatIp(peerOf(loss))}\` is named in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   const sender =
     from?.kind === "others" ? formatIp(from.sample) : `${from === null ? "" : "a pod of "}${host}`;
-  return `${USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
+  return `${wayIn ? WAYS_IN[wayIn] : USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
 }
 
 /** The far end, as the host sees it. A connection from outside is turned around, because an invariant goes from a host. */

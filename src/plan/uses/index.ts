@@ -9,4 +9,13 @@
 export { listUses } from "./list-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
 export { invariantOfName, nameOfFlow, nameOfInvariant, withoutAccepted } from "./names.js";
-export type { FileEvidence, FlowEnd, FlowUse, ListenerUse, NetworkUse, Use, UseEvidence } from "./use.js";
+export type {
+  FileEvidence,
+  FlowEnd,
+  FlowUse,
+  ListenerUse,
+  NetworkUse,
+  Use,
+  UseEvidence,
+  WayIn,
+} from "./use.js";

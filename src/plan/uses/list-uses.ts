@@ -13,7 +13,7 @@ import {
   roleOf,
 } from "#model/index.js";
 import { contains, type Ip, samePrefix } from "#model/ip/index.js";
-import { apiPortOf, KUBELET_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
+import { apiPortOf, KUBELET_PORT, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { isInRange } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
@@ -40,7 +40,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
     const dns = dnsServersOf(host.id);
     const cluster = intent.clusters.find((each) => roleOf(each, host.id) !== null);
     return [
-      ...listConnections(host, dns),
+      ...listConnections(host, dns, intent.sshPorts.get(host.id) ?? SSH_PORT),
       ...listServers(host, dns),
       ...listListeners(host),
       ...listInnerNetworks(host, guests.get(host.id) ?? []),
@@ -56,12 +56,30 @@ function at(ip: Ip): FlowEnd {
   return { kind: "address", ip };
 }
 
-function listConnections({ id: host, traffic }: Host, { dropped }: HostDnsServers): readonly FlowUse[] {
-  return (traffic?.connections ?? [])
+/** A login shows the port of a host's SSH server, which only the operator's SSH configuration may state. */
+function listConnections(
+  { id: host, traffic }: Host,
+  { dropped }: HostDnsServers,
+  sshPort: number,
+): readonly FlowUse[] {
+  const connections = traffic?.connections ?? [];
+  const logins = connections.filter(({ wayIn, direction }) => wayIn !== undefined && direction === "in");
+  const sshPorts = new Set([sshPort, ...logins.map(({ port }) => port.number)]);
+  return connections
     .filter(({ server, port }) => !dropped.some((each) => isDnsServerAt(each, server, port.number)))
-    .map(({ client, server, port, direction, count }) => {
+    .map(({ client, server, port, direction, count, wayIn: known }) => {
       const evidence = { kind: "connection", direction, count } as const;
-      return { kind: "flow", host, from: at(client), to: at(server), port, evidence };
+      const isSsh = direction === "in" && port.protocol === "tcp" && sshPorts.has(port.number);
+      const wayIn = known ?? (isSsh ? "recorded" : undefined);
+      return {
+        kind: "flow",
+        host,
+        from: at(client),
+        to: at(server),
+        port,
+        evidence,
+        ...(wayIn && { wayIn }),
+      };
     });
 }
 

@@ -15,7 +15,15 @@ export interface FlowUse {
   /** Missing if a file names only an address. */
   readonly port?: ServicePort;
   readonly evidence: UseEvidence;
+  /** Set for an SSH connection that may be the operator's way in. */
+  readonly wayIn?: WayIn;
 }
+
+/**
+ * `login`: Pointsman logs in this way, so a new login tests it. `session`: the session in which Pointsman runs on a host of the fleet.
+ * `recorded`: any other SSH connection to a host; under sudo, that session is one of them. No login of Pointsman tests the last two.
+ */
+export type WayIn = NonNullable<UsedConnection["wayIn"]> | "recorded";
 
 /** `self`: the use's host, from or at whichever address it uses. `node` and `pods` have an address in each family. */
 export type FlowEnd =
