@@ -1,3 +1,4 @@
+import { MANNERS } from "./in-directives.js";
 import { evaluateName, isPlain, isSecretSetting, NAME_HINT } from "./names.js";
 import { matchAt, SECRET_MARK, type Span } from "./spans.js";
 
@@ -11,6 +12,7 @@ interface Value {
 
 const SIGN = /(?:\\?["'])?[ \t]{0,40}(?:=>?|:)[ \t]*(?:\\\r?\n[ \t]*)?/y;
 const BLANK = /["']?[ \t]+/y;
+const BEFORE_VALUE = /[\w-]{1,20}[ \t]{1,40}(?:\d{1,3}[ \t]{1,40})?(?=\S)/y;
 /** The value of a flag may be the next line of a command, or the next item of a list. */
 const AFTER_FLAG = /=|\\?["'][\s,\\]+(?:- +)?|[ \t]*\r?\n[ \t]*- +|,[ \t]*|(?:[ \t]|\\\r?\n){1,200}/y;
 const QUOTED = /"[^"\\]*(?:\\[\s\S][^"\\]*){0,9999}"?|'[^']*'?|\\"[^"]*"?/y;
@@ -43,9 +45,20 @@ function findValue(text: string, name: string, start: number): Value | null {
   const isAssigned = sign.includes("=");
   const gap = sign || (SAYS_SECRET.test(name) ? matchAt(BLANK, text, end) : "");
   if (gap === "" || !(isAssigned || /[\s"'{,(]/.test(before))) return null;
-  const value = readValue(text, end + gap.length);
-  const isSentence = !value.isQuoted && (PROSE.test(value.text) || /^[-{[|>&*!#=]/.test(value.text));
-  return (isAssigned || !isSentence) && isSecretSetting(name, value.text) ? value : null;
+  const manner = isAssigned ? "" : readManner(text, end + gap.length);
+  const value = readValue(text, end + gap.length + manner.length);
+  return (isAssigned || !isSentence(value, manner)) && isSecretSetting(name, value.text) ? value : null;
+}
+
+/** No sentence goes on after `password md5`, but one may after `key chain`. */
+function isSentence({ text, isQuoted }: Value, manner: string): boolean {
+  return !isQuoted && ((PROSE.test(text) && !/\d/.test(manner)) || /^[-{[|>&*!#=]/.test(text));
+}
+
+/** The words between a name and its value, as in `password md5 X`; empty if there are none. */
+function readManner(text: string, start: number): string {
+  const words = matchAt(BEFORE_VALUE, text, start);
+  return MANNERS.has(words.split(/[ \t]/, 1)[0]?.toLowerCase() ?? "") ? words : "";
 }
 
 /** `-t` is the token of k3s, and the table, type or time of other programs. */

@@ -29,7 +29,7 @@ const PLACES = [
 ];
 
 /** Words between a keyword and its secret. */
-const MANNERS = wordSet(
+export const MANNERS = wordSet(
   "md5 sha sha1 sha256 sha512 hmac-sha-256 aes des clear plain encrypted ascii hex chain value",
 );
 

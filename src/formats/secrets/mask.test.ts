@@ -127,6 +127,10 @@ describe("In a file", () => {
       "user.rules",
       '-A X -m comment --comment "its key=" -j DROP\n-A X -m comment --comment "psk=«hush»" -j DROP\n',
     ],
+    [
+      "rules.v4",
+      '-A X -m comment --comment "password md5 «hush»" -j DROP\n-A X -m comment --comment "key chain of the router"\n',
+    ],
   ])("%s, secrets are masked, and lines and everything else are kept", (path, text) => {
     expectMasked((each) => maskSecrets(path, each), text);
   });
@@ -148,6 +152,8 @@ describe("In output", () => {
     "$ sshpass -p «hush» ssh a; mysql -u me -p«hush»",
     'VRRPv2, Advertisement, vrid 51, authtype simple, addrs: 10.0.0.9 auth "«hush»"',
     "    auth_pass «hush»",
+    " isis password md5 «hush»",
+    " isis password clear «Hush-1»",
     "warning: eth0: post-up cmd 'agent «hush»' failed: returned 1",
     'level=error msg="Node password rejected, failed to get token: connection refused" password=«hush»',
     "# cat /etc/machine-id\n0123456789abcdef0123456789abcdef",
@@ -158,7 +164,7 @@ describe("In output", () => {
   it("only the remarks in a host's state are searched", () => {
     expectMasked(
       maskState,
-      '-A X -m comment --comment "psk=«hush»" -j ACCEPT\n-A X -m comment --comment "default/sealed-secrets:http has no endpoints"\n{"meta": {"key": "iifname"}, "comment": "token «hush1»", "ifalias":"password: «hush1»"}\n',
+      '-A X -m comment --comment "psk=«hush»" -j ACCEPT\n-A X -m comment --comment "default/sealed-secrets:http has no endpoints"\n{"meta": {"key": "iifname"}, "comment": "token «hush1»", "comment": "password sha256 7 «hush»", "ifalias":"password: «hush1»"}\n',
     );
   });
 });
