@@ -1,10 +1,14 @@
 import type { Invariant, Snapshot } from "#model/index.js";
+import { few } from "#model/text/index.js";
 import { type HostChange, resolveWiring } from "#plan/search/index.js";
 import { buildWire, type GuestLoss, watchGuests } from "./guests/guest-losses.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 
-/** Why a change with flows of `findCutGuests` is refused. */
-export const CUTS_GUESTS = "The change would cut off running guests.";
+/** Why a change with these flows of `findCutGuests` is refused. */
+export function describeCutGuests(flows: readonly BrokenFlow[]): string {
+  const guests = new Set(flows.map(({ from, guest }) => `\`${guest}\` on \`${from}\``));
+  return `The change would cut off running guests: ${few([...guests])}.`;
+}
 
 interface GuestChange {
   readonly before: Snapshot;

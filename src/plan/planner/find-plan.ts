@@ -17,7 +17,7 @@ import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { buildProved } from "./build-proved.js";
 import type { ChangeToRate } from "./change-to-rate.js";
-import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
+import { describeCutGuests, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { findRefusedPeer } from "./find-refused-peer.js";
@@ -169,7 +169,10 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
 function refuseEnds(asked: MeasuredChange, rated: RatedChange): PlanOutcome | null {
   const guests = findCutGuests(asked, asked.invariants);
   if (guests.length > 0)
-    return named("cut-guests", refused(CUTS_GUESTS, [...guests, ...findBrokenFlows(rated, asked.after)]));
+    return named(
+      "cut-guests",
+      refused(describeCutGuests(guests), [...guests, ...findBrokenFlows(rated, asked.after)]),
+    );
   const unknown = findUnknownFlows(rated);
   // A certain loss stands whatever the unknown flows do.
   const broken = findBrokenFlows(rated, asked.after).filter(

@@ -3,7 +3,7 @@ import { formatIp } from "#model/ip/index.js";
 import { findChanges, findOtherCni, joinWiring } from "#plan/search/index.js";
 import { findBrokenFlows, isCertain } from "./broken-flows.js";
 import type { ChangeToRate } from "./change-to-rate.js";
-import { CUTS_GUESTS, findCutGuests } from "./cut-guests.js";
+import { describeCutGuests, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
 import { describeAll, describeOtherCni, type PlanTask } from "./find-plan.js";
@@ -52,7 +52,8 @@ export function surveyUnknown(task: Omit<PlanTask, "strategies"> & Pick<ChangeTo
   if (others.length > 0) return { hosts, refusal: named("other-cni", refused(describeOtherCni(others))) };
   const asked = { ...task, ...ends, target, changes, pods: podLifeUnder(["live"]) };
   const guests = findCutGuests(asked, asked.invariants);
-  if (guests.length > 0) return { hosts, refusal: named("cut-guests", refused(CUTS_GUESTS, guests)) };
+  if (guests.length > 0)
+    return { hosts, refusal: named("cut-guests", refused(describeCutGuests(guests), guests)) };
   // A lease may give a host the address that it has now.
   const addressesIn = (end: Snapshot): readonly string[] =>
     [...leased].flatMap((host) => end.hosts.get(host)?.addresses.map(({ ip }) => formatIp(ip)) ?? []);

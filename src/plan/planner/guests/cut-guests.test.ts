@@ -113,6 +113,12 @@ describe("A guest that the fleet file does not list", () => {
     expect(lossesOf(planOf(site(before), site(after)))).toEqual([`tap1 ${loss}`]);
   });
 
+  it("is named by the reason of the refusal", () => {
+    expect(planOf(site(PLAIN), site(UNPLUGGED))).toMatchObject({
+      why: "The change would cut off running guests: `tap1` on `pve`.",
+    });
+  });
+
   it("keeps the native VLAN only if the tag is added below its bridge", () => {
     const native = (links: Links): Snapshot => {
       const { hosts, segments } = site(links);
