@@ -78,6 +78,7 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
 export function listLosses({
   before,
   after,
+  renumbered,
   intent,
   uses,
   packets,
@@ -85,7 +86,7 @@ export function listLosses({
 }: SearchedChange): readonly Caveat[] {
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   return [
-    ...describeHarmedUses({ before, after, intent, losses: compared.losses }, uses),
+    ...describeHarmedUses({ before, after, renumbered, intent, losses: compared.losses }, uses),
     ...describeLosses(compared),
     ...findFrameLosses({ before, after }, intent.invariants),
     ...findGuessedNeighbours({ before, after }),

@@ -1,3 +1,4 @@
+import { withoutReplaced } from "#edit/pins/index.js";
 import {
   comparePackets,
   describeHarmedUses,
@@ -100,7 +101,7 @@ function compareRouters({ ports }: VerdictRequest, change: OtherHosts, evaluated
   const uses = listUses(
     { ...ends, before: ports.place(ends.before) },
     intent,
-    ports.openScans(change.before),
+    withoutReplaced(ends, ports.openScans(change.before)),
   );
   const packets = comparePackets(ends, intent, uses);
   const losses = [

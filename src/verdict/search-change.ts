@@ -1,4 +1,5 @@
 import { isAdmittedBeforeUfw, loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
+import { withoutReplaced } from "#edit/pins/index.js";
 import { familyOf } from "#model/ip/index.js";
 import { comparePackets, type PacketComparison, withoutDoubts } from "#plan/differential/index.js";
 import {
@@ -26,7 +27,8 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
   const { before, given, intent } = change;
   const checked = checkChange(given.before, given.after);
   const { place, openScans } = request.ports;
-  const uses = listUses({ ...change, before: place(before) }, intent, openScans(before, NAMING_KINDS));
+  const scans = withoutReplaced(change, openScans(before, NAMING_KINDS));
+  const uses = listUses({ ...change, before: place(before) }, intent, scans);
   const search = { ...change, request, checked, uses, measured: findMeasuredFlows(before) };
   const target = raiseToTarget({ ...given, request, checked });
   const isSearched = hasFile(target.outcome);
@@ -81,7 +83,7 @@ function raiseToTarget(ends: CheckedEnds): Objected {
       now: before,
       target: after,
       details: ends,
-      openScans,
+      openScans: (network, kinds) => withoutReplaced(ends, openScans(network, kinds)),
     });
     return { outcome: { ...outcome, findings }, objections };
   }

@@ -1,5 +1,7 @@
+import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { plan } from "#commands/index.js";
+import { PINS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import type { PlanResult } from "#verdict/index.js";
@@ -22,6 +24,8 @@ export interface Site {
   readonly more?: number;
   /** More files of both config directories, and what replaces them in the target. */
   readonly files?: readonly [Files, Files?];
+  /** What a scan found on `a`. The config directory is not scanned then. */
+  readonly scanned?: Scan["found"];
   /** The names for `--accept`. */
   readonly accepted?: readonly string[];
   readonly overridesChecks?: boolean;
@@ -84,13 +88,25 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
   const traffic = { connections, listeners, unlisted: { public: 0, overLimit: 0 } };
   const withTraffic = (host: Host): Host => (host.id === "a" ? { ...host, traffic } : host);
   return withFiles(writeSite(before, after, site), (folder) => {
+    const directory = site.scanned && join(folder, "snapshot");
+    if (directory !== undefined) {
+      mkdirSync(join(directory, "hosts/a"), { recursive: true });
+      writeFileSync(
+        join(directory, "hosts/a", PINS_FILE),
+        renderScan({ found: site.scanned ?? [], unread: [] }),
+      );
+    }
     const open = (tree: string) => {
       const network = need(
         openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
       );
       return {
         kind: "open",
-        network: { ...network, snapshot: mapHosts(network.snapshot, withTraffic) },
+        network: {
+          ...network,
+          ...(directory && { directory }),
+          snapshot: mapHosts(network.snapshot, withTraffic),
+        },
       } as const;
     };
     return need(

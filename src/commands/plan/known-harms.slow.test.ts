@@ -10,8 +10,8 @@ import { viewNoPlan } from "./view-no-plan.js";
 const input = (rule: string): string => `chain in { type filter hook input priority 0; ${rule}; }`;
 const spare = (address: string): string => `iface eth0 inet static;address ${address};`;
 
-function lostOf({ file }: PlanResult): readonly string[] {
-  if (file === null) throw new Error("expected a plan");
+function lostOf({ file, outcome }: PlanResult): readonly string[] {
+  if (file === null) throw new Error(`expected a plan: ${"why" in outcome && outcome.why}`);
   return (file.lostUses ?? []).map(({ what }) => what);
 }
 
@@ -63,6 +63,117 @@ it.each([
   );
   const result = planFiles({ ...files, "pointsman.yaml": fleet ?? "" });
   expect(listLostUses(result).map(({ what }) => what)).toEqual(lost);
+});
+
+const route = (text: string): string => `up ip route add ${text};`;
+const MOUNT = "10.60.0.10:/a /a nfs\n";
+
+describe("A virtual IP that a mount names", () => {
+  const keepalived = (...addresses: string[]) => ({
+    "b/etc/keepalived/keepalived.conf": `vrrp_instance one {\n interface eth0\n virtual_ipaddress {\n${addresses.join("\n")}\n }\n}\n`,
+  });
+  const pool = (...ranges: string[]) => ({
+    "pool.yaml": `apiVersion: metallb.io/v1beta1\nkind: IPAddressPool\nmetadata:\n  name: p\n  namespace: metallb-system\nspec:\n  addresses: [${ranges}]\n`,
+  });
+
+  it.each([
+    ["deleted", keepalived("10.0.0.70", "10.0.0.80"), keepalived("10.0.0.80"), ["10.0.0.70"]],
+    ["kept", keepalived("10.0.0.70", "10.0.0.80"), keepalived("10.0.0.70"), []],
+    ["replaced", keepalived("10.0.0.70"), keepalived("10.0.0.71"), []],
+    ["deleted from a pool", pool("10.0.0.70-10.0.0.80"), pool("10.0.0.75-10.0.0.80"), ["10.0.0.70"]],
+    ["kept in a pool", pool("10.0.0.70-10.0.0.80"), pool("10.0.0.70-10.0.0.75"), []],
+    ["moved with its pool", pool("10.0.0.70-10.0.0.80"), pool("10.0.0.90-10.0.0.99"), []],
+  ])("is %s", (_, now, then, lost) => {
+    const files = [{ "a/etc/fstab": "10.0.0.70:/a /a nfs\n", ...now }, then] as const;
+    const fleet = "clusters: { c: { servers: [b] } }";
+    const result = planSite(eth0(), eth0(), { files, fleet });
+    expect(listLostUses(result).map(({ what }) => what)).toEqual(lost);
+  });
+});
+
+it.each([
+  ["10.61.0.0/24", []],
+  ["10.20.5.0/24", ["10.20.5.0/24"]],
+])("If all of 10.0.0.0/8 is admitted, a black hole for %s cuts off %j", (network, lost) => {
+  const files = [{ "a/etc/exports": "/srv 10.0.0.0/8(rw)\n" }] as const;
+  expect(lostOf(planSite(eth0(), eth0(route(`blackhole ${network}`)), { files }))).toEqual(lost);
+});
+
+it.each([
+  [MOUNT, ["`10.60.0.10`, which will see a new source address"]],
+  ["", []],
+])("Beside a time server, a new source address with the mounts %j harms %j", (mounts, lost) => {
+  const files = [{ "a/etc/chrony.conf": "server 10.60.0.5\n", "a/etc/fstab": mounts }] as const;
+  const now = eth0(spare("10.0.0.61/24") + route("10.60.0.0/24 via 10.0.0.1"));
+  const then = eth0(spare("10.0.0.61/24") + route("10.60.0.0/24 via 10.0.0.1 src 10.0.0.61"));
+  expect(lostOf(planSite(now, then, { files }))).toEqual(lost);
+});
+
+it.each([
+  [40, /9 more machines/],
+  [31, /^(?!.*more machines)/],
+])("Of %i lost machines and a Ceph monitor, the monitor is first, and the list says %s", (count, words) => {
+  const lines = Array.from({ length: count }, (_, at) => `10.60.0.${100 + at} m${at}\n`).join("");
+  const files = [{ "a/etc/hosts": lines + lines, "a/etc/pve/ceph.conf": "mon_host = 10.60.0.10\n" }] as const;
+  const result = planSite(eth0(), eth0(route("blackhole 10.60.0.0/24")), { files });
+  expect([lostOf(result)[0], lostOf(result).length]).toEqual(["10.60.0.10", 32]);
+  expect(result.caveats.find(({ uses }) => uses)?.message).toMatch(words);
+});
+
+describe("A line that the change", () => {
+  const HOSTS = "10.60.0.10 nas\n";
+  const hole = eth0(route("blackhole 10.60.0.10/32"));
+  const EDITS = [
+    ["comments out", `# ${HOSTS}`, []],
+    ["replaces", "10.60.0.100 nas\n", []],
+    ["moves", `10.61.0.1 other\n${HOSTS}`, ["10.60.0.10"]],
+  ] as const;
+
+  it.each(EDITS)("%s, as in %j, leaves %j to be cut off", (_, text, lost) => {
+    const files = [{ "a/etc/hosts": HOSTS }, { "a/etc/hosts": text }] as const;
+    expect(lostOf(planSite(eth0(), hole, { files }))).toEqual(lost);
+  });
+
+  it.each(EDITS)("%s on a scanned host, as in %j, leaves %j to be cut off", (_, text, lost) => {
+    const files = [{ "a/etc/hosts": HOSTS }, { "a/etc/hosts": text }] as const;
+    const scanned = [
+      { place: "/etc/hosts", lines: [{ kind: "hosts" as const, line: 1, addresses: ["10.60.0.10"] }] },
+    ];
+    expect(lostOf(planSite(eth0(), hole, { files, scanned }))).toEqual(lost);
+  });
+});
+
+describe("A network in a Compose file", () => {
+  const compose = (subnet: string, parent = "") => ({
+    "a/opt/shop/compose.yml": `networks:\n  shop:\n${parent && `    driver_opts:\n      parent: ${parent}\n`}    ipam:\n      config:\n        - subnet: ${subnet}\n`,
+  });
+  const side = "auto eth1;iface eth1 inet static;address 10.9.0.N/24";
+  const inTable = route("blackhole 10.9.0.0/25 table 7");
+
+  it.each([
+    ["is the LAN", compose("10.0.0.0/24"), route("10.0.0.64/26 via 10.0.0.4"), []],
+    ["is on the NIC that gets an address in it", compose("10.9.0.0/24", "eth1"), side, []],
+    ["is not on that NIC", compose("10.9.0.0/24"), side, ["10.9.0.0/24"]],
+    ["has a route in a table without a rule", compose("10.9.0.0/24"), inTable, []],
+    [
+      "has a route in a table with a rule",
+      compose("10.9.0.0/24"),
+      `${inTable}up ip rule add pref 9 table 7`,
+      ["10.9.0.0/24"],
+    ],
+  ])("%s", (_, files, more, lost) => {
+    expect(lostOf(planSite(eth0(), eth0(more), { files: [files] }))).toEqual(lost);
+  });
+});
+
+it.each([
+  ["a", []],
+  ["a.lan www", []],
+  ["b", ["10.0.0.61"]],
+  ["nas # not a", ["10.0.0.61"]],
+])("If /etc/hosts calls its new address `%s`, `a` takes over %j", (names, lost) => {
+  const files = [{ "b/etc/hosts": `10.0.0.61 ${names}\n` }] as const;
+  expect(lostOf(planSite(eth0(), eth0(spare("10.0.0.61/24")), { files }))).toEqual(lost);
 });
 
 describe("A guest behind NAT", () => {

@@ -12,6 +12,7 @@ const trunk = (vlans: string): string =>
   `iface eth0 inet manual;auto br0;iface br0 inet static;address 10.0.0.N/24;gateway 10.0.0.1;bridge-ports eth0;bridge-vlan-aware yes;bridge-vids ${vlans}`;
 const vlan = (id: number): string => `auto lab;iface lab inet manual;vlan-raw-device eth0;vlan-id ${id};`;
 const spare = (address: string): string => eth0(`iface eth0 inet static;address ${address}`);
+const LEASED = "auto eth1;iface eth1 inet dhcp;metric 900";
 
 function planWith(path: string, text: string, before: string, after: string): PlanResult {
   return planSite(before, after, { files: [{ [path]: text }] });
@@ -52,7 +53,22 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     text: "/srv 10.70.0.0/24(rw)\n",
     harmful: eth0(route("blackhole 10.70.0.0/16")),
     harmless: eth0(route("blackhole 10.71.0.0/16")),
-    lost: "cuts-off a-to-10.70.0.254",
+    lost: "cuts-off a-10.70.0.0/24",
+  },
+  "a black hole covers the first half of the clients of an export": {
+    path: "a/etc/exports",
+    text: "/srv 10.70.0.0/24(rw)\n",
+    harmful: eth0(route("blackhole 10.70.0.0/25")),
+    harmless: eth0(route("blackhole 10.70.1.0/25")),
+    lost: "cuts-off a-10.70.0.0/25",
+  },
+  "a host with a lease on another link takes a server's address": {
+    path: "b/etc/fstab",
+    text: "10.0.0.61:/data /data nfs defaults 0 0\n",
+    now: eth0(LEASED),
+    harmful: `${spare("10.0.0.61/24")};${LEASED}`,
+    harmless: `${spare("10.0.0.62/24")};${LEASED}`,
+    lost: "takes-over 10.0.0.61",
   },
   "a host loses a machine that another host has a DNS record for": {
     path: "b/etc/pihole/custom.list",

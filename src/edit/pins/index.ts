@@ -12,3 +12,4 @@ export { findPinCaveats } from "./find-pin-caveats.js";
 export { findLosses } from "./losses.js";
 export { findLostLinks, type LostLink } from "./lost-links.js";
 export { scanInTree } from "./scan-in-tree.js";
+export { withoutReplaced } from "./without-replaced.js";

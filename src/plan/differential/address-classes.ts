@@ -12,6 +12,7 @@ import {
 import {
   buildLongestPrefixMatch,
   contains,
+  covers,
   defaultPrefix,
   familyOf,
   hostPrefix,
@@ -41,8 +42,15 @@ export interface AddressSpace {
   readonly isTouched: (address: Ip) => boolean;
   /** The same for the addresses of one class. */
   readonly keyOf: (address: Ip) => string;
+  /** A network and the smaller ones in it that either side names, each with the address of a machine that is in no smaller one. */
+  readonly split: (network: Prefix) => readonly SampledPrefix[];
   /** Joins the targets that only rules for other senders tell apart. The sender is one of `outside`. */
   readonly joinFor: (sender: AddressClass, targets: readonly AddressClass[]) => readonly AddressClass[];
+}
+
+interface SampledPrefix {
+  readonly prefix: Prefix;
+  readonly sample: Ip;
 }
 
 /** All that the two sides say about one prefix. */
@@ -68,7 +76,10 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
     listAround(table, address)
       .map((each) => numbers.get(each))
       .join();
-  const alike = grouped(pickSamples(sides, mentions), ({ sample }) => keyOf(sample));
+  const prefixes = mentions.map(({ prefix }) => prefix);
+  const pickSamples = buildPickSamples(sides);
+  const parts = new Map<number | string, readonly SampledPrefix[]>();
+  const alike = grouped(pickSamples(prefixes), ({ sample }) => keyOf(sample));
   const touchesAll = sides.hosts.some(({ change }) => change === "more");
   const touched = new Map<Ip, boolean>();
   const listInner = buildListInner(mentions, table);
@@ -83,6 +94,13 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   return {
     outside,
     keyOf,
+    split: (network) =>
+      cached(parts, prefixKey(network), () =>
+        pickSamples([
+          network,
+          ...prefixes.filter((each) => each.length > network.length && covers(network, each)),
+        ]),
+      ),
     joinFor: mentions.some(({ pairs }) => pairs.length > 0)
       ? buildJoin(outside, table)
       : (_, targets) => targets,
@@ -218,20 +236,19 @@ function namedByHost(host: Host): readonly Prefix[] {
   ];
 }
 
-function pickSamples(
-  sides: ComparedSides,
-  mentions: readonly Mention[],
-): readonly { readonly prefix: Prefix; readonly sample: Ip }[] {
-  const table = buildLongestPrefixMatch(mentions.map(({ prefix }) => ({ prefix, value: prefix })));
+function buildPickSamples(sides: ComparedSides): (prefixes: readonly Prefix[]) => readonly SampledPrefix[] {
   const taken = new Set(sides.hosts.flatMap(({ before, after }) => [...listOwn(before), ...listOwn(after)]));
   const ofCluster = listClusterNetworks(sides);
   const isMachine = (ip: Ip): boolean =>
     isUnicastIp(ip) && !isLoopbackIp(ip) && !ofCluster.some((network) => contains(network, ip));
-  return mentions.flatMap(({ prefix }) => {
-    const isOfEveryLink = isLinkLocalIp(prefix.address) && prefix.length !== 32;
-    const sample = isOfEveryLink ? null : pickInside(prefix, taken, table);
-    return sample !== null && isMachine(sample) ? { prefix, sample } : [];
-  });
+  return (prefixes) => {
+    const table = buildLongestPrefixMatch(prefixes.map((prefix) => ({ prefix, value: prefix })));
+    return prefixes.flatMap((prefix) => {
+      const isOfEveryLink = isLinkLocalIp(prefix.address) && prefix.length !== 32;
+      const sample = isOfEveryLink ? null : pickInside(prefix, taken, table);
+      return sample !== null && isMachine(sample) ? { prefix, sample } : [];
+    });
+  };
 }
 
 function listOwn({ addresses, routes }: Host): readonly Ip[] {

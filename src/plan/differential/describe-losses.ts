@@ -1,13 +1,22 @@
 import { distinctBy, type Group, grouped, type HostId } from "#model/index.js";
 import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
-import { few, fewQuoted, list } from "#model/text/index.js";
+import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
 import { withoutSpared } from "./class-extent.js";
 import type { PacketComparison } from "./compare-packets.js";
 import type { PacketLoss, PortClass } from "./packet-class.js";
-import { adviseOn, describeUse, explainHarm, HARMS, peerOf, storeEvidence } from "./word-harms.js";
+import {
+  adviseOn,
+  clientsOf,
+  describeUse,
+  explainHarm,
+  HARMS,
+  nameNamed,
+  peerOf,
+  storeEvidence,
+} from "./word-harms.js";
 
 type StoredLoss = NonNullable<Caveat["packets"]>[number];
 
@@ -106,6 +115,7 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
       .filter(({ use }) => use !== undefined)
       .slice(0, 1)
       .map((loss) => `${describeUse(loss)}.`),
+    describeUnlisted(losses),
   ];
   const message = sentences.filter((each) => each !== "").join(" ");
   const isLost = HARMS[harm.kind].effect === "lost";
@@ -119,17 +129,27 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
   return { ...caveat, ...named, ...(isLost && ranges.length > 0 && { unreachable: nameEnds(shown) }) };
 }
 
+/** Several hosts may report the same machines. */
+function describeUnlisted(losses: readonly PacketLoss[]): string {
+  const count = distinctBy(losses, ({ use }) => use).reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
+  return count === 0
+    ? ""
+    : `The list is cut short: the same goes for ${plural(count, "more machine")} named in files.`;
+}
+
 /** What is not modelled says nothing about this machine in particular. Only a certain loss may stop a run. */
 function storeUse(loss: PacketLoss): readonly LostUse[] {
   const { use, harm } = loss;
   if (use?.evidence.kind !== "file" || harm.kind === "unmodelled") return [];
   const [host, peer] = [nearHostOf(loss), peerOf(loss)];
-  const what = formatIp(peer);
-  const named = { name: nameOfFlow(use.host && host, peer), what, ...storeEvidence(use.evidence) };
+  const what = nameNamed(loss);
+  // A network has a name like that of guests, which waives no connection from it.
+  const name = clientsOf(loss) ? `${host}-${what}` : nameOfFlow(use.host && host, peer);
+  const named = { name, what, ...storeEvidence(use.evidence) };
   if ("was" in harm)
     return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];
   if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];
-  return [{ ...named, effect: "cuts-off", test: { host, address: what } }];
+  return [{ ...named, effect: "cuts-off", test: { host, address: formatIp(peer) } }];
 }
 
 /** Joins destinations, then senders, then sources, wherever all else is equal. */

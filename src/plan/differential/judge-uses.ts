@@ -1,4 +1,4 @@
-import { distinctBy, fixedAddresses, type HostId, leasesOf, viewOf } from "#model/index.js";
+import { distinctBy, fixedAddresses, type Host, type HostId, leasesOf, viewOf } from "#model/index.js";
 import {
   contains,
   covers,
@@ -9,9 +9,9 @@ import {
   type Ip,
   isLinkLocalIp,
   type Prefix,
-  samePrefix,
 } from "#model/ip/index.js";
 import { isInRange } from "#model/pools/index.js";
+import { listExits } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
 import {
@@ -21,16 +21,17 @@ import {
   type PlanIntent,
   stageHosts,
 } from "#plan/planner/index.js";
-import type { FlowUse, NetworkUse, Use } from "#plan/uses/index.js";
-import { nodeAddressesIn } from "#simulate/boot/index.js";
+import { buildFateOfVip, type FlowUse, type NetworkUse, type Use } from "#plan/uses/index.js";
+import { nodeAddressesIn, type OpenedChange } from "#simulate/boot/index.js";
 import { isInClass } from "./class-extent.js";
 import { buildLosesVlan } from "./compare-frames.js";
 import { findEndedAddresses } from "./ended-addresses.js";
+import { findCovers } from "./find-covers.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
 import { HARMS, storeEvidence } from "./word-harms.js";
 
 /** A change, with what it does to packets. */
-interface JudgedChange extends NetworkEnds {
+interface JudgedChange extends NetworkEnds, Pick<OpenedChange, "renumbered"> {
   readonly intent: PlanIntent;
   readonly losses: readonly PacketLoss[];
 }
@@ -76,19 +77,15 @@ function placeUse(use: Use): ReturnType<typeof storeEvidence> {
 
 function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => Harmed | null {
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
-  const [advertised, listener, leased] = [
-    judgeAdvertised(change),
-    judgeListeners(change),
-    judgeRanges(change),
-  ];
+  const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
   return (use) => {
     switch (use.kind) {
       case "flow":
-        return client(use) ?? (use.evidence.kind === "connection" ? advertised(listEnds(use)) : null);
+        return client(use) ?? (use.evidence.kind === "connection" ? ended(listEnds(use)) : null);
       case "address":
-        return address(use) ?? leased(use) ?? advertised([use.ip]);
+        return address(use) ?? leased(use) ?? ended([use.ip]);
       case "listener":
-        return listener(use) ?? advertised([use.address ?? []].flat());
+        return listener(use) ?? ended([use.address ?? []].flat());
       case "network":
         return judgeNetwork(change, use);
       case "vlan":
@@ -103,14 +100,16 @@ function listEnds({ from, to }: FlowUse): readonly Ip[] {
   return [from, to].flatMap((end) => (end.kind === "address" ? end.ip : []));
 }
 
-/** Whether one of the addresses of a use is one that its host got from router advertisements, and gives up. */
-function judgeAdvertised(change: JudgedChange): (addresses: readonly Ip[]) => Harmed | null {
-  const ended = findEndedAddresses(change);
+/** Whether one of the addresses of a use ends without a simulated loss: one from router advertisements, or a virtual IP. */
+function judgeEnded(change: JudgedChange): (addresses: readonly Ip[]) => Harmed | null {
+  const [advertised, fateOf] = [findEndedAddresses(change), buildFateOfVip(change)];
   return (addresses) => {
-    const ip = addresses.find((each) => ended.has(each));
+    const ip = addresses.find((each) => advertised.has(each) || fateOf(each) === "deleted");
     if (ip === undefined) return null;
     const what = formatIp(ip);
-    const why = `\`${ended.get(ip)}\` no longer gets \`${what}\` from router advertisements, but that address is in use. To keep it, add it as a static address.`;
+    const why = advertised.has(ip)
+      ? `\`${advertised.get(ip)}\` no longer gets \`${what}\` from router advertisements, but that address is in use. To keep it, add it as a static address.`
+      : `The change deletes the virtual IP \`${what}\` without a replacement, but that address is in use.`;
     return { name: what, effect: "cuts-off", what, why };
   };
 }
@@ -133,12 +132,21 @@ function judgeClients({ losses }: JudgedChange, uses: readonly Use[]): Judge<"fl
   const sources = losses.flatMap(({ harm, host, owner, allowedBy }) =>
     "was" in harm && allowedBy === null ? { ...harm, host, owner } : [],
   );
-  const admits = (use: Use, ip: Ip): boolean =>
-    use.kind === "flow" && use.from.kind === "address" && use.from.ip === ip && use.evidence.kind === "file";
+  const admits = (use: Use, ip: Ip, place: string): boolean => {
+    if (use.kind !== "flow" || use.from.kind !== "address") return false;
+    const isOfFile = use.evidence.kind === "file" && use.evidence.place === place;
+    return isOfFile && (use.from.among ? contains(use.from.among.network, ip) : use.from.ip === ip);
+  };
   return (use) => {
-    const moved = sources.find(({ was, owner }) => owner === use.host && admits(use, was));
-    if (moved === undefined || uses.some((other) => other.host === use.host && admits(other, moved.is)))
-      return null;
+    if (use.evidence.kind !== "file") return null;
+    const { place } = use.evidence;
+    const moved = sources.find(
+      ({ was, is, owner }) =>
+        owner === use.host &&
+        admits(use, was, place) &&
+        !uses.some((other) => other.host === use.host && admits(other, is, place)),
+    );
+    if (moved === undefined) return null;
     const name = formatIp(moved.was);
     const what = `\`${moved.host}\` from \`${use.host}\`, which admits its old source address \`${name}\``;
     const why = `\`${use.host}\` admits \`${name}\`, but \`${moved.host}\` will connect from \`${formatIp(moved.is)}\`. Add that address first.`;
@@ -146,23 +154,39 @@ function judgeClients({ losses }: JudgedChange, uses: readonly Use[]): Judge<"fl
   };
 }
 
-/** A host whose lease is not known may have the address already. A host that moves is meant to get a reservation beforehand. */
+/** A host that moves is meant to get a reservation beforehand, and any host a line with its name. */
 function judgeAddresses({ before, after, intent }: JudgedChange): Judge<"address"> {
   const [had, has] = [
     indexOwners(stageHosts(before.snapshot, [])),
     indexOwners(stageHosts(after.snapshot, [])),
   ];
   const moving = new Set([...had].flatMap(([ip, host]) => (has.has(ip) || isLinkLocalIp(ip) ? [] : host)));
-  return ({ host, ip, evidence }) => {
+  return ({ host, ip, names = [], evidence }) => {
     const taker = had.has(ip) ? undefined : has.get(ip);
-    const old = taker && before.snapshot.hosts.get(taker);
-    if (!old || leasesOf(viewOf(old, familyOf(ip))).length > 0 || isFreed(intent, old.id, ip)) return null;
+    if (taker === undefined || isFreed(intent, taker, ip) || names.some((name) => isNameOf(name, taker)))
+      return null;
+    const [old, next] = [before, after].map(({ snapshot }) => snapshot.hosts.get(taker));
+    if (!old || !next || mayHaveLeased(old, next, ip)) return null;
     if (evidence.purpose === "dhcp" ? moving.has(old.id) : evidence.purpose === "other" && host === old.id)
       return null;
     const what = formatIp(ip);
     const why = `\`${old.id}\` takes \`${what}\`, which another machine may have. Both would then answer for it.`;
     return { name: what, effect: "takes-over", what, why, test: { host: host ?? old.id, address: what } };
   };
+}
+
+/** With or without a domain. */
+function isNameOf(name: string, host: HostId): boolean {
+  return `${name}.`.toLowerCase().startsWith(`${host}.`.toLowerCase());
+}
+
+/** Whether a host has an unknown lease on the link or wire on which it gets an address, and so may have that address already. */
+function mayHaveLeased(old: Host, next: Host, ip: Ip): boolean {
+  const link = viewOf(next, familyOf(ip)).addresses.find((own) => own.ip === ip)?.link;
+  const exits = link === undefined ? [] : listExits(next, link);
+  return leasesOf(viewOf(old, familyOf(ip))).some(
+    (lease) => lease.link === link || listExits(old, lease.link).some((exit) => exits.includes(exit)),
+  );
 }
 
 /** A DHCP range grows over an address that no reservation keeps for its machine. The checks cover the addresses of hosts. */
@@ -202,7 +226,9 @@ function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
 function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Harmed, "name"> | null {
   const { host, members, evidence } = use;
   const what = members === undefined ? formatPrefix(part) : formatIp(part.address);
-  const cover = listCovers(change, use).find((to) => covers(part, to) || covers(to, part));
+  const cover = findCovers(change, use).find(
+    (to) => (covers(part, to) || covers(to, part)) && !isFreed(change.intent, host, to.address),
+  );
   if (cover !== undefined) {
     const why = `The new route of \`${host}\` to \`${formatPrefix(cover)}\` covers addresses of its containers, guests or tunnel in \`${formatPrefix(use.network)}\`.`;
     return { effect: "cuts-off", what, why };
@@ -221,30 +247,6 @@ function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Ha
     why: `${subject} lose their host, or traffic that it keeps.`,
     ...test,
   };
-}
-
-/** Config files show neither the bridge that a container runtime makes nor the routes of a tunnel, so no simulated packet meets them. */
-function listCovers(
-  { before, after, intent }: JudgedChange,
-  { host, network, evidence }: NetworkUse,
-): readonly Prefix[] {
-  if (evidence.kind !== "file") return [];
-  const [old = [], next = []] = [before, after].map(({ snapshot }) => {
-    const state = snapshot.hosts.get(host);
-    return state && viewOf(state, familyOf(network.address)).routes;
-  });
-  const bridge = old.find(({ destination }) => samePrefix(destination, network))?.link;
-  return next
-    .filter(
-      ({ type, destination }) => type !== "local" && type !== "broadcast" && covers(network, destination),
-    )
-    .filter(({ link }) => !evidence.place.endsWith(`/wireguard/${link}.conf`))
-    .filter(({ link, gateway }) => link !== bridge || gateway !== null)
-    .map(({ destination }) => destination)
-    .filter(
-      (to) =>
-        !old.some(({ destination }) => samePrefix(destination, to)) && !isFreed(intent, host, to.address),
-    );
 }
 
 /** Whatever their host loses itself is lost to them too, and is no harm to their network as such. */

@@ -36,9 +36,9 @@ export function isNegligible(harm: Harm, compared: Compared): boolean {
     unrouted.every((end) => isUnroutedIn(sides.after, end, hosts));
   if (unrouted.length === 0 || isNewlyFiltered) return false;
   if (unrouted.every((end) => isPublicIp(end.sample)) && losesPublicRange(harm, compared)) return false;
-  return unrouted.every((end) => isInternet(end, packets))
-    ? keepsInternet(harm, compared)
-    : packets.use === undefined;
+  if (unrouted.every((end) => isInternet(end, packets))) return keepsInternet(harm, compared);
+  const client = packets.use?.from;
+  return client === undefined || (client.kind === "address" && client.among?.mayBeEmpty === true);
 }
 
 /** A public subnet of this size or smaller may well be the site's own. */

@@ -1,5 +1,6 @@
+import type { PinKind } from "#formats/pins/index.js";
 import { distinctBy, grouped, type HostId, isDevice, roleOf } from "#model/index.js";
-import { contains, familyOf, formatIp, type Ip, isLinkLocalIp } from "#model/ip/index.js";
+import { contains, familyOf, formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import { clusterPortsOn } from "#model/nodes/index.js";
 import type { FlowEnd, FlowUse } from "#plan/uses/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
@@ -26,6 +27,10 @@ export function listNeededPackets(
 
 /** Of the machines that files name and that fare alike, so many are listed. */
 const LISTED_MACHINES = 32;
+/** Their loss costs data or a quorum, so they come first. */
+const VITAL: readonly (PinKind | null)[] = ["storage", "ceph", "corosync"];
+/** A network of clients of this size, such as `192.168.0.0/16`, is the site's whole range, and mostly empty. */
+const WHOLE_SITE = { ipv4: 16, ipv6: 48 };
 
 /**
  * The packets to and from the machines that files name. A file may name thousands, so one stands for those of its class of addresses and
@@ -38,20 +43,52 @@ export function* listNamedPackets(
   countLosses: () => number,
 ): Generator<PacketClass, void> {
   const groupOf = new Map(groups.flatMap((group, index) => group.map(({ id }) => [id, index] as const)));
-  const named = sides.uses.filter((use) => use.evidence.kind === "file" && isOfMachine(sides, use));
+  const rankOf = (use: FlowUse): number => (VITAL.includes(purposeOf(use)) ? 0 : 1);
+  const named = sides.uses
+    .flatMap((use) => (use.evidence.kind === "file" ? splitClients(sides, space, use) : []))
+    .filter((use) => isOfMachine(sides, use))
+    .sort((a, b) => rankOf(a) - rankOf(b));
   const keyOf = (use: FlowUse): string => {
     const peer = namedAddressOf(use);
-    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${peer && (use.port ? `${formatIp(peer)} ${use.port.number}` : space.keyOf(peer))}`;
+    const where = peer && (use.port ? `${formatIp(peer)} ${use.port.number}` : space.keyOf(peer));
+    const mayBeEmpty = use.from.kind === "address" && use.from.among?.mayBeEmpty;
+    // A new source address harms only storage.
+    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${where} ${purposeOf(use) === "storage"} ${mayBeEmpty}`;
   };
   const anyHost = groups.flatMap(([first]) => (first && !isDevice(first.before) ? first : []));
-  for (const same of grouped(named, keyOf))
-    for (const sender of same[0].host === null ? anyHost : [undefined]) {
-      const known = countLosses();
-      for (const use of same.slice(0, LISTED_MACHINES)) {
-        yield* packetsOf(sides, use, sender ?? pairOf(sides, use.host));
-        if (countLosses() === known) break;
-      }
-    }
+  for (const alike of grouped(named, keyOf)) {
+    const same = distinctBy(alike, (use) => `${use.host} ${namedAddressOf(use)}`);
+    for (const sender of alike[0].host === null ? anyHost : [undefined])
+      yield* listAlike(same, (use) => packetsOf(sides, use, sender ?? pairOf(sides, use.host)), countLosses);
+  }
+}
+
+function* listAlike(
+  same: readonly FlowUse[],
+  send: (use: FlowUse) => readonly PacketClass[],
+  countLosses: () => number,
+): Generator<PacketClass, void> {
+  const [known, unlisted] = [countLosses(), same.length - LISTED_MACHINES];
+  for (const [index, use] of same.slice(0, LISTED_MACHINES).entries()) {
+    yield* send(use).map((each) => (index === 0 && unlisted > 0 ? { ...each, unlisted } : each));
+    if (countLosses() === known) return;
+  }
+}
+
+function purposeOf({ evidence }: FlowUse): PinKind | null {
+  return evidence.kind === "file" ? evidence.purpose : null;
+}
+
+/** One use for each part of a network of clients that may fare differently. */
+function splitClients({ family }: ComparedSides, space: AddressSpace, use: FlowUse): readonly FlowUse[] {
+  const whole = use.from.kind === "address" ? use.from.among?.network : undefined;
+  if (whole === undefined) return [use];
+  if (familyOf(whole.address) !== family) return [];
+  const isWide = whole.length <= WHOLE_SITE[isIPv6(whole.address) ? "ipv6" : "ipv4"];
+  return space.split(whole).map(({ prefix: network, sample: ip }) => {
+    const among = { network, ...(isWide && network.length > whole.length && { mayBeEmpty: true as const }) };
+    return { ...use, from: { kind: "address", ip, among } };
+  });
 }
 
 /** The end that a file names. */
@@ -80,7 +117,9 @@ function packetsOf(sides: ComparedSides, use: FlowUse, host: HostPair | undefine
   const origin = findOrigin(sides, use.from, host, to);
   if (origin === null) return [];
   const packets = sendTo(sides, origin, [classify(sides, to)], mayLoseServer(sides, use, to));
-  return packets.map((each) => ({ ...each, use }));
+  const among = use.from.kind === "address" ? use.from.among : undefined;
+  const from = origin.from && among ? { ...origin.from, networks: [among.network] } : origin.from;
+  return packets.map((each) => ({ ...each, from, use }));
 }
 
 /** Clients of an address that is removed have nothing to reconnect to. Those of the cluster follow their nodes. */

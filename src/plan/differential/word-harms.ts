@@ -1,4 +1,4 @@
-import { formatIp, type Ip } from "#model/ip/index.js";
+import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
 import type { FileEvidence, UseEvidence, WayIn } from "#plan/uses/index.js";
@@ -101,7 +101,7 @@ export function describeUse(loss: PacketLoss): string {
   if (use === undefined) return "";
   const { evidence, port, wayIn } = use;
   if (evidence.kind === "file")
-    return `\`${formatIp(peerOf(loss))}\` is named in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
+    return `\`${nameNamed(loss)}\` is ${clientsOf(loss) ? "among the clients" : "named"} in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   const sender =
     from?.kind === "others" ? formatIp(from.sample) : `${from === null ? "" : "a pod of "}${host}`;
   return `${wayIn ? WAYS_IN[wayIn] : USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
@@ -110,6 +110,17 @@ export function describeUse(loss: PacketLoss): string {
 /** The far end, as the host sees it. A connection from outside is turned around, because an invariant goes from a host. */
 export function peerOf({ from, to }: PacketLoss): Ip {
   return from?.kind === "others" ? from.sample : to.sample;
+}
+
+/** The network of clients that the far end stands for, if any. */
+export function clientsOf({ use }: PacketLoss): Prefix | undefined {
+  return use?.from.kind === "address" ? use.from.among?.network : undefined;
+}
+
+/** The machine or network that a file names. */
+export function nameNamed(loss: PacketLoss): string {
+  const clients = clientsOf(loss);
+  return clients === undefined ? formatIp(peerOf(loss)) : formatPrefix(clients);
 }
 
 /** A file as a plan stores it. */

@@ -19,3 +19,4 @@ export type {
   UseEvidence,
   WayIn,
 } from "./use.js";
+export { buildFateOfVip } from "./virtual-addresses.js";

@@ -12,9 +12,8 @@ import {
   portsOfLink,
   roleOf,
 } from "#model/index.js";
-import { contains, type Ip, samePrefix } from "#model/ip/index.js";
+import { type Ip, samePrefix } from "#model/ip/index.js";
 import { apiPortOf, KUBELET_PORT, SSH_PORT, WORKLOAD_PORT } from "#model/nodes/index.js";
-import { isInRange } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
@@ -22,16 +21,17 @@ import type { OpenedChange } from "#simulate/boot/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
+import { buildFateOfVip } from "./virtual-addresses.js";
 
 const SELF: FlowEnd = { kind: "self" };
 
 /**
- * Everything that is in use at the start of a change, except for what the change itself replaces: a DNS server that it drops, a virtual
- * IP that it moves, a line that it deletes. Without `scans`, what other programs' files name is left out.
+ * Everything that is in use at the start of a change, except for what the change itself replaces: a DNS server that it drops, or a virtual
+ * IP that it moves. `scans` must lack the lines that it deletes. Without them, what other programs' files name is left out.
  */
 export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans): readonly Use[] {
   const dnsServersOf = indexDnsServers(ends);
-  const named = scans === undefined ? [] : listNamedUses(ends, scans);
+  const named = scans === undefined ? [] : listNamedUses(ends.before, scans);
   const guests = groupBy(
     named.filter((use) => use.kind === "network"),
     ({ host }) => host,
@@ -49,7 +49,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
         : []),
     ];
   });
-  return [...ofHosts, ...named].filter((use) => !leadsToMovedVip(ends, use));
+  return withoutMovedVips(ends, [...ofHosts, ...named]);
 }
 
 function at(ip: Ip): FlowEnd {
@@ -190,15 +190,11 @@ function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host
 }
 
 /** The steps that move a virtual IP declare what happens to its clients. */
-function leadsToMovedVip({ before, after, renumbered }: OpenedChange, use: Use): boolean {
-  const end = use.kind === "flow" ? use.to : use;
-  if (end.kind !== "address" || (use.evidence.kind !== "connection" && use.evidence.kind !== "file"))
-    return false;
-  const address = end.ip;
-  const isVirtualIn = ({ fleet, vrrp = [], balancers }: typeof before): boolean =>
-    (fleet?.clusters ?? []).some(({ vip }) => vip === address) ||
-    vrrp.some(({ addresses }) => addresses.includes(address)) ||
-    (balancers?.pools ?? []).some(({ ranges }) => ranges.some((range) => isInRange(range, address)));
-  const isRenumbered = renumbered.some(({ from }) => contains(from, address));
-  return isVirtualIn(before) && (isRenumbered || !isVirtualIn(after));
+function withoutMovedVips(ends: OpenedChange, uses: readonly Use[]): readonly Use[] {
+  const fateOf = buildFateOfVip(ends);
+  return uses.filter((use) => {
+    const end = use.kind === "flow" ? use.to : use;
+    const isOfClient = use.evidence.kind === "connection" || use.evidence.kind === "file";
+    return !isOfClient || end.kind !== "address" || fateOf(end.ip) !== "moved";
+  });
 }

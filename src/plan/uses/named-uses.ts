@@ -7,6 +7,8 @@ import {
 } from "#formats/pins/index.js";
 import {
   addressesOfLink,
+  addTo,
+  etcOf,
   type HostId,
   indexHomes,
   linkName,
@@ -14,11 +16,10 @@ import {
   networkOf,
   tryRead,
 } from "#model/index.js";
-import { contains, type Ip, lastIpOf, offsetIp, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
+import { contains, familyOf, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { FileEvidence, Use } from "./use.js";
+import type { FileEvidence, FlowEnd, NetworkUse, Use } from "./use.js";
 
 /**
  * What an address in a file is to that file's host. `machine`: any host may need it. `guest`: it only exists. Clients and BGP peers are
@@ -57,41 +58,64 @@ interface Setting {
   readonly host: HostId | null;
   readonly named: NamingLine;
   readonly evidence: FileEvidence;
+  readonly file: ScannedFile;
+}
+
+/** What the other lines and words of a file add to a setting. */
+interface ScannedFile {
+  readonly links: readonly string[];
+  /** The names on the lines of an address. */
+  readonly names: ReadonlyMap<string, readonly string[]>;
 }
 
 /** The machines, networks and VLANs that other programs' files name. */
-export function listNamedUses(ends: NetworkEnds, scans: Scans): readonly Use[] {
+export function listNamedUses(start: Network, scans: Scans): readonly Use[] {
+  const hosts = new Map(start.fleet?.hosts.map((host) => [host.id, host]));
   const settings = [
-    ...[...scans.hosts].flatMap(([host, { found }]) => found.flatMap((place) => readOnHost(place, host))),
-    ...readInTree(ends, scans.tree?.found ?? []),
+    ...[...scans.hosts].flatMap(([id, { found }]) => {
+      const host = hosts.get(id);
+      const etc = host === undefined ? null : etcOf(host);
+      return found.flatMap((place) => {
+        const copy = etc !== null && place.place.startsWith("/etc/") ? etc + place.place.slice(4) : null;
+        return readOnHost(place, id, readFile(start, place, copy));
+      });
+    }),
+    ...readInTree(start, scans.tree?.found ?? []),
   ];
-  return settings.flatMap((setting) => [...listAddresses(setting), ...listOfGuest(ends.before, setting)]);
+  return settings.flatMap((setting) => [...listAddresses(setting), ...listOfGuest(start, setting)]);
 }
 
-function readOnHost({ place, lines, isOfCluster }: ScannedPlace, scanned: HostId): readonly Setting[] {
+function readOnHost(
+  { place, lines, isOfCluster }: ScannedPlace,
+  scanned: HostId,
+  file: ScannedFile,
+): readonly Setting[] {
   const host = isOfCluster ? null : scanned;
-  return lines.map((named) => ({ host, named, evidence: evidenceOf(named, place, host) }));
+  return lines.map((named) => ({ host, named, file, evidence: evidenceOf(named, place, host) }));
 }
 
-/** What the target's copy of a file no longer has is not needed afterwards. */
-function readInTree({ before, after }: NetworkEnds, found: readonly ScannedPlace[]): readonly Setting[] {
+function readInTree(start: Network, found: readonly ScannedPlace[]): readonly Setting[] {
   if (found.length === 0) return [];
-  const hostOf = indexHomes(before.fleet?.hosts ?? []);
-  return found.flatMap(({ place, lines }) => {
-    const text = tryRead(() => after.tree?.readOriginal(place)) ?? "";
-    const isSame = text === tryRead(() => before.tree?.readOriginal(place));
-    const { file } = before.placeOf({ file: place, line: 1, column: 1 });
-    return lines.map(({ addresses, links = [], ...line }) => {
-      const keepsVlan = line.vlans === undefined || text.includes(`=${line.vlans}`);
-      const isKept = (word: string): boolean => isSame || text.includes(word);
-      const named = {
-        ...line,
-        addresses: addresses.filter(isKept),
-        links: keepsVlan ? links.filter(isKept) : [],
-      };
-      return { host: hostOf(place), named, evidence: evidenceOf(named, file, null) };
-    });
+  const hostOf = indexHomes(start.fleet?.hosts ?? []);
+  return found.flatMap((scanned) => {
+    const { place, lines } = scanned;
+    const shown = start.placeOf({ file: place, line: 1, column: 1 }).file;
+    const [host, file] = [hostOf(place), readFile(start, scanned, place)];
+    return lines.map((named) => ({ host, named, file, evidence: evidenceOf(named, shown, null) }));
   });
+}
+
+/** A scan keeps no names of machines, so they come from the file's copy in the config directory. */
+function readFile({ tree }: Network, { lines }: ScannedPlace, copy: string | null): ScannedFile {
+  const hasNames = copy !== null && lines.some(({ kind }) => kind === "hosts" || kind === "dns");
+  const text = hasNames ? (tryRead(() => tree?.readOriginal(copy)) ?? "") : "";
+  const names = new Map<string, string[]>();
+  for (const line of text.split("\n")) {
+    // The format of hosts(5), which DNS servers read too.
+    const [address = "", ...words] = line.replace(/#.*/, "").trim().split(/\s+/);
+    for (const word of words) addTo(names, address, word);
+  }
+  return { names, links: [...new Set(lines.flatMap(({ links = [] }) => links))] };
 }
 
 function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId | null): FileEvidence {
@@ -99,18 +123,22 @@ function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId |
 }
 
 function listAddresses(setting: Setting): readonly Use[] {
-  const { host, named, evidence } = setting;
+  const { host, named, evidence, file } = setting;
   const { kind, key = "", addresses } = named;
   if (namesNetworks(setting))
-    return host === null ? [] : addresses.flatMap((word) => readNetwork(word, host, evidence));
+    return host === null
+      ? []
+      : addresses.flatMap((word) => readNetwork(word, { host, evidence, parents: file.links }));
   const role = ROLES[kind];
   if (role === undefined || OF_NOBODY.test(key) || evidence.place.endsWith("hosts.deny")) return [];
   return addresses.flatMap((word): readonly Use[] => {
-    const ip = sampleOf(word, role === "client");
-    if (ip === null) return [];
-    const [self, other] = [{ kind: "self" }, { kind: "address", ip }] as const;
+    const other = readEnd(word);
+    if (other === null) return [];
+    const self = { kind: "self" } as const;
     if (role === "client") return [{ kind: "flow", host, from: other, to: self, evidence }];
-    const held = { kind: "address", host, ip, evidence } as const;
+    if (other.among !== undefined) return [];
+    const names = file.names.get(word);
+    const held = { kind: "address", host, ip: other.ip, ...(names && { names }), evidence } as const;
     if (role === "guest") return [held];
     const flow = {
       kind: "flow",
@@ -131,21 +159,19 @@ function namesNetworks({ named: { kind, key }, evidence: { place } }: Setting): 
   return kind === "other" && (key === "subnet" || key === "AllowedIPs");
 }
 
-function readNetwork(word: string, host: HostId, evidence: FileEvidence): readonly Use[] {
+function readNetwork(word: string, use: Omit<NetworkUse, "kind" | "network">): readonly Use[] {
   const cidr = word.includes("/") ? parseIpCidr(word) : null;
-  return cidr === null
-    ? []
-    : [{ kind: "network", host, network: prefix(cidr.address, cidr.length), evidence }];
+  return cidr === null ? [] : [{ kind: "network", network: prefix(cidr.address, cidr.length), ...use }];
 }
 
-/** A machine's address. One machine stands for a network of clients: the last, since routers and new addresses tend to be first. */
-function sampleOf(word: string, isOfClients: boolean): Ip | null {
+/** One machine, as in `10.0.0.9` and `10.0.0.9/24`, or a network of them. */
+function readEnd(word: string): Extract<FlowEnd, { kind: "address" }> | null {
   const cidr = word.includes("/") ? parseIpCidr(word) : null;
-  if (cidr === null) return parseIp(word);
-  const network = prefix(cidr.address, cidr.length);
-  const last = lastIpOf(network);
-  if (cidr.address !== network.address || cidr.address === last) return cidr.address;
-  return isOfClients ? offsetIp(last, -1) : null;
+  const ip = cidr?.address ?? parseIp(word);
+  if (ip === null) return null;
+  const network = cidr && prefix(ip, cidr.length);
+  const isWhole = network?.address === ip && network.length < familyOf(ip).bits;
+  return { kind: "address", ip, ...(isWhole && { among: { network } }) };
 }
 
 /** A guest needs its VLANs on a bridge. On one without a NIC, it needs the host to route that bridge's subnets. */
@@ -155,7 +181,10 @@ function listOfGuest({ snapshot }: Network, { host, named, evidence }: Setting):
   const own = { host: hypervisor.id, evidence };
   const vlans = named.vlans === undefined ? [null] : parseVlans(named.vlans);
   // A container's own address has a prefix length, and its gateway has none.
-  const ownAddresses = named.addresses.flatMap((word) => (word.includes("/") && sampleOf(word, false)) || []);
+  const ownAddresses = named.addresses.flatMap((word) => {
+    const end = word.includes("/") ? readEnd(word) : null;
+    return end === null || end.among ? [] : end.ip;
+  });
   return (named.links ?? [])
     .map(linkName)
     .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge")

@@ -28,8 +28,15 @@ export type WayIn = NonNullable<UsedConnection["wayIn"]> | "recorded";
 /** `self`: the use's host, from or at whichever address it uses. `node` and `pods` have an address in each family. */
 export type FlowEnd =
   | { readonly kind: "self" }
-  | { readonly kind: "address"; readonly ip: Ip }
+  | { readonly kind: "address"; readonly ip: Ip; readonly among?: Clients }
   | { readonly kind: "node" | "pods"; readonly host: HostId };
+
+/** A network of clients, for which one address stands. */
+interface Clients {
+  readonly network: Prefix;
+  /** It is a part of a far wider network that a file admits, which does not show that anyone is in this part. */
+  readonly mayBeEmpty?: true;
+}
 
 /** A machine has an address, so no other may take it. */
 interface AddressUse {
@@ -37,6 +44,8 @@ interface AddressUse {
   /** The host that knows of it; null if that is not known. */
   readonly host: HostId | null;
   readonly ip: Ip;
+  /** The names that the file gives the machine, if they are known. */
+  readonly names?: readonly string[];
   readonly evidence: FileEvidence;
 }
 
@@ -47,6 +56,8 @@ export interface NetworkUse {
   readonly network: Prefix;
   /** The addresses in it that are in use; missing if any may be. */
   readonly members?: readonly Ip[];
+  /** The interfaces that its file names, one of which may be the parent of a macvlan. */
+  readonly parents?: readonly string[];
   readonly evidence: FileEvidence | { readonly kind: "bridge"; readonly link: LinkName };
 }
 

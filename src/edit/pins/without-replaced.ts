@@ -1,0 +1,79 @@
+import type { NamingLine, Scan, ScannedPlace, Scans } from "#formats/pins/index.js";
+import { groupBy, type HostId, tryRead } from "#model/index.js";
+import { findChangedFiles } from "#plan/file/index.js";
+import { placeLooseFiles } from "#plan/guarded/index.js";
+import type { OpenedChange } from "#simulate/boot/index.js";
+import { scanInTree, sourceOf } from "./scan-in-tree.js";
+
+/** The new text of a file, empty if it is removed; null if the change leaves it alone. */
+type ReadNew = (place: string) => string | null;
+
+/** The scans of a change's start, without what the change deletes, replaces or comments out in the files that it writes. */
+export function withoutReplaced(ends: OpenedChange, { hosts, tree }: Scans): Scans {
+  const { before, after } = ends;
+  const readInTree: ReadNew = (path) => {
+    const [was, is] = [before, after].map((end) => tryRead(() => end.tree?.readOriginal(path) ?? ""));
+    return was === is ? null : (is ?? null);
+  };
+  const paths = hosts.size === 0 ? new Map<string, string>() : indexWritten(ends);
+  const readOn =
+    (host: HostId): ReadNew =>
+    (at) => {
+      if (sourceOf(at, false) === undefined) return null;
+      const asked = ends.requested.get(host)?.files.find((file) => file.at === at);
+      if (asked !== undefined) return asked.text ?? "";
+      const path = paths.get(`${host} ${at}`);
+      return path === undefined ? null : readInTree(path);
+    };
+  return {
+    hosts: new Map([...hosts].map(([host, scan]) => [host, rescan(scan, readOn(host), null)])),
+    tree: tree && rescan(tree, readInTree, before.fleet),
+  };
+}
+
+/** The paths in the config directory of the files that change, by host and place. */
+function indexWritten(ends: OpenedChange): ReadonlyMap<string, string> {
+  const loose = [...placeLooseFiles(ends, "edited")].flatMap(([path, places]) =>
+    places.map((place) => ({ ...place, path })),
+  );
+  return new Map([...findChangedFiles(ends), ...loose].map(({ host, at, path }) => [`${host} ${at}`, path]));
+}
+
+function rescan(scan: Scan, readNew: ReadNew, fleet: Parameters<typeof scanInTree>[0]): Scan {
+  const found = scan.found.map((old): ScannedPlace => {
+    const text = old.isOfCluster ? null : readNew(old.place);
+    if (text === null) return old;
+    const names = new Set(old.lines.flatMap(({ links = [] }) => links));
+    const [later] = scanInTree(fleet, [old.place], () => text, [...names]);
+    return { ...old, lines: keepCommon(old.lines, later?.lines ?? []) };
+  });
+  return { ...scan, found };
+}
+
+/** A guest that stays on its bridge needs the VLANs that it has afterwards. */
+function keepCommon(old: readonly NamingLine[], later: readonly NamingLine[]): NamingLine[] {
+  const words = new Set(
+    later.flatMap(({ kind, addresses, port }) =>
+      addresses.flatMap((word) => [`${kind} ${word}`, `${kind} ${word} ${port}`]),
+    ),
+  );
+  const onLink = groupBy(
+    later.flatMap(({ links = [], vlans }) => links.map((link) => ({ link, vlans }))),
+    ({ link }) => link,
+  );
+  return old.map(({ port, vlans, links = [], ...line }) => {
+    const addresses = line.addresses.filter((word) => words.has(`${line.kind} ${word}`));
+    const keepsPort = addresses.some((word) => words.has(`${line.kind} ${word} ${port}`));
+    const kept = links
+      .flatMap((link) => onLink.get(link) ?? [])
+      .filter((each) => (each.vlans === undefined) === (vlans === undefined));
+    const tags = kept.some((each) => each.vlans === vlans) ? vlans : kept.map((each) => each.vlans).join(";");
+    return {
+      ...line,
+      addresses,
+      links: [...new Set(kept.map(({ link }) => link))],
+      ...(port !== undefined && keepsPort && { port }),
+      ...(tags && { vlans: tags }),
+    };
+  });
+}
