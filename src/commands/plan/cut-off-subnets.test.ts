@@ -41,10 +41,10 @@ ${fleet}
 }
 
 /** The kinds of the caveats about that subnet. */
-function findKinds({ outcome, caveats }: PlanResult): readonly string[] {
+function findKinds({ outcome, caveats }: PlanResult, network = "10.30.0.0/24"): readonly string[] {
   expect(outcome.kind).toBe("proved");
   return caveats.flatMap(({ kind, packets }) =>
-    packets?.some(({ sender, to }) => sender === "host" && to.includes("10.30.0.0/24")) ? kind : [],
+    packets?.some(({ sender, to }) => sender === "host" && to.includes(network)) ? kind : [],
   );
 }
 
@@ -63,11 +63,11 @@ describe("A subnet whose other machines are not listed", () => {
   });
 
   it.each([
-    ["10.30.0.0/24", "freed"],
-    ["10.30.0.0/25", "cut-off"],
-  ])("and is cut off beside an invariant for %s has the caveat `%s`", (network, kind) => {
+    ["10.30.0.0/24", "freed", "10.30.0.0/24"],
+    ["10.30.0.0/25", "cut-off", "10.30.0.128/25"],
+  ])("and is cut off beside an invariant for %s has the caveat `%s`", (network, kind, part) => {
     const free = `invariants: [{ flow: { from: any, to: ${network} }, expect: free, why: guests only }]`;
-    expect(findKinds(plan(bridge("eno2"), bridge("none"), free))).toEqual([kind]);
+    expect(findKinds(plan(bridge("eno2"), bridge("none"), free), part)).toEqual([kind]);
   });
 
   it("leaves the CNI alone if a node's address stays on its bridge", () => {
