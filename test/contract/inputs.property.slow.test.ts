@@ -85,7 +85,6 @@ describe.each(OTHER_INPUTS)("The reader of $name", (input) => {
 it.each([
   ["a pool's manifest", "kind: IPAddressPool\nspec: {{ pool }}\n{% endif %}\n"],
   ["a tunnel of wg-quick", "[Interface]\nAddress = {{ address }}\n"],
-  ["a tunnel of wg-quick", "[Interface]\nAddress = 10.77.0.300/24\n"],
   ["Cilium's Helm values", "ipam:\n\tmode: kubernetes\n"],
   ["keepalived.conf", "vrrp_instance a {\n"],
   ["corosync.conf", "totem {\n"],

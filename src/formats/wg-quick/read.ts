@@ -5,6 +5,7 @@ import {
   type HostConfiguration,
   type HostId,
   type Issue,
+  issuesOf,
   linkName,
   mergeConfigurations,
   type NotRead,
@@ -18,7 +19,10 @@ const FILE = /\/[\w=+.-]{1,15}\.conf$/;
 const MAY_ADD_ADDRESS =
   /\bip\s+(?:-\S+\s+)*a\w*\s|\bifconfig\b|(?:^|[;&]\s*)(?:(?:ba)?sh\s|\S*\/(?!(?:ip6?tables|ip|nft|wg|sysctl)\s)[^\s/]+(?:\s|$))/;
 
-const FIX_LINE = "Correct the line. If the host does not use the file, delete it from the config directory.";
+const invalid = issuesOf("wg-quick").error("invalid", (expected: string) => ({
+  message: `Expected ${expected}. wg-quick cannot start the tunnel with this line.`,
+  hint: "Correct the line. If the host does not use the file, delete it from the config directory.",
+}));
 
 /** The tunnels in a copy of /etc. Only root may read these files on a host, so one that cannot be opened is no failure. */
 export function readWgQuick(tree: ConfigurationTree, etc: string, host: HostId): HostConfiguration {
@@ -45,17 +49,13 @@ function readTunnel(tree: ConfigurationTree, path: string, what: NotRead): HostC
   return { ...emptyConfiguration(), tunnels: [tunnel], issues };
 }
 
-/**
- * The first line that wg-quick would reject. The host may not use the file, so that is no error. No line is quoted, since it may be a
- * key.
- */
+/** The first line that wg-quick would reject. No line is quoted, since it may be a key. */
 function findIssues(settings: readonly TunnelSetting[], what: NotRead): readonly Issue[] {
   for (const setting of settings) {
     const { key, value, source } = setting;
     const expected = findMistake(setting);
     if (expected === null) continue;
-    if (!isPlaceholderText(key + value) && !/^<.*>/.test(value))
-      return [notRead(what, source, `wg-quick expects ${expected} in this line`, FIX_LINE)];
+    if (!isPlaceholderText(key + value) && !/^<.*>/.test(value)) return [invalid(source, expected)];
     // Of the values, only the addresses are used.
     if (key === "address" || value === "")
       return [notRead(what, source, "the file is a template, or encrypted")];
