@@ -99,7 +99,7 @@ describe("A guarded run", () => {
   );
 
   it("stops at the first host if its real state shows a fault that no probe does", async () => {
-    expect(await run(() => ({ learn: async () => ["rule 4 drops UDP 8472"] }))).toMatchObject(
+    expect(await run(() => ({ learn: async () => ({ faults: ["rule 4 drops UDP 8472"] }) }))).toMatchObject(
       stoppedBy("rule 4"),
     );
   });
@@ -150,7 +150,7 @@ describe("A guarded run", () => {
     const result = await run((fleet) => ({
       learn: async () => {
         what.push("h1 is NotReady");
-        return [];
+        return { faults: [] };
       },
       health: async (aspect) =>
         aspect === "all" && what.length > 0 && changedIn(fleet).length > 0

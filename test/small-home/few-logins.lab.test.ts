@@ -1,7 +1,10 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, beforeEach, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import { parse } from "yaml";
+import type { Run } from "../cli/command-line.js";
 import { buildPointsman } from "../repository/built.js";
 import { HOSTS, SmallHome } from "./small-home.js";
 
@@ -151,6 +154,109 @@ describe("a directory that `init` wrote", () => {
     await home.on("n3", "ip route del blackhole 10.7.0.11/32");
     expect(verified.stdout).toContain("n1 cannot reach n3 at 10.7.0.13");
     expect(verified.code).toBe(3);
+  });
+});
+
+describe("ufw, turned on by a guarded step", () => {
+  /** Behind the router, and without a login. The router has the address, and keeps it out of its ARP requests. */
+  const OFFICE = "10.7.9.5";
+  beforeAll(async () => {
+    await home.on("gw", `ip addr add ${OFFICE}/32 dev lo; sysctl -w net.ipv4.conf.all.arp_announce=2`);
+  });
+
+  /** Starts a program in a host's network, and waits for its first output. */
+  async function keepRunning(host: string, words: readonly [string, ...string[]]): Promise<void> {
+    const [program, ...rest] = home.wordsInNetwork(host, words);
+    const child = spawn(program, rest);
+    onTestFinished(() => void child.kill());
+    await once(child.stdout, "data");
+  }
+
+  const dial = (address: string, port: number, then: string): readonly [string, ...string[]] => [
+    process.execPath,
+    "-e",
+    `const socket = net.connect({ host: "${address}", port: ${port}, localAddress: "${OFFICE}" }, () => { ${then} })`,
+  ];
+
+  async function connects(address: string, port: number): Promise<boolean> {
+    const [program, ...rest] = home.wordsInNetwork("gw", dial(address, port, "process.exit(0)"));
+    const [code] = await once(spawn(program, rest, { timeout: 30_000 }), "exit");
+    return code === 0;
+  }
+
+  /** Plans and applies the recipe with these rules. */
+  async function turnOn(
+    run: (...args: readonly string[]) => Promise<Run>,
+    { host, rules }: { readonly host: string; readonly rules: readonly string[] },
+    ...options: readonly string[]
+  ): Promise<{ readonly code: Run["code"]; readonly text: string }> {
+    const activate = [...rules.map((rule) => `ufw allow ${rule}`), "ufw --force enable"].join(" && ");
+    const changes = [{ hosts: [host], activate, undo: "ufw --force reset" }];
+    writeFileSync(join(home.desk, "ufw.yaml"), JSON.stringify({ version: 1, changes }));
+    const planned = await run("plan", "--change", "../ufw.yaml", "-o", "plan.json");
+    expect(planned.code, planned.stdout + planned.stderr).toBe(0);
+    const { code, stdout, stderr } = await run("apply", "plan.json", "--yes", "--log-watch", "0", ...options);
+    return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
+  }
+
+  it("is rolled back if it locks the office out of the node on which Pointsman runs", {
+    timeout: 600_000,
+  }, async () => {
+    onTestFinished(async () => void (await home.on("n3", "ufw --force reset")));
+    const run = (...args: readonly string[]) => home.runOn("n3", "node", ...args);
+    expect(await run("init", "root@10.7.0.13", ...ssh())).toMatchObject({ code: 0 });
+    await keepRunning("gw", ["ssh", "-F", home.sshConfig, "-b", OFFICE, "root@10.7.0.13", "echo; cat"]);
+
+    const closed = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24"] });
+    expect(closed.text).toMatch(/10\.7\.9\.5`? can no longer log in to `?n3`? by SSH: .*INPUT/);
+    expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n3-ssh-from-${OFFICE}`) });
+    expect(await connects("10.7.0.13", 22)).toBe(true);
+
+    const open = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24", "from 10.7.9.0/24"] });
+    expect(open).toEqual({ code: 0, text: expect.not.stringContaining("no longer") });
+    expect(await home.on("n3", "iptables-nft -S INPUT")).toContain("-P INPUT DROP");
+    expect(await connects("10.7.0.13", 22)).toBe(true);
+  });
+
+  it("is rolled back if its legacy rules close a port to a client of the snapshot, unless that is accepted", {
+    timeout: 600_000,
+  }, async () => {
+    const use = (kind: string) =>
+      `for tool in iptables ip6tables; do update-alternatives --set $tool /usr/sbin/$tool-${kind}; done`;
+    await home.on("n1", use("legacy"));
+    onTestFinished(async () => void (await home.on("n1", `ufw --force reset; ${use("nft")}`)));
+    const serve = `net.createServer((socket) => socket.on("error", () => {})).listen(5432, console.log)`;
+    await keepRunning("n1", [process.execPath, "-e", serve]);
+    const [program, ...rest] = home.wordsInNetwork(
+      "gw",
+      dial(
+        "10.7.0.11",
+        5432,
+        `console.log(); process.stdin.on("end", () => socket.resetAndDestroy()).resume()`,
+      ),
+    );
+    const client = spawn(program, rest);
+    onTestFinished(() => void client.kill());
+    await once(client.stdout, "data");
+    const run = (...args: readonly string[]) => home.runIn("database", ...args);
+    await runIn("database", "init", "root@10.7.0.11", ...ssh());
+    // A reset leaves no socket, so only the snapshot knows the client.
+    client.stdin.end();
+    await once(client, "exit");
+
+    const closed = await turnOn(run, { host: "n1", rules: ["22/tcp"] });
+    expect(closed.text).toMatch(/10\.7\.9\.5`? can no longer connect to port 5432 of `?n1/);
+    expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n1-to-${OFFICE}`) });
+
+    const open = await turnOn(run, { host: "n1", rules: ["22/tcp", "5432/tcp"] });
+    expect(open).toEqual({ code: 0, text: expect.not.stringContaining("no longer") });
+    expect(await home.on("n1", "iptables-legacy -S INPUT")).toContain("-P INPUT DROP");
+    expect(await connects("10.7.0.11", 5432)).toBe(true);
+    expect(await run("rollback", "--yes")).toMatchObject({ code: 4 });
+
+    await keepRunning("gw", dial("10.7.0.11", 5432, "console.log()"));
+    const accepted = await turnOn(run, { host: "n1", rules: ["22/tcp"] }, "--accept", `n1-to-${OFFICE}`);
+    expect(accepted).toEqual({ code: 0, text: expect.not.stringContaining("has no effect") });
   });
 });
 

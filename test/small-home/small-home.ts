@@ -88,6 +88,22 @@ export class SmallHome {
     return this.atDesk(["sh", "-c", script, directory, process.execPath, PROGRAM, ...args]);
   }
 
+  /** The same in the network of a host, as an operator who has logged in there. */
+  runOn(host: string, folder: string, ...args: readonly string[]): Promise<Run> {
+    const directory = join(this.desk, folder);
+    mkdirSync(directory, { recursive: true });
+    const words = [
+      "sh",
+      "-c",
+      'cd "$0" && exec "$@"',
+      directory,
+      process.execPath,
+      PROGRAM,
+      ...args,
+    ] as const;
+    return this.#start(this.wordsInNetwork(host, words));
+  }
+
   /** Runs Pointsman in the desk's directory but outside the lab, for commands that log in to no host. */
   runOutside(...args: readonly string[]): Promise<Run> {
     return this.#start([process.execPath, PROGRAM, ...args]);

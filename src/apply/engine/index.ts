@@ -56,6 +56,7 @@ export type {
   Heartbeats,
   HostProgram,
   Journal,
+  Learnt,
   MeasureCells,
   MeasureHealth,
   RunControl,

@@ -9,6 +9,7 @@ import {
   statusOf,
 } from "#apply/engine/index.js";
 import type { Cluster, Snapshot } from "#model/index.js";
+import { listAccepted } from "#plan/file/index.js";
 import { healthFor } from "./fix-run.js";
 import { GateEvidence } from "./gate-evidence.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
@@ -114,8 +115,10 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
   });
   const quorums = program.quorums && watchQuorums(program.quorums, sessionOf);
   const read = program.phases.some(({ isGuarded }) => isGuarded) ? readPlanOfRun(folder) : null;
+  const { skippedChecks: skipped = [], accepted = [] } = readStartNote(folder) ?? {};
   return {
-    ...(read && buildGuardedPorts({ ...run, read, skipped: readStartNote(folder)?.skippedChecks ?? [] })),
+    ...(read &&
+      buildGuardedPorts({ ...run, read, skipped, accepted: [...accepted, ...listAccepted(read.plan)] })),
     reach: hosts.reach,
     journal,
     measure: hosts.measure,

@@ -16,6 +16,7 @@ export const startSchema = z.strictObject({
   /** What `ssh` was given, by host. */
   destinations: z.record(z.string(), z.string()),
   thisMachine: z.string().nullable(),
+  accepted: z.array(z.string()).exactOptional(),
   skippedChecks: z.array(z.string()).exactOptional(),
 });
 

@@ -183,13 +183,15 @@ function keepTexts(folder: RunFolder, { program }: PreparedRun): void {
     if (text !== null) keepText(folder, sha256Of(text), text);
 }
 
-function startNoteOf({ fleetPath, reach, skippedChecks }: ApplyRequest, { hosts }: PreparedRun): string {
+function startNoteOf(request: ApplyRequest, { hosts }: PreparedRun): string {
+  const { fleetPath, reach, skippedChecks, accepted = [] } = request;
   return renderStartNote({
     schemaVersion: 1,
     fleetPath: fleetPath === null ? null : resolve(fleetPath),
     reach: absoluteReach(reach),
     destinations: Object.fromEntries(hosts.destinations),
     thisMachine: hosts.thisMachine,
+    ...(accepted.length > 0 && { accepted: [...accepted] }),
     ...(skippedChecks.length > 0 && { skippedChecks: [...skippedChecks] }),
   });
 }

@@ -5,7 +5,7 @@ import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
-import { choosePeersInUse } from "#plan/safety/index.js";
+import { choosePeersInUse, listClients } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { DecidedChange } from "#verdict/index.js";
@@ -56,6 +56,7 @@ export function fileOf(
       gaps: allGaps,
       down,
     }),
+    clientsInUse: listClients(uses),
     findings: checked.newFindings.map((each) =>
       storeFinding({ ...each, message: naming.reword(each.message) }, target),
     ),

@@ -158,7 +158,7 @@ function matters(
 }
 
 /** Invariants name no sender outside the fleet, so the one for the opposite direction counts. */
-function findAllowance(
+export function findAllowance(
   intent: PlanIntent,
   packets: PacketClass,
   owner: HostId | undefined,

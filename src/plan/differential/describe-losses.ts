@@ -1,4 +1,4 @@
-import { distinctBy, type Group, grouped, type HostId } from "#model/index.js";
+import { distinctBy, type Group, grouped } from "#model/index.js";
 import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
 import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
@@ -14,6 +14,7 @@ import {
   explainHarm,
   HARMS,
   nameNamed,
+  nearHostOf,
   peerOf,
   storeEvidence,
 } from "./word-harms.js";
@@ -41,11 +42,6 @@ function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
 /** Whether the packets are known not to arrive after the change. */
 export function isCertainLoss({ harm }: PacketLoss): boolean {
   return HARMS[harm.kind].effect === "lost";
-}
-
-/** The host whose invariant would allow a loss. */
-function nearHostOf({ from, owner, host }: PacketLoss): HostId {
-  return (from?.kind === "others" && owner) || host;
 }
 
 function asBrokenFlow(loss: PacketLoss): BrokenFlow {

@@ -15,6 +15,7 @@ export {
   withNewRules,
   withoutDoubts,
 } from "./describe-losses.js";
+export { type FollowedConnection, followConnections } from "./follow-connections.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";

@@ -1,8 +1,9 @@
+import type { HostId } from "#model/index.js";
 import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
 import type { FileEvidence, UseEvidence, WayIn } from "#plan/uses/index.js";
-import type { Harm, PacketLoss } from "./packet-class.js";
+import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
 
 interface HarmFacts {
   readonly effect: NonNullable<Caveat["packets"]>[number]["effect"];
@@ -107,8 +108,13 @@ export function describeUse(loss: PacketLoss): string {
   return `${wayIn ? WAYS_IN[wayIn] : USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
 }
 
+/** The host whose invariant would allow a loss. */
+export function nearHostOf({ from, owner, host }: Pick<PacketLoss, "from" | "owner" | "host">): HostId {
+  return (from?.kind === "others" && owner) || host;
+}
+
 /** The far end, as the host sees it. A connection from outside is turned around, because an invariant goes from a host. */
-export function peerOf({ from, to }: PacketLoss): Ip {
+export function peerOf({ from, to }: PacketClass): Ip {
   return from?.kind === "others" ? from.sample : to.sample;
 }
 

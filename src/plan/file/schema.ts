@@ -2,6 +2,7 @@ import { z } from "zod";
 import { TEMPORARY_KINDS } from "#plan/search/index.js";
 import { caveatSchema } from "./caveat-schema.js";
 import { changedFile } from "./changed-file-schema.js";
+import { clientInUseSchema } from "./clients-in-use.js";
 import { downHostSchema } from "./down-hosts.js";
 import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
@@ -204,6 +205,8 @@ export const planFileSchema = z.strictObject({
   down: z.array(downHostSchema).exactOptional(),
   /** What the gates connect to besides the fleet's own ports; missing if there is nothing, and in older plans. */
   peersInUse: z.array(peerInUseSchema).exactOptional(),
+  /** The connections to hosts with a guarded step; missing if there are none, and in older plans. */
+  clientsInUse: z.array(clientInUseSchema).exactOptional(),
   /** Only in plans from `diagnose`. */
   fix: fixSchema.exactOptional(),
   /** The configuration files to write to the hosts; missing in plans that predate this. */

@@ -22,6 +22,7 @@ import {
   settleEnds,
 } from "#plan/planner/index.js";
 import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
+import type { ClientInUse } from "./clients-in-use.js";
 import type { DownHost } from "./down-hosts.js";
 import { besideMatrices, encodePlan, UNCOMPILED, type WithMatrices } from "./encode-plan.js";
 import type { PlanFix } from "./fix-schema.js";
@@ -64,6 +65,7 @@ export interface PlanContext {
   readonly gaps?: readonly Gap[];
   readonly down?: readonly DownHost[];
   readonly peersInUse?: readonly PeerInUse[];
+  readonly clientsInUse?: readonly ClientInUse[];
   readonly findings?: Readonly<NonNullable<PlanFile["findings"]>>;
   readonly unmended?: readonly string[];
   readonly commits?: PlanFile["commits"];
@@ -129,8 +131,14 @@ export function buildPlanFile(
 }
 
 /** A plan without steps has no gates. */
-function encodePeers({ peersInUse = [], guarded = [] }: PlanContext, isProved: boolean): object {
-  return peersInUse.length > 0 && (isProved || guarded.length > 0) ? { peersInUse } : {};
+function encodePeers(context: PlanContext, isProved: boolean): object {
+  const { peersInUse = [], clientsInUse = [], guarded = [] } = context;
+  const hosts = new Set(guarded.flat().map(({ host }) => host));
+  const clients = clientsInUse.filter(({ host }) => hosts.has(host));
+  return {
+    ...(peersInUse.length > 0 && (isProved || guarded.length > 0) && { peersInUse }),
+    ...(clients.length > 0 && { clientsInUse: clients }),
+  };
 }
 
 function encodeWork(

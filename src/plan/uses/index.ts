@@ -8,7 +8,14 @@
 
 export { listUses } from "./list-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
-export { invariantOfName, nameOfFlow, nameOfInvariant, withoutAccepted } from "./names.js";
+export {
+  invariantOfName,
+  isNameOfLogin,
+  nameOfFlow,
+  nameOfInvariant,
+  nameOfLogin,
+  withoutAccepted,
+} from "./names.js";
 export type {
   FileEvidence,
   FlowEnd,

@@ -9,6 +9,16 @@ export function nameOfFlow(host: HostId | null, peer: Ip): string {
   return `${host ?? ANY}-to-${formatIp(peer)}`;
 }
 
+/** The name of an SSH login, such as `n1-ssh-from-10.6.1.5`. It is not that of the flow, so that accepting another port locks no one out. */
+export function nameOfLogin(host: HostId, client: Ip): string {
+  return `${host}-ssh-from-${formatIp(client)}`;
+}
+
+/** Whether `nameOfLogin` could give this name. */
+export function isNameOfLogin(name: string): boolean {
+  return parseIp(/.-ssh-from-([^-]+)$/.exec(name)?.[1] ?? "") !== null;
+}
+
 /** The invariant that allows what such a name waives; null for any other name. */
 export function invariantOfName(name: string): Invariant | null {
   const [, host, address = ""] = /^(.+)-to-([^-]+)$/.exec(name) ?? [];

@@ -110,7 +110,7 @@ const CHECKED = [
     steps: [step("h1", { guarded: GUARDED }), step("h2", { guarded: { ...GUARDED, checks: ["curl"] } })],
   },
 ];
-const ports = { learn: async (_: RunPhase, hasPassed: boolean) => [`learnt ${hasPassed}`] };
+const ports = { learn: async (_: RunPhase, hasPassed: boolean) => ({ faults: [`learnt ${hasPassed}`] }) };
 const lag = (lagSeconds: number) => ({ kind: "healthy", lagSeconds }) as const;
 
 scenes(

@@ -56,7 +56,9 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
   const { phase } = trial;
   await forgetNeighbours(run, phase);
   const measured = await measure(run, trial, phase.gate);
-  const faults = isAborted(run) ? [] : ((await run.ports.learn?.(phase, measured.passed)) ?? []);
+  const learnt = isAborted(run) ? undefined : await run.ports.learn?.(phase, measured.passed);
+  const { faults = [], warnings = [] } = learnt ?? {};
+  for (const warning of warnings) await note(run, "clients-unknown", warning);
   if (!measured.passed)
     return recordGate(run, trial, { passed: false, what: [...faults, ...explainFailure(phase, measured)] });
   if (faults.length > 0) return recordGate(run, trial, { passed: false, what: faults });

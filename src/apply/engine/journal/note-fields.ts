@@ -51,6 +51,7 @@ type RunNote =
   | "workloads"
   | "workloads-gone"
   | "begins-again"
+  | "clients-unknown"
   | "cordoned"
   | "cordoning"
   | "disconnected"

@@ -87,6 +87,14 @@ export interface HostProgram {
   readonly folderOf?: (host: HostId) => string;
 }
 
+/** What the real state of a guarded phase's hosts shows. */
+export interface Learnt {
+  /** Clauses; each fails the gate. */
+  readonly faults: readonly string[];
+  /** Sentences about what the model cannot tell. */
+  readonly warnings?: readonly string[];
+}
+
 /** Everything that a run needs of the world. */
 export interface RunPorts {
   readonly reach: HostReach;
@@ -100,7 +108,7 @@ export interface RunPorts {
   /** Prepares `learn`, and returns the reasons why a guarded phase must not begin. */
   readonly beforeGuarded?: (phase: RunPhase) => Promise<readonly string[]>;
   /** Reads the real state of a guarded phase's hosts, and returns the faults that it shows or predicts for the hosts that follow. */
-  readonly learn?: (phase: RunPhase, hasPassed: boolean) => Promise<readonly string[]>;
+  readonly learn?: (phase: RunPhase, hasPassed: boolean) => Promise<Learnt>;
   /** Reads the hosts while the gate of a phase fails, for a diagnosis after the run. Changes nothing, and never rejects. */
   readonly keepEvidence?: (
     phase: number,

@@ -58,7 +58,7 @@ function openRun({ skipped = [], secondTool = "command", ...more }: Given = {}) 
     reads: 0,
   };
   const collect = async (asked: readonly HostId[]) => {
-    fleet.reads += 1;
+    fleet.reads += Number(asked.length > 1);
     const hosts = asked.map((host) => ({ host, outcome: host in fleet.live ? "whole" : "unreachable" }));
     return { hosts, files: new Map(renderSnapshot(buildSnapshot(fleet.live))) };
   };
@@ -68,13 +68,15 @@ function openRun({ skipped = [], secondTool = "command", ...more }: Given = {}) 
   ].map(([host, tool]) => [{ host, files: [], activations: [{ tool }] }]);
   const run = {
     read: {
-      plan: { guarded: { batches }, phases: [], clusters: [], invariants: [] },
+      plan: { ...planWith({}), guarded: { batches } },
+      before: buildSnapshot(fleet.live),
       after: buildSnapshot(fleet.live),
     },
     program: programWith({ hosts: [A, B], phases: [FIRST, SECOND], ...more }),
     hosts: { collect, sessionOf: sessionsPrinting({ a: "", b: "" }), measure: async () => [] },
     folder: { path },
     skipped,
+    accepted: [],
   } as unknown as GuardedRun;
   return { run, fleet, ports: buildGuardedPorts(run) };
 }
@@ -87,7 +89,7 @@ it.each<[string, Given, number]>([
   ["again for another tool", { hosts: many(17), secondTool: "netplan" }, 2],
   ["never in a fix", { fix: { keepsQuorum: true } }, 0],
   ["never if the check is skipped", { skipped: [FIRST_HOST] }, 0],
-])("A fleet is read %s", async (_, given, reads) => {
+])("A whole fleet is read %s", async (_, given, reads) => {
   const { fleet, ports } = openRun(given);
   for (const phase of [FIRST, SECOND]) await ports.beforeGuarded?.(phase);
   expect(fleet.reads).toBe(reads);
@@ -108,23 +110,23 @@ it.each<[string, Record<string, HostSketch>, Given, boolean, readonly unknown[]]
   ["takes a silent bystander as it was", { a: node(1) }, {}, true, []],
   ["stops if the changed host cannot be read", { b: node(2) }, {}, true, [say.notRead([A])]],
   ["adds nothing then to a failed gate", { b: node(2) }, {}, false, []],
-  ["reads nothing if the check is skipped", DEAF, { skipped: [FIRST_HOST] }, true, []],
+  ["forecasts nothing if the check is skipped", DEAF, { skipped: [FIRST_HOST] }, true, []],
 ])("After its first host, a run %s", async (_, ...[live, given, hasPassed, expected]) => {
   const { fleet, ports } = openRun(given);
   await ports.beforeGuarded?.(FIRST);
   fleet.live = live;
-  expect(await ports.learn?.(FIRST, hasPassed)).toEqual(expected);
+  expect((await ports.learn?.(FIRST, hasPassed))?.faults).toEqual(expected);
 });
 
 it("The state after a step has no learnt neighbours, and no cable to a link that is gone", async () => {
   const { run, fleet } = openRun();
-  expect(await readAround(run, FIRST)).toEqual({ ok: false, error: [A] });
-  await saveState(run);
+  expect(await readAround(run, FIRST, [A, B])).toEqual({ ok: false, error: [A] });
+  await saveState(run, [A, B]);
   const neighbours = ["stale", "permanent", "noarp"].map(
     (state, at) => `10.0.0.1${at} lladdr 02:00:00:00:00:09 dev e1 nud ${state}`,
   );
   fleet.live = { a: { links: { e1: {} }, neighbours }, b: node(2) };
-  const states = await readAround(run, FIRST);
+  const states = await readAround(run, FIRST, [A, B]);
   const now = states.ok ? states.value.now : null;
   expect(now?.hosts.get(A)?.neighbours.map(({ state }) => state)).toEqual(["permanent", "noarp"]);
   expect(now?.segments).toEqual([{ id: "lan", ports: [{ host: "b", link: "e0" }] }]);
@@ -133,7 +135,7 @@ it("The state after a step has no learnt neighbours, and no cable to a link that
 describe("After a proved phase", () => {
   const lan = lanOf({ a: node(1), b: node(2) });
   function portsOf(plan: Partial<PlanFile>, hosts: Partial<OpenedHosts>, given: Given = {}) {
-    const read = { after: lan, plan: planWith({ phases: [plannedPhase()], ...plan }) };
+    const read = { before: lan, after: lan, plan: planWith({ phases: [plannedPhase()], ...plan }) };
     return buildGuardedPorts({
       ...openRun({ phases: [FIRST, phaseOf(2, A), phaseOf(3, B)], ...given }).run,
       read,
@@ -170,8 +172,8 @@ describe("After a proved phase", () => {
     );
     expect([
       await beforeGuarded?.(SECOND),
-      await learn?.(SECOND, true),
-      await learn?.(SECOND, false),
+      (await learn?.(SECOND, true))?.faults,
+      (await learn?.(SECOND, false))?.faults,
     ]).toEqual([...expected, []]);
   });
 
@@ -204,7 +206,7 @@ describe("After a proved phase", () => {
     const phase = { ...phaseOf(2, A), expected: [cellNamed("b 10.0.0.1")] };
     await ports.beforeGuarded?.(phase);
     rules = saved(["-A INPUT -p icmp --icmp-type 8 -j DROP"]);
-    expect((await ports.learn?.(phase, hasPassed))?.join()).toMatch(expected);
+    expect((await ports.learn?.(phase, hasPassed))?.faults.join()).toMatch(expected);
   });
 });
 
@@ -230,5 +232,5 @@ it("Nothing is forecast for a probe that no later gate has", async () => {
   const { fleet, ports } = openRun({ phases: [FIRST, { ...SECOND, expected: [] }] });
   await ports.beforeGuarded?.(FIRST);
   fleet.live = DEAF;
-  expect(await ports.learn?.(FIRST, true)).toEqual([]);
+  expect((await ports.learn?.(FIRST, true))?.faults).toEqual([]);
 });

@@ -1,27 +1,24 @@
-import type { RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
+import type { Learnt, RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from "#model/index.js";
-import { type GuardedStep, invariantsOf, type PlanFile, type ReadPlan } from "#plan/file/index.js";
+import { type GuardedStep, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import { readInvariants } from "#plan/review/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import { SMALL_FLEET } from "../program/peers.js";
-import type { RunFolder } from "../store/run-folder.js";
 import { carryRules, carrySettings } from "./carry-effect.js";
-import { findFaults } from "./find-faults.js";
+import { type ClientRun, doubtClients, saveClients, testClients } from "./clients.js";
+import { findFaults, type Lesson } from "./find-faults.js";
 import { say } from "./messages.js";
 import { bringsOwnPath, describeSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
 import { readAround, saveState } from "./real-state.js";
 
-/** The name of the pre-flight check. Skipping it leaves the decision to the measurements alone. */
+/** The name of the pre-flight check. Skipping it leaves the decision to the measurements and the clients. */
 export const FIRST_HOST = "first-host";
 
 /** A run with guarded phases, which may have been begun by another controller. */
-export interface GuardedRun {
-  readonly read: Pick<ReadPlan, "plan" | "after">;
+export interface GuardedRun extends ClientRun {
   readonly program: RunProgram;
-  readonly hosts: OpenedHosts;
-  readonly folder: RunFolder;
   readonly skipped: readonly string[];
 }
 
@@ -37,13 +34,17 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
   return {
     beforeGuarded: async (phase) => {
       const silent = await query(splitSteps(plan, phase).own.filter((step) => !bringsOwnPath(step)));
-      if (silent.length === 0 && teaches(run, phase)) await saveState(run);
-      return silent;
+      if (silent.length > 0 || run.program.fix !== undefined) return silent;
+      const asked = listRead(run, phase);
+      await saveClients(run, (await saveState(run, asked)) ?? run.read.after, asked);
+      return [];
     },
-    learn: async (phase, hasPassed) => [
-      ...(hasPassed ? await query(splitSteps(plan, phase).own) : []),
-      ...(teaches(run, phase) ? await learn(run, phase, hasPassed) : []),
-    ],
+    learn: async (phase, hasPassed) => {
+      const silent = hasPassed ? await query(splitSteps(plan, phase).own) : [];
+      const isRead = run.program.fix === undefined && (hasPassed || teaches(run, phase));
+      const learnt = isRead ? await learn(run, phase, hasPassed) : { faults: [] };
+      return { ...learnt, faults: [...silent, ...learnt.faults] };
+    },
   };
 }
 
@@ -62,7 +63,7 @@ function splitSteps(
 
 /** Reading a large fleet takes a while, so there it is done only for the first server, agent or other host that runs a set of tools. */
 function teaches({ read: { plan }, program, skipped }: GuardedRun, phase: RunPhase): boolean {
-  if (skipped.includes(FIRST_HOST) || program.fix !== undefined) return false;
+  if (skipped.includes(FIRST_HOST)) return false;
   const kindOf = ({ host, activations }: GuardedStep): string =>
     `${plan.clusters.map(({ servers, agents }) => [servers.includes(host), agents.includes(host)])} ${activations.map(({ tool }) => tool)}`;
   const { earlier, own } = splitSteps(plan, phase);
@@ -70,15 +71,34 @@ function teaches({ read: { plan }, program, skipped }: GuardedRun, phase: RunPha
   return program.hosts.length <= SMALL_FLEET || own.some((step) => !seen.has(kindOf(step)));
 }
 
-async function learn(run: GuardedRun, phase: RunPhase, hasPassed: boolean): Promise<readonly string[]> {
-  const states = await readAround(run, phase);
-  if (!states.ok) return hasPassed ? [say.notRead(states.error)] : [];
-  const { before, now } = states.value;
+/** The hosts of a phase are always read, for their clients. */
+function listRead(run: GuardedRun, phase: RunPhase): readonly HostId[] {
+  return teaches(run, phase) ? run.program.hosts : phase.steps.map(({ host }) => host);
+}
+
+async function learn(run: GuardedRun, phase: RunPhase, hasPassed: boolean): Promise<Learnt> {
+  const isTaught = teaches(run, phase);
+  const changed = phase.steps.map(({ host }) => host);
+  const states = await readAround(run, phase, listRead(run, phase));
+  if (!states.ok)
+    return isTaught ? { faults: hasPassed ? [say.notRead(states.error)] : [] } : doubtClients(run, changed);
+  const later = hasPassed && isTaught ? await carryAhead(run, phase, states.value) : states.value.now;
+  const read = { ...states.value, later };
+  const faults = isTaught ? checkFleet(run, phase, read, hasPassed) : [];
+  return hasPassed && faults.length === 0 ? testClients(run, { ...read, changed }) : { faults };
+}
+
+function checkFleet(
+  run: GuardedRun,
+  phase: RunPhase,
+  { before, now, later }: Pick<Lesson, "before" | "now" | "later">,
+  hasPassed: boolean,
+): readonly string[] {
   const ahead = run.program.phases.flatMap(({ number, expected }) => (number > phase.number ? expected : []));
   return findFaults({
     before,
     now,
-    later: hasPassed ? await carryAhead(run, phase, states.value) : now,
+    later,
     failed: hasPassed ? [] : phase.expected,
     ahead: [...new Map(ahead.map((cell) => [nameOfCell(cell), cell])).values()],
     findStated: readInvariants(invariantsOf(run.read.plan), now),

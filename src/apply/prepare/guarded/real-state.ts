@@ -1,7 +1,7 @@
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
-import type { RunPhase, RunProgram } from "#apply/engine/index.js";
+import type { RunPhase } from "#apply/engine/index.js";
 import { readCollected, renderWiring } from "#hosts/collect/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import {
@@ -23,7 +23,6 @@ import { type RunFolder, readRunFile } from "../store/run-folder.js";
 interface Reader {
   /** Has what no host can report: the wiring, the devices, and who owns what. */
   readonly read: { readonly after: Snapshot };
-  readonly program: RunProgram;
   readonly hosts: OpenedHosts;
   readonly folder: RunFolder;
 }
@@ -38,20 +37,22 @@ const SAVED = "before-phase.json";
 /** Collecting waits minutes for a silent host, and a rollback timer may be running. */
 const GREETING = { script: ":", words: [], timeoutMs: 8000, openingMs: 8000 };
 
-/** Stores the state of all hosts before a guarded phase. */
-export async function saveState(reader: Reader): Promise<void> {
-  const { files } = await reader.hosts.collect(reader.program.hosts, []);
+/** Stores the state of these hosts before a guarded phase, and returns it with the others as planned; null if it is not understood. */
+export async function saveState(reader: Reader, asked: readonly HostId[]): Promise<Snapshot | null> {
+  const { files } = await reader.hosts.collect(asked, []);
   const path = join(reader.folder.path, SAVED);
   rmSync(path, { force: true });
   createFile(path, JSON.stringify([...files]));
+  return readOver(reader.read.after, [...files], reader.read.after.segments);
 }
 
 /** The stored state and the current one. A silent host is taken as it was, unless it is one of the phase: then the error lists it. */
 export async function readAround(
-  { read, program, hosts, folder }: Reader,
+  { read, hosts, folder }: Reader,
   { steps }: RunPhase,
+  asked: readonly HostId[],
 ): Promise<Result<Readonly<Record<"before" | "now", Snapshot>>, readonly HostId[]>> {
-  const awake = await inParallel(program.hosts, 64, async (host) =>
+  const awake = await inParallel(asked, 64, async (host) =>
     (await askHost(hosts.sessionOf, host, GREETING)).ok ? [host] : [],
   );
   const collected = await hosts.collect(awake.flat(), []);

@@ -1,9 +1,15 @@
 import { distinctBy, grouped, hostId, type Snapshot } from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
+import { formatIp, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
-import { checkConnections, choosePeersInUse, type ReplayedPlan, reopenChange } from "#plan/safety/index.js";
-import { nameOfFlow, type Use } from "#plan/uses/index.js";
+import {
+  checkConnections,
+  choosePeersInUse,
+  listClients,
+  type ReplayedPlan,
+  reopenChange,
+} from "#plan/safety/index.js";
+import { invariantOfName, isNameOfLogin, nameOfFlow, type Use } from "#plan/uses/index.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { failed, fine, warning } from "../preflight/checks/finding.js";
 import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
@@ -33,13 +39,15 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
   const uses = listLiveUses(ready, live, traffic);
   const judged = findCutConnections(ready, uses, "plan");
   const peers = joinPeers(ready, uses);
-  const dropped = [...new Set(peers.map(nameOf))].filter(
-    (name) => accepted.includes(name) && !judged.some(({ waiver }) => waiver === name),
+  const untested = [...new Set(accepted)].filter(
+    (name) =>
+      (peers.some((peer) => nameOf(peer) === name) || namesClient(ready, uses, name)) &&
+      !judged.some(({ waiver }) => waiver === name),
   );
   const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
   const findings = [
     ...judged,
-    ...dropped.map((name) => ({
+    ...untested.map((name) => ({
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
     })),
@@ -76,6 +84,16 @@ export function findCutConnections(
 function nameOf({ host, address }: Omit<PeerInUse, "port">): string {
   const ip = parseIp(address);
   return ip === null ? address : nameOfFlow(hostId(host), ip);
+}
+
+/** Whether a guarded gate may come to print this name. The hosts' SSH sessions are not all among the uses. */
+function namesClient({ plan }: ReadyPlan, uses: readonly Use[], name: string): boolean {
+  if (plan.guarded === undefined) return false;
+  const peer = invariantOfName(name)?.to;
+  if (peer?.kind !== "prefix") return isNameOfLogin(name);
+  return [...(plan.clientsInUse ?? []), ...listClients(uses)].some(({ client, server }) =>
+    [client, server].includes(formatIp(peer.prefix.address)),
+  );
 }
 
 /** The plan's peers come first, because it has promised to test them. */

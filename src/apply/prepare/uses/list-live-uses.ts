@@ -41,7 +41,7 @@ function isAt(end: FlowEnd, fits: (ip: Ip) => boolean): boolean {
 }
 
 /** The addresses whose end the plan declares as a gap, such as a virtual IP that moves. */
-function listGivenUp({ gaps = [] }: PlanFile): ReadonlySet<string> {
+export function listGivenUp({ gaps = [] }: PlanFile): ReadonlySet<string> {
   return new Set(
     gaps.flatMap(({ kind, seconds, addresses }) =>
       kind === "interruption" && seconds === null ? addresses : [],

@@ -39,6 +39,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
     "audit",
     (detail, _phase, { what }) => `Pre-flight (${what.slice(what.indexOf(" ") + 1)}): ${detail}`,
   ],
+  "clients-unknown": ["warning", asIs],
   "cluster-on-way-back": ["progress", asIs],
   cordoned: ["progress", (node) => `Cordoned node \`${node}\``],
   cordoning: ["audit", (node) => `Cordoning node \`${node}\``],

@@ -1,0 +1,115 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { hostId, type Snapshot } from "#model/index.js";
+import type { ClientInUse } from "#plan/file/index.js";
+import { withRules } from "../../../../test/builders/firewall-builder.js";
+import type { SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
+import { planWith } from "../../../../test/run/run-parts.js";
+import { hostsIn, sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
+import { type ClientRun, doubtClients, saveClients, testClients } from "./clients.js";
+
+const [A, B] = [hostId("a"), hostId("b")];
+const node = (...addresses: readonly string[]) => ({
+  links: { e0: { on: "lan", addresses } },
+  routes: ["default via 10.0.0.1"],
+});
+const SITE: SnapshotSketch = { a: node("10.0.0.2/24"), b: node("10.0.0.3/24") };
+const OPEN = withRules(SITE, {});
+const drop = (match: string) => [`-A INPUT -p tcp ${match} -j DROP`];
+
+const LISTENING = ["0016", "1538"].map((port) => `socket tcp 00000000:${port} 00000000:0000 0A 0`);
+/** 10.0.1.5 is connected to port 22, or 5432, of `a`. */
+const [SSH, DATABASE] = [
+  "socket tcp 0A000002:0016 0A000105:C001 01 0",
+  "socket tcp 0A000002:1538 0A000105:C002 01 0",
+];
+
+function recorded(number: number, more: Partial<ClientInUse> = {}): ClientInUse {
+  return { host: "a", client: "10.0.1.6", server: "10.0.0.2", port: { protocol: "tcp", number }, ...more };
+}
+
+interface Given {
+  readonly start?: Snapshot;
+  readonly before?: Snapshot;
+  readonly clientsInUse?: ClientInUse[];
+  readonly accepted?: readonly string[];
+}
+
+/** A run that has read `a` before each of some phases, with these rows in its tables. */
+async function openRun(phases: readonly (readonly string[])[], given: Given = {}) {
+  const { before = OPEN, start = before, clientsInUse = [], accepted = [] } = given;
+  const path = mkdtempSync(join(tmpdir(), "clients-"));
+  onTestFinished(() => rmSync(path, { recursive: true }));
+  const runWith = (rows: readonly string[]): ClientRun => ({
+    read: { plan: planWith({ clientsInUse }), before: start, after: before },
+    program: { movingAddresses: [] },
+    hosts: hostsIn(before, {
+      sessionOf: sessionsAnswering(() => ["order b", ...LISTENING, ...rows, "end\n"].join("\n")),
+    }),
+    folder: { path, runId: "r", fleet: "f" },
+    accepted,
+  });
+  for (const rows of phases) await saveClients(runWith(rows), before, [A]);
+  const run = runWith([]);
+  return {
+    run,
+    after: (now: Snapshot, later = now) => testClients(run, { before, now, later, changed: [A] }),
+  };
+}
+
+const FINE = { faults: [], warnings: [] };
+const failing = (text: string) => ({ faults: [expect.stringContaining(text)] });
+
+describe("The gate of a guarded phase", () => {
+  const closed = withRules(SITE, { a: drop("--dport 1024:9000") });
+
+  it("protects the clients of now, of an earlier phase and of the plan", async () => {
+    const { after } = await openRun([[DATABASE], []], { clientsInUse: [recorded(5432)] });
+    expect(after(closed)).toMatchObject(failing("`--accept a-to-10.0.1.5 --accept a-to-10.0.1.6`"));
+    expect(after(withRules(SITE, { a: drop("--dport 23") }))).toEqual(FINE);
+  });
+
+  it("leaves out a client that is accepted, or whose port is no longer served", async () => {
+    const { after } = await openRun([[DATABASE]], {
+      clientsInUse: [recorded(8080)],
+      accepted: ["a-to-10.0.1.5"],
+    });
+    expect(after(closed)).toEqual(FINE);
+  });
+
+  it("leaves out the old address of a host that the run has renumbered", async () => {
+    const start = withRules({ ...SITE, b: node("10.0.0.33/24") }, {});
+    const clientsInUse = [recorded(5432, { client: "10.0.0.33" })];
+    expect((await openRun([[]], { start, clientsInUse })).after(closed)).toEqual(FINE);
+    expect((await openRun([[]], { clientsInUse })).after(closed).faults).toHaveLength(1);
+  });
+
+  it("lets a virtual address leave the host, but not close while it stays", async () => {
+    const site = { ...SITE, a: node("10.0.0.2/24", "10.0.0.9/32") };
+    const clientsInUse = [recorded(5432, { server: "10.0.0.9" })];
+    const { after } = await openRun([[]], { before: withRules(site, {}), clientsInUse });
+    expect(after(OPEN)).toEqual(FINE);
+    expect(after(withRules(site, { a: drop("--dport 5432") })).faults).toHaveLength(1);
+  });
+
+  it("only warns of a client that it cannot follow, but fails for such a login", async () => {
+    const unclear = withRules(SITE, { a: drop("-m cpu --cpu 0") });
+    const [client, login] = [await openRun([[DATABASE]]), await openRun([[SSH]])];
+    for (const learnt of [client.after(unclear), doubtClients(client.run, [A])])
+      expect(learnt).toEqual({ faults: [], warnings: [expect.stringContaining("port 5432")] });
+    for (const learnt of [login.after(unclear), doubtClients(login.run, [A])])
+      expect(learnt).toMatchObject(failing("--accept a-ssh-from-10.0.1.5"));
+  });
+
+  it("names the clients of the hosts that follow, but only with a failure", async () => {
+    const clientsInUse = [recorded(5432, { host: B, server: "10.0.0.3" })];
+    const ruled = withRules(SITE, { b: drop("--dport 5432") }).hosts;
+    const later = { ...closed, hosts: new Map([...closed.hosts, ...[...ruled].filter(([id]) => id === B)]) };
+    expect((await openRun([[DATABASE]], { clientsInUse })).after(closed, later)).toMatchObject(
+      failing("--accept b-to-10.0.1.6"),
+    );
+    expect((await openRun([[]], { clientsInUse })).after(closed, later)).toEqual(FINE);
+  });
+});
