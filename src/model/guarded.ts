@@ -17,12 +17,45 @@ export const ACTIVATION_TOOLS = [
   "command",
 ] as const;
 
+/** The different things that some tools do. */
+export const ACTIVATION_VARIANTS = [
+  "netplan-reload",
+  "netplan-restart",
+  "netplan-apply",
+  "networkd-reload",
+  "networkd-restart",
+  "nm-settings",
+  "nm-profiles",
+  "uci-network",
+  "uci-dhcp",
+  "resolver-files",
+  "resolved-restart",
+  "wg-reload",
+  "wg-restart",
+  "keepalived-reload",
+  "keepalived-stop",
+  "vrrp-copy",
+  "vrrp-remove",
+  "node-restart",
+  "node-restart-on-rollback",
+  "expect-wireguard",
+  "send-by-wireguard",
+  "remove-vxlan",
+  "change-objects",
+  "kube-vip-copy",
+  "kube-vip-retire",
+] as const;
+
 /**
  * How a host puts changed files into effect, and how it undoes that. Each command is a line for `sh` that runs as root, with
  * `$SAVED` naming a directory of this activation that lasts as long as the change can be rolled back.
  */
 export interface Activation {
   readonly tool: (typeof ACTIVATION_TOOLS)[number];
+  /** Decides what a plan says of the commands, and which restart it counts. Missing if the tool has none, and in older plans. */
+  readonly variant?: (typeof ACTIVATION_VARIANTS)[number];
+  /** It first deletes the interfaces that go, or that must be recreated. */
+  readonly deletesLinks?: true;
   /** Runs before anything is written, to store what `undo` needs. If it fails, the host refuses the change. */
   readonly save?: string;
   /** Runs once the new files are in place. */

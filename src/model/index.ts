@@ -208,7 +208,13 @@ export {
   TOOL_FACTS,
   WRITTEN_FORMATS,
 } from "./format-facts.js";
-export { ACTIVATION_TOOLS, type Activation, type GuardedCommands, inUndoOrder } from "./guarded.js";
+export {
+  ACTIVATION_TOOLS,
+  ACTIVATION_VARIANTS,
+  type Activation,
+  type GuardedCommands,
+  inUndoOrder,
+} from "./guarded.js";
 export type { Ipv6Stack } from "./host.js";
 export {
   type Address,
@@ -363,6 +369,7 @@ export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
 export { isRoutedByCni, ownerOfAddress, ownerOfLink, ownerOfRule } from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
+export { effectOfPath, type PathEffect } from "./path-effects.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
 export { isPlaceholder, makeUpMac } from "./placeholder-mac.js";
 export { type OperatingSystem, PROGRAMS } from "./platform.js";

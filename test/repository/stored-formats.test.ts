@@ -50,8 +50,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.4.0": {
-    plan: "648cb9d27c74",
-    run: "3a8c8120b67f",
+    plan: "f0c5fa8f319c",
+    run: "79df47421d27",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "5ac59b45404f",

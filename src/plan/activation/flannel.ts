@@ -8,6 +8,7 @@ const HAS_VXLAN = "ip link show flannel.1 >/dev/null 2>&1";
 /** Comes first on each node, so that its undo comes last. flannel removes its link only if it stops cleanly. */
 export const EXPECT_WIREGUARD: Activation = {
   tool: "k3s",
+  variant: "expect-wireguard",
   save: `[ -d /sys/module/wireguard ] || modprobe wireguard || ${fail("the kernel has no WireGuard")}`,
   activate: ": flannel will create flannel-wg",
   undo: "ip link del flannel-wg 2>/dev/null || :",
@@ -16,7 +17,7 @@ export const EXPECT_WIREGUARD: Activation = {
 /** An agent gets its backend from a server, so it restarts after the servers in both directions. */
 export const AGENT_RESTART: Readonly<Record<"there" | "back", Activation>> = {
   there: { ...RESTART, undo: ": it restarts after the servers" },
-  back: { ...RESTART, activate: ": it restarts after the servers" },
+  back: { ...RESTART, variant: "node-restart-on-rollback", activate: ": it restarts after the servers" },
 };
 
 /** Finds a closed port before any pod depends on it. The answer may still come by VXLAN, where `ping -I` would not see it. */
@@ -32,6 +33,7 @@ const TRY_PEERS = [
  */
 export const SEND_BY_WIREGUARD: Activation = {
   tool: "flannel",
+  variant: "send-by-wireguard",
   save: 'ip route show dev flannel.1 >"$SAVED/routes"',
   activate: inTurn(TRY_PEERS, "ip route flush dev flannel.1"),
   undo: `! ${HAS_VXLAN} || sed 's/.*/route replace & dev flannel.1/' "$SAVED/routes" | ip -batch -`,
@@ -40,6 +42,7 @@ export const SEND_BY_WIREGUARD: Activation = {
 /** Under WireGuard, flannel would create the link again only at a restart, and without the nodes that still use WireGuard. So the undo does that. */
 export const REMOVE_VXLAN: Activation = {
   tool: "flannel",
+  variant: "remove-vxlan",
   save: inTurn(
     'cd "$SAVED"',
     "ip -d -o link show flannel.1 | sed -nE 's/.* (mtu [0-9]+) .*ether ([^ ]+) .* (vxlan id .* dstport [0-9]+) .*/link add flannel.1 up \\1 address \\2 type \\3 nolearning/p' | grep . >link",

@@ -1,7 +1,7 @@
 /**
  * The table of tools that put changed files into effect on a host, and of how each is undone.
  *
- * For: the commands of guarded steps.
+ * For: the commands of guarded steps, and what each variant of a tool does and restarts.
  * Not for: restoring files, sysctls, firewall tables and kernel state, which the host program does after each undo.
  * Law: an activation that is not confirmed changes nothing that the next boot reads.
  */

@@ -33,12 +33,12 @@ export function copyKubeVip(move: KubeVipMove): Activation {
   const render = `k set env --local -f ${OLD} -o json ${variables} | k patch --local -f - -o yaml --type json -p ${shellQuote(JSON.stringify(patch))} >${NEW}`;
   const path = `${MANIFESTS}/${name}.yaml`;
   if (daemonSet === null)
-    return withOriginal(move, {
+    return withOriginal(move, "kube-vip-copy", {
       save: inTurn(render, `{ [ ! -e ${path} ] || ${fail(`${path} exists already`)}; }`),
       activate: install(NEW, path),
       undo: inTurn(`rm -f ${path}`, release(to)),
     });
-  return withOriginal(move, {
+  return withOriginal(move, "kube-vip-copy", {
     save: inTurn(render, `k create -f ${NEW} --dry-run=server`),
     activate: `k create -f ${NEW}`,
     undo: `retry k delete -f ${NEW} --ignore-not-found`,
@@ -52,14 +52,14 @@ export function retireKubeVip(move: KubeVipMove): Activation {
   const variables = "cp_enable=false address- vip_address-";
   const path = '"$(cat "$SAVED/path")"';
   if (daemonSet === null)
-    return withOriginal(move, {
+    return withOriginal(move, "kube-vip-retire", {
       save: `k set env --local -f ${OLD} -o yaml ${variables} >${NEW}`,
       activate: inTurn(`if ${hasServices}; then ${install(NEW, path)}; else rm ${path}; fi`, release(from)),
       undo: install(OLD, path),
     });
   const it = nameDaemonSet(daemonSet);
   const restore = `k set env ${it} $(grep -E '^(cp_enable|(vip_)?address)=' ${VARIABLES})`;
-  return withOriginal(move, {
+  return withOriginal(move, "kube-vip-retire", {
     save: "",
     activate: `if ${hasServices}; then k set env ${it} ${variables}; else k delete ${it}; fi`,
     undo: `back() { ${restore} || k create -f ${OLD}; }; retry back`,
@@ -72,6 +72,7 @@ export function retireKubeVip(move: KubeVipMove): Activation {
  */
 function withOriginal(
   { from, kubectl, daemonSet }: KubeVipMove,
+  variant: "kube-vip-copy" | "kube-vip-retire",
   { save, activate, undo }: Readonly<Record<"save" | "activate" | "undo", string>>,
 ): Activation {
   const read =
@@ -91,6 +92,7 @@ function withOriginal(
   const define = defineKubectl(kubectl);
   return {
     tool: "kubectl",
+    variant,
     save: `umask 077; ${define}; ${inTurn(...checks, save)}`,
     activate: daemonSet === null ? activate : `${define}; ${activate}`,
     undo: daemonSet === null ? undo : `${define}; ${RETRY}; ${undo}`,

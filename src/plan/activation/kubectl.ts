@@ -39,6 +39,7 @@ export function changeObjects(
   const define = defineKubectl(kubectl);
   return {
     tool: "kubectl",
+    variant: "change-objects",
     save: `${define}; ${save}`,
     activate: `${define}; ${activate === own.activate ? "" : `${RETRY}; `}${activate}`,
     undo: `${define}; ${RETRY}; retry k get --raw /readyz; ${undo}`,

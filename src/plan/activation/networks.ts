@@ -16,11 +16,15 @@ const BEYOND_NETWORKD =
 /** `netplan apply` restarts far more than a reload of networkd, so it runs only where a reload is not enough. */
 export function netplan(files: readonly ActivatedFile[]): Activation {
   const links = findChangedLinks(files);
-  const reload = files.some((file) => changesMatches(file, BEYOND_NETWORKD))
+  const isApplied = files.some((file) => changesMatches(file, BEYOND_NETWORKD));
+  const ofNetworkd = links.needsRestart ? "netplan-restart" : "netplan-reload";
+  const reload = isApplied
     ? inTurn("netplan apply", links.needsRestart ? `systemctl try-restart ${NETWORKD}` : "")
     : `if netplan get | grep -q NetworkManager; then netplan apply; else ${links.needsRestart ? RESTART : RELOAD}; fi`;
   return {
     tool: "netplan",
+    variant: isApplied ? "netplan-apply" : ofNetworkd,
+    ...(links.removed.length > 0 && { deletesLinks: true }),
     save: inTurn(
       needs("netplan"),
       needsOthersAccepted("netplan get", files),
@@ -41,6 +45,8 @@ export function networkd(files: readonly ActivatedFile[]): Activation {
     moved.length === 0 && files.every(({ at }) => /\.network($|\.d\/)/.test(at)) ? RELOAD : RESTART;
   const activation: Activation = {
     tool: "networkd",
+    variant: line === RELOAD ? "networkd-reload" : "networkd-restart",
+    ...(links.removed.length + moved.length > 0 && { deletesLinks: true }),
     save: needsRunning(NETWORKD),
     activate: inTurn(...deleteAll([...links.removed, ...moved]), line),
     undo: inTurn(...deleteAll(moved), line),
@@ -60,6 +66,7 @@ function deleteLink(name: string): string {
 /** NetworkManager's own settings. */
 export const NETWORKMANAGER_SETTINGS: Activation = {
   tool: "networkmanager",
+  variant: "nm-settings",
   save: needsRunning("NetworkManager"),
   activate: "NetworkManager --print-config >/dev/null && systemctl reload NetworkManager",
   undo: "systemctl reload NetworkManager",
@@ -78,6 +85,7 @@ export function profiles(files: readonly ActivatedFile[]): Activation {
   const old = files.filter(({ before }) => before !== null).map(({ at }) => at);
   const activation: Activation = {
     tool: "networkmanager",
+    variant: "nm-profiles",
     save: 'nmcli -e no -g FILENAME connection show --active >"$SAVED/active"',
     activate: inTurn(reload, forEach(writtenPaths(files), `${isIdle} || ${apply}`)),
     undo: inTurn(

@@ -4,6 +4,7 @@ import { fail, hasNoNewWarnings, inTurn, needs, saveWarnings } from "./shell-lin
 /** /etc/config/network. */
 export const UCI_NETWORK: Activation = {
   tool: "uci",
+  variant: "uci-network",
   save: committed("network"),
   activate: inTurn(parses("network"), "ubus call network reload"),
   undo: "ubus call network reload",
@@ -15,6 +16,7 @@ const RELOAD_DHCP = "/etc/init.d/dnsmasq restart && if pidof odhcpd; then /etc/i
 /** /etc/config/dhcp. procd starts dnsmasq in the background, so only its absence shows that it has refused an option. */
 export const UCI_DHCP: Activation = {
   tool: "uci",
+  variant: "uci-dhcp",
   save: `${DNSMASQ_RUNS} || ${fail("dnsmasq is not running")}; ${committed("dhcp")}`,
   activate: `${inTurn(parses("dhcp"), RELOAD_DHCP, "sleep 3", DNSMASQ_RUNS)} || ${fail("dnsmasq did not take the new files")}`,
   undo: RELOAD_DHCP,

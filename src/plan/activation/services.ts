@@ -21,6 +21,7 @@ export function resolved(files: readonly ActivatedFile[]): Activation {
   const restart = `systemctl restart ${unit}`;
   const activation: Activation = {
     tool: "resolved",
+    variant: "resolved-restart",
     save: needsRunning(unit),
     activate: restart,
     undo: `${resetFailed(unit)}; ${restart}`,
@@ -31,6 +32,7 @@ export function resolved(files: readonly ActivatedFile[]): Activation {
 /** /etc/resolv.conf and /etc/hosts. */
 export const RESOLVER_FILES: Activation = {
   tool: "resolved",
+  variant: "resolver-files",
   activate: ": each lookup reads the new file",
   undo: ": each lookup reads the old file",
 };
@@ -51,6 +53,7 @@ export function wgQuick(file: ActivatedFile): Activation {
   const refusal = fail("with SaveConfig, wg-quick would overwrite the new file");
   return {
     tool: "wg-quick",
+    variant: after === null || first !== "" ? "wg-restart" : "wg-reload",
     save: inTurn(
       needs("wg-quick"),
       saveUnit(unit),
@@ -76,6 +79,7 @@ export function keepalived(files: readonly ActivatedFile[]): Activation {
   const test = `{ keepalived --config-test 2>/dev/null || ${hasNoNewWarnings(KEEPALIVED_WARNINGS)}; }`;
   return {
     tool: "keepalived",
+    variant: isRemoved ? "keepalived-stop" : "keepalived-reload",
     save: inTurn(needs("keepalived"), saveUnit("keepalived"), saveWarnings(KEEPALIVED_WARNINGS)),
     activate: isRemoved ? stop : `${resetFailed("keepalived")}; ${inTurn(test, start)}`,
     undo: inTurn(
@@ -109,6 +113,7 @@ export function kubernetes(files: readonly ActivatedFile[]): Activation {
   const find = `for u in ${units.join(" ")}; do systemctl -q is-active $u && echo $u >"$SAVED/unit" && exit; done`;
   return {
     tool: "k3s",
+    variant: "node-restart",
     save: `${find}; ${fail(`neither ${units.join(" nor ")} is running`)}`,
     activate: withLog(restart, unit),
     undo: `${resetFailed(unit)}; ${restart}`,

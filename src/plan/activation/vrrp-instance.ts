@@ -36,12 +36,15 @@ const COPY = [
  * last has reloaded. The config is edited on the host, because it may hold a password.
  */
 export function copyVrrpInstance(pairs: AddressPairs): Activation {
-  return editConfig(pairs, COPY);
+  return { ...editConfig(pairs, COPY), variant: "vrrp-copy" };
 }
 
 /** Removes what was copied from. */
 export function removeVrrpInstance(pairs: AddressPairs): Activation {
-  return editConfig(pairs, 'function done() { if (!moves) printf "%s", block }');
+  return {
+    ...editConfig(pairs, 'function done() { if (!moves) printf "%s", block }'),
+    variant: "vrrp-remove",
+  };
 }
 
 /** A line for `sh` that changes nothing, and fails unless keepalived runs and has such an instance. Only root may be able to tell. */

@@ -2,7 +2,13 @@ import { hasNoOptions, withoutBondState, withoutOptions } from "#formats/iproute
 import { sha256OfJson } from "#model/index.js";
 import { guardedStepsOf, openingStepsOf } from "./guarded-steps.js";
 import type { HostIpv6 } from "./ipv6-summary.js";
-import { isOfEarlierVersion, listsBareDnsServers, withoutNewDnsServers } from "./released-plans.js";
+import {
+  isOfEarlierVersion,
+  lacksVariants,
+  listsBareDnsServers,
+  withoutNewDnsServers,
+  withoutVariants,
+} from "./released-plans.js";
 import type { PlanFile } from "./schema.js";
 import { restoreRules } from "./stored-rules.js";
 
@@ -23,7 +29,8 @@ export function comparePlanParts(
 ): readonly PartDifference[] {
   const both = [one, other].every(storesPodNetwork) ? [one, other] : [one, other].map(withoutPodNetwork);
   const listed = both.some(listsBareDnsServers) ? both.map(withoutNewDnsServers) : both;
-  const given = listed.some(isOfEarlierVersion) ? listed.map(withoutNewFacts) : listed;
+  const stated = listed.some(lacksVariants) ? listed.map(withoutVariants) : listed;
+  const given = stated.some(isOfEarlierVersion) ? stated.map(withoutNewFacts) : stated;
   const attributed = given.some(lacksAttributes) ? given.map(withoutAttributes) : given;
   const plans = storesIpv6(one) === storesIpv6(other) ? attributed : attributed.map(withoutIpv6);
   return parts.flatMap((part) => {

@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { ACTIVATION_TOOLS } from "#model/index.js";
+import { ACTIVATION_TOOLS, ACTIVATION_VARIANTS } from "#model/index.js";
 import type { Gap } from "./gaps.js";
 import { vrrpSchema } from "./vrrp-schema.js";
 
@@ -29,6 +29,8 @@ const guardedFile = z.strictObject({
 
 const activation = z.strictObject({
   tool: z.enum(ACTIVATION_TOOLS),
+  variant: z.enum(ACTIVATION_VARIANTS).exactOptional(),
+  deletesLinks: z.literal(true).exactOptional(),
   save: line.exactOptional(),
   activate: line,
   undo: line,

@@ -1,4 +1,5 @@
-import type { Host } from "#model/index.js";
+import type { Activation, Host } from "#model/index.js";
+import type { GuardedStep } from "./guarded-schema.js";
 import type { PlanFile } from "./schema.js";
 
 /** Whether a plan with a cluster was written by an earlier version, which did not store the Service network. */
@@ -34,4 +35,28 @@ export function tellsRoutesApart({ tool }: PlanFile): boolean {
 /** The values of `overridesChecks` with which a plan may have been made, if its version did not record `waived`; otherwise null. */
 export function guessOverrides({ tool }: PlanFile): readonly boolean[] | null {
   return /^0\.[1-3]\./.test(tool.version) ? [false, true] : null;
+}
+
+/** Whether a plan comes from a version whose activations did not state their effects. */
+export function lacksVariants({ tool }: PlanFile): boolean {
+  return /^0\.[1-3]\./.test(tool.version);
+}
+
+/** The plan without those statements. They follow from its commands. */
+export function withoutVariants(plan: PlanFile): PlanFile {
+  if (plan.guarded === undefined) return plan;
+  const bare = ({ variant: _, deletesLinks: __, ...commands }: Activation): Activation => commands;
+  const strip = (batches: readonly (readonly GuardedStep[])[]): GuardedStep[][] =>
+    batches.map((steps) =>
+      steps.map(({ movedVip, ...step }) => ({
+        ...step,
+        ...(movedVip && { movedVip: { ...movedVip, start: bare(movedVip.start) } }),
+        activations: step.activations.map(bare),
+      })),
+    );
+  const { batches, first } = plan.guarded;
+  return {
+    ...plan,
+    guarded: { ...plan.guarded, batches: strip(batches), ...(first && { first: strip(first) }) },
+  };
 }

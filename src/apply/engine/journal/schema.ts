@@ -1,5 +1,13 @@
 import { z } from "zod";
-import { ACTIVATION_TOOLS, CHECKING_TOOLS, err, type HostId, ok, type Result } from "#model/index.js";
+import {
+  ACTIVATION_TOOLS,
+  ACTIVATION_VARIANTS,
+  CHECKING_TOOLS,
+  err,
+  type HostId,
+  ok,
+  type Result,
+} from "#model/index.js";
 import type { ClusterBatch } from "../terms/cluster-batch.js";
 import type { HostStep, RunPhase, RunPolicy, RunProgram } from "../terms/run-program.js";
 import type { JournalEntry } from "./entry.js";
@@ -60,6 +68,8 @@ const guardedWork = z.object({
   activations: z.array(
     z.object({
       tool: z.enum(ACTIVATION_TOOLS),
+      variant: z.enum(ACTIVATION_VARIANTS).exactOptional(),
+      deletesLinks: z.literal(true).exactOptional(),
       save: z.string().exactOptional(),
       activate: z.string(),
       undo: z.string(),
