@@ -1,7 +1,13 @@
 import type { HostId } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { findLooseFiles, type GuardedChange, placeLooseFiles } from "#plan/guarded/index.js";
+import {
+  findLooseFiles,
+  type GuardedChange,
+  placeLooseFiles,
+  refuseFile,
+  refuseHost,
+} from "#plan/guarded/index.js";
 import { about, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { listWaived, type Objected, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
@@ -60,8 +66,18 @@ export function findMissedFiles(
 
 /** Names the changed files of hosts that do not stop a proved plan, and that it does not write either. */
 export function findUnwrittenFiles(ends: OpenedChange): readonly Caveat[] {
-  const paths = [...placeLooseFiles(ends, "all").keys()];
+  const placed = placeLooseFiles(ends, "all");
+  const paths = [...placed.keys()];
   if (paths.length === 0) return [];
-  const message = `The plan leaves out the changes to ${fewQuoted(paths)}, which are not modelled. To include them, pass \`--guarded\`.`;
+  const hosts = new Map(ends.after.fleet?.hosts.map((host) => [host.id, host]));
+  // The files may be too large to read, and their places decide first.
+  const [obstacle] = [...placed].flatMap(([path, places]) =>
+    places.flatMap(({ host: id, at }) => {
+      const host = hosts.get(id);
+      return (host && (refuseHost(host) ?? refuseFile(host, { at, path, text: null }))) ?? [];
+    }),
+  );
+  const advice = obstacle ? `${obstacle.message} ${obstacle.hint}` : "To include them, pass `--guarded`.";
+  const message = `The plan leaves out the changes to ${fewQuoted(paths)}, which are not modelled. ${advice}`;
   return [{ kind: "request", message, notCovered: fewQuoted(paths) }];
 }

@@ -2,6 +2,7 @@ import { findPinCaveats } from "#edit/pins/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles } from "#plan/file/index.js";
 import {
+  findBootEffects,
   findGuardedCaveats,
   findIgnoredDns,
   findIpv6Pauses,
@@ -34,6 +35,7 @@ export function planGuarded(
   const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
   const caveats = [
     ...explainMissingProof(whole),
+    ...findBootEffects(steps),
     ...work.caveats,
     ...listWholeCaveats(whole),
     ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) }),

@@ -97,6 +97,67 @@ const toolsOf = (plan: PlanFile) =>
   guardedStepsOf(plan).map(({ host, activations }) => `${host} ${activations.map(({ tool }) => tool)}`);
 const provedOf = ({ phases }: PlanFile) => phases.flatMap(({ steps }) => steps.map(({ host }) => host));
 
+it.each([
+  ["/etc/systemd/network/10-lan.link", true],
+  ["/etc/systemd/network/10-lan.link.d/mtu.conf", true],
+  ["/etc/modprobe.d/bonding.conf", true],
+  ["/etc/default/grub", true],
+  ["/etc/site/10-lan.link", false],
+  ["/opt/server/manifests/x.yaml", false],
+])("A plan that writes %s says that the next boot is not covered: %s", async (path, isAtBoot) => {
+  const plan = await changing(`hosts: [a1, a2], files: [{ from: x, to: ${path} }], activate: true`).plan();
+  expect(plan.result).toBe("guarded");
+  expect(plan.caveats?.some(({ notCovered }) => notCovered?.includes(path)) ?? false).toBe(isAtBoot);
+});
+
+it.each([
+  ["pve/etc/pve/sdn/zones.cfg", "cluster-wide"],
+  ["a1/etc/cron.d/site", "activate: COMMAND"],
+])(
+  "A proved plan that leaves out a new %s does not advise `--guarded`, but says: %s",
+  async (path, advice) => {
+    const plan = await site({ ...edited("a1", ROUTE), [path]: "x\n" }).plan();
+    const [caveat] = plan.caveats?.filter(({ notCovered }) => notCovered?.includes(path)) ?? [];
+    expect(caveat?.message).toContain(advice);
+    expect(caveat?.message).not.toContain("--guarded");
+  },
+);
+
+describe("A firewall file that the fleet file does not list", () => {
+  const nft = (rule: string): string =>
+    `table inet site {\n chain in {\n  type filter hook input priority 0;\n  ${rule}\n }\n}\n`;
+  const saved = (port: number): string => `*filter\n-A INPUT -p tcp --dport ${port} -j DROP\nCOMMIT\n`;
+  const to = (path: string): string => `hosts: [a1, s1], files: [{ from: x, to: ${path} }]`;
+  const LOADED = ", activate: systemctl restart site, undo: systemctl stop site";
+
+  it.each([
+    [to("/etc/nftables.conf"), nft("tcp dport 10250 drop"), nft("tcp dport 23 drop")],
+    [to("/etc/site.nft") + LOADED, nft("udp dport 8472 drop"), nft("udp dport 8472 meta cpu 0 drop")],
+    [to("/etc/nftables.d/site.nft"), nft("tcp dport 22 drop"), "define lan = 10.0.0.0/24\n"],
+    [to("/etc/iptables/rules.v4") + LOADED, saved(6443), saved(23)],
+    [to("/etc/nftables.conf"), nft("policy drop;"), "table inet site {\n  chian input\n"],
+  ])("is simulated if a step copies it: %s", async (entry, harmful, harmless) => {
+    const resultOf = async (x: string) => (await changing(entry, { x }).plan()).result;
+    expect([await resultOf(harmful), await resultOf(harmless)]).toEqual(["refused", "guarded"]);
+  });
+
+  it("does not seem to start the masquerading of pods", async () => {
+    const { plan, collect } = changing(to("/etc/nftables.conf"), { x: nft("tcp dport 23 drop") });
+    const effects = (await plan(collect())).caveats?.flatMap(({ packets = [] }) =>
+      packets.map(({ effect }) => effect),
+    );
+    expect(new Set(effects)).toEqual(new Set(["lost"]));
+  });
+
+  it("is simulated if it is edited in a host's directory, and is compared with its old copy", async () => {
+    const withRule = (rule: string): Files => ({ "a1/etc/nftables.conf": nft(rule) });
+    const resultOf = async (old: string, rule: string) =>
+      (await site(withRule(rule), {}, withRule(old)).plan("--guarded")).result;
+    expect(await resultOf("tcp dport 23 drop", "tcp dport 10250 drop")).toBe("refused");
+    expect(await resultOf("tcp dport 10250 drop", "tcp dport { 23, 10250 } drop")).toBe("guarded");
+  });
+});
+
 describe("A change file with files", () => {
   it("changes agents in growing batches, then servers, hypervisors and routers alone", async () => {
     const plan = await changing(`hosts: all, ${SYSCTL}`).plan();
@@ -178,6 +239,12 @@ describe("A change file with files", () => {
 
   it.each<[string, string, Files?]>([
     ["hosts: a1, files: [{ from: x, to: /etc/pve/x }], activate: true", "cluster-wide"],
+    [
+      "hosts: s1, files: [{ from: x, to: /var/lib/rancher/k3s/server/manifests/x.yaml }], activate: true",
+      "cluster-wide",
+    ],
+    ["hosts: s1, files: [{ remove: /data/rke2/server/manifests/x.yaml }], activate: true", "undoes nothing"],
+    ["hosts: a1, files: [{ from: x, to: /etc/udev/rules.d/70-x.rules }]", "next boot"],
     [`hosts: nas, ${SYSCTL}`, "without a login"],
     ["hosts: a1, files: [{ from: x, to: etc/x }]", "absolute path"],
     ["hosts: a1, files: [{ remove: /etc/a/../pve/x }]", "absolute path"],

@@ -34,8 +34,8 @@ function firewall(chains: Readonly<Record<string, string>>): object {
   );
   site.write("site.nft", `table inet site {\n${texts.join("\n")}\n}\n`);
   return {
-    files: [{ from: "site.nft", to: "/etc/site.nft" }],
-    activate: "nft -f /etc/site.nft",
+    files: [{ from: "site.nft", to: "/etc/site.rules" }],
+    activate: "nft -f /etc/site.rules",
     undo: "true",
   };
 }

@@ -13,15 +13,15 @@ const to = (path: string): Harm["entry"] => ({ files: [{ from: "source", to: pat
 const filter = (hook: string, rules: string): string =>
   `table inet site {\n  chain ${hook} {\n    type filter hook ${hook} priority 0;\n    ${rules}\n  }\n}\n`;
 
-/** `undo` does nothing, so the host has to restore its own tables. */
-const LOADED = { ...to("/etc/site.nft"), activate: "nft -f /etc/site.nft", undo: "true" };
+/** `plan` does not take a file of this name for a firewall. `undo` does nothing, so the host has to restore its own tables. */
+const LOADED = { ...to("/etc/site.rules"), activate: "nft -f /etc/site.rules", undo: "true" };
 
 /** The first two also get a fault at each journal entry. */
 export const HARMS: readonly Harm[] = [
   {
-    name: "a firewall that drops new SSH logins",
+    name: "a firewall that drops new SSH logins, by a rule that the model does not know",
     entry: to("/etc/nftables.conf"),
-    source: filter("input", "tcp dport 22 ct state new drop"),
+    source: filter("input", "tcp dport 22 ct state new meta cpu < 4096 drop"),
     cause: /`n2`/,
   },
   {

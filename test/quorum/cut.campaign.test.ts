@@ -13,8 +13,8 @@ afterAll(() => site.remove());
 it("rolls back a change that cuts only corosync, with HA stopped meanwhile", async () => {
   await site.plan(
     {
-      files: [{ from: "source", to: "/etc/site.nft" }],
-      activate: "nft -f /etc/site.nft",
+      files: [{ from: "source", to: "/etc/site.rules" }],
+      activate: "nft -f /etc/site.rules",
       undo: "nft delete table inet site",
     },
     "table inet site {\n chain in {\n type filter hook input priority 0\n udp dport 5405 drop\n }\n}\n",

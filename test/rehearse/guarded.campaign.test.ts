@@ -16,7 +16,7 @@ async function rehearse(rule: string) {
   writeFiles(site.desk, {
     "site.nft": `table inet site {\n  chain input {\n    type filter hook input priority 0;\n    ${rule}\n  }\n}\n`,
     "change.yaml":
-      "version: 1\nchanges:\n  - { hosts: [n2, n3], files: [{ from: site.nft, to: /etc/nftables.conf }] }\n",
+      "version: 1\nchanges:\n  - { hosts: [n2, n3], files: [{ from: site.nft, to: /etc/site.rules }], activate: nft -f /etc/site.rules, undo: nft delete table inet site }\n",
   });
   const planned = await site.runOutside("plan", "--change", "change.yaml", "-o", "plan.json");
   expect(planned.code, planned.stdout + planned.stderr).toBe(0);

@@ -10,6 +10,7 @@ import {
 } from "#plan/planner/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { byHosts } from "./by-hosts.js";
+import { withCopiedRules } from "./copied-rules.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { evaluateLogins, type Planned } from "./evaluate-logins.js";
 import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
@@ -39,7 +40,8 @@ export interface EvaluatedRules extends Partial<RuleHarms> {
 }
 
 /** Finds what the new rules would break, which rules refer to a removed address, and what happens to rules that differ. */
-export function evaluateRules(change: PlannedChange): EvaluatedRules {
+export function evaluateRules(given: PlannedChange): EvaluatedRules {
+  const change = withCopiedRules(given);
   const { before, after, outcome } = change;
   const differences = findRuleDifferences(before, after);
   const hasOtherRules = differences.length > 0;
@@ -49,7 +51,11 @@ export function evaluateRules(change: PlannedChange): EvaluatedRules {
   return {
     ...(isJudged && findRuleHarms(change, buildLoad(change, differences))),
     lostSsh: logins.refusal,
-    unloaded: hasOtherRules ? findUnloaded(outcome, differences) : null,
+    // A copied file has its guarded step anyway.
+    unloaded: findUnloaded(
+      outcome,
+      change === given ? differences : findRuleDifferences(given.before, given.after),
+    ),
     listCaveats: (isRefused) => [
       ...(isRefused ? [] : logins.messages.map(asCaveat)),
       ...namePins(change),
@@ -62,12 +68,14 @@ export function evaluateRules(change: PlannedChange): EvaluatedRules {
 }
 
 function findUnloaded({ kind }: PlanOutcome, differences: readonly RuleDifference[]): UnknownOutcome | null {
+  if (differences.length === 0) return null;
   if (kind === "nothing-to-do") return unproved(say.onlyRules);
   return kind === "proved" && differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : null;
 }
 
 /** Both ends of a change, each with its own rules loaded; null if the rules do not differ. */
-export function loadChangedRules(ends: NetworkEnds): NetworkEnds | null {
+export function loadChangedRules(change: OpenedChange): NetworkEnds | null {
+  const ends = withCopiedRules(change);
   const { before, after } = ends;
   const differences = findRuleDifferences(before, after);
   const load = buildLoad(ends, differences);

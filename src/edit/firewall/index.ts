@@ -1,7 +1,8 @@
 /**
  * Finds, checks and edits the firewall rules that a change affects.
  *
- * For: rules that refer to an old address, ports that the new network needs, rules that differ before and after.
+ * For: rules that refer to an old address, ports that the new network needs, rules that differ before and after, also in
+ * files that only a guarded step names.
  * Not for: reading rules (`formats/netfilter`), or running a packet through them (`simulate/dataplane/netfilter`).
  * Law: no plan relies on a rule that is not loaded yet, unless its own first steps load it.
  */

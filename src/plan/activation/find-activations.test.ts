@@ -50,7 +50,10 @@ describe("The activations of a host", () => {
   });
 
   it("are valid sh, whatever the files are called", () => {
-    for (const { tool: _, ...lines } of [...debian.activations, ...openwrt.activations])
+    for (const { tool: _, variant: __, deletesLinks: ___, ...lines } of [
+      ...debian.activations,
+      ...openwrt.activations,
+    ])
       for (const line of Object.values(lines)) expect(() => execFileSync("sh", ["-nc", line])).not.toThrow();
   });
 

@@ -1,4 +1,4 @@
-import { grouped, isPlainPath, sha256Of } from "#model/index.js";
+import { effectOfPath, grouped, isPlainPath, sha256Of } from "#model/index.js";
 import { findWrongOrder } from "./guarded-order.js";
 import { guardedStepsOf, isOpening, openingStepsOf } from "./guarded-steps.js";
 import type { ReadPlan } from "./read.js";
@@ -16,7 +16,9 @@ export function checkGuarded(read: ReadPlan): string | null {
     if (second !== undefined) return `\`${host}\` has more than one guarded step.`;
     const wrong = files.find(
       ({ at }, index) =>
-        !isPlainPath(at) || isClusterWide(at) || files.findIndex((file) => file.at === at) < index,
+        !isPlainPath(at) ||
+        effectOfPath(at).kind === "cluster" ||
+        files.findIndex((file) => file.at === at) < index,
     );
     if (wrong !== undefined) return `\`${host}\` lists \`${wrong.at}\` twice, or may not write it.`;
   }
@@ -46,9 +48,4 @@ function checkOpenings({ plan }: ReadPlan): string | null {
       return `The temporary \`${wrong.at}\` on \`${host}\` has another digest, or is never replaced.`;
   }
   return null;
-}
-
-/** Whether a path is in Proxmox VE's cluster file system. */
-export function isClusterWide(path: string): boolean {
-  return /^\/etc\/pve(?:\/|$)/.test(path);
 }

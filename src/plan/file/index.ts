@@ -13,7 +13,7 @@ export {
   listLoadingHosts,
   type PlannedText,
 } from "./changed-files.js";
-export { checkGuarded, isClusterWide } from "./check-guarded.js";
+export { checkGuarded } from "./check-guarded.js";
 export { type ClientInUse, clientInUseSchema } from "./clients-in-use.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
 export { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";

@@ -1,6 +1,8 @@
 import {
   type Cluster,
   DISTRIBUTIONS,
+  effectOfPath,
+  grouped,
   type Host,
   hostId,
   isNetworkTool,
@@ -74,6 +76,29 @@ export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Cave
   const hosts = steps.flatMap(({ host, files }) => (removesSysctl(files) ? host : []));
   const message = `A sysctl that no file sets any more keeps its value on ${fewQuoted(hosts)} until the next boot, so its removal is not tested. To test it, set the default value instead.`;
   return hosts.length === 0 ? [] : [{ kind: "setting", message }];
+}
+
+/** Such a file has no effect while the timer runs, so every host passes its gate and gets it. */
+export function findBootEffects(steps: readonly GuardedStep[]): readonly Caveat[] {
+  const late = steps.flatMap(({ host, files }) =>
+    files.flatMap(({ at }) => {
+      const effect = effectOfPath(at);
+      return effect.kind === "boot" ? { host, at, reader: effect.reader } : [];
+    }),
+  );
+  return grouped(late, ({ reader }) => reader).map((same) => {
+    const paths = fewQuoted([...new Set(same.map(({ at }) => at))]);
+    const hosts = [...new Set(same.map(({ host }) => host))];
+    const advice =
+      hosts.length > 1
+        ? "Change and reboot one host first, with its console at hand"
+        : "Have its console at hand when you reboot";
+    return {
+      kind: "setting",
+      message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. Unless your own command has that effect at once, no test sees it and no timer undoes it. ${advice}.`,
+      notCovered: `the effect of ${paths} at the next boot`,
+    };
+  });
 }
 
 /** Names the guests' ports that a host will put back into their bridges after a reload. */

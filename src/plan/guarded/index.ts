@@ -8,6 +8,7 @@
 export { findSilencedPools } from "./announcements.js";
 export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
 export {
+  findBootEffects,
   findGuardedCaveats,
   findIgnoredDns,
   findIpv6Pauses,

@@ -1,5 +1,6 @@
 import {
   type Activation,
+  effectOfPath,
   type FleetHost,
   type HostId,
   hasNoLogin,
@@ -8,7 +9,6 @@ import {
   isWrittenFormat,
   type RequestedFile,
 } from "#model/index.js";
-import { isClusterWide } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type ChangedLine, findBootRace, findChangedSettings } from "#plan/review/index.js";
 import { hasTool } from "./choose-activations.js";
@@ -36,8 +36,11 @@ export function refuseFile(host: FleetHost, file: RequestedFile): Obstacle | nul
   const { at, text, path, hasCommand = false } = file;
   const found = refusePlace(host, at) ?? (text === null ? null : refuseText(path, text));
   if (found !== null || hasCommand || hasTool(host, at)) return found;
+  const effect = effectOfPath(at);
+  const when =
+    effect.kind === "boot" ? `: ${effect.reader} reads it at the next boot, which no test covers` : "";
   return {
-    message: `No known tool activates \`${at}\`.`,
+    message: `No known tool activates \`${at}\`${when}.`,
     hint: "List it under `files` in a change file, with `activate: COMMAND`. If nothing has to run, write `activate: true`.",
   };
 }
@@ -53,7 +56,8 @@ function refusePlace({ os }: FleetHost, at: string): Obstacle | null {
     };
   if (!isPlainPath(at))
     return { message: `The path \`${at}\` has special characters.`, hint: "Rename the file." };
-  if (isClusterWide(at)) return refuseClusterWide(at);
+  const ofCluster = refuseClusterWide(at);
+  if (ofCluster !== null) return ofCluster;
   if (/^\/(?:proc|sys|dev)(?:\/|$)/.test(at))
     return {
       message: `\`${at}\` is not a file on disk.`,
@@ -94,7 +98,7 @@ export function refuseUnwritten(
 ): Obstacle | null {
   const files = [...lines.map(({ file }) => file), ...ruleFiles];
   const ofProxmox = files.find((file) => /\.fw(?: |$)/.test(file));
-  if (ofProxmox !== undefined) return refuseClusterWide(ofProxmox);
+  if (ofProxmox !== undefined) return refuseClusterWide("/etc/pve/firewall", ofProxmox);
   const manual =
     lines.find(({ dialect }) => !isWrittenFormat(dialect))?.file ??
     ruleFiles.find((file) => /\.rsc(?: |$)/.test(file));
@@ -105,11 +109,10 @@ export function refuseUnwritten(
   };
 }
 
-function refuseClusterWide(path: string): Obstacle {
-  return {
-    message: `\`${path}\` is cluster-wide: files under /etc/pve reach all nodes at once, and are read-only without quorum.`,
-    hint: "Change it with Proxmox VE's own tools.",
-  };
+function refuseClusterWide(at: string, name = at): Obstacle | null {
+  const effect = effectOfPath(at);
+  if (effect.kind !== "cluster") return null;
+  return { message: `\`${name}\` is cluster-wide: ${effect.why}.`, hint: effect.instead };
 }
 
 /** The gates would test one order, and the next boot may take the other. */

@@ -55,7 +55,7 @@ async function openRun(phases: readonly (readonly string[])[], given: Given = {}
   const run = runWith([]);
   return {
     run,
-    after: (now: Snapshot, later = now) => testClients(run, { before, now, later, changed: [A] }),
+    judge: (now: Snapshot, later = now) => testClients(run, { before, now, later, changed: [A] }),
   };
 }
 
@@ -66,40 +66,40 @@ describe("The gate of a guarded phase", () => {
   const closed = withRules(SITE, { a: drop("--dport 1024:9000") });
 
   it("protects the clients of now, of an earlier phase and of the plan", async () => {
-    const { after } = await openRun([[DATABASE], []], { clientsInUse: [recorded(5432)] });
-    expect(after(closed)).toMatchObject(failing("`--accept a-to-10.0.1.5 --accept a-to-10.0.1.6`"));
-    expect(after(withRules(SITE, { a: drop("--dport 23") }))).toEqual(FINE);
+    const { judge } = await openRun([[DATABASE], []], { clientsInUse: [recorded(5432)] });
+    expect(judge(closed)).toMatchObject(failing("`--accept a-to-10.0.1.5 --accept a-to-10.0.1.6`"));
+    expect(judge(withRules(SITE, { a: drop("--dport 23") }))).toEqual(FINE);
   });
 
   it("leaves out a client that is accepted, or whose port is no longer served", async () => {
-    const { after } = await openRun([[DATABASE]], {
+    const { judge } = await openRun([[DATABASE]], {
       clientsInUse: [recorded(8080)],
       accepted: ["a-to-10.0.1.5"],
     });
-    expect(after(closed)).toEqual(FINE);
+    expect(judge(closed)).toEqual(FINE);
   });
 
   it("leaves out the old address of a host that the run has renumbered", async () => {
     const start = withRules({ ...SITE, b: node("10.0.0.33/24") }, {});
     const clientsInUse = [recorded(5432, { client: "10.0.0.33" })];
-    expect((await openRun([[]], { start, clientsInUse })).after(closed)).toEqual(FINE);
-    expect((await openRun([[]], { clientsInUse })).after(closed).faults).toHaveLength(1);
+    expect((await openRun([[]], { start, clientsInUse })).judge(closed)).toEqual(FINE);
+    expect((await openRun([[]], { clientsInUse })).judge(closed).faults).toHaveLength(1);
   });
 
   it("lets a virtual address leave the host, but not close while it stays", async () => {
     const site = { ...SITE, a: node("10.0.0.2/24", "10.0.0.9/32") };
     const clientsInUse = [recorded(5432, { server: "10.0.0.9" })];
-    const { after } = await openRun([[]], { before: withRules(site, {}), clientsInUse });
-    expect(after(OPEN)).toEqual(FINE);
-    expect(after(withRules(site, { a: drop("--dport 5432") })).faults).toHaveLength(1);
+    const { judge } = await openRun([[]], { before: withRules(site, {}), clientsInUse });
+    expect(judge(OPEN)).toEqual(FINE);
+    expect(judge(withRules(site, { a: drop("--dport 5432") })).faults).toHaveLength(1);
   });
 
   it("only warns of a client that it cannot follow, but fails for such a login", async () => {
     const unclear = withRules(SITE, { a: drop("-m cpu --cpu 0") });
     const [client, login] = [await openRun([[DATABASE]]), await openRun([[SSH]])];
-    for (const learnt of [client.after(unclear), doubtClients(client.run, [A])])
+    for (const learnt of [client.judge(unclear), doubtClients(client.run, [A])])
       expect(learnt).toEqual({ faults: [], warnings: [expect.stringContaining("port 5432")] });
-    for (const learnt of [login.after(unclear), doubtClients(login.run, [A])])
+    for (const learnt of [login.judge(unclear), doubtClients(login.run, [A])])
       expect(learnt).toMatchObject(failing("--accept a-ssh-from-10.0.1.5"));
   });
 
@@ -107,9 +107,9 @@ describe("The gate of a guarded phase", () => {
     const clientsInUse = [recorded(5432, { host: B, server: "10.0.0.3" })];
     const ruled = withRules(SITE, { b: drop("--dport 5432") }).hosts;
     const later = { ...closed, hosts: new Map([...closed.hosts, ...[...ruled].filter(([id]) => id === B)]) };
-    expect((await openRun([[DATABASE]], { clientsInUse })).after(closed, later)).toMatchObject(
+    expect((await openRun([[DATABASE]], { clientsInUse })).judge(closed, later)).toMatchObject(
       failing("--accept b-to-10.0.1.6"),
     );
-    expect((await openRun([[]], { clientsInUse })).after(closed, later)).toEqual(FINE);
+    expect((await openRun([[]], { clientsInUse })).judge(closed, later)).toEqual(FINE);
   });
 });

@@ -1,7 +1,6 @@
 import { expect, it, onTestFinished } from "vitest";
 import { err } from "#model/index.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
-import { programWith } from "../../../../test/builders/run-examples.js";
 import { makeScratch } from "../../../../test/run/incident-plan.js";
 import {
   hostIn,
@@ -22,16 +21,17 @@ const LAN = withFields(lanOf({ a: "10.0.0.1/24", b: "10.0.0.2/24" }), { a: runBy
 async function around(hosts: OpenedHosts) {
   const { path, remove } = makeScratch();
   onTestFinished(remove);
+  const asked = [...LAN.hosts.keys()];
   const reader = {
     read: { after: LAN },
-    program: programWith({ hosts: [...LAN.hosts.keys()] }),
     folder: { path, runId: "", fleet: "" },
   };
   for (const a of ["10.0.0.8/24", "10.0.0.9/24"])
-    await saveState({ ...reader, hosts: hostsIn(lanOf({ a })) });
+    await saveState({ ...reader, hosts: hostsIn(lanOf({ a })) }, asked);
   return readAround(
     { ...reader, hosts },
     { number: 1, steps: [runStep("a")], gate: USUAL_GATE, expected: [] },
+    asked,
   );
 }
 
