@@ -90,14 +90,20 @@ whole() {
   return "$code"
 }
 # Such work must outlive the caller's session, controller and timeout. The command for record $1 therefore runs in its own unit or session,
-# and the caller only waits for the answer. The same goes for files and daemons, which a slow disk or a busy host can delay.
+# and the caller only waits for the answer. The same goes for files and daemons, which a slow disk or a busy host can delay, and
+# for every rollback. A short one only gets a session, so that it does not depend on systemd.
 apart() {
+  local is_long=''
   [ -z "${POINTSMAN_APART:-}" ] || return 0
-  is_openwrt || takes_long || return 0 # on a router, any command may outlast a request
+  if is_openwrt || takes_long; then # on a router, any command may outlast a request
+    is_long=1
+  elif [ "$verb" != revert ]; then
+    return 0
+  fi
   POINTSMAN_APART=1 POINTSMAN_STATE=$S
   export POINTSMAN_APART POINTSMAN_STATE
   set -- /bin/sh "$0" "$verb" "$@"
-  if has_systemd; then
+  if [ -n "$is_long" ] && has_systemd; then
     # A shutdown waits for it too, because SIGCONT does not kill.
     set -- systemd-run --quiet --collect --pipe --wait --unit="pointsman-$ID-$verb-$$" -p KillSignal=SIGCONT -p TimeoutStopSec=15min \
       -p IgnoreOnIsolate=yes --setenv=POINTSMAN_APART=1 --setenv=POINTSMAN_STATE="$S" --setenv=PATH="$PATH" -- "$@"

@@ -29,7 +29,7 @@ switch() {
     return
   fi
   why=$out
-  ! is_guarded || note "$why"
+  note "$why" # the answer may be lost
   save_view after
   become switching reverting || fail "$why; the rollback timer will revert the change"
   take_back switching || fail "$why; rollback failed: $problem"
@@ -112,7 +112,7 @@ expire() {
     from=$state
     case $from in armed | switching | switched | reverting) ;; *) apply_again; exit 0 ;; esac
     [ "$from" = reverting ] || become "$from" reverting || { state_of; continue; }
-    { is_guarded && [ -s "$R/note" ]; } || note 'the rollback timer expired'
+    if [ ! -s "$R/note" ] || { [ "$from" != reverting ] && ! is_guarded; }; then note 'the rollback timer expired'; fi
     take_back "$from" || fail "$problem"
   done
 }

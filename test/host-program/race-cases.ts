@@ -25,13 +25,16 @@ function uptimeMs(): number {
 }
 
 /** A host whose change includes a file, and its initial state. */
-export async function openWithFile(shell: ShellKind): Promise<{
+export async function openWithFile(
+  shell: ShellKind,
+  environment: Readonly<Record<string, string>> = {},
+): Promise<{
   readonly host: TestHost;
   readonly before: string;
   readonly path: string;
   readonly arm: (id: string, seconds: number) => Promise<number>;
 }> {
-  const host = await openHost(shell);
+  const host = await openHost(shell, environment);
   const path = join(host.dir, "interfaces");
   writeFileSync(path, "old\n");
   const arm = async (id: string, seconds: number): Promise<number> => {
@@ -120,7 +123,10 @@ export async function killSubcommand(
   count: number,
 ): Promise<void> {
   await inParallel(count, 6, async (lane, turns) => {
-    const { host, before, path, arm } = await openWithFile(SHELLS[lane % SHELLS.length] ?? DASH);
+    // The shell that is killed must be the one that does the work.
+    const { host, before, path, arm } = await openWithFile(SHELLS[lane % SHELLS.length] ?? DASH, {
+      POINTSMAN_APART: "1",
+    });
     try {
       for (const turn of turns) {
         const id = `kill-${turn}`;

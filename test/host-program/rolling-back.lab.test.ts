@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { parseStatus, whyOf } from "#apply/engine/index.js";
@@ -9,6 +9,7 @@ import {
   SHELLS_OF_LONG_TESTS,
   sha256,
   type TestHost,
+  until,
   WIDEN,
 } from "./test-host.js";
 
@@ -51,8 +52,27 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
       );
       expect(await host.dump()).toBe(host.before);
       expect(await stateOf(host)).toBe("reverted");
+      // The answer may be lost.
+      expect((await host.run(["status"])).stdout).toContain("ip addr del 10.99.0.1/32 dev e0: ");
     },
   );
+
+  it("to the end, although its request is killed half way", async () => {
+    const host = await armed(WIDEN);
+    expect((await host.run(["switch", "run-p1"])).code).toBe(0);
+    const [held, go] = [join(host.dir, "held"), join(host.dir, "go")];
+    const pause = `case "$*" in "rule del "*) : >${held}; until [ -e ${go} ]; do sleep 1; done ;; esac`;
+    const real = shell.isBusybox ? "busybox ip" : (await host.sh("command -v ip")).trim();
+    writeFileSync(join(host.dir, "bin/ip"), `#!/bin/sh\n${pause}\nexec ${real} "$@"\n`, { mode: 0o755 });
+    const { pid, answer } = host.start(["revert", "run-p1"]);
+    await until(() => existsSync(held));
+    process.kill(-pid, "SIGKILL");
+    await answer;
+    writeFileSync(go, "");
+    await until(async () => (await stateOf(host)) === "reverted");
+    expect(await host.dump()).toBe(host.before);
+    expect((await host.run(["status"])).stdout).not.toContain("timer expired");
+  });
 
   it.each([
     ["is empty", []],

@@ -72,11 +72,14 @@ export async function carryOut(
     surroundings.emit(event);
     webhook?.tell(event);
   };
-  const ports = { ...portsOf(run, surroundings, emit), keepEvidence: evidence.keep };
-  const outcome = await work(ports).catch(async (bug: unknown) => {
-    await webhook?.settle();
-    throw bug;
-  });
+  const ended = new AbortController();
+  const ports = { ...portsOf(run, { ...surroundings, emit }, ended.signal), keepEvidence: evidence.keep };
+  const outcome = await work(ports)
+    .finally(() => ended.abort())
+    .catch(async (bug: unknown) => {
+      await webhook?.settle();
+      throw bug;
+    });
   if (endsWhole(statusOf(journal.entries())?.ended ?? null)) forgetTexts(folder);
   await webhook?.settle();
   const read = outcome.kind === "done" ? readPlanOfRun(folder) : null;
@@ -99,7 +102,7 @@ export async function carryOut(
   };
 }
 
-function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: RunEvent) => void): RunPorts {
+function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSignal): RunPorts {
   const { program, folder, hosts, journal } = run;
   const { sessionOf } = hosts;
   const { services } = program;
@@ -126,14 +129,14 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, emit: (event: Run
     heartbeats: () => askHeartbeats(sessionOf, run.clusters, run.baseline),
     ...(quorums && { quorums }),
     clock: surroundings.clock,
-    control: receiveRequests(surroundings.control, { folder, journal, clock: surroundings.clock }),
+    control: receiveRequests(surroundings.control, { folder, journal, clock: surroundings.clock, ended }),
     hooks: commandHooks({
       commands: surroundings.hooks,
       runId: program.runId,
       timeoutMs: (program.policy.hookSeconds ?? HOOK_SECONDS) * 1000,
       note: (what, detail) => noteQuietly(journal, what, detail),
     }),
-    emit,
+    emit: surroundings.emit,
     hostProgram: hosts.hostProgram,
     by,
     controller: newController(by),

@@ -127,3 +127,23 @@ it("A confirmation from this terminal ends the wait", async () => {
   await received({ ...SILENT, isConfirmed: async () => true }, folder(), clock).isConfirmed(PHASE, 9000);
   expect(clock.monotonicMs()).toBe(500);
 });
+
+describe("An unanswered question keeps no process alive", () => {
+  it("once the run has decided without it", async () => {
+    const decision = { kind: "decision", phase: 2, decision: "take-back", why: "" } as const;
+    const decided = journal(begun(), { kind: "note", what: "asked-to-confirm", detail: "" }, decision);
+    const clock = virtualClock();
+    const entries = () => (clock.monotonicMs() < 1000 ? ASKING : decided);
+    const control = receiveRequests(SILENT, { folder: folder(), journal: { entries }, clock });
+    expect(await control.isConfirmed(PHASE, 600_000)).toBe(false);
+    expect(clock.monotonicMs()).toBe(1000);
+  });
+
+  it("once the controller has stopped without a last entry", async () => {
+    const work = new AbortController();
+    const clock = virtualClock(() => work.abort());
+    const run = { folder: folder(), journal: { entries: () => ASKING }, clock, ended: work.signal };
+    expect(await receiveRequests(SILENT, run).isConfirmed(PHASE, 600_000)).toBe(false);
+    expect(clock.monotonicMs()).toBe(500);
+  });
+});

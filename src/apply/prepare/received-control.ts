@@ -9,13 +9,16 @@ export interface ReceivedRun {
   readonly folder: RunFolder;
   readonly journal: Pick<Journal, "entries">;
   readonly clock: Clock;
+  /** Aborted when this controller stops working, which it may do without a last entry. */
+  readonly ended?: AbortSignal;
 }
 
 /**
  * Combines this terminal's requests with those that other terminals leave in the run's directory. A confirmation counts only for the
- * pending question, identified by its journal entry.
+ * pending question, identified by its journal entry. Nothing is waited for once the run has gone on without an answer.
  */
-export function receiveRequests(control: RunControl, { folder, journal, clock }: ReceivedRun): RunControl {
+export function receiveRequests(control: RunControl, run: ReceivedRun): RunControl {
+  const { folder, journal, clock, ended } = run;
   const receive = async (
     asked: Promise<boolean>,
     withinMs: number,
@@ -27,7 +30,8 @@ export function receiveRequests(control: RunControl, { folder, journal, clock }:
     void asked.then((given) => {
       answer = given;
     });
-    for (let remains = withinMs; answer !== true && remains > 0 && !isOver(answer); ) {
+    const isOpen = (): boolean => ended?.aborted !== true && openQuestion(journal.entries()) === question;
+    for (let remains = withinMs; answer !== true && remains > 0 && !isOver(answer) && isOpen(); ) {
       if (question !== null && isRequested(folder, { kind: "confirm", question })) return true;
       await clock.sleep(Math.min(POLL_MS, remains));
       remains = end - clock.monotonicMs();

@@ -49,17 +49,22 @@ async function confirmCovered(run: RunContext, phase: RunPhase): Promise<Halt | 
   return null;
 }
 
+const SILENT = ["unknown", "unreachable"] as const;
+
 interface Those {
   readonly record: string;
   readonly hosts: readonly HostId[];
 }
 
-/** A host that did not write everything writes the rest; a host that did not answer is asked again once its rollback timer has expired. */
+/** A host that did not write everything writes the rest; a host that did not answer is asked again once it does, or its timer has expired. */
 async function confirmThese(run: RunContext, phase: RunPhase, those: Those): Promise<Halt | null> {
   const first = await confirmOnce(run, phase, those);
-  const unwritten = hostsWith(first, ["failed"]);
-  const silent = hostsWith(first, ["unknown", "unreachable"]);
-  if (silent.length > 0) await waitForRollbackTimers(run, those.record, silent);
+  const unwritten = [...hostsWith(first, ["failed"])];
+  const silent = await waitForRollbackTimers(run, those.record, hostsWith(first, SILENT), async (hosts) => {
+    const again = await confirmOnce(run, phase, { ...those, hosts });
+    unwritten.push(...hostsWith(again, ["failed"]));
+    return hostsWith(again, SILENT);
+  });
   const second = await confirmOnce(run, phase, { ...those, hosts: [...unwritten, ...silent] });
   const [failure] = failuresOf(second).filter(({ reply }) => reply.kind !== "refused");
   if (failure !== undefined) return halt(messages.notConfirmed(failure.host, failure.reply));

@@ -69,9 +69,13 @@ scenes(
       { answers: { "h1 revert": [FAILED], "h2 revert": [REFUSED] } },
       { result: "h1 broken, h2 no" },
     ],
-    "asks a silent host again after its timer": [
-      { answers: { "h2 revert": [LOST, LOST, LOST, ""] } },
-      { journal: "revert p1 h1 h2:unknown, revert p1 h2, flush", seconds: 12 },
+    "asks a silent host again as soon as it answers": [
+      { timers: { "p1 h2": 300 }, answers: { "h2 revert": [LOST, LOST, LOST, ""] } },
+      { journal: "revert p1 h1 h2:unknown, revert p1 h2, flush", seconds: 10 },
+    ],
+    "asks it a last time after its timer": [
+      { timers: { "p1 h2": 5 }, answers: { "h2 revert": [LOST, LOST, LOST, ""] } },
+      { journal: "revert p1 h1 h2:unknown, revert p1 h2, flush", seconds: 7 },
     ],
     "has no timer to wait for on a confirmed host": [
       { past: confirmed(1), answers: { "h2 revert": [DOWN] } },

@@ -114,8 +114,10 @@ async function rollBackRecord(run: RunContext, record: RecordStanding, listeners
     return;
   }
   const armed = silent.filter((host) => !wasConfirmed(record, host));
-  if (armed.length > 0) await waitForRollbackTimers(run, record.id, armed);
-  const lost = await askBack(run, record, silent, listeners);
+  const askAgain = (hosts: readonly HostId[]): Promise<readonly HostId[]> =>
+    askBack(run, record, hosts, listeners);
+  const expired = await waitForRollbackTimers(run, record.id, armed, askAgain);
+  const lost = await askAgain(silent.filter((host) => expired.includes(host) || !armed.includes(host)));
   for (const host of lost) listeners.trouble.silent.add(host);
 }
 
@@ -126,6 +128,7 @@ async function askBack(
   hosts: readonly HostId[],
   { trouble, hear }: Listeners,
 ): Promise<readonly HostId[]> {
+  if (hosts.length === 0) return [];
   const phase = run.program.phases.find(({ number }) => number === record.phase);
   const patienceMs = phase === undefined ? undefined : patienceMsOf(phase);
   await sendLimits(run, record, hosts);

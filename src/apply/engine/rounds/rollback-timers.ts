@@ -3,11 +3,13 @@ import { type Deadline, extend, recordOf } from "../host-client/subcommands.js";
 import type { HostStatus } from "../terms/host-record.js";
 import { messages } from "../wording/messages.js";
 import { deadlineKey, leaveIfWished, OVER, type RunContext, standingOf } from "./context.js";
-import { goRound, type RoundOrder, type RoundReplies } from "./round.js";
+import { askEach, goRound, hostsWith, type RoundOrder, type RoundReplies } from "./round.js";
 
 /** The time a rollback timer needs to revert its change. */
 const GRACE_MS = 2000;
 const INSPECTION_MS = 1000;
+/** `ufw limit` blocks the sixth connection within 30 s. */
+const RECONNECT_MS = 10_000;
 
 /** A round that sets the rollback timers of a record. Each deadline is noted as soon as its host answers. */
 export function setTimers(run: RunContext, order: RoundOrder<Deadline>): Promise<RoundReplies<Deadline>> {
@@ -38,26 +40,37 @@ export function extendTimers(
 }
 
 /**
- * Waits until the rollback timers of these hosts have fired, if they were armed at all. A timer with an unknown deadline, as after a
- * resume, may just have been set, so it gets its full time.
+ * Waits until the rollback timers of these silent hosts have fired, if they were armed at all, and tries to reach them meanwhile. A timer
+ * with an unknown deadline, as after a resume, may just have been set, so it gets its full time.
+ *
+ * @param askAgain repeats the request for hosts that answer, and returns those that fell silent again.
+ * @returns the hosts that stayed silent.
  */
 export async function waitForRollbackTimers(
   run: RunContext,
   record: string,
   hosts: readonly HostId[],
-): Promise<void> {
+  askAgain: (hosts: readonly HostId[]) => Promise<readonly HostId[]>,
+): Promise<readonly HostId[]> {
   const { clock, emit } = run.ports;
-  const latestOf = (host: HostId): number =>
-    run.deadlines.get(deadlineKey(record, host))?.latestMs ??
-    clock.monotonicMs() + run.program.policy.deadlineSeconds * 1000;
-  const untilMs = Math.max(...hosts.map(latestOf)) + GRACE_MS;
-  for (;;) {
+  const fullMs = clock.monotonicMs() + run.program.policy.deadlineSeconds * 1000;
+  const latestOf = (host: HostId): number => run.deadlines.get(deadlineKey(record, host))?.latestMs ?? fullMs;
+  let silent = hosts;
+  for (let triedMs = clock.monotonicMs(); silent.length > 0; ) {
     leaveIfWished(run);
-    const leftMs = untilMs - clock.monotonicMs();
-    if (leftMs <= 0) return;
-    emit({ kind: "waiting", for: messages.deadMen(hosts), secondsLeft: Math.round(leftMs / 1000) });
-    await clock.sleep(Math.min(INSPECTION_MS, leftMs));
+    const leftMs = Math.max(...silent.map(latestOf)) + GRACE_MS - clock.monotonicMs();
+    if (leftMs <= 0) break;
+    emit({ kind: "waiting", for: messages.deadMen(silent), secondsLeft: Math.round(leftMs / 1000) });
+    if (clock.monotonicMs() - triedMs < RECONNECT_MS) {
+      await clock.sleep(Math.min(INSPECTION_MS, leftMs));
+      continue;
+    }
+    const back = hostsWith(await askEach(run, silent, ({ client }) => client.observe()), ["done"]);
+    const lostAgain = await askAgain(back);
+    silent = silent.filter((host) => !back.includes(host) || lostAgain.includes(host));
+    triedMs = clock.monotonicMs();
   }
+  return silent;
 }
 
 /**

@@ -136,7 +136,8 @@ export const messages = {
     `the switches are not ready: ${fix} the trunks between the switches of ${fewQuoted(hosts)}`,
   tooLateToConfirm: (left: number, margin: number): string =>
     `Too late to confirm: the first rollback timer expires in ${Math.round(left)} s, and confirming needs a margin of ${margin} s`,
-  deadMen: (hosts: readonly string[]): string => `the rollback timer on ${quoted(hosts)} has not expired yet`,
+  deadMen: (hosts: readonly string[]): string =>
+    `for ${fewQuoted(hosts)} to answer again, or for the rollback timer to expire`,
   work: (host: string): string => `\`${host}\` is still working on the last request`,
   watchCut: (watched: number, wanted: number): string =>
     `stopped by the operator after ${watched} of ${wanted} s`,
@@ -170,7 +171,7 @@ export const messages = {
     `etcd and the nodes are back in their state before phase ${phase}`,
   backIncomplete: (why: string, what: string): string => `${why}. The rollback is incomplete: ${what}.`,
   backUnknown: (why: string, hosts: readonly string[]): string =>
-    `${why}. ${quoted(hosts)} did not answer, even after the rollback timer expired. All other hosts were rolled back.`,
+    `${why}. ${quoted(hosts)} did not answer the request to roll back. All other hosts were rolled back.`,
   backUnmeasured: (why: string, what: readonly string[]): string =>
     `${why}. Every host reports that it rolled back, but connectivity could not be tested: ${what.join("; ")}`,
   backDiffers: (why: string, what: readonly string[]): string =>

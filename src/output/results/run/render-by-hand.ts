@@ -39,7 +39,7 @@ export function openRecords(
   });
 }
 
-/** A run asks a silent host to roll back a second time only after it has waited for that host's timer. */
+/** A run that asks a silent host to roll back a second time ends only after that host's timer, unless it is interrupted. */
 function hasExpired({ host, record }: HostStory, entries: readonly JournalEntry[]): boolean {
   const unanswered = entries.filter(
     (entry) =>
@@ -50,7 +50,8 @@ function hasExpired({ host, record }: HostStory, entries: readonly JournalEntry[
         (each) => each.host === host && (each.result === "unknown" || each.result === "unreachable"),
       ),
   );
-  return unanswered.length > 1;
+  const end = entries.findLast((entry) => entry.kind === "end" && entry.outcome.kind !== "left");
+  return unanswered.filter(({ seq }) => seq < (end?.seq ?? 0)).length > 1;
 }
 
 /** A confirmed host stays confirmed until it reports a rollback. */
@@ -78,7 +79,7 @@ export function renderByHand(open: readonly OpenRecord[], style: TextStyle = PLA
     (one) => `${one.record} ${one.state} ${hasTimer(one)} ${one.secondsLeft === null}`,
   ).map((same) => {
     const [first] = same;
-    const timer = hasTimer(first) ? say.timer(same) : "no automatic rollback";
+    const timer = hasTimer(first) ? say.timer(same) : say.noTimer(first.state);
     return `  ${nameRecord(first.record)} on ${hostsOf(same)}: ${describeState(first.record, first.state)}; ${timer}`;
   });
   const commands = grouped(open, (one) => `${one.record} ${one.folder} ${hasTimer(one)}`).flatMap((same) => [

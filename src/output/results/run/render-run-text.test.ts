@@ -80,12 +80,21 @@ describe("The report of a run", () => {
 
   it("promises no timer on a host that has stayed silent until its timer expired", () => {
     const silent = [announced("revert", P1, "n1"), answered("revert", P1, ["n1", "unreachable"])];
+    const outcome = { kind: "unknown", why: "Silent", hosts: [N1] } as const;
     const report = text({
-      outcome: { kind: "unknown", why: "Silent", hosts: [N1] },
-      entries: [...did("arm", P1, "n1"), ...did("switch", P1, "n1"), ...silent, ...silent],
+      outcome,
+      entries: [
+        ...did("arm", P1, "n1"),
+        ...did("switch", P1, "n1"),
+        ...silent,
+        ...silent,
+        { kind: "end", outcome },
+      ],
     }).join("\n");
-    expect(report).toContain("Phase 1 on n1: state unknown; no automatic rollback");
-    expect(report).not.toMatch(/timer|confirm 2026/);
+    expect(report).toContain(
+      "Phase 1 on n1: state unknown; its timer has expired, so it should have rolled back",
+    );
+    expect(report).not.toMatch(/automatic|confirm 2026/);
     expect(report).toContain(`pointsman unlock ${RUN}`);
   });
 
