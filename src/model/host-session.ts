@@ -45,6 +45,8 @@ export interface Unreachable extends NoSession {
   readonly kind: "unreachable" | "host-key" | "refused" | "timed-out";
   /** What to do next. */
   readonly hint: string;
+  /** The jump host at which the login failed. The host behind it was not tried, and may be healthy. */
+  readonly jump?: string;
 }
 
 /**

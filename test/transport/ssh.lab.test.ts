@@ -346,7 +346,10 @@ describe("sessions over SSH", { timeout: 120_000 }, () => {
       const reach = reachOf("", { ...PATIENT, destinationOf: (host) => `behind-${host}` });
       const hosts = ["a", "b", "c", "d"].map((name) => hostId(name));
       for (const opened of await Promise.all(hosts.map((host) => reach.open(host, "probe"))))
-        expect(opened).toMatchObject({ ok: false, error: { why: expect.stringContaining("denied") } });
+        expect(opened).toMatchObject({
+          ok: false,
+          error: { why: expect.stringContaining("denied"), jump: expect.stringContaining(ADDRESS.jump) },
+        });
       expect(failed() - before).toBe(1);
     });
 

@@ -86,6 +86,7 @@ export async function carryOut(
   const workLeft = read === null ? [] : findWorkLeft(read.plan.caveats ?? [], read);
   const forOwners =
     read?.plan.caveats?.flatMap(({ kind, message }) => (kind === "owner" ? message : [])) ?? [];
+  const lostLogins = run.hosts.lostLogins?.();
   const likelyCause = evidence.findCause();
   return {
     runId: program.runId,
@@ -98,19 +99,21 @@ export async function carryOut(
     ...(likelyCause && { likelyCause }),
     ...(workLeft.length === 0 ? {} : { workLeft }),
     ...(forOwners.length === 0 ? {} : { forOwners }),
+    ...(lostLogins !== undefined && lostLogins.size > 0 && { lostLogins }),
     ...(outcome.kind === "refused" && { logins: run.hosts.failedLogins?.() ?? [] }),
   };
 }
 
 function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSignal): RunPorts {
   const { program, folder, hosts, journal } = run;
-  const { sessionOf } = hosts;
+  const { sessionOf, lostLogins } = hosts;
   const { services } = program;
   const by = whoRunsThis();
   const hasRestarts = program.phases.some(({ turns }) => turns !== undefined);
   const health = watchHealth({
     clusters: run.clusters,
     sessionOf,
+    lostLogins,
     services,
     hasRestarts,
     down: run.down,
@@ -125,6 +128,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
     reach: hosts.reach,
     journal,
     measure: hosts.measure,
+    lostLogins,
     health: healthWith(quorums, healthFor(program, health.measure)),
     heartbeats: () => askHeartbeats(sessionOf, run.clusters, run.baseline),
     ...(quorums && { quorums }),

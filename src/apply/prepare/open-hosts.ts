@@ -59,7 +59,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
       ? ok(reachBySsh(request, request.reach.configFile))
       : reachLab(request.reach.name);
   if (!opened.ok) return opened;
-  const { reach, failed, leaveOut } = trackFailures(maskAnswers(opened.value.reach));
+  const { reach, failed, leaveOut, lostLogins } = trackFailures(maskAnswers(opened.value.reach));
   const sessionOf = probeSessions(reach);
   const { requestTimeoutMs, stateFolders } = request;
   const folderOf = (host: HostId): string => {
@@ -81,6 +81,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     },
     collect: (hosts, segments, withinMs) => collectSnapshot({ sessionOf, hosts, segments, withinMs }),
     leaveOut,
+    lostLogins,
     hasPinned: opened.value.hasPinned,
     pipeTo: opened.value.pipeTo,
     failedLogins: () => [...failed.values()].flatMap(({ login }) => login ?? []),
@@ -88,13 +89,14 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
   });
 }
 
-interface TrackedReach extends Required<Pick<OpenedHosts, "reach" | "leaveOut">> {
+interface TrackedReach extends Required<Pick<OpenedHosts, "reach" | "leaveOut" | "lostLogins">> {
   /** By purpose and host. */
   readonly failed: ReadonlyMap<string, Unreachable>;
 }
 
 function trackFailures(hosts: HostReach): TrackedReach {
   const failed = new Map<string, Unreachable>();
+  const lost = new Map<HostId, Unreachable>();
   const leftOut: HostId[] = [];
   const open: HostReach["open"] = async (host, purpose, use) => {
     const last = leftOut.includes(host) ? failed.get(`probe ${host}`) : undefined;
@@ -102,9 +104,16 @@ function trackFailures(hosts: HostReach): TrackedReach {
     const session = await hosts.open(host, purpose, use);
     if (session.ok) failed.delete(`${purpose} ${host}`);
     else failed.set(`${purpose} ${host}`, session.error);
+    if (session.ok) lost.delete(host);
+    else lost.set(host, session.error);
     return session;
   };
-  return { reach: { open }, failed, leaveOut: (lost) => leftOut.push(...lost) };
+  return {
+    reach: { open },
+    failed,
+    leaveOut: (down) => leftOut.push(...down),
+    lostLogins: () => new Map([...lost].filter(([host]) => !leftOut.includes(host))),
+  };
 }
 
 async function askStatus(client: HostClient, installed: Set<HostId>): Promise<Result<HostStatus, string>> {

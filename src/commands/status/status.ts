@@ -22,7 +22,7 @@ export function runStatus(request: StatusRequest): Promise<Result<RunStatus, Fai
     if (!folder.ok) return folder;
     const run = readRun(folder.value);
     if (!run.ok) return run;
-    const hosts = request.asksHosts ? await askHosts(run.value, request) : ok([]);
+    const hosts = request.asksHosts ? await askHosts(run.value, request) : ok({ hosts: [] });
     if (!hosts.ok) return hosts;
     const { program, entries, summary } = run.value;
     return ok({
@@ -32,7 +32,7 @@ export function runStatus(request: StatusRequest): Promise<Result<RunStatus, Fai
       entries,
       outcome: summary.ended,
       controller: controllerOf(request.stateFolder, folder.value),
-      hosts: hosts.value,
+      ...hosts.value,
     });
   });
 }
@@ -40,7 +40,7 @@ export function runStatus(request: StatusRequest): Promise<Result<RunStatus, Fai
 async function askHosts(
   run: RecordedRun,
   request: StatusRequest,
-): Promise<Result<readonly HostNow[], Failure>> {
+): Promise<Result<Pick<RunStatus, "hosts" | "lostLogins">, Failure>> {
   const reached = hostsOfRun(run, request);
   if (!reached.ok) return reached;
   return closeAfter(openHosts(reached.value.request), async (hosts) => {
@@ -48,6 +48,6 @@ async function askHosts(
       const status = await hosts.statusOf(host);
       return status.ok ? { host, status: status.value, why: "" } : { host, status: null, why: status.error };
     });
-    return ok(answers);
+    return ok({ hosts: answers, lostLogins: hosts.lostLogins?.() });
   });
 }

@@ -68,6 +68,7 @@ export { renderAudit } from "./run/render-audit.js";
 export { openRecords, renderByHand } from "./run/render-by-hand.js";
 export {
   describeActivity,
+  describeObstacle,
   type HostProgress,
   type RunActivity,
   renderHostLines,

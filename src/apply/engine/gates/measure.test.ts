@@ -1,6 +1,7 @@
+import type { HostId, Unreachable } from "#model/index.js";
 import { nameTarget } from "#model/probes/index.js";
 import { scenes } from "../../../../test/rollout/scene.js";
-import { applied, BLIND, cell, gate, ILL } from "../../../../test/rollout/scene-parts.js";
+import { applied, BLIND, cell, gate, H1, H2, ILL } from "../../../../test/rollout/scene-parts.js";
 import type { RunContext } from "../rounds/context.js";
 import { RunLeft } from "../rounds/stopped.js";
 import type { RunPhase } from "../terms/run-program.js";
@@ -180,6 +181,39 @@ scenes(
     "counts even if it ends late": [
       { takes: { probe: 2 }, probes: ["lost", "delivered"] },
       { result: true, seconds: 4.25 },
+    ],
+  },
+);
+
+const TIMED_OUT = { kind: "timed-out", why: "long", hint: "advice", brief: "timed out" } as const;
+const lostOn = (...errors: [HostId, Unreachable][]) => ({ lostLogins: () => new Map(errors) });
+
+scenes(
+  "A gate whose hosts accept no login",
+  asking({ withQuorum: true, lookAtCluster: async () => ["no pods"] }),
+  {
+    phases: [{ expected: [cell("m1"), cell("m2"), { ...cell("m3"), from: H2 }] }],
+    probes: ["not-measured"],
+    quorum: [BLIND],
+  },
+  {
+    "says so once": [
+      { ports: lostOn([H1, TIMED_OUT], [H2, TIMED_OUT]) },
+      { result: [false, "cannot log in to `h1`, `h2` (SSH: timed out)"] },
+    ],
+    "tells a jump host from a host that is silent itself": [
+      { ports: lostOn([H1, TIMED_OUT], [H2, { ...TIMED_OUT, jump: "h1" }]) },
+      {
+        result: [
+          false,
+          "cannot log in to `h1` (SSH: timed out)",
+          "cannot log in to `h2` (SSH to the jump host `h1`: timed out)",
+        ],
+      },
+    ],
+    "does not blame a login for a probe that was sent": [
+      { ports: lostOn([H1, TIMED_OUT]), probes: ["delivered"], quorum: [] },
+      { result: [false, "no pods"] },
     ],
   },
 );

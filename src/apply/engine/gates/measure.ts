@@ -4,6 +4,7 @@ import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { describeReadings } from "../wording/describe-readings.js";
+import { describeLostLogins } from "../wording/lost-logins.js";
 import { messages } from "../wording/messages.js";
 
 /** What must agree, how many times, and by when. */
@@ -152,6 +153,18 @@ async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promis
   const disagreements = disagreementsOf(cells, readings);
   if (change !== null)
     return { readings, disagreements, problems: [change], what: [change], isChanged: true };
+  const unsent = disagreements.filter(({ observed }) => observed === "not-measured");
+  const lost = describeLostLogins(
+    run.ports.lostLogins?.(),
+    unsent.map(({ cell }) => cell.from),
+  );
+  if (lost.length > 0) {
+    // Every other question to these hosts fails for the same reason.
+    const problems = [...lost, ...(quorum.kind === "unhealthy" ? [messages.noQuorum(quorum)] : [])];
+    const measured = disagreements.filter(({ observed }) => observed !== "not-measured");
+    const what = [...problems, ...describeReadings(measured, MOST_NAMED)];
+    return { readings, disagreements, problems, what, isChanged: false };
+  }
   // Not concurrently with `findChange`: both call the host program, over one session per host.
   const cluster = (await ask.lookAtCluster?.()) ?? [];
   const problems = [

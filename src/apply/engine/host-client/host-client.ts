@@ -9,6 +9,7 @@ import type { HostProgram } from "../ports/ports.js";
 import { parseStatus, reasonOf, whyOf } from "../protocol/parse-answers.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
+import { briefLoginError } from "../wording/lost-logins.js";
 import { messages } from "../wording/messages.js";
 import { claimedBy } from "./effects.js";
 
@@ -198,7 +199,12 @@ export class HostClient {
   async #open(): Promise<HostSession | string> {
     if (this.#session !== null) return this.#session;
     const opened = await this.#options.reach.open(this.host, "change", this.#use);
-    if (!opened.ok) return `${opened.error.why} ${opened.error.hint}`.trim();
+    if (!opened.ok) {
+      const { error } = opened;
+      // A host that refuses the login needs advice of its own. Silence is often shared, and the report advises on it once.
+      const isShared = error.brief !== undefined && error.login === undefined;
+      return isShared ? briefLoginError(error) : `${error.why} ${error.hint}`.trim();
+    }
     this.#session = opened.value;
     return opened.value;
   }

@@ -4,6 +4,7 @@ import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
 import type { RunPhase } from "../terms/run-program.js";
 import type { QuorumWatch } from "../terms/watched-quorum.js";
+import type { LostLogins } from "../wording/lost-logins.js";
 import type { RunEvent } from "./run-event.js";
 
 /** A run's clock. Decisions use only `monotonicMs`; `now` is for display. */
@@ -101,6 +102,8 @@ export interface RunPorts {
   readonly journal: Journal;
   readonly measure: MeasureCells;
   readonly health: MeasureHealth;
+  /** Missing: none are known. */
+  readonly lostLogins?: (() => LostLogins) | undefined;
   /** Missing or null: they are not known. */
   readonly heartbeats?: () => Promise<Heartbeats | null>;
   /** Missing if the run has neither corosync nor Ceph to watch. */

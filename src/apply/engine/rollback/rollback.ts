@@ -1,4 +1,4 @@
-import { type HostId, isSameValue } from "#model/index.js";
+import { grouped, type HostId, isSameValue } from "#model/index.js";
 import { recordOf, revert, type Speaking } from "../host-client/subcommands.js";
 import {
   confirmedHosts,
@@ -96,7 +96,14 @@ async function forgetPhase(run: RunContext, number: number, trouble: Trouble): P
   });
   const failures = failuresOf(replies);
   for (const { host } of failures) trouble.unflushed.add(host);
-  const detail = failures.map(({ host, reply }) => messages.notFlushed(host, reply)).join("; ");
+  const detail = grouped(failures, ({ reply }) => `${reply.kind} ${reply.why}`)
+    .map((same) =>
+      messages.notFlushed(
+        same.map(({ host }) => host),
+        same[0].reply,
+      ),
+    )
+    .join("; ");
   if (failures.length > 0) await note(run, "not-flushed", detail);
 }
 

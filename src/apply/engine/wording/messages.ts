@@ -59,8 +59,8 @@ export const messages = {
   attemptEnded: (outcome: RunOutcome): string => `The run could not continue: ${whyNot(outcome)}`,
   foreignHint: (): string =>
     "Finish that run with `pointsman resume` or undo it with `pointsman rollback`, then apply again.",
-  notFlushed: (host: string, reply: FailedReply): string =>
-    `Cannot flush the ARP and route caches on \`${host}\`: ${said(reply)}`,
+  notFlushed: (hosts: string | readonly string[], reply: FailedReply): string =>
+    `Cannot flush the ARP and route caches on ${fewQuoted([hosts].flat())}: ${said(reply)}`,
   notArmed: (host: string, reply: FailedReply): string =>
     `Cannot prepare the change on \`${host}\`: ${said(reply)}`,
   notStopped: (host: string, reply: FailedReply): string =>

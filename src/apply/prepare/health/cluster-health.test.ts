@@ -219,3 +219,19 @@ it.each<[(string | null)[], string, true | undefined]>([
   await measure("all");
   expect({ ...(await measure("logs")), why: undefined }).toEqual({ kind, isHopeless });
 });
+
+it("names lost logins once, instead of each member, unit and API server that could not be asked", async () => {
+  const silent = { member: null, units: null, api: null };
+  const error = { kind: "timed-out", why: "", hint: "", brief: "timed out", jump: "j" } as const;
+  const lostOn = (...hosts: string[]) => ({
+    lostLogins: () => new Map(hosts.map((host) => [hostId(host), error])),
+  });
+  const { measure } = watching({ a: silent, b: silent }, lostOn("a", "b"));
+  const reading = {
+    kind: "not-measured",
+    why: "cannot log in to `a`, `b` (SSH to the jump host `j`: timed out)",
+  };
+  expect([await measure("quorum"), await measure("all")]).toEqual([reading, reading]);
+  const stranger = await watching({ a: silent, b: silent }, lostOn("nas")).measure("all");
+  expect(stranger).toMatchObject({ why: expect.stringContaining("etcd member on `a`") });
+});

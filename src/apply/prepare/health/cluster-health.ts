@@ -1,4 +1,10 @@
-import type { HealthReading, HostServices, MeasureHealth } from "#apply/engine/index.js";
+import {
+  describeLostLogins,
+  type HealthReading,
+  type HostServices,
+  type LostLogins,
+  type MeasureHealth,
+} from "#apply/engine/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import type { Cluster, HostId } from "#model/index.js";
 import { type HealthBaseline, noteBaseline } from "./baseline.js";
@@ -17,6 +23,7 @@ import { askUnits, type HostUnits } from "./units.js";
 export interface HealthRequest {
   readonly clusters: readonly Cluster[];
   readonly sessionOf: SessionOf;
+  readonly lostLogins?: (() => LostLogins) | undefined;
   /** Units that are stopped during the run and must be running at the end; their stop and start messages do not count as distress. */
   readonly services: readonly HostServices[];
   /** Whether nodes restart in the run; their log messages until the cluster is healthy again do not count as distress. */
@@ -62,13 +69,19 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
     return reading;
   };
 
+  const quorum = async (without: readonly HostId[]): Promise<HealthReading> => {
+    const members = await askMembers(request);
+    const reading = evaluateQuorum(request.clusters, withoutThese(members, without), baseline);
+    return blameLogins(reading, request, members.keys());
+  };
+
   return {
     measure: async (aspect, without = []) => {
       switch (aspect) {
         case "quorum":
-          return evaluateQuorum(request.clusters, withoutThese(await askMembers(request), without), baseline);
+          return quorum(without);
         case "all":
-          return all();
+          return blameLogins(await all(), request, hostsOf(request));
         case "logs":
           return readJournals(request, baseline, since);
       }
@@ -85,6 +98,16 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
       return baseline;
     },
   };
+}
+
+/** A host without a login fails the query of its member, its units and its API server alike. */
+function blameLogins(
+  reading: HealthReading,
+  { lostLogins }: HealthRequest,
+  asked: Iterable<HostId>,
+): HealthReading {
+  if (reading.kind !== "not-measured") return reading;
+  return { ...reading, why: describeLostLogins(lostLogins?.(), asked).join("; ") || reading.why };
 }
 
 async function askMembers({ clusters, sessionOf }: HealthRequest): Promise<QuorumMembers> {

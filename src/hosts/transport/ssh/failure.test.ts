@@ -198,3 +198,29 @@ describe("readSshFailure", () => {
     });
   });
 });
+
+describe("A failure on the way through a jump host", () => {
+  const CLOSED =
+    "kex_exchange_identification: Connection closed by remote host\nConnection closed by UNKNOWN port 65535";
+  const read = (stderr: string) =>
+    readSshFailure(HOST, { kind: "ended", end: { code: 255, stderr, stdout: "" } }, "bastion").unreachable;
+
+  it.each([
+    "ssh: connect to host 192.0.2.1 port 22: Connection timed out",
+    "ssh: connect to host 192.0.2.1 port 22: No route to host",
+    "ops@192.0.2.1: Permission denied (publickey).",
+    "Host key for bastion has changed and you have requested strict checking.",
+  ])("is that of the jump host after `%s`", (line) => {
+    const { jump, why } = read(`${line}\n${CLOSED}\n`);
+    expect(jump).toBe("bastion");
+    expect(why).toMatch(/^Cannot reach `alpha` through its jump host\. .*`bastion`/);
+  });
+
+  it.each([
+    `channel 0: open failed: connect failed: No route to host\nstdio forwarding failed\n${CLOSED}`,
+    "Connection timed out during banner exchange\nConnection to UNKNOWN port 65535 timed out",
+    "ops@alpha: Permission denied (publickey).",
+  ])("is that of the host itself after `%s`", (stderr) => {
+    expect(read(stderr).jump).toBeUndefined();
+  });
+});

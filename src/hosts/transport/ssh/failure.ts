@@ -1,4 +1,4 @@
-import type { HostId, Unreachable } from "#model/index.js";
+import { type HostId, hostId, type Unreachable } from "#model/index.js";
 import type { FailedStart } from "../greet-shell.js";
 import { say } from "./messages.js";
 
@@ -53,16 +53,25 @@ const UNKNOWN = /^No .+ host key is known for (\S+)/m;
 const WAY_ENDED = /\bUNKNOWN port 65535\b/;
 const PASSED_ON = /^(?:channel \d+: open failed|stdio forwarding failed)/m;
 
-/** Determines why OpenSSH provided no shell. Never throws; unrecognised messages are shown verbatim. */
-export function readSshFailure(host: HostId, failed: FailedStart): SshFailure {
+/** Only the first hop opens a TCP connection. A proxy that is still running when the time is up may be waiting for the host itself. */
+const JUMP_FAILED = /^(?:ssh: connect to host |Connection closed by UNKNOWN port 65535)/m;
+
+/**
+ * Determines why OpenSSH provided no shell. Never throws; unrecognised messages are shown verbatim.
+ *
+ * @param jump the name of the jump host on the way, if there is one.
+ */
+export function readSshFailure(host: HostId, failed: FailedStart, jump?: string): SshFailure {
   const known = { turnedAway: null, unknownName: null, keptOut: null };
   if (failed.kind === "timed-out") return { ...known, unreachable: say.noGreeting(host, failed.afterMs) };
   const text = failed.end.stderr.replaceAll("\r", "");
+  const isAtJump = jump !== undefined && JUMP_FAILED.test(text) && !PASSED_ON.test(text);
   for (const [pattern, tell] of MEANINGS) {
     const line = pattern.exec(text)?.[0].trim();
     if (line === undefined) continue;
     const brief = line.replace(/^ssh: connect to host \S+ port \d+: |\.$/g, "");
-    const explain = (to: HostId): Unreachable => ({ ...tell(to, line), brief });
+    const explain = (to: HostId): Unreachable =>
+      isAtJump ? say.atJump(to, jump, { ...tell(hostId(jump), line), brief }) : { ...tell(to, line), brief };
     return {
       unreachable: explain(host),
       turnedAway: tell === say.refused ? "refused" : null,

@@ -76,6 +76,7 @@ async function logInPatiently(
   const [program = "ssh", ...rest] = [...prefix, ...sshWords(hops, ssh)];
   const withinMs = ssh.connectSeconds * 1000 * hops.length + LOGIN_MS;
   const agoMs = performance.now() - (memory.lastMs.get(host) ?? Number.NEGATIVE_INFINITY);
+  const jumps = hops.slice(0, -1).map(({ destination }) => destination);
   for (let attempt = 1; ; attempt += 1) {
     const greeted = await greetShell([program, ...rest], {
       withinMs,
@@ -83,7 +84,7 @@ async function logInPatiently(
       over,
     });
     if (greeted.kind === "greeted") return new HostConnection(host, greeted);
-    const failure = readSshFailure(host, greeted);
+    const failure = readSshFailure(host, greeted, jumps.join(" or ") || undefined);
     const pauseMs = over.aborted ? null : pauseAfter(failure, attempt, agoMs);
     if (pauseMs === null) return agoMs < RECENT_MS ? toldOfLimit(failure, host) : failure;
     await sleep(pauseMs, undefined, { signal: over }).catch(() => undefined);

@@ -61,7 +61,13 @@ export const say = {
   refusedAgain: (host: HostId, refused: Unreachable): Unreachable => ({
     ...refused,
     why: `${refused.why} A login succeeded less than two minutes ago.`,
-    hint: `Either sshd was stopped, or a firewall is rate-limiting this machine (\`ufw limit\` blocks the sixth connection within 30 s). Check \`ufw status\` on the console of \`${host}\`, and exempt this machine from the limit.`,
+    hint: `Either sshd was stopped, or a firewall is rate-limiting this machine (\`ufw limit\` blocks the sixth connection within 30 s). Check \`ufw status\` on the console of \`${refused.jump ?? host}\`, and exempt this machine from the limit.`,
+  }),
+  atJump: (host: HostId, jump: string, failed: Unreachable): Unreachable => ({
+    ...failed,
+    jump,
+    why: `Cannot reach \`${host}\` through its jump host. ${failed.why}`,
+    hint: `Repair the login to \`${jump}\`; the hosts behind it may be healthy. ${failed.hint}`,
   }),
   notPassedOn: (host: HostId, line: string): Unreachable => ({
     kind: "refused",

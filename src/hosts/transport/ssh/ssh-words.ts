@@ -67,7 +67,8 @@ function connectionWords(hops: readonly SshHop[], options: SshOptions): readonly
     "UpdateHostKeys=no",
     "VisualHostKey=no",
     "LogLevel=INFO",
-    `ConnectTimeout=${options.connectSeconds}`,
+    // An earlier hop gives up first, and so says that it is the one that does not answer.
+    `ConnectTimeout=${options.connectSeconds + hops.length - 1}`,
     "ConnectionAttempts=1",
     `ServerAliveInterval=${options.aliveSeconds}`,
     "ServerAliveCountMax=3",

@@ -1,4 +1,5 @@
 import {
+  type LostLogins,
   RECORD_STATES,
   type RunOutcome,
   type RunProgram,
@@ -6,6 +7,7 @@ import {
   type WorkLeft,
   withoutReleasedEnding,
 } from "#apply/engine/index.js";
+import { grouped } from "#model/index.js";
 import { hostList, sentence } from "#model/text/index.js";
 
 /** The states of a host's change, with the two that only a journal has. */
@@ -72,6 +74,12 @@ export const say = {
       `Manual steps remain (${work}). The plan's caveats say what to check: \`pointsman show ${folder}/plan.json\`.`,
     ];
   },
+  /** The advice for hosts that do not answer, once for each cause. A refused login has given its own. */
+  loginLines: (lost: LostLogins = new Map()): readonly string[] =>
+    grouped(
+      [...lost].filter(([, { brief, login }]) => brief !== undefined && login === undefined),
+      ([, { hint }]) => hint,
+    ).map((same) => `SSH to ${hostList(same.map(([host]) => host).sort())} fails. ${same[0][1].hint}`),
   /** What to do next, one line each. */
   nextLines: (outcome: RunOutcome, runId: string, isRollbackAsked = false): readonly string[] => {
     const [status, resume, rollback, unlock] = ["status", "resume", "rollback", "unlock"].map(

@@ -1,5 +1,5 @@
-import { type JournalEntry, stateFolderOf } from "#apply/engine/index.js";
-import { grouped, STATE_FOLDER } from "#model/index.js";
+import { type JournalEntry, type LostLogins, stateFolderOf } from "#apply/engine/index.js";
+import { grouped, hostId, STATE_FOLDER } from "#model/index.js";
 import { hostList } from "#model/text/index.js";
 import { wrap } from "../layout.js";
 import { PLAIN, type TextStyle } from "../style-text.js";
@@ -69,9 +69,13 @@ function stateOf(story: HostStory, entries: readonly JournalEntry[]): OpenRecord
 
 /**
  * What is armed and until when, and how to roll back or keep each host's change on its console without Pointsman. Empty if nothing is
- * open.
+ * open. A host that is only cut off by its jump host needs no visit.
  */
-export function renderByHand(open: readonly OpenRecord[], style: TextStyle = PLAIN): string {
+export function renderByHand(
+  open: readonly OpenRecord[],
+  style: TextStyle = PLAIN,
+  lost?: LostLogins,
+): string {
   if (open.length === 0) return "";
   const hostsOf = (same: readonly OpenRecord[]): string => hostList(same.map(({ host }) => host));
   const states = grouped(
@@ -82,15 +86,18 @@ export function renderByHand(open: readonly OpenRecord[], style: TextStyle = PLA
     const timer = hasTimer(first) ? say.timer(same) : say.noTimer(first.state);
     return `  ${nameRecord(first.record)} on ${hostsOf(same)}: ${describeState(first.record, first.state)}; ${timer}`;
   });
-  const commands = grouped(open, (one) => `${one.record} ${one.folder} ${hasTimer(one)}`).flatMap((same) => [
-    wrap(style.bold(`To recover manually, run as root on the console of ${hostsOf(same)}:`), style),
-    ...say
-      .byHandCommands(same[0].record, hasTimer(same[0]))
-      .map(
-        ([words, purpose]) =>
-          `  sh ${same[0].folder}/pointsman-host ${words}  ${style.faint(`# ${purpose}`)}`,
-      ),
-  ]);
+  const toVisit = open.filter(({ host }) => lost?.get(hostId(host))?.jump === undefined);
+  const commands = grouped(toVisit, (one) => `${one.record} ${one.folder} ${hasTimer(one)}`).flatMap(
+    (same) => [
+      wrap(style.bold(`To recover manually, run as root on the console of ${hostsOf(same)}:`), style),
+      ...say
+        .byHandCommands(same[0].record, hasTimer(same[0]))
+        .map(
+          ([words, purpose]) =>
+            `  sh ${same[0].folder}/pointsman-host ${words}  ${style.faint(`# ${purpose}`)}`,
+        ),
+    ],
+  );
   return `${[style.bold("Unfinished changes:"), wrap(states.join("\n"), style), ...commands].join("\n")}\n`;
 }
 

@@ -59,16 +59,23 @@ function logText(entry: JournalEntry, hasPrompts: boolean): string | null {
   }
 }
 
-/** What the run is waiting for, and for how long. */
-export function describeActivity(event: RunActivity): string {
+/** What the run is waiting for, and for how long. If that `isKnown`, it is not said again. */
+export function describeActivity(event: RunActivity, isKnown = false): string {
   if (event.kind === "intent")
     return `Waiting for ${hostList(event.hosts, MOST_NAMED)} to ${nameRequest(event)}`;
   const limit = `up to ${Math.ceil(event.secondsLeft)} s`;
-  if (event.kind === "waiting") return `Waiting (${limit}): ${event.for}`;
+  if (event.kind === "waiting")
+    return isKnown ? `Still waiting (${limit})` : `Waiting (${limit}): ${event.for}`;
+  return `Testing connectivity (${limit}): ${isKnown ? "no change" : describeObstacle(event)}`;
+}
+
+/** What holds the run up, without the time. A probe that could not be sent says less than any other problem. */
+export function describeObstacle(event: Exclude<RunActivity, { readonly kind: "intent" }>): string {
+  if (event.kind === "waiting") return event.for;
   const { agreements, wanted, disagreements, problems = [] } = event;
-  const obstacles = [describeReadings(disagreements, 1).join(" "), ...problems.slice(0, 1)].filter(Boolean);
-  const state = obstacles.join("; ") || `${Math.min(agreements, wanted)} of ${wanted} rounds passed`;
-  return `Testing connectivity (${limit}): ${state}`;
+  const probes = disagreements.filter(({ observed }) => observed !== "not-measured" || problems.length === 0);
+  const obstacles = [describeReadings(probes, 1).join(" "), ...problems.slice(0, 1)].filter(Boolean);
+  return obstacles.join("; ") || `${Math.min(agreements, wanted)} of ${wanted} rounds passed`;
 }
 
 const STATES: Readonly<Record<HostProgress["state"], string>> = {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { NewJournalEntry, PreflightCheck, RunOutcome, RunPolicy } from "#apply/engine/index.js";
-import { hostId } from "#model/index.js";
+import { type HostId, hostId, type Unreachable } from "#model/index.js";
 import { oneLine } from "#model/text/index.js";
 import {
   announced,
@@ -96,6 +96,21 @@ describe("The report of a run", () => {
     );
     expect(report).not.toMatch(/automatic|confirm 2026/);
     expect(report).toContain(`pointsman unlock ${RUN}`);
+  });
+
+  it("sends nobody to the console of a host that is only cut off by its jump host", () => {
+    const error = { kind: "timed-out", why: "", hint: "Repair `n1`.", brief: "timed out" } as const;
+    const report = renderRunText({
+      ...{ runId: RUN, folder: "", program: exampleProgram({}), checks: [], notes: [] },
+      outcome: { kind: "unknown", why: "Silent", hosts: [N1, hostId("n2")] },
+      entries: journal(begun(), ...did("arm", P1, "n1", "n2")),
+      lostLogins: new Map<HostId, Unreachable>([
+        [N1, error],
+        [hostId("n2"), { ...error, jump: "n1" }],
+      ]),
+    });
+    expect(report.match(/console of .*/g)).toEqual(["console of n1:"]);
+    expect(report.match(/Next: SSH.*/g)).toEqual(["Next: SSH to n1, n2 fails. Repair n1."]);
   });
 
   it("shows the outcome, the timers, the console commands, and the next command", () => {

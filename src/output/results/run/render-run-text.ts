@@ -25,6 +25,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
   const next = [
     ...say.workLeftLines(run),
     ...(run.forOwners ?? []),
+    ...say.loginLines(outcome.kind === "done" ? undefined : run.lostLogins),
     ...(didNothing ? [] : say.nextLines(outcome, runId, isRollbackAsked(entries))),
   ];
   return joinBlocks([
@@ -32,7 +33,7 @@ export function renderRunText(run: RunReport, style: TextStyle = PLAIN): string 
     describeLikelyCause(run, style),
     describeJournal(run, style),
     wrap([...notes, ...describeDropIns(run)].join("\n"), style),
-    isOpenEnded(outcome) ? renderByHand(openOf(run), style) : "",
+    isOpenEnded(outcome) ? renderByHand(openOf(run), style, run.lostLogins) : "",
     describeNext(run.folder, next, style),
   ]);
 }

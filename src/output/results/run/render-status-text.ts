@@ -31,8 +31,8 @@ export function renderStatus(status: RunStatus, style: TextStyle = PLAIN): strin
       : describeOutcome(status, withTimersNow(outcome, status), style),
     describeJournal(status, style),
     hosts.length === 0 ? "" : wrap([style.bold("Hosts now:"), ...hosts].join("\n"), style),
-    renderByHand(openNow(status), style),
-    `Plan: ${program.planDigest}\n${describeNext(status.folder, next(status), style)}`,
+    renderByHand(openNow(status), style, status.lostLogins),
+    `Plan: ${program.planDigest}\n${describeNext(status.folder, [...say.loginLines(status.lostLogins), ...next(status)], style)}`,
   ]);
 }
 

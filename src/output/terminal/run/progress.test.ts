@@ -109,7 +109,7 @@ describe("Progress on plain lines", () => {
     expect(terminal.text().split("\n")).toEqual([
       `         ${HEADING}`,
       "           n1  ready to apply; automatic rollback in 70 s",
-      "           Testing connectivity (up to 20 s): etcd has no leader",
+      "           Testing connectivity (up to 20 s): no change",
       "",
     ]);
   });
@@ -126,6 +126,27 @@ describe("Progress on plain lines", () => {
     progress.hold();
     progress.goOn();
     expect(terminal.text()).not.toContain("\u001b");
+  });
+
+  it("does not repeat an obstacle until it changes", () => {
+    const gate = {
+      kind: "gate",
+      phase: 1,
+      agreements: 0,
+      wanted: 3,
+      disagreements: [],
+      secondsLeft: 200,
+    } as const;
+    for (const problem of ["no login", "no login", "no leader"]) {
+      progress.show({ ...gate, problems: [problem] });
+      pass(30);
+    }
+    expect(terminal.text().match(/(?<= s\): ).*/g)).toEqual([
+      "no login",
+      "no change",
+      "no change",
+      "no leader",
+    ]);
   });
 
   it("counts the seconds of a host down", () => {

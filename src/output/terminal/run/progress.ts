@@ -2,8 +2,10 @@ import type { RunEvent } from "#apply/engine/index.js";
 import { displayWidth } from "#model/text/index.js";
 import {
   describeActivity,
+  describeObstacle,
   describePosition,
   type HostProgress,
+  type RunActivity,
   type RunOutline,
   renderHostLines,
   renderLogLine,
@@ -31,6 +33,8 @@ export class Progress {
   readonly #timer: NodeJS.Timeout;
   /** The waits that were logged since the last step. */
   readonly #waits = new Set<string>();
+  /** The last obstacle that plain lines have named. */
+  #obstacle = "";
   #tracker: RunTracker;
   #stages: RunOutline = [];
   #title = "";
@@ -115,6 +119,7 @@ export class Progress {
       return [wrap(INDENT + say.watchingLogs(Math.ceil(wait.secondsLeft)), style, 0)];
     if (canRedraw || this.#state !== "shown") return [];
     const timed = this.hosts().filter(({ secondsLeft }) => secondsLeft !== null);
+    this.#obstacle = describeObstacle(wait);
     return [describeActivity(wait), ...renderHostLines(timed, style)].map((line) =>
       wrap(INDENT + line, style, 0),
     );
@@ -123,7 +128,16 @@ export class Progress {
   #tick(): void {
     const { canRedraw, style } = this.#terminal;
     const isDue = !canRedraw && this.#state === "shown" && this.#now() - this.#printedMs >= SILENCE_MS;
-    this.#write(isDue ? this.#status().map((line) => wrap(INDENT + line, style)) : []);
+    const lines = isDue ? this.#status(this.#isKnown(this.#tracker.activity())) : [];
+    this.#write(lines.map((line) => wrap(INDENT + line, style)));
+  }
+
+  /** Whether the last line about a wait has named the same obstacle. It counts as named from now on. */
+  #isKnown(wait: RunActivity | null): boolean {
+    if (wait === null || wait.kind === "intent") return false;
+    const last = this.#obstacle;
+    this.#obstacle = describeObstacle(wait);
+    return this.#obstacle === last;
   }
 
   #heading(): readonly string[] {
@@ -131,13 +145,13 @@ export class Progress {
     return position === null ? [] : [this.#terminal.style.bold(describePosition(position, this.#stages))];
   }
 
-  #status(): readonly string[] {
+  #status(isKnown = false): readonly string[] {
     const activity = this.#tracker.activity();
     return [
       ...(this.#title === "" ? [] : [this.#title]),
       ...this.#heading(),
       ...renderHostLines(this.hosts(), this.#terminal.style),
-      ...(activity === null ? [] : [`  ${describeActivity(activity)}`]),
+      ...(activity === null ? [] : [`  ${describeActivity(activity, isKnown)}`]),
     ];
   }
 
