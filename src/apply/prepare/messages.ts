@@ -62,13 +62,13 @@ export const say = {
     hint: `Use one of ${quoted(known)}.`,
   })),
   locked: fails("locked", (fleet: string, { holder, isSeenRunning, file }: TakenLock) => ({
-    message: `Fleet \`${fleet}\` is locked by run \`${holder.run}\` (process ${holder.pid} on \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be checked from here"}). ${NOTHING_CHANGED}`,
+    message: `Fleet \`${fleet}\` is locked by run \`${holder.run}\`${holder.by ? ` of \`${holder.by}\`` : ""} (process ${holder.pid} on \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be checked from here"}). ${NOTHING_CHANGED}`,
     where: file,
     topic: "another-run-holds-the-fleet",
     hint: `Wait for it to finish (\`pointsman status ${holder.run}\`), or roll it back with \`pointsman abort ${holder.run}\`.${isSeenRunning ? "" : " If that process no longer exists, remove the lock file."}`,
   })),
-  claimed: fails("locked", (host: HostId, run: string) => ({
-    message: `\`${host}\` is locked by run \`${run}\`, which may still be active. ${NOTHING_CHANGED}`,
+  claimed: fails("locked", (host: HostId, run: string, holder?: string) => ({
+    message: `\`${host}\` is locked by run \`${run}\`${holder ? ` of \`${holder}\`` : ""}, which may still be active. ${NOTHING_CHANGED}`,
     topic: "another-run-holds-the-fleet",
     hint: `Run \`pointsman status ${run}\` on the machine that started it. If it is active, wait. If it was interrupted, run \`pointsman resume ${run}\`. If its journal is lost, run \`pointsman unlock ${run}\`.`,
   })),

@@ -32,6 +32,7 @@ import { maskAnswers } from "./mask-answers.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import type { ApplyRequest, RunReach } from "./request.js";
 import type { PipeTo } from "./systems/copy-system.js";
+import { whoControls } from "./who.js";
 import { buildMeasure } from "./workloads/measure-workloads.js";
 
 /** Where the hosts are. */
@@ -122,7 +123,11 @@ async function askStatus(client: HostClient, installed: Set<HostId>): Promise<Re
     if (laid !== null && laid.kind !== "done") return err(laid.why);
     installed.add(client.host);
     const reply = await client.observe();
-    return reply.kind === "done" ? ok(reply.value) : err(reply.why);
+    if (reply.kind !== "done") return err(reply.why);
+    // The program of an earlier release refuses this, and stays while its run holds the host.
+    const said = reply.value.claim === null ? null : await client.look(["holder"]);
+    const controller = said?.kind === "done" ? /^holder \S+@(\S+)$/m.exec(said.value)?.[1] : undefined;
+    return ok({ ...reply.value, ...(controller && { holder: whoControls(controller) }) });
   } finally {
     await client.renew();
   }

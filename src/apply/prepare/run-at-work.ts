@@ -10,6 +10,8 @@ const AT_ONCE = 16;
 export interface RunClaim {
   readonly run: string;
   readonly host: HostId;
+  /** Its user and machine, if the host knows them. */
+  readonly holder?: string;
 }
 
 /**
@@ -39,8 +41,9 @@ export async function findClaims(
 ): Promise<readonly RunClaim[]> {
   const found = await inParallel(among, AT_ONCE, async (host): Promise<readonly RunClaim[]> => {
     const status = await statusOf(host);
-    const run = status.ok ? status.value.claim : null;
-    return run === null ? [] : [{ run, host }];
+    if (!status.ok || status.value.claim === null) return [];
+    const { claim: run, holder } = status.value;
+    return [{ run, host, ...(holder && { holder }) }];
   });
   return found.flat();
 }

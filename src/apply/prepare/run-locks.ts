@@ -3,6 +3,7 @@ import { err, type Failure, type Result } from "#model/index.js";
 import { say } from "./messages.js";
 import { lockHolder, takeLock } from "./store/file-lock.js";
 import { lockFolderOf, type RunFolder } from "./store/run-folder.js";
+import { whoRunsThis } from "./who.js";
 
 /** Works on a run under its fleet's lock: one controller at a time for this state directory. */
 export async function withFleetLock<T>(
@@ -10,7 +11,7 @@ export async function withFleetLock<T>(
   { fleet, runId }: Pick<RunFolder, "fleet" | "runId">,
   work: () => Promise<Result<T, Failure>>,
 ): Promise<Result<T, Failure>> {
-  const answer = takeLock(lockFolderOf(stateFolder, fleet), runId);
+  const answer = takeLock(lockFolderOf(stateFolder, fleet), runId, whoRunsThis());
   if (answer.kind === "taken") return err(say.locked(fleet, answer));
   if (answer.kind === "unreadable") return err(say.lockUnreadable(answer.file));
   try {

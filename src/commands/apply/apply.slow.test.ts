@@ -34,6 +34,7 @@ import {
 import { INCIDENT_FLEET, makeScratch, planIncident, writePlan } from "../../../test/run/incident-plan.js";
 import { resume } from "../resume/resume.js";
 import { rollback } from "../rollback/rollback.js";
+import { listRunsOfFleet } from "../status/list-runs.js";
 import { apply } from "./apply.js";
 
 const KEY = "conf.e0.arp_announce";
@@ -136,7 +137,13 @@ class Stage {
       hostProgram: ports.hostProgram,
       sessionOf: async () => err({ why: "these hosts have no shell" }),
       statusOf: async (host) =>
-        ok({ bootId: "1", uptimeSeconds: 1, claim: this.fleet.host(host).claim, records: [] }),
+        ok({
+          bootId: "1",
+          uptimeSeconds: 1,
+          claim: this.fleet.host(host).claim,
+          holder: "ann@desk",
+          records: [],
+        }),
       measure: async (cells) =>
         cells.map((cell) => ({
           cell,
@@ -372,12 +379,25 @@ describe("apply", () => {
     expect(stage.now()).toEqual(ALL_OLD);
   });
 
+  it("is listed with what it has changed", async () => {
+    const stage = new Stage();
+    reportOf(await stage.apply());
+    const runs = await listRunsOfFleet({
+      stateFolder: join(stage.folder, "state"),
+      fleetPath: null,
+      run: null,
+    });
+    expect(runs).toMatchObject({
+      value: [{ state: "done", summary: expect.stringMatching(/^sysctl \S+ 0 -> 1$/) }],
+    });
+  });
+
   it("ends as locked if a run started elsewhere holds a host, however that is first detected", async () => {
     const stage = new Stage();
     stage.fleet.host("h2").claim = "run-0";
     const locked = {
       kind: "locked",
-      message: "`h2` is locked by run `run-0`, which may still be active. Nothing was changed.",
+      message: "`h2` is locked by run `run-0` of `ann@desk`, which may still be active. Nothing was changed.",
       hint: "Run `pointsman status run-0` on the machine that started it. If it is active, wait. If it was interrupted, run `pointsman resume run-0`. If its journal is lost, run `pointsman unlock run-0`.",
     };
     const byItsCheck = await stage.apply({ skippedChecks: ALL_BUT("leftovers") });

@@ -34,7 +34,7 @@ export async function inspectAround(
   const looked = await inspection(request, prepared, hosts);
   if (looked.ok) return looked;
   const other = await findRunAtWork(prepared.program.hosts, hosts, request.stateFolder);
-  return other === null ? looked : err(say.claimed(other.host, other.run));
+  return other === null ? looked : err(say.claimed(other.host, other.run, other.holder));
 }
 
 async function inspection(

@@ -9,6 +9,8 @@ import {
   selectRuns,
 } from "#apply/prepare/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
+import { summarizePlan, viewPlan } from "#output/results/index.js";
+import { replayPlan } from "#plan/file/index.js";
 
 /** The runs of the fleet at hand, or of all fleets if there is none, newest first. Asks no host. */
 export function listRunsOfFleet(selection: RunSelection): Promise<Result<readonly RunListing[], Failure>> {
@@ -32,9 +34,11 @@ function describeRun(folder: RunFolder, stateFolder: string): RunListing {
       by: null,
       hosts: [],
       change: null,
+      summary: null,
     };
   const { entries, program, summary } = run.value;
   const [begin] = entries;
+  const read = readPlanOfRun(folder);
   const isRunning = controllerOf(stateFolder, folder) !== null;
   return {
     runId,
@@ -44,6 +48,7 @@ function describeRun(folder: RunFolder, stateFolder: string): RunListing {
     started: begin?.time ?? null,
     by: begin?.kind === "begin" ? begin.by : null,
     hosts: [...new Set(program.phases.flatMap(({ steps }) => steps.map(({ host }) => host)))].sort(),
-    change: readPlanOfRun(folder)?.plan.to ?? null,
+    change: read?.plan.to ?? null,
+    summary: read && summarizePlan(viewPlan(read.plan, replayPlan(read))),
   };
 }

@@ -35,6 +35,7 @@ export {
   renderPlanVerdict,
 } from "./plan-headline.js";
 export { describeProof } from "./plan-phases.js";
+export { summarizePlan } from "./plan-summary.js";
 export type { NoPlanView } from "./plan-view.js";
 export { type PlanView, viewPlan } from "./plan-view.js";
 export { renderCheckJson } from "./render-check-json.js";

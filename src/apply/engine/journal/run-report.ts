@@ -93,4 +93,6 @@ export interface RunListing {
   readonly hosts: readonly HostId[];
   /** The change file or config directory of its plan. */
   readonly change: string | null;
+  /** What its plan changes, in one line for people. */
+  readonly summary?: string | null;
 }

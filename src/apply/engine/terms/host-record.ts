@@ -37,6 +37,8 @@ export interface HostStatus {
   readonly uptimeSeconds: number;
   /** The run that has claimed the host, or null. */
   readonly claim: string | null;
+  /** The user and machine that last worked on that run, if the host was asked and knows. */
+  readonly holder?: string;
   /** Oldest first. */
   readonly records: readonly HostRecord[];
 }

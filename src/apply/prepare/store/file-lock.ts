@@ -6,6 +6,8 @@ import { isRunning, ownIdentity, type ProcessIdentity } from "./process-identity
 /** Who holds a lock, and for which run. */
 export interface LockHolder extends ProcessIdentity {
   readonly run: string;
+  /** The user and machine. Locks of 0.3.0 lack it. */
+  readonly by?: string;
 }
 
 /** A lock that is held until `release`, or until the process ends. */
@@ -40,7 +42,7 @@ const MAX_ROUNDS = 100;
  * only one can do. A process so slow that higher numbers were created and lower ones removed meanwhile sees the higher one and gives
  * up. So a lock is never taken from a live process, and a dead one never blocks it.
  */
-export function takeLock(folder: string, run: string): LockAnswer {
+export function takeLock(folder: string, run: string, by?: string): LockAnswer {
   makeFolder(folder);
   for (let round = 0; round < MAX_ROUNDS; round += 1) {
     const highest = highestOf(folder);
@@ -50,7 +52,7 @@ export function takeLock(folder: string, run: string): LockAnswer {
     const running = holder === null ? "no" : isRunning(holder);
     if (holder !== null && running !== "no")
       return { kind: "taken", holder, isSeenRunning: running === "yes", file: fileOf(folder, highest) };
-    const lock = takeNumber(folder, highest + 1, run);
+    const lock = takeNumber(folder, highest + 1, { ...ownIdentity(), run, ...(by && { by }) });
     if (lock !== null) return { kind: "held", lock };
   }
   throw new Error(`the lock in ${folder} changed owner ${MAX_ROUNDS} times in a row`);
@@ -64,8 +66,7 @@ export function lockHolder(folder: string): LockHolder | null {
   return isRunning(holder) === "no" ? null : holder;
 }
 
-function takeNumber(folder: string, number: number, run: string): HeldLock | null {
-  const holder: LockHolder = { ...ownIdentity(), run };
+function takeNumber(folder: string, number: number, holder: LockHolder): HeldLock | null {
   if (!createFile(fileOf(folder, number), `${JSON.stringify(holder)}\n`)) return null;
   if (highestOf(folder) !== number) {
     removeQuietly(fileOf(folder, number));

@@ -23,6 +23,7 @@ it("Runs are listed one to a line, with their fleet only if there are several", 
     "",
   ]);
   expect(renderRunList([DONE, { ...LOST, fleet: "lab" }])).toMatch(/^r1 +lab +Unreadable/m);
+  expect(renderRunList([{ ...DONE, summary: "MTU 1500 -> 9000" }])).toMatch(/4 hosts {2}MTU 1500 -> 9000\n$/);
   expect(renderRunList([])).toBe("No runs found.\n");
 });
 

@@ -18,13 +18,13 @@ export function renderRunList(runs: readonly RunListing[]): string {
   const hasFleets = new Set(runs.map(({ fleet }) => fleet)).size > 1;
   const rows = [
     ["RUN", ...(hasFleets ? ["FLEET"] : []), "STATE", "BY", "HOSTS", "CHANGE"],
-    ...runs.map(({ runId, fleet, state, by, hosts, change }) => [
+    ...runs.map(({ runId, fleet, state, by, hosts, change, summary }) => [
       runId,
       ...(hasFleets ? [fleet] : []),
       STATES[state],
       by || "-",
       hosts.length > MOST_NAMED ? plural(hosts.length, "host") : hosts.join(",") || "-",
-      change || "-",
+      summary || change || "-",
     ]),
   ];
   const widths = (rows[0] ?? []).map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));

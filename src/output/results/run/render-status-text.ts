@@ -82,7 +82,7 @@ function describeHost({ status, why }: HostNow, runId: string, style: TextStyle)
   const lock =
     status.claim === null
       ? "not locked"
-      : `locked by ${status.claim === runId ? "this run" : `run ${status.claim}`}`;
+      : `locked by ${status.claim === runId ? "this run" : `run ${status.claim}`}${status.holder ? ` (${status.holder})` : ""}`;
   const records = status.records.map(({ id, state, hasRebooted, secondsLeft, persisted, note }) => {
     const isOwn = id.startsWith(`${runId}-`);
     const facts = [

@@ -27,11 +27,11 @@ interface Looked {
 
 function evaluateStatus(
   { host, program }: Looked,
-  { claim, records }: HostStatus,
+  { claim, holder, records }: HostStatus,
 ): readonly PreflightFinding[] {
   const isForeign = claim !== null && claim !== program.runId;
   return [
-    ...(isForeign ? [failed(say.claimed(claim), say.claimedHint(claim))] : []),
+    ...(isForeign ? [failed(say.claimed(claim, holder), say.claimedHint(claim))] : []),
     ...records.flatMap((record) => evaluateRecord({ host, program }, record)),
   ];
 }

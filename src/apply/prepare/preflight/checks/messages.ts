@@ -20,7 +20,8 @@ export const say = {
   noClocksHint:
     "The rollback timer needs /proc/uptime. Detecting a reboot needs /proc/sys/kernel/random/boot_id.",
   clocks: "Every host has a boot ID and a monotonic clock.",
-  claimed: (run: string): string => `run \`${run}\` holds the lock.`,
+  claimed: (run: string, holder?: string): string =>
+    `run \`${run}\`${holder ? ` of \`${holder}\`` : ""} holds the lock.`,
   claimedHint: (run: string): string =>
     `Run \`pointsman resume ${run}\` or \`pointsman rollback ${run}\`. If neither works, or its journal is lost, run \`pointsman unlock ${run}\`.`,
   leftover: (record: string, state: RecordState): string =>
