@@ -15,7 +15,9 @@ as_switched() {
   undone=${undone:-$(rivals "$came" "$(missing "$after" "$before" && missing "$before" "$after")")}
   [ -n "$gone$undone" ] || return 0
   gone=${gone%%"$NL"*} undone=${undone:-$came} && undone=${undone%%"$NL"*}
-  trouble="another process has changed the network since the change was applied: removed \`${gone#*"$TAB"}\`, added \`${undone#*"$TAB"}\`"
+  gone=${gone#*"$TAB"} undone=${undone#*"$TAB"}
+  trouble="${gone:+removed \`$gone\`${undone:+, }}${undone:+added \`$undone\`}"
+  trouble="another process has changed the network since the change was applied: $trouble"
   return 1
 }
 # Changes by other software before the confirmation are never rolled back.

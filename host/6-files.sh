@@ -3,18 +3,39 @@
 # Stores the old and new content next to the file in advance. Only a rename remains, which needs no space.
 beside_up() { # [MODE|private]
   case $kind in file*) ;; *) return 0 ;; esac
-  [ ! -h "$target" ] && { [ -f "$target" ] || [ ! -e "$target" ]; } || { trouble="\`$target\` is not a regular file"; return 1; }
+  is_replaceable || return
   sum_of "$target"
   [ "$s" = "$was" ] || { trouble="\`$target\` has changed since the plan was made: expected SHA-256 \`$was\`, found \`$s\`"; return 1; }
   remove "$new" "$old"
   trouble=$({
     case $target in */config.yaml.d/*) make_directory "${target%/*}" ;; esac # the installer of k3s creates none
-    if [ "$was" != - ]; then ln "$target" "$old" && cp -p "$target" "$R/old-$item"; fi &&
+    if [ "$was" != - ]; then link_old && cp -p "$target" "$R/old-$item"; fi &&
       if [ "$kind" = file ]; then
         if [ "$was" != - ]; then cp -p "$target" "$new"; else create_file "${1:-}"; fi &&
         case ${1:-} in '' | private) ;; *) chmod -- "$1" "$new" ;; esac && cat "$text" >"$new" && { sync "$new" "${target%/*}" 2>/dev/null || sync; }
       fi
   } 2>&1) && { [ "$kind" = file-delete ] || same_text "$text" "$new"; } || { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
+}
+is_replaceable() {
+  if [ -h "$target" ]; then
+    trouble="\`$target\` is a symbolic link to \`$(readlink "$target")\`, and Pointsman writes only regular files: replace the link with a copy of its target"
+  elif [ -e "$target" ] && [ ! -f "$target" ]; then
+    trouble="\`$target\` is not a regular file"
+  else
+    return 0
+  fi
+  return 1
+}
+# Root may not link an immutable or append-only file, nor one on a filesystem without hard links; link(2).
+link_old() {
+  local error
+  error=$(ln "$target" "$old" 2>&1) && return
+  case $(lsattr "$target" 2>/dev/null | cut -d' ' -f1) in
+    *i*) say "it is immutable: run \`chattr -i $target\` on the host" ;;
+    *a*) say "it is append-only: run \`chattr -a $target\` on the host" ;;
+    *) say "its backup cannot be created next to it (${error##*: })" ;;
+  esac
+  return 1
 }
 # Many daemons do not read their files as root. networkd is one, and skips what it cannot read.
 create_file() { # [private]

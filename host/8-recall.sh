@@ -59,9 +59,9 @@ recall_it() {
   mv "$R" "$S/records/$ID" || refuse "the state directory \`$S\` cannot be written"
   R=$S/records/$ID
 }
-# Refuses if a later run that is still in effect has changed the same thing as record $R. It names the newest.
+# Refuses if a later run that is still in effect has changed the same thing as record $R. It names all, newest first.
 refuse_under_later_run() {
-  local run="${ID%-p[0-9]*}" later other undone edited
+  local run="${ID%-p[0-9]*}" later other undone edited runs='' newest=''
   later=$(later_records)
   [ -n "$later" ] || return 0
   scope_of
@@ -74,10 +74,14 @@ refuse_under_later_run() {
     case ${other##*/} in "$run"-p*) continue ;; esac
     if overlaps "$other" "$undone" "$edited"; then
       other=${other##*/}
-      reason later "${other%-p[0-9]*}"
-      refuse "the later change $other has changed the same settings or files: roll it back first"
+      newest=${newest:-$other}
+      case "$runs " in *" ${other%-p[0-9]*} "*) ;; *) runs="$runs ${other%-p[0-9]*}" ;; esac
     fi
   done
+  if [ -n "$runs" ]; then
+    reason "later$runs"
+    refuse "the later change $newest has changed the same settings or files: roll it back first"
+  fi
 }
 # Prints the directories of the confirmed records that were armed after $R, newest first.
 later_records() {

@@ -228,7 +228,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
   });
 
   it.each([
-    ["a symbolic link", (path: string): string => path, "is not a regular file"],
+    ["a symbolic link", (path: string): string => path, "is a symbolic link to"],
     ["a path with `..`", (path: string): string => `${path}/../x`, "is not the path of a file"],
     ["a relative path", (): string => "etc/x", "is not the path of a file"],
     ["a path with a line feed", (path: string): string => `${path}\nx`, "is not the path of a file"],

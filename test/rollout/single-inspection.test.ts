@@ -22,7 +22,10 @@ describe("The single network check after a failed rollback", () => {
     );
     expect(outcome).toMatchObject({ kind: "rollback-incomplete", hosts: ["h2"] });
     expect(fleet.disk).toContainEqual(
-      expect.objectContaining({ what: "matrix-after-take-back", detail: "matched the plan once" }),
+      expect.objectContaining({
+        what: "matrix-after-take-back",
+        detail: "all probes gave the expected result",
+      }),
     );
   });
 });

@@ -93,13 +93,28 @@ scenes(
       { answers: { "h2 recall": [EDITED] } },
       { result: { kind: "refused", why: "On `h2`, edited.", hint: messages.editedHint("r") } },
     ],
-    "names the newest later run that is in the way, rather than the files that it has written": [
+    "names a later run that is in the way, rather than the files that it has written": [
       { answers: { "h1 recall": [EDITED], "h2 recall": [exit(3, "reason later s\nwhy later\n")] } },
       {
         result: {
           kind: "refused",
-          why: messages.laterRun("s", ["h2"]),
-          hint: messages.laterRunHint("s", "r"),
+          why: messages.laterRuns(["s"], ["h2"]),
+          hint: messages.laterRunsHint(["s"], "r"),
+        },
+      },
+    ],
+    "names the later runs of all hosts, newest first": [
+      {
+        answers: {
+          "h1 recall": [exit(3, "reason later u s\n")],
+          "h2 recall": [exit(3, "reason later t s\n")],
+        },
+      },
+      {
+        result: {
+          kind: "refused",
+          why: "3 later runs have changed the same settings or files on `h1`, `h2`.",
+          hint: expect.stringContaining("in this order: u, t, s, r."),
         },
       },
     ],

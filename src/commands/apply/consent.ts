@@ -52,7 +52,7 @@ export function consent({
     const stages = plan === null ? [] : findStages(plan);
     progress.expect(stages);
     if (plan !== null && !isShown) sayChanges(plan, watch, style);
-    for (const line of describeChecks(checks, style)) progress.say(line);
+    for (const line of describeChecks(checks, style, program.light !== undefined)) progress.say(line);
     sayCaveats(shown, gaps, watch);
     sayRisks(program, watch);
     if (isGiven) return true;

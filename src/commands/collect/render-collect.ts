@@ -57,7 +57,7 @@ function trafficLines({ hosts }: CollectResult): readonly string[] {
 function searchLines({ partlySearched = [] }: CollectResult): readonly string[] {
   if (partlySearched.length === 0) return [];
   return [
-    `The scan for hard-coded addresses is incomplete on ${plural(partlySearched.length, "host")}. See \`unread\` in \`hosts/${partlySearched[0]}/pins.json\`.`,
+    `The scan for hard-coded addresses is incomplete on ${plural(partlySearched.length, "host")}. Some files or objects could not be read. A plan that removes an address names them.`,
   ];
 }
 

@@ -196,7 +196,7 @@ export const note = {
   deviceMtu: (host: HostId, link: string, mtu: number): string =>
     `${host}: make sure that \`${link}\` supports MTU ${mtu}. The MTU of a device without a login is not checked.`,
   fleetVip: (cluster: string, address: string): string =>
-    `After the change, add \`vip: ${address}\` under \`${cluster}\` in the fleet file. Make sure that the address is unused outside the fleet, and not in a DHCP pool.`,
+    `Make sure that the virtual IP \`${address}\` is unused outside the fleet, and not in a DHCP pool. \`apply --sync\` sets it as \`vip\` of \`${cluster}\` in the fleet file.`,
   nixosVip: (address: string): string =>
     `On NixOS, each restart activates the planned system, which lacks a keepalived that you configure meanwhile. Better add \`${address}\` to \`services.keepalived.vrrpInstances\`, deploy that, and plan again with \`vipHolder: other\`.`,
   vipStays: (address: string): string =>

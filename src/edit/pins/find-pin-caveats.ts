@@ -9,6 +9,7 @@ import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { type Changed, findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, say } from "./messages.js";
+import { withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
@@ -32,7 +33,7 @@ export function findPinCaveats(
   const losses = findLosses(before, after);
   if (losses.moves.size === 0 && !losses.narrows) return [];
   const scans = openScans(before);
-  const searched = listSearched(before, scans);
+  const searched = listSearched(change, scans);
   const ofTarget = {
     host: null,
     found: [...findDnsServers(after), ...scanModules(after), ...scanTunnels(after)],
@@ -45,7 +46,7 @@ export function findPinCaveats(
   };
   const pins = findPins(named, changed);
   // The operator has to deploy each file of the config directory to its owner, but one that the target has fixed is no loss.
-  const later = scans.tree === null ? named : [...listSearched(before, openScans(after)), ofTarget];
+  const later = scans.tree === null ? named : [...listSearched(change, openScans(after)), ofTarget];
   const left = later === named ? pins : findPins(later, changed);
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const { what, when, advice } = ADVICE[kind];
@@ -83,9 +84,13 @@ export function findPinCaveats(
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
 }
 
-function listSearched({ snapshot }: Network, { hosts, tree }: Scans) {
+function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
+  const { snapshot } = change.before;
   return [
-    ...[...hosts].map(([host, scan]) => ({ host, ...withoutUpdated(scan, snapshot.hosts.get(host)) })),
+    ...[...hosts].map(([host, scan]) => ({
+      host,
+      ...withoutUpdated(withoutMovedVip(scan, host, change), snapshot.hosts.get(host)),
+    })),
     ...(tree === null ? [] : [{ host: null, ...tree }]),
   ];
 }

@@ -154,8 +154,8 @@ function renderTable(plan: PlanView, rows: readonly StageSummary[], style: TextS
 }
 
 function nameHosts(plan: PlanView, { hosts, others }: StageSummary): string {
-  const more = others.length === 0 ? "" : `+${others.length}`;
-  const names = `${hostList(hosts)} ${more}`.trim();
+  const more = others.length === 0 ? "" : `, ${others.length} more`;
+  const names = hostList(hosts) + more;
   return displayWidth(names) <= WIDEST_HOSTS || hosts.length === 1 ? names : countHosts(plan, hosts) + more;
 }
 

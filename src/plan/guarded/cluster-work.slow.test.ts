@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
+import { renderScan } from "#formats/pins/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import {
@@ -10,7 +11,7 @@ import {
   storedPlan,
   withChange,
 } from "../../../test/builders/control-plane.js";
-import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { type Files, planFiles } from "../../../test/builders/plan-files.js";
 import { planGuarded, withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { balancedService, kubeVip, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
@@ -227,6 +228,24 @@ describe("A renumbering", () => {
     const advice = (given: Files) =>
       storedPlan(planChangeFile(given)).plan.caveats?.filter(({ kind }) => kind === "pins");
     expect(advice(files)).toEqual(advice(changing(RENUMBER, WITH_VIP, ".")));
+  });
+
+  it("leaves no advice on the instance of keepalived that it moves, but on any other", () => {
+    const advice = (...others: readonly string[]) => {
+      const lines = [
+        ...["10.0.0.10/24", ...others].map((address) => ({ key: "virtual_ipaddress", addresses: [address] })),
+        { key: "unicast_peer", addresses: ["10.0.0.12"] },
+      ].map((line) => ({ kind: "keepalived" as const, ...line }));
+      const scan = renderScan({ found: [{ place: "/etc/keepalived/keepalived.conf", lines }], unread: [] });
+      const result = planLiveChange({
+        ...changing(RENUMBER, WITH_VIP, "."),
+        "state/hosts/s1/pins.json": scan,
+      });
+      const places = storedPlan(result).plan.caveats?.flatMap(({ pins }) => pins?.places ?? []);
+      return places?.flatMap(({ names }) => names.map(({ old }) => old));
+    };
+    expect(advice()).toEqual([]);
+    expect(advice("10.0.0.99/24")).toEqual(["10.0.0.99/24", "10.0.0.12"]);
   });
 
   it("does not take a virtual IP in a snapshot for an address of its holder", () => {

@@ -20,10 +20,10 @@ const asking = (more: Partial<GateAsk>) => async (run: RunContext, phase: RunPha
   });
   return [passed, ...what];
 };
-const ONCE = [true, "matched the plan once"];
+const ONCE = [true, messages.agreed(1)];
 const UNREACHED = [false, "`h1` cannot reach `m1`"];
 const LATE = [false, messages.tooLate()];
-const times = (count: number) => [true, `matched the plan ${count} times in a row`];
+const times = (count: number) => [true, `all probes gave the expected result ${count} times in a row`];
 const quorums = { findFaults: async (phase: number) => [`fault ${phase}`], findNeeded: async () => [] };
 
 scenes(

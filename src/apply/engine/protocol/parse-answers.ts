@@ -108,12 +108,12 @@ export function whyOf(stdout: string): string {
   return lastLine(stdout, "why") ?? "";
 }
 
-/** The line `reason CODE [WORD]` of a refusal; null if there is none, or its code is unknown. Never throws. */
+/** The line `reason CODE [WORD...]` of a refusal; null if there is none, or its code is unknown. Never throws. */
 export function reasonOf(stdout: string): RefusalReason | null {
-  const [code, by] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
+  const [code, by, ...others] = lastLine(stdout, "reason")?.split(" ") ?? releasedReason(whyOf(stdout));
   if (code === "busy" || code === "edited" || code === "returned") return { code };
   return (code === "taken-over" || code === "claimed" || code === "later") && by !== undefined
-    ? { code, by }
+    ? { code, by, ...(others.length > 0 && { others }) }
     : null;
 }
 

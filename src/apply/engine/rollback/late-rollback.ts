@@ -6,7 +6,7 @@ import type { PreflightCheck } from "../journal/run-report.js";
 import { isKept, type Standing } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { askEach } from "../rounds/round.js";
-import { type FailedReply, holderIn, isRefusedAs } from "../terms/host-reply.js";
+import { type FailedReply, isRefusedAs } from "../terms/host-reply.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
 import { messages } from "../wording/messages.js";
@@ -100,16 +100,14 @@ async function recallOn(
 /** A later run comes first, because its rollback may remove the other obstacles. Run IDs sort by time. */
 function refuseFor(obstacles: readonly Obstacle[], runId: string): RunOutcome | null {
   if (obstacles.length === 0) return null;
-  const later = obstacles
-    .flatMap(({ reply }) => holderIn(reply, "later") ?? [])
-    .sort()
-    .at(-1);
-  if (later !== undefined) {
-    const hosts = obstacles.filter(({ reply }) => holderIn(reply, "later") === later).map(({ host }) => host);
+  const blocked = obstacles.filter(({ reply }) => isRefusedAs(reply, "later"));
+  if (blocked.length > 0) {
+    const later = [...new Set(blocked.flatMap(({ reply }) => laterRunsIn(reply)))].sort().reverse();
+    const hosts = blocked.map(({ host }) => host);
     return {
       kind: "refused",
-      why: messages.laterRun(later, hosts),
-      hint: messages.laterRunHint(later, runId),
+      why: messages.laterRuns(later, hosts),
+      hint: messages.laterRunsHint(later, runId),
     };
   }
   const lost = obstacles.find(({ reply }) => !isRefusedAs(reply, "edited"));
@@ -119,4 +117,9 @@ function refuseFor(obstacles: readonly Obstacle[], runId: string): RunOutcome | 
   }
   const edits = obstacles.map(({ host, reply }) => messages.edited(host, reply.why));
   return { kind: "refused", why: edits.join(" "), hint: messages.editedHint(runId) };
+}
+
+function laterRunsIn(reply: FailedReply): readonly string[] {
+  const reason = reply.kind === "refused" ? reply.reason : undefined;
+  return reason?.code === "later" ? [reason.by, ...(reason.others ?? [])] : [];
 }

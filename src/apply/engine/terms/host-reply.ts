@@ -16,13 +16,17 @@ export type FailedReply = Exclude<HostReply<unknown>, { kind: "done" }>;
 
 /** The refusals that a controller tells apart. */
 export type RefusalReason =
-  /** Another controller (`RUN@CONTROLLER`) has the run, another run has the host, or a later run has changed the same thing. */
-  | { readonly code: "taken-over" | "claimed" | "later"; readonly by: string }
+  /** Another controller (`RUN@CONTROLLER`) has the run, another run has the host, or a later run and `others` have changed the same thing. */
+  | {
+      readonly code: "taken-over" | "claimed" | "later";
+      readonly by: string;
+      readonly others?: readonly string[];
+    }
   /** Another process holds the lock, a file was edited after the record wrote it, or the timer has undone a rollback. */
   | { readonly code: "busy" | "edited" | "returned" };
 
 /** The run or controller that is in the way, if the host refused with that code; else null. */
-export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed" | "later"): string | null {
+export function holderIn(reply: HostReply<unknown>, code: "taken-over" | "claimed"): string | null {
   return reply.kind === "refused" && reply.reason?.code === code ? reply.reason.by : null;
 }
 

@@ -38,10 +38,12 @@ export const messages = {
     `\`${host}\` cannot roll back the finished change \`${id}\`: ${said(reply)}.`,
   notRecalledHint: (): string =>
     "Fix that and try again. A host keeps only its last twenty records: undo an older run with a new plan for the old settings.",
-  laterRun: (later: string, hosts: readonly string[]): string =>
-    `The later run ${later} has changed the same settings or files on ${fewQuoted(hosts)}.`,
-  laterRunHint: (later: string, run: string): string =>
-    `Run \`pointsman rollback ${later}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`,
+  laterRuns: (later: readonly string[], hosts: readonly string[]): string =>
+    `${later.length === 1 ? `The later run ${later[0]} has` : `${later.length} later runs have`} changed the same settings or files on ${fewQuoted(hosts)}.`,
+  laterRunsHint: (later: readonly string[], run: string): string =>
+    later.length === 1
+      ? `Run \`pointsman rollback ${later[0]}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`
+      : `To keep them, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
   objections: (objections: readonly string[]): string =>
     `The network has changed since the run, and the rollback would do harm. ${objections.join(" ")}`,
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
@@ -199,7 +201,8 @@ export const messages = {
     `According to the journal, \`${host}\` has change \`${id}\`, but the host has no record of it.`,
   strangeHint: (): string =>
     "The journal is truncated, the host was changed manually, or it lost its state in a reboot. Restore the complete journal, or run `pointsman rollback` to undo what remains of this run.",
-  agreed: (times: number): string => `matched the plan ${times === 1 ? "once" : `${times} times in a row`}`,
+  agreed: (times: number): string =>
+    `all probes gave the expected result${times === 1 ? "" : ` ${times} times in a row`}`,
   tooLate: (): string => "the results matched the plan, but not often enough before the timeout",
   noReading: (): string => "the probe returned no result",
   noQuorum: (reading: Exclude<HealthReading, { kind: "healthy" }>): string =>

@@ -14,7 +14,7 @@ export function describeEntry(
     case "begin":
       return `Started run ${entry.program.runId} (${plural(entry.program.phases.length, "phase")})`;
     case "resume":
-      return "Reopened the run";
+      return "Read the journal of the run";
     case "intent":
       return `${nameRecord(entry.record)}: ${describeRequest(entry, "sent")} on ${nameHosts(entry.hosts)}`;
     case "result": {

@@ -2,9 +2,9 @@ import type { JournalNote, NoteKind } from "#apply/engine/index.js";
 
 /**
  * The one place where a run shows a note; the audit log has them all. A `warning` or a `remark` is part of the summary. A `question` is
- * logged unless a prompt asks it.
+ * logged unless a prompt asks it. A `standing` remark is the same in every run, and a light change goes without.
  */
-type Place = "audit" | "progress" | "question" | "remark" | "warning";
+type Place = "audit" | "progress" | "question" | "remark" | "standing" | "warning";
 
 /** A journal note in plain words. A note from a newer version is shown by its detail. */
 export function describeNote(note: JournalNote): { readonly place: Place; readonly text: string } {
@@ -30,7 +30,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   attempt: ["audit", asIs],
   "awaited-pod": ["audit", describeAwaitedPod],
   "baseline-excused": ["warning", asIs],
-  workloads: ["remark", asIs],
+  workloads: ["standing", asIs],
   "workloads-gone": ["warning", asIs],
   "begins-again": ["progress", (why) => `${why}. Rolling that phase back to repeat it`],
   "by-hand-done": ["progress", (by, phase) => `Phase ${phase}: manual steps done${by && ` (${by})`}`],

@@ -41,7 +41,7 @@ describe("The audit of a run", () => {
       "| 4 | 2026-11-23T03:15:03.000Z | Phase 1: request to start the rollback timer on n1, n2 |",
       "| 5 | 2026-11-23T03:15:04.000Z | Phase 1: rollback timer started on n1; refused to start the rollback timer on n2 (disk full) |",
       "| 6 | 2026-11-23T03:15:05.000Z | Phase 1: will be rolled back. n2 is not armed |",
-      "| 7 | 2026-11-23T03:15:06.000Z | Reopened the run, by other@laptop |",
+      "| 7 | 2026-11-23T03:15:06.000Z | Read the journal of the run, by other@laptop |",
       "| 8 | 2026-11-23T03:15:07.000Z | Phase 1: request to roll back on n1 |",
       "| 9 | 2026-11-23T03:15:08.000Z | Phase 1: rolled back on n1 |",
       "| 10 | 2026-11-23T03:15:09.000Z | Phase 1: connectivity test passed: 12 of 12 cells |",

@@ -262,3 +262,18 @@ describe("The report of a run", () => {
     expect(renderRunText(run)).not.toMatch(/Phase|Journal/);
   });
 });
+
+it("A light change is spared the warnings that every run of its fleet would repeat", () => {
+  const checks = ["console", "etcd-snapshot", "clock-skew"].map(
+    (name) => ({ name, outcome: "warning", detail: name, hint: "" }) as const,
+  );
+  expect(describeChecks(checks, PLAIN, true)).toEqual(["Warning: clock-skew"]);
+  expect(describeChecks(checks, PLAIN, false)).toHaveLength(3);
+  const entries = journal(begun(), { kind: "note", what: "workloads", detail: "The gates cover the API." });
+  const run = { runId: RUN, folder: "", outcome: { kind: "done" }, checks: [], notes: [], entries } as const;
+  const program = exampleProgram({});
+  expect(renderRunText({ ...run, program })).toContain("The gates cover");
+  expect(renderRunText({ ...run, program: { ...program, light: { endsWatchEarly: true } } })).not.toContain(
+    "The gates",
+  );
+});

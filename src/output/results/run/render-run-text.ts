@@ -80,7 +80,10 @@ export function describeJournal({ program, entries, outcome }: Run, style: TextS
   const notes = entries
     .slice(entries.slice(0, -1).findLastIndex(({ kind }) => kind === "end") + 1)
     .flatMap((entry) => (entry.kind === "note" ? describeNote(entry) : []))
-    .filter(({ place, text }) => (place === "warning" || place === "remark") && isNew(text))
+    .filter(
+      ({ place }) => place === "warning" || place === "remark" || (place === "standing" && !program.light),
+    )
+    .filter(({ text }) => isNew(text))
     .map(
       ({ place, text }) =>
         `${place === "warning" ? style.yellow("Warning:") : "Note:"} ${sentence(text).replaceAll("\n", "\n  ")}`,
@@ -126,10 +129,20 @@ function isForNetworkd(item: PersistItem): boolean {
     : item.kind === "nixos-system";
 }
 
-/** The pre-flight checks that could not be made, then the warnings with their fixes. */
-export function describeChecks(checks: readonly PreflightCheck[], style: TextStyle): readonly string[] {
+/** These warn of the fleet, not of the change. Repeated for every route, they would no longer be read before a change that needs them. */
+const STANDING: readonly string[] = ["console", "etcd-snapshot"];
+
+/** The pre-flight checks that could not be made, then the warnings with their fixes. A light change is spared the standing ones. */
+export function describeChecks(
+  checks: readonly PreflightCheck[],
+  style: TextStyle,
+  isLight = false,
+): readonly string[] {
   const skipped = checks.filter(({ outcome, reason }) => outcome === "skipped" && reason !== "no-host");
-  const warnings = checks.filter(({ outcome }) => outcome === "warning" || outcome === "failed");
+  const warnings = checks.filter(
+    ({ name, outcome }) =>
+      outcome === "failed" || (outcome === "warning" && !(isLight && STANDING.includes(name))),
+  );
   return [
     ...new Set(skipped.map(({ detail }) => `Note: ${detail}`)),
     ...warnings.map(({ detail, hint }) => `${style.yellow("Warning:")} ${detail} ${hint}`.trimEnd()),
