@@ -116,5 +116,5 @@ export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, patchStep, type StepFile, textOf } from "./terms/step-files.js";
 export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";
 export { describeReadings } from "./wording/describe-readings.js";
-export { describeLostLogins, type LostLogins } from "./wording/lost-logins.js";
+export { describeLostLogins, type LoginErrors } from "./wording/lost-logins.js";
 export { OUTCOME_WORDS, RECORD_STATES } from "./wording/states.js";

@@ -2,7 +2,7 @@ import type { HostId, LoginFailure } from "#model/index.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
-import type { LostLogins } from "../wording/lost-logins.js";
+import type { LoginErrors } from "../wording/lost-logins.js";
 import type { JournalEntry } from "./entry.js";
 
 /** The result of one preflight check. A `warning` does not stop the run; `failed` does, unless the operator skips the check by name. */
@@ -53,7 +53,7 @@ export interface RunReport {
   /** Of a run that was refused: the logins that failed. */
   readonly logins?: readonly LoginFailure[];
   /** The hosts whose last login failed, if any. */
-  readonly lostLogins?: LostLogins;
+  readonly lostLogins?: LoginErrors;
 }
 
 /** The status of a run. */
@@ -69,7 +69,7 @@ export interface RunStatus {
   /** The hosts' current status; empty if they were not asked. */
   readonly hosts: readonly HostNow[];
   /** The hosts whose login failed. */
-  readonly lostLogins?: LostLogins | undefined;
+  readonly lostLogins?: LoginErrors | undefined;
 }
 
 /** A host as it answers now. */

@@ -4,7 +4,7 @@ import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
 import type { RunPhase } from "../terms/run-program.js";
 import type { QuorumWatch } from "../terms/watched-quorum.js";
-import type { LostLogins } from "../wording/lost-logins.js";
+import type { LoginErrors } from "../wording/lost-logins.js";
 import type { RunEvent } from "./run-event.js";
 
 /** A run's clock. Decisions use only `monotonicMs`; `now` is for display. */
@@ -103,7 +103,7 @@ export interface RunPorts {
   readonly measure: MeasureCells;
   readonly health: MeasureHealth;
   /** Missing: none are known. */
-  readonly lostLogins?: (() => LostLogins) | undefined;
+  readonly lostLogins?: (() => LoginErrors) | undefined;
   /** Missing or null: they are not known. */
   readonly heartbeats?: () => Promise<Heartbeats | null>;
   /** Missing if the run has neither corosync nor Ceph to watch. */

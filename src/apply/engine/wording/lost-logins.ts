@@ -2,10 +2,13 @@ import { grouped, type HostId, type Unreachable } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 
 /** The hosts whose last login failed, each with its error. */
-export type LostLogins = ReadonlyMap<HostId, Unreachable>;
+export type LoginErrors = ReadonlyMap<HostId, Unreachable>;
 
 /** One line for each cause, with those of these hosts that it keeps out. It stands for everything that could not be asked of them. */
-export function describeLostLogins(lost: LostLogins | undefined, among: Iterable<HostId>): readonly string[] {
+export function describeLostLogins(
+  lost: LoginErrors | undefined,
+  among: Iterable<HostId>,
+): readonly string[] {
   const hosts = new Set(among);
   const errors = [...(lost ?? [])].filter(([host]) => hosts.has(host));
   return grouped(errors, ([, { kind, jump, brief, why }]) => `${kind} ${jump} ${brief ?? why}`).map(

@@ -2,7 +2,7 @@ import {
   describeLostLogins,
   type HealthReading,
   type HostServices,
-  type LostLogins,
+  type LoginErrors,
   type MeasureHealth,
 } from "#apply/engine/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
@@ -23,7 +23,7 @@ import { askUnits, type HostUnits } from "./units.js";
 export interface HealthRequest {
   readonly clusters: readonly Cluster[];
   readonly sessionOf: SessionOf;
-  readonly lostLogins?: (() => LostLogins) | undefined;
+  readonly lostLogins?: (() => LoginErrors) | undefined;
   /** Units that are stopped during the run and must be running at the end; their stop and start messages do not count as distress. */
   readonly services: readonly HostServices[];
   /** Whether nodes restart in the run; their log messages until the cluster is healthy again do not count as distress. */

@@ -1,4 +1,4 @@
-import type { HostProgram, HostStatus, LostLogins, MeasureCells } from "#apply/engine/index.js";
+import type { HostProgram, HostStatus, LoginErrors, MeasureCells } from "#apply/engine/index.js";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { HostId, HostReach, LoginFailure, Result, Segment } from "#model/index.js";
@@ -26,7 +26,7 @@ export interface OpenedHosts {
   /** The logins that failed when they were last tried. */
   readonly failedLogins?: () => readonly LoginFailure[];
   /** The hosts whose last login failed, other than those that are left out. */
-  readonly lostLogins?: () => LostLogins;
+  readonly lostLogins?: () => LoginErrors;
   /** From now on, sessions to these hosts fail at once, as their last login did. */
   readonly leaveOut?: (hosts: readonly HostId[]) => void;
   /** Whether an ARP entry of a host was pinned to reach another. */

@@ -1,5 +1,5 @@
 import {
-  type LostLogins,
+  type LoginErrors,
   RECORD_STATES,
   type RunOutcome,
   type RunProgram,
@@ -75,7 +75,7 @@ export const say = {
     ];
   },
   /** The advice for hosts that do not answer, once for each cause. A refused login has given its own. */
-  loginLines: (lost: LostLogins = new Map()): readonly string[] =>
+  loginLines: (lost: LoginErrors = new Map()): readonly string[] =>
     grouped(
       [...lost].filter(([, { brief, login }]) => brief !== undefined && login === undefined),
       ([, { hint }]) => hint,

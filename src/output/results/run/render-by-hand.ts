@@ -1,4 +1,4 @@
-import { type JournalEntry, type LostLogins, stateFolderOf } from "#apply/engine/index.js";
+import { type JournalEntry, type LoginErrors, stateFolderOf } from "#apply/engine/index.js";
 import { grouped, hostId, STATE_FOLDER } from "#model/index.js";
 import { hostList } from "#model/text/index.js";
 import { wrap } from "../layout.js";
@@ -74,7 +74,7 @@ function stateOf(story: HostStory, entries: readonly JournalEntry[]): OpenRecord
 export function renderByHand(
   open: readonly OpenRecord[],
   style: TextStyle = PLAIN,
-  lost?: LostLogins,
+  lost?: LoginErrors,
 ): string {
   if (open.length === 0) return "";
   const hostsOf = (same: readonly OpenRecord[]): string => hostList(same.map(({ host }) => host));
