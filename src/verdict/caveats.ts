@@ -1,14 +1,16 @@
+import { loadChangedRules } from "#edit/firewall/index.js";
 import { findRisks } from "#edit/harm/index.js";
 import { findInputCaveats, findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
 import {
   describeHarmedUses,
   describeLosses,
+  describeNeededLosses,
   findFrameLosses,
   findGuessedNeighbours,
   withNewRules,
 } from "#plan/differential/index.js";
-import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
 import { findAwakenedServers, findRemainingVips } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import {
@@ -20,6 +22,7 @@ import {
   findStepCaveats,
   findUnknownRules,
 } from "#plan/review/index.js";
+import { compareTarget } from "#plan/safety/index.js";
 import { findUnwrittenFiles } from "./loose-files.js";
 import { hasFile, placeEnds } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
@@ -32,6 +35,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   oldPeers: (change) => (change.outcome.kind === "unknown" ? findOldPeers(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
   losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
+  victims: (change) => listVictims(change),
   unwritten: (change) =>
     change.outcome.kind === "proved" && !change.isGuarded ? findUnwrittenFiles(change) : [],
   differences: ({ differences, outcome }) => differences.filter(isAbout(outcome)),
@@ -75,22 +79,34 @@ export function listCaveats(change: ReviewedChange): readonly Caveat[] {
 }
 
 /** What the target loses of the uses, packets and frames that it has now. */
-export function listLosses({
-  before,
-  after,
-  renumbered,
-  intent,
-  uses,
-  packets,
-  underNewRules,
-}: SearchedChange): readonly Caveat[] {
+export function listLosses(change: SearchedChange): readonly Caveat[] {
+  const { before, after, renumbered, intent, uses, packets, underNewRules } = change;
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
+  const loadRules = () => loadChangedRules(change)?.after.snapshot ?? null;
   return [
-    ...describeHarmedUses({ before, after, renumbered, intent, losses: compared.losses }, uses),
+    ...describeHarmedUses({ before, after, renumbered, intent, losses: compared.losses, loadRules }, uses),
     ...describeLosses(compared),
     ...findFrameLosses({ before, after }, intent.invariants),
     ...findGuessedNeighbours({ before, after }),
   ];
+}
+
+/**
+ * What is in use behind the pings for which a change is refused. If those only stand for networks outside the fleet, the ranges that
+ * nothing is known to use count too.
+ */
+function listVictims(change: ReviewedChange): readonly Caveat[] {
+  const { outcome, intent, uses, underNewRules } = change;
+  const pings = outcome.kind === "refused" ? outcome.broken : [];
+  if (pings.length === 0 || pings.some(({ waiver }) => waiver !== undefined)) return [];
+  const compared = underNewRules ?? compareTarget(change, intent, uses);
+  const losses = compared.losses.filter(({ allowedBy }) => allowedBy === null);
+  const caveats = [...describeNeededLosses(losses), ...describeLosses({ ...compared, losses })].filter(
+    namesLoss,
+  );
+  const ofUses = caveats.filter((caveat) => caveat.uses !== undefined);
+  if (ofUses.length > 0) return ofUses;
+  return pings.every(({ outsideLoss }) => outsideLoss === "route") ? caveats : [];
 }
 
 /** The caveats that depend on how the steps are split into phases. */

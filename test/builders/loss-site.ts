@@ -18,6 +18,7 @@ export interface Site {
   readonly connections?: readonly string[];
   /** The TCP ports on which `a` listens at all addresses. */
   readonly listeners?: readonly number[];
+  readonly udpListeners?: readonly number[];
   /** Defaults to whether the rules or the other files change. */
   readonly guarded?: boolean;
   /** How many more hosts change like `a`. */
@@ -82,9 +83,10 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
     const port = { protocol: "tcp", number: Number(text.split(" ")[2]) } as const;
     return client && server ? ({ direction: "out", client, server, port, count: 1 } as const) : [];
   });
-  const listeners = (site.listeners ?? []).map(
-    (number) => ({ address: null, port: { protocol: "tcp", number } }) as const,
-  );
+  const listeners = [
+    ...(site.listeners ?? []).map((number) => ({ protocol: "tcp", number }) as const),
+    ...(site.udpListeners ?? []).map((number) => ({ protocol: "udp", number }) as const),
+  ].map((port) => ({ address: null, port }));
   const traffic = { connections, listeners, unlisted: { public: 0, overLimit: 0 } };
   const withTraffic = (host: Host): Host => (host.id === "a" ? { ...host, traffic } : host);
   return withFiles(writeSite(before, after, site), (folder) => {

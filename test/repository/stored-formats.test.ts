@@ -55,7 +55,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "5ac59b45404f",
-    pins: "328de7508641",
+    pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",
   },

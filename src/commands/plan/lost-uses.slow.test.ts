@@ -12,6 +12,8 @@ const trunk = (vlans: string): string =>
   `iface eth0 inet manual;auto br0;iface br0 inet static;address 10.0.0.N/24;gateway 10.0.0.1;bridge-ports eth0;bridge-vlan-aware yes;bridge-vids ${vlans}`;
 const vlan = (id: number): string => `auto lab;iface lab inet manual;vlan-raw-device eth0;vlan-id ${id};`;
 const spare = (address: string): string => eth0(`iface eth0 inet static;address ${address}`);
+const jumbo = (mtu: number): string =>
+  `auto eth1;iface eth1 inet manual;mtu ${mtu};auto br1;iface br1 inet manual;bridge-ports eth1;mtu ${mtu}`;
 const LEASED = "auto eth1;iface eth1 inet dhcp;metric 900";
 
 function planWith(path: string, text: string, before: string, after: string): PlanResult {
@@ -119,6 +121,14 @@ const PAIRS: Readonly<Record<string, Pair>> = {
     harmful: trunk("20"),
     harmless: trunk("20 30 40"),
     lost: "cuts-off a-br0.30",
+  },
+  "a bridge's MTU falls below that of a guest": {
+    path: "a/etc/pve/lxc/141.conf",
+    text: "net0: name=eth0,bridge=br1,mtu=4000,type=veth\n",
+    now: eth0(jumbo(9000)),
+    harmful: eth0(jumbo(1500)),
+    harmless: eth0(jumbo(4000)),
+    lost: "cuts-off a-141-br1-mtu",
   },
   "the parent of macvlans is recreated": {
     path: "a/etc/libvirt/qemu/camera.xml",

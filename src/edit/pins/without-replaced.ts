@@ -50,7 +50,7 @@ function rescan(scan: Scan, readNew: ReadNew, fleet: Parameters<typeof scanInTre
   return { ...scan, found };
 }
 
-/** A guest that stays on its bridge needs the VLANs that it has afterwards. */
+/** A guest that stays on its bridge needs the VLANs and the MTU that it has afterwards. */
 function keepCommon(old: readonly NamingLine[], later: readonly NamingLine[]): NamingLine[] {
   const words = new Set(
     later.flatMap(({ kind, addresses, port }) =>
@@ -58,22 +58,24 @@ function keepCommon(old: readonly NamingLine[], later: readonly NamingLine[]): N
     ),
   );
   const onLink = groupBy(
-    later.flatMap(({ links = [], vlans }) => links.map((link) => ({ link, vlans }))),
+    later.flatMap(({ links = [], vlans, mtu }) => links.map((link) => ({ link, vlans, mtu }))),
     ({ link }) => link,
   );
-  return old.map(({ port, vlans, links = [], ...line }) => {
+  return old.map(({ port, vlans, mtu: _, links = [], ...line }) => {
     const addresses = line.addresses.filter((word) => words.has(`${line.kind} ${word}`));
     const keepsPort = addresses.some((word) => words.has(`${line.kind} ${word} ${port}`));
     const kept = links
       .flatMap((link) => onLink.get(link) ?? [])
       .filter((each) => (each.vlans === undefined) === (vlans === undefined));
     const tags = kept.some((each) => each.vlans === vlans) ? vlans : kept.map((each) => each.vlans).join(";");
+    const mtu = Math.max(0, ...kept.map((each) => each.mtu ?? 0));
     return {
       ...line,
       addresses,
       links: [...new Set(kept.map(({ link }) => link))],
       ...(port !== undefined && keepsPort && { port }),
       ...(tags && { vlans: tags }),
+      ...(mtu > 0 && { mtu }),
     };
   });
 }

@@ -31,7 +31,7 @@ export {
   type UnreadPlace,
 } from "./look.js";
 export { MANIFEST_NAME, readManifestTree } from "./manifest-tree.js";
-export { findDamagedDocuments, readManifest, splitDocuments } from "./manifests.js";
+export { findDamagedDocuments, findEndpointPorts, readManifest, splitDocuments } from "./manifests.js";
 export { moveAddress, moveManifests, moveObject, withoutBalancers } from "./move-addresses.js";
 export { kindOfObject, OBJECT_RESOURCES, OBJECT_SYNTAX } from "./objects.js";
 export {
@@ -44,6 +44,7 @@ export { findPodNetworkSetups, findUnreadSettings } from "./pod-network-setups.j
 export { findBalancers, replaceRanges } from "./pools.js";
 export {
   type AddressNaming,
+  isMtu,
   isPort,
   LINK_PATTERNS,
   MAX_CONTEXT,

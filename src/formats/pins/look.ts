@@ -50,6 +50,7 @@ const line = z.strictObject({
     .min(1)
     .exactOptional()
     .describe("A Proxmox guest's VLANs on that interface, as in `20;40-42`."),
+  mtu: z.int().min(1).max(65_535).exactOptional().describe("A Proxmox guest's MTU on that interface."),
   port: z.int().min(1).max(65_535).exactOptional().describe("The port that follows an address."),
 });
 
@@ -122,7 +123,7 @@ export function renderScan({ found, unread }: Scan): string {
 function ofFamily(found: readonly ScannedPlace[], isIpv6: boolean): readonly ScannedPlace[] {
   return found.flatMap((each) => {
     const lines = each.lines
-      .map(({ links: _, vlans: __, ...one }) => ({
+      .map(({ links: _, vlans: __, mtu: ___, ...one }) => ({
         ...one,
         addresses: one.addresses.filter((word) => word.includes(":") === isIpv6),
       }))

@@ -1,9 +1,10 @@
 import { withoutMark } from "#formats/reading/index.js";
 import { entryOf, parseYaml, type YamlTree } from "#formats/yaml/index.js";
-import { type HostId, type Source, sha256Of, withOwnMark } from "#model/index.js";
+import { addTo, type HostId, type ServicePort, type Source, sha256Of, withOwnMark } from "#model/index.js";
 import type { BalancerObject, UnreadPool } from "#model/pools/index.js";
 import { reduceObject } from "./balancer-kinds.js";
-import { textAt, toJson } from "./json-values.js";
+import { listAt, textAt, toJson } from "./json-values.js";
+import { isPort } from "./scan.js";
 
 /** One document of a YAML file. */
 interface Document {
@@ -75,6 +76,30 @@ export function findDamagedDocuments(text: string, file: string): readonly Sourc
     const parsed = parseYaml(document, file);
     return isDamaged(parsed) ? { file, line: above + (parsed.problems[0]?.source.line ?? 1), column: 1 } : [];
   });
+}
+
+/** The TCP and UDP ports that the Endpoints and EndpointSlices of a text give each address. Never throws. */
+export function findEndpointPorts(text: string): ReadonlyMap<string, readonly ServicePort[]> {
+  const found = new Map<string, ServicePort[]>();
+  const objects = splitDocuments(withoutMark(text))
+    .filter((document) => /^kind: *["']?Endpoint/m.test(document.text))
+    .map((document) => toJson(parseYaml(document.text, "").tree));
+  // An EndpointSlice is like one of the `subsets` of Endpoints.
+  for (const subset of objects.flatMap((object) => [object, ...listAt(object, "subsets")])) {
+    const addresses = [
+      ...listAt(subset, "addresses").map((each) => textAt(each, "ip")),
+      ...listAt(subset, "endpoints").flatMap((each) => listAt(each, "addresses").map((ip) => textAt(ip))),
+    ];
+    for (const port of listAt(subset, "ports")) {
+      const [protocol, number] = [
+        textAt(port, "protocol").toLowerCase() || "tcp",
+        Number(textAt(port, "port")),
+      ];
+      if ((protocol !== "tcp" && protocol !== "udp") || !isPort(number)) continue;
+      for (const address of addresses) addTo(found, address, { protocol, number });
+    }
+  }
+  return found;
 }
 
 /** `kubectl get -o yaml` prints a list. */

@@ -18,6 +18,8 @@ export interface AddressNaming {
   readonly links: readonly string[];
   /** The VLANs of a Proxmox guest on that interface, as in `30` or `20;40-42`. */
   readonly vlans?: string;
+  /** Its MTU there. */
+  readonly mtu?: number;
   /** The port after its last address that has one. */
   readonly port?: number;
 }
@@ -59,6 +61,7 @@ export const LINK_PATTERNS = {
   context: "interface|iface|ifname|(^|[^a-z])([io]if|dev|devices?|master|parent|bridge)[^a-z]| -[io] ",
   /** As in `net0: virtio=...,bridge=vmbr0,tag=30`. */
   vlans: ",(tag|trunks)=[0-9][0-9;-]*",
+  mtu: ",mtu=[1-9][0-9]*",
   /** These commands tune a NIC, wherever its addresses are. */
   tuning: "(^|[^a-z])(ethtool|tc|txqueuelen) ",
 } as const;
@@ -72,6 +75,7 @@ const USUAL = new RegExp(LINK_PATTERNS.usual);
 const CONTEXT = new RegExp(LINK_PATTERNS.context);
 const TUNING = new RegExp(LINK_PATTERNS.tuning);
 const VLANS = new RegExp(LINK_PATTERNS.vlans);
+const MTU = new RegExp(LINK_PATTERNS.mtu);
 const PORT = new RegExp(PATTERNS.port);
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
 const FIRST_WORD = new RegExp(`${PATTERNS.beforeWord}(${PATTERNS.word})(.*)`);
@@ -139,7 +143,13 @@ function readStatement(
   const around = `${key} ${line.length > MAX_CONTEXT ? statement : line}`;
   const links = findLinks(statement, around, names);
   const vlans = links.length > 0 ? VLANS.exec(around)?.[0].split("=")[1] : undefined;
-  return { ...findAddresses(statement), links, ...(vlans !== undefined && { vlans }) };
+  const mtu = links.length > 0 ? Number(MTU.exec(around)?.[0].split("=")[1]) : 0;
+  return {
+    ...findAddresses(statement),
+    links,
+    ...(vlans !== undefined && { vlans }),
+    ...(isMtu(mtu) && { mtu }),
+  };
 }
 
 function findAddresses(statement: string): Pick<AddressNaming, "addresses" | "port"> {
@@ -170,6 +180,11 @@ function findLinks(statement: string, around: string, names?: readonly string[])
 
 /** Whether a scanned number can be a port. */
 export function isPort(number: number): boolean {
+  return number >= 1 && number <= 65_535;
+}
+
+/** Whether a scanned number can be a guest's MTU. */
+export function isMtu(number: number): boolean {
   return number >= 1 && number <= 65_535;
 }
 

@@ -190,10 +190,15 @@ function explainSilence(found: Drop, asked: Ip): DropCause {
       key: `off link ${isGateway && asked}`,
       host,
       source: route?.source,
-      text: `${placeOf(drop)} looks for ${address}${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ${isIPv6(asked) ? "neighbour advertisement" : "ARP reply"}.`,
+      text: `${nameFailure(found)}: ${placeOf(drop)} looks for ${address}${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ${isIPv6(asked) ? "neighbour advertisement" : "ARP reply"}.`,
       fix: `Check the ${isGateway ? "gateway" : "prefix length, the routes"} and the VLAN of \`${host}\`.`,
     }
   );
+}
+
+/** The place of such a drop may be far from both ends. */
+function nameFailure({ flow, traced }: Drop): string {
+  return `\`${flow.from}\` ${traced.verdict === "lost-reply" ? "gets no replies from" : "cannot reach"} \`${traced.to}\``;
 }
 
 /** A router that is asked for an address is not at fault if the packet only reaches it because an earlier host takes another route. */

@@ -1,4 +1,5 @@
-import { grouped } from "#model/index.js";
+import { distinctBy, type Group, grouped } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 import { capitalize, fewQuoted, list } from "#model/text/index.js";
 import {
   describePlace,
@@ -30,10 +31,16 @@ export function harmLines(plan: Harmful): readonly string[] {
 
 /** As in "cuts off `10.0.0.9` (`/etc/fstab:3` on `n1`)"; null if no use is harmed. */
 export function describeLostUses(plan: Harmful): string | null {
-  const effects = grouped(listLostUses(plan), ({ effect }) => effect).map(
-    (same) => `${EFFECTS[same[0].effect]} ${describeUses(same)}`,
-  );
+  const effects = groupByEffect(plan).map((same) => `${EFFECTS[same[0].effect]} ${describeUses(same)}`);
   return effects.length === 0 ? null : effects.join(", and ");
+}
+
+/** One thing may be harmed in several ways, and an address named in several files. Only the worst is said, once. */
+function groupByEffect(plan: Harmful): readonly Group<LostUse>[] {
+  const uses = distinctBy(listLostUses(plan), ({ what, place, line, hosts, isAccepted }) =>
+    [what, isAccepted, ...(parseIp(what) === null ? [place, line, hosts] : [])].join(" "),
+  );
+  return grouped(uses, ({ effect }) => effect);
 }
 
 function describeUses(uses: readonly LostUse[]): string {
@@ -60,7 +67,7 @@ interface Harm {
 
 /** `harmLines` as labels and texts, for the head of a report. */
 export function listHarms(plan: Harmful): readonly Harm[] {
-  const ofUses = grouped(listLostUses(plan), ({ effect }) => effect).map((same) => ({
+  const ofUses = groupByEffect(plan).map((same) => ({
     label: capitalize(EFFECTS[same[0].effect]),
     text: `${describeUses(same)}.`,
   }));

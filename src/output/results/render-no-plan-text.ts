@@ -1,7 +1,7 @@
 import type { Finding } from "#checks/index.js";
 import { isSymptom } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
-import { hostList, plural } from "#model/text/index.js";
+import { capitalize, hostList, plural } from "#model/text/index.js";
 import { type Caveat, listUnreachable, namesLoss } from "#plan/file/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
@@ -40,11 +40,13 @@ export function renderNoPlanText(
   const hasCause = none.findings.length + none.flows.length > 0;
   const isDetail = (each: Finding): boolean => each.severity === "note" || (hasCause && isSymptom(each));
   const warnings = added.filter((each) => !shown.has(each.message) && (isVerbose || !isDetail(each)));
+  const losses = countedList("Known losses", caveats("losses"), style);
   const blocks = [
     renderVerdict(none, style),
-    ...countedList("Known losses", caveats("losses"), style),
+    ...(none.result === "refused" ? [] : losses),
     ...listUnmodelledLines(none, style),
     ...listCauses(none, style, details),
+    ...(none.result === "refused" ? losses : []),
     ...listObjections(none, style, isVerbose),
     ...describeUnread(details.network, none.result === "unknown", style),
     ...countedList(
@@ -68,10 +70,14 @@ function topicOf(caveat: Caveat): "rules" | "losses" | "other" {
   return namesLoss(caveat) ? "losses" : "other";
 }
 
-/** A known harm comes before a doubt. The cause of a refusal is worse than either. */
+/** A known harm comes before a doubt. A refusal names its victims before its causes. */
 function renderVerdict({ result, why, caveats = [] }: NoPlanView, style: TextStyle): string {
-  const known = { caveats: result === "unknown" || result === "gave-up" ? caveats : [] };
+  const known = { caveats: result === "impossible" ? [] : caveats };
   const harm = describeLostUses(known);
+  if (result === "refused" && harm !== null)
+    return [`${style.red("Refused:")} ${why}`, style.red(`${capitalize(harm)}.`)]
+      .map((line) => wrap(line, style))
+      .join("\n");
   const start = harm === null ? `${RESULT[result]}:` : `${RESULT[result]}, but the change ${harm}.`;
   const ranges = listUnreachable(known);
   const lesser = ranges.length === 0 ? [] : [style.yellow(`No longer reachable: ${ranges.join("; ")}.`)];

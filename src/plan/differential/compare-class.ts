@@ -151,8 +151,11 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
   const keepsNone = use?.port === undefined && kept.length === 0;
+  // Nobody needs a machine for its pings alone.
+  const keepsNoPort = use?.port === undefined && kept.every(({ ports }) => ports.sample === undefined);
+  const isMachineLost = use?.evidence.kind === "file" ? keepsNoPort : keepsNone && use !== undefined;
   return {
-    harms: keepsNone && use !== undefined ? describeMachine(harmed) : describePorts(harmed, keepsNone),
+    harms: isMachineLost ? describeMachine(harmed) : describePorts(harmed, keepsNone),
     losesPing: harmed.some(({ ports, harm }) => ports.ranges.length === 0 && !("was" in harm)),
     watched: kept.filter(
       ({ trial }) =>

@@ -70,17 +70,42 @@ export function buildLosesVlan(
   return ({ host: id, bridge: name, vlan }) => {
     const [host, target] = [ends.before.snapshot.hosts.get(id), ends.after.snapshot.hosts.get(id)];
     if (!host || !target || host.links === target.links || allowsLoss(invariants, id, name)) return false;
-    const [old, next] = [wireBefore(host), wireAfter(target)].map((wired) => listPlaces(wired, name, vlan));
+    const [old, next] = [wireBefore(host), wireAfter(target)].map((wired) =>
+      listGuestExits(wired, name, vlan)?.map(({ place }) => place),
+    );
     return old != null && next != null && old.length > 0 && !old.some((place) => next.includes(place));
   };
 }
 
+/** The smallest MTU on a guest's way through a bridge that stays, if that falls below the guest's own; otherwise null. */
+export function buildFindNarrowed(
+  ends: NetworkEnds,
+  invariants: readonly Invariant[],
+): (use: Extract<Use, { kind: "mtu" }>) => number | null {
+  const wireBefore = buildCabled(ends.before.snapshot, isCollected(ends.before));
+  const wireAfter = buildCabled(ends.after.snapshot, isCollected(ends.before));
+  return ({ host: id, bridge: name, vlan, mtu }) => {
+    const [host, target] = [ends.before.snapshot.hosts.get(id), ends.after.snapshot.hosts.get(id)];
+    if (!host || !target || host.links === target.links || allowsLoss(invariants, id, name)) return null;
+    const limitOn = (wired: WiredHost): number => {
+      const exits = listGuestExits(wired, name, vlan) ?? [];
+      return Math.min(mtu, linkOf(wired.host, name)?.mtu ?? mtu, ...exits.map((exit) => exit.mtu));
+    };
+    const limit = limitOn(wireAfter(target));
+    return limit < limitOn(wireBefore(host)) ? limit : null;
+  };
+}
+
 /** On a bridge that filters no VLANs, Proxmox VE tags a guest's frames on the bridge's port. */
-function listPlaces(wired: WiredHost, name: LinkName, vlan: number | null): readonly string[] | null {
+function listGuestExits(
+  wired: WiredHost,
+  name: LinkName,
+  vlan: number | null,
+): ReturnType<typeof findBridgeExits> | null {
   const bridge = linkOf(wired.host, name);
   if (bridge?.type.kind !== "bridge") return null;
   const guest = vlan === null ? UNTAGGED : guestOf(bridge, [vlan]);
-  return findBridgeExits(wired, bridge, guest).map(({ place }) => place);
+  return findBridgeExits(wired, bridge, guest);
 }
 
 function allowsLoss(invariants: readonly Invariant[], host: string, bridge: string): boolean {

@@ -29,6 +29,18 @@ export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | nu
     : refused("The change would break traffic that is in use or needed.", broken);
 }
 
+/** The same losses as caveats, for a change that is refused for another reason. */
+export function describeNeededLosses(losses: readonly PacketLoss[]): readonly Caveat[] {
+  const needed = losses.filter((loss) => isRefusal(loss) && isCertainLoss(loss));
+  return distinctBy(needed, (loss) => `${nearHostOf(loss)} ${peerOf(loss)}`).map((loss) => {
+    const { from, to, why } = asBrokenFlow(loss);
+    const place = `${loss.use?.port?.protocol} port ${loss.use?.port?.number}`;
+    const what = `the traffic between \`${from}\` and \`${to}\``;
+    const use = { name: nameOfFlow(from, peerOf(loss)), effect: "cuts-off" as const, what, place, hosts: [] };
+    return { kind: "loss", message: `${why}.`, uses: [use] };
+  });
+}
+
 /**
  * What is only configured may not work now either, so it takes a certain loss. What another program's file names may be long gone, and
  * what the model does not know may work: neither refuses anything.

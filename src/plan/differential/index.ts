@@ -10,6 +10,7 @@ export { findFrameLosses } from "./compare-frames.js";
 export { compareConnections, comparePackets, type PacketComparison } from "./compare-packets.js";
 export {
   describeLosses,
+  describeNeededLosses,
   isCertainLoss,
   refuseLosses,
   withNewRules,

@@ -1,47 +1,26 @@
-import { distinctBy, fixedAddresses, type Host, type HostId, leasesOf, viewOf } from "#model/index.js";
+import { distinctBy, fixedAddresses, type HostId } from "#model/index.js";
 import {
   contains,
   covers,
-  familyOf,
   formatIp,
   formatPrefix,
   hostPrefix,
   type Ip,
-  isLinkLocalIp,
   type Prefix,
 } from "#model/ip/index.js";
-import { isInRange } from "#model/pools/index.js";
-import { listExits } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { type Caveat, describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
-import {
-  findInvariant,
-  indexOwners,
-  type NetworkEnds,
-  type PlanIntent,
-  stageHosts,
-} from "#plan/planner/index.js";
+import { type Caveat, describePlace, nameLostUse } from "#plan/file/index.js";
 import { buildFateOfVip, type FlowUse, type NetworkUse, type Use } from "#plan/uses/index.js";
-import { nodeAddressesIn, type OpenedChange } from "#simulate/boot/index.js";
+import { nodeAddressesIn } from "#simulate/boot/index.js";
 import { isInClass } from "./class-extent.js";
-import { buildLosesVlan } from "./compare-frames.js";
+import { buildFindNarrowed, buildLosesVlan } from "./compare-frames.js";
 import { findEndedAddresses } from "./ended-addresses.js";
 import { findCovers } from "./find-covers.js";
+import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
+import { judgeAddresses, judgeRanges } from "./judge-addresses.js";
+import { judgeResolvers } from "./judge-resolvers.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
 import { HARMS, storeEvidence } from "./word-harms.js";
-
-/** A change, with what it does to packets. */
-interface JudgedChange extends NetworkEnds, Pick<OpenedChange, "renumbered"> {
-  readonly intent: PlanIntent;
-  readonly losses: readonly PacketLoss[];
-}
-
-/** What a change does to a use that it does not keep. `why` is a sentence. */
-interface Harmed extends Pick<LostUse, "name" | "effect" | "what" | "test"> {
-  readonly why: string;
-}
-
-type Judge<Kind extends Use["kind"]> = (use: Extract<Use, { kind: Kind }>) => Harmed | null;
 
 /**
  * One caveat for each address, listener, network, VLAN and name in use that the change harms, and for each client that a list no longer admits.
@@ -53,8 +32,8 @@ export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): 
     const harm = judge(use);
     return harm === null ? [] : { harm, use };
   });
-  return distinctBy(harmed, ({ harm }) => harm.name).map(({ harm: { why, ...harm }, use }) => {
-    const place = placeUse(use);
+  return distinctBy(harmed, ({ harm }) => harm.name).map(({ harm: { why, at, ...harm }, use }) => {
+    const place = at ?? placeUse(use);
     const source = use.evidence.kind === "file" ? ` It is named in ${describePlace(place, fewQuoted)}.` : "";
     return {
       kind: "loss",
@@ -78,6 +57,7 @@ function placeUse(use: Use): ReturnType<typeof storeEvidence> {
 function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => Harmed | null {
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
   const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
+  const [mtu, resolver] = [judgeMtus(change), judgeResolvers(change)];
   return (use) => {
     switch (use.kind) {
       case "flow":
@@ -90,6 +70,10 @@ function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => H
         return judgeNetwork(change, use);
       case "vlan":
         return vlan(use);
+      case "mtu":
+        return mtu(use);
+      case "resolver":
+        return resolver(use);
       case "name":
         return judgeName(change, use);
     }
@@ -152,65 +136,6 @@ function judgeClients({ losses }: JudgedChange, uses: readonly Use[]): Judge<"fl
     const why = `\`${use.host}\` admits \`${name}\`, but \`${moved.host}\` will connect from \`${formatIp(moved.is)}\`. Add that address first.`;
     return { name, effect: "cuts-off", what, why };
   };
-}
-
-/** A host that moves is meant to get a reservation beforehand, and any host a line with its name. */
-function judgeAddresses({ before, after, intent }: JudgedChange): Judge<"address"> {
-  const [had, has] = [
-    indexOwners(stageHosts(before.snapshot, [])),
-    indexOwners(stageHosts(after.snapshot, [])),
-  ];
-  const moving = new Set([...had].flatMap(([ip, host]) => (has.has(ip) || isLinkLocalIp(ip) ? [] : host)));
-  return ({ host, ip, names = [], evidence }) => {
-    const taker = had.has(ip) ? undefined : has.get(ip);
-    if (taker === undefined || isFreed(intent, taker, ip) || names.some((name) => isNameOf(name, taker)))
-      return null;
-    const [old, next] = [before, after].map(({ snapshot }) => snapshot.hosts.get(taker));
-    if (!old || !next || mayHaveLeased(old, next, ip)) return null;
-    if (evidence.purpose === "dhcp" ? moving.has(old.id) : evidence.purpose === "other" && host === old.id)
-      return null;
-    const what = formatIp(ip);
-    const why = `\`${old.id}\` takes \`${what}\`, which another machine may have. Both would then answer for it.`;
-    return { name: what, effect: "takes-over", what, why, test: { host: host ?? old.id, address: what } };
-  };
-}
-
-/** With or without a domain. */
-function isNameOf(name: string, host: HostId): boolean {
-  return `${name}.`.toLowerCase().startsWith(`${host}.`.toLowerCase());
-}
-
-/** Whether a host has an unknown lease on the link or wire on which it gets an address, and so may have that address already. */
-function mayHaveLeased(old: Host, next: Host, ip: Ip): boolean {
-  const link = viewOf(next, familyOf(ip)).addresses.find((own) => own.ip === ip)?.link;
-  const exits = link === undefined ? [] : listExits(next, link);
-  return leasesOf(viewOf(old, familyOf(ip))).some(
-    (lease) => lease.link === link || listExits(old, lease.link).some((exit) => exits.includes(exit)),
-  );
-}
-
-/** A DHCP range grows over an address that no reservation keeps for its machine. The checks cover the addresses of hosts. */
-function judgeRanges({ before, after }: JudgedChange): Judge<"address"> {
-  const [old = [], next = []] = [before, after].map(({ configurations }) =>
-    [...configurations].flatMap(([host, { dhcpRanges }]) => dhcpRanges.map((range) => ({ ...range, host }))),
-  );
-  const reserved = new Set(
-    [...after.configurations.values()].flatMap(({ dhcpReservations = [] }) =>
-      dhcpReservations.map(({ ip }) => ip),
-    ),
-  );
-  return ({ ip, evidence }) => {
-    const [was, is] = [old, next].map((ranges) => ranges.find((range) => isInRange(range, ip)));
-    if (was !== undefined || is === undefined || reserved.has(ip) || evidence.purpose === "dhcp") return null;
-    const what = formatIp(ip);
-    const why = `The DHCP server on \`${is.host}\` may lease \`${what}\` to a client, although another machine may have it. Reserve it, or leave it out of the range.`;
-    return { name: what, effect: "takes-over", what, why };
-  };
-}
-
-function isFreed({ invariants }: PlanIntent, from: HostId, to: Ip): boolean {
-  const stated = findInvariant(invariants, { from, to }, new Map());
-  return stated !== null && stated.expect !== "delivered";
 }
 
 function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
@@ -276,6 +201,19 @@ function judgeVlans(change: JudgedChange): Judge<"vlan"> {
     const [name, what] = vlan === null ? [bridge, bridge] : [`${bridge}.${vlan}`, `VLAN ${vlan}`];
     const why = `A guest on \`${host}:${bridge}\` no longer reaches ${vlan === null ? "the network" : what}.`;
     return { name: `${host}-${name}`, effect: "cuts-off", what, why };
+  };
+}
+
+/** A bridge drops a frame that is too large without telling its sender: `is_skb_forwardable` in net/core/dev.c. */
+function judgeMtus(change: JudgedChange): Judge<"mtu"> {
+  const findNarrowed = buildFindNarrowed(change, change.intent.invariants);
+  return (use) => {
+    const limit = findNarrowed(use);
+    if (limit === null) return null;
+    const { host, guest, bridge, mtu } = use;
+    const why = `Guest \`${guest}\` has MTU ${mtu}, but \`${host}:${bridge}\` or its uplink will carry only ${limit}. Larger packets are dropped without notice. Lower the guest's MTU first.`;
+    const what = `large packets of guest \`${guest}\`, which has MTU ${mtu}`;
+    return { name: `${host}-${guest}-${bridge}-mtu`, effect: "cuts-off", what, why };
   };
 }
 

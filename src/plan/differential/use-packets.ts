@@ -50,7 +50,8 @@ export function* listNamedPackets(
     .sort((a, b) => rankOf(a) - rankOf(b));
   const keyOf = (use: FlowUse): string => {
     const peer = namedAddressOf(use);
-    const where = peer && (use.port ? `${formatIp(peer)} ${use.port.number}` : space.keyOf(peer));
+    const where =
+      peer && (use.port ? `${formatIp(peer)} ${use.port.protocol} ${use.port.number}` : space.keyOf(peer));
     const mayBeEmpty = use.from.kind === "address" && use.from.among?.mayBeEmpty;
     // A new source address harms only storage.
     return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${where} ${purposeOf(use) === "storage"} ${mayBeEmpty}`;

@@ -52,13 +52,7 @@ export function findNewDnsServers(
   { before, after, lines }: NetworkEnds & { readonly lines: AccountedLines },
   files: readonly RequestedFile[],
 ): NewDnsServers {
-  const written = files.filter(isResolverFile);
-  const old = readUsedDns(
-    before,
-    host,
-    written.map(({ at, old: text = null }) => ({ at, text })),
-  );
-  const next = readUsedDns(after, host, written);
+  const { old, next } = readBothEnds(host, { before, after }, files);
   const queried = new Set<string>();
   const skipped: SkippedServer[] = [];
   for (const server of listAdded(old, next)) {
@@ -73,6 +67,27 @@ export function findNewDnsServers(
     if (mayBeNew) skipped.push({ host: host.id, label: `${source.file}:${source.line}`, reason: "unread" });
   }
   return { queried: [...queried], skipped };
+}
+
+/** The servers that a host asks after a change, and those of them that are new to it. */
+export function listLaterDnsServers(
+  host: FleetHost,
+  ends: NetworkEnds,
+  files: readonly RequestedFile[],
+): Readonly<Record<"all" | "added", readonly DnsEndpoint[]>> {
+  const { old, next } = readBothEnds(host, ends, files);
+  const asked = next.filter(({ role }) => role === "client");
+  return { all: asked.flatMap(listEndpoints), added: listAdded(old, asked) };
+}
+
+function readBothEnds(
+  host: FleetHost,
+  { before, after }: NetworkEnds,
+  files: readonly RequestedFile[],
+): Readonly<Record<"old" | "next", readonly DnsConfiguration[]>> {
+  const written = files.filter(isResolverFile);
+  const replaced = written.map(({ at, old: text = null }) => ({ at, text }));
+  return { old: readUsedDns(before, host, replaced), next: readUsedDns(after, host, written) };
 }
 
 /** The caveat for servers that a proved line brings into use, such as `auto` for a stanza that has them. */

@@ -18,7 +18,12 @@ export {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "./caveats.js";
-export { findAwakenedServers, isResolverFile, onlyResolvesNames } from "./dns-servers.js";
+export {
+  findAwakenedServers,
+  isResolverFile,
+  listLaterDnsServers,
+  onlyResolvesNames,
+} from "./dns-servers.js";
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";

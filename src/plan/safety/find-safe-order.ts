@@ -84,15 +84,20 @@ export function weighPackets(
   intent: PlanIntent,
   uses?: readonly Use[],
 ): SafeOrder {
-  const { before, after } = ends;
   if (outcome.kind === "refused" || outcome.kind === "impossible" || outcome.kind === "nothing-to-do")
     return { outcome, packets: NO_PACKETS };
-  const packets = comparePackets(
-    { before, after: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) } },
-    intent,
-    uses ?? listUses(ends, intent),
-  );
+  const packets = compareTarget(ends, intent, uses ?? listUses(ends, intent));
   return { outcome: refuseLosses(packets.losses) ?? outcome, packets };
+}
+
+/** What the target does to all packets, under the present firewall rules. */
+export function compareTarget(
+  { before, after }: NetworkEnds,
+  intent: PlanIntent,
+  uses: readonly Use[],
+): PacketComparison {
+  const snapshot = keepFilters(before.snapshot, after.snapshot);
+  return comparePackets({ before, after: { ...after, snapshot } }, intent, uses);
 }
 
 /** The flows for which an order is refused although they may well keep working: it takes them another way, or interrupts them. */

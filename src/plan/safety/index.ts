@@ -11,7 +11,13 @@ export { checkClients, type HarmedClient, listClients } from "./check-clients.js
 export { checkConnections, type ReplayedPlan, reopenChange } from "./check-connections.js";
 export { checkOrder, type OrderCheck, orderOf } from "./check-order.js";
 export { choosePeersInUse } from "./choose-peers-in-use.js";
-export { findSafeOrder, listDoubtedFlows, type SafeOrder, weighPackets } from "./find-safe-order.js";
+export {
+  compareTarget,
+  findSafeOrder,
+  listDoubtedFlows,
+  type SafeOrder,
+  weighPackets,
+} from "./find-safe-order.js";
 export { withTriedAdvice } from "./print-advice.js";
 export { type Reproof, reprovePlan } from "./reprove.js";
 export { reproveRollback } from "./reprove-rollback.js";

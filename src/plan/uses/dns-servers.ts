@@ -1,8 +1,15 @@
 import { type DnsEndpoint, dnsPortOf, parseSystemdServer } from "#model/dns/index.js";
-import { type HostId, listRemoteServers } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
-import { findLooseFiles, isResolverFile } from "#plan/guarded/index.js";
+import { type HostId, holdsIp, listRemoteServers } from "#model/index.js";
+import { type Ip, isLoopbackIp, isOnEveryLink } from "#model/ip/index.js";
+import { findChangedFiles } from "#plan/file/index.js";
+import {
+  findLooseFiles,
+  isResolverFile,
+  listLaterDnsServers,
+  onlyResolvesNames,
+} from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
+import type { ResolverUse } from "./use.js";
 
 /** The DNS servers that a host uses now, by whether it still does after the change. */
 export type HostDnsServers = Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
@@ -24,6 +31,38 @@ export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsSe
     const dropped = files.some(isResolverFile) ? used : without(stated, later);
     return { dropped, kept: without(used, dropped) };
   };
+}
+
+/** The hosts of the fleet that a change makes another host's DNS server. */
+export function listNewResolvers(ends: OpenedChange): readonly ResolverUse[] {
+  const { before, after, requested } = ends;
+  const loose = findLooseFiles(ends, "none");
+  const filesOf = (host: HostId) => requested.get(host)?.files ?? loose.get(host) ?? [];
+  let changed: ReturnType<typeof findChangedFiles> | undefined;
+  const getsPrograms = (id: HostId): boolean => {
+    changed ??= findChangedFiles(ends);
+    return ![...filesOf(id), ...changed.filter(({ host }) => host === id)].every(
+      ({ at }) => at !== null && onlyResolvesNames({ at }),
+    );
+  };
+  return (after.fleet?.hosts ?? []).flatMap((host) => {
+    const [old = [], next = []] = [before, after].map((end) =>
+      listRemoteServers(end.configurations.get(host.id)?.dns),
+    );
+    if (without(next, old).length === 0 && !filesOf(host.id).some(isResolverFile)) return [];
+    const { all, added } = listLaterDnsServers(host, ends, filesOf(host.id));
+    return added.flatMap((server): readonly ResolverUse[] => {
+      if (isLoopbackIp(server.ip) || isOnEveryLink(server.ip)) return [];
+      const owner = [...after.snapshot.hosts.values()].find((each) => holdsIp(each, server.ip))?.id;
+      if (owner === undefined || owner === host.id) return [];
+      const running = before.snapshot.hosts.get(owner);
+      const mayStart = running === undefined || !holdsIp(running, server.ip) || getsPrograms(owner);
+      const isOnly = without(all, [server]).length === 0;
+      return [
+        { kind: "resolver", host: host.id, server, owner, isOnly, mayStart, evidence: { kind: "dns" } },
+      ];
+    });
+  });
 }
 
 function without(servers: readonly DnsEndpoint[], others: readonly DnsEndpoint[]): readonly DnsEndpoint[] {

@@ -26,4 +26,4 @@ export type {
   UseEvidence,
   WayIn,
 } from "./use.js";
-export { buildFateOfVip } from "./virtual-addresses.js";
+export { buildFateOfVip, findNewVips } from "./virtual-addresses.js";

@@ -18,7 +18,7 @@ import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
-import { type HostDnsServers, indexDnsServers, isDnsServerAt } from "./dns-servers.js";
+import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewResolvers } from "./dns-servers.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
 import { buildFateOfVip } from "./virtual-addresses.js";
@@ -28,10 +28,11 @@ const SELF: FlowEnd = { kind: "self" };
 /**
  * Everything that is in use at the start of a change, except for what the change itself replaces: a DNS server that it drops, or a virtual
  * IP that it moves. `scans` must lack the lines that it deletes. Without them, what other programs' files name is left out.
+ * The DNS servers in the fleet that it turns to are needed too.
  */
 export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans): readonly Use[] {
   const dnsServersOf = indexDnsServers(ends);
-  const named = scans === undefined ? [] : listNamedUses(ends.before, scans);
+  const named = scans === undefined ? [] : listNamedUses(ends, scans);
   const guests = groupBy(
     named.filter((use) => use.kind === "network"),
     ({ host }) => host,
@@ -49,7 +50,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
         : []),
     ];
   });
-  return withoutMovedVips(ends, [...ofHosts, ...named]);
+  return withoutMovedVips(ends, [...ofHosts, ...named, ...listNewResolvers(ends)]);
 }
 
 function at(ip: Ip): FlowEnd {

@@ -1,4 +1,5 @@
 import {
+  findEndpointPorts,
   type NamingLine,
   PIN_KINDS,
   type PinKind,
@@ -14,11 +15,12 @@ import {
   linkName,
   linkOf,
   networkOf,
+  type ServicePort,
   tryRead,
 } from "#model/index.js";
 import { contains, familyOf, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
 import { listExits } from "#model/stack/index.js";
-import type { Network } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { FileEvidence, FlowEnd, NetworkUse, Use } from "./use.js";
 
 /**
@@ -66,10 +68,15 @@ interface ScannedFile {
   readonly links: readonly string[];
   /** The names on the lines of an address. */
   readonly names: ReadonlyMap<string, readonly string[]>;
+  /** The ports of an address that stand on other lines, as in an EndpointSlice. */
+  readonly ports: ReadonlyMap<string, readonly ServicePort[]>;
 }
 
+type Ends = Pick<OpenedChange, "before" | "after">;
+
 /** The machines, networks and VLANs that other programs' files name. */
-export function listNamedUses(start: Network, scans: Scans): readonly Use[] {
+export function listNamedUses(ends: Ends, scans: Scans): readonly Use[] {
+  const start = ends.before;
   const hosts = new Map(start.fleet?.hosts.map((host) => [host.id, host]));
   const settings = [
     ...[...scans.hosts].flatMap(([id, { found }]) => {
@@ -77,12 +84,32 @@ export function listNamedUses(start: Network, scans: Scans): readonly Use[] {
       const etc = host === undefined ? null : etcOf(host);
       return found.flatMap((place) => {
         const copy = etc !== null && place.place.startsWith("/etc/") ? etc + place.place.slice(4) : null;
-        return readOnHost(place, id, readFile(start, place, copy));
+        return readOnHost(place, id, readFile(ends, place, copy));
       });
     }),
-    ...readInTree(start, scans.tree?.found ?? []),
+    ...readInTree(ends, scans.tree?.found ?? []),
   ];
-  return settings.flatMap((setting) => [...listAddresses(setting), ...listOfGuest(start, setting)]);
+  const reserved = listReservations(ends);
+  const known = new Set(reserved.map(({ ip }) => ip));
+  const scanned = settings
+    .flatMap((setting) => [...listAddresses(setting), ...listOfGuest(start, setting)])
+    .filter((use) => use.kind !== "address" || use.evidence.purpose !== "dhcp" || !known.has(use.ip));
+  return [...reserved, ...scanned];
+}
+
+/** The reservations that the fleet's DHCP servers keep. Unlike a scan, their readers know whom each is for. */
+function listReservations({ before, after }: Ends): readonly Extract<Use, { kind: "address" }>[] {
+  return [...before.configurations].flatMap(([host, { dhcpReservations = [] }]) => {
+    const kept = new Map(after.configurations.get(host)?.dhcpReservations?.map((each) => [each.ip, each]));
+    return dhcpReservations.flatMap(({ ip, source }) => {
+      const later = kept.get(ip);
+      if (later === undefined) return [];
+      const { file: place, line } = before.placeOf(source);
+      const evidence = { kind: "file", purpose: "dhcp", on: null, place, line } as const;
+      const names = later.name === null ? [] : [later.name];
+      return { kind: "address", host, ip, names, macs: later.macs, evidence } as const;
+    });
+  });
 }
 
 function readOnHost(
@@ -94,28 +121,33 @@ function readOnHost(
   return lines.map((named) => ({ host, named, file, evidence: evidenceOf(named, place, host) }));
 }
 
-function readInTree(start: Network, found: readonly ScannedPlace[]): readonly Setting[] {
+function readInTree(ends: Ends, found: readonly ScannedPlace[]): readonly Setting[] {
+  const start = ends.before;
   if (found.length === 0) return [];
   const hostOf = indexHomes(start.fleet?.hosts ?? []);
   return found.flatMap((scanned) => {
     const { place, lines } = scanned;
     const shown = start.placeOf({ file: place, line: 1, column: 1 }).file;
-    const [host, file] = [hostOf(place), readFile(start, scanned, place)];
+    const [host, file] = [hostOf(place), readFile(ends, scanned, place)];
     return lines.map((named) => ({ host, named, file, evidence: evidenceOf(named, shown, null) }));
   });
 }
 
-/** A scan keeps no names of machines, so they come from the file's copy in the config directory. */
-function readFile({ tree }: Network, { lines }: ScannedPlace, copy: string | null): ScannedFile {
-  const hasNames = copy !== null && lines.some(({ kind }) => kind === "hosts" || kind === "dns");
-  const text = hasNames ? (tryRead(() => tree?.readOriginal(copy)) ?? "") : "";
+/** A scan keeps no names of machines, and no ports on lines of their own, so they come from the file's copy in the config directory. */
+function readFile({ before, after }: Ends, { lines }: ScannedPlace, copy: string | null): ScannedFile {
+  const readIn = ({ tree }: Network, ...kinds: readonly PinKind[]): string =>
+    copy !== null && lines.some(({ kind }) => kinds.includes(kind))
+      ? (tryRead(() => tree?.readOriginal(copy)) ?? "")
+      : "";
+  const text = readIn(before, "hosts", "dns");
   const names = new Map<string, string[]>();
   for (const line of text.split("\n")) {
     // The format of hosts(5), which DNS servers read too.
     const [address = "", ...words] = line.replace(/#.*/, "").trim().split(/\s+/);
     for (const word of words) addTo(names, address, word);
   }
-  return { names, links: [...new Set(lines.flatMap(({ links = [] }) => links))] };
+  const ports = findEndpointPorts(readIn(after, "service"));
+  return { names, ports, links: [...new Set(lines.flatMap(({ links = [] }) => links))] };
 }
 
 function evidenceOf({ kind, line, key }: NamingLine, place: string, on: HostId | null): FileEvidence {
@@ -148,8 +180,11 @@ function listAddresses(setting: Setting): readonly Use[] {
       evidence,
     } as const;
     // A file seldom names the protocol, and nearly all that name a port mean TCP.
-    if (named.port === undefined || addresses.length > 1) return [held, flow];
-    return [held, flow, { ...flow, port: { protocol: "tcp", number: named.port } }];
+    const ports: readonly ServicePort[] =
+      named.port === undefined || addresses.length > 1
+        ? (file.ports.get(word) ?? [])
+        : [{ protocol: "tcp", number: named.port }];
+    return [held, flow, ...ports.map((port) => ({ ...flow, port }))];
   });
 }
 
@@ -174,7 +209,7 @@ function readEnd(word: string): Extract<FlowEnd, { kind: "address" }> | null {
   return { kind: "address", ip, ...(isWhole && { among: { network } }) };
 }
 
-/** A guest needs its VLANs on a bridge. On one without a NIC, it needs the host to route that bridge's subnets. */
+/** A guest needs its VLANs and its MTU on a bridge. On one without a NIC, it needs the host to route that bridge's subnets. */
 function listOfGuest({ snapshot }: Network, { host, named, evidence }: Setting): readonly Use[] {
   const hypervisor = host !== null && named.kind === "guest" ? snapshot.hosts.get(host) : undefined;
   if (hypervisor === undefined) return [];
@@ -185,18 +220,25 @@ function listOfGuest({ snapshot }: Network, { host, named, evidence }: Setting):
     const end = word.includes("/") ? readEnd(word) : null;
     return end === null || end.among ? [] : end.ip;
   });
-  return (named.links ?? [])
+  const bridges = (named.links ?? [])
     .map(linkName)
-    .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge")
-    .flatMap((bridge): readonly Use[] =>
-      listExits(hypervisor, bridge).length > 0
-        ? vlans.map((vlan) => ({ ...own, kind: "vlan", bridge, vlan }))
-        : addressesOfLink(hypervisor, bridge).map((address) => {
-            const network = networkOf(address);
-            const members = ownAddresses.filter((ip) => contains(network, ip));
-            return { ...own, kind: "network", network, ...(members.length > 0 && { members }) };
-          }),
-    );
+    .filter((name) => linkOf(hypervisor, name)?.type.kind === "bridge");
+  const { mtu = 0 } = named;
+  const guest = evidence.place.replace(/^.*\/|\.\w+$/g, "");
+  // For Proxmox, `mtu=1` means that of the bridge.
+  const sizes = (mtu > 1 ? bridges : []).map(
+    (bridge): Use => ({ ...own, kind: "mtu", bridge, vlan: vlans[0] ?? null, guest, mtu }),
+  );
+  const ways = bridges.flatMap((bridge): readonly Use[] =>
+    listExits(hypervisor, bridge).length > 0
+      ? vlans.map((vlan) => ({ ...own, kind: "vlan", bridge, vlan }))
+      : addressesOfLink(hypervisor, bridge).map((address) => {
+          const network = networkOf(address);
+          const members = ownAddresses.filter((ip) => contains(network, ip));
+          return { ...own, kind: "network", network, ...(members.length > 0 && { members }) };
+        }),
+  );
+  return [...ways, ...sizes];
 }
 
 /** A wider range only says that the guest may use any VLAN. */

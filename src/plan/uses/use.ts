@@ -1,9 +1,10 @@
 import type { PinKind } from "#formats/pins/index.js";
+import type { DnsEndpoint } from "#model/dns/index.js";
 import type { HostId, LinkName, Listener, ServicePort, UsedConnection } from "#model/index.js";
-import type { Ip, Prefix } from "#model/ip/index.js";
+import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 
 /** Something that is needed now, and how that is known. */
-export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | NameUse | ListenerUse;
+export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | MtuUse | NameUse | ListenerUse | ResolverUse;
 
 /** Packets must get from one end to the other. */
 export interface FlowUse {
@@ -46,6 +47,8 @@ interface AddressUse {
   readonly ip: Ip;
   /** The names that the file gives the machine, if they are known. */
   readonly names?: readonly string[];
+  /** Those for which a DHCP server reserves it. */
+  readonly macs?: readonly Mac[];
   readonly evidence: FileEvidence;
 }
 
@@ -69,6 +72,27 @@ interface VlanUse {
   /** null: its frames have no tag. */
   readonly vlan: number | null;
   readonly evidence: FileEvidence;
+}
+
+/** A guest sends and receives packets of a stated size through a bridge. */
+interface MtuUse extends Omit<VlanUse, "kind"> {
+  readonly kind: "mtu";
+  readonly guest: string;
+  readonly mtu: number;
+}
+
+/** A host starts to ask a host of the fleet for names. */
+export interface ResolverUse {
+  readonly kind: "resolver";
+  readonly host: HostId;
+  readonly server: DnsEndpoint;
+  /** The host that has the server's address afterwards. */
+  readonly owner: HostId;
+  /** `host` has no other server then. */
+  readonly isOnly: boolean;
+  /** The change may start or move a server on `owner`, so its present sockets say nothing. */
+  readonly mayStart: boolean;
+  readonly evidence: { readonly kind: "dns" };
 }
 
 /** Others find a host by a DNS name, whose record no scan may see. */

@@ -1,4 +1,4 @@
-import { holdsIp } from "#model/index.js";
+import { type HostId, holdsIp } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
 import { isInRange } from "#model/pools/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
@@ -36,6 +36,32 @@ export function buildFateOfVip({
     if (isReplaced(address)) return "moved";
     return isComparable && endsWithItsSetting(before, address) ? "deleted" : "kept";
   };
+}
+
+/** A virtual IP that hosts start to answer for. */
+interface NewVip {
+  /** One of them. */
+  readonly host: HostId;
+  /** The names by which a cluster knows its API. */
+  readonly names: readonly string[];
+}
+
+/** The addresses that keepalived or a cluster's servers take. A load balancer outside the fleet may have its address already. */
+export function findNewVips({
+  before,
+  after,
+}: Pick<OpenedChange, "before" | "after">): ReadonlyMap<Ip, NewVip> {
+  const isRead = !before.issues.some(({ notRead }) => notRead?.input === "vrrp");
+  const ofVrrp = (isRead ? (after.vrrp ?? []) : []).flatMap(({ host, addresses }) =>
+    addresses.map((ip): readonly [Ip, NewVip] => [ip, { host, names: [] }]),
+  );
+  const ofClusters = (after.fleet?.clusters ?? []).flatMap(({ vip, newHolder, servers }) => {
+    const [first] = servers;
+    if (vip === null || first === undefined || newHolder === "other") return [];
+    const names = servers.flatMap(({ host }) => after.configurations.get(host)?.k3s?.tlsSans ?? []);
+    return [[vip, { host: first.host, names }] as const];
+  });
+  return new Map([...ofVrrp, ...ofClusters].filter(([ip]) => !isVirtualIn(before, ip)));
 }
 
 function rangesIn({ balancers }: Network) {

@@ -1,5 +1,6 @@
 import {
   FILE_SOURCES,
+  isMtu,
   isPort,
   kindOfKey,
   kindOfObject,
@@ -63,14 +64,16 @@ function addLine(open: OpenPlace | undefined, [number, key = "-", ...words]: rea
   if (open === undefined || kind === null || !Number.isInteger(line) || line < 1) return;
   const links = words.filter((word) => /^%./.test(word)).map((word) => word.slice(1));
   const vlans = words.find((word) => /^#./.test(word))?.slice(1);
+  const mtu = Number(words.find((word) => /^=\d+$/.test(word))?.slice(1));
   const port = Number(words.findLast((word) => /^@\d+$/.test(word))?.slice(1));
   open.place.lines.push({
     kind,
     ...(open.isFile ? { line } : {}),
     ...(key === "-" ? {} : { key }),
-    addresses: words.filter((word) => !/^[%#@]/.test(word)),
+    addresses: words.filter((word) => !/^[%#=@]/.test(word)),
     ...(links.length > 0 && { links }),
     ...(vlans !== undefined && { vlans }),
+    ...(isMtu(mtu) && { mtu }),
     ...(isPort(port) && { port }),
   });
 }

@@ -28,6 +28,7 @@ function links(text, around,  words, count, at, one, found) {
     if (one ~ /[0-9]/ || tolower(around) ~ /${LINK_PATTERNS.context}/) found = found " %" one
   }
   if (found != "" && match(around, /${LINK_PATTERNS.vlans}/)) { one = substr(around, RSTART, RLENGTH); sub(/.*=/, " #", one); found = found one }
+  if (found != "" && match(around, /${LINK_PATTERNS.mtu}/)) { one = substr(around, RSTART, RLENGTH); sub(/.*=/, " =", one); found = found one }
   return found
 }
 function readLinks(table,  name, size) {
@@ -94,7 +95,7 @@ ${Object.entries(PATTERNS)
 
 /**
  * Defines `scan SOURCE COMMENT KEYS THROUGH [FILE...]`. It prints `file SOURCE PATH` or `object KIND NAME`, and below it `at LINE KEY ADDRESS...`
- * for each statement with addresses or interfaces, the latter as `%NAME`, a guest's VLANs as `#LIST` and a port as `@NUMBER`;
+ * for each statement with addresses or interfaces, the latter as `%NAME`, a guest's VLANs as `#LIST`, its MTU as `=NUMBER` and a port as `@NUMBER`;
  * `unread WHY PLACE` for what it did not read to the end.
  * Nothing else of a text is printed.
  */

@@ -101,10 +101,10 @@ describe.each([
     ).toEqual(named);
   });
 
-  it("finds the VLANs of a Proxmox guest and the ports of servers as a scan of the config directory does", () => {
+  it("finds the VLANs and MTU of a Proxmox guest and the ports of servers as a scan of the config directory does", () => {
     const texts: Record<string, string> = {
       "/etc/pve/qemu-server/101.conf":
-        "net0: bridge=vmbr0,tag=30\nnet1: bridge=vmbr1,trunks=4;6-8,mtu=1\nnet2: bridge=vmbr2\n",
+        "net0: bridge=vmbr0,tag=30\nnet1: bridge=vmbr1,trunks=4;6-8,mtu=1\nnet2: bridge=vmbr2,mtu=9000\n",
       "/etc/haproxy/haproxy.cfg": "server a 10.0.0.5:8080\nserver b [fd00::5]:443\nserver c 10.0.0.6:70000\n",
     };
     put(texts);
@@ -112,14 +112,9 @@ describe.each([
       scan().found,
       scanInTree(null, Object.keys(texts), (path) => texts[path] ?? null, []),
     ])
-      expect(found.flatMap(({ lines }) => lines.map(({ vlans, port }) => vlans ?? port))).toEqual([
-        "30",
-        "4;6-8",
-        undefined,
-        8080,
-        443,
-        undefined,
-      ]);
+      expect(found.flatMap(({ lines }) => lines.map(({ vlans, mtu, port }) => vlans ?? mtu ?? port))).toEqual(
+        ["30", "4;6-8", 9000, 8080, 443, undefined],
+      );
   });
 
   it("reports unreadable files and directories, and reads the rest", () => {

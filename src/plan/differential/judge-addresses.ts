@@ -1,0 +1,95 @@
+import { type Host, type HostId, leasesOf, linkOf, viewOf } from "#model/index.js";
+import { familyOf, formatIp, type Ip, isLinkLocalIp } from "#model/ip/index.js";
+import { isInRange } from "#model/pools/index.js";
+import { isNic, listExits, walkStack } from "#model/stack/index.js";
+import { indexOwners, type NetworkEnds, stageHosts } from "#plan/planner/index.js";
+import { findNewVips, type Use } from "#plan/uses/index.js";
+import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
+import { isCollected } from "./sides.js";
+
+type AddressUse = Extract<Use, { kind: "address" }>;
+
+/** Whether a host takes the address of another machine, as its own or as a virtual IP. */
+export function judgeAddresses(change: JudgedChange): Judge<"address"> {
+  const { before, after, intent } = change;
+  const had = indexOwners(stageHosts(before.snapshot, []));
+  const has = indexOwners(stageHosts(after.snapshot, []));
+  const vips = findNewVips(change);
+  const moving = new Set([...had].flatMap(([ip, host]) => (has.has(ip) || isLinkLocalIp(ip) ? [] : host)));
+  return (use) => {
+    const { ip, names = [] } = use;
+    const vip = vips.get(ip);
+    const taker = had.has(ip) ? undefined : (vip?.host ?? has.get(ip));
+    if (taker === undefined || isFreed(intent, taker, ip)) return null;
+    if (names.some((name) => (vip?.names ?? [taker]).some((own) => isSameName(name, own)))) return null;
+    if (vip !== undefined) return isOfApi(use) ? null : takeOver(use, taker, "The new virtual IP is");
+    return mayBeOwn(change, use, taker, moving) ? null : takeOver(use, taker, `\`${taker}\` takes`);
+  };
+}
+
+/** The clients of an API may be pointed at its virtual IP beforehand. */
+function isOfApi({ evidence: { purpose } }: AddressUse): boolean {
+  return purpose === "kubeconfig" || purpose === "cluster-config";
+}
+
+function takeOver({ host, ip }: AddressUse, taker: HostId, start: string): Harmed {
+  const what = formatIp(ip);
+  const why = `${start} \`${what}\`, which another machine may have. Both would then answer for it.`;
+  return { name: what, effect: "takes-over", what, why, test: { host: host ?? taker, address: what } };
+}
+
+/** With or without a domain. */
+function isSameName(one: string, other: string): boolean {
+  const [a, b] = [`${one}.`.toLowerCase(), `${other}.`.toLowerCase()];
+  return a.startsWith(b) || b.startsWith(a);
+}
+
+/** A host that moves is meant to get a reservation beforehand. Only known MAC addresses show that it is for another machine. */
+function mayBeOwn(
+  { before, after }: NetworkEnds,
+  { host, ip, macs = [], evidence }: AddressUse,
+  taker: HostId,
+  moving: ReadonlySet<HostId>,
+): boolean {
+  const [old, next] = [before, after].map(({ snapshot }) => snapshot.hosts.get(taker));
+  if (!old || !next) return true;
+  if ([...old.links, ...next.links].some(({ mac }) => mac !== null && macs.includes(mac))) return true;
+  const link = viewOf(next, familyOf(ip)).addresses.find((own) => own.ip === ip)?.link;
+  const nics = walkStack(next, link === undefined ? null : linkOf(next, link), () => true).filter((hop) =>
+    isNic(hop.link),
+  );
+  const stated = after.fleet?.hosts.find(({ id }) => id === taker)?.macs;
+  const knowsMacs =
+    isCollected(before) || (nics.length > 0 && nics.every((nic) => stated?.has(nic.link.name)));
+  if (macs.length > 0 && knowsMacs) return false;
+  if (mayHaveLeased(old, next, ip)) return true;
+  return evidence.purpose === "dhcp" ? moving.has(taker) : evidence.purpose === "other" && host === taker;
+}
+
+/** Whether a host has an unknown lease on the link or wire on which it gets an address, and so may have that address already. */
+function mayHaveLeased(old: Host, next: Host, ip: Ip): boolean {
+  const link = viewOf(next, familyOf(ip)).addresses.find((own) => own.ip === ip)?.link;
+  const exits = link === undefined ? [] : listExits(next, link);
+  return leasesOf(viewOf(old, familyOf(ip))).some(
+    (lease) => lease.link === link || listExits(old, lease.link).some((exit) => exits.includes(exit)),
+  );
+}
+
+/** A DHCP range grows over an address that no reservation keeps for its machine. The checks cover the addresses of hosts. */
+export function judgeRanges({ before, after }: JudgedChange): Judge<"address"> {
+  const [old = [], next = []] = [before, after].map(({ configurations }) =>
+    [...configurations].flatMap(([host, { dhcpRanges }]) => dhcpRanges.map((range) => ({ ...range, host }))),
+  );
+  const reserved = new Set(
+    [...after.configurations.values()].flatMap(({ dhcpReservations = [] }) =>
+      dhcpReservations.map(({ ip }) => ip),
+    ),
+  );
+  return ({ ip, evidence }) => {
+    const [was, is] = [old, next].map((ranges) => ranges.find((range) => isInRange(range, ip)));
+    if (was !== undefined || is === undefined || reserved.has(ip) || evidence.purpose === "dhcp") return null;
+    const what = formatIp(ip);
+    const why = `The DHCP server on \`${is.host}\` may lease \`${what}\` to a client, although another machine may have it. Reserve it, or leave it out of the range.`;
+    return { name: what, effect: "takes-over", what, why };
+  };
+}
