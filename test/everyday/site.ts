@@ -8,6 +8,7 @@ import {
   labDown,
   labKill,
   labList,
+  labNetworkWords,
   labReboot,
   labStart,
   labUp,
@@ -32,6 +33,8 @@ export interface SiteDesign {
   readonly proxyMode?: ProxyMode;
   /** The directory of a site that outlives this process, so that the next one finds it up. */
   readonly keptIn?: string | undefined;
+  /** The host in whose network the operator works, if not the lab's own. */
+  readonly operatorOn?: string | undefined;
   /** What is done on the booted hosts before anyone uses them. */
   readonly install?: (site: Site) => Promise<unknown>;
   /** What the operator does in an empty directory. */
@@ -50,6 +53,8 @@ export class Site {
   readonly nodes: readonly string[];
   /** The file that gets each command with its output. */
   log: string;
+  /** More of the environment of each command. */
+  readonly variables: Record<string, string> = {};
   readonly #folder: string;
   readonly #labs: Readonly<Record<"POINTSMAN_LAB_LABEL" | "POINTSMAN_LAB_FOLDER", string>>;
   readonly #places: ReturnType<typeof defaultPlaces>;
@@ -126,8 +131,9 @@ export class Site {
       // No test may reach for a binary cache.
       NIX_CONFIG: "substitute = false",
       ...{ LAB: this.#lab, SSH_CONFIG: this.sshConfig, KNOWN_HOSTS: join(this.sshConfig, "../known_hosts") },
+      ...this.variables,
     };
-    const words = labWords(this.#lab, host, ["sh", "-c", script], this.#places);
+    const words = this.wordsAt(host, ["sh", "-c", script]);
     const run = await runProgram(words, { cwd: this.desk, env });
     const end = `[exit ${run.code}, ${(run.milliseconds / 1000).toFixed(1)} s]`;
     appendFileSync(this.log, `${host}$ ${script}\n${run.stderr}${run.stdout}${end}\n\n`);
@@ -161,7 +167,18 @@ export class Site {
 
   /** The words that run a command at a host's console. */
   wordsAt(host: string, words: CommandWords): CommandWords {
+    const { operatorOn } = this.design;
+    if (host === "operator" && operatorOn !== undefined)
+      return labNetworkWords(this.#lab, operatorOn, words, this.#places);
     return labWords(this.#lab, host, words, this.#places);
+  }
+
+  /** Runs a script with this input, and logs nothing; throws if it fails. */
+  async feed(host: string, script: string, input = ""): Promise<string> {
+    const words = this.wordsAt(host, ["sh", "-c", script]);
+    const run = await runProgram(words, { cwd: this.desk, env: process.env }, input);
+    if (run.code !== 0) throw new Error(`The console of ${host} exited ${run.code}: ${run.stderr}`);
+    return run.stdout;
   }
 
   /** Reads a file in the operator's directory. */

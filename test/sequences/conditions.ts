@@ -1,10 +1,28 @@
 import type { HostName } from "./hosts.js";
 import type { JobEffect } from "./jobs.js";
-import { differences, type Facts, has, isFile, isLeftover, type SiteState, select } from "./state.js";
+import {
+  differences,
+  type Facts,
+  has,
+  isAttribute,
+  isFile,
+  isLeftover,
+  type SiteState,
+  select,
+} from "./state.js";
 import type { Planted } from "./untidy.js";
 
 /** The README says what each of them demands. */
-export type Condition = "login" | "lock" | "effect" | "side-effect" | "reboot" | "restored" | "failed-run";
+export type Condition =
+  | "login"
+  | "lock"
+  | "names"
+  | "clients"
+  | "effect"
+  | "side-effect"
+  | "reboot"
+  | "restored"
+  | "failed-run";
 
 export interface SequenceViolation {
   readonly condition: Condition;
@@ -41,6 +59,7 @@ export interface RunScope {
 export function sideEffects({ before, hosts, planted, plan }: RunScope, after: SiteState): Facts {
   const others = [...before.keys()].filter((host) => !hosts.includes(host));
   const changes = [...differences(select(before, others), after, ["flannel.1", "cni0"])];
+  changes.push(...differences(select(before, hosts, isAttribute), select(after, hosts, isAttribute)));
   for (const { host, marker } of planted) {
     if (others.includes(host) || plan.includes(marker)) continue;
     const isAbout = (fact: string): boolean => fact.includes(marker) && !isFile(fact);

@@ -1,6 +1,5 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
-import { runProgram } from "../builders/run-program.js";
 import type { Site } from "../everyday/site.js";
 import { HOST_NAMES, type HostName, userOf } from "./hosts.js";
 import { lanAddress } from "./jobs.js";
@@ -27,7 +26,7 @@ export class Consoles {
   }
 
   async observe(hosts = this.running): Promise<SiteState> {
-    const read = async (host: HostName) => [host, parseFacts(await this.#run(host, OBSERVE))] as const;
+    const read = async (host: HostName) => [host, parseFacts(await this.site.feed(host, OBSERVE))] as const;
     const state = new Map(await Promise.all(hosts.map(read)));
     for (const [host, facts] of state) this.known.set(host, facts);
     return state;
@@ -51,7 +50,7 @@ export class Consoles {
       const login = `timeout 30 ${ssh} ${user === "root" ? "true" : "sudo -n true"}`;
       return `(for _ in 1 2 3 4; do ${login} && exit; sleep 2; done; echo ${host}) &`;
     });
-    const failed = await this.#run(
+    const failed = await this.site.feed(
       "operator",
       `SSH_CONFIG='${this.site.sshConfig}'\n${logins.join("\n")}\nwait`,
     );
@@ -59,18 +58,11 @@ export class Consoles {
   }
 
   read(host: HostName, path: string): Promise<string> {
-    return this.#run(host, `cat ${path}`);
+    return this.site.feed(host, `cat ${path}`);
   }
 
   /** Keeps the file's owner and mode. */
   async write(host: HostName, path: string, text: string): Promise<void> {
-    await this.#run(host, `cat >${path}`, text);
-  }
-
-  async #run(host: string, script: string, input = ""): Promise<string> {
-    const words = this.site.wordsAt(host, ["sh", "-c", script]);
-    const run = await runProgram(words, { cwd: this.site.desk, env: process.env }, input);
-    if (run.code !== 0) throw new Error(`The console of ${host} exited ${run.code}: ${run.stderr}`);
-    return run.stdout;
+    await this.site.feed(host, `cat >${path}`, text);
   }
 }

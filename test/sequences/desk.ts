@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import type { Site } from "../everyday/site.js";
-import type { JobTask } from "./jobs.js";
+import { isHarmful, type JobTask } from "./jobs.js";
 import type { JobStep } from "./steps.js";
 
 /** The exit code of a command, and all that it printed. */
@@ -70,7 +70,7 @@ export class Desk {
   /** Applies the last plan. If the controller is killed, the answer is that of the recovery. */
   async apply(job: JobStep, task: JobTask): Promise<Answer & { readonly wasKilled: boolean }> {
     const sync = job.syncsAtOnce ? "--sync" : "";
-    const limit = job.what === "harmful-firewall" ? "--gate-timeout 10" : "";
+    const limit = isHarmful(job) ? "--gate-timeout 10" : "";
     const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
     const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${systems}`;
     const answer = await this.type(

@@ -2,7 +2,8 @@ import { type Remedy, readAdvice } from "./advice.js";
 import { missingEffects, type SequenceViolation, sideEffects, violated } from "./conditions.js";
 import type { Answer } from "./desk.js";
 import type { HostName } from "./hosts.js";
-import { buildTask, type JobEdit, type JobTask } from "./jobs.js";
+import { buildTask, isHarmful, type JobEdit, type JobTask } from "./jobs.js";
+import { OPTION_VALUES } from "./options.js";
 import { type Ending, type Session, SKIPPED, type StepResult } from "./session.js";
 import { differences, has, type SiteState } from "./state.js";
 import type { JobStep } from "./steps.js";
@@ -53,10 +54,10 @@ export async function catchUp(session: Session, host: HostName): Promise<StepRes
 async function doTask(session: Session, job: JobStep, task: JobTask): Promise<StepResult> {
   const { consoles, untidiness } = session;
   if (job.first !== "nothing") await session.refresh(`pointsman ${job.first}`);
-  const isHarmful = job.what === "harmful-firewall";
+  if (job.what === "renumber") await session.clients.pause(task.hosts);
   const isInTheWay = (host: HostName): boolean =>
     consoles.off.has(host) || untidiness.unloaded.has(host) || untidiness.edited.has(host);
-  const isSafe = !isHarmful && !session.hasDrifted && !task.hosts.some(isInTheWay);
+  const isSafe = !isHarmful(job) && !session.hasDrifted && !task.hosts.some(isInTheWay);
   const remedies: Remedy[] = [];
   const end = (ending: Ending, violations: readonly SequenceViolation[]): StepResult => ({
     ending,
@@ -70,14 +71,14 @@ async function doTask(session: Session, job: JobStep, task: JobTask): Promise<St
     if (attempt.result === "done") return end(reached, await checkDone(session, job, task, attempt));
     const violations = await checkUnchanged(session, attempt);
     if (attempt.result === "undone") return end(reached, violations);
-    if (attempt.result === "failed" && isHarmful) return end("averted", violations);
+    if (attempt.result === "failed" && isHarmful(job)) return end("averted", violations);
     // Nothing happens to the hosts during a run, so whatever made it fail was there before.
     if (attempt.result === "failed") return end("failed", [...violations, failedRun(attempt.answer)]);
     const remedy = readAdvice(attempt.answer.text, [...untidiness.unloaded.values()], [...consoles.off]).find(
       (found) => !remedies.some((tried) => JSON.stringify(tried) === JSON.stringify(found)),
     );
     if (remedy === undefined || violations.length > 0 || remedies.length === MOST_REMEDIES)
-      return end(isHarmful ? "averted" : "stuck", violations);
+      return end(isHarmful(job) ? "averted" : "stuck", violations);
     remedies.push(remedy);
     await follow(session, remedy);
   }
@@ -146,7 +147,10 @@ async function checkDone(
   const byHand = untidiness.byHand.filter(
     ({ host, marker }) => !(flushes(host) && marker.startsWith("by_hand")),
   );
-  const planted = [...untidiness.unloaded.values(), ...byHand];
+  const unloaded = [...untidiness.unloaded.values()].flatMap(({ host, marker, isOption }) =>
+    (isOption ? OPTION_VALUES : [marker]).map((value) => ({ host, marker: value })),
+  );
+  const planted = [...unloaded, ...byHand];
   const unstated = await consoles.settle((state) =>
     sideEffects({ before, hosts: task.hosts, planted, plan }, state),
   );
@@ -156,7 +160,7 @@ async function checkDone(
   const [id] = /\b\d{8}T\d{6}Z-\w+/.exec(answer.text) ?? [];
   const host = task.hosts.find((each) => consoles.off.has(each));
   const missed = host === undefined ? null : { host, job, task };
-  if (id !== undefined) runs.push({ id, hosts, before, after, reverts, missed });
+  if (id !== undefined) runs.push({ id, what: job.what, hosts, before, after, reverts, missed });
   const violations = [...access, ...violated("effect", missing), ...violated("side-effect", unstated)];
   const rebooted = hosts[job.reboot % hosts.length];
   if (access.length > 0 || rebooted === undefined) return violations;

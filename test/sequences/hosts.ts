@@ -25,6 +25,9 @@ export const HOST_NAMES = ["s1", "a1", "a2", "deb", "hv", "nix", "wrt"] as const
 
 export type HostName = (typeof HOST_NAMES)[number];
 
+/** The hosts that run Debian itself, and no stand-in. */
+export const DEBIAN = ["s1", "a1", "a2", "deb", "hv"] as const;
+
 const INTERFACES = "/etc/network/interfaces";
 
 export const HOSTS: Readonly<Record<HostName, SiteHost>> = {

@@ -82,6 +82,8 @@ const TASKS: Readonly<Record<JobStep["what"], (target: Target) => HostTask | nul
   renumber,
   mtu,
   "harmful-firewall": harmfulFirewall,
+  ufw,
+  "harmful-ufw": ufw,
 };
 
 function adding(host: HostName, line: AddedLine): Pick<HostTask, "edit"> {
@@ -179,6 +181,28 @@ function firewall(target: Target): HostTask {
 function harmfulFirewall(target: Target): HostTask {
   const rule = target.job.slot === 1 ? 'iifname != "lo" drop' : "icmp type echo-request drop";
   return { ...withFirewall(target, (text) => addRule(text, rule)), loses: [`${CHAIN} ${rule}`] };
+}
+
+/** The harmful job leaves out the office, or all of it but SSH. It harms only those who then use the host. */
+function ufw({ job, host, facts }: Target): HostTask | null {
+  const fact = "ufw Status: active";
+  if (has(facts, fact)) return null;
+  const ofOffice = job.what === "ufw" ? ["allow from 10.9.0.0/24"] : job.slot === 1 ? [] : ["allow 22/tcp"];
+  const ofSite = ["10.7.0.0/23", "10.8.0.0/16", "10.42.0.0/15", "fd00::/16"].map(
+    (net) => `allow from ${net}`,
+  );
+  const commands = [...ofSite, "route allow from 10.42.0.0/16", ...ofOffice, "--force enable"];
+  const activate = commands.map((command) => `ufw ${command}`).join(" && ");
+  return {
+    entry: `hosts: ${host}, activate: "${activate}", undo: ufw --force reset`,
+    gains: [fact],
+    loses: [],
+  };
+}
+
+/** Whether a job may do harm, so that a stop or a rollback is right. */
+export function isHarmful({ what }: JobStep): boolean {
+  return what === "harmful-firewall" || what === "harmful-ufw";
 }
 
 function addRule(text: string, rule: string): string {

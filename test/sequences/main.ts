@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../repository/root.js";
-import { randomSteps } from "./random-steps.js";
+import { randomSteps, wayInOf } from "./random-steps.js";
 import type { JudgedStep, SequenceSettings } from "./run-sequence.js";
 import { shrinkSteps } from "./shrink.js";
 import { type Sequence, sequenceSchema } from "./steps.js";
@@ -15,6 +15,7 @@ const USAGE = `Does random jobs on untidy booted hosts, and checks the hosts aft
   --jobs N            jobs and rollbacks (default 20)
   --minutes M         start no step after this time (default 25)
   --sudo              log in as a user with passwordless sudo
+  --way-in WAY        direct, jump or node (default: from the seed)
   --suite NAME        the Debian release: bookworm or trixie (default: POINTSMAN_LAB_SUITE, or bookworm)
   --checkout DIR      judge the program of another built checkout
   --shrink-minutes M  start no try at a smaller case after this time (default 10)
@@ -28,6 +29,7 @@ const OPTIONS = {
   jobs: { type: "string", default: "20" },
   minutes: { type: "string", default: "25" },
   sudo: { type: "boolean", default: false },
+  "way-in": { type: "string" },
   suite: { type: "string", default: process.env["POINTSMAN_LAB_SUITE"] ?? "bookworm" },
   checkout: { type: "string", default: ROOT },
   "shrink-minutes": { type: "string", default: "10" },
@@ -78,10 +80,15 @@ function readSettings(args: readonly string[]) {
     if (!/^\d+$/.test(text)) throw new Error(`Expected a whole number for --${name}, found \`${text}\`.`);
     return Number(text);
   };
-  const sequence: Sequence =
-    values.replay === undefined
-      ? { suite: values.suite, hasSudo: values.sudo, steps: randomSteps(count("seed"), count("jobs")) }
-      : sequenceSchema.parse(JSON.parse(readFileSync(values.replay, "utf8")));
+  const drawn = () => ({
+    suite: values.suite,
+    hasSudo: values.sudo,
+    wayIn: values["way-in"] ?? wayInOf(count("seed")),
+    steps: randomSteps(count("seed"), count("jobs")),
+  });
+  const sequence = sequenceSchema.parse(
+    values.replay === undefined ? drawn() : JSON.parse(readFileSync(values.replay, "utf8")),
+  );
   return {
     ...values,
     sequence,
@@ -132,7 +139,7 @@ async function saveCase(
   );
 }
 
-function renderCase({ suite, hasSudo, steps }: Sequence): string {
+function renderCase({ suite, hasSudo, wayIn, steps }: Sequence): string {
   const lines = steps.map((step) => `    ${JSON.stringify(step)}`).join(",\n");
-  return `{\n  "suite": ${JSON.stringify(suite)},\n  "hasSudo": ${hasSudo},\n  "steps": [\n${lines}\n  ]\n}\n`;
+  return `{\n  "suite": ${JSON.stringify(suite)},\n  "hasSudo": ${hasSudo},\n  "wayIn": "${wayIn}",\n  "steps": [\n${lines}\n  ]\n}\n`;
 }

@@ -5,13 +5,15 @@ import { writeFiles } from "../cli/snapshot-files.js";
 import type { Site, SiteDesign } from "../everyday/site.js";
 import { awaitUnit, copyOf, HOST_NAMES, HOSTS, userOf } from "./hosts.js";
 import { DNSMASQ, FIREWALL, LAB_FILES, NETWORK_FILES } from "./site-files.js";
+import type { Sequence } from "./steps.js";
+import { HOST_OF_WAY, openWayIn } from "./way-in.js";
 
 /**
  * One host of each format in a dual-stack LAN. The OpenWrt router `wrt` is both IPv4 gateways, and the operator is behind it. Its
  * stand-in has no IPv6 or DHCP, so the hypervisor `hv` is both IPv6 gateways and runs dnsmasq. `nix` is a guest of `hv`, on a port that
  * no file names. With sudo, root has no login.
  */
-export function mixedSite(hasSudo: boolean, checkout: string): SiteDesign {
+export function mixedSite(sequence: Sequence, checkout: string): SiteDesign {
   return {
     name: "mixed",
     source: (folder) => {
@@ -20,19 +22,23 @@ export function mixedSite(hasSudo: boolean, checkout: string): SiteDesign {
     },
     filesOf: (host) => OTHER_FILES[host] ?? [],
     units: {},
-    discover: (site) => discover(site, hasSudo, checkout),
+    operatorOn: sequence.wayIn === "node" ? HOST_OF_WAY.node : undefined,
+    discover: (site) => discover(site, sequence, checkout),
   };
 }
 
 const ADD_USER = `useradd -m -p '*' ops && mv /root/.ssh ~ops/ && chown -R ops: ~ops/.ssh &&
 echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`;
 
-async function discover(site: Site, hasSudo: boolean, checkout: string): Promise<void> {
+async function discover(site: Site, sequence: Sequence, checkout: string): Promise<void> {
+  const { hasSudo } = sequence;
   await Promise.all(HOST_NAMES.map((host) => site.on(host, awaitUnit(host))));
   const withUser = HOST_NAMES.filter((host) => userOf(host, hasSudo) === "ops");
   await Promise.all(withUser.map((host) => site.on(host, ADD_USER)));
   // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.
   await site.on("hv", "ip link set br0 type bridge fdb_flush");
+  const first = HOST_OF_WAY[sequence.wayIn];
+  if (first !== null) await openWayIn(site, sequence, `10.7.0.${HOSTS[first].number}`);
   const logins = HOST_NAMES.map(
     (host) => `${userOf(host, hasSudo)}@${host === "wrt" ? "10.9.0.1" : `10.7.0.${HOSTS[host].number}`}`,
   );

@@ -21,6 +21,17 @@ label rule6 ip -6 rule show
 label nft nft -s list ruleset
 ip -d link show flannel.1 2>/dev/null | label 'tunnel flannel.1' grep -o 'local [^ ]* dev [^ ]*'
 
+if grep -qx ENABLED=yes /etc/ufw/ufw.conf 2>/dev/null; then label ufw ufw status; fi
+
+for link in eth0 br0; do
+  label attribute ip neigh show dev "$link" nud permanent
+  label attribute tc qdisc show dev "$link"
+  for path in /sys/class/net/"$link"/address /sys/class/net/"$link"/flags /sys/class/net/"$link"/netdev_group; do
+    label "attribute $path" cat "$path"
+  done
+  grep . /proc/sys/net/ipv[46]/conf/"$link"/* 2>/dev/null | label attribute grep -v '/mtu:'
+done
+
 # The shell reads byte by byte, and would get only the first digit of a sysctl.
 for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward \
   /proc/sys/net/ipv4/tcp_keepalive_time /proc/sys/net/ipv4/conf/all/rp_filter /proc/sys/net/ipv4/conf/all/arp_* \
@@ -29,7 +40,7 @@ for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward 
 done
 
 if [ -h /etc/resolv.conf ]; then
-  label dns grep '^nameserver' /run/systemd/resolve/resolv.conf
+  label dns grep -E '^(nameserver|search)' /run/systemd/resolve/resolv.conf
 else
   label dns grep '^nameserver' /etc/resolv.conf
 fi

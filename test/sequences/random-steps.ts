@@ -1,6 +1,7 @@
 import { type RandomSource, randomSource } from "../lab/random-source.js";
-import { HOST_NAMES, type HostName } from "./hosts.js";
-import type { JobStep, SequenceStep, UntidyStep } from "./steps.js";
+import { DEBIAN, HOST_NAMES, type HostName } from "./hosts.js";
+import { listOptions } from "./options.js";
+import { type JobStep, type Sequence, type SequenceStep, type UntidyStep, WAYS_IN } from "./steps.js";
 
 interface Choice<What> {
   readonly what: What;
@@ -16,9 +17,9 @@ interface JobChoice extends Choice<JobStep["what"]> {
 }
 
 const BOTH = ["change", "git"] as const;
-const DEBIAN = ["s1", "a1", "a2", "deb", "hv"] as const;
 const WITH_FILE = [...DEBIAN, "wrt"] as const;
 const WITH_FIREWALL = ["a1", "deb", "hv"] as const;
+const WITH_UFW = ["a1", "a2"] as const;
 const WITH_IPV6_GATEWAY: readonly HostName[] = ["s1", "a1", "a2", "deb", "nix"];
 
 const JOBS: readonly JobChoice[] = [
@@ -32,9 +33,11 @@ const JOBS: readonly JobChoice[] = [
   { what: "bridge", weight: 1, hosts: ["hv"], forms: ["git"], count: "one" },
   { what: "dhcp", weight: 1, hosts: ["a2"], forms: ["change"], count: "one" },
   { what: "prefix", weight: 1, hosts: HOST_NAMES, forms: ["change"], count: "all" },
-  { what: "renumber", weight: 1, hosts: ["a1", "deb", "nix"], forms: ["change"], count: "one" },
+  { what: "renumber", weight: 2, hosts: ["a1", "deb", "nix"], forms: ["change"], count: "one" },
   { what: "mtu", weight: 1, hosts: HOST_NAMES, forms: ["change"], count: "all" },
   { what: "harmful-firewall", weight: 1, hosts: WITH_FIREWALL, forms: ["change"], count: "one" },
+  { what: "ufw", weight: 2, hosts: WITH_UFW, forms: ["change"], count: "some" },
+  { what: "harmful-ufw", weight: 3, hosts: WITH_UFW, forms: ["change"], count: "one" },
 ];
 
 /** The only server, the router and the hypervisor stay on, because every job needs them. */
@@ -44,12 +47,22 @@ const UNTIDY: readonly Choice<UntidyStep["what"]>[] = [
   { what: "unloaded-lock-out", weight: 3, hosts: ["s1", "a1", "wrt"] },
   { what: "unloaded-route", weight: 1, hosts: WITH_FILE },
   { what: "unloaded-address", weight: 1, hosts: WITH_FILE },
+  { what: "unloaded-option", weight: 4, hosts: DEBIAN },
+  { what: "unloaded-option", weight: 3, hosts: ["s1", "a1"] },
+  { what: "client-connects", weight: 4, hosts: DEBIAN },
+  { what: "server-is-used", weight: 2, hosts: DEBIAN },
+  { what: "touched-file", weight: 2, hosts: WITH_FILE },
   { what: "route-by-hand", weight: 4, hosts: HOST_NAMES },
   { what: "edited-file", weight: 2, hosts: WITH_FILE },
   { what: "runtime-rule", weight: 3, hosts: DEBIAN },
   { what: "restarted-daemon", weight: 3, hosts: WITH_FILE },
   { what: "switched-off", weight: 2, hosts: ["a1", "a2", "deb"] },
 ];
+
+/** Three seeds in a row have all ways in. */
+export function wayInOf(seed: number): Sequence["wayIn"] {
+  return WAYS_IN[seed % WAYS_IN.length] ?? "direct";
+}
 
 /** The steps of a seed: this many jobs and rollbacks, with untidiness between them. More jobs only add steps at the end. */
 export function randomSteps(seed: number, jobs: number): readonly SequenceStep[] {
@@ -101,7 +114,13 @@ function randomJob(random: RandomSource): JobStep {
 function randomUntidy(random: RandomSource, next: readonly HostName[]): UntidyStep {
   const { what, hosts } = weighted(random, UNTIDY);
   const near = hosts.filter((host) => next.includes(host));
-  return { kind: "untidy", what, host: random.pick(near.length > 0 && random.chance(0.7) ? near : hosts) };
+  const host = random.pick(near.length > 0 && random.chance(0.7) ? near : hosts);
+  if (what !== "unloaded-option") return { kind: "untidy", what, host };
+  // Most options of networkd are for queues and servers, so half are drawn from the sections that people use.
+  const all = listOptions(host);
+  const common = all.filter((option) => /^(?:Link|Network|Neighbor) /.test(option));
+  const option = random.pick(common.length > 0 && random.chance(0.5) ? common : all);
+  return { kind: "untidy", what, host, option };
 }
 
 function weighted<T extends { readonly weight: number }>(random: RandomSource, choices: readonly T[]): T {

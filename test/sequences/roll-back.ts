@@ -46,6 +46,7 @@ export async function rollBack(session: Session, age: number): Promise<StepResul
 async function tryRollback(session: Session, run: StandingRun) {
   const { consoles, desk, runs, untidiness } = session;
   const before = await consoles.observe();
+  if (run.what === "renumber") await session.clients.pause(run.hosts);
   const answer = await desk.rollBack(run.id);
   const isUndone = answer.code === 4;
   if (isUndone) {

@@ -6,6 +6,7 @@ import { mixedSite } from "./mixed-site.js";
 import { rollBack } from "./roll-back.js";
 import { FATAL, Session, SKIPPED, type StepResult } from "./session.js";
 import { describeStep, type Sequence, type SequenceStep } from "./steps.js";
+import { HOST_OF_WAY } from "./way-in.js";
 
 export interface SequenceSettings {
   /** The built checkout whose program is judged. */
@@ -32,7 +33,7 @@ export async function runSequence(
 ): Promise<readonly JudgedStep[]> {
   const { checkout, log, signal } = settings;
   writeFileSync(log, "");
-  const site = new Site(mixedSite(sequence.hasSudo, checkout), log);
+  const site = new Site(mixedSite(sequence, checkout), log);
   const judged: JudgedStep[] = [];
   const aborted = new Promise<void>((resolve) => signal?.addEventListener("abort", () => resolve()));
   try {
@@ -47,16 +48,18 @@ export async function runSequence(
 
 async function judgeSteps(
   site: Site,
-  { steps, hasSudo }: Sequence,
+  sequence: Sequence,
   { checkout, log, goesOn, say }: SequenceSettings,
   keep: (step: JudgedStep) => void,
 ): Promise<void> {
   await site.init();
-  const session = new Session(site, checkout, hasSudo);
+  const session = new Session(site, checkout, sequence);
   const [unfit] = await session.checkAccess();
   if (unfit !== undefined) throw new Error(`The site did not boot properly: ${unfit.details.join("; ")}`);
-  for (const [index, step] of steps.entries()) {
+  for (const [index, step] of sequence.steps.entries()) {
     if (!goesOn()) return;
+    if (step.kind === "untidy" && step.what === "switched-off" && step.host === HOST_OF_WAY[sequence.wayIn])
+      continue;
     const title = `Step ${index + 1}: ${describeStep(step)}`;
     appendFileSync(log, `===== ${title}\n\n`);
     const started = performance.now();

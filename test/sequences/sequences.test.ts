@@ -1,9 +1,11 @@
+import { diffLines } from "diff";
 import { describe, expect, it } from "vitest";
 import { addLine } from "./add-line.js";
 import { readAdvice } from "./advice.js";
 import { leftovers, missingEffects, sideEffects } from "./conditions.js";
-import type { HostName } from "./hosts.js";
+import { DEBIAN, type HostName } from "./hosts.js";
 import { buildTask } from "./jobs.js";
+import { addOption, listOptions } from "./options.js";
 import { randomSteps } from "./random-steps.js";
 import { shrinkSteps } from "./shrink.js";
 import { NETWORK_FILES } from "./site-files.js";
@@ -40,7 +42,7 @@ describe("The steps of a seed", () => {
   it("can be saved as a case, and have every kind of job and untidiness", () => {
     const steps = randomSteps(1, 400);
     expect(sequenceSchema.parse({ suite: "trixie", hasSudo: true, steps }).steps).toEqual(steps);
-    expect(new Set(steps.map((step) => (step.kind === "rollback" ? step.kind : step.what))).size).toBe(23);
+    expect(new Set(steps.map((step) => (step.kind === "rollback" ? step.kind : step.what))).size).toBe(29);
   });
 
   it("switch off one host at a time", () => {
@@ -107,6 +109,18 @@ describe("A job", () => {
     const one = addLine("a2", NETWORK_FILES.a2, { kind: "route", to: "10.1.0.0/16", via: "10.7.0.2" });
     const two = addLine("a2", one, { kind: "route", to: "10.2.0.0/16", via: "10.7.0.2" });
     expect(two).toContain("method=auto\nroute1=10.1.0.0/16,10.7.0.2\nroute2=10.2.0.0/16,10.7.0.2\n\n[ipv6]");
+  });
+});
+
+describe("An option of a manual", () => {
+  it.each(DEBIAN)("changes one block of the file of %s", (host) => {
+    const options = listOptions(host);
+    expect(options.length).toBeGreaterThan(5);
+    const blocksOf = (option: string): number =>
+      diffLines(NETWORK_FILES[host], addOption(host, NETWORK_FILES[host], option)).filter(
+        ({ added }) => added,
+      ).length;
+    expect(options.filter((option) => blocksOf(option) !== 1)).toEqual([]);
   });
 });
 

@@ -1,16 +1,19 @@
 import type { Site } from "../everyday/site.js";
+import { Clients } from "./clients.js";
 import { type Condition, leftovers, type SequenceViolation, violated } from "./conditions.js";
 import { Consoles } from "./consoles.js";
 import { Desk } from "./desk.js";
 import type { HostName } from "./hosts.js";
-import type { JobEdit, JobTask } from "./jobs.js";
+import { type JobEdit, type JobTask, lanAddress } from "./jobs.js";
 import { has, type SiteState } from "./state.js";
-import type { JobStep } from "./steps.js";
+import type { JobStep, Sequence } from "./steps.js";
 import { Untidiness } from "./untidy.js";
+import { HOST_OF_WAY, openWayIn } from "./way-in.js";
 
 /** A run that is done and was not rolled back. */
 export interface StandingRun {
   readonly id: string;
+  readonly what: JobStep["what"];
   readonly hosts: readonly HostName[];
   readonly before: SiteState;
   readonly after: SiteState;
@@ -43,17 +46,19 @@ export const FATAL: readonly Condition[] = ["login", "lock"];
 export class Session {
   readonly consoles: Consoles;
   readonly desk: Desk;
+  readonly clients: Clients;
   readonly untidiness: Untidiness;
   /** Oldest first. */
   readonly runs: StandingRun[] = [];
-  readonly #hasSudo: boolean;
+  readonly #sequence: Sequence;
   #routesInSnapshot = "";
 
-  constructor(site: Site, checkout: string, hasSudo: boolean) {
+  constructor(site: Site, checkout: string, sequence: Sequence) {
     this.consoles = new Consoles(site);
     this.desk = new Desk(site, checkout);
-    this.untidiness = new Untidiness(this.consoles);
-    this.#hasSudo = hasSudo;
+    this.clients = new Clients(this.consoles);
+    this.untidiness = new Untidiness(this.consoles, this.clients);
+    this.#sequence = sequence;
   }
 
   /** Runs `init`, `collect` or `sync`, and commits what it wrote. */
@@ -83,11 +88,23 @@ export class Session {
     return routes.map(({ marker }) => marker).join();
   }
 
-  /** The condition that holds after every step. Timers are read once, because waiting would let them run out. */
+  /** The conditions that hold after every step. Timers are read once, because waiting would let them run out. */
   async checkAccess(): Promise<readonly SequenceViolation[]> {
     const left = [...leftovers(await this.consoles.observe()), ...(await this.desk.heldLocks())];
-    const lockedOut = await this.consoles.lockedOut(this.#hasSudo);
-    const logins = lockedOut.map((host) => `${host}: the operator cannot log in`);
-    return [...violated("login", logins), ...violated("lock", left)];
+    const logins = (await this.#lockedOut()).map((host) => `${host}: the operator cannot log in`);
+    return [
+      ...violated("login", logins),
+      ...violated("lock", left),
+      ...violated("names", await this.clients.checkNames()),
+      ...violated("clients", await this.clients.check()),
+    ];
+  }
+
+  async #lockedOut(): Promise<readonly HostName[]> {
+    const { site, known } = this.consoles;
+    const first = HOST_OF_WAY[this.#sequence.wayIn];
+    const isOpen =
+      first === null || (await openWayIn(site, this.#sequence, lanAddress(known.get(first) ?? []).ip));
+    return isOpen ? this.consoles.lockedOut(this.#sequence.hasSudo) : [first];
   }
 }

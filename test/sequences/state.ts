@@ -46,6 +46,9 @@ function routeFact(label: string, text: string): Facts {
   return [`${label} ${text.replaceAll(/ (?:proto|pref|expires) \S+/g, "")}`];
 }
 
+/** `ufw reset` leaves its empty chains until the next boot. `ufw status` has its rules. */
+const LEFT_BY_UFW = /ufw6?-|^nft table ip6? filter(?: chain [A-Z]+(?: type .* policy accept;)?)?$/;
+
 /** Each rule is named with its table and chain. `blocks` has those that are open. */
 function firewallFact(blocks: string[], text: string): Facts {
   if (text === "") return [];
@@ -53,9 +56,9 @@ function firewallFact(blocks: string[], text: string): Facts {
     blocks.pop();
     return [];
   }
-  if (!text.endsWith("{")) return [`nft ${blocks.join(" ")} ${text}`];
-  blocks.push(text.slice(0, -2));
-  return [`nft ${blocks.join(" ")}`];
+  if (text.endsWith("{")) blocks.push(text.slice(0, -2));
+  const fact = `nft ${blocks.join(" ")}${text.endsWith("{") ? "" : ` ${text}`}`;
+  return LEFT_BY_UFW.test(fact) ? [] : [fact];
 }
 
 /** Whether a fact starts with these whole words. */
@@ -111,6 +114,11 @@ export function select(
 /** A lock or timer. These have a condition of their own, and are no differences. */
 export function isLeftover(fact: string): boolean {
   return fact.startsWith("left ");
+}
+
+/** Something that no job changes, but an unloaded option may. */
+export function isAttribute(fact: string): boolean {
+  return fact.startsWith("attribute ");
 }
 
 export function isFile(fact: string): boolean {

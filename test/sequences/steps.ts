@@ -1,6 +1,8 @@
 import { z } from "zod";
 import { HOST_NAMES } from "./hosts.js";
 
+export const WAYS_IN = ["direct", "jump", "node"] as const;
+
 const host = z.enum(HOST_NAMES);
 
 /** Most jobs switch between two settings, so that any part of a sequence can run. */
@@ -20,6 +22,8 @@ const job = z.strictObject({
     "renumber",
     "mtu",
     "harmful-firewall",
+    "ufw",
+    "harmful-ufw",
   ]),
   hosts: z.array(host).min(1).readonly(),
   family: z.literal([4, 6]).default(4),
@@ -46,6 +50,10 @@ const untidy = z.strictObject({
     "unloaded-lock-out",
     "unloaded-route",
     "unloaded-address",
+    "unloaded-option",
+    "client-connects",
+    "server-is-used",
+    "touched-file",
     "route-by-hand",
     "edited-file",
     "runtime-rule",
@@ -54,12 +62,16 @@ const untidy = z.strictObject({
     "switched-on",
   ]),
   host,
+  /** For `unloaded-option`: one of `listOptions`. */
+  option: z.string().optional(),
 });
 
 /** A case file: all that a replay needs. */
 export const sequenceSchema = z.strictObject({
   suite: z.string(),
   hasSudo: z.boolean(),
+  /** The operator connects from the office, through a jump host, or works on a node in an SSH session. */
+  wayIn: z.enum(WAYS_IN).default("direct"),
   steps: z.array(z.discriminatedUnion("kind", [job, rollback, untidy])).readonly(),
 });
 
@@ -70,7 +82,7 @@ export type SequenceStep = Sequence["steps"][number];
 
 /** A few words for the log. */
 export function describeStep(step: SequenceStep): string {
-  if (step.kind === "untidy") return `${step.what} on ${step.host}`;
+  if (step.kind === "untidy") return [step.what, "on", step.host, step.option ?? []].flat().join(" ");
   if (step.kind === "rollback") return `rollback of the run of age ${step.age}`;
   const kill = step.kill === undefined ? "" : `, killed, then ${step.kill.recovery}`;
   return `${step.what}${step.family === 6 ? " (IPv6)" : ""} on ${step.hosts.join(" ")}, ${step.form}${kill}`;

@@ -1,7 +1,9 @@
 import { diffLines } from "diff";
 import { type AddedLine, addLine } from "./add-line.js";
+import type { Clients } from "./clients.js";
 import type { Consoles } from "./consoles.js";
 import { awaitUnit, HOSTS, type HostName, nextHopOf, type SiteFormat } from "./hosts.js";
+import { addOption, nameOfOption } from "./options.js";
 import { differences, type Facts, select } from "./state.js";
 import type { UntidyStep } from "./steps.js";
 
@@ -14,6 +16,10 @@ export interface Planted {
 /** Lines in the host's network file that were never loaded. */
 export interface UnloadedLines extends Planted {
   readonly lines: string;
+  /** The lines that they replaced. */
+  readonly old: string;
+  /** `marker` is then the option's name, which only messages have. */
+  readonly isOption: boolean;
 }
 
 const RESTART: Readonly<Record<SiteFormat, string>> = {
@@ -33,17 +39,19 @@ export class Untidiness {
   readonly unloaded = new Map<HostName, UnloadedLines>();
   /** Routes and firewall rules that no file states. Some may be gone since. */
   readonly byHand: Planted[] = [];
-  /** Hosts with a file that was edited since the last `init`. */
+  /** Hosts with a file that got more than a comment since the last `init`. */
   readonly edited = new Set<HostName>();
   readonly #consoles: Consoles;
+  readonly #clients: Clients;
   #count = 0;
 
-  constructor(consoles: Consoles) {
+  constructor(consoles: Consoles, clients: Clients) {
     this.#consoles = consoles;
+    this.#clients = clients;
   }
 
   /** Returns what a boot or a restart has changed on the host, which is nothing if earlier jobs were complete. */
-  async make({ what, host }: UntidyStep): Promise<Facts> {
+  async make({ what, host, option = "" }: UntidyStep): Promise<Facts> {
     const { site, off } = this.#consoles;
     if (off.has(host) !== (what === "switched-on")) return [];
     this.#count += 1;
@@ -65,6 +73,15 @@ export class Untidiness {
           kind: "address",
           address: `10.96.${number}.1/24`,
         });
+      case "unloaded-option":
+        return this.#addUnloaded(host, nameOfOption(option), option);
+      case "client-connects":
+      case "server-is-used":
+        await this.#clients.add({ host, direction: what === "client-connects" ? "in" : "out" });
+        return [];
+      case "touched-file":
+        await site.on(host, `touch ${HOSTS[host].file}`);
+        return [];
       case "route-by-hand":
         await site.on(host, `ip route add 10.98.${number}.0/24 via ${nextHopOf(host, 4)}`);
         this.byHand.push({ host, marker: `10.98.${number}.0/24` });
@@ -75,7 +92,6 @@ export class Untidiness {
         return [];
       case "edited-file":
         await site.on(host, `sed -i '1i # Checked for ticket ${number}.' ${HOSTS[host].file}`);
-        this.edited.add(host);
         return [];
       case "restarted-daemon":
         return this.#reloading(host, () => site.on(host, RESTART[HOSTS[host].format]));
@@ -106,21 +122,25 @@ export class Untidiness {
     this.edited.add(host);
   }
 
-  async #addUnloaded(host: HostName, marker: string, line: AddedLine): Promise<Facts> {
+  async #addUnloaded(host: HostName, marker: string, line: AddedLine | string): Promise<Facts> {
     if (this.unloaded.has(host)) return [];
     const { file } = HOSTS[host];
-    const old = await this.#consoles.read(host, file);
-    const text = addLine(host, old, line);
-    const added = diffLines(old, text).find((part) => part.added && part.value.includes(marker));
-    if (added === undefined) throw new Error(`No line could be added to ${file} on ${host}:\n${old}`);
+    const before = await this.#consoles.read(host, file);
+    const isOption = typeof line === "string";
+    const text = isOption ? addOption(host, before, line) : addLine(host, before, line);
+    const parts = diffLines(before, text);
+    const index = parts.findIndex((part) => part.added && (isOption || part.value.includes(marker)));
+    const [previous, added] = [parts[index - 1], parts[index]];
+    if (added === undefined) throw new Error(`No line could be added to ${file} on ${host}:\n${before}`);
     await this.#consoles.write(host, file, text);
-    this.unloaded.set(host, { host, marker, lines: added.value });
+    const old = previous?.removed ? previous.value : "";
+    this.unloaded.set(host, { host, marker, lines: added.value, old, isOption });
     this.edited.add(host);
     return [];
   }
 
-  async #textWithout({ host, lines }: UnloadedLines): Promise<string> {
-    return (await this.#consoles.read(host, HOSTS[host].file)).replace(lines, "");
+  async #textWithout({ host, lines, old }: UnloadedLines): Promise<string> {
+    return (await this.#consoles.read(host, HOSTS[host].file)).replace(lines, old);
   }
 
   /** Unloaded lines are out of the file while the host loads it, and back afterwards. */
