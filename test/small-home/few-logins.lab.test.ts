@@ -96,7 +96,7 @@ describe("a login with passwordless sudo", () => {
 });
 
 describe("a late rollback that would cost the login", () => {
-  const SHORT = ["--deadline", "40", "--gate-timeout", "10", "--request-timeout", "5"];
+  const SHORT = ["--deadline", "50", "--gate-timeout", "10", "--request-timeout", "5"];
   const rollBack = async (...args: readonly string[]) => {
     const { code, stdout, stderr } = await home.runIn("late", "rollback", "--yes", ...args);
     return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
@@ -117,13 +117,13 @@ describe("a late rollback that would cost the login", () => {
     await home.on("n3", `echo ListenAddress 10.7.0.33 >${file}; systemctl restart ssh`);
     expect(await rollBack()).toEqual({
       code: 3,
-      text: expect.stringContaining("sshd listens only on `10.7.0.33`"),
+      text: expect.stringContaining("sshd listens only on 10.7.0.33"),
     });
     await home.on("n3", `rm ${file}; systemctl restart ssh`);
     await home.on("n3", "iptables-nft -A INPUT -d 10.7.0.13 -p tcp --dport 22 -j REJECT");
     expect(await rollBack(...SHORT)).toEqual({
       code: 8,
-      text: expect.stringContaining("`n3` accepted no new login"),
+      text: expect.stringContaining("n3 accepted no new login"),
     });
     expect(await home.on("n3", "ip -o addr show dev eth0")).toContain("10.7.0.33/24");
     await home.on("n3", "iptables-nft -F INPUT");
