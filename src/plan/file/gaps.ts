@@ -20,3 +20,12 @@ export const gapSchema = z.strictObject({
 
 /** A loss that a plan declares. */
 export type Gap = z.infer<typeof gapSchema>;
+
+/** The addresses whose end a plan declares as a gap, such as a virtual IP that moves. */
+export function listGivenUp({ gaps = [] }: { readonly gaps?: readonly Gap[] }): ReadonlySet<string> {
+  return new Set(
+    gaps.flatMap(({ kind, seconds, addresses }) =>
+      kind === "interruption" && seconds === null ? addresses : [],
+    ),
+  );
+}

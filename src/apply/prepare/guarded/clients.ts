@@ -14,13 +14,12 @@ import {
   tryParseJson,
 } from "#model/index.js";
 import { familyOf, formatIp } from "#model/ip/index.js";
-import { type ClientInUse, clientInUseSchema, type ReadPlan } from "#plan/file/index.js";
+import { type ClientInUse, clientInUseSchema, listGivenUp, type ReadPlan } from "#plan/file/index.js";
 import { checkClients, listClients, reopenChange } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { createFile } from "../store/durable-files.js";
 import { type RunFolder, readRunFile } from "../store/run-folder.js";
-import { listGivenUp } from "../uses/list-live-uses.js";
 import { describeClients } from "./describe-clients.js";
 
 /** A run whose guarded steps must keep the hosts open to their clients. */

@@ -1,6 +1,6 @@
 import { type Host, mapHosts, type Snapshot, viewOf } from "#model/index.js";
 import { contains, FAMILIES, formatIp, type Ip, type Prefix } from "#model/ip/index.js";
-import type { PlanFile } from "#plan/file/index.js";
+import { listGivenUp } from "#plan/file/index.js";
 import { reopenChange } from "#plan/safety/index.js";
 import { type FlowEnd, type FlowUse, listUses } from "#plan/uses/index.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
@@ -38,15 +38,6 @@ export function listLiveUses(
 
 function isAt(end: FlowEnd, fits: (ip: Ip) => boolean): boolean {
   return end.kind === "address" && fits(end.ip);
-}
-
-/** The addresses whose end the plan declares as a gap, such as a virtual IP that moves. */
-export function listGivenUp({ gaps = [] }: PlanFile): ReadonlySet<string> {
-  return new Set(
-    gaps.flatMap(({ kind, seconds, addresses }) =>
-      kind === "interruption" && seconds === null ? addresses : [],
-    ),
-  );
 }
 
 /** A plan from config files lacks the interfaces of containers and VPNs. It would send their packets by its default route. */
