@@ -83,6 +83,7 @@ export type { BatchSide, ClusterBatch, NodeAddresses, NodeRestart } from "./term
 export { FELIX_RESTART_SECONDS, internalIps, isMove, listAdmitting, onlyAt } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";
+export { describeLostLogins, type LoginErrors } from "./terms/lost-logins.js";
 export type { RunOutcome } from "./terms/outcome.js";
 export { phaseRecord } from "./terms/record-id.js";
 export {
@@ -116,5 +117,4 @@ export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, patchStep, type StepFile, textOf } from "./terms/step-files.js";
 export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";
 export { describeReadings } from "./wording/describe-readings.js";
-export { describeLostLogins, type LoginErrors } from "./wording/lost-logins.js";
 export { OUTCOME_WORDS, RECORD_STATES } from "./wording/states.js";

@@ -2,9 +2,9 @@ import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/probes/index.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
+import { describeLostLogins } from "../terms/lost-logins.js";
 import type { RunPhase } from "../terms/run-program.js";
 import { describeReadings } from "../wording/describe-readings.js";
-import { describeLostLogins } from "../wording/lost-logins.js";
 import { messages } from "../wording/messages.js";
 
 /** What must agree, how many times, and by when. */

@@ -9,7 +9,7 @@ import type { HostProgram } from "../ports/ports.js";
 import { parseStatus, reasonOf, whyOf } from "../protocol/parse-answers.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
-import { briefLoginError } from "../wording/lost-logins.js";
+import { briefLoginError } from "../terms/lost-logins.js";
 import { messages } from "../wording/messages.js";
 import { claimedBy } from "./effects.js";
 

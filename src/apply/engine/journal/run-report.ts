@@ -1,8 +1,8 @@
 import type { HostId, LoginFailure } from "#model/index.js";
 import type { HostStatus } from "../terms/host-record.js";
+import type { LoginErrors } from "../terms/lost-logins.js";
 import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
-import type { LoginErrors } from "../wording/lost-logins.js";
 import type { JournalEntry } from "./entry.js";
 
 /** The result of one preflight check. A `warning` does not stop the run; `failed` does, unless the operator skips the check by name. */

@@ -2,9 +2,9 @@ import type { HostId, HostReach } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
+import type { LoginErrors } from "../terms/lost-logins.js";
 import type { RunPhase } from "../terms/run-program.js";
 import type { QuorumWatch } from "../terms/watched-quorum.js";
-import type { LoginErrors } from "../wording/lost-logins.js";
 import type { RunEvent } from "./run-event.js";
 
 /** A run's clock. Decisions use only `monotonicMs`; `now` is for display. */
