@@ -53,7 +53,9 @@ apply_again() {
     return 0
   fi
   rm -rf "$old" "$staged"
-  mkdir "$staged" && cp "$R/login-by" "$staged/returned" && empty "$staged/recalled" || fail "the state directory \`$S\` cannot be written"
+  if ! { mkdir "$staged" && cp "$R/login-by" "$staged/returned" && empty "$staged/recalled"; }; then
+    fail "the state directory \`$S\` cannot be written"
+  fi
   list "$R/forward $R/revert $R/persist $R/keep $R/guarded $R/file-* $R/activation-timeout"
   for file in $paths; do
     if [ -f "$file" ]; then cp "$file" "$staged/" || fail "the state directory \`$S\` cannot be written"; fi

@@ -122,7 +122,7 @@ describe("a late rollback that would cost the login", () => {
     await home.on("n3", `rm ${file}; systemctl restart ssh`);
     await home.on("n3", "iptables-nft -A INPUT -d 10.7.0.13 -p tcp --dport 22 -j REJECT");
     expect(await rollBack(...SHORT)).toEqual({
-      code: 8,
+      code: 5,
       text: expect.stringContaining("n3 accepted no new login"),
     });
     expect(await home.on("n3", "ip -o addr show dev eth0")).toContain("10.7.0.33/24");
