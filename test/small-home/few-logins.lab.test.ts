@@ -159,7 +159,7 @@ describe("a directory that `init` wrote", () => {
 
 describe("ufw, turned on by a guarded step", () => {
   /** Behind the router, and without a login. The router has the address, and keeps it out of its ARP requests. */
-  const OFFICE = "10.7.9.5";
+  const OFFICE = "10.8.9.5";
   beforeAll(async () => {
     await home.on("gw", `ip addr add ${OFFICE}/32 dev lo; sysctl -w net.ipv4.conf.all.arp_announce=2`);
   });
@@ -208,11 +208,11 @@ describe("ufw, turned on by a guarded step", () => {
     await keepRunning("gw", ["ssh", "-F", home.sshConfig, "-b", OFFICE, "root@10.7.0.13", "echo; cat"]);
 
     const closed = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24"] });
-    expect(closed.text).toMatch(/10\.7\.9\.5`? can no longer log in to `?n3`? by SSH: .*INPUT/);
+    expect(closed.text).toMatch(/10\.8\.9\.5`? can no longer log in to `?n3`? by SSH: .*INPUT/);
     expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n3-ssh-from-${OFFICE}`) });
     expect(await connects("10.7.0.13", 22)).toBe(true);
 
-    const open = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24", "from 10.7.9.0/24"] });
+    const open = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24", "from 10.8.9.0/24"] });
     expect(open).toEqual({ code: 0, text: expect.not.stringContaining("no longer") });
     expect(await home.on("n3", "iptables-nft -S INPUT")).toContain("-P INPUT DROP");
     expect(await connects("10.7.0.13", 22)).toBe(true);
@@ -245,7 +245,7 @@ describe("ufw, turned on by a guarded step", () => {
     await once(client, "exit");
 
     const closed = await turnOn(run, { host: "n1", rules: ["22/tcp"] });
-    expect(closed.text).toMatch(/10\.7\.9\.5`? can no longer connect to port 5432 of `?n1/);
+    expect(closed.text).toMatch(/10\.8\.9\.5`? can no longer connect to port 5432 of `?n1/);
     expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n1-to-${OFFICE}`) });
 
     const open = await turnOn(run, { host: "n1", rules: ["22/tcp", "5432/tcp"] });
