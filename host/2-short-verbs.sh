@@ -11,6 +11,7 @@ status() {
     persisted_of
     note='' left=-
     [ ! -s "$R/note" ] || note=$(plain "$(cat "$R/note" 2>/dev/null)")
+    [ "$state" != reverted ] || [ ! -e "$R/has-loaded" ] || note="[loaded] $note"
     case $state in
       armed | switching | switched | reverting)
         L=$R at_work=''

@@ -257,6 +257,7 @@ take_back() {
   [ -z "$unwritable" ] || set -- partly # an earlier attempt could not have been recorded
   # A guarded change has not begun before the last part of the state is saved.
   if is_guarded; then [ "$1" != armed ] && [ -e "$R/leases-before" ] && undo || set -- armed; fi
+  [ "$1" = armed ] || ! is_guarded || restore_saved_held
   [ "$1" = armed ] || is_guarded || find_others || {
     [ "$1" != switched ] || each_line "$R/revert" try_line
     fail 'the network cannot be read, because no process can be started'
@@ -287,6 +288,7 @@ take_back() {
   else
     lost=$lost$(missing "$stay" "$present")
     [ -z "$lost" ] || add_note "settings of other software were lost with the change: $(say "$lost" | sed 's/^..//')"
+    note_loaded
     { empty "$R/level.$level"; } 2>/dev/null
     become reverting reverted
     beside_down

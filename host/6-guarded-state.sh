@@ -40,7 +40,7 @@ save_state() { # before|after
   store "metrics-$1" "$(address_metrics)" || return
   store "firewall-$1" "$rules" && store "sysctls-$1" "$(sysctls)" && store "leases-$1" "$(leased_links)"
 }
-keep_guarded() { rm -f "$R/guests"; adopt_links && save_view after && save_state after; }
+keep_guarded() { rm -f "$R/guests" "$R/held"; adopt_links && save_view after && save_state after; }
 leased_links() { ip -o -4 addr show | awk '/ dynamic / { print $2 }'; }
 
 changed_tables() { differing_rules "$(cat "$R/firewall-before")" "$(cat "$R/firewall-after")" | cut -f 1,2 | sort -u; }

@@ -6,6 +6,7 @@
 # last IPv4 address (net/ipv4/fib_frontend.c, fib_inetaddr_event). So for the time of the reload each link gets one more user and this address.
 SPARE_ADDRESS=127.0.77.1/32
 NETIFD_FILE=/etc/config/network
+UNCOMMITTED=/tmp/.uci/network
 
 # netifd has no directory for trial files, so the new text is mounted over the old one while it reads. A reboot clears that too.
 cover_netifd_file() {
@@ -17,35 +18,19 @@ cover_netifd_file() {
 }
 uncover_netifd_file() {
   if grep -qs "/[.]pointsman-[^ ]* $NETIFD_FILE " /proc/self/mountinfo; then umount -l "$NETIFD_FILE"; fi
+  if [ -e "$UNCOMMITTED.pointsman" ]; then cat "$UNCOMMITTED.pointsman" >>"$UNCOMMITTED" && rm -f "$UNCOMMITTED.pointsman"; fi
 }
-# A reload stops each interface that the file no longer has. Its DHCP client and its place in the firewall could not be restored.
-are_interfaces_stated() {
-  local name
-  is_own_network && is_openwrt || return 0
-  for name in $(running_interfaces); do
-    case $(uci -q get "network.$name"):$(uci -q get "network.$name.disabled") in
-      :* | *:1 | *:true | *:on | *:yes) ;;
-      *) continue ;;
-    esac
-    trouble="netifd runs the interface \`$name\`, which \`$NETIFD_FILE\` disables or lacks, so a reload would stop it"
-    return 1
-  done
-}
-running_interfaces() { # without those that a protocol or a script has added
-  ubus call network.interface dump 2>/dev/null | awk -F '"' '
-    /^\t\t\t"interface"/ { name = $4; is_up = is_dynamic = 0 }
-    /^\t\t\t"up": true/ { is_up = 1 }
-    /^\t\t\t"dynamic": true/ { is_dynamic = 1 }
-    /^\t\t[}]/ && is_up && !is_dynamic { print name }'
-}
-
 reload_netifd() {
-  had=$(view with_virtual) static=$(static_links)
+  had=$(view with_virtual) static=$(static_links) leased=$(leased_interfaces)
   each_static hold_link
   drop_new_vlans
+  # netifd also reads what `uci set` has not committed.
+  [ ! -s "$UNCOMMITTED" ] || mv "$UNCOMMITTED" "$UNCOMMITTED.pointsman"
   trouble=$(ubus call network reload 2>&1)
   reloaded=$?
   uncover_netifd_file
+  # netifd adds the routes of a lease again by itself, and they would be there twice.
+  [ -z "$leased" ] || patiently 5 are_leases_back
   # Other settings of a bridge, such as its MTU, still make netifd create it again.
   dropped=$(missing "$had" "$(view with_virtual)")
   ! runs_keepalived || dropped=$(missing "$dropped" "$(moved "$dropped")")
@@ -57,6 +42,8 @@ reload_netifd() {
   each_static drop_spare_address
   return "$reloaded"
 }
+leased_interfaces() { held_by_netifd | awk -F "$TAB" '$3 == "proto" && $4 == "dhcp" { dhcp[$1] } $3 == "up" && $1 in dhcp { print $1 }'; }
+are_leases_back() { [ -z "$(missing "$leased" "$(held_by_netifd | awk -F "$TAB" '$3 == "up" { print $1 }')")" ]; }
 # netifd never brings up a VLAN of a `device` section that it has not created itself (vlandev.c, vlandev_set_up).
 drop_new_vlans() {
   for section in $(uci -q show network | sed -n "s/\.type='8021[a-z]*'\$//p"); do

@@ -4,32 +4,26 @@
 
 # --- reloading the network daemon
 
-# A daemon loads whole files, so it also loads lines that the plan does not state. Whatever it changes in the kernel is
-# therefore put back at once. In a change that is a failure. A rollback goes on, and notes it.
+# A daemon loads whole files, so it also loads lines that the plan does not state. So the facts and what the daemon holds are compared
+# around each reload, and any difference is put back at once. In a change that is a failure. A rollback goes on, and notes it.
 
-# Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The kernel state is the same afterwards.
+# Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The host's state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed listing links old_macs wanted present at_rest='' code strays=''
+  local touched="$touched" managed links wanted held present at_rest='' code strays=''
   find_daemon || return 0
   managed=$touched$NL$(daemon_links)
-  listing=$(ip -o link show)
-  links=$(say "$listing" | names_of_links)
+  links=$(link_names)
   watch_all_links
   wanted=$(daemon_view)
-  old_macs=$(say "$listing" | mac_addresses)
-  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && say "$old_macs" >"$R/old-macs" &&
-    store reloading "$wanted"; } 2>/dev/null
+  # What an earlier reload has changed, and was not restored, is still to be restored.
+  if [ "${rebooted:-no}" != no ] || ! held=$(cat "$R/held" 2>/dev/null); then held=$(held_state "$(own_managed)"; runtime_marks); fi
+  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store held "$held" && store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
   present=${at_rest:-$(daemon_view)}
-  if [ "$(ip -o link show)" != "$listing" ]; then
-    drop_new_links "$links"
-    restore_macs "$old_macs"
-  fi
-  if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1; fi
-  correct_neighbours
+  undo_reload || code=1
   rm -f "$R/reloading" 2>/dev/null
   [ "$code" = 0 ] || return "$code"
   if [ -z "$strays" ]; then
@@ -37,11 +31,21 @@ tell_daemon() {
   elif [ "$1" = lay_trial ]; then
     trouble="$daemon configured a different network from its files: $strays"
     return 1
-  else
-    local R="${rolled_back:-$R}"
-    add_note "$daemon loaded settings that were not active before the run ($strays); the host has undone that," \
-      'but they return with the next reload, cable event or boot: correct the config files'
   fi
+}
+# Brings the host back to $links, $held and $wanted. Sets strays, and keeps that in the record for the note of its rollback.
+undo_reload() {
+  local code=0 why="${trouble:-}" stuck
+  drop_new_links "$links"
+  undo_held
+  if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1 why=$trouble; fi
+  if [ -n "$stuck" ]; then
+    code=1 why="$daemon configured a different network from its files, which cannot be undone: $(describe_held "$stuck")"
+  fi
+  correct_neighbours
+  if [ -n "$strays" ] && [ ! -s "$R/loaded" ]; then store loaded "$daemon $strays"; fi
+  trouble=$why
+  return "$code"
 }
 # Sets touched. An unloaded file may give the daemon a link that it does not manage yet.
 watch_all_links() { touched=$managed$NL$(say "$links" | grep -vE -e "$OTHERS_LINKS" -e '^lo$'); }
@@ -57,14 +61,11 @@ finish_reloads() {
 finish_reload() ( # of record $1
   R=$1 strays=''
   find_daemon || return
-  managed=$(cat "$R/managed") links=$(cat "$R/old-links") wanted=$(cat "$R/reloading")
+  managed=$(cat "$R/managed") links=$(cat "$R/old-links") wanted=$(cat "$R/reloading") held=$(cat "$R/held")
   watch_all_links
   until_calm
-  drop_new_links "$links"
-  restore_macs "$(cat "$R/old-macs")"
   present=$(daemon_view)
-  undo_daemon
-  correct_neighbours
+  undo_reload
 )
 # Under a stray bridge, bond or MAC address, the host has answered ARP with a MAC address that is gone now. Neighbours
 # would keep sending there for most of a minute.
@@ -96,32 +97,10 @@ drop_new_links() {
     is_virtual "$link" || continue
     if [ "$daemon" = netifd ] || networkctl status "$link" 2>/dev/null | grep -q 'Network File: /' ||
       within "$link" "$(daemon_links)"; then
-      ip link del dev "$link" && strays="created \`$link\`"
+      ip link del dev "$link" && strays="created \`$link\`" present=$(daemon_view)
     fi
   done
 }
-# Turns `ip -o link show` into LINK=MAC. A bond sets the MAC addresses of its ports, so they are left out.
-mac_addresses() { sed -n '/[<,]SLAVE[,>]/d; s,^[0-9]*: \([^:@]*\).* link/ether \([^ ]*\).*,\1=\2,p'; }
-# Gives the daemon's NICs the MAC addresses $1 back, because a cloud or a switch may admit no other. Facts lack them:
-# virtual links get new ones from their ports, their parent or udev at any time.
-restore_macs() {
-  local old link current
-  current=$(ip -o link show | mac_addresses)
-  [ "$current" != "$1" ] || return 0
-  for old in $(missing "$1" "$current"); do
-    link=${old%=*}
-    case $NL$current in *"$NL$link="*) ;; *) continue ;; esac
-    if is_virtual "$link" || ! within "$link" "$(daemon_links)"; then continue; fi
-    strays="changed the MAC address of \`$link\`"
-    if ! ip link set dev "$link" address "${old##*=}" 2>/dev/null; then
-      # Some drivers take one only while they are down. The caller restores the routes that this costs.
-      ip link set dev "$link" down && ip link set dev "$link" address "${old##*=}"
-      ip link set dev "$link" up
-    fi
-    present=$(daemon_view)
-  done
-}
-is_virtual() { grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$1/uevent"; }
 # Brings the kernel from facts $present back to $wanted, and adds what the daemon's files have changed to strays.
 undo_daemon() {
   local bulk='' before="$wanted" gone come
@@ -239,7 +218,7 @@ drop_own_trial() (
   has_profiles && nmcli connection reload && hand_back_early
 )
 load_old_files() ( # of record $1; prints what went wrong
-  rolled_back=$R R=$1 ID=${1##*/}
+  R=$1 ID=${1##*/}
   touched=$(cat "$R/touched")
   tell_daemon drop_trial >/dev/null || say "$trouble"
 )

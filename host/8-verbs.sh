@@ -10,7 +10,7 @@ switch() {
   [ "$up" -lt "$deadline" ] || refuse "the rollback timer of $ID has expired; nothing was changed"
   spare_from_networkd
   hide_ports "$R/forward" "$R/revert"
-  ! is_guarded || { touched=$({ say "$touched" && own_links; } | sort -u) && save_state before && store touched "$touched"; } || refuse "$trouble; nothing was changed"
+  ! is_guarded || { touched=$({ say "$touched" && own_links; } | sort -u) && save_state before && save_held && store touched "$touched"; } || refuse "$trouble; nothing was changed"
   save_view before && get_saved before && before=$got # differences since `arm` are not part of the change
   become armed switching || refuse "record $ID is no longer armed"
   ! writes_early || to_disk
@@ -29,7 +29,7 @@ switch() {
     return
   fi
   why=$out
-  note "$why" # the answer may be lost
+  [ -e "$R/loaded" ] || note "$why" # the answer may be lost
   save_view after
   become switching reverting || fail "$why; the rollback timer will revert the change"
   take_back switching || fail "$why; rollback failed: $problem"

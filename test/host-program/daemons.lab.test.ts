@@ -24,6 +24,7 @@ import {
   ruleCommands,
 } from "./daemon-rules.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
+import { tryGuarded, tryUnmodelled, WITH_UNMODELLED } from "./unmodelled-lines.js";
 
 const folder = mkdtempSync(join(tmpdir(), "hpd-"));
 process.env["POINTSMAN_LAB_LABEL"] = "hpd";
@@ -204,6 +205,14 @@ describe("A host whose files have a line that was never loaded", () => {
     await must(host, "release", "late-p1");
     await host.sh(`rm ${path}; netplan generate; systemctl restart systemd-networkd`);
   });
+});
+
+describe("A setting that is not modelled, and was never loaded", () => {
+  it.concurrent.each(WITH_UNMODELLED)("is found before a reload and undone after it on %s", (id) =>
+    tryUnmodelled(hosts, id),
+  );
+
+  it("is undone after the rollback of a guarded step", () => tryGuarded(hosts));
 });
 
 describe("A router", () => {

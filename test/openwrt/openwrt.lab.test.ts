@@ -190,6 +190,8 @@ describe("A router with OpenWrt", () => {
     expect((await lab.run(...APPLY)).stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
     const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
     expect(printed(forced, ROLLED_BACK)).toMatch(/^Rolled back: /);
+    expect(forced.stdout).not.toContain("previous state");
+    expect(forced.stdout).toMatch(/Warning: .*gw.*not\s+active\s+before\s+the\s+run/s);
     const kernelOf = (state: string): string => state.slice(0, state.indexOf("config interface"));
     expect(kernelOf(await routerState())).toBe(kernelOf(untidy));
     await onRouter("cat /tmp/clean >/etc/config/network; ubus call network reload");

@@ -51,7 +51,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.4.0": {
     plan: "f0c5fa8f319c",
-    run: "79df47421d27",
+    run: "2064925135b4",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "5ac59b45404f",

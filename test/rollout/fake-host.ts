@@ -186,6 +186,7 @@ export class FakeHost {
         return done();
       case "flush":
       case "guardable":
+      case "unloaded":
         return done();
       case "armable":
         this.#staged.delete(first);

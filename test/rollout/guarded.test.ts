@@ -70,6 +70,17 @@ describe("A guarded run", () => {
     ).toMatchObject([{ detail: "`h2`: undo failed" }]);
   });
 
+  it("does not claim the previous state if a host's daemon has loaded other settings", async () => {
+    const { fleet } = await run(() => ({}));
+    const { records, history } = fleet.host("h2");
+    for (const record of [...records, ...history]) record.note = "[loaded] a DNS server";
+    const outcome = await new Controller(fleet).run((ports) => rollbackRun(fleet.disk, ports));
+    expect(outcome).toMatchObject({ kind: "rolled-back", hasLoaded: true });
+    expect(
+      fleet.disk.filter((entry) => entry.kind === "note" && entry.what === "settings-loaded"),
+    ).toMatchObject([{ detail: "`h2`: a DNS server" }]);
+  });
+
   it("lets slow measurements that agree outlast the gate's timeout", async () => {
     const { outcome } = await run((_, { clock, health }) => ({
       health: (aspect) => clock.sleep(3000).then(() => health(aspect)),

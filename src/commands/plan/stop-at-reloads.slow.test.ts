@@ -118,6 +118,23 @@ describe("A plan that reloads config files", () => {
   });
 
   it.each([
+    [FORMATS.netplan, "      nameservers: { addresses: [10.0.0.53] }\n"],
+    [FORMATS.networkd, "[Network]\nDNS=10.0.0.53\n"],
+    [{ ...FORMATS.uci, text: `${FORMATS.uci.text} list dns 10.0.0.53\n` }, ""],
+  ])("is refused for a DNS server that a generated resolv.conf lacks: %#", (format, lines) => {
+    const planWith = (isGenerated: boolean, server: string): PlanResult =>
+      planLive({
+        ...siteOf(format, lines, format.route(PLANNED) + lines),
+        "state/hosts/h1/resolver.json": JSON.stringify({ isGenerated, text: `nameserver ${server}\n` }),
+      });
+    const refused = planWith(true, "10.0.0.3");
+    expect(findingsOf(refused)).toEqual([expect.stringMatching(/^\d+: .*the DNS server `10\.0\.0\.53`/)]);
+    expect(refused.outcome).toMatchObject({ findings: [{ wayOut: expect.stringContaining("--refresh") }] });
+    const twins = [planWith(true, "10.0.0.53"), planWith(false, "10.0.0.3"), planWith(true, "127.0.0.53")];
+    expect(twins.map(({ outcome }) => outcome.kind)).toEqual(["proved", "proved", "proved"]);
+  });
+
+  it.each([
     ["[Address]\nAddress=10.7.0.1/24\n", "the address `10.7.0.1/24"],
     ["[Route]\nDestination=10.8.0.0/24\nType=blackhole\n", "the route `blackhole 10.8.0.0/24"],
     ["[Route]\nDestination=10.8.0.0/24\nGateway=10.0.0.3\nTable=100\n", "table 100"],

@@ -1,3 +1,4 @@
+import { dnsPortOf } from "#model/dns/index.js";
 import {
   type Address,
   addressText,
@@ -17,6 +18,7 @@ import {
   linkOf,
   type Operation,
   operationIn,
+  parseResolvConf,
   type Route,
   roleOfLink,
   routeSlot,
@@ -28,7 +30,7 @@ import {
   withOwnedPart,
   withoutAutomatic,
 } from "#model/index.js";
-import { FAMILIES, IPV4 } from "#model/ip/index.js";
+import { FAMILIES, formatIp, IPV4, isLoopbackIp } from "#model/ip/index.js";
 import { isSet } from "./drift.js";
 
 /** A setting that a host's config files contain and its kernel lacks. The next reload of its network daemon loads it. */
@@ -40,6 +42,8 @@ export interface UnloadedSetting {
   readonly source: Source | null;
   /** What loads it; none if only a guarded step can. */
   readonly operations: readonly Operation[];
+  /** It asks for a DHCP lease. */
+  readonly isLease?: true;
 }
 
 /** A host's config files, and the result of a cold boot from them. */
@@ -62,16 +66,22 @@ export function findUnloaded(live: Host, { configuration, booted }: BootedFiles)
     ...lines.flatMap((line) => compareLink(line, live, booted) ?? []),
     ...findStoppedLinks(live, { configuration, booted }),
     ...findMissingLeases(live, configuration),
+    ...findUnusedServers(live, configuration),
     ...families.flatMap((family) => compareStack(viewOf(live, family), viewOf(booted, family), lines)),
   ];
   return [...new Map(found.map((each) => [each.setting, { ...each, host: live.id }])).values()];
 }
 
 /** What the operator can do about such a setting. */
-export function adviseOnUnloaded({ host, operations }: UnloadedSetting): string {
+export function adviseOnUnloaded({
+  host,
+  operations,
+  isLease,
+}: Pick<UnloadedSetting, "host" | "operations" | "isLease">): string {
   const drop = `To drop it, correct the file on \`${host}\`, then run \`pointsman init\`.`;
+  if (isLease) return `${drop} To get a lease, plan \`dhcp: true\` afterwards.`;
   return operations.length === 0
-    ? `${drop} To get a lease, plan \`dhcp: true\` afterwards.`
+    ? `${drop} To keep it, add it again afterwards, as a change of its own.`
     : `${drop} To keep it, run \`pointsman init\`, and load it as a change of its own: \`pointsman plan --load ${host} -o plan.json\`.`;
 }
 
@@ -180,8 +190,33 @@ function findMissingLeases(live: Host, configuration: HostConfiguration): readon
     const isStatic = routes.some(
       (route) => route.protocol === "static" && route.destination.length === 0 && !isStated(route),
     );
-    return isStatic ? [{ setting: `DHCP on \`${link}\``, source, operations: [] }] : [];
+    return isStatic ? [{ setting: `DHCP on \`${link}\``, source, operations: [], isLease: true }] : [];
   });
+}
+
+const DAEMONS: readonly BootStep["habitOf"][] = ["systemd-networkd", "NetworkManager", "netifd"];
+
+/** Some programs write no more than the three servers that libc reads. */
+const MOST_SERVERS = 3;
+
+/**
+ * Finds the DNS servers of interfaces in use that the host's resolver lacks. That shows only if a daemon writes the resolver's list, and
+ * the list is complete and names no local stub. It never has a server with a port.
+ */
+function findUnusedServers(live: Host, { dns = [], steps }: HostConfiguration): readonly Found[] {
+  if (!live.resolver?.isGenerated || !steps.some(({ habitOf }) => DAEMONS.includes(habitOf))) return [];
+  const used = parseResolvConf(live.resolver.text).servers.map(({ ip }) => ip);
+  if (used.length === 0 || used.length >= MOST_SERVERS || used.some(isLoopbackIp)) return [];
+  const isInUse = (link: LinkName): boolean =>
+    linkOf(live, link)?.hasCarrier === true && live.addresses.some((address) => address.link === link);
+  return dns
+    .flatMap(({ role, link, servers }) =>
+      role === "client" && link !== null && isInUse(link) ? servers : [],
+    )
+    .filter(
+      (server) => !used.includes(server.ip) && !isLoopbackIp(server.ip) && dnsPortOf(server).number === 53,
+    )
+    .map(({ ip, source }) => ({ setting: `the DNS server \`${formatIp(ip)}\``, source, operations: [] }));
 }
 
 /** Compares the addresses, routes and rules of one family. */

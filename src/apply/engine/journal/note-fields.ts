@@ -83,6 +83,7 @@ type RunNote =
   | "restarting-again"
   | "services-left"
   | "services-run"
+  | "settings-loaded"
   | "sources-admitted"
   | "sources-admitting"
   | "sources-left"

@@ -198,7 +198,7 @@ const program = z.object({
 
 const outcome = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("done") }),
-  z.object({ kind: z.literal("rolled-back"), why: z.string() }),
+  z.object({ kind: z.literal("rolled-back"), why: z.string(), hasLoaded: z.literal(true).exactOptional() }),
   z.object({ kind: z.literal("kept"), phases: z.number(), why: z.string() }),
   z.object({ kind: z.literal("rollback-incomplete"), why: z.string(), hosts: z.array(host) }),
   z.object({ kind: z.literal("unknown"), why: z.string(), hosts: z.array(host) }),

@@ -19,7 +19,7 @@ const UPTIME = new RegExp(`^uptime ${SECONDS}$`);
 const CLAIM = new RegExp(`^claim (-|${NAME})$`);
 const ARMED = new RegExp(`^armed ${NAME} deadline ${SECONDS} boot ${BOOT_ID}$`, "m");
 const RECORD = new RegExp(
-  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note( \\[no-timer\\])?(?: (.*))?$`,
+  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note(?: \\[(no-timer|loaded)\\])?(?: (.*))?$`,
 );
 
 const STATES: ReadonlyMap<string, RecordState> = new Map(
@@ -66,7 +66,7 @@ function parseRecords(lines: readonly string[]): Result<readonly HostRecord[], s
 }
 
 function parseRecord(line: string): HostRecord | null {
-  const [, id, word, rebooted, left, persisted, noTimer, note = ""] = RECORD.exec(line) ?? [];
+  const [, id, word, rebooted, left, persisted, mark, note = ""] = RECORD.exec(line) ?? [];
   const state = STATES.get(word ?? "");
   if (id === undefined || state === undefined) return null;
   return {
@@ -76,7 +76,8 @@ function parseRecord(line: string): HostRecord | null {
     secondsLeft: left === undefined || left === "-" ? null : Number(left),
     persisted: persisted === "yes" || persisted === "failed" ? persisted : "no",
     note,
-    ...(noTimer !== undefined || isReleasedNoTimer(note) ? { reason: "no-timer" } : {}),
+    ...(mark === "no-timer" || isReleasedNoTimer(note) ? { reason: "no-timer" } : {}),
+    ...(mark === "loaded" ? { hasLoaded: true } : {}),
   };
 }
 

@@ -131,7 +131,9 @@ async function evaluate(run: RunContext, back: Back): Promise<RunOutcome> {
   const ill =
     (await settleAfterStop(run, "before")) ?? (await awaitHealth(run, kept > 0 ? "forward" : "back"));
   if (ill !== null) return incomplete(messages.backButIll(back.why, ill, kept), []);
-  return kept === 0 ? { kind: "rolled-back", why: back.why } : { kind: "kept", phases: kept, why: back.why };
+  if (kept > 0) return { kind: "kept", phases: kept, why: back.why };
+  const hasLoaded = standingOf(run).notes.has("settings-loaded");
+  return { kind: "rolled-back", why: back.why, ...(hasLoaded && { hasLoaded }) };
 }
 
 /** If all begun phases stay, there is no rollback to measure; why they are not done has already been reported. */

@@ -64,20 +64,33 @@ export async function rollBackPhase(run: RunContext, number: number, trouble: Tr
     );
   }
   if (trouble.lockOuts.length > 0) return;
-  if (phase.steps.some(({ guarded }) => guarded !== undefined))
-    for (const record of records) await noteOutput(run, record, trouble);
+  const isGuarded = phase.steps.some(({ guarded }) => guarded !== undefined);
+  for (const record of records) await copyNotes(run, record, { trouble, isGuarded });
   await forgetPhase(run, number, trouble);
   if (rulesOfRun(run.program).betweenPhases === "starting") await startServices(run);
   await run.ports.hooks.after(phase, "reverted");
 }
 
-/** A host keeps the output of an undo that failed, and of an activation that cut the session. A failed activation has reported its own. */
-async function noteOutput(run: RunContext, record: RecordStanding, { silent }: Trouble): Promise<void> {
-  const hosts = hostsThat([record], (words) => words.has("switch") && words.get("switch") !== "failed");
-  const asked = hosts.filter((host) => !silent.has(host));
+/**
+ * Copies what the hosts have noted into the journal: what a reload has loaded, the output of an undo that failed, and that of an
+ * activation that cut the session. A failed activation has reported its own.
+ */
+async function copyNotes(
+  run: RunContext,
+  record: RecordStanding,
+  { trouble, isGuarded }: { readonly trouble: Trouble; readonly isGuarded: boolean },
+): Promise<void> {
+  const steps = run.program.phases.flatMap((phase) => phase.steps);
+  const reloading = new Set(steps.flatMap(({ host, persist }) => (persist.length > 0 ? host : [])));
+  const asked = hostsThat([record], (words) => words.has("switch")).filter(
+    (host) => (isGuarded || reloading.has(host)) && !trouble.silent.has(host),
+  );
   for (const [host, status] of await askEach(run, asked, ({ client }) => client.observe())) {
-    const kept = status.kind === "done" ? recordOf(status.value, record.id)?.note : undefined;
-    if (kept) await note(run, "activation-output", `\`${host}\`: ${kept}`);
+    const kept = status.kind === "done" ? recordOf(status.value, record.id) : null;
+    const text = `\`${host}\`: ${kept?.note}`;
+    if (kept?.hasLoaded) await note(run, "settings-loaded", text);
+    else if (kept?.note && isGuarded && record.hosts.get(host)?.get("switch") !== "failed")
+      await note(run, "activation-output", text);
   }
 }
 

@@ -3,8 +3,11 @@ import type { HostId } from "#model/index.js";
 /** How a run ended, or was interrupted. */
 export type RunOutcome =
   | { readonly kind: "done" }
-  /** Every changed host is as it was before the first phase, and that was measured. */
-  | { readonly kind: "rolled-back"; readonly why: string }
+  /**
+   * Every changed host is as it was before the first phase, and that was measured. `hasLoaded`: except that a network daemon has read
+   * settings that were not active; the host has undone their effect.
+   */
+  | { readonly kind: "rolled-back"; readonly why: string; readonly hasLoaded?: true }
   /** Phases before the failed one stay, by policy; `phases` of them are confirmed. */
   | { readonly kind: "kept"; readonly phases: number; readonly why: string }
   /** A person is needed on these hosts. */

@@ -20,6 +20,11 @@ export function describeOutcome(outcome: RunOutcome | null): Ending {
     case "done":
       return ending("good", "The change was applied, and every phase is confirmed.");
     case "rolled-back":
+      if (outcome.hasLoaded)
+        return ending(
+          "bad",
+          "The run was rolled back, but a host has loaded settings that were not active before.",
+        );
       return ending("bad", "The run was rolled back. Every host is in its previous state.");
     case "kept":
       return ending("bad", `The run failed, and the hosts keep ${many(outcome.phases, "confirmed phase")}.`);

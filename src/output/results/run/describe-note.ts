@@ -64,6 +64,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "matrix-on-way-back": ["progress", (result, phase) => `Phase ${phase}: test after the rollback: ${result}`],
   "no-node": ["remark", asIs],
   "activation-output": ["warning", asIs],
+  "settings-loaded": ["warning", asIs],
   "not-flushed": ["warning", asIs],
   "pods-seen": ["audit", asIs],
   "pods-left": ["warning", asIs],

@@ -22,6 +22,8 @@ export const say = {
       case "done":
         return describeDone(program);
       case "rolled-back":
+        if (outcome.hasLoaded)
+          return "The change is undone, and connectivity was tested. But a network daemon has loaded settings that were not active before.";
         if (fix !== undefined) return "All changed hosts are back in their previous state, with the fault.";
         return "All changed hosts are back in their previous state, and connectivity was tested.";
       case "kept":
@@ -90,6 +92,10 @@ export const say = {
       case "done":
         return [`To undo the change, run ${rollback}.`];
       case "rolled-back":
+        if (outcome.hasLoaded)
+          return [
+            "Correct the config files on the hosts named above and reload them there, then run `pointsman init`.",
+          ];
         if (isRollbackAsked) return [];
         return [
           "If the change is the cause, correct it and run `pointsman plan`. Otherwise fix the cause, then apply the same plan again.",

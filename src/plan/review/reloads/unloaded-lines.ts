@@ -138,7 +138,7 @@ function describeUnloaded(unloaded: UnloadedSetting, { placeOf }: Network): Find
     host,
     source: source && placeOf(source),
     evidence: [],
-    wayOut: adviseOnUnloaded(unloaded),
+    wayOut: `If the snapshot is older than the line, plan again with \`--refresh\`, or run \`pointsman collect\` first. ${adviseOnUnloaded(unloaded)}`,
   };
 }
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { parseFleet } from "#formats/fleet/index.js";
-import { hostId, ok, type Snapshot } from "#model/index.js";
+import { type HostSession, hostId, ok, type Snapshot } from "#model/index.js";
 import { programWith } from "../../../../../test/builders/run-examples.js";
 import { open } from "../../../../../test/rule-files/fleets.js";
 import type { CheckContext } from "./check.js";
@@ -30,6 +30,8 @@ interface Situation {
   /** The file whose boot gives the state after the plan. */
   readonly planned?: string;
   readonly isLoading?: true;
+  /** The fields of a line that the host program's `unloaded` prints. */
+  readonly held?: readonly string[];
 }
 
 async function inspect({
@@ -37,6 +39,7 @@ async function inspect({
   written,
   planned = MAIN,
   isLoading,
+  held,
 }: Situation): Promise<readonly string[]> {
   const host = hostId("h1");
   const read = parseFleet(FLEET, "pointsman.yaml");
@@ -48,6 +51,11 @@ async function inspect({
   const steps = [{ host, forward: [], revert: [], persist: [file] }];
   const start = stateOf(MAIN);
   const unused = (): never => expect.unreachable();
+  const sessionWith = (text: string): HostSession => ({
+    host,
+    run: async () => ({ kind: "ended", code: 0, stdout: text, stderr: "" }),
+    close: async () => undefined,
+  });
   const context: CheckContext = {
     program: programWith({ hosts: [host], phases: [{ number: 1, steps, gate, expected: [] }] }),
     fleet: read.ok ? read.value.fleet : null,
@@ -59,11 +67,11 @@ async function inspect({
       end: stateOf(planned),
       loading: isLoading ? [host] : [],
     },
-    sessionOf: async () =>
-      ok({ run: async () => ({ kind: "ended", code: 0, stdout, stderr: "" }), close: async () => undefined }),
-    reach: { open: unused },
+    sessionOf: async () => ok(sessionWith(stdout)),
+    reach: { open: async () => ok(sessionWith(held ? `unloaded\t${held.join("\t")}\n` : "")) },
+    hostProgram: { text: "", sha256: "", folderOf: () => "/var/lib/pointsman" },
     statusOf: unused,
-    firstStatusOf: unused,
+    firstStatusOf: async () => ok({ bootId: "1", uptimeSeconds: 1, claim: null, records: [] }),
     measure: unused,
     configurationFolder: null,
     nowMs: unused,
@@ -99,6 +107,26 @@ describe("The pre-flight check for lines that were never loaded", () => {
   it("passes a line that the plan's commands load", async () => {
     const situation = { onHost: { "50.yaml": WITH_ROUTE }, written: WITH_ROUTE, planned: WITH_ROUTE };
     expect(await inspect(situation)).toEqual(PASSED);
+  });
+
+  it("names the line of a setting that only the daemon has missed, unless the run removes it", async () => {
+    const text = `${WITH_ROUTE.replace(/ +routes.*\n/, "")}      nameservers: { search: [old.test] }\n`;
+    const situation = { onHost: { "50.yaml": text }, held: ["netplan", "-", "-", "Domains", "old.test"] };
+    expect(await inspect({ ...situation, written: text })).toEqual([
+      expect.stringMatching(/^failed `\/etc\/netplan\/50\.yaml:5` sets `Domains old\.test`/),
+    ]);
+    expect(await inspect({ ...situation, written: MAIN })).toEqual(PASSED);
+  });
+
+  it("passes a profile of NetworkManager that the run does not reapply", async () => {
+    const held = [
+      "networkmanager",
+      "/etc/NetworkManager/system-connections/a",
+      "eth1",
+      "ipv4.dns-priority",
+      "5",
+    ];
+    expect(await inspect({ onHost: { "50.yaml": MAIN }, written: MAIN, held })).toEqual(PASSED);
   });
 
   it("does not pass a host whose files it cannot read", async () => {

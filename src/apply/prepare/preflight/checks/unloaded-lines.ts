@@ -1,7 +1,7 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
+import { askHost, inParallel } from "#hosts/probe/index.js";
 import {
   type ConfigurationTree,
-  type Fleet,
   type FleetHost,
   FORMAT_FACTS,
   type HostId,
@@ -16,8 +16,10 @@ import {
   findUnloaded,
   type UnloadedSetting,
 } from "#simulate/live/index.js";
-import type { PreflightContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
-import { askAll, changedHostsThat, failed, notApplicable, passedOver } from "./finding.js";
+import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
+import { changedHosts, failed, fine, notApplicable, passedOver, warning } from "./finding.js";
+import { say } from "./messages.js";
+import { askDaemon, type HostTexts } from "./unloaded-by-daemon.js";
 
 const PATTERNS = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
 
@@ -37,37 +39,49 @@ const WELL = "The config files that the run reloads contain no setting that is n
 export const unloadedLines: PreflightRule = {
   name: "unloaded-lines",
   look: async (context) => {
-    const { reloads, fleet } = context;
-    if (reloads === undefined || context.program.policy.persist === "never")
+    const { reloads } = context;
+    const hosts = changedHosts(context).filter((host) => reloads?.hosts.has(host));
+    if (reloads === undefined || hosts.length === 0 || context.program.policy.persist === "never")
       return [notApplicable("No host reloads its config files.")];
-    return askAll(context, {
-      hosts: changedHostsThat(context, (host) => reloads.hosts.has(host.id) && entriesOf(host).length > 0),
-      script: SCRIPT,
-      what: "the config files",
-      kind: "reloads its config files",
-      well: WELL,
-      judge: ({ stdout }, host) =>
-        fleet === null ? [] : compareFiles(stdout, host, { ...context, fleet, reloads }),
-    });
+    const found = await inParallel(hosts, 32, async (host) =>
+      (await inspectHost(host, { ...context, reloads })).map((finding) => ({ ...finding, host })),
+    );
+    return found.flat().length === 0 ? [fine(WELL)] : found.flat();
   },
 };
 
-interface Known extends PreflightContext {
-  readonly fleet: Fleet;
+interface Known extends CheckContext {
   readonly reloads: RunReloads;
 }
 
+const READING_MS = 20_000;
+
+/** The model judges what plans can load, and the daemon all else. Both may find a DNS server. */
+async function inspectHost(id: HostId, known: Known): Promise<readonly PreflightFinding[]> {
+  const question = { script: SCRIPT, words: [], timeoutMs: READING_MS };
+  const read = await askHost(known.sessionOf, id, question);
+  const texts = { now: parseFiles(read.ok ? read.value.stdout : ""), written: findNewTexts(id, known) };
+  const unread = [...texts.now].find(([, text]) => text === "\u0002");
+  const modelled = read.ok && unread === undefined ? compareFiles(texts, id, known) : [];
+  const held = await askDaemon(known, id, texts);
+  const isNew = ({ source }: UnloadedSetting): boolean =>
+    source === null ||
+    !modelled.some((one) => one.source?.file === source.file && one.source.line === source.line);
+  return [
+    ...[...modelled, ...(held.ok ? held.value.filter(isNew) : [])].map(describeSetting),
+    ...(read.ok ? [] : [warning(say.notRead("the config files", read.error.why), "")]),
+    ...(held.ok ? [] : [warning(say.notRead("what the network daemon has loaded", held.error), "")]),
+    ...(unread === undefined ? [] : [passedOver(`\`/${unread[0]}\` cannot be read without root.`)]),
+    ...(known.fleet === null ? [passedOver(say.noFleet)] : []),
+  ];
+}
+
 /** A line counts if it is in the files now, stays in them, and is not what the plan loads, by its commands or as `plan --load`. */
-function compareFiles(printed: string, id: HostId, known: Known): readonly PreflightFinding[] {
+function compareFiles({ now, written }: HostTexts, id: HostId, known: Known): readonly UnloadedSetting[] {
   const { live, loading, start, end } = known.reloads;
-  const texts = parseFiles(printed);
-  const unread = [...texts].find(([, text]) => text === "\u0002");
-  if (unread !== undefined) return [passedOver(`\`/${unread[0]}\` cannot be read without root.`)];
-  const now = boot(treeOf(texts), id, known);
-  const found = findIn(live, id, now);
+  const found = findIn(live, id, boot(treeOf(now), id, known));
   if (found.length === 0) return [];
-  const written = findNewTexts(id, known);
-  const next = boot(overlayTree(treeOf(texts), written), id, known);
+  const next = boot(overlayTree(treeOf(now), written), id, known);
   const namesIn = (state: Snapshot): ReadonlySet<string> =>
     new Set(findIn(state, id, next).map(({ setting }) => setting));
   const remaining = namesIn(live);
@@ -76,7 +90,7 @@ function compareFiles(printed: string, id: HostId, known: Known): readonly Prefl
   const isRequested = ({ setting, source }: UnloadedSetting): boolean =>
     (atStart.has(setting) && !atEnd.has(setting)) ||
     (loading.includes(id) && (source === null || written.has(source.file)));
-  return found.filter((each) => remaining.has(each.setting) && !isRequested(each)).map(describeSetting);
+  return found.filter((each) => remaining.has(each.setting) && !isRequested(each));
 }
 
 function parseFiles(printed: string): ReadonlyMap<string, string> {
@@ -105,8 +119,8 @@ function entriesOf({ configuration }: FleetHost): FleetHost["configuration"] {
 
 /** Boots the host alone from these files, with its real NICs and leases. */
 function boot(tree: ConfigurationTree, id: HostId, { fleet, reloads }: Known): BootedFiles | null {
-  const stated = fleet.hosts.find((host) => host.id === id);
-  if (stated === undefined) return null;
+  const stated = fleet?.hosts.find((host) => host.id === id);
+  if (fleet === null || stated === undefined || entriesOf(stated).length === 0) return null;
   const isThere = ({ path }: { readonly path: string }): boolean =>
     tree.read(path) !== null || tree.list(path).length > 0;
   const host = { ...stated, configuration: entriesOf(stated).filter(isThere) };

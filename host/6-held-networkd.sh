@@ -1,0 +1,90 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
+# --- what networkd holds
+
+NETWORKD_STATE=/run/systemd/netif
+
+# A state file mixes the servers and domains of the link's files with those of leases and routers (networkd-state-file.c), which come and
+# go. So a word counts if those files have it, or if it is an IPv4 address that the lease lacks. Only resolved acts on the DNS settings.
+held_by_networkd() { # of links $1
+  local link index file keys=NTP
+  if [ -e /run/systemd/resolve/io.systemd.Resolve ]; then
+    keys='NTP|DNS|DOMAINS|ROUTE_DOMAINS|LLMNR|MDNS|DNS_DEFAULT_ROUTE|DNS_OVER_TLS|DNSSEC|DNSSEC_NTA'
+  fi
+  for link in $1; do
+    file=$(network_file_of "$link") || continue
+    read -r index <"/sys/class/net/$link/ifindex"
+    {
+      part files && network_texts "$file"
+      part lease && cat "$NETWORKD_STATE/leases/$index"
+      part state && cat "$NETWORKD_STATE/links/$index"
+    } | awk -v link="$link" -v keys="^($keys)\$" -v OFS="$TAB" '
+      /^\001/ { part = substr($1, 2); next }
+      /^[ \t]*[#;]/ { next }
+      { key = $0; sub(/=.*/, "", key); value = substr($0, length(key) + 2); gsub(/["~]/, "", value); count = split(value, word, " ") }
+      part != "state" { for (i = 1; i <= count; i++) known[part, word[i]]; if (part == "lease" && key == "DNS") leased = word[1]; next }
+      key ~ keys { state[key] = value }
+      END {
+        if ("DNS" in state) {
+          if (!("DNS_DEFAULT_ROUTE" in state)) {
+            state["DNS_DEFAULT_ROUTE"] = "yes" # its default depends on domains that may be leased
+            raw["DNS_DEFAULT_ROUTE"] = state["ROUTE_DOMAINS"] ~ /^[.]?$/ ? "yes" : "no"
+          }
+          if (!("DNS_OVER_TLS" in state)) state["DNS_OVER_TLS"] = "no"
+          if (!("DNSSEC" in state)) state["DNSSEC"] = "no"
+          if (leased != "") print link, "networkd", "lease-DNS", index(" " state["DNS"] " ", " " leased " ") ? "used" : "unused", state["DNS"]
+          domains = state["ROUTE_DOMAINS"]; gsub(/[^ ]+/, "~&", domains); raw["DOMAINS"] = raw["ROUTE_DOMAINS"] = state["DOMAINS"] " " domains
+        }
+        for (key in state) {
+          count = split(state[key], word, " "); own = ""
+          for (i = 1; i <= count; i++) {
+            is_own = key !~ /^(DNS|NTP|.*DOMAINS)$/ || ("files", word[i]) in known || word[i] ~ /^[0-9.]+$/ && !(("lease", word[i]) in known)
+            if (is_own && !seen[key, word[i]]++) own = own (own == "" ? "" : " ") word[i]
+          }
+          print link, "networkd", key, own, (key in raw) ? raw[key] : state[key]
+        }
+      }'
+  done
+}
+# Marks the links whose DNS settings a program has set, such as a VPN through `resolvectl`. networkd forgets them when it restarts.
+runtime_marks() {
+  case $daemon in networkd | nixos) ;; *) return 0 ;; esac
+  networkctl --no-pager --json=short list 2>/dev/null | tr ',' '\n' | awk -F '"' -v OFS="$TAB" '
+    $2 == "Name" && previous ~ /"Index"/ { link = $4 }
+    $2 == "ConfigSource" && $4 == "runtime" && !seen[link]++ { print link, "networkd", "runtime", "yes" }
+    { previous = $0 }'
+}
+network_file_of() { # link $1; fails if networkd does not manage it
+  local index
+  read -r index <"/sys/class/net/$1/ifindex" && sed -n 's/^NETWORK_FILE=//p' "$NETWORKD_STATE/links/$index" | grep .
+} 2>/dev/null
+# Prints file $1 with its drop-ins. After a confirmation, networkd still names the trial copy.
+network_texts() (
+  name=${1##*/}
+  real=$(real_name_of "$name")
+  set +f
+  for folder in /usr/lib/systemd/network "$N" /etc/systemd/network; do
+    grep -hs '' "$folder/$name" "$folder/$name.d"/*.conf "$folder/$real" "$folder/$real.d"/*.conf
+  done
+  return 0
+)
+real_name_of() { case $1 in *.0pointsman.network) say "${1%.0pointsman.network}.network" ;; *) say "$1" ;; esac; }
+# networkd prefers these settings to those of its files, until it restarts or `resolvectl revert` is run.
+restore_resolved() { # LINK KEY TEXT
+  local link="$1" key="$2"
+  # shellcheck disable=SC2086 # a list of words
+  set -- $3
+  [ $# != 0 ] || set -- ''
+  case $key in
+    NTP) timedatectl ntp-servers "$link" "$@" ;;
+    DNS | lease-DNS) resolvectl dns "$link" "$@" ;;
+    *DOMAINS) resolvectl domain "$link" "$@" ;;
+    LLMNR) resolvectl llmnr "$link" "$@" ;;
+    MDNS) resolvectl mdns "$link" "$@" ;;
+    DNS_DEFAULT_ROUTE) resolvectl default-route "$link" "$@" ;;
+    DNS_OVER_TLS) resolvectl dnsovertls "$link" "$@" ;;
+    DNSSEC) resolvectl dnssec "$link" "$@" ;;
+    DNSSEC_NTA) resolvectl nta "$link" "$@" ;;
+  esac
+}

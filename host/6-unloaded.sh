@@ -1,0 +1,174 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
+# --- files that the network daemon has not loaded
+
+# The subcommand. It changes nothing, and prints a line for each setting that a reload would load: `unloaded`, the tool, the file that has
+# it or `-`, the link or `-`, its name and its value, with tabs between them. It leaves addresses, routes, rules, MTUs and the links
+# themselves to the controller, which knows which of them the plan loads.
+unloaded() {
+  local scratch="$S/scratch.$$"
+  if [ -n "${POINTSMAN_SCRATCH:-}" ] && ! is_own_network; then
+    try_networkd
+    return 0
+  fi
+  is_own_network || return 0
+  if is_openwrt; then unloaded_by_netifd; fi
+  if is_own_systemd; then
+    unloaded_by_netplan
+    unloaded_by_networkd
+    unloaded_profiles
+  fi
+  rm -rf "$scratch"
+  return 0
+} 2>/dev/null
+report_held() { # TOOL FILE DIFFERENCES
+  say "$3" | FILE=$2 awk -F "$TAB" -v OFS="$TAB" -v tool="$1" '
+    $2 == "profile" { sub(/^[^ ]* /, "", $4) }
+    NF { print "unloaded", tool, ENVIRON["FILE"], $1, $2 == "neighbour" ? "neighbour " $3 : $3, $4 }'
+}
+
+# netplan's daemon reads generated files. They are generated once more, elsewhere, and compared with those in use.
+unloaded_by_netplan() {
+  local generator folder file used
+  used=$(grep -rhs '^NETWORK_FILE=.*/10-netplan-' "$NETWORKD_STATE/links" | cut -d = -f 2 && active_profiles | sed -n 's/^[^:]*:\(.*\/netplan-\)/\1/p')
+  [ -n "$used" ] || return 0
+  [ -n "$(find -L /etc/netplan /run/netplan /lib/netplan -name '*.yaml' -newer "$(first "$used")")" ] || return 0
+  for folder in etc run lib; do
+    mkdir -p "$scratch/$folder" || return 0
+    if [ -d "/$folder/netplan" ]; then cp -pRL "/$folder/netplan" "$scratch/$folder/" || return 0; fi
+  done
+  # The command would also make systemd run all generators, and so replace the files in use (netplan_cli/cli/commands/generate.py).
+  for generator in /usr/libexec/netplan/generate /lib/netplan/generate; do [ ! -x "$generator" ] || break; done
+  "$generator" --root-dir "$scratch" >/dev/null || return 0
+  say "$used" | sort -u | while IFS= read -r file; do
+    if [ -e "$file" ] && [ -e "$scratch$file" ]; then compare_generated "$file" "$scratch$file"; fi
+  done
+}
+compare_generated() { # OLD NEW
+  awk -v OFS="$TAB" '
+    /^\[/ { section = $0; next }
+    !/^[A-Za-z].*=/ || section ~ /^\[(Match|Route|RoutingPolicyRule|Address|BridgeVLAN|bond|bridge|vlan)\]/ { next }
+    { key = $0; sub(/=.*/, "", key); value = substr($0, length(key) + 2) }
+    key ~ /^(Address|Gateway|MTUBytes|Bridge|Bond|VLAN|VRF|VXLAN|ConfigureWithoutCarrier|LinkLocalAddressing)$/ { next }
+    key ~ /^(uuid|mtu|master|slave-type|method|gateway|(address|route|routing-rule)[0-9].*)$/ { next }
+    { side = FILENAME == ARGV[1]; values[side, section " " key] = values[side, section " " key] " " value; keys[section " " key] }
+    END {
+      for (key in keys) {
+        if (values[0, key] == values[1, key]) continue
+        value = tolower(key) ~ /key|psk|pass|pin|secret/ ? "(secret)" : substr(values[0, key], 2)
+        print "unloaded", "netplan", "-", "-", key, value == "" ? "-" : value
+      }
+    }' "$1" "$2" | sort
+}
+
+# networkd keeps no copy of what it has read, only the times of the files (networkd-network.c, network_reload). So if one is newer than
+# its start, a second networkd loads them in namespaces of its own, where no packet can leave. What it sets there must be set here too.
+unloaded_by_networkd() {
+  local started=/run/systemd/units/invocation:systemd-networkd.service
+  [ -h "$started" ] || return 0
+  mkdir -p "$scratch" && touch -h -r "$started" "$scratch" || return 0
+  [ -n "$(find -L /etc/systemd/network "$N" -type f ! -name '*pointsman*' -newer "$scratch")" ] || return 0
+  compare_with_second_networkd
+}
+compare_with_second_networkd() {
+  local daemon=networkd links link live tried
+  links=$(daemon_links)
+  tried=$(for link in $links; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 unshare -n -m /bin/sh "$0" unloaded)
+  live=$(held_by_kernel "$links" networkd && held_sysctls "$links" && held_by_networkd "$links" && runtime_marks)
+  # Without an index, the links count as the same.
+  live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
+  tried=$(of_files "$(held_differences "$live" "$tried")" "$live")
+  for link in all $links; do
+    report_held networkd "$(real_file_of "$link")" "$(say "$tried" | awk -F "$TAB" -v link="$link" '$1 == link')"
+  done
+}
+describe_link() { # prints LINK KIND MAC FILE
+  local kind=veth file
+  file=$(real_file_of "$1")
+  [ "$file" != - ] || return 0
+  if [ -d "/sys/class/net/$1/bridge" ]; then kind=bridge; elif is_virtual "$1"; then kind=netdev; fi
+  say "$1 $kind $(grep . "/sys/class/net/$1/address" || say -) ${file##*/}"
+}
+real_file_of() { # link $1
+  local file folder
+  file=$(network_file_of "$1")
+  for folder in /etc/systemd/network "$N" /usr/lib/systemd/network; do
+    if [ -n "$file" ] && [ -e "$folder/$(real_name_of "${file##*/}")" ]; then
+      say "$folder/$(real_name_of "${file##*/}")"
+      return 0
+    fi
+  done
+  say -
+}
+# In the new namespaces: copies the links on standard input, and prints the held state that networkd gives them. With /sys read-only, it
+# does not wait for udev. It cannot reach the bus, and so neither resolved nor hostnamed.
+try_networkd() {
+  local links='' link kind mac file count=0 blank program pid
+  umask 022
+  mount -t tmpfs tmpfs "$NETWORKD_STATE" && mount -t sysfs -o ro sysfs /sys || return
+  [ ! -d /run/dbus ] || mount -t tmpfs tmpfs /run/dbus || return
+  mkdir "$NETWORKD_STATE/network" && { [ ! -d "$N" ] || cp -pR "$N/." "$NETWORKD_STATE/network/"; } || return
+  mkdir -p "$N" && mount --bind "$NETWORKD_STATE/network" "$N" || return
+  printf '[Match]\nName=pointsman*\n[Link]\nUnmanaged=yes\n' >"$N/00-0pointsman.network"
+  while read -r link kind mac file; do
+    count=$((count + 1))
+    case $kind in
+      veth) ip link add "$link" type veth peer name "pointsman$count" && ip link set dev "pointsman$count" up ;;
+      bridge) ip link add "$link" type bridge ;;
+    esac
+    ip link set dev "$link" address "$mac"
+    ip link set dev "$link" up
+    links=$links$link$NL
+    mkdir -p "$N/$file.d"
+    # A copy has neither the driver nor the path of the real link.
+    grep -qs . "$N/$file.d/zz-pointsman-match.conf" ||
+      printf '%s\n' '[Match]' Name= MACAddress= PermanentMACAddress= Driver= Path= Type= Kind= Property= >"$N/$file.d/zz-pointsman-match.conf"
+    say "Name=$link" >>"$N/$file.d/zz-pointsman-match.conf"
+  done
+  blank=$(held_by_kernel "$links" networkd && held_sysctls "$links")
+  for program in /usr/lib/systemd/systemd-networkd /lib/systemd/systemd-networkd; do [ ! -x "$program" ] || break; done
+  SYSTEMD_LOG_TARGET=null timeout 15 "$program" >/dev/null </dev/null &
+  pid=$!
+  until_tried "$pid"
+  # Of the kernel's settings, only those count that networkd has changed.
+  { say "$blank" && part tried && held_by_kernel "$links" networkd && held_sysctls "$links"; } | awk -F "$TAB" '
+    /^\001/ { all = 1; next }
+    !all { blank[$1, $2, $3] = $4; next }
+    $2 == "neighbour" || ($1, $2, $3) in blank && blank[$1, $2, $3] != $4'
+  held_by_networkd "$links"
+  kill "$pid"
+  wait "$pid"
+}
+# A link may wait for ever for a lease or a router. Its static settings are there once networkd, the child of process $1, stays idle.
+until_tried() {
+  local idle=0 child states
+  while [ "$idle" -lt 12 ] && [ -d "/proc/$1" ] && ! grep -q ') Z' "/proc/$1/stat"; do
+    pause
+    read -r child _ <"/proc/$1/task/$1/children"
+    states=$(grep -rhs '^ADMIN_STATE=' "$NETWORKD_STATE/links")
+    if ! grep -qs ') S' "/proc/${child:-$1}/stat"; then states=pending; fi
+    case $states in
+      '' | *pending* | *initialized*) idle=0 ;;
+      *configuring*) idle=$((idle + 1)) ;;
+      *) idle=$((idle + 4)) ;;
+    esac
+  done
+}
+
+active_profiles() { if [ -d "$NM_DEVICES" ] && systemctl is-active -q NetworkManager; then profiles DEVICE --active; fi; } # LINK:FILE
+# Only NetworkManager can say what a keyfile means. So it loads a copy that never activates, and that is compared with the device.
+unloaded_profiles() {
+  local copy="$PROFILES/pointsman-copy-$$.nmconnection" link file path stated
+  active_profiles | while IFS=: read -r link file; do
+    case $file in /etc/* | "$PROFILES"/netplan-*) ;; *) continue ;; esac
+    mkdir -p "$PROFILES" && read -r stated </proc/sys/kernel/random/uuid
+    { cat "$file" && printf '\n[connection]\nid=pointsman-copy\nuuid=%s\nautoconnect=false\n' "$stated"; } >"$copy" &&
+      nmcli connection load "$copy" >/dev/null
+    path=$(profiles DBUS-PATH | sed -n "s,:$copy\$,,p")
+    stated=$(busctl call "$NM_BUS" "$path" "$NM_BUS.Settings.Connection" GetSettings | split_settings | without_modelled "$link")
+    rm -f "$copy"
+    nmcli connection load "$copy" >/dev/null
+    report_held networkmanager "$file" "$(held_differences "$(applied_settings "$link" | without_modelled "$link")" "$stated")"
+  done
+}
