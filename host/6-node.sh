@@ -226,12 +226,18 @@ node() {
   members 2>&1 | sed -e 's/^curl: /trouble &/' -e 's/^[0-9.]* /member /' | grep -e '^trouble ' -e '^member '
   complaints 6 | sed 's/^/said /'
 }
-# connections ADDRESS: TCP connections that would hang without it, as LOCAL REMOTE PROGRAM. Omits logins, which include the controller's.
+# connections ADDRESS: TCP connections that would hang without it, as LOCAL REMOTE PROGRAM. Omits logins to this host, and
+# those of a controller that runs on it, which has POINTSMAN_LOGIN in the environment of each `ssh` and its proxy command.
 connections() {
+  local near far users name pid
   case $1 in *[!0-9a-f.:]*) usage "expected an address, found \`$1\`" ;; esac
   command -v ss >/dev/null || refuse 'ss is not installed'
-  ss -Htnp state established src "$(with_port "$1" '*')" |
-    awk '{ name = split($5, parts, "\"") > 1 ? parts[2] : "-" } name !~ /^(sshd|dropbear)/ && count++ < 20 { print "connection", $3, $4, name }'
+  ss -Htnp state established src "$(with_port "$1" '*')" | while read -r _ _ near far users; do
+    name=${users#*\"} pid=${users#*pid=}
+    name=${name%%\"*}
+    case $name in sshd* | dropbear*) continue ;; esac
+    grep -qs POINTSMAN_LOGIN= "/proc/${pid%%,*}/environ" || say "connection $near $far ${name:--}"
+  done | head -n 20
 }
 # holds ADDRESS: prints `held` if a link has the address.
 holds() {

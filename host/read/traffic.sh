@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # Prints a host's sockets and tracked connections, for `collect`. Needs only busybox, and changes nothing.
 # Each table gives at most $1 rows. Ten times as many are counted, in a row `more COUNT`.
-# A row `unread COUNT` counts the tracked connections that cannot be listed.
+# A row `unread COUNT` counts the tracked connections that cannot be listed. A row `login` has this login's SSH_CONNECTION.
 
 most=$1
 count_file=/proc/sys/net/netfilter/nf_conntrack_count
@@ -45,4 +45,5 @@ for table in tcp tcp6 udp udp6; do
 done
 tracked | awk '$1 == "unread" { print }
   /(^| )(tcp|udp) / && !/UNREPLIED/ { sub(/^ipv. +[0-9]+ /, ""); print "tracked", $0 }' | limit
+echo "login ${SSH_CONNECTION:-}"
 echo end

@@ -15,7 +15,6 @@ import {
   surveyQuorums,
 } from "#apply/prepare/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import { sshPortsOf } from "#plan/file/index.js";
 import { findRecentTraces } from "../sync/run-traces.js";
 
 /** A run under the hosts' current firewall rules, with the results of its checks. */
@@ -92,6 +91,6 @@ async function surveyConnections(
 ): Promise<ReturnType<typeof fitToConnections> | null> {
   if (program.fix !== undefined || program.phases.length === 0) return null;
   const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
-  const traffic = await readConnections(sessionOf, live, { sshPorts: sshPortsOf(ready.plan), recentRuns });
+  const traffic = await readConnections(sessionOf, live, { recentRuns });
   return fitToConnections(ready, { live, traffic, accepted });
 }

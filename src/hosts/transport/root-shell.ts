@@ -13,11 +13,12 @@ export const IS_ROOT_SHELL = 0;
  * - The same command is tried first, because a refusal after `exec` would end the login.
  * - `-k` ignores a password that the user typed earlier.
  * - sudo's `secure_path` may lack directories of the user's PATH, such as `/usr/local/bin` on RHEL.
+ * - sudo clears `SSH_CONNECTION`, which tells scripts how the login came in.
  */
 export function renderRootShell(sudo: string, mark: string): string {
   const answer = `printf '\\n%s<\\n\\n%s>%s\\n' ${mark} ${mark}`;
-  const start = `PATH=$PATH:$1; ${answer} ${IS_ROOT_SHELL}; exec /bin/sh`;
-  const shell = `${singleQuote(sudo)} -kn -- /bin/sh -c ${singleQuote(start)} sh "$PATH"`;
+  const start = `PATH=$PATH:$1; [ -z "$2" ] || export SSH_CONNECTION="$2"; ${answer} ${IS_ROOT_SHELL}; exec /bin/sh`;
+  const shell = `${singleQuote(sudo)} -kn -- /bin/sh -c ${singleQuote(start)} sh "$PATH" "\${SSH_CONNECTION:-}"`;
   return `pm_try() {
   exec 2>/dev/null
   { ${shell} </dev/null >/dev/null; echo $?; } &

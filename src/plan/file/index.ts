@@ -45,7 +45,6 @@ export {
   operatorOf,
   parsePlanFile,
   type ReadPlan,
-  sshPortsOf,
   wholeClustersOf,
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";

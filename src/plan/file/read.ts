@@ -112,7 +112,7 @@ export function operatorOf({ operator }: PlanFile): HostId | null {
 }
 
 /** The hosts whose SSH port is not 22. */
-export function sshPortsOf({ hosts }: PlanFile): SshPorts {
+function sshPortsOf({ hosts }: PlanFile): SshPorts {
   return findSshPorts(hosts.map(({ name, ssh }) => ({ id: hostId(name), ssh })));
 }
 

@@ -3,6 +3,7 @@ import {
   compareConnections,
   describeLosses,
   findInterruptions,
+  isCertainLoss,
   refuseLosses,
 } from "#plan/differential/index.js";
 import { intentOf, type PlanFile, type Ways } from "#plan/file/index.js";
@@ -31,7 +32,10 @@ export function checkConnections(replayed: ReplayedPlan, uses: readonly Use[]): 
   const compared = compareConnections(ends, intent, uses);
   const change = { before: states[0], changes: [...changes.values()] };
   const order = { change, phases, strategy: plan.strategy ?? "live" };
-  const losses = [...compared.losses, ...findInterruptions(order, compared.watched, intent)];
+  // The gates test Pointsman's own logins under the timer, which settles whatever the model only doubts.
+  const losses = [...compared.losses, ...findInterruptions(order, compared.watched, intent)].filter(
+    (loss) => loss.use?.wayIn !== "login" || isCertainLoss(loss),
+  );
   const unsure = losses.filter((loss) => loss.allowedBy === null && refuseLosses([loss]) === null);
   return {
     cut: refuseLosses(losses)?.broken ?? [],

@@ -92,8 +92,8 @@ export function choosePeersInUse(scene: PeerScene): readonly PeerInUse[] {
 function asDialled(use: Use): readonly Dialled[] {
   if (use.kind !== "flow" || use.evidence.kind !== "connection" || use.evidence.direction !== "out")
     return [];
-  const { host, to, port, evidence } = use;
-  return host !== null && port && to.kind === "address"
+  const { host, to, port, evidence, wayIn } = use;
+  return host !== null && wayIn === undefined && port && to.kind === "address"
     ? [{ host, server: to.ip, port, count: evidence.count }]
     : [];
 }

@@ -1,3 +1,4 @@
+import { expect } from "vitest";
 import { TEST_POLICY } from "../../../../test/builders/run-examples.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import {
@@ -57,6 +58,14 @@ scenes(
     "names the connections that would hang": [
       { phases: [{ steps }], answers: { connections: ["connection a b etcd\nconnection c d -\n"] } },
       { result: say.stillUsed(1, late("`etcd` on `h1` from a to b; the kernel on `h1` from c to d")) },
+    ],
+    "says once, at the start of the wait, how to end it": [
+      {
+        phases: [{ steps }],
+        policy: { healthTimeoutSeconds: 60 },
+        answers: { connections: ["connection a b etcd\n", "connection a b etcd\n", ""] },
+      },
+      { notes: [expect.stringMatching(/on `h1`, `ss -Kt src a dst b`.*`pointsman abort`/)], seconds: 4 },
     ],
     "must be able to list them": [
       { phases: [{ steps }], answers: { connections: [DOWN] } },

@@ -2,13 +2,14 @@ import type { HostId } from "#model/index.js";
 import { drainNodes, uncordonNodes } from "../kubernetes/drain-nodes.js";
 import { renewAllAgents, renewPods } from "../kubernetes/renew-pods.js";
 import { renewProxies } from "../kubernetes/renew-proxies.js";
-import { note, type RunContext, speakTo } from "../rounds/context.js";
+import { note, type RunContext } from "../rounds/context.js";
 import { waitForAll } from "../rounds/keep-trying.js";
 import { stoppedIn } from "../rounds/services.js";
 import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { disconnectApiClients } from "./api-clients.js";
+import { awaitConnections, type Release } from "./connections.js";
 import { inspectBatches, inspectMembers } from "./inspect-batches.js";
 import { say } from "./messages.js";
 import { inspectPodRoutes } from "./pod-routes.js";
@@ -29,9 +30,7 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
   if (fault !== null) return say.notBegun(phase.number, fault);
   const released = phase.steps.flatMap((step) => step.released ?? []);
   await disconnectApiClients(run, "before", (address) => released.includes(address));
-  const used = await waitForAll(run, "forward", async () =>
-    (await Promise.all(releasedIn(run, phase).map((step) => inspectConnections(run, step)))).flat(),
-  );
+  const used = await awaitConnections(run, releasedIn(run, phase));
   if (used !== null) return say.stillUsed(phase.number, used);
   const behind = await waitForAll(run, "forward", () => inspectPodRoutes(run, phase));
   if (behind !== null) return say.stillRouted(phase.number, behind);
@@ -138,8 +137,6 @@ function isCutover({ forward }: HostStep): boolean {
   return forward.some(([program]) => program === "cutover-begin");
 }
 
-type Release = Pick<HostStep, "host" | "released">;
-
 /** A guarded step gives up a virtual address, which any server may have. */
 function releasedIn({ program }: RunContext, phase: RunPhase): readonly Release[] {
   if (!rulesOfPhase(program, phase).mayLoseAnyHost) return phase.steps;
@@ -148,22 +145,6 @@ function releasedIn({ program }: RunContext, phase: RunPhase): readonly Release[
     const servers = batches.find((batch) => isServer(host, batch))?.servers ?? [{ host }];
     return servers.map((server) => ({ host: server.host, released }));
   });
-}
-
-async function inspectConnections(
-  run: RunContext,
-  { host, released = [] }: Release,
-): Promise<readonly string[]> {
-  const found: string[] = [];
-  for (const address of released) {
-    const reply = await speakTo(run, host).client.look(["connections", address]);
-    const open = reply.kind === "done" ? [...reply.value.matchAll(/^connection (\S+) (\S+) (\S+)/gm)] : [];
-    if (reply.kind !== "done") found.push(say.notAsked(host, reply.why));
-    found.push(
-      ...open.map(([, local = "", remote = "", by = ""]) => say.connection(host, local, remote, by)),
-    );
-  }
-  return found;
 }
 
 function hasMoves({ restarts }: ClusterBatch): boolean {

@@ -1,7 +1,15 @@
 import type { HostId } from "#model/index.js";
-import { plural, quotedWith } from "#model/text/index.js";
+import { few, plural, quotedWith, shellCommand } from "#model/text/index.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { NodeRestart } from "../terms/cluster-batch.js";
+
+/** A TCP connection as `ss` shows it. The program is `-` for the kernel. */
+export interface OpenConnection {
+  readonly host: HostId;
+  readonly local: string;
+  readonly remote: string;
+  readonly program: string;
+}
 
 /** Messages about etcd, node units, and phases that wait for them. */
 export const say = {
@@ -26,8 +34,10 @@ export const say = {
   moveBack: (uses: readonly string[]): string => `${uses.join("; ")}. It must run at its old addresses first`,
   noSpare: (down: readonly HostId[], quorum: Exclude<HealthReading, { kind: "healthy" }>): string =>
     `etcd could lose quorum without ${quoted(down)}: ${quorum.kind === "unhealthy" ? quorum.what.join(" ") : quorum.why}`,
-  connection: (host: HostId, local: string, remote: string, program: string): string =>
+  connection: ({ host, local, remote, program }: OpenConnection): string =>
     `${program === "-" ? "the kernel" : `\`${program}\``} on \`${host}\` from ${local} to ${remote}`,
+  endConnections: (open: readonly OpenConnection[]): string =>
+    `The run waits for ${plural(open.length, "connection")} on addresses that it removes next. Make the programs reconnect, or close the connections: ${few(open.map(closeConnection))}. To roll back instead, run \`pointsman abort\``,
   disconnected: (address: string, count: number): string =>
     `Reset ${plural(count, "connection")} to the API at \`${address}\`, which is about to be removed`,
   admitted: (networks: readonly string[]): string => `Asked Calico to accept IPIP from ${quoted(networks)}`,
@@ -72,6 +82,10 @@ export const say = {
     hint: "Add the file or unit that sets `node-ip` to the fleet file (`k3s: PATH`) and plan again.",
   }),
 } as const;
+
+function closeConnection({ host, local, remote }: OpenConnection): string {
+  return `on \`${host}\`, \`${shellCommand(["ss", "-Kt", "src", local, "dst", remote])}\``;
+}
 
 function quoted(words: readonly string[]): string {
   return words.length === 0 ? "nothing" : quotedWith(words, " and ");

@@ -55,6 +55,7 @@ type RunNote =
   | "cordoned"
   | "cordoning"
   | "disconnected"
+  | "ending-connections"
   | "evicted"
   | "evicting"
   | "files-not-written"

@@ -1,7 +1,7 @@
 import type { KeptStep, PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import type { EndedRun } from "#hosts/collect/index.js";
 import type { Cluster, Fleet, Snapshot } from "#model/index.js";
-import { type GuardedStep, guardedStepsOf, type PlanFile, sshPortsOf } from "#plan/file/index.js";
+import { type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
@@ -85,7 +85,7 @@ async function findCut(
 ): Promise<readonly PreflightFinding[]> {
   if (!states.hosts.every(({ isExact }) => isExact)) return [];
   const { today: before, rolledBack: after } = comparable(states);
-  const traffic = await readConnections(hosts.sessionOf, live, { sshPorts: sshPortsOf(plan), recentRuns });
+  const traffic = await readConnections(hosts.sessionOf, live, { recentRuns });
   const ends = { plan, ends: { before, after } };
   const replayed = { ...ends, states: [before], phases: [], changes: new Map() } as const;
   return findCutConnections(replayed, listLiveUses(ends, live, traffic), "rollback");

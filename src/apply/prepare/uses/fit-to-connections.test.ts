@@ -51,6 +51,41 @@ function outcomes({ findings }: ReturnType<typeof compare>): readonly string[] {
   return findings.map(({ outcome, waiver = "" }) => `${outcome} ${waiver}`.trim());
 }
 
+describe("The way in", () => {
+  const ssh = connection("10.0.1.5", "10.0.0.2", 22);
+  const [login, session] = [
+    { ...ssh, wayIn: "login" },
+    { ...ssh, wayIn: "session" },
+  ] as const;
+
+  it.each([
+    [login, "Pointsman logs in this way"],
+    [session, "The SSH session in which Pointsman runs"],
+    [ssh, "An SSH login comes this way"],
+  ])("stops a run that would lose it, and is named as such (%#)", (used, words) => {
+    expect(compare([used]).findings).toMatchObject([
+      { outcome: "failed", waiver: "a-to-10.0.1.5", detail: expect.stringContaining(words) },
+    ]);
+  });
+
+  it("may take a router that is not known to work only if the gates' logins test that", () => {
+    expect(outcomes(compare([login], { commands: [NEW_GATEWAY] }))).toEqual(["ok"]);
+    expect(outcomes(compare([session], { commands: [NEW_GATEWAY] }))).toEqual(["failed a-to-10.0.1.5"]);
+  });
+
+  it("follows its host to a new address, with a warning if the operator's own session will hang", () => {
+    const commands = [
+      "addr add 10.0.0.22/32 dev e0",
+      "addr del 10.0.0.2/24 dev e0",
+      "addr add 10.0.0.22/24 dev e0",
+      "addr del 10.0.0.22/32 dev e0",
+      "route replace default via 10.0.0.1 dev e0",
+    ];
+    expect(outcomes(compare([login], { commands }))).toEqual(["ok"]);
+    expect(outcomes(compare([session], { commands }))).toEqual(["warning"]);
+  });
+});
+
 describe("A connection that the plan did not know", () => {
   it.each<[string, UsedConnection, Scene]>([
     ["its server becomes on-link", NFS, {}],

@@ -1,4 +1,4 @@
-import { distinctBy, grouped, hostId, type Snapshot } from "#model/index.js";
+import { distinctBy, grouped, holdsIp, hostId, type Snapshot } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
@@ -9,7 +9,7 @@ import {
   type ReplayedPlan,
   reopenChange,
 } from "#plan/safety/index.js";
-import { invariantOfName, isNameOfLogin, nameOfFlow, type Use } from "#plan/uses/index.js";
+import { type FlowUse, invariantOfName, isNameOfLogin, nameOfFlow, type Use } from "#plan/uses/index.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { failed, fine, warning } from "../preflight/checks/finding.js";
 import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
@@ -47,6 +47,7 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
   const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
   const findings = [
     ...judged,
+    ...findHangingSessions(ready, uses),
     ...untested.map((name) => ({
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
@@ -79,6 +80,25 @@ export function findCutConnections(
     waiver: nameOf({ host: from, address: to }),
   }));
   return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
+}
+
+/** Under sudo, the operator's session is one of those that this machine has. */
+function findHangingSessions(
+  { plan, ends }: ReadyPlan,
+  uses: readonly FlowUse[],
+): readonly PreflightFinding[] {
+  const removed = uses.flatMap(({ host, to, wayIn }) => {
+    const isOwn = wayIn === "session" || (wayIn === "recorded" && host === plan.operator);
+    const later = isOwn && host !== null ? ends.after.hosts.get(host) : undefined;
+    return later && to.kind === "address" && !holdsIp(later, to.ip) ? formatIp(to.ip) : [];
+  });
+  if (removed.length === 0) return [];
+  return [
+    warning(
+      `SSH sessions to this machine at ${fewQuoted([...new Set(removed)])} will hang when the run removes that address.`,
+      "Run `apply` in `tmux`, and log in again at the new address. If its terminal closes, the run stops after a phase, and `pointsman resume` continues it.",
+    ),
+  ];
 }
 
 function nameOf({ host, address }: Omit<PeerInUse, "port">): string {

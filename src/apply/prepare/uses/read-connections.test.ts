@@ -1,35 +1,55 @@
-import { expect, it } from "vitest";
-import type { SessionOf } from "#hosts/probe/index.js";
-import { ok } from "#model/index.js";
+import { afterEach, expect, it, vi } from "vitest";
+import { collectTraffic } from "#hosts/collect/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { lanOf } from "../../../../test/run/run-parts.js";
-import { readConnections } from "./read-connections.js";
+import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
+import { type LiveTraffic, readConnections } from "./read-connections.js";
+
+const LAN = lanOf({ a: "10.0.0.2/24" });
+const FROM_DESK = "10.0.1.5 49153 10.0.0.2 22";
+const FROM_HOME = "8.8.4.4 49153 10.0.0.2 22";
 
 /** `a` at 10.0.0.2 has SSH sessions from 10.0.1.5 and 10.0.1.6, and has opened one to 10.0.1.7. */
-const TABLES = `order b
+function hostsWith(login: string): ReturnType<typeof sessionsAnswering> {
+  return sessionsAnswering(
+    () => `order b
 socket tcp 00000000:0016 00000000:0000 0A 0
 socket tcp 0A000002:0016 0A000105:C001 01 0
 socket tcp 0A000002:0016 0A000106:C002 01 0
 socket tcp 0A000002:C003 0A000107:0016 01 0
+login ${login}
 end
-`;
+`,
+  );
+}
+
+function listClients(traffic: LiveTraffic): readonly string[] {
+  return [...traffic.values()]
+    .flatMap(({ connections }) => connections.filter(({ direction }) => direction === "in"))
+    .map(({ client, wayIn = "" }) => `${formatIp(client)} ${wayIn}`.trim());
+}
+
+afterEach(() => vi.unstubAllEnvs());
 
 it.each([
-  ["this run's session", "10.0.1.5 49153 10.0.0.2 22\n", ["10.0.0.2 10.0.1.7", "10.0.1.6 10.0.0.2"]],
-  ["every session to a host that does not say which is this run's", "\n", ["10.0.0.2 10.0.1.7"]],
-])("The connections in use leave out %s", async (_, login, expected) => {
-  const sessionOf: SessionOf = async () =>
-    ok({
-      run: async ({ words }) => {
-        const stdout = words.join(" ").includes("SSH_CONNECTION") ? login : TABLES;
-        return { kind: "ended", code: 0, stdout, stderr: "" };
-      },
-      close: async () => undefined,
-    });
-  const traces = { sshPorts: new Map(), recentRuns: { peers: [], addresses: new Set<string>() } };
-  const traffic = await readConnections(sessionOf, lanOf({ a: "10.0.0.2/24" }), traces);
-  const connections = [...traffic.values()].flatMap((own) => own.connections);
-  expect(connections.map(({ client, server }) => `${formatIp(client)} ${formatIp(server)}`)).toEqual(
-    expected,
-  );
+  ["this run's login", FROM_DESK, "", ["10.0.1.5 login", "10.0.1.6"]],
+  ["nothing on a host that does not say how it was reached", "", "", ["10.0.1.5", "10.0.1.6"]],
+  ["the session that local commands inherit", FROM_DESK, FROM_DESK, ["10.0.1.5 session", "10.0.1.6"]],
+  [
+    "the session, and no login to itself",
+    "10.0.0.2 9 10.0.0.2 22",
+    FROM_DESK,
+    ["10.0.1.5 session", "10.0.1.6"],
+  ],
+  ["no session to another machine", "", "10.0.1.5 9 10.0.9.9 22", ["10.0.1.5", "10.0.1.6"]],
+  ["a login from a public address", FROM_HOME, "", ["10.0.1.5", "10.0.1.6", "8.8.4.4 login"]],
+])("The connections in use mark as the way in %s", async (_, login, session, expected) => {
+  vi.stubEnv("SSH_CONNECTION", session);
+  const recentRuns = { peers: [], addresses: new Set<string>() };
+  expect(listClients(await readConnections(hostsWith(login), LAN, { recentRuns }))).toEqual(expected);
+});
+
+it("A snapshot does not get the public address of a login", async () => {
+  const traffic = await collectTraffic(hostsWith(FROM_HOME), [...LAN.hosts.values()]);
+  expect(listClients(traffic)).toEqual(["10.0.1.5", "10.0.1.6"]);
 });

@@ -2,9 +2,11 @@ import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH, withNodeTools } from "#hosts/probe/index.js";
 import { type Host, type HostId, type Traffic, withDefinitions } from "#model/index.js";
+import { type Ip, isPublicIp } from "#model/ip/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
-import { type EndedRun, summarizeTraffic } from "./summarize-traffic.js";
+import { type EndedRun, isRoutable, summarizeTraffic } from "./summarize-traffic.js";
+import { markWaysIn, parseWayIn } from "./ways-in.js";
 
 const SCRIPT = packagePath("host/read/traffic.sh");
 /** Of each table: about 4 MB for the largest. */
@@ -13,11 +15,15 @@ const MAX_ROWS = 20_000;
 const TABLES_MS = 40_000;
 const AT_ONCE = 16;
 
-/** The traffic of each of these hosts whose state is known and that answers. */
+/**
+ * The traffic of each of these hosts whose state is known and that answers, with the ways in marked. A way in from a public address is
+ * left out of what is `stored`, because snapshots get committed.
+ */
 export async function collectTraffic(
   sessionOf: SessionOf,
   hosts: readonly Host[],
   run?: EndedRun,
+  purpose: "stored" | "compared" = "stored",
 ): Promise<ReadonlyMap<HostId, Traffic>> {
   const script = withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`);
   const fleet = indexAddresses(hosts);
@@ -29,7 +35,17 @@ export async function collectTraffic(
       timeoutMs: TABLES_MS,
     });
     const tables = answer.ok ? parseTables(answer.value.stdout) : null;
-    return tables === null ? [] : [[host.id, summarizeTraffic(tables, host, fleet, run)] as const];
+    return tables === null
+      ? []
+      : [{ host, login: tables.login, traffic: summarizeTraffic(tables, host, fleet, run) }];
   });
-  return new Map(found.flat());
+  const read = found.flat();
+  // The session comes first: commands on this machine inherit it, and would pass it off as their login.
+  const ways = [
+    parseWayIn(process.env["SSH_CONNECTION"] ?? "", "session"),
+    ...read.map(({ login }) => parseWayIn(login, "login")),
+  ].filter((way) => way !== null);
+  const mayAdd = (client: Ip): boolean =>
+    isRoutable(client) && (purpose === "compared" || !isPublicIp(client));
+  return new Map(read.map(({ host, traffic }) => [host.id, markWaysIn(traffic, host, ways, mayAdd)]));
 }

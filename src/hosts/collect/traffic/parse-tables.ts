@@ -35,6 +35,8 @@ export interface TrafficTables {
   readonly more: number;
   /** The number of tracked connections that the host could not list. */
   readonly unread: number;
+  /** `SSH_CONNECTION` of the login that read them; empty if it has none. */
+  readonly login: string;
 }
 
 /** include/net/tcp_states.h. A connected UDP socket does not show whether its peer answers. */
@@ -66,6 +68,7 @@ export function parseTables(stdout: string): TrafficTables | null {
     ephemeral: { first, last },
     more: total("more"),
     unread: total("unread"),
+    login: rowsOf("login")[0]?.join(" ") ?? "",
   };
 }
 

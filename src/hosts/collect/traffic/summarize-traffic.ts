@@ -62,7 +62,8 @@ function leavesHost({ client, server }: TrackedRow, own: ReadonlySet<Ip>): boole
   return ends.every(isRoutable) && !ends.every((ip) => own.has(ip));
 }
 
-function isRoutable(ip: Ip): boolean {
+/** Whether other hosts can send to an address through a router. */
+export function isRoutable(ip: Ip): boolean {
   return isUnicastIp(ip) && !isLinkLocalIp(ip);
 }
 

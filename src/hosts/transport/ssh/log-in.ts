@@ -91,9 +91,12 @@ async function logInPatiently(
   }
 }
 
-/** OpenSSH runs a `ProxyCommand` with `$SHELL`, and the one for jump hosts needs a POSIX shell. */
+/**
+ * OpenSSH runs a `ProxyCommand` with `$SHELL`, and the one for jump hosts needs a POSIX shell. If this machine is a node, the host program
+ * tells Pointsman's connections from those that a run waits for by `POINTSMAN_LOGIN`.
+ */
 function environmentOf(hops: readonly unknown[]): NodeJS.ProcessEnv {
-  return hops.length === 1 ? {} : { SHELL: "/bin/sh" };
+  return { POINTSMAN_LOGIN: "1", ...(hops.length > 1 && { SHELL: "/bin/sh" }) };
 }
 
 /** How many times a dropped login is retried. */

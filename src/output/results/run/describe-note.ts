@@ -44,6 +44,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   cordoned: ["progress", (node) => `Cordoned node \`${node}\``],
   cordoning: ["audit", (node) => `Cordoning node \`${node}\``],
   disconnected: ["progress", asIs],
+  "ending-connections": ["progress", asIs],
   evicted: ["progress", (pod) => `Evicted pod ${pod}`],
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
   "hosts-down": ["warning", asIs],

@@ -3,10 +3,13 @@ import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
 
-/** Prints the addresses on which this session's server listens, except loopback; nothing at a console or without `ss`. */
+/**
+ * Prints the addresses on which this session's server listens, except loopback; nothing at a console or without `ss`. Pointsman under
+ * sudo on the host itself has no `SSH_CONNECTION`, so any session at the usual port stands for the operator's.
+ */
 const SCRIPT = `set -- \${SSH_CONNECTION:-}
-[ $# = 4 ] || exit 0
-ss -Hltn "sport = :$4" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
+[ $# = 4 ] || [ -n "$(ss -Htn state established 'sport = :22' 2>/dev/null)" ] || exit 0
+ss -Hltn "sport = :\${4:-22}" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
 
 /** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)). */
 export const sshAddress: PreflightRule = {
