@@ -120,6 +120,7 @@ export async function inspectBefore(
     clusters: known.clusters.map((cluster) => clusterWithout(cluster, down)),
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,
+    proxyOf: hosts.proxyOf,
     hostProgram: hosts.hostProgram,
     statusOf: hosts.statusOf,
     measure: hosts.measure,

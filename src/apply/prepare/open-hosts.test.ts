@@ -5,11 +5,12 @@ import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { err, hostId, need, ok, type Snapshot } from "#model/index.js";
 import { buildHost } from "../../../test/builders/fleet-builder.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
-import { onLan, PLAN_FIX, planWith } from "../../../test/run/run-parts.js";
+import { lanOf, onLan, PLAN_FIX, planWith } from "../../../test/run/run-parts.js";
 import { scratchWith, standInFor } from "../../../test/run/scratch-run.js";
 import { readHostProgram } from "./host-program.js";
 import {
   detoursOf,
+  findMovingHosts,
   findOtherAddresses,
   type HostsRequest,
   openHosts,
@@ -195,4 +196,12 @@ describe.runIf(process.getuid?.() === 0)("The status of this machine", () => {
     const folder = join(scratchWith({ file: "" }), "file", "state");
     expect(await openIn(folder).statusOf(HERE)).toEqual(err(`the directory ${folder} cannot be created`));
   });
+});
+
+it("Only a host that gains or loses an address is followed as a jump host", () => {
+  const states = [
+    lanOf({ a: "10.0.0.2/24", b: "10.0.0.3/24", c: "10.0.0.4/24" }),
+    lanOf({ a: "10.0.0.22/24", b: "10.0.0.3/16", c: "10.0.0.4/24" }),
+  ];
+  expect(findMovingHosts({}, states)).toEqual(["a"]);
 });

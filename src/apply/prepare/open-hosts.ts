@@ -46,6 +46,8 @@ export interface HostsRequest {
   readonly thisMachine: HostId | null;
   /** Other addresses to connect to, in case the one a host was found at is gone. */
   readonly addressesOf: (host: HostId) => readonly string[];
+  /** Those that gain or lose an address, and are followed as jump hosts too. Missing: none. */
+  readonly movingHosts?: readonly HostId[];
   readonly detours?: DetourOptions | undefined;
   readonly requestTimeoutMs: number;
   /** The host program's directory, by host; unlisted hosts use `/var/lib/pointsman`. */
@@ -84,6 +86,7 @@ export function openHosts(request: HostsRequest): Result<OpenedHosts, Failure> {
     leaveOut,
     lostLogins,
     hasPinned: opened.value.hasPinned,
+    proxyOf: opened.value.proxyOf,
     pipeTo: opened.value.pipeTo,
     failedLogins: () => [...failed.values()].flatMap(({ login }) => login ?? []),
     close: opened.value.reach.close,
@@ -133,7 +136,7 @@ async function askStatus(client: HostClient, installed: Set<HostId>): Promise<Re
   }
 }
 
-interface OpenedReach extends Pick<OpenedHosts, "hasPinned"> {
+interface OpenedReach extends Pick<OpenedHosts, "hasPinned" | "proxyOf"> {
   readonly reach: Reach;
   /** The host program's directory on a host, based only on how the host is reached. */
   readonly folderOf: (host: HostId) => string;
@@ -141,11 +144,12 @@ interface OpenedReach extends Pick<OpenedHosts, "hasPinned"> {
 }
 
 function reachBySsh(request: HostsRequest, configFile: string | null): OpenedReach {
-  const { destinations, addressesOf, detours } = request;
+  const { destinations, addressesOf, movingHosts = [], detours } = request;
   const ssh = openSshReach({
     destinationOf: (host) => destinations.get(host) ?? host,
     formerOf: (host) => request.formerDestinations?.get(host) ?? null,
     addressesOf,
+    movingHosts,
     detours,
     configFile,
   });
@@ -154,6 +158,7 @@ function reachBySsh(request: HostsRequest, configFile: string | null): OpenedRea
   return {
     reach: reachFromHere(ssh, here),
     hasPinned: ssh.hasPinned,
+    proxyOf: async (host) => (host === here ? null : ssh.proxyOf(host)),
     folderOf: (host) => (host === here ? stateFolderHere() : STATE_FOLDER),
     pipeTo: async (host, words) => (host === here ? ok(words) : ssh.wordsOn(host, words)),
   };
@@ -185,6 +190,25 @@ export function findOtherAddresses(
   const stages = states.flatMap((state) => state.hosts.get(host) ?? []);
   const added = guardedStepsOf(plan).find((step) => step.host === host)?.addresses?.added ?? [];
   return [...reachableAddresses(stages), ...added.map((cidr) => cidr.replace(/\/.*/, ""))];
+}
+
+/** The hosts that gain or lose such an address between the first and the last state, or in a guarded step. */
+export function findMovingHosts(
+  plan: Pick<PlanFile, "guarded">,
+  states: readonly Snapshot[],
+): readonly HostId[] {
+  const ends = [...states.slice(0, 1), ...states.slice(-1)];
+  const guarded = new Set(
+    guardedStepsOf(plan).flatMap(({ host, addresses }) =>
+      addresses && addresses.added.length + addresses.removed.length > 0 ? host : [],
+    ),
+  );
+  return [...(states[0]?.hosts.keys() ?? [])].filter((host) => {
+    const [first = [], last = []] = ends.map(({ hosts }) =>
+      reachableAddresses([hosts.get(host) ?? []].flat()),
+    );
+    return guarded.has(host) || first.length !== last.length || first.some((each) => !last.includes(each));
+  });
 }
 
 /** Only a fix reaches hosts through their neighbours. Any other plan needs a network that works. */

@@ -25,7 +25,13 @@ import { checkWindow } from "./check-window.js";
 import { buildCheckoutNote, type CheckoutNote } from "./checkout-note.js";
 import type { AbsentHost } from "./health/down-nodes.js";
 import { say } from "./messages.js";
-import { detoursOf, findOtherAddresses, type HostsRequest, openHosts } from "./open-hosts.js";
+import {
+  detoursOf,
+  findMovingHosts,
+  findOtherAddresses,
+  type HostsRequest,
+  openHosts,
+} from "./open-hosts.js";
 import { PREFLIGHT_CHECKS } from "./preflight/preflight.js";
 import { buildRunProgram, fleetHosts } from "./program/build-run-program.js";
 import { findUnbuilt } from "./program/find-persist.js";
@@ -182,6 +188,7 @@ function hostsRequest(
     destinations: new Map(named.flatMap(({ name, ssh }) => (ssh === null ? [] : [[name, ssh] as const]))),
     thisMachine: program.hosts.find((host) => host === (fleet?.operator ?? plan.operator)) ?? null,
     addressesOf: (host) => findOtherAddresses(plan, states, host),
+    movingHosts: findMovingHosts(plan, states),
     detours: detoursOf(plan, states, request),
     requestTimeoutMs: program.policy.requestTimeoutMs,
     stateFolders: stateFoldersOf(named),

@@ -12,7 +12,7 @@ import {
 import { parsePlanFile, type ReadPlan, wholeClustersOf } from "#plan/file/index.js";
 import { loadFleet } from "#workspace/index.js";
 import { say } from "./messages.js";
-import { detoursOf, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
+import { detoursOf, findMovingHosts, findOtherAddresses, type HostsRequest } from "./open-hosts.js";
 import type { RunReach } from "./request.js";
 import type { RecordedRun } from "./select-run.js";
 import { readStartNote, type StartNote } from "./start-note.js";
@@ -52,6 +52,7 @@ export function hostsOfRun(run: RecordedRun, given: GivenReach): Result<RunHosts
       formerDestinations: destinationsOf(null, note),
       thisMachine: here === null ? null : hostId(here),
       addressesOf,
+      movingHosts: plan === null ? [] : findMovingHosts(plan.plan, [plan.before, plan.after]),
       detours: plan === null ? undefined : detoursOf(plan.plan, [plan.before, plan.after], {}),
       requestTimeoutMs: program.policy.requestTimeoutMs,
       stateFolders: new Map((program.stateFolders ?? []).map(({ host, folder: own }) => [host, own])),

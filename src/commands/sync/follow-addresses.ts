@@ -1,6 +1,7 @@
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
-import { findKnownKeys } from "#hosts/transport/index.js";
-import { type Fleet, hasNoLogin } from "#model/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { askJumpHosts, findKnownKeys } from "#hosts/transport/index.js";
+import { distinctBy, type Fleet, hasNoLogin } from "#model/index.js";
 import { formatPrefix, parseIPv6, parseIpPrefix } from "#model/ip/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import { addressesAt, type HeldAddress } from "./held-addresses.js";
@@ -20,14 +21,41 @@ export async function findMovedLogins(
   end: RunEnd,
   configFile: string | null,
 ): Promise<readonly MovedLogin[]> {
-  const logins: MovedLogin[] = [];
-  for (const { id, ssh } of fleet.hosts.filter((host) => !hasNoLogin(host))) {
-    if (ssh === null && id === fleet.operator) continue;
+  const moves = fleet.hosts.flatMap(({ id }): readonly Move[] => {
     const [before, after] = [addressesAt(read, id, "before"), addressesAt(read, id, "after")];
-    for (const [old, now] of end === "after" ? pairAddresses(before, after) : pairAddresses(after, before))
-      logins.push(...(await followLogin(ssh ?? id, { host: id, old, now }, configFile)));
+    const pairs = end === "after" ? pairAddresses(before, after) : pairAddresses(after, before);
+    return pairs.map(([old, now]) => ({ host: id, old, now }));
+  });
+  const destinations = new Map<string, string>(
+    fleet.hosts
+      .filter((host) => !hasNoLogin(host) && (host.ssh !== null || host.id !== fleet.operator))
+      .map(({ id, ssh }) => [id, ssh ?? id]),
+  );
+  const logins: MovedLogin[] = [];
+  for (const move of moves) {
+    const ssh = destinations.get(move.host);
+    if (ssh !== undefined) logins.push(...(await followLogin(ssh, move, configFile)));
   }
-  return logins;
+  const ofJumps = moves.length === 0 ? [] : await followJumps([...destinations.values()], moves, configFile);
+  return distinctBy(
+    [...logins, ...ofJumps],
+    (login) => `${login.host} ${login.old} ${"name" in login && login.name}`,
+  );
+}
+
+type Move = Pick<MovedLogin, "host" | "old" | "now">;
+
+/** The SSH config may name a jump host otherwise than the fleet file does. */
+async function followJumps(
+  destinations: readonly string[],
+  moves: readonly Move[],
+  configFile: string | null,
+): Promise<readonly MovedLogin[]> {
+  const jumps = await inParallel(destinations, 8, (destination) => askJumpHosts(destination, configFile));
+  return jumps.flat().flatMap(({ name, hostname }) => {
+    const move = moves.find(({ old }) => old === normalise(hostname));
+    return move === undefined ? [] : { ...move, kind: "config", name };
+  });
 }
 
 /** Each address that goes, with the one of its family in its place: a new one on its link, else any new one, else one that stays on its link. */
@@ -69,7 +97,7 @@ function normalise(host: string): string {
 
 async function followLogin(
   ssh: string,
-  move: Pick<MovedLogin, "host" | "old" | "now">,
+  move: Move,
   configFile: string | null,
 ): Promise<readonly MovedLogin[]> {
   const destination = parseDestination(ssh);

@@ -107,6 +107,15 @@ it("After a renumbering, `ssh:` follows, and the trusted key is offered for the 
   expect(existsSync(join(path, "snapshots"))).toBe(false);
 });
 
+it("After a renumbering, the `HostName` of a jump host is to be set too, whatever its name", async () => {
+  const config = "Host b\n  HostName 10.0.0.2\n  ProxyJump ops@door,far\nHost door\n  HostName 10.0.0.1\n";
+  const { sync } = await renumbered("S3cr3t", { config });
+  expect((await sync("after", "none")).logins.filter(({ kind }) => kind === "config")).toMatchObject([
+    { name: "b", now: "10.0.0.12" },
+    { name: "door", now: "10.0.0.11" },
+  ]);
+});
+
 it("After a rollback, a `HostName` is to be set back only if it was changed", async () => {
   const { sync, path } = await renumbered();
   expect((await sync("before", "none")).text).not.toContain("HostName");

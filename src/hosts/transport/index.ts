@@ -15,6 +15,7 @@ export { openLocalReach } from "./open-local-reach.js";
 export type { Reach } from "./reach.js";
 export { askHostName } from "./ssh/ask-settings.js";
 export { type Detour, type DetourOptions, mayDetourHelp } from "./ssh/detours.js";
+export { askJumpHosts } from "./ssh/find-way.js";
 export { findKnownKeys } from "./ssh/known-keys.js";
 export { openSshReach, type SshReach, type SshReachOptions } from "./ssh/open-ssh-reach.js";
 export { sudoersFor } from "./sudoers.js";

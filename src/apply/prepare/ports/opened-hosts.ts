@@ -1,6 +1,7 @@
 import type { HostProgram, HostStatus, LoginErrors, MeasureCells } from "#apply/engine/index.js";
 import type { CollectedSnapshot } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
+import type { SshReach } from "#hosts/transport/index.js";
 import type { HostId, HostReach, LoginFailure, Result, Segment } from "#model/index.js";
 import type { PipeTo } from "../systems/copy-system.js";
 
@@ -31,6 +32,8 @@ export interface OpenedHosts {
   readonly leaveOut?: (hosts: readonly HostId[]) => void;
   /** Whether an ARP entry of a host was pinned to reach another. */
   readonly hasPinned?: ((host: HostId, address: string) => boolean) | undefined;
+  /** Missing if the hosts are not reached by SSH. */
+  readonly proxyOf?: SshReach["proxyOf"] | undefined;
   /** Closes every session. Idempotent. */
   readonly close: () => Promise<void>;
 }

@@ -5,6 +5,7 @@ import { HostConnection } from "../connection.js";
 import { greetShell } from "../greet-shell.js";
 import { readSshFailure, type SshFailure } from "./failure.js";
 import type { SshWay } from "./find-way.js";
+import type { Attempt, JumpMemory } from "./jump-routes.js";
 import { say } from "./messages.js";
 import { knownAs } from "./settings.js";
 import { type SshHop, type SshOptions, sshWords } from "./ssh-words.js";
@@ -15,6 +16,7 @@ export interface LoginMemory {
   readonly withoutPort: Set<string>;
   /** The time of the last successful login to each host, from `performance.now()`. */
   readonly lastMs: Map<HostId, number>;
+  readonly jumps: JumpMemory;
 }
 
 /** The connection to open, and its path. */
@@ -32,11 +34,11 @@ const LOGIN_MS = 25_000;
 /** Logs in at one address of a host; null lets OpenSSH, or the last jump host, resolve its name. Never rejects. */
 export async function logIn(
   opening: SshOpening,
-  address: string | null,
+  { route, address }: Attempt,
   over: AbortSignal,
 ): Promise<HostConnection | SshFailure> {
   const { way, memory } = opening;
-  const all = [...way.before, { destination: way.destination, settings: way.settings, address }];
+  const all = [...route, { destination: way.destination, settings: way.settings, address }];
   const names = new Set(memory.withoutPort);
   let first: SshFailure | null = null;
   for (;;) {

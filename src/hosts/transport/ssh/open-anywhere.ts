@@ -3,6 +3,7 @@ import type { Unreachable } from "#model/index.js";
 import { HostConnection } from "../connection.js";
 import type { Opened } from "../reach.js";
 import type { SshFailure } from "./failure.js";
+import { type Attempt, listAttempts, listRoutes, rememberRoute } from "./jump-routes.js";
 import { logIn, type SshOpening } from "./log-in.js";
 import { say } from "./messages.js";
 
@@ -21,41 +22,47 @@ const HEAD_START_MS = 1000;
 const TELLING: readonly Unreachable["kind"][] = ["host-key", "refused", "timed-out", "unreachable"];
 
 /**
- * Tries a host's addresses until one yields a session. Starts the next when the previous one fails or stays silent briefly (RFC 8305,
+ * Tries a host's addresses, and those of its jump hosts, until one yields a session. Starts the next when the previous one fails or stays silent briefly (RFC 8305,
  * section 5). Never rejects.
  */
 export async function openAnywhere(opening: SshOpening): Promise<OpenedAt> {
-  const waiting = [...opening.way.addresses];
-  const running = new Map<string | null, Promise<Tried>>();
-  const failures: Failures = new Map();
+  const { way, memory } = opening;
+  const routes = listRoutes(way.before, memory.jumps);
+  const waiting = [...listAttempts(routes, way.addresses)];
+  const running = new Map<Attempt, Promise<Tried>>();
+  const failed: Failed[] = [];
   const over = new AbortController();
   while (waiting.length + running.size > 0) {
     const next = waiting.shift();
     if (next !== undefined) running.set(next, tryAt(opening, next, over.signal));
     const tried = await Promise.race([...running.values(), ...(waiting.length > 0 ? [headStart()] : [])]);
     if (tried === null) continue;
-    const { found, address } = tried;
-    running.delete(address);
+    const { found, attempt } = tried;
+    running.delete(attempt);
     if (found instanceof HostConnection) {
       over.abort();
       for (const late of running.values()) void late.then(closeLate);
-      return { opened: { ok: true, value: found }, address };
+      rememberRoute(attempt.route, memory.jumps);
+      return { opened: { ok: true, value: found }, address: attempt.address };
     }
-    failures.set(address, found);
+    failed.push({ ...attempt, ...found });
   }
-  const keptOut = [...failures.values()].find((failure) => failure.keptOut !== null)?.keptOut ?? null;
-  return { opened: { ok: false, error: joinFailures(opening.way, failures) }, keptOut };
+  // The route that got past its jump hosts says most about the host.
+  const byRoute = routes.map((route) => failed.filter((each) => each.route === route));
+  const failures = byRoute.find((own) => own.every(({ keptOut }) => keptOut === null)) ?? byRoute[0] ?? [];
+  const keptOut = failures.find((failure) => failure.keptOut !== null)?.keptOut ?? null;
+  return { opened: { ok: false, error: joinFailures(way, failures) }, keptOut };
 }
 
-type Failures = Map<string | null, SshFailure>;
+type Failed = Attempt & SshFailure;
 
 interface Tried {
-  readonly address: string | null;
+  readonly attempt: Attempt;
   readonly found: HostConnection | SshFailure;
 }
 
-async function tryAt(opening: SshOpening, address: string | null, over: AbortSignal): Promise<Tried> {
-  return { address, found: await logIn(opening, address, over) };
+async function tryAt(opening: SshOpening, attempt: Attempt, over: AbortSignal): Promise<Tried> {
+  return { attempt, found: await logIn(opening, attempt, over) };
 }
 
 async function headStart(): Promise<null> {
@@ -67,9 +74,9 @@ async function closeLate({ found }: Tried): Promise<void> {
 }
 
 /** Messages are in address order, so the configured address comes first. The kind and hint come from the most informative failure. */
-function joinFailures({ addresses, settings }: SshOpening["way"], failures: Failures): Unreachable {
+function joinFailures({ addresses, settings }: SshOpening["way"], failures: readonly Failed[]): Unreachable {
   const all = addresses.flatMap((address) => {
-    const failure = failures.get(address);
+    const failure = failures.find((each) => each.address === address);
     return failure === undefined ? [] : [[address ?? settings.hostname, failure.unreachable] as const];
   });
   const [first, ...others] = all;

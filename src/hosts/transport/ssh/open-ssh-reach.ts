@@ -7,12 +7,14 @@ import { openReach } from "../open-reach.js";
 import type { Opened, Reach } from "../reach.js";
 import { ArpPins } from "./arp-pins.js";
 import { type DetourOptions, type DetourPorts, Detours } from "./detours.js";
-import { findWay, type SshWay } from "./find-way.js";
+import { findWay, type SshWay, type WayFinder } from "./find-way.js";
+import { listRoutes } from "./jump-routes.js";
 import { findKnownKeys } from "./known-keys.js";
 import type { LoginMemory } from "./log-in.js";
 import { say } from "./messages.js";
 import { type OpenedAt, openAnywhere } from "./open-anywhere.js";
-import { type SshOptions, sshCommandWords } from "./ssh-words.js";
+import { type ProxyCommand, proxyCommandOf, readProxyCommand } from "./proxy-command.js";
+import { type SshHop, type SshOptions, sshCommandWords } from "./ssh-words.js";
 import { Turnstile } from "./turnstile.js";
 
 /** The limit on concurrent logins through one jump host. sshd starts dropping at the tenth pending login (sshd_config(5), MaxStartups). */
@@ -62,6 +64,8 @@ export interface SshReachOptions {
   readonly acceptsNewHostKeys?: boolean;
   /** A host's addresses before or after a change. They are tried if the address at which it was found does not respond. */
   readonly addressesOf?: (host: HostId) => readonly string[];
+  /** The hosts that gain or lose an address. A jump host that is one of them is tried at its `addressesOf` too. */
+  readonly movingHosts?: readonly HostId[];
   /** Missing: a host that does not answer is not looked for elsewhere. */
   readonly detours?: DetourOptions | undefined;
   /** Arguments placed before `ssh`, for example to enter a network namespace. */
@@ -78,6 +82,8 @@ export interface SshReachOptions {
 export interface SshReach extends Reach {
   /** The local argv that runs a command on a host, at the address of its last session; an error message if there is no path. */
   readonly wordsOn: (host: HostId, command: CommandWords) => Promise<Result<CommandWords, string>>;
+  /** The user's own proxy command on the way to a host; null if there is none. */
+  readonly proxyOf: (host: HostId) => Promise<ProxyCommand | null>;
   /** Whether this transport has pinned a host's ARP entry for an address. `close` removes such entries. */
   readonly hasPinned: ArpPins["has"];
 }
@@ -96,7 +102,7 @@ const AT_ONCE = 8 * availableParallelism();
  * later connections use that address and `addressesOf`. Never prompts the operator.
  */
 export function openSshReach(options: SshReachOptions): SshReach {
-  const { wordsOn, ...logins } = prepareLogins(options);
+  const { wordsOn, proxyOf, ...logins } = prepareLogins(options);
   const pins: ArpPins = new ArpPins({ open: (...asked) => reach.open(...asked) });
   const detours = options.detours && new Detours(options.detours, { ...logins, pins });
   const reach = openReach((host, purpose) => detours?.connect(host, purpose) ?? logins.open(host));
@@ -107,20 +113,23 @@ export function openSshReach(options: SshReachOptions): SshReach {
       await reach.close();
     },
     wordsOn,
+    proxyOf,
     hasPinned: (host, address) => pins.has(host, address),
   };
 }
 
-function prepareLogins(options: SshReachOptions): Omit<DetourPorts, "pins"> & Pick<SshReach, "wordsOn"> {
+function prepareLogins(
+  options: SshReachOptions,
+): Omit<DetourPorts, "pins"> & Pick<SshReach, "wordsOn" | "proxyOf"> {
   const ssh = sshOptionsOf(options);
   const prefix = options.prefix ?? [];
-  const words = [...prefix, "ssh", ...(ssh.configFile === null ? [] : ["-F", ssh.configFile])];
-  const lookUp = options.lookUp ?? lookUpHere;
+  const finder = finderOf(options);
+  const proxies = new Map<string, Promise<ProxyCommand>>();
   const ways = new Map<HostId, SshWay>();
   const questions = new Turnstile(AT_ONCE);
   const logins = new Turnstile(AT_ONCE);
   const doors = new Map<string, Door>();
-  const memory: LoginMemory = { withoutPort: new Set(), lastMs: new Map() };
+  const memory: LoginMemory = { withoutPort: new Set(), lastMs: new Map(), jumps: new Map() };
 
   const wayTo = async (host: HostId): Promise<SshWay | Unreachable> => {
     const known = ways.get(host);
@@ -129,9 +138,7 @@ function prepareLogins(options: SshReachOptions): Omit<DetourPorts, "pins"> & Pi
     if (destination === null) return say.noDestination(host);
     if (!DESTINATION.test(destination)) return say.noDestinationWord(host, destination);
     // Queued separately from logins, which would otherwise wait for these short queries.
-    return questions.pass(async () =>
-      findWay({ words, lookUp }, host, await trusted(options, host, destination)),
-    );
+    return questions.pass(async () => findWay(finder, host, await trusted(options, host, destination)));
   };
 
   const open = async (host: HostId): Promise<Opened<HostConnection>> => {
@@ -156,33 +163,52 @@ function prepareLogins(options: SshReachOptions): Omit<DetourPorts, "pins"> & Pi
     // The proxy's command is written for a POSIX shell.
     return {
       ok: true,
-      value: ["env", "SHELL=/bin/sh", ...prefix, ...sshCommandWords(hopsOf(way), ssh, said)],
+      value: ["env", "SHELL=/bin/sh", ...prefix, ...sshCommandWords(hopsOf(way, memory), ssh, said)],
     };
   };
 
   const openVia: DetourPorts["openVia"] = async (host, { via, addresses }) => {
     const [own, jump] = [await wayTo(host), ways.get(via)];
     if ("why" in own || jump === undefined) return null;
-    const way = { ...own, before: hopsOf(jump), addresses };
+    const way = { ...own, before: hopsOf(jump, memory).map((hop) => ({ ...hop, others: [] })), addresses };
     // Another machine may answer on a detour, so only a known key will do.
     const strict = { ...ssh, acceptsNewHostKeys: false };
     const { opened } = await logins.pass(() => openAnywhere({ way, ssh: strict, prefix, host, memory }));
     return opened.ok ? opened.value : null;
   };
 
-  return { open, openVia, wordsOn };
+  const proxyOf: SshReach["proxyOf"] = async (host) => {
+    const way = await wayTo(host);
+    const command = "why" in way ? null : proxyCommandOf(way);
+    return command === null ? null : cached(proxies, command, () => readProxyCommand(finder, host, command));
+  };
+
+  return { open, openVia, wordsOn, proxyOf };
+}
+
+function finderOf(options: SshReachOptions): WayFinder {
+  const { prefix = [], configFile = null, movingHosts = [], lookUp = lookUpHere } = options;
+  const moving = movingHosts.map((host) => ({
+    names: [host, options.destinationOf(host) ?? host],
+    addresses: (options.addressesOf?.(host) ?? []).filter((address) => DESTINATION.test(address)),
+  }));
+  return { words: [...prefix, "ssh", ...(configFile === null ? [] : ["-F", configFile])], lookUp, moving };
 }
 
 function doorOf(doors: Map<string, Door>, { before, settings }: SshWay): Door | null {
   const [first] = before;
-  if (first === undefined && !settings.hasProxyCommand) return null;
+  if (first === undefined && settings.proxyCommand === null) return null;
   // A user's own proxy command may route all hosts through the same server.
   const name = first?.settings.hostname ?? "";
   return cached(doors, name, () => new Door());
 }
 
-function hopsOf({ before, destination, settings, addresses }: SshWay): SshWay["before"] {
-  return [...before, { destination, settings, address: addresses[0] ?? null }];
+function hopsOf(
+  { before, destination, settings, addresses }: SshWay,
+  { jumps }: LoginMemory,
+): readonly SshHop[] {
+  const [route = []] = listRoutes(before, jumps);
+  return [...route, { destination, settings, address: addresses[0] ?? null }];
 }
 
 function sshOptionsOf(options: SshReachOptions): SshOptions {

@@ -11,7 +11,7 @@ describe("parseSettings", () => {
       port: 2222,
       hostKeyAlias: "A",
       jumps: ["root@b:23", "[c]"],
-      hasProxyCommand: false,
+      proxyCommand: null,
       login: ['identityfile="~/x"'],
       knows: [],
     });
@@ -40,11 +40,11 @@ describe("parseSettings", () => {
       port: 22,
       hostKeyAlias: null,
       jumps: [],
-      hasProxyCommand: false,
+      proxyCommand: null,
       login: [],
       knows: [],
     });
-    expect(parseSettings("hostname a\nproxycommand nc %h %p\n")?.hasProxyCommand).toBe(true);
+    expect(parseSettings("hostname a\nproxycommand nc %h %p\n")?.proxyCommand).toBe("nc %h %p");
     expect(parseSettings("")).toBe(null);
   });
 });
@@ -70,7 +70,7 @@ describe("knownAs", () => {
     port: 22,
     hostKeyAlias: null,
     jumps: [],
-    hasProxyCommand: false,
+    proxyCommand: null,
     login: [],
     knows: [],
   };

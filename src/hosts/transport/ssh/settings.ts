@@ -7,8 +7,8 @@ export interface SshSettings {
   readonly hostKeyAlias: string | null;
   /** The jump hosts, in order. */
   readonly jumps: readonly string[];
-  /** The user's own proxy command makes the connection. */
-  readonly hasProxyCommand: boolean;
+  /** The user's own proxy command, which then makes the connection. */
+  readonly proxyCommand: string | null;
   /** Options that say how to log in and which keys of hosts are known, such as `identityfile="~/.ssh/a.lan"`. */
   readonly login: readonly string[];
   /** Newer keywords that this OpenSSH supports and that could stop input from reaching a shell. */
@@ -43,7 +43,7 @@ export function parseSettings(text: string): SshSettings | null {
     port: Number(given("port") ?? "22"),
     hostKeyAlias: given("hostkeyalias"),
     jumps: (given("proxyjump") ?? "").split(",").filter((jump) => jump !== ""),
-    hasProxyCommand: given("proxycommand") !== null,
+    proxyCommand: given("proxycommand"),
     knows: OF_SHELLS.filter((keyword) => values.has(keyword)),
     login: text.split("\n").flatMap((line) => readLogin(line, hostname)),
   };

@@ -11,7 +11,7 @@ function hop(destination: string, address: string | null): SshHop {
     port: 2222,
     hostKeyAlias: null,
     jumps: [],
-    hasProxyCommand: false,
+    proxyCommand: null,
     login: [],
     knows: [],
   };

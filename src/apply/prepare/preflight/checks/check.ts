@@ -6,6 +6,7 @@ import type {
   RunProgram,
 } from "#apply/engine/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
+import type { SshReach } from "#hosts/transport/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
 import type { GuardedStep, LostUse, PeerInUse } from "#plan/file/index.js";
 
@@ -21,6 +22,8 @@ export interface PreflightContext {
   /** Needed for a run with steps. */
   readonly hostProgram?: HostProgram;
   readonly sessionOf: SessionOf;
+  /** Missing if the hosts are not reached by SSH. */
+  readonly proxyOf?: SshReach["proxyOf"] | undefined;
   /** The host program's `status`, after installing it if necessary; the error explains why there is none. */
   readonly statusOf: (host: HostId) => Promise<Result<HostStatus, string>>;
   readonly measure: MeasureCells;

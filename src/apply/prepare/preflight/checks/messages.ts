@@ -78,6 +78,10 @@ export const say = {
   sshAddress: (addresses: readonly string[]): string =>
     `sshd listens only on ${quoted(addresses)}, which the plan removes. You would be locked out.`,
   sshAddressHint: "Remove `ListenAddress` from sshd_config and restart sshd.",
+  lostProxy: (command: string, via: string, address: string): string =>
+    `The login uses \`ProxyCommand ${command}\`, which goes through \`${via}\` at \`${address}\`. That address will be removed, and Pointsman cannot give the command another.`,
+  lostProxyHint: (via: string): string =>
+    `In your SSH config, replace it with a \`ProxyJump\` to \`${via}\`, which Pointsman follows to its new address. \`--ssh-config FILE\` uses another config for one command.`,
   notMovable: (address: string) => `keepalived is not running, or has no instance for \`${address}\` alone.`,
   notMovableHint:
     "Give it an instance of its own. If kube-vip holds it, run `pointsman collect` and plan again. For any other holder, move it alone, with `vip` and `vipHolder: other`.",

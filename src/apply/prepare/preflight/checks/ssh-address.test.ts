@@ -21,3 +21,19 @@ it.each([
     }),
   ).toMatchObject([{ outcome }]);
 });
+
+it.each([
+  ["names an address that goes", ["10.0.0.1"], "10.0.0.9", ["proxy-10.0.0.1"]],
+  ["names no address, and its login comes from one that goes", [], "10.0.0.1", ["proxy-10.0.0.1"]],
+  ["names an address that stays, on the host that loses another", ["10.9.0.1"], "10.0.0.1", []],
+  ["names no address, and its login comes from one that stays", [], "10.0.0.9", []],
+])(
+  "A `ProxyCommand` stops a run only if it needs an address that goes: it %s",
+  async (_, addresses, source, waivers) => {
+    const checks = await runCheck(sshAddress, [runStep("a", [DELETE]), runStep("b")], {
+      sessionOf: sessionsAnswering(() => `${source} 40000 10.0.0.2 22\n`),
+      proxyOf: async (host) => (host === "b" ? { command: "via-jump %h %p", addresses } : null),
+    });
+    expect(checks.flatMap((check) => (check.outcome === "failed" ? check.waiver : []))).toEqual(waivers);
+  },
+);

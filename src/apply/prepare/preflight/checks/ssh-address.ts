@@ -2,6 +2,7 @@ import type { HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
 import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
 import { say } from "./messages.js";
+import { findLostProxies } from "./proxy-commands.js";
 
 /**
  * Prints the addresses on which this session's server listens, except loopback; nothing at a console or without `ss`. Pointsman under
@@ -11,23 +12,27 @@ const SCRIPT = `set -- \${SSH_CONNECTION:-}
 [ $# = 4 ] || [ -n "$(ss -Htn state established 'sport = :22' 2>/dev/null)" ] || exit 0
 ss -Hltn "sport = :\${4:-22}" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); print $4 }' | tr -d '[]' | grep -v -e '^127\\.' -e '^::1$' || :`;
 
-/** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)). */
+/** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)), and no proxy command needs one. */
 export const sshAddress: PreflightRule = {
   name: "ssh-address",
-  look: (context) =>
-    askAll(context, {
-      hosts: changedHosts(context).filter((host) => addressesThatGo(context, host).length > 0),
+  look: async (context) => {
+    const goingOf = new Map(changedHosts(context).map((host) => [host, addressesThatGo(context, host)]));
+    const going = [...goingOf].flatMap(([host, own]) => own.map((address) => [address, host] as const));
+    const ofServers = await askAll(context, {
+      hosts: [...new Set(going.map(([, host]) => host))],
       script: SCRIPT,
       what: "which addresses sshd listens on",
       kind: "loses an address",
       well: say.sshAddressWell,
       judge: ({ stdout }, host) => {
-        const going = addressesThatGo(context, host);
         const received = stdout.split("\n").filter((line) => line !== "");
-        const isShutOut = received.length > 0 && received.every((address) => going.includes(address));
+        const isShutOut =
+          received.length > 0 && received.every((address) => goingOf.get(host)?.includes(address));
         return isShutOut ? [failed(say.sshAddress(received), say.sshAddressHint)] : [];
       },
-    }),
+    });
+    return [...ofServers, ...(await findLostProxies(context, new Map(going)))];
+  },
 };
 
 /** An address that is added again, for example with a new prefix length, does not count. */
