@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { hostId, type Snapshot } from "#model/index.js";
 import type { ClientInUse } from "#plan/file/index.js";
 import { withRules } from "../../../../test/builders/firewall-builder.js";
@@ -101,6 +101,15 @@ describe("The gate of a guarded phase", () => {
       expect(learnt).toEqual({ faults: [], warnings: [expect.stringContaining("port 5432")] });
     for (const learnt of [login.judge(unclear), doubtClients(login.run, [A])])
       expect(learnt).toMatchObject(failing("--accept a-ssh-from-10.0.1.5"));
+  });
+
+  it("protects the session in which it runs, also from a public address, and leaves its own login to a new one", async () => {
+    onTestFinished(() => void vi.unstubAllEnvs());
+    vi.stubEnv("SSH_CONNECTION", "8.8.4.4 49153 10.0.0.2 22");
+    const { judge } = await openRun([[SSH, "login 10.0.1.5 49153 10.0.0.2 22"]]);
+    const shut = withRules(SITE, { a: drop("--dport 22") });
+    expect(judge(shut)).toMatchObject(failing("`--accept a-ssh-from-8.8.4.4`"));
+    expect(judge(closed)).toEqual(FINE);
   });
 
   it("names the clients of the hosts that follow, but only with a failure", async () => {

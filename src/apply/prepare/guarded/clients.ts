@@ -41,7 +41,7 @@ const SAVED = "clients.json";
  */
 export async function saveClients(run: ClientRun, state: Snapshot, ids: readonly HostId[]): Promise<void> {
   const asked = ids.flatMap((id) => state.hosts.get(id) ?? []);
-  const traffic = await collectTraffic(run.hosts.sessionOf, asked);
+  const traffic = await collectTraffic(run.hosts.sessionOf, asked, undefined, "compared");
   const before = mapHosts(state, (host) => {
     const own = traffic.get(host.id);
     return own === undefined ? host : { ...host, traffic: own };
