@@ -9,7 +9,7 @@ interface Connection {
   readonly direction: "in" | "out";
 }
 
-const OFFICE = "10.9.0.90";
+const OFFICE = "10.9.0.91";
 const PORT = 5432;
 
 const SERVE = `cd /etc/systemd/system
@@ -33,14 +33,14 @@ export class Clients {
   async add(connection: Connection): Promise<void> {
     const { host, direction } = connection;
     if (this.#open.some((open) => open.host === host && open.direction === direction)) return;
-    await this.#consoles.site.on(direction === "in" ? host : "desk", SERVE);
+    await this.#consoles.site.on(direction === "in" ? host : "office", SERVE);
     if (await this.#connect(connection)) this.#open.push(connection);
   }
 
   /** Ends the connections of these hosts until the next `check`, as an operator must before their addresses go. */
   async pause(hosts: readonly HostName[]): Promise<void> {
     for (const { host, direction } of this.#open.filter((open) => hosts.includes(open.host)))
-      await this.#consoles.site.attempt(direction === "in" ? "desk" : host, `systemctl stop client-${host}`);
+      await this.#consoles.site.attempt(direction === "in" ? "office" : host, `systemctl stop client-${host}`);
   }
 
   /** Opens each connection anew, and names those that fail. */
@@ -71,6 +71,6 @@ for _ in 1 2 3 4; do
   fi
   sleep 1
 done; exit 1`;
-    return (await site.attempt(direction === "in" ? "desk" : host, script)).code === 0;
+    return (await site.attempt(direction === "in" ? "office" : host, script)).code === 0;
   }
 }

@@ -33,6 +33,8 @@ echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`;
 async function discover(site: Site, sequence: Sequence, checkout: string): Promise<void> {
   const { hasSudo } = sequence;
   await Promise.all(HOST_NAMES.map((host) => site.on(host, awaitUnit(host))));
+  // Pointsman has no login to the machine of the clients.
+  await site.on("office", "rm /root/.ssh/authorized_keys");
   const withUser = HOST_NAMES.filter((host) => userOf(host, hasSudo) === "ops");
   await Promise.all(withUser.map((host) => site.on(host, ADD_USER)));
   // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.

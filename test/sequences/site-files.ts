@@ -162,13 +162,14 @@ hosts:
   nix: { os: nixos, configuration: [{ nixos: nix/networking.nix }] }
   wrt: { role: router, os: openwrt, configuration: [{ uci: wrt/network }] }
   desk: { os: debian, configuration: [{ ifupdown: desk/interfaces }] }
+  office: { os: debian, configuration: [{ ifupdown: office/interfaces }] }
   world: { device: { links: { eth0: [203.0.113.9/24] } } }
 segments:
   lan:
     ports:
 ${["wrt", "s1", "a1", "a2", "deb", "hv"].map((host) => `      - { host: ${host}, link: eth0 }`).join("\n")}
   guest: { ports: [{ host: hv, link: tap0 }, { host: nix, link: eth0 }] }
-  desks: { ports: [{ host: wrt, link: eth1 }, { host: desk, link: eth0 }] }
+  desks: { ports: [{ host: wrt, link: eth1 }, { host: desk, link: eth0 }, { host: office, link: eth0 }] }
   wan: { ports: [{ host: wrt, link: eth2 }, { host: world, link: eth0 }] }
 clusters:
   mixed: { servers: [s1], agents: [a1, a2] }
@@ -184,6 +185,10 @@ clusters:
   "hv/dnsmasq.conf": DNSMASQ,
   "nix/networking.nix": NETWORK_FILES.nix,
   "wrt/network": NETWORK_FILES.wrt,
-  "desk/interfaces":
-    "auto lo eth0\niface lo inet loopback\niface eth0 inet static\n  address 10.9.0.90/24\n  gateway 10.9.0.1\n",
+  "desk/interfaces": inOffice(90),
+  "office/interfaces": inOffice(91),
 };
+
+function inOffice(number: number): string {
+  return `auto lo eth0\niface lo inet loopback\niface eth0 inet static\n  address 10.9.0.${number}/24\n  gateway 10.9.0.1\n`;
+}

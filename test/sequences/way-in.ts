@@ -27,10 +27,10 @@ export async function openWayIn(site: Site, sequence: Sequence, address: string)
 /** Replaces the SSH session from the office, and gives its `SSH_CONNECTION` to the operator's commands. */
 async function logIn(site: Site, login: string): Promise<boolean> {
   const key = readFileSync(join(site.sshConfig, "../id_ed25519"), "utf8");
-  await site.feed("desk", "umask 077; cat >/root/key", key);
+  await site.feed("office", "umask 077; cat >/root/key", key);
   const ssh = "ssh -i /root/key -o StrictHostKeyChecking=no -o ConnectTimeout=5 -o ConnectionAttempts=4";
   const { stdout } = await site.attempt(
-    "desk",
+    "office",
     `systemctl stop session 2>/dev/null; : >/run/session
 systemd-run --quiet --collect --unit session -p StandardOutput=file:/run/session ${ssh} ${login} 'printenv SSH_CONNECTION; sleep 3600'
 for _ in $(seq 120); do [ -s /run/session ] && break; sleep 0.25; done; cat /run/session`,
