@@ -45,7 +45,7 @@ export const messages = {
       ? `Run \`pointsman rollback ${later[0]}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`
       : `To keep them, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
   objections: (objections: readonly string[]): string =>
-    `The network has changed since the run, and the rollback would do harm. ${objections.join(" ")}`,
+    `The rollback would do harm. ${objections.join(" ")}`,
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
   objectionsHint: (run: string, waivers: readonly string[] = []): string =>
     [
