@@ -40,7 +40,10 @@ export class Clients {
   /** Ends the connections of these hosts until the next `check`, as an operator must before their addresses go. */
   async pause(hosts: readonly HostName[]): Promise<void> {
     for (const { host, direction } of this.#open.filter((open) => hosts.includes(open.host)))
-      await this.#consoles.site.attempt(direction === "in" ? "office" : host, `systemctl stop client-${host}`);
+      await this.#consoles.site.attempt(
+        direction === "in" ? "office" : host,
+        `systemctl stop client-${host}`,
+      );
   }
 
   /** Opens each connection anew, and names those that fail. */

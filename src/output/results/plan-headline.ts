@@ -66,7 +66,11 @@ function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] 
 }
 
 /** The start of the verdict if the plan harms something that is in use; otherwise null. */
-export function describeHarmful(word: string, plan: Parameters<typeof describeLostUses>[0], style: TextStyle): string | null {
+export function describeHarmful(
+  word: string,
+  plan: Parameters<typeof describeLostUses>[0],
+  style: TextStyle,
+): string | null {
   const harm = describeLostUses(plan);
   return harm === null ? null : style.red(`${word}, but ${harm}`);
 }
