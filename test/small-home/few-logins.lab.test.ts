@@ -121,7 +121,10 @@ describe("a late rollback that would cost the login", () => {
     });
     await home.on("n3", `rm ${file}; systemctl restart ssh`);
     await home.on("n3", "iptables-nft -A INPUT -d 10.7.0.13 -p tcp --dport 22 -j REJECT");
-    expect(await rollBack(...SHORT)).toEqual({
+    const foreseen = await rollBack();
+    expect(foreseen).toEqual({ code: 3, text: expect.stringContaining("Pointsman logs in this way") });
+    const [, name = ""] = /--accept ([\w.-]+)/.exec(foreseen.text) ?? [];
+    expect(await rollBack(...SHORT, "--accept", name)).toEqual({
       code: 5,
       text: expect.stringContaining("n3 accepted no new login"),
     });
