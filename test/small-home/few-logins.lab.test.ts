@@ -205,7 +205,11 @@ describe("ufw, turned on by a guarded step", () => {
   it("is rolled back if it locks the office out of the node on which Pointsman runs", {
     timeout: 600_000,
   }, async () => {
-    onTestFinished(async () => void (await home.on("n3", "ufw --force reset")));
+    onTestFinished(async () => {
+      await home.on("n3", "ufw --force reset");
+      // ufw's sysctls last until a reboot, which a later test makes after it has planned.
+      await home.reboot(["n3"]);
+    });
     const run = (...args: readonly string[]) => home.runOn("n3", "node", ...args);
     expect(await run("init", "root@10.7.0.13", ...ssh())).toMatchObject({ code: 0 });
     await keepRunning("gw", ["ssh", "-F", home.sshConfig, "-b", OFFICE, "root@10.7.0.13", "echo; cat"]);
