@@ -156,7 +156,9 @@ function renderTable(plan: PlanView, rows: readonly StageSummary[], style: TextS
 function nameHosts(plan: PlanView, { hosts, others }: StageSummary): string {
   const more = others.length === 0 ? "" : `, ${others.length} more`;
   const names = hostList(hosts) + more;
-  return displayWidth(names) <= WIDEST_HOSTS || hosts.length === 1 ? names : countHosts(plan, hosts) + more;
+  return displayWidth(names) <= WIDEST_HOSTS || hosts.length === 1
+    ? names
+    : countHosts(plan, [...hosts, ...others]);
 }
 
 function wrapLastCell(row: readonly string[], width: number): readonly (readonly string[])[] {
