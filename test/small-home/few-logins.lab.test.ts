@@ -302,10 +302,11 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
     ];
     const applied = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
     expect(applied.stdout + applied.stderr).toMatch(/^Done: /m);
+    expect(await Promise.all(HOSTS.map((host) => home.on(host, REFUSED)))).toEqual(["0", "0", "0"]);
+    // The new login that confirms the rollback may be the sixth, and is then tried again.
     const taken = await home.run("rollback", "--yes", ...ssh());
     expect(taken.stdout + taken.stderr).toMatch(/^Rolled back: /m);
     expect(codes).toEqual([0, 0]);
-    expect(await Promise.all(HOSTS.map((host) => home.on(host, REFUSED)))).toEqual(["0", "0", "0"]);
   });
 
   it("are left alone if cloud-init would write the old files at the next boot", async () => {
