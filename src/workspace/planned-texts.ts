@@ -1,4 +1,4 @@
-import { maskSecrets, SECRET_MARK, withSecretsOf } from "#formats/secrets/index.js";
+import { maskSecrets, withSecretsOf } from "#formats/secrets/index.js";
 import {
   attempt,
   type ConfigurationTree,
@@ -8,7 +8,7 @@ import {
   type Snapshot,
   sha256Of,
 } from "#model/index.js";
-import type { ChangedFile, PlanFile, PlannedText } from "#plan/file/index.js";
+import { type ChangedFile, guardedStepsOf, type PlanFile, type PlannedText } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";
@@ -27,21 +27,25 @@ export function readPlannedTexts(
   return attempt(() =>
     ok(
       plan.files.map((file) => {
-        const after = findText([target.value], file, "after");
+        const after = findText([target.value], file.path, file.after);
         const isEdited = starts.some((tree) => isNeitherEnd(tree, file));
-        const before = findText(starts, file, "before");
+        const before = findText(starts, file.path, file.before);
         return maskTexts({ file, before, after, isStale: after === null || isEdited });
       }),
     ),
   );
 }
 
-/** The old texts of a plan that are masked copies, by digest: `apply` matches them against the files on the hosts. */
-export function readMarkedCopies(plan: PlanFile, planned: PlannedTree): ReadonlyMap<string, string> {
+/** The old texts of a plan's files, by digest: `apply` matches them against the files on the hosts. */
+export function readOldTexts(plan: PlanFile, planned: PlannedTree): ReadonlyMap<string, string> {
   const starts = openStarts(plan, planned);
-  const copies = plan.files.flatMap((file) => {
-    const text = attempt(() => ok(findText(starts, file, "before")));
-    return text.ok && text.value?.includes(SECRET_MARK) ? [[file.before ?? "", text.value] as const] : [];
+  const guarded = guardedStepsOf(plan)
+    .flatMap(({ files }) => files)
+    .flatMap(({ source, before }) => (source === null ? [] : [{ path: source.path, before }]));
+  const copies = [...plan.files, ...guarded].flatMap(({ path, before }) => {
+    if (before === null || before === undefined) return [];
+    const text = attempt(() => ok(findText(starts, path, before)));
+    return text.ok && text.value !== null ? [[before, text.value] as const] : [];
   });
   return new Map(copies);
 }
@@ -68,14 +72,10 @@ function maskTexts(texts: PlannedText): PlannedText {
   return { ...texts, before, after, hasNewSecret: kept !== texts.after };
 }
 
-function findText(
-  trees: readonly ConfigurationTree[],
-  file: ChangedFile,
-  end: "before" | "after",
-): string | null {
-  if (file[end] === null) return "";
-  const texts = trees.flatMap((tree) => tree.read(file.path) ?? []);
-  return texts.find((text) => sha256Of(text) === file[end]) ?? null;
+function findText(trees: readonly ConfigurationTree[], path: string, digest: string | null): string | null {
+  if (digest === null) return "";
+  const texts = trees.flatMap((tree) => tree.read(path) ?? []);
+  return texts.find((text) => sha256Of(text) === digest) ?? null;
 }
 
 /** A file that already has its new text matches the plan's target. */

@@ -55,7 +55,7 @@ async function write({
   const work = isGuarded ? { persist: [], guarded } : { persist };
   const steps = [{ host: hostId("h1"), forward: [], revert: [], ...work }];
   const phases = program.phases.map((phase) => ({ ...phase, steps }));
-  const fitted = await fitFiles({ ...program, phases }, sessionOf);
+  const fitted = await fitFiles({ ...program, phases }, sessionOf, new Map([[sha256Of(copy), copy]]));
   if (!fitted.ok) return fitted.error.more.join().replace(path, name);
   const [warning] = fitted.value.checks;
   if (warning !== undefined) return warning.detail.replace(path, name);
@@ -97,6 +97,38 @@ describe("A file whose copy has marks", () => {
     const [a, b] = ["a:\n  password: hush1\n", "b:\n  password: hush2\n"];
     const edit = (copy: string): string => copy.replace(/(a:.*)(b:.*)/s, "$2$1");
     expect(await write({ name: "wifi.yaml", copied: a + b, edit })).toBe(b + a);
+  });
+});
+
+describe("A file whose comments have changed on the host", () => {
+  const copied = "# eth0\na: 1\nip: 10.0.0.1\nz: 2\n";
+  const file = { name: "config.yaml", copied, edit: move };
+
+  it.each([
+    ["at the top", `# ticket 5\n${copied}`],
+    ["above the edited line", copied.replace("ip:", "\n  # ours\nip:")],
+    ["below it", copied.replace("z:", "# ours\nz:")],
+    ["at the end", `${copied}\n# no line end`],
+    ["by a removal", copied.replace("# eth0\n", "")],
+    ["by a secret", `# password: hush\n${copied}`],
+  ])("keeps them: %s", async (_, own) => {
+    expect(await write({ ...file, own })).toBe(move(own));
+  });
+
+  it("keeps them beside secrets, and beside the comments and lines of the edit", async () => {
+    const edit = (copy: string): string => `# planned\nnew: 1\n${copy.replace(/node-ip.*\n/, "")}`;
+    const own = "token: hush\n# on the host\nnode-ip: 10.0.0.1\n";
+    expect(await write({ ...CONFIG, edit, own })).toBe("# planned\nnew: 1\ntoken: hush\n# on the host\n");
+  });
+
+  it.each([
+    ["a line that is commented out", copied.replace("z:", "#z:")],
+    ["a comment with a setting", `# ticket 5\n${copied}b: 3\n`],
+    ["a comment that may take in the next line", `# ticket 5 \\\n${copied}`],
+    ["a header that only looks like a comment", `#cloud-config\n${copied}`],
+    ["a semicolon where it starts no comment", `; b: 3\n${copied}`],
+  ])("is refused for %s", async (_, own) => {
+    expect(await write({ ...file, own })).toContain("differs from the copy");
   });
 });
 

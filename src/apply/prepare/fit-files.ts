@@ -16,6 +16,7 @@ import {
 } from "#formats/secrets/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { err, type Failure, type HostId, ok, type Result, sha256Of } from "#model/index.js";
+import { type FileVersions, keepComments } from "./keep-comments.js";
 import { type FileMisfit, say } from "./messages.js";
 
 /** A program whose files match those on the hosts, with a warning about files that could not be compared. */
@@ -36,8 +37,8 @@ elif [ -x "$folder/" ]; then echo 'sum -'; fi`;
 
 /**
  * Compares every file that a run writes with the one on its host, before anything changes. A file that differs from its copy only in
- * its secrets gets its own digest, and each mark in the new text tells the host which of the file's bytes to insert: no secret is kept
- * here or sent back.
+ * its secrets or comments gets its own digest, and keeps them. Each mark in the new text tells the host which of the file's bytes to
+ * insert: no secret is kept here or sent back.
  *
  * @param copies the plan's old texts by digest, as far as the checkout still has them.
  */
@@ -128,13 +129,26 @@ function fitWritten(item: StepFile, own: OwnFile): Result<FilePatch, FileMisfit>
 
 function fitCopy(item: StepFile, own: OwnFile, copy: string): Result<FilePatch, FileMisfit> {
   const before = sha256Of(own.text);
-  const isWhole = before === own.digest && sha256Of(copy) === item.before;
-  const matched = isWhole ? matchCopy(item.path, own.text, copy) : null;
-  if (matched === null) return err("changed");
+  if (before !== own.digest || sha256Of(copy) !== item.before) return err("changed");
   const planned = textOf(item);
+  const edit = matchEdit(item.path, { copy, own: own.text, planned: planned ?? "" });
+  if (edit === null) return err("changed");
   if (planned === null) return ok({ before });
-  const text = pointAtSecrets(matched, planned, own.text);
+  const text = pointAtSecrets(edit.matched, edit.planned, own.text);
   return text === null ? err("unplaced") : ok({ before, text });
+}
+
+/** The plan's edit, as an edit of the host's file. If that has other comments, a new copy of it takes the old one's place. */
+function matchEdit(
+  path: string,
+  texts: FileVersions,
+): { readonly matched: MatchedCopy; readonly planned: string } | null {
+  const direct = matchCopy(path, texts.own, texts.copy);
+  if (direct !== null) return { matched: direct, planned: texts.planned };
+  const masked = maskSecrets(path, texts.own);
+  const planned = keepComments(path, { ...texts, own: masked });
+  const matched = matchCopy(path, texts.own, masked);
+  return planned === null || matched === null ? null : { matched, planned };
 }
 
 /** `MARK:OFFSET:LENGTH:` in bytes, as `with_secrets` of host/6-files.sh reads it. */

@@ -122,7 +122,7 @@ it.each([
       }),
     ];
     const run = need(await prepare({ to: "change.yaml", files }, { policy: { persist } }, folder));
-    expect([run.checkout?.files.length ?? 0, run.markedCopies.size, run.configurationFolder]).toEqual([
+    expect([run.checkout?.files.length ?? 0, run.oldTexts.size, run.configurationFolder]).toEqual([
       count,
       count,
       null,

@@ -19,7 +19,7 @@ import {
   openPlannedTree,
   type PlannedTree,
   placeOfTree,
-  readMarkedCopies,
+  readOldTexts,
 } from "#workspace/index.js";
 import { checkWindow } from "./check-window.js";
 import { buildCheckoutNote, type CheckoutNote } from "./checkout-note.js";
@@ -51,8 +51,8 @@ export interface PreparedRun {
   readonly clusters: readonly Cluster[];
   readonly program: RunProgram;
   readonly hosts: HostsRequest;
-  /** The old texts of the plan that have marks in the place of secrets, by their digests. */
-  readonly markedCopies: ReadonlyMap<string, string>;
+  /** The old texts of the plan's files, by their digests. */
+  readonly oldTexts: ReadonlyMap<string, string>;
   /** A local directory with the files to be written; null if there are none or the plan names a commit. */
   readonly configurationFolder: string | null;
   readonly checkout: CheckoutNote | null;
@@ -95,7 +95,7 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
     program: program.value,
     buildAgain: build,
     hosts: hostsRequest(request, ready.value, { fleet: fleet.value, program: program.value }),
-    markedCopies: writes ? readMarkedCopies(plan, planned) : new Map(),
+    oldTexts: writes ? readOldTexts(plan, planned) : new Map(),
     checkout: program.value.policy.persist === "never" ? null : buildCheckoutNote(planned),
     configurationFolder:
       writes && ![plan.from, to].some((end) => end.startsWith("git:")) && !isChangeFile(planned)

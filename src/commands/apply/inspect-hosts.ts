@@ -49,7 +49,7 @@ async function inspection(
   if (!evaluated.ok) return evaluated;
   const { warnings = [], ...underRules } = evaluated.value;
   const [files, used] = await Promise.all([
-    fitFiles(underRules.program, hosts.sessionOf, given.markedCopies),
+    fitFiles(underRules.program, hosts.sessionOf, given.oldTexts),
     surveyConnections(request, underRules, fits.value.snapshot, hosts),
   ]);
   if (!files.ok) return files;
