@@ -170,18 +170,26 @@ old_back() {
   if [ "$was" = - ]; then
     trouble=$(rm -f "$target" 2>&1) || return
   else
+    if [ -n "$commented" ]; then
+      trouble=$({ rm -f "$old" && cp -p "$R/old-$item" "$old" && old_with_comments >"$old" && { sync "$old" 2>/dev/null || sync; }; } 2>&1) ||
+        { rm -f "$old"; return 1; }
+    fi
     [ -e "$old" ] || trouble=$({ cp -p "$R/old-$item" "$old" && { sync "$old" 2>/dev/null || sync; }; } 2>&1) || return
     trouble=$(mv -f "$old" "$target" 2>&1) || return
   fi
   sync "${target%/*}" 2>/dev/null || sync
 }
-# Whether a file has its old text or the one that was written. Sets s.
+# Whether a file has its old text or the one that was written, but for comments. Sets s, and commented if the old text must get some.
 unedited() {
-  want=-
+  want=- commented=''
   case $kind in file) sum_of "$text" && want=$s ;; file-delete) ;; *) return 0 ;; esac
   [ ! -s "$R/written-$item" ] || read -r want <"$R/written-$item"
   sum_of "$target"
   [ "$s" != "$was" ] && [ "$s" != "$want" ] || return 0
+  if [ "$was" != - ] && [ "$kind" = file ]; then
+    if [ "$(sum_of "$text" && say "$s")" = "$want" ] && has_settings_of "$text"; then commented=yes && return 0; fi
+    if has_settings_of "$R/old-$item"; then s=$was && return 0; fi
+  fi
   mend="restore the old file with \`cp -p $R/old-$item $target\`"
   [ "$was" != - ] || mend='remove it, because it did not exist before'
   trouble="\`$target\` was edited after Pointsman wrote it, so it was not restored: save a copy elsewhere, then $mend"

@@ -1,7 +1,7 @@
 import { type SequenceViolation, violated } from "./conditions.js";
 import { failedRun, UNTOUCHED } from "./do-job.js";
 import { type Session, SKIPPED, type StandingRun, type StepResult } from "./session.js";
-import { differences, isFile, select, undo } from "./state.js";
+import { differences, isFile, type SiteState, select, undo } from "./state.js";
 
 /** How many later runs the operator rolls back on advice, to get at an older one. */
 const MOST_LATER_RUNS = 2;
@@ -12,8 +12,8 @@ export async function rollBack(session: Session, age: number): Promise<StepResul
   const run = runs.at(-1 - (age % runs.length));
   if (run === undefined) return SKIPPED;
   const now = await consoles.observe();
-  const isEdited =
-    differences(select(run.after, run.hosts, isFile), select(now, run.hosts, isFile)).length > 0;
+  const settingsIn = (state: SiteState) => select(state, run.hosts, isSetting);
+  const isEdited = differences(settingsIn(run.after), settingsIn(now)).length > 0;
   const later = runs.slice(runs.indexOf(run) + 1);
   const isSafe =
     !isEdited &&
@@ -41,6 +41,11 @@ export async function rollBack(session: Session, age: number): Promise<StepResul
     }
   }
   return { ending: remedies.length === 0 ? "hands-off" : "advised", isSafe, remedies, violations: [] };
+}
+
+/** A line of a config file that is more than a comment. */
+function isSetting(fact: string): boolean {
+  return isFile(fact) && !/^file \S+\s+#/.test(fact);
 }
 
 async function tryRollback(session: Session, run: StandingRun) {
