@@ -134,6 +134,27 @@ describe("A plan that reloads config files", () => {
     expect(twins.map(({ outcome }) => outcome.kind)).toEqual(["proved", "proved", "proved"]);
   });
 
+  const VPN = "wg0";
+  it.each<[string, string, string, string?]>([
+    ["Domains=~corp", "10.0.0.3", "proved"],
+    ["Domains=lan ~corp", "10.0.0.3", "proved"],
+    ["Domains=corp", "10.0.0.3", "refused"],
+    ["Domains=~.", "10.0.0.3", "refused"],
+    ["", "10.64.0.1", "proved", VPN],
+    ["DNS=10.0.0.3", "10.0.0.3", "refused", VPN],
+  ])("with a DNS server and %j, beside a resolv.conf with only %s, is %s", (line, used, result, link) => {
+    const lines = `[Network]\nDNS=10.0.0.53\n${line}\n`;
+    const files = siteOf(FORMATS.networkd, lines, FORMATS.networkd.route(PLANNED) + lines);
+    const links = JSON.parse(files["state/hosts/h1/addr.json"] ?? "");
+    const tunnel = { ifindex: 9, ifname: link, flags: ["UP", "LOWER_UP"], mtu: 1420, addr_info: [] };
+    const { outcome } = planLive({
+      ...files,
+      "state/hosts/h1/addr.json": JSON.stringify(link ? [...links, tunnel] : links),
+      "state/hosts/h1/resolver.json": JSON.stringify({ isGenerated: true, text: `nameserver ${used}\n` }),
+    });
+    expect(outcome.kind).toBe(result);
+  });
+
   it.each([
     ["[Address]\nAddress=10.7.0.1/24\n", "the address `10.7.0.1/24"],
     ["[Route]\nDestination=10.8.0.0/24\nType=blackhole\n", "the route `blackhole 10.8.0.0/24"],
