@@ -1,5 +1,6 @@
 import { HostClient } from "#apply/engine/index.js";
 import { err, type HostId, ok, type Result, type Source } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import type { UnloadedSetting } from "#simulate/live/index.js";
 import type { CheckContext } from "./check.js";
 
@@ -53,28 +54,39 @@ function isReloaded({ tool, path }: DaemonLine, { written }: HostTexts): boolean
   return tool !== "networkmanager" || !path.startsWith("/etc/") || written.has(path.slice(1));
 }
 
-/** A setting that the run removes from its file does not count. */
+/** A setting that the run removes from its file does not count. An address may stand on several lines, as for a gateway that serves DNS. */
 function toSetting(line: DaemonLine, host: HostId, { now, written }: HostTexts): readonly UnloadedSetting[] {
   const { link, name, value, path } = line;
   const words = value.match(/[\w:-]*[.:][\w.:-]+/g) ?? [];
-  const source = findWord(words, now);
-  const next = source === null ? undefined : written.get(source.file);
-  if (next !== undefined && findWord(words, new Map([["", next ?? ""]])) === null) return [];
+  const sources = findLines(words, now);
+  const later = new Map(
+    sources.map(({ file }) => [file, (written.has(file) ? written : now).get(file) ?? ""]),
+  );
+  if (sources.length > 0 && findLines(words, later).length === 0) return [];
   const what = value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
-  const where = `${link === "-" || link === "all" ? "" : ` for \`${link}\``}${source === null && path !== "-" ? ` (in \`${path}\` or its drop-ins)` : ""}`;
-  return [{ host, setting: `${what}${where}`, source, operations: [] }];
+  const setting = `${what}${link === "-" || link === "all" ? "" : ` for \`${link}\``}`;
+  const [source = null] = sources.length === 1 ? sources : [];
+  return [{ host, setting: setting + (source ? "" : namePlaces(sources, path)), source, operations: [] }];
+}
+
+function namePlaces(sources: readonly Source[], path: string): string {
+  if (sources.length > 0)
+    return ` (one of ${fewQuoted(sources.map(({ file, line }) => `/${file}:${line}`))})`;
+  return path === "-" ? "" : ` (in \`${path}\` or its drop-ins)`;
 }
 
 /** A daemon does not say which line has a value. An address or a domain is distinct enough to search for. */
-function findWord(words: readonly string[], texts: ReadonlyMap<string, string>): Source | null {
-  for (const word of words.toReversed()) {
-    for (const [file, text] of texts) {
-      const index = text
+function findLines(words: readonly string[], texts: ReadonlyMap<string, string>): readonly Source[] {
+  const linesWith = (word: string): readonly Source[] =>
+    [...texts].flatMap(([file, text]) =>
+      text
         .toLowerCase()
         .split("\n")
-        .findIndex((row) => !/^\s*[#;]/.test(row) && row.split(/[^\w.:-]+/).includes(word.toLowerCase()));
-      if (index >= 0) return { file, line: index + 1, column: 1 };
-    }
-  }
-  return null;
+        .flatMap((row, index) =>
+          !/^\s*[#;]/.test(row) && row.split(/[^\w.:-]+/).includes(word.toLowerCase())
+            ? { file, line: index + 1, column: 1 }
+            : [],
+        ),
+    );
+  return words.map(linesWith).findLast((found) => found.length > 0) ?? [];
 }

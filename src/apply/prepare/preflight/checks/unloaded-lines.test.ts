@@ -118,6 +118,14 @@ describe("The pre-flight check for lines that were never loaded", () => {
     expect(await inspect({ ...situation, written: MAIN })).toEqual(PASSED);
   });
 
+  it("does not take a gateway's line for that of the DNS server at the same address", async () => {
+    const dns = "network: { ethernets: { eth0: { nameservers: { addresses: [10.0.0.1] } } } }\n";
+    const onHost = { "50.yaml": WITH_ROUTE, "90.yaml": dns };
+    expect(await inspect({ onHost, written: MAIN, held: ["netplan", "-", "-", "DNS", "10.0.0.1"] })).toEqual([
+      expect.stringMatching(/^failed .*`DNS 10\.0\.0\.1` \(one of .*50\.yaml:4.*90\.yaml:1/),
+    ]);
+  });
+
   it("passes a profile of NetworkManager that the run does not reapply", async () => {
     const held = [
       "networkmanager",
