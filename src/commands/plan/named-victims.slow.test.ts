@@ -91,6 +91,19 @@ describe("A firewall rule", () => {
   });
 
   it.each([
+    ["a/etc/fstab", "10.20.0.22:/a /a nfs4 defaults", "tcp dport 2049", "tcp dport 445"],
+    ["a/etc/fstab", "//10.20.0.22/a /a cifs guest", "tcp dport 445", "tcp dport 2049"],
+    ["a/etc/fstab", "10.20.0.22:/a /a nfs port=2050", "meta l4proto { tcp, udp }", "tcp dport 2049"],
+    ["a/etc/hosts", "10.20.0.22 nfs nas", "meta l4proto { tcp, udp }", "tcp dport 2049"],
+    ["a/etc/chrony/chrony.conf", "server 10.20.0.22 iburst", "udp dport 123", "tcp dport 123"],
+    ["a/etc/pve/storage.cfg", "iscsi: san\n portal 10.20.0.22", "tcp dport 3260", "tcp dport 2049"],
+  ])("beside %s with %j cuts its server off if it drops %s, but not %s", (path, line, harmful, harmless) => {
+    const placesOf = (rule: string) =>
+      listLostUses(planRule(rule, { [path]: `${line}\n` })).map(({ place }) => place);
+    expect([placesOf(harmful), placesOf(harmless)]).toEqual([[expect.stringContaining(path)], []]);
+  });
+
+  it.each([
     ["meta l4proto { tcp, udp }", ["cuts-off a-to-10.20.0.22"]],
     ["tcp dport 23", []],
   ])("that drops %s to a machine that is named without a port gives %j", (rule, lost) => {

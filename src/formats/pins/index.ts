@@ -48,6 +48,7 @@ export {
   isPort,
   LINK_PATTERNS,
   MAX_CONTEXT,
+  MOUNT_PATTERNS,
   namesLink,
   PATTERNS,
   type Syntax,

@@ -51,7 +51,7 @@ const line = z.strictObject({
     .exactOptional()
     .describe("A Proxmox guest's VLANs on that interface, as in `20;40-42`."),
   mtu: z.int().min(1).max(65_535).exactOptional().describe("A Proxmox guest's MTU on that interface."),
-  port: z.int().min(1).max(65_535).exactOptional().describe("The port that follows an address."),
+  port: z.int().min(1).max(65_535).exactOptional().describe("The port after an address, or that of a mount."),
 });
 
 const place = z.strictObject({

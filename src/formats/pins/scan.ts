@@ -20,7 +20,7 @@ export interface AddressNaming {
   readonly vlans?: string;
   /** Its MTU there. */
   readonly mtu?: number;
-  /** The port after its last address that has one. */
+  /** The port after its last address that has one, or else that of a mount's file system. */
   readonly port?: number;
 }
 
@@ -66,6 +66,15 @@ export const LINK_PATTERNS = {
   tuning: "(^|[^a-z])(ethtool|tc|txqueuelen) ",
 } as const;
 
+/** A mount's server listens on the port of its file system, unless an option says otherwise; nfs(5), mount.cifs(8). */
+export const MOUNT_PATTERNS = {
+  ports: [
+    [2049, ":/.* nfs4? |[ =]nfs4?[ ,].*:/"],
+    [445, "//.* (cifs|smb3) |[ =](cifs|smb3)[ ,].*//"],
+  ],
+  otherPort: "[ ,](port=[1-9]|(proto=)?(udp|rdma))",
+} as const;
+
 /** A longer line holds unrelated statements, as an object in JSON does. */
 export const MAX_CONTEXT = 200;
 
@@ -76,6 +85,8 @@ const CONTEXT = new RegExp(LINK_PATTERNS.context);
 const TUNING = new RegExp(LINK_PATTERNS.tuning);
 const VLANS = new RegExp(LINK_PATTERNS.vlans);
 const MTU = new RegExp(LINK_PATTERNS.mtu);
+const MOUNT_PORTS = MOUNT_PATTERNS.ports.map(([port, pattern]) => [port, new RegExp(pattern)] as const);
+const OTHER_PORT = new RegExp(MOUNT_PATTERNS.otherPort);
 const PORT = new RegExp(PATTERNS.port);
 const JSON_KEY = new RegExp(PATTERNS.jsonKey, "g");
 const FIRST_WORD = new RegExp(`${PATTERNS.beforeWord}(${PATTERNS.word})(.*)`);
@@ -166,6 +177,8 @@ function findAddresses(statement: string): Pick<AddressNaming, "addresses" | "po
     addresses.push(address);
     port = Number(PORT.exec(rest)?.[0].split(":")[1] ?? port);
   }
+  if (port === 0 && addresses.length > 0 && !OTHER_PORT.test(statement))
+    port = MOUNT_PORTS.find(([, pattern]) => pattern.test(`${statement} `))?.[0] ?? 0;
   return { addresses, ...(isPort(port) && { port }) };
 }
 

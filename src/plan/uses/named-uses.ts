@@ -55,6 +55,13 @@ export const NAMING_KINDS: readonly PinKind[] = PIN_KINDS.filter((kind) => kind 
 const OF_NOBODY =
   /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|dhcp-range|range6?|pool|subnet6?|deny)$/;
 
+/** The ports that go without saying, by kind, and for storage by key. The scan knows those of mounts. */
+const USUAL_PORTS: Readonly<Partial<Record<string, ServicePort>>> = {
+  time: { protocol: "udp", number: 123 },
+  "storage portal": { protocol: "tcp", number: 3260 },
+  "storage targetPortal": { protocol: "tcp", number: 3260 },
+};
+
 /** One setting, and the host whose program reads it; null if that is not known. */
 interface Setting {
   readonly host: HostId | null;
@@ -179,13 +186,17 @@ function listAddresses(setting: Setting): readonly Use[] {
       to: other,
       evidence,
     } as const;
-    // A file seldom names the protocol, and nearly all that name a port mean TCP.
-    const ports: readonly ServicePort[] =
-      named.port === undefined || addresses.length > 1
-        ? (file.ports.get(word) ?? [])
-        : [{ protocol: "tcp", number: named.port }];
-    return [held, flow, ...ports.map((port) => ({ ...flow, port }))];
+    return [held, flow, ...listPorts(setting, word).map((port) => ({ ...flow, port }))];
   });
+}
+
+/** A file seldom names the protocol, and nearly all that name a port mean TCP. */
+function listPorts({ named, file }: Setting, word: string): readonly ServicePort[] {
+  const { kind, key, port, addresses } = named;
+  if (port !== undefined && addresses.every((each) => each === word))
+    return [{ protocol: "tcp", number: port }];
+  const usual = port === undefined ? USUAL_PORTS[kind === "storage" ? `${kind} ${key}` : kind] : undefined;
+  return usual === undefined ? (file.ports.get(word) ?? []) : [usual];
 }
 
 /** The networks of Compose and WireGuard have a key. In Docker's daemon.json, only `bip`, `fixed-cidr` and the pools have none. */

@@ -1,4 +1,4 @@
-import { LINK_PATTERNS, MAX_CONTEXT, PATTERNS } from "#formats/pins/index.js";
+import { LINK_PATTERNS, MAX_CONTEXT, MOUNT_PATTERNS, PATTERNS } from "#formats/pins/index.js";
 
 /** Limits on bytes read and statements printed, per file or kubectl response. */
 const LIMITS = { fileBytes: 4 * 2 ** 20, answerBytes: 64 * 2 ** 20, statements: 10_000 };
@@ -40,21 +40,27 @@ function readLinks(table,  name, size) {
     for (size = length(name); size > 0; size--) own[substr(name, 1, size) "*"] = 1
   }
 }
-function statement(text, line,  first, second, found, one) {
+function mountPort(text) {
+  if (text ~ ${JSON.stringify(MOUNT_PATTERNS.otherPort)}) return ""
+${MOUNT_PATTERNS.ports.map(([port, pattern]) => `  if (text ~ ${JSON.stringify(pattern)}) return " @${port}"`).join("\n")}
+  return ""
+}
+function statement(text, line,  first, second, found, one, whole, named) {
   first = word(text)
   if (first != "" && first ~ known) key = first
   else if (first != "" && after ~ afterKey && first !~ through) { second = word(after); key = first ~ lead && second ~ known ? second : "" }
   if (first ~ secret) return
   found = links(text, key " " (line == "" ? text : line))
-  for (text = " " text " "; match(text, address); ) {
+  for (whole = text = " " text " "; match(text, address); ) {
     one = substr(text, RSTART + 1, RLENGTH - 1); text = substr(text, RSTART + RLENGTH)
     if (text ~ goesOn) continue
     if (match(text, extent)) { one = one substr(text, 1, RLENGTH - 1); text = substr(text, RLENGTH) }
     if (one ~ nobody) continue
-    found = found " " one
+    found = found " " one; named = 1
     if (match(text, port)) { one = substr(text, 1, RLENGTH); sub(/.*:/, " @", one); found = found one }
   }
   if (found == "") return
+  if (named && found !~ /@/) found = found mountPort(whole)
   if (head != "") print head
   head = ""; printed++; print "at " number " " (key == "" ? "-" : key) found
 }

@@ -136,6 +136,21 @@ describe.each([
     expect(unread).toEqual([{ place: "/etc/hosts", why: "large" }]);
   });
 
+  it("gives a mount the port of its file system, unless it has another", () => {
+    const mounts = `10.0.0.5:/a /a nfs4 rw,proto=tcp,port=0,addr=10.0.0.5 0 0
+//10.0.0.6/b /b cifs rw,password=${SECRET},addr=10.0.0.6 0 0
+10.0.0.7:/c /c nfs rw,mountproto=udp,mountport=892,addr=10.0.0.7 0 0
+10.0.0.8:/d /d nfs rw,port=2050,addr=10.0.0.8 0 0
+10.0.0.9:/e /e fuse.glusterfs rw 0 0
+`;
+    put({ "proc/mounts": mounts, "etc/fstab": mounts });
+    const portsIn = (found: readonly ScannedPlace[]) =>
+      found.flatMap(({ lines }) => lines.map(({ port }) => port));
+    const ports = [2049, 445, 2049, undefined, undefined];
+    expect(portsIn(scan().found)).toEqual([...ports, ...ports]);
+    expect(portsIn(scanInTree(null, ["etc/fstab"], () => mounts))).toEqual(ports);
+  });
+
   it("finds the servers of mounts, also of those that were mounted by name", () => {
     put({
       "proc/mounts": `/dev/sda1 / ext4 rw 0 0

@@ -45,7 +45,9 @@ look() {
 ${SCANS.join("\n")}
 {
   awk '$3 ~ /^(nfs|cifs|smb|ceph|fuse[.](ceph|glusterfs|sshfs))/ {
-    print "\\001Mount " $2; print $1, match($4, /,addr=[0-9a-f.:]+/) ? substr($4, RSTART, RLENGTH) : "" }' "$root/proc/mounts" ||
+    print "\\001Mount " $2; printf "%s %s ", $1, $3
+    count = split($4, options, ","); for (at = 1; at <= count; at++) if (options[at] ~ /^(addr|port|proto)=/) printf ",%s", options[at]
+    print "" }' "$root/proc/mounts" ||
     printf '\\001failed\\n'
 } 2>/dev/null | scan mounts '' '' ''
 if sockets=$(ss -tulnp 2>/dev/null || netstat -tulnp 2>/dev/null || netstat -tuln 2>/dev/null); then
