@@ -103,6 +103,19 @@ scenes(
         },
       },
     ],
+    "names the runs that block the later ones too": [
+      {
+        answers: { "h2 recall": [exit(3, "reason later s\n")] },
+        ports: { chainRuns: (named) => [...named, "t"] },
+      },
+      {
+        result: {
+          kind: "refused",
+          why: messages.laterRuns(["s"], ["h2"]),
+          hint: expect.stringContaining("in this order: t, s, r."),
+        },
+      },
+    ],
     "names the later runs of all hosts, newest first": [
       {
         answers: {

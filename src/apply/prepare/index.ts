@@ -49,6 +49,7 @@ export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { Webhook } from "./hooks/webhook.js";
 export { readHostProgram } from "./host-program.js";
 export { checkLiveState, inspectBefore } from "./inspect-before.js";
+export { chainRuns, listLaterRuns } from "./late-rollback/chain-runs.js";
 export { reviewRollback } from "./late-rollback/review-rollback.js";
 export {
   findRemainingFaults,

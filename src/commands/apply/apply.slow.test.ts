@@ -13,6 +13,8 @@ import type { RunEvent, RunReport } from "#apply/engine/index.js";
 import {
   type ApplyRequest,
   type ContinueRequest,
+  listLaterRuns,
+  listRuns,
   type OpenedHosts,
   openFileJournals,
   PREFLIGHT_CHECKS,
@@ -390,6 +392,15 @@ describe("apply", () => {
     expect(runs).toMatchObject({
       value: [{ state: "done", summary: expect.stringMatching(/^sysctl \S+ 0 -> 1$/) }],
     });
+  });
+
+  it("counts as a later run until it is rolled back", async () => {
+    const stage = new Stage();
+    const { runId } = reportOf(await stage.apply()).program;
+    const listAfter = (id: string) => listLaterRuns(listRuns(join(stage.folder, "state"), null), id);
+    expect([listAfter("0"), listAfter(runId)]).toMatchObject([[{ runId }], []]);
+    reportOf(await stage.carryOn(rollback, { isForced: true }));
+    expect(listAfter("0")).toEqual([]);
   });
 
   it("ends as locked if a run started elsewhere holds a host, however that is first detected", async () => {

@@ -11,6 +11,7 @@ import {
   attemptRun,
   type ContinueRequest,
   carryOut,
+  chainRuns,
   changeTimeLimits,
   clearRequests,
   continueWithout,
@@ -18,6 +19,7 @@ import {
   findRemainingFaults,
   hostsOfRun,
   JOURNAL,
+  listLaterRuns,
   listRuns,
   openFileJournals,
   openHosts,
@@ -131,8 +133,10 @@ async function workOn(
     const recentRuns = findRecentTraces(listRuns(stateFolder, run.program.fleet));
     return reviewRollback({ ...ready, skipped, accepted, recentRuns }, steps, today, isForced);
   };
+  const chain = (named: readonly string[]): readonly string[] =>
+    chainRuns(run.program, named, listLaterRuns(listRuns(stateFolder, run.program.fleet), run.program.runId));
   const report = await carryOut(ready, request, (ports) =>
-    work(entries, { ...ports, keepsLogins: !isForced }, ready.program, review),
+    work(entries, { ...ports, keepsLogins: !isForced, chainRuns: chain }, ready.program, review),
   );
   const faults = report.outcome.kind === "rolled-back" ? await findRemainingFaults(run, today) : [];
   return faults.length === 0 ? report : { ...report, notes: [...report.notes, say.remainingFaults(faults)] };

@@ -120,6 +120,8 @@ export interface RunPorts {
   ) => Promise<void>;
   /** Set for the rollback of a finished run, unless it is forced: a step that costs a login is then applied again. */
   readonly keepsLogins?: boolean;
+  /** Adds to the later runs that block a rollback those that block them in turn. Missing: none are known. */
+  readonly chainRuns?: (named: readonly string[]) => readonly string[];
   readonly clock: Clock;
   readonly control: RunControl;
   readonly hooks: RunHooks;

@@ -56,7 +56,7 @@ export async function clearLateRollback(
   }));
   const all = [...replies.values()].flatMap((reply) => (reply.kind === "done" ? reply.value : []));
   const obstacles = all.flatMap((each) => each.obstacles);
-  const refusal = refuseFor(obstacles, run.program.runId);
+  const refusal = refuseFor(obstacles, run);
   if (refusal !== null) return err(refusal);
   if (review === undefined) return ok(run.program);
   const reviewed = await review(all.flatMap(({ steps }) => steps));
@@ -98,15 +98,17 @@ async function recallOn(
 }
 
 /** A later run comes first, because its rollback may remove the other obstacles. Run IDs sort by time. */
-function refuseFor(obstacles: readonly Obstacle[], runId: string): RunOutcome | null {
+function refuseFor(obstacles: readonly Obstacle[], { program, ports }: RunContext): RunOutcome | null {
+  const { runId } = program;
   if (obstacles.length === 0) return null;
   const blocked = obstacles.filter(({ reply }) => isRefusedAs(reply, "later"));
   if (blocked.length > 0) {
-    const later = [...new Set(blocked.flatMap(({ reply }) => laterRunsIn(reply)))].sort().reverse();
+    const named = [...new Set(blocked.flatMap(({ reply }) => laterRunsIn(reply)))];
+    const later = (ports.chainRuns?.(named) ?? named).toSorted().reverse();
     const hosts = blocked.map(({ host }) => host);
     return {
       kind: "refused",
-      why: messages.laterRuns(later, hosts),
+      why: messages.laterRuns(named, hosts),
       hint: messages.laterRunsHint(later, runId),
     };
   }

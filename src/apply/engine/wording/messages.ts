@@ -43,7 +43,7 @@ export const messages = {
   laterRunsHint: (later: readonly string[], run: string): string =>
     later.length === 1
       ? `Run \`pointsman rollback ${later[0]}\` first, then \`pointsman rollback ${run}\`. To keep the later run, plan the old settings as a new change.`
-      : `To keep them, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
+      : `To keep the later changes, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
   objections: (objections: readonly string[]): string =>
     `The rollback would do harm. ${objections.join(" ")}`,
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
