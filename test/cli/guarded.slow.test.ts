@@ -2,6 +2,7 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { renderPlanVerdict } from "#output/results/index.js";
 import { digestOf, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { openNetwork, openPlannedTree } from "#workspace/index.js";
 import { need, saveFiles } from "../builders/saved-fleet.js";
@@ -108,6 +109,7 @@ it.each([
   const plan = await changing(`hosts: [a1, a2], files: [{ from: x, to: ${path} }], activate: true`).plan();
   expect(plan.result).toBe("guarded");
   expect(plan.caveats?.some(({ notCovered }) => notCovered?.includes(path)) ?? false).toBe(isAtBoot);
+  expect(renderPlanVerdict(plan).includes("One host goes first")).toBe(!isAtBoot);
 });
 
 it.each([
@@ -435,6 +437,17 @@ describe("Proving a guarded plan", () => {
     const older = { ...made, tool: { ...made.tool, version } };
     writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
     expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({ code });
+  });
+
+  it("says why it refutes an older one that writes a manifest of the cluster", async () => {
+    const { plan, run, folder } = changing(
+      "hosts: s1, files: [{ from: x, to: /opt/x.yaml }], activate: true",
+    );
+    const manifest = "/var/lib/rancher/k3s/server/manifests/x.yaml";
+    const older = JSON.parse(JSON.stringify(await plan()).replaceAll("/opt/x.yaml", manifest));
+    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
+    expect((await run("prove plan.json --json")).stdout).toMatch(/"refuted".*deploys its manifests to all/s);
+    expect(await run("show plan.json")).toMatchObject({ code: 0 });
   });
 
   it("accepts an older one that has no place for a k3s file", async () => {

@@ -1,4 +1,4 @@
-import { type Activation, grouped, inUndoOrder } from "#model/index.js";
+import { type Activation, effectOfPath, grouped, inUndoOrder } from "#model/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
 import { explainActivation } from "#plan/activation/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
@@ -117,9 +117,14 @@ export function describeGuardedSize({ guarded, phases }: GuardedPlan): string {
   return `${plural(new Set(batches.flat().map(({ host }) => host)).size, "host changes", "hosts change")} without a proof in ${plural(first + batches.length, "phase")}${proved}.`;
 }
 
-/** What protects the steps that are not proved. */
-export const GUARDED_MEANS =
-  "One host goes first, under the rollback timer. If a test fails, every host is rolled back.";
+/** What protects the steps that are not proved. Nothing does if all that they write acts at the next boot. */
+export function describeGuardedMeans({ guarded }: GuardedPlan): string {
+  const isAtBoot = ({ files, modules = [] }: GuardedStep): boolean =>
+    files.length > 0 && modules.length === 0 && files.every(({ at }) => effectOfPath(at).kind === "boot");
+  return guarded?.batches.flat().every(isAtBoot)
+    ? "The files act at the next boot. The rollback timer and the tests cover only what the commands do now."
+    : "One host goes first, under the rollback timer. If a test fails, every host is rolled back.";
+}
 
 function namesOf(steps: readonly { readonly host: string }[]): string {
   return hostList(steps.map(({ host }) => host));

@@ -4,7 +4,7 @@ import { type Caveat, listNotCovered } from "#plan/file/index.js";
 import { agentsAtOnce, wiringPartOf } from "#plan/search/index.js";
 import { fixLines } from "./fix-text.js";
 import { gapLines } from "./gap-text.js";
-import { describeGuardedSize, GUARDED_MEANS } from "./guarded-text.js";
+import { describeGuardedMeans, describeGuardedSize } from "./guarded-text.js";
 import { describeLostUses, harmLines, lesserHarmLines, listUnmodelled } from "./harm-text.js";
 import type { PlanView } from "./plan-view.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
@@ -56,7 +56,7 @@ export function renderPlanVerdict(plan: Summarised, style: TextStyle = PLAIN): s
 }
 
 function describeGuarded(plan: Summarised, style: TextStyle): readonly string[] {
-  const means = plan.fix === undefined ? [GUARDED_MEANS] : [];
+  const means = plan.fix === undefined ? [describeGuardedMeans(plan)] : [];
   const proved = plan.phases.length === 0 ? [] : [`In the proved phases only: ${describeStrategy(plan)}`];
   return [
     `${describeHarmful("Guarded", plan, style) ?? style.yellow("Guarded")}: ${describeGuardedSize(plan)}`,

@@ -14,18 +14,27 @@ export function checkGuarded(read: ReadPlan): string | null {
   for (const [{ host, files }, second] of grouped(batches.flat(), (step) => `${step.pass} ${step.host}`)) {
     if (!withLogin.has(host)) return `\`${host}\` has a guarded step, but is not a host with a login.`;
     if (second !== undefined) return `\`${host}\` has more than one guarded step.`;
-    const wrong = files.find(
-      ({ at }, index) =>
-        !isPlainPath(at) ||
-        effectOfPath(at).kind === "cluster" ||
-        files.findIndex((file) => file.at === at) < index,
+    const wrong = checkPaths(
+      host,
+      files.map(({ at }) => at),
     );
-    if (wrong !== undefined) return `\`${host}\` lists \`${wrong.at}\` twice, or may not write it.`;
+    if (wrong !== null) return wrong;
   }
   // The commands of a fix run on all its hosts at once.
   const isFix =
     read.plan.fix !== undefined && guarded.batches.flat().every(({ files }) => files.length === 0);
   return isFix ? null : (checkOpenings(read) ?? findWrongOrder(batches, read));
+}
+
+/** Plans of 0.3.0 may write a server's manifests. */
+function checkPaths(host: string, paths: readonly string[]): string | null {
+  for (const [index, at] of paths.entries()) {
+    const effect = effectOfPath(at);
+    if (effect.kind === "cluster") return `\`${at}\` is cluster-wide: ${effect.why}. ${effect.instead}`;
+    if (!isPlainPath(at) || paths.indexOf(at) < index)
+      return `\`${host}\` lists \`${at}\` twice, or may not write it.`;
+  }
+  return null;
 }
 
 /** The rest of a plan relies on these steps, so they must come before it. What they write for the time being, a later step replaces. */
