@@ -49,6 +49,13 @@ describe("describeStrategy", () => {
     );
   });
 
+  it("does not call an accepted loss an invariant", () => {
+    const caveats = [{ kind: "freed", message: "", waiver: "a-to-10.0.0.9" } as const];
+    expect(describeStrategy({ strategy: "live", clusters: [], caveats })).toBe(
+      `${TRAFFIC}, except for the accepted losses.`,
+    );
+  });
+
   it("mentions only flows if there is no cluster", () => {
     expect(describeStrategy({ strategy: "live", clusters: [], caveats: [] })).toBe(`${TRAFFIC}.`);
   });

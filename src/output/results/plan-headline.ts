@@ -157,8 +157,10 @@ function describeUnproved(plan: Headed, isLive: boolean): string {
 
 function describeExceptions(plan: Headed): string {
   const gaps = plan.gaps?.length ?? 0;
+  const freed = (plan.caveats ?? []).filter(({ kind }) => kind === "freed");
   const exceptions = [
-    ...(has(plan, "freed") ? ["flows that an invariant exempts"] : []),
+    ...(freed.some(({ waiver }) => waiver === undefined) ? ["flows that an invariant exempts"] : []),
+    ...(freed.some(({ waiver }) => waiver !== undefined) ? ["the accepted losses"] : []),
     ...(has(plan, "partly-read") ? ["traffic with unknown settings or routes"] : []),
     ...(has(plan, "pod-gap") ? ["a moment at each restart"] : []),
     ...(gaps === 0 ? [] : [`the ${gaps === 1 ? "gap" : "gaps"} below`]),

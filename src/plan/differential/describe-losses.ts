@@ -1,4 +1,4 @@
-import { distinctBy, type Group, grouped } from "#model/index.js";
+import { distinctBy, type Group, grouped, type Invariant } from "#model/index.js";
 import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
 import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
@@ -118,7 +118,7 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
   const shown = withoutImplied(ranges.length > 0 ? ranges : packets);
   const sentences = [
     `Traffic ${list(grouped(shown, ({ to, ports }) => `${to} ${ports}`).map(describeEnds), 2)} ${words}: ${explainHarm(harm)}.`,
-    allowedBy === null ? adviseOn(harm) : `The invariant "${allowedBy.why}" allows this.`,
+    allowedBy === null ? adviseOn(harm) : describeAllowance(allowedBy),
     ...losses
       .filter(({ use }) => use !== undefined)
       .slice(0, 1)
@@ -135,6 +135,12 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
   }
   const caveat = { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
   return { ...caveat, ...named, ...(isLost && ranges.length > 0 && { unreachable: nameEnds(shown) }) };
+}
+
+function describeAllowance(invariant: Invariant): string {
+  return nameOfInvariant(invariant) === null
+    ? `The invariant "${invariant.why}" allows this.`
+    : `\`${invariant.why}\` allows this.`;
 }
 
 /** Several hosts may report the same machines. */
