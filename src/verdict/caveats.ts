@@ -1,4 +1,4 @@
-import { loadChangedRules } from "#edit/firewall/index.js";
+import { loadChangedRules, withCopiedRules } from "#edit/firewall/index.js";
 import { findRisks } from "#edit/harm/index.js";
 import { findInputCaveats, findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
@@ -64,7 +64,7 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   sources: (ends) => findSourceCaveats(ends),
   flakeInputs: (ends) => findInputCaveats(ends),
   podNetworks: (ends) => findEditedPodNetworks(ends),
-  notRead: (ends) => findNotReadCaveats(ends),
+  notRead: (ends) => findNotReadCaveats(withCopiedRules(ends)),
   interfaces: (ends) => findLinkCaveats(placeEnds(ends.request, ends), ends.request.ports.openScans),
 };
 

@@ -143,6 +143,19 @@ describe("A firewall file that the fleet file does not list", () => {
     expect([await resultOf(harmful), await resultOf(harmless)]).toEqual(["refused", "guarded"]);
   });
 
+  it.each([
+    ["table inet site {\n  chian input\n", true],
+    [`${nft("tcp dport 23 drop")}include "/etc/site.d/*"\n`, true],
+    [nft("tcp dport 23 drop"), false],
+  ])(
+    "with the text %j is said to be unchecked: %s; and the pods keep their masquerading",
+    async (x, isUnread) => {
+      const { notCovered = [], lostUses } = await changing(to("/etc/nftables.conf"), { x }).plan();
+      expect(notCovered.some((part) => part.includes("new firewall rules"))).toBe(isUnread);
+      expect(lostUses).toBeUndefined();
+    },
+  );
+
   it("does not seem to start the masquerading of pods", async () => {
     const { plan, collect } = changing(to("/etc/nftables.conf"), { x: nft("tcp dport 23 drop") });
     const effects = (await plan(collect())).caveats?.flatMap(({ packets = [] }) =>

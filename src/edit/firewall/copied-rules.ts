@@ -86,5 +86,9 @@ function readRules({ at, path }: RequestedFile, text: string | null): readonly H
   if (text === null) return [];
   const read = NETFILTER_FORMAT.read(treeOf(new Map([[at, maskSecrets(at, text)]])), at);
   const rules = (read.rules ?? []).map((rule) => ({ ...rule, source: { ...rule.source, file: path } }));
-  return [{ ...read, rules }];
+  const issues = read.issues.map((issue) => ({
+    ...issue,
+    source: issue.source && { ...issue.source, file: path },
+  }));
+  return [{ ...read, rules, issues }];
 }

@@ -19,7 +19,7 @@ import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
 import { findRuleHarms, type Load, type RuleHarms } from "./rule-harms.js";
-import { findRuledHosts, withRulesOf } from "./with-rules.js";
+import { findRuledHosts, shareUnread, withRulesOf } from "./with-rules.js";
 
 interface PlannedChange extends Planned {
   /** Guarded steps will load the new rules. */
@@ -73,13 +73,15 @@ function findUnloaded({ kind }: PlanOutcome, differences: readonly RuleDifferenc
   return kind === "proved" && differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : null;
 }
 
-/** Both ends of a change, each with its own rules loaded; null if the rules do not differ. */
+/** Both ends of a change, each with its own rules loaded; null if the rules do not differ. New rules that are not understood hide the old. */
 export function loadChangedRules(change: OpenedChange): NetworkEnds | null {
   const ends = withCopiedRules(change);
   const { before, after } = ends;
   const differences = findRuleDifferences(before, after);
   const load = buildLoad(ends, differences);
-  return differences.length === 0 ? null : { before: load(before, before), after: load(after, after) };
+  if (differences.length === 0) return null;
+  const target = load(after, after);
+  return { before: shareUnread(load(before, before), target), after: target };
 }
 
 /** Known faults in the target's rules that no evaluated flow reveals, one sentence each. */
@@ -157,7 +159,14 @@ function advise(
       ? [say.betterFirst, ...effect]
       : effect;
   if (outcome.kind === "proved" && !isOfFiles) return [say.notInForce, ...effect];
-  return effect.length > 0 || change.hasLosses ? effect : [say.byHand(how)];
+  if (effect.length > 0 || change.hasLosses) return effect;
+  const { hosts } = load(after, after).snapshot;
+  return [
+    say.byHand(
+      how,
+      differences.some(({ host }) => hosts.get(host)?.filter !== undefined),
+    ),
+  ];
 }
 
 function isAllOpened({ opening }: OpenedChange, differences: readonly RuleDifference[]): boolean {

@@ -8,6 +8,7 @@
  */
 
 export { isAdmittedBeforeUfw } from "./admitted-links.js";
+export { withCopiedRules } from "./copied-rules.js";
 export { findRuleDifferences } from "./differences.js";
 export { editRules, nameUnedited } from "./edit-rules.js";
 export { describeLostLogins } from "./evaluate-logins.js";

@@ -60,8 +60,8 @@ export const say = {
     `The change removes all files of firewalld on ${names(hosts)}. That does not stop it: it would load its stock zone, which closes nearly all ports. Keep \`firewalld.conf\` in the config directory, or stop firewalld with \`activate\` in a change file.`,
   blocksVrrp: "Once loaded, the new firewall rules block VRRP.",
   noneFirst: "No firewall rules need editing before this change. Other edits are not shown.",
-  byHand: (how: string): string =>
-    `The new rules are not known to drop any traffic that works now. Unless a guarded plan loads the rules, load them ${how}.`,
+  byHand: (how: string, isUnread: boolean): string =>
+    `The new rules ${isUnread ? "were not understood, and may close SSH or a cluster port" : "are not known to drop any traffic that works now"}. Unless a guarded plan loads the rules, load them ${how}.`,
   first: (how: string, isEdited: boolean): string =>
     `A safe plan exists if you load the new firewall rules first. Deploy them without the rest of the change${isEdited ? ` (${FIRST})` : ""}, load them ${how}, ${AGAIN}.`,
   notEnough: "No plan was found with the new rules loaded first, either.",

@@ -1,4 +1,14 @@
-import { changeViews, type Host, type HostId, type Issue, tellNetworks } from "#model/index.js";
+import {
+  changeViews,
+  type Host,
+  type HostId,
+  type Issue,
+  mapHosts,
+  tellNetworks,
+  viewOf,
+  withView,
+} from "#model/index.js";
+import { FAMILIES, type Family, IPV6 } from "#model/ip/index.js";
 import { deriveFirewalls, type Network } from "#simulate/boot/index.js";
 
 /** A network in which these hosts have the rules from these files instead of their own. */
@@ -20,6 +30,21 @@ export function withRulesOf(
   const clusters = (fleet?.clusters ?? []).map((cluster) => tellNetworks(cluster, configurations));
   const loaded = deriveFirewalls(chosen, configurations, clusters).hosts;
   return { ...network, snapshot: { ...snapshot, hosts: new Map([...snapshot.hosts, ...loaded]) } };
+}
+
+/**
+ * A start whose firewalls are unknown wherever those of the target are. An unknown firewall lacks the cluster's rules too, so a comparison
+ * with a known one would show that pods are no longer masqueraded.
+ */
+export function shareUnread(start: Network, target: Network): Network {
+  const share = (host: Host, family: Family): Host => {
+    const later = target.snapshot.hosts.get(host.id);
+    const filter = later && viewOf(later, family).filter;
+    if (filter === undefined || (family === IPV6 && !host.ipv6)) return host;
+    const { firewall: _, ...view } = viewOf(host, family);
+    return withView(host, { ...view, filter });
+  };
+  return { ...start, snapshot: mapHosts(start.snapshot, (host) => FAMILIES.reduce(share, host)) };
 }
 
 /** The hosts that have rules in files in any of these networks. */

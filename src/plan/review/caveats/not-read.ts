@@ -65,17 +65,19 @@ function findUnknownFirewalls(ends: NetworkEnds): readonly Caveat[] {
 function editsFirewall(ends: NetworkEnds, host: HostId): boolean {
   const [old = [], young = []] = [ends.before, ends.after].map((end) => end.configurations.get(host)?.rules);
   const { steps = [] } = ends.after.configurations.get(host) ?? {};
-  const unread = [ends.before, ends.after]
-    .flatMap((end) => end.configurations.get(host)?.issues ?? [])
-    .filter(({ concerns }) => concerns === "packet-filter")
-    .filter(
-      ({ source }) =>
-        !steps.some((step) => step.source.file === source?.file && step.operation.kind !== "sysctl"),
-    );
+  const [was = [], is = []] = [ends.before, ends.after].map((end) =>
+    (end.configurations.get(host)?.issues ?? [])
+      .filter(({ concerns }) => concerns === "packet-filter")
+      .filter(
+        ({ source }) =>
+          !steps.some((step) => step.source.file === source?.file && step.operation.kind !== "sysctl"),
+      ),
+  );
   return (
+    was.length !== is.length ||
     old.length !== young.length ||
     old.some(({ name, text }, index) => name !== young[index]?.name || text !== young[index]?.text) ||
-    unread.some((issue) => isEdited(ends, issue))
+    [...was, ...is].some((issue) => isEdited(ends, issue))
   );
 }
 
