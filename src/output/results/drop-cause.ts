@@ -1,54 +1,11 @@
-import { type CheckInput, sourceOfMtu } from "#checks/index.js";
-import {
-  findPlug,
-  type Host,
-  type HostId,
-  indexSockets,
-  type LinkName,
-  linkOf,
-  networkOf,
-  type Route,
-  routeText,
-  type Snapshot,
-  type Source,
-} from "#model/index.js";
-import { contains, formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
-import { list } from "#model/text/index.js";
-import { type BrokenFlow, routeTo } from "#plan/planner/index.js";
-import { compileHost, type FlowResult, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
-import { changed, listInterfaceChanges, type ValueChange } from "./host-changes.js";
+import { sourceOfMtu } from "#checks/index.js";
+import { type HostId, linkOf, type Route, routeText, type Snapshot } from "#model/index.js";
+import { formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
+import { routeTo } from "#plan/planner/index.js";
+import { compileHost, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
+import type { Drop, DropCause } from "./dropped-flow.js";
+import { explainLayer2 } from "./layer2-cause.js";
 import { findLoneAddress } from "./lone-address.js";
-
-/** The two states of a change that has no plan. */
-export interface RefusedChange extends Pick<CheckInput, "configurations"> {
-  readonly before: Snapshot;
-  readonly after: Snapshot;
-  /** `after` with its new firewall rules loaded, if the flows fail only then. */
-  readonly reloaded?: Snapshot | undefined;
-  readonly placeOf: (source: Source) => Source;
-  /** Hosts with the same label are interchangeable, and only one of them is among the flows. */
-  readonly labels?: ReadonlyMap<HostId, string> | undefined;
-}
-
-/** Why a packet is dropped. */
-export interface DropCause {
-  /** Equal for the same fault, also on different hosts. */
-  readonly key: string;
-  /** The host at fault, if there is a single one. */
-  readonly host?: HostId;
-  readonly text: string;
-  readonly fix?: string;
-  readonly source?: Source | null | undefined;
-  /** A gateway that no host has or had. */
-  readonly mistypedGateway?: string | undefined;
-  readonly isGatewayRemoved?: boolean;
-}
-
-interface Drop extends RefusedChange {
-  readonly flow: BrokenFlow;
-  readonly traced: FlowResult;
-  readonly drop: Hop;
-}
 
 /** Names the setting that makes a host drop a packet, and its fix. */
 export function explainDrop(found: Drop): DropCause {
@@ -229,76 +186,4 @@ function adviseOnLostRoute({ protocol }: Route): string {
   return protocol === "kernel"
     ? "Keep the address and its prefix length, or add a route via a gateway."
     : "Keep that route, or add one via a different gateway.";
-}
-
-/** Blames the changed interfaces of the two hosts, or else those of bridges that may lie between them. */
-function explainLayer2({ drop, before, after }: Drop, owner: Host): DropCause | null {
-  const sender = after.hosts.get(drop.host);
-  if (sender === undefined || drop.link === null) return null;
-  const neighbours = topologyOf(after).neighboursOf(sender, drop.link);
-  if (neighbours.some(({ host }) => host === owner))
-    return {
-      key: "no ARP reply",
-      host: owner.id,
-      text: `\`${owner.id}\` is on the same segment as \`${drop.host}\`, but does not answer ${owner.isIpv6View ? "neighbour discovery" : "ARP"} for \`${drop.unanswered}\`.`,
-      fix: `Check ${owner.isIpv6View ? "the firewall" : "`arp_ignore`, `arp_filter` and `rp_filter`"} on \`${owner.id}\`, and which interface has the address.`,
-    };
-  const changesOf = (host: Host): readonly Layer2Change[] => listLayer2Changes(host, before, after);
-  const bridges = [...after.hosts.values()].filter(({ links }) =>
-    links.some(({ type }) => type.kind === "bridge"),
-  );
-  const ofEnds = [sender, owner].flatMap(changesOf);
-  const changes = ofEnds.length > 0 ? ofEnds : bridges.flatMap(changesOf);
-  const [first] = changes;
-  if (first === undefined) return null;
-  return {
-    key: `layer 2 ${changes.map(({ subject, after: value }) => `${subject} ${value}`).sort()}`,
-    ...(changes.every(({ host }) => host === first.host) && { host: first.host.id }),
-    source: first.host.links.find(({ name }) => name === (first.interfaces[0] ?? drop.link))?.source,
-    text: `${list(changes.map(describeLayer2), 3)}. After that, \`${drop.host}\` and \`${owner.id}\` are not on the same segment or VLAN.`,
-    fix:
-      adviseOnTags(sender, owner, after) ??
-      "Both ends, and every port between them, must be up and carry the same VLAN in the same bridge.",
-  };
-}
-
-/** The ways out if one of two hosts has its address on a VLAN that the other, or its own switch port, does not tag. */
-function adviseOnTags(one: Host, other: Host, { segments }: Snapshot): string | null {
-  const sockets = indexSockets(segments);
-  const vlanOf = (host: Host, link: LinkName): number | null => findPlug(host, link, sockets)?.vlan ?? null;
-  const advise = (host: Host, peer: Host): readonly string[] =>
-    host.addresses.flatMap((address) => {
-      const type = linkOf(host, address.link)?.type;
-      const near = peer.addresses.find(({ ip }) => contains(networkOf(address), ip));
-      if (type?.kind !== "vlan" || near === undefined) return [];
-      const plug = findPlug(host, type.lower, sockets);
-      if (plug?.vlan === type.id && !plug.followsHost)
-        return `The switch port of \`${host.id}\` carries VLAN ${type.id} untagged. To change host and port together, with a gap, give that port \`nativeVlan: ${type.id}\` instead of \`vlan\` in the fleet file.`;
-      return vlanOf(peer, near.link) === null
-        ? `Move \`${peer.id}\` to VLAN ${type.id} in the same change, or give the VLAN its own subnet and gateway. If the switch carries this network as VLAN ${type.id} already, add \`nativeVlan: ${type.id}\` to its segment in the fleet file.`
-        : [];
-    });
-  return [...advise(one, other), ...advise(other, one)][0] ?? null;
-}
-
-interface Layer2Change extends ValueChange {
-  readonly host: Host;
-}
-
-function listLayer2Changes(host: Host, before: Snapshot, after: Snapshot): readonly Layer2Change[] {
-  const segmentsIn = ({ segments }: Snapshot): string =>
-    list(segments.flatMap(({ id, ports }) => (ports.some((port) => port.host === host.id) ? id : []))) ||
-    "none";
-  return [
-    ...changed("segment", segmentsIn(before), segmentsIn(after)),
-    ...listInterfaceChanges(before.hosts.get(host.id) ?? host, host),
-  ].map((change) => ({ ...change, host }));
-}
-
-function describeLayer2({ host, subject, before, after, interfaces: [link] }: Layer2Change): string {
-  const place = `${link === undefined ? "" : `\`${link}\` on `}\`${host.id}\``;
-  if (before === null) return `${place} gets the new interface ${after}`;
-  return after === null
-    ? `${place} loses the interface ${before}`
-    : `${place} changes its ${subject} (${before} -> ${after})`;
 }

@@ -9,7 +9,8 @@ import {
   topologyOf,
   type Verdict,
 } from "#simulate/dataplane/index.js";
-import { type DropCause, explainDrop, type RefusedChange } from "./drop-cause.js";
+import { explainDrop } from "./drop-cause.js";
+import type { DropCause, RefusedChange } from "./dropped-flow.js";
 
 /** One reason why flows fail or are unknown. */
 export interface RefusalCause extends DropCause {

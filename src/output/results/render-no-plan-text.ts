@@ -5,7 +5,7 @@ import { capitalize, hostList, plural } from "#model/text/index.js";
 import { type Caveat, listUnreachable, namesLoss } from "#plan/file/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
-import type { RefusedChange } from "./drop-cause.js";
+import type { RefusedChange } from "./dropped-flow.js";
 import { describeLostUses } from "./harm-text.js";
 import { countedList, wrap } from "./layout.js";
 import { listObjections } from "./objection-text.js";

@@ -5,9 +5,10 @@ import { clusterPortsOn } from "#model/nodes/index.js";
 import type { FlowEnd, FlowUse } from "#plan/uses/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
 import { podAt } from "#simulate/dataplane/index.js";
-import { type AddressSpace, listClusterNetworks } from "./address-classes.js";
+import type { AddressSpace } from "./address-classes.js";
 import { classOf, findPods, fromHost, fromOutside, fromPod, type Origin, sendTo } from "./list-classes.js";
 import type { AddressClass, PacketClass } from "./packet-class.js";
+import { listClusterNetworks } from "./prefix-mentions.js";
 import { sendAll, stateIn } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 

@@ -8,7 +8,8 @@ import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf } from "./write.js";
+import { digestOf } from "./seal.js";
+import { buildPlanFile } from "./write.js";
 
 /** `r1` first sends redirects to `r2`, then takes a different route, and `r2` stops forwarding. */
 function network(route: string, forwards: number): SnapshotSketch {

@@ -68,9 +68,10 @@ export {
   type PlanFilePhase,
   planFileSchema,
 } from "./schema.js";
+export { digestOf, withCaveats, withFix, withWaivers } from "./seal.js";
 export { storeCluster } from "./stored-clusters.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
 export { findUntrueSwitchStep } from "./switch-steps.js";
 export { findUntrueMark } from "./temporary-setting-marks.js";
 export { listAccepted, type Waiver } from "./waivers.js";
-export { buildPlanFile, digestOf, type PlanContext, withCaveats, withFix, withWaivers } from "./write.js";
+export { buildPlanFile, type PlanContext } from "./write.js";

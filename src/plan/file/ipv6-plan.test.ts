@@ -5,7 +5,7 @@ import { planFiles } from "../../../test/builders/plan-files.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import type { PlanFile } from "./schema.js";
-import { digestOf } from "./write.js";
+import { digestOf } from "./seal.js";
 
 const FLEET = `version: 1
 name: t

@@ -3,7 +3,8 @@ import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
-import { buildPlanFile, digestOf } from "./write.js";
+import { digestOf } from "./seal.js";
+import { buildPlanFile } from "./write.js";
 
 /** A no-op plan file for one host, edited as JSON text and given a matching digest. */
 function planText(host: string, change: (text: string) => string = (text) => text): string {

@@ -26,11 +26,11 @@ import type { MeasuredFlow, PlanIntent } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
 import { type PlanFile, planFileSchema, writerSchema } from "./schema.js";
+import { digestOf } from "./seal.js";
 import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
-import { digestOf } from "./write.js";
 
 /** A plan file with its networks, and whether its digest matches. */
 export interface ReadPlan {

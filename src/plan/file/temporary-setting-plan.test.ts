@@ -8,7 +8,8 @@ import { viewOf } from "../../../test/builders/plan-view.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import type { PlanFile } from "./schema.js";
-import { buildPlanFile, digestOf } from "./write.js";
+import { digestOf } from "./seal.js";
+import { buildPlanFile } from "./write.js";
 
 /** The gateway's address must be removed before it is added again with a different scope. */
 function lan(address: string): SnapshotSketch {

@@ -7,49 +7,28 @@ import {
   hasNoLogin,
   type Invariant,
   type Snapshot,
-  sha256OfJson,
   tellOwners,
 } from "#model/index.js";
 import { formatIp, formatPrefix, isIPv6 } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
 import type { Quorum } from "#model/quorum/index.js";
-import {
-  type ExpectedFlow,
-  type MeasuredFlow,
-  type PlannedPhase,
-  type PlanOutcome,
-  revertCommands,
-  settleEnds,
-} from "#plan/planner/index.js";
-import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
+import { type MeasuredFlow, type PlanOutcome, settleEnds } from "#plan/planner/index.js";
 import type { ClientInUse } from "./clients-in-use.js";
 import type { DownHost } from "./down-hosts.js";
-import { besideMatrices, encodePlan, UNCOMPILED, type WithMatrices } from "./encode-plan.js";
-import type { PlanFix } from "./fix-schema.js";
+import { encodeWork } from "./encode-phases.js";
 import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { isOpening } from "./guarded-steps.js";
-import { type StepLines, summarizeIpv6 } from "./ipv6-summary.js";
-import { type LostUse, listLostUses, listUnreachable } from "./lost-uses.js";
-import { listNotCovered } from "./not-covered.js";
+import { summarizeIpv6 } from "./ipv6-summary.js";
 import { batchOpenings, findVipHolders } from "./opening-batches.js";
 import type { PeerInUse } from "./peers-in-use.js";
-import {
-  type Caveat,
-  type ChangedFile,
-  type PlanFile,
-  type PlanFilePhase,
-  planFileSchema,
-} from "./schema.js";
+import type { Caveat, ChangedFile, PlanFile } from "./schema.js";
+import { seal } from "./seal.js";
 import { storeCluster } from "./stored-clusters.js";
-import { completeMatrices, markDifferences, shortenMatrices } from "./stored-matrices.js";
-import { buildOverlayWriter, type OverlayWriter } from "./stored-overlays.js";
+import { buildOverlayWriter } from "./stored-overlays.js";
 import { storeRules } from "./stored-rules.js";
 import { encodeUnmodelled } from "./stored-unmodelled.js";
-import { storeSwitchSteps, TRIAL_GATE } from "./switch-steps.js";
-import { markOf } from "./temporary-setting-marks.js";
-import type { Waiver } from "./waivers.js";
 
 /** What a plan is made of besides the phases. */
 export interface PlanContext {
@@ -80,9 +59,6 @@ export interface PlanContext {
   readonly guardedGaps?: readonly GuardedGap[];
   readonly vrrp?: readonly VrrpInstance[] | undefined;
 }
-
-type EncodedPhase = Readonly<Record<string, unknown>> & { readonly steps: readonly StepLines[] };
-type ProvedOutcome = Extract<PlanOutcome, { readonly kind: "proved" }>;
 
 /** Makes the plan file of a plan, with its digest. */
 export function buildPlanFile(
@@ -141,18 +117,6 @@ function encodePeers(context: PlanContext, isProved: boolean): object {
   };
 }
 
-function encodeWork(
-  outcome: ProvedOutcome,
-  fleet: Fleet | null,
-  overlays: OverlayWriter,
-): { readonly helpers: readonly object[]; readonly phases: readonly EncodedPhase[] } {
-  return {
-    helpers: outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })),
-    phases: shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays)),
-    ...storeSwitchSteps(outcome.switchSteps ?? [], fleet),
-  };
-}
-
 function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number): object {
   const { guarded = [], guardedGaps = [], gaps = [], fleet, vrrp } = context;
   if (guarded.length === 0) return {};
@@ -184,62 +148,6 @@ function encodeRemarks(context: PlanContext): object {
   };
 }
 
-/** Scripts have always been given full matrices for `rolling-stop`. */
-function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof markDifferences<PlannedPhase>> {
-  return strategy === "rolling-stop" ? phases : markDifferences(phases);
-}
-
-function seal<T extends WithMatrices & Parameters<typeof listNotCovered>[0]>(body: T): PlanFile {
-  const [notCovered, lostUses, unreachable] = [
-    listNotCovered(body),
-    listLostUses(body),
-    listUnreachable(body),
-  ];
-  const json = encodePlan({
-    ...body,
-    ...(notCovered.length > 0 && { notCovered }),
-    ...(lostUses.length > 0 && { lostUses }),
-    ...(unreachable.length > 0 && { unreachable }),
-    digest: digestOf({}),
-  });
-  const stored = besideMatrices(json, (rest) =>
-    planFileSchema.parse({ ...rest, digest: digestOf(json) }, UNCOMPILED),
-  );
-  const phases = completeMatrices(stored.phases);
-  if (!phases.ok) throw new RangeError(`cannot store the plan: ${phases.error}`);
-  return { ...stored, phases: phases.value };
-}
-
-/** Adds caveats that only the finished plan could show. */
-export function withCaveats(plan: PlanFile, added: Readonly<NonNullable<PlanFile["caveats"]>>): PlanFile {
-  const caveats = [...(plan.caveats ?? []), ...added];
-  return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats });
-}
-
-/** Records what was waived, and marks the uses among that as accepted. */
-export function withWaivers(plan: PlanFile, waived: readonly Waiver[]): PlanFile {
-  const mark = (use: LostUse): LostUse =>
-    waived.some(({ name }) => name === use.name) ? { ...use, isAccepted: true } : use;
-  const caveats = (plan.caveats ?? []).map((each) =>
-    each.uses ? { ...each, uses: each.uses.map(mark) } : each,
-  );
-  return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats, waived });
-}
-
-/** Marks a plan as a fix. Its guarded steps are one batch, because only all of them together end the outage. */
-export function withFix(plan: PlanFile, fix: PlanFix, steps: readonly GuardedStep[] = []): PlanFile {
-  const guarded = steps.length === 0 ? {} : { result: "guarded", guarded: { batches: [steps] } };
-  return seal({ ...plan, phases: shortenMatrices(plan.phases), fix, ...guarded });
-}
-
-/**
- * SHA-256 of the canonical JSON, excluding the digest itself and anything specific to the author's directory: the fleet file's path,
- * and other files.
- */
-export function digestOf(json: object): string {
-  return `sha256:${sha256OfJson({ ...json, digest: undefined, fleetFile: undefined, unreadFiles: undefined })}`;
-}
-
 function encodeInvariant({ from, to, expect, why }: Invariant): PlanFile["invariants"][number] {
   return { from, to: to.kind === "prefix" ? { ...to, prefix: formatPrefix(to.prefix) } : to, expect, why };
 }
@@ -253,46 +161,6 @@ function encodeMeasured(flows: readonly MeasuredFlow[]): object {
   });
   const byKey = groupBy(flows, ({ to }) => (isIPv6(to) ? "measuredIpv6" : "measured"));
   return Object.fromEntries([...byKey].map(([key, own]) => [key, own.map(encode)]));
-}
-
-function encodePhase(
-  phase: PlannedPhase & Pick<PlanFilePhase, "expectedIsDifference">,
-  { change, helpers }: ProvedOutcome,
-  overlays: OverlayWriter,
-): EncodedPhase {
-  const changes = new Map(change.changes.map((each) => [each.host, each]));
-  return {
-    ...(phase.isTrial && { isTrial: true }),
-    steps: phase.steps.map(({ host, fromStage, toStage }) => {
-      const own = changes.get(host);
-      const operations = (own?.operations ?? []).slice(fromStage, toStage);
-      const start = own?.stages[fromStage];
-      const commands = start === undefined ? [] : renderSteps(start, operations);
-      const simulated = operations.map((operation, index) => {
-        const helper = markOf(helpers, host, fromStage + index);
-        const command = commands[index] ?? "";
-        return { command, ...overlays.encode(operation), ...(helper === null ? {} : { helper }) };
-      });
-      const again = (own ? findSecondRestart(own, { fromStage, toStage }, "forward") : []).map((action) => ({
-        command: renderAction(action),
-        operation: { kind: action.kind, isRestart: true, nodeIp: action.nodeIp },
-      }));
-      return {
-        host,
-        operations: [...simulated, ...again],
-        revert: revertCommands(own?.stages.slice(fromStage, toStage + 1) ?? []),
-      };
-    }),
-    gate: phase.isTrial ? TRIAL_GATE : { consecutive: 3, settleSeconds: 5, timeoutSeconds: 120 },
-    proof: phase.effort,
-    expected: phase.expected.map(encodeFlow),
-    ...(phase.expectedIpv6 && { expectedIpv6: phase.expectedIpv6.map(encodeFlow) }),
-    ...(phase.expectedIsDifference === true ? { expectedIsDifference: true } : {}),
-  };
-}
-
-function encodeFlow({ from, to, count, during, after }: ExpectedFlow): object {
-  return count === 1 ? { from, to, during, after } : { from, to, count, during, after };
 }
 
 const FILTER_FILES = /\/(?:ip6?tables-(?:nft|legacy)|ipset|bridge|conntrack|ipvs|bpf)6?\.txt$|\/nft6?\.json$/;
