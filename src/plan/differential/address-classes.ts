@@ -15,7 +15,12 @@ import {
 } from "#model/ip/index.js";
 import { PART_OF_INTERNET } from "./negligible.js";
 import type { AddressClass } from "./packet-class.js";
-import { collectMentions, describeMention, listClusterNetworks, type Mention } from "./prefix-mentions.js";
+import {
+  collectMentions,
+  describeMention,
+  listClusterNetworks,
+  type PrefixMention,
+} from "./prefix-mentions.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
 /** The addresses of a family, split by every prefix that either side names. */
@@ -84,8 +89,8 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
 
 /** Only a change with losses asks, so the index waits for that. */
 function buildListInner(
-  mentions: readonly Mention[],
-  table: LongestPrefixMatch<Mention>,
+  mentions: readonly PrefixMention[],
+  table: LongestPrefixMatch<PrefixMention>,
 ): (network: Prefix) => readonly Prefix[] {
   const findOuter = ({ address, length }: Prefix): Prefix | undefined =>
     listAround(table, address).find(({ prefix }) => prefix.length < length)?.prefix;
@@ -129,7 +134,7 @@ function listOwn({ addresses, routes }: Host): readonly Ip[] {
 /** If no rule names both of two classes, their packets pass the rules that need both ends as if those were not there. */
 function buildJoin(
   outside: readonly AddressClass[],
-  table: LongestPrefixMatch<Mention>,
+  table: LongestPrefixMatch<PrefixMention>,
 ): AddressSpace["joinFor"] {
   const keys = new Map<string, number>();
   const describe = ({ sample, networks }: AddressClass) => {
@@ -154,8 +159,8 @@ function buildJoin(
 }
 
 /** The longest first. */
-function listAround(table: LongestPrefixMatch<Mention>, address: Ip): readonly Mention[] {
-  const around: Mention[] = [];
+function listAround(table: LongestPrefixMatch<PrefixMention>, address: Ip): readonly PrefixMention[] {
+  const around: PrefixMention[] = [];
   table.search(address, (found) => {
     around.push(...found);
     return false;
@@ -164,7 +169,7 @@ function listAround(table: LongestPrefixMatch<Mention>, address: Ip): readonly M
 }
 
 /** Whether the longest match differs in some table of some host. */
-function hasOtherRoute(around: readonly Mention[]): boolean {
+function hasOtherRoute(around: readonly PrefixMention[]): boolean {
   return around.some(({ routes }, at) =>
     [...routes].some(
       ([table, { before, after }]) =>

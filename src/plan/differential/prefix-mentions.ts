@@ -14,7 +14,7 @@ import { readRules } from "./rule-terms.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
 /** All that the two sides say about one prefix. */
-export interface Mention {
+export interface PrefixMention {
   readonly prefix: Prefix;
   /** Its routes, by host and table. */
   readonly routes: Map<string, Record<"before" | "after", string>>;
@@ -25,9 +25,9 @@ export interface Mention {
 }
 
 /** Every prefix that these hosts or the fleet file name, on either side. */
-export function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): readonly Mention[] {
-  const mentions = new Map<number | string, Mention>();
-  const mentionOf = (prefix: Prefix): Mention =>
+export function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): readonly PrefixMention[] {
+  const mentions = new Map<number | string, PrefixMention>();
+  const mentionOf = (prefix: Prefix): PrefixMention =>
     cached(mentions, prefixKey(prefix), () => ({ prefix, routes: new Map(), lists: [], pairs: [] }));
   mentionOf(defaultPrefix(sides.family));
   for (const host of hosts)
@@ -39,7 +39,7 @@ export function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]
         }));
         slot[side] += describeRoute(route);
       }
-  const mentionsOf = (list: readonly Prefix[]): readonly Mention[] =>
+  const mentionsOf = (list: readonly Prefix[]): readonly PrefixMention[] =>
     list.filter(({ address }) => familyOf(address) === sides.family).map(mentionOf);
   const { singles, pairs } = listInRules(sides, hosts);
   for (const [index, list] of [...listNamed(sides, hosts), ...singles].entries())
@@ -66,7 +66,7 @@ function describeRoute({
 }
 
 /** Equal for prefixes that the two sides treat alike. */
-export function describeMention({ prefix, routes, lists, pairs }: Mention): string {
+export function describeMention({ prefix, routes, lists, pairs }: PrefixMention): string {
   return JSON.stringify([routes.size > 0 && prefix.length, [...routes], lists, pairs]);
 }
 
