@@ -28,7 +28,8 @@ in_words() {
           yes) say '  It is written to disk.' ;;
           failed) say '  It is only partly written to disk.' ;;
         esac
-        if [ -n "$remark" ]; then say "  Note: ${remark#'[no-timer] '}"; fi ;;
+        remark=${remark#'[no-timer] '}
+        if [ -n "$remark" ]; then say "  Note: ${remark#'[loaded] '}"; fi ;;
     esac
   done
 }

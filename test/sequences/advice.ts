@@ -5,6 +5,7 @@ import type { Planted } from "./untidy.js";
 export type Remedy =
   | { readonly kind: "plan-option"; readonly option: string }
   | { readonly kind: "remove-line"; readonly host: HostName }
+  | { readonly kind: "install-nft"; readonly host: HostName }
   | { readonly kind: "command"; readonly command: string };
 
 /**
@@ -24,6 +25,7 @@ export function readAdvice(
   for (const host of off)
     if (new RegExp(`--leave-out (?:${host}|HOST)\\b`).test(text))
       remedies.push({ kind: "plan-option", option: `--leave-out ${host}` });
+  if (text.includes("Install nft there")) remedies.push({ kind: "install-nft", host: "nix" });
   for (const [, command] of text.matchAll(/`(?:pointsman )?((?:init|collect|sync)(?: [^`]*)?)`/g))
     remedies.push({ kind: "command", command: `pointsman ${command}` });
   for (const option of ["--refresh", "--guarded"])

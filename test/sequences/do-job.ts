@@ -13,6 +13,9 @@ export const UNTOUCHED: readonly (number | null)[] = [3, 6, 7, 9];
 
 const MOST_REMEDIES = 4;
 
+/** A stock NixOS has no `nft`, so its stand-in hides Debian's. */
+const INSTALL_NFT = "ln -sf /usr/local/lib/nixos-standin/bin/nft /usr/local/sbin/nft";
+
 /** One try of a job, from `plan` to the end of its run. */
 interface Attempt {
   readonly before: SiteState;
@@ -119,6 +122,10 @@ async function tryJob(
 
 async function follow(session: Session, remedy: Remedy): Promise<void> {
   if (remedy.kind === "command") await session.refresh(remedy.command);
+  if (remedy.kind === "install-nft") {
+    await session.consoles.site.on(remedy.host, INSTALL_NFT);
+    await session.refresh("pointsman collect");
+  }
   if (remedy.kind !== "remove-line") return;
   await session.untidiness.removeUnloaded(remedy.host);
   await session.refresh("pointsman init");

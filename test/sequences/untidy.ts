@@ -159,10 +159,13 @@ export class Untidiness {
     const before = select(this.#consoles.known, [host]);
     await act();
     await this.#consoles.site.attempt(host, awaitUnit(host));
-    const markers = this.byHand.map(({ marker }) => marker);
-    return this.#consoles.settle((state) => differences(before, state, markers), [host]);
+    const ignored = [...this.byHand.map(({ marker }) => marker), ...SET_AT_BOOT];
+    return this.#consoles.settle((state) => differences(before, state, ignored), [host]);
   }
 }
+
+/** ufw sets the default of this sysctl, which the kernel hands only to links that have no address yet. */
+const SET_AT_BOOT = ["eth0", "br0"].map((link) => `/ipv4/conf/${link}/accept_redirects:`);
 
 function runtimeRule(table: string): string {
   const chain = "chain input { type filter hook input priority 5; tcp dport 7777 drop; }";
