@@ -19,9 +19,10 @@ export function readAdvice(
 ): readonly Remedy[] {
   const text = message.replaceAll(/\s+/g, " ");
   const remedies: Remedy[] = [];
-  for (const { host, marker } of unloaded)
-    if (text.includes(marker) && /\b(?:remove|delete|drop)\b/i.test(text))
-      remedies.push({ kind: "remove-line", host });
+  for (const { host, marker } of unloaded) {
+    const isNamed = text.includes(marker) || text.includes(`correct the file on ${host}`);
+    if (isNamed && /\b(?:remove|delete|drop)\b/i.test(text)) remedies.push({ kind: "remove-line", host });
+  }
   for (const host of off)
     if (new RegExp(`--leave-out (?:${host}|HOST)\\b`).test(text))
       remedies.push({ kind: "plan-option", option: `--leave-out ${host}` });
