@@ -352,6 +352,7 @@ export { consecutiveRuns, countBelow, firstPlace, isSameList, mostFrequent } fro
 export { addTo, cached, distinctBy, type Group, groupBy, grouped } from "./maps.js";
 export { memoized, memoizedSlot, withoutCaches } from "./memoized.js";
 export { nearestNames } from "./nearest-names.js";
+export { findNewNextHops } from "./next-hops.js";
 export { INPUT_NAMES, notRead } from "./not-read.js";
 export type { StackOperation } from "./operation.js";
 export {

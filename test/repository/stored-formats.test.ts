@@ -50,7 +50,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.4.0": {
-    plan: "f0c5fa8f319c",
+    plan: "d7f075180b1a",
     run: "2064925135b4",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",

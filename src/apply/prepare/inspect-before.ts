@@ -124,7 +124,7 @@ export async function inspectBefore(
     hostProgram: hosts.hostProgram,
     statusOf: hosts.statusOf,
     measure: hosts.measure,
-    gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states),
+    gatewaySwaps: findGatewaySwaps(ready.changes.values(), ready.states, guardedStepsOf(ready.plan)),
     guardedSteps: guardedStepsOf(ready.plan),
     peersInUse: listPeersOfRun(ready, known.program),
     nowMs: () => Date.parse(now()),

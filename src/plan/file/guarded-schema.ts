@@ -75,6 +75,8 @@ const guardedStep = z.strictObject({
   newDnsServers: z.array(z.string()).exactOptional(),
   /** The IPv4 and IPv6 addresses that the new files remove and add, with prefix lengths. The gate tests the added ones instead. */
   addresses: z.strictObject({ removed: z.array(cidr), added: z.array(cidr) }).exactOptional(),
+  /** The next hops that the new files replace. Pre-flight pings both. */
+  gateways: z.array(z.strictObject({ old: ip, next: ip })).exactOptional(),
   /** The smallest MTU that the new files lower an interface to. The gate sends no larger packets. */
   loweredMtu: z.number().int().positive().exactOptional(),
 });

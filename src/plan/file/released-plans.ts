@@ -37,18 +37,18 @@ export function guessOverrides({ tool }: PlanFile): readonly boolean[] | null {
   return /^0\.[1-3]\./.test(tool.version) ? [false, true] : null;
 }
 
-/** Whether a plan comes from a version whose activations did not state their effects. */
+/** Whether a plan comes from a version whose guarded steps did not state their gateways, or the effects of their activations. */
 export function lacksVariants({ tool }: PlanFile): boolean {
   return /^0\.[1-3]\./.test(tool.version);
 }
 
-/** The plan without those statements. They follow from its commands. */
+/** The plan without those statements. They follow from its files and commands. */
 export function withoutVariants(plan: PlanFile): PlanFile {
   if (plan.guarded === undefined) return plan;
   const bare = ({ variant: _, deletesLinks: __, ...commands }: Activation): Activation => commands;
   const strip = (batches: readonly (readonly GuardedStep[])[]): GuardedStep[][] =>
     batches.map((steps) =>
-      steps.map(({ movedVip, ...step }) => ({
+      steps.map(({ movedVip, gateways: _, ...step }) => ({
         ...step,
         ...(movedVip && { movedVip: { ...movedVip, start: bare(movedVip.start) } }),
         activations: step.activations.map(bare),

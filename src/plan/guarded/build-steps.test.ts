@@ -1,6 +1,10 @@
 import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
+import { lanOf, onLan } from "../../../test/run/run-parts.js";
+import { findIntendedChanges } from "./addresses.js";
 
 const KEYFILE =
   "[connection]\nid=a\ntype=ethernet\ninterface-name=eth0\n[ipv4]\nmethod=manual\naddress1=10.0.0.2/24\ndns=10.0.0.1;@;\n";
@@ -45,4 +49,13 @@ describe("A new DNS server", () => {
       ]);
     },
   );
+});
+
+it.each([
+  ["10.0.0.9", [{ old: "10.0.0.1", next: "10.0.0.9" }]],
+  ["10.0.0.1", undefined],
+])("A step whose files have the gateway %s states it if it is new", (gateway, expected) => {
+  const via = (next: string) =>
+    ({ snapshot: lanOf({ a: onLan("10.0.0.2/24", `default via ${next}`) }) }) as Network;
+  expect(findIntendedChanges(hostId("a"), via("10.0.0.1"), via(gateway)).gateways).toEqual(expected);
 });

@@ -48,13 +48,16 @@ export async function checkRollback(
     stages: [host],
     operations,
   }));
+  const guardedSteps = guardedStepsOf(plan)
+    .filter(({ host }) => back.steps.some((kept) => kept.host === host && kept.phase > plan.phases.length))
+    .map(reverseStep);
   return preflight({
     ...run,
     ...run.hosts,
     isRollback: true,
     program: reverse(run.program, back.steps),
-    gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack]),
-    guardedSteps: guardedStepsOf(plan).map(reverseAddresses),
+    gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack], guardedSteps),
+    guardedSteps,
     uses: { ofConnections: await findCut(run, back), lost: [], live },
     reloads: { hosts: listReloadedHosts(plan), loading: [], live, start: today, end: rolledBack },
     configurationFolder: null,
@@ -74,9 +77,12 @@ function reverse(program: RunProgram, kept: readonly KeptStep[]): RunProgram {
   return { ...program, phases };
 }
 
-function reverseAddresses(step: GuardedStep): GuardedStep {
-  const { addresses } = step;
-  return addresses ? { ...step, addresses: { added: addresses.removed, removed: addresses.added } } : step;
+function reverseStep({ addresses, gateways, ...step }: GuardedStep): GuardedStep {
+  return {
+    ...step,
+    ...(addresses && { addresses: { added: addresses.removed, removed: addresses.added } }),
+    ...(gateways && { gateways: gateways.map(({ old, next }) => ({ old: next, next: old })) }),
+  };
 }
 
 /** The prediction lacks what a guarded step or a DHCP client will restore, so it cannot tell what those cut. */

@@ -46,7 +46,8 @@ export const CHECKS: readonly PreflightRule[] = [
   networkManager,
   sshAddress,
   keepalived,
-  { name: "quorums", look: async ({ ofQuorums = [] }) => ofQuorums },
+  // A rollback asks corosync and Ceph for its own baseline, and its gates keep their quorums.
+  { name: "quorums", appliesTo: ["proved", "guarded"], look: async ({ ofQuorums = [] }) => ofQuorums },
   etcdMembers,
   etcdSnapshot,
   virtualAddress,
@@ -54,46 +55,6 @@ export const CHECKS: readonly PreflightRule[] = [
   newDns,
   workloads,
   inUse,
-  peers,
-  firstHost,
-  baseline,
-];
-
-/** The checks that need a working network or cluster, and so do not apply to a fix. */
-export const OF_WORKING_NETWORK: readonly PreflightRule[] = [
-  etcdMembers,
-  etcdSnapshot,
-  virtualAddress,
-  newGateway,
-  firstHost,
-  baseline,
-];
-
-/**
- * The checks that do not apply to the rollback of a finished run. It arms no record and builds no system, `recall` tests its files, and
- * it must work while the cluster or the network is broken. Its review has its own baseline.
- */
-export const OF_NEW_STEPS: readonly PreflightRule[] = [
-  committed,
-  consoleNoted,
-  sessions,
-  hostProgram,
-  bootIds,
-  leftovers,
-  commands,
-  guardable,
-  clockSkew,
-  oldSystem,
-  newSystem,
-  ifupdown2,
-  kernelModules,
-  cloudInit,
-  networkManager,
-  etcdMembers,
-  etcdSnapshot,
-  virtualAddress,
-  newDns,
-  workloads,
   peers,
   firstHost,
   baseline,

@@ -3,12 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { HostRecord, HostStatus, PreflightCheck, RunProgram } from "#apply/engine/index.js";
+import type { HostRecord, HostStatus, PreflightCheck, RunPhase, RunProgram } from "#apply/engine/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
+import { guardedStep, runPhases, runStep } from "../../../../test/run/run-parts.js";
 import type { PreflightContext } from "./checks/check.js";
 import { failed, fine, notApplicable, warning } from "./checks/finding.js";
 import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";
@@ -490,6 +491,24 @@ it("A fix leaves out the checks that need a working network", async () => {
     "first-host",
     "baseline",
   ]);
+});
+
+it.each<[string, Partial<RunPhase>, Partial<PreflightContext>, string[]]>([
+  ["a proved step", {}, {}, ["leftovers", "kernel-modules"]],
+  ["a guarded step", { isGuarded: true }, {}, ["leftovers", "first-host"]],
+  ["a rollback", {}, { isRollback: true }, ["kernel-modules"]],
+])("For %s, the checks are made that say that they apply to it", async (_, kind, given, expected) => {
+  const phases = runPhases({ ...kind, steps: [runStep("h1", ["ip link add b0 type bond"])] });
+  const names = ["leftovers", "kernel-modules", "first-host"];
+  const made = await preflight(
+    contextWith({
+      ...given,
+      program: program({ phases }),
+      guardedSteps: [guardedStep("h1")],
+      skipped: PREFLIGHT_CHECKS.filter((name) => !names.includes(name)),
+    }),
+  );
+  expect(made.flatMap(({ name, outcome }) => (outcome === "skipped" ? [] : name))).toEqual(expected);
 });
 
 it("The findings of a check are joined by outcome, worst first", async () => {

@@ -1,9 +1,16 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
 import { cached, errorMessage, grouped, type HostId } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
-import type { CheckContext, PreflightContext, PreflightFinding, PreflightRule } from "./checks/check.js";
-import { failed } from "./checks/finding.js";
-import { CHECKS, OF_NEW_STEPS, OF_WORKING_NETWORK } from "./checks.js";
+import type {
+  CheckContext,
+  CheckedStep,
+  PreflightContext,
+  PreflightFinding,
+  PreflightRule,
+} from "./checks/check.js";
+import { failed, notApplicable } from "./checks/finding.js";
+import { say } from "./checks/messages.js";
+import { CHECKS } from "./checks.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
 /** Names of the checks that can be skipped, in the order in which they are made. */
@@ -25,11 +32,8 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
     accepted: [...accepted, ...acceptedByPlan],
     firstStatusOf: askedOnce(context.statusOf),
   };
-  const leftOut = [
-    ...(context.program.fix === undefined ? [] : OF_WORKING_NETWORK),
-    ...(context.isRollback ? OF_NEW_STEPS : []),
-  ];
-  const checks = CHECKS.filter((check) => !leftOut.includes(check));
+  const isFix = context.program.fix !== undefined;
+  const checks = CHECKS.filter(({ needsWorkingNetwork }) => !(isFix && needsWorkingNetwork));
   for (const check of checks) results.push(...(await inspect(check, shared)));
   const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name));
   return [...results, ...listUnusedWaivers(results, ofRun)];
@@ -59,11 +63,19 @@ async function inspectSafely(
   check: PreflightRule,
   context: CheckContext,
 ): Promise<readonly PreflightFinding[]> {
+  if (!listStepKinds(context).some((kind) => check.appliesTo.includes(kind)))
+    return [notApplicable(say.onlyOthers(`has a ${check.appliesTo.join(" or ")} step`))];
   try {
     return await check.look(context);
   } catch (error) {
     return [failed(`The check crashed: ${errorMessage(error)}.`, "Report this as a bug.")];
   }
+}
+
+/** A run without phases still tests the fleet. */
+function listStepKinds({ isRollback, program: { phases } }: PreflightContext): readonly CheckedStep[] {
+  if (isRollback) return ["rollback"];
+  return phases.length === 0 ? ["proved"] : phases.map(({ isGuarded }) => (isGuarded ? "guarded" : "proved"));
 }
 
 function told(

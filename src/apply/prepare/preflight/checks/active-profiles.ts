@@ -13,6 +13,8 @@ done`;
 /** No permanently changed link has a profile unknown to the run: NetworkManager would restore it. */
 export const networkManager: PreflightRule = {
   name: "network-manager",
+  // A guarded step loads its profiles, and a rollback restores those that were there.
+  appliesTo: ["proved"],
   look: (context) =>
     askAll(context, {
       hosts: context.program.policy.persist === "on-confirm" ? changedHosts(context) : [],

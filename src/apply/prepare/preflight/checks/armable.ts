@@ -8,6 +8,8 @@ import { say } from "./messages.js";
 /** Each host would arm the commands and files of all its proved phases. Otherwise it would refuse only after others have changed. */
 export const commands: PreflightRule = {
   name: "commands",
+  // A guarded step may bring a NixOS system. A rollback arms no new record.
+  appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const steps = stepsOf(context).filter(({ forward, persist }) => forward.length + persist.length > 0);
     if (steps.length === 0) return [notApplicable(say.onlyOthers("has a proved step"))];
@@ -21,6 +23,8 @@ export const commands: PreflightRule = {
 /** The same for guarded steps. The `save` line of each activation fails if a tool, a daemon or a present file would stop it. */
 export const guardable: PreflightRule = {
   name: "guarded",
+  // A proved step may bring up a virtual address. A rollback arms no new record.
+  appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const steps = stepsOf(context).filter(({ guarded }) => guarded !== undefined);
     if (steps.length === 0) return [notApplicable(say.onlyOthers("has a guarded step"))];

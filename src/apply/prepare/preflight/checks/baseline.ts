@@ -8,6 +8,9 @@ import { say } from "./messages.js";
 /** Before anything changes, the matrix is as the plan assumes. */
 export const baseline: PreflightRule = {
   name: "baseline",
+  // A rollback must work in a broken network, so its review has its own baseline.
+  appliesTo: ["proved", "guarded"],
+  needsWorkingNetwork: true,
   look: async ({ program, measure }) => {
     // The run measures the same cells again once it has claimed the hosts.
     const measured = await measure(program.baseline, { isRepeated: true });

@@ -88,9 +88,16 @@ export interface CheckContext extends PreflightContext {
   readonly firstStatusOf: PreflightContext["statusOf"];
 }
 
+/** `rollback` is that of a finished run. An urgent one has no pre-flight. */
+export type CheckedStep = "proved" | "guarded" | "rollback";
+
 /** One check: its name and its function. It never throws and always terminates. */
 export interface PreflightRule {
   readonly name: string;
+  /** A kind of step is left out only if it cannot affect what is checked, or has its own test for that. A comment says which. */
+  readonly appliesTo: readonly CheckedStep[];
+  /** A fix starts in an outage, so it does without this check. */
+  readonly needsWorkingNetwork?: true;
   /** Each of its failures has a waiver instead, because skipping it would waive a whole kind. */
   readonly isUnskippable?: true;
   readonly look: (context: CheckContext) => Promise<readonly PreflightFinding[]>;

@@ -5,7 +5,7 @@ import type { AddressAnswer } from "#hosts/probe/index.js";
 import { err, hostId, ok, type Result } from "#model/index.js";
 import { programWith, TEST_POLICY } from "../../../../../test/builders/run-examples.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
-import { runPhases, runStep } from "../../../../../test/run/run-parts.js";
+import { guardedStep, runPhases, runStep } from "../../../../../test/run/run-parts.js";
 import { sessionsAnswering } from "../../../../../test/run/scripted-sessions.js";
 import { networkManager } from "./active-profiles.js";
 import type { PreflightRule } from "./check.js";
@@ -244,6 +244,17 @@ describe("A check of a platform", () => {
     expect(await runCheck(rule, steps, { fleet, sessionOf: sessionsAnswering(() => text) })).toMatchObject([
       { outcome },
     ]);
+  });
+
+  it.each([
+    [{ added: [], removed: ["10.0.0.1/24"] }, "warning"],
+    [{ added: ["10.0.0.1/24"], removed: [] }, "skipped"],
+  ])("judges keepalived by the addresses of a guarded step: %j", async (addresses, outcome) => {
+    const given = {
+      guardedSteps: [guardedStep("a", { addresses })],
+      sessionOf: sessionsAnswering(() => "runs"),
+    };
+    expect(await runCheck(keepalived, [runStep("a")], given)).toMatchObject([{ outcome }]);
   });
 
   it("does not ask about files in a temporary change", async () => {

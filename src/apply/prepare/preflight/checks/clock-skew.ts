@@ -9,6 +9,8 @@ const CLOCK_MS = 10_000;
 /** The clocks of the hosts and this machine agree. No decision depends on them, but reading logs does. */
 export const clockSkew: PreflightRule = {
   name: "clock-skew",
+  // No step depends on the clocks, and the run that is rolled back has given this warning.
+  appliesTo: ["proved", "guarded"],
   look: async ({ program, sessionOf, nowMs }) => {
     const found = await inParallel(program.hosts, 32, async (host): Promise<readonly PreflightFinding[]> => {
       const before = nowMs();

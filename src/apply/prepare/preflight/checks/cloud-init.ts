@@ -17,6 +17,8 @@ cat /run/cloud-init/cloud-id 2>/dev/null || echo unknown`;
 /** No file that is written belongs to cloud-init, which would undo the change with a later boot. */
 export const cloudInit: PreflightRule = {
   name: "cloud-init",
+  // A rollback restores what cloud-init wrote.
+  appliesTo: ["proved", "guarded"],
   look: (context) =>
     askAll(context, {
       hosts: hostsWithItsFiles(context),

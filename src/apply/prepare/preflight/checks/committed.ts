@@ -7,6 +7,8 @@ import { say } from "./messages.js";
 /** What will be written to the hosts is committed to git, so that it can be found again. */
 export const committed: PreflightRule = {
   name: "configuration-committed",
+  // A rollback restores the hosts' own copies.
+  appliesTo: ["proved", "guarded"],
   look: async ({ configurationFolder }) =>
     configurationFolder === null ? [notApplicable(say.noFolder)] : [inspect(configurationFolder)],
 };

@@ -5,6 +5,8 @@ import { say } from "./messages.js";
 /** For each host that changes, the operator has noted how to reach it if its network is down. */
 export const consoleNoted: PreflightRule = {
   name: "console",
+  // The run that is rolled back has given this warning.
+  appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const hosts = changedHostsThat(context, ({ console }) => console === undefined);
     if (hosts === null) return [passedOver(say.noFleet)];

@@ -12,6 +12,9 @@ import { say } from "./messages.js";
  */
 export const etcdMembers: PreflightRule = {
   name: "etcd-members",
+  // A rollback must work in a broken cluster. Its own gates keep the quorum.
+  appliesTo: ["proved", "guarded"],
+  needsWorkingNetwork: true,
   look: async (context) => {
     const found = await Promise.all(context.clusters.map((cluster) => inspectMembers(context, cluster)));
     const findings = found.flat();
@@ -67,6 +70,9 @@ const OLD_SECONDS = 24 * 3600;
 /** Each cluster with etcd has a fresh snapshot on one of its servers. Never more than a warning: it may be kept elsewhere. */
 export const etcdSnapshot: PreflightRule = {
   name: "etcd-snapshot",
+  // A rollback must work in a broken cluster.
+  appliesTo: ["proved", "guarded"],
+  needsWorkingNetwork: true,
   look: async (context) => {
     const clusters = context.clusters.filter(usesEtcd);
     if (clusters.length === 0) return [notApplicable(say.noClusterEtcd)];

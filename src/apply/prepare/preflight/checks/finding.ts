@@ -40,6 +40,22 @@ export function commandsOf({ program }: PreflightContext, host: HostId): readonl
   );
 }
 
+/** The addresses that a host's commands and guarded steps add and remove, with their prefix lengths, once for each time. */
+export function addressChangesOf(
+  context: PreflightContext,
+  host: HostId,
+): Readonly<Record<"added" | "removed", readonly string[]>> {
+  const commands = commandsOf(context, host).map((words) => words.filter((word) => word !== "-6"));
+  const guarded = (context.guardedSteps ?? []).filter((step) => step.host === host);
+  const list = (verb: string, key: "added" | "removed"): readonly string[] => [
+    ...commands.flatMap(([tool, object, subcommand, cidr = ""]) =>
+      tool === "ip" && object === "addr" && subcommand === verb ? cidr : [],
+    ),
+    ...guarded.flatMap(({ addresses }) => addresses?.[key] ?? []),
+  ];
+  return { added: list("add", "added"), removed: list("del", "removed") };
+}
+
 /** The fleet file's hosts that have a step and satisfy `is`; null if there is no fleet file. */
 export function changedHostsThat(
   context: PreflightContext,

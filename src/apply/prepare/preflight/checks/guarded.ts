@@ -9,6 +9,8 @@ import { say } from "./messages.js";
 /** Each new DNS server answers the hosts that will use it. If the change may create the path to it, it is queried again later. */
 export const newDns: PreflightRule = {
   name: NEW_DNS,
+  // Only a guarded step changes DNS servers. A plan does not have the old ones, so a rollback tests them afterwards.
+  appliesTo: ["guarded"],
   look: async ({ guardedSteps = [], measure, program }) => {
     const readings = await queryNewServers(measure, guardedSteps);
     if (readings.length === 0) return [notApplicable(say.onlyOthers("gets a new DNS server"))];
@@ -28,6 +30,9 @@ export const newDns: PreflightRule = {
 /** What is learnt from a changed host includes its firewall, which only root can read. */
 export const firstHost: PreflightRule = {
   name: FIRST_HOST,
+  // No other step learns from its first host.
+  appliesTo: ["guarded"],
+  needsWorkingNetwork: true,
   look: (context) =>
     askAll(context, {
       hosts: (context.guardedSteps ?? []).map(({ host }) => hostId(host)),

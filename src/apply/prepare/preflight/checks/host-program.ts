@@ -6,6 +6,8 @@ import { say } from "./messages.js";
 /** The host program can be installed and answers: its directory is writable and its prerequisites are present. */
 export const hostProgram: PreflightRule = {
   name: "host-program",
+  // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
+  appliesTo: ["proved", "guarded"],
   look: async ({ program, firstStatusOf }) => {
     const answers = await inParallel(program.hosts, 32, async (host) => ({
       host,
@@ -24,6 +26,8 @@ export const hostProgram: PreflightRule = {
 /** Boot ids and monotonic clocks can be read, and the clocks go forward. */
 export const bootIds: PreflightRule = {
   name: "boot-id",
+  // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
+  appliesTo: ["proved", "guarded"],
   look: async ({ program, firstStatusOf, statusOf }) => {
     const found = await inParallel(program.hosts, 32, async (host): Promise<readonly PreflightFinding[]> => {
       const first = await firstStatusOf(host);

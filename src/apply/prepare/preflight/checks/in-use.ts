@@ -18,6 +18,7 @@ interface Sign {
 /** The plan cuts no connection, and what it is known to cut off or take over is not alive. */
 export const inUse: PreflightRule = {
   name: "in-use",
+  appliesTo: ["proved", "guarded", "rollback"],
   isUnskippable: true,
   look: async ({ uses, measure }) => {
     if (uses === undefined) return [];

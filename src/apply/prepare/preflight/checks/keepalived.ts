@@ -1,17 +1,14 @@
 import type { PreflightRule } from "./check.js";
-import { askAll, changedHosts, commandsOf, warning } from "./finding.js";
+import { addressChangesOf, askAll, changedHosts, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** keepalived drops its addresses when its source address is deleted, even if that stays with a different prefix length. */
 export const keepalived: PreflightRule = {
   name: "keepalived",
+  appliesTo: ["proved", "guarded", "rollback"],
   look: (context) =>
     askAll(context, {
-      hosts: changedHosts(context).filter((host) =>
-        commandsOf(context, host).some(
-          ([tool, object, subcommand]) => tool === "ip" && object === "addr" && subcommand === "del",
-        ),
-      ),
+      hosts: changedHosts(context).filter((host) => addressChangesOf(context, host).removed.length > 0),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "whether keepalived is running",
       kind: "loses an address",

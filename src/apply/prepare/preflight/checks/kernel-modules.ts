@@ -8,6 +8,8 @@ const MODULES = { bond: "bonding", bridge: "bridge", dummy: "dummy", vlan: "8021
 /** Each kernel has the drivers of the interfaces that the run creates. Only the kernel's own refusal fails the check. */
 export const kernelModules: PreflightRule = {
   name: "kernel-modules",
+  // A guarded step does not state its interfaces. If it cannot create one, it fails under its timer.
+  appliesTo: ["proved", "rollback"],
   look: (context) => {
     const hosts = changedHosts(context).filter((host) => driversOf(context, [host]).length > 0);
     return askAll(context, {

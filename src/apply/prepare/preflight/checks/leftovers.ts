@@ -8,6 +8,8 @@ import { say } from "./messages.js";
 /** No host is claimed by another run, and none has a change that is not finished. */
 export const leftovers: PreflightRule = {
   name: "leftovers",
+  // For a rollback, the lock and `recall` find the runs that are in its way.
+  appliesTo: ["proved", "guarded"],
   look: async ({ program, firstStatusOf }) => {
     const found = await inParallel(program.hosts, 8, async (host): Promise<readonly PreflightFinding[]> => {
       const status = await firstStatusOf(host);

@@ -5,7 +5,7 @@ import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../../../../test/builders/ipv6-builder.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
-import { changeBy, hostIn, lanOf, onLan } from "../../../../../test/run/run-parts.js";
+import { changeBy, guardedStep, hostIn, lanOf, onLan } from "../../../../../test/run/run-parts.js";
 import { measuring } from "../../../../../test/run/scripted-sessions.js";
 import type { CheckContext } from "./check.js";
 import { failed, fine, notApplicable, warning } from "./finding.js";
@@ -85,6 +85,14 @@ describe("The next hop that a command brings", () => {
     "del default via 10.0.0.9",
   ])("is no unknown successor in `route %s`", (line) => {
     expect(findGatewaySwaps([changeBy(hostIn(lan, "a"), `route ${line} dev e0`)], [lan])).toEqual([]);
+  });
+
+  it("is checked for a guarded step too, unless a host has it or gets it", () => {
+    const gateways = ["10.0.0.9", "10.0.0.2", "10.0.0.3"].map((next) => ({ old: "10.0.0.8", next }));
+    const addresses = { added: ["10.0.0.3/24"], removed: [] };
+    expect(
+      findGatewaySwaps([], [lan], [guardedStep("a", { gateways }), guardedStep("b", { addresses })]),
+    ).toEqual([{ host: "a", old: "10.0.0.8", next: "10.0.0.9", isOnLink: true }]);
   });
 
   it("is reported for its own hosts, and fails only if it is worse than the old one", async () => {

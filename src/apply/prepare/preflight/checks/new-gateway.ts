@@ -1,13 +1,15 @@
-import { type HostId, networkOf, operationIn, type Route, type Snapshot, viewOf } from "#model/index.js";
 import {
-  contains,
-  FAMILIES,
-  type Family,
-  formatIp,
-  type Ip,
-  isIPv6,
-  isLinkLocalIp,
-} from "#model/ip/index.js";
+  findNewNextHops,
+  type Host,
+  type HostId,
+  hostId,
+  networkOf,
+  operationIn,
+  type Snapshot,
+  viewOf,
+} from "#model/index.js";
+import { contains, FAMILIES, familyOf, formatIp, isIPv6, isLinkLocalIp, parseIp } from "#model/ip/index.js";
+import type { GuardedStep } from "#plan/file/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { GatewaySwap, PreflightRule } from "./check.js";
 import { failed, fine, notApplicable, warning } from "./finding.js";
@@ -16,6 +18,8 @@ import { say } from "./messages.js";
 /** The model cannot know whether a next hop outside the fleet exists: if the old one answers a ping, the new one must too. */
 export const newGateway: PreflightRule = {
   name: "new-gateway",
+  appliesTo: ["proved", "guarded", "rollback"],
+  needsWorkingNetwork: true,
   look: async ({ gatewaySwaps = [], measure }) => {
     if (gatewaySwaps.length === 0) return [notApplicable(say.noNewGateway)];
     const near = gatewaySwaps.filter(({ isOnLink }) => isOnLink);
@@ -38,43 +42,53 @@ export const newGateway: PreflightRule = {
   },
 };
 
-/** The routes whose next hop a plan replaces by an address that no host or device has in any of its `states`. */
+/** The routes whose next hop a run replaces by an address that no host or device has in any of its `states`, or after a guarded step. */
 export function findGatewaySwaps(
   changes: Iterable<HostChange>,
   states: readonly Snapshot[],
+  guarded: readonly GuardedStep[] = [],
 ): readonly GatewaySwap[] {
-  const swaps = [...changes].flatMap((change) => FAMILIES.flatMap((family) => swapsOf(change, family)));
+  const swaps = [
+    ...[...changes].flatMap(swapsOf),
+    ...guarded.flatMap(({ host: name, gateways = [] }) => {
+      const host = states[0]?.hosts.get(hostId(name));
+      return host === undefined ? [] : gateways.map((each) => swapOn(host, each));
+    }),
+  ];
   if (swaps.length === 0) return [];
   const all = states.flatMap(({ hosts }) => [...hosts.values()]);
-  const owned = new Set(
-    all
+  const owned = new Set([
+    ...all
       .flatMap(({ addresses, ipv6 }) => [...addresses, ...(ipv6?.addresses ?? [])])
       .map(({ ip }) => formatIp(ip)),
-  );
+    ...guarded.flatMap(({ addresses }) => addresses?.added ?? []).map((cidr) => cidr.replace(/\/.*/, "")),
+  ]);
   const outside = swaps.filter(({ next }) => !owned.has(next));
   return [...new Map(outside.map((swap) => [`${swap.host} ${swap.old} ${swap.next}`, swap])).values()];
 }
 
-/** Only of the plan's own commands, and not of a DHCP lease, whose gateway may be a placeholder. */
-function swapsOf({ host, stages: [first], operations }: HostChange, family: Family): readonly GatewaySwap[] {
-  const { routes = [], addresses = [] } = first ? viewOf(first, family) : {};
-  const keyOf = ({ table, destination }: Route): string =>
-    `${table} ${destination.address}/${destination.length}`;
-  const stated = routes.filter(({ protocol }) => protocol !== "dhcp");
-  const gateways = new Map(stated.toReversed().map((route) => [keyOf(route), route.gateway]));
-  const used = new Set(routes.map(({ gateway }) => gateway));
+function swapsOf({ stages: [first], operations }: HostChange): readonly GatewaySwap[] {
+  if (first === undefined) return [];
+  return FAMILIES.flatMap((family) => {
+    const added = operations
+      .flatMap((each) => operationIn(each, family) ?? [])
+      .flatMap((each) =>
+        each.kind === "route-add" || each.kind === "route-append" || each.kind === "route-replace"
+          ? each.route
+          : [],
+      );
+    return findNewNextHops(viewOf(first, family).routes, added).map((each) => swapOn(first, each));
+  });
+}
+
+function swapOn(host: Host, { old, next }: Pick<GatewaySwap, "old" | "next">): GatewaySwap {
+  const ip = parseIp(next);
   // A link-local IPv6 address needs its interface to be pinged, so the gate tests it.
-  const isOnLink = (ip: Ip): boolean =>
-    !(isIPv6(ip) && isLinkLocalIp(ip)) && addresses.some((address) => contains(networkOf(address), ip));
-  return operations
-    .flatMap((each) => operationIn(each, family) ?? [])
-    .flatMap((operation) => {
-      const { kind } = operation;
-      if (kind !== "route-add" && kind !== "route-append" && kind !== "route-replace") return [];
-      const [old = null, next] = [gateways.get(keyOf(operation.route)), operation.route.gateway];
-      if (old === null || next === null || used.has(next)) return [];
-      return { host, old: formatIp(old), next: formatIp(next), isOnLink: isOnLink(next) };
-    });
+  const isOnLink =
+    ip !== null &&
+    !(isIPv6(ip) && isLinkLocalIp(ip)) &&
+    viewOf(host, familyOf(ip)).addresses.some((address) => contains(networkOf(address), ip));
+  return { host: host.id, old, next, isOnLink };
 }
 
 function hostsOf(swaps: readonly { readonly host: HostId }[]): string {

@@ -16,6 +16,8 @@ const LISTED = 20;
 /** A new NixOS system brings every undeployed edit and every updated input with it, and the plan has proved none of them. */
 export const newSystem: PreflightRule = {
   name: "new-system",
+  // A rollback returns to the system in its record.
+  appliesTo: ["proved", "guarded"],
   isUnskippable: true,
   look: async (context) => {
     const systems = new Map(

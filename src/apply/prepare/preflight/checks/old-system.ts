@@ -9,6 +9,8 @@ const SCRIPT =
 /** Each NixOS host that changes has a system to go back to, and would boot the one that runs. */
 export const oldSystem: PreflightRule = {
   name: "old-system",
+  // A rollback returns to the system in its record.
+  appliesTo: ["proved", "guarded"],
   look: (context) =>
     askAll(context, {
       hosts: changedHostsThat(context, ({ os }) => os === "nixos"),

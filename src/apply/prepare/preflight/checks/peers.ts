@@ -6,6 +6,8 @@ import { fine, notApplicable, warning } from "./finding.js";
 /** The plan promises to test these peers, so the operator is told which of them the gates will leave out. */
 export const peers: PreflightRule = {
   name: PEERS,
+  // A rollback has the probes of its run.
+  appliesTo: ["proved", "guarded"],
   look: async ({ peersInUse = [], measure }) => {
     if (peersInUse.length === 0) return [notApplicable("No host has peers in use.")];
     const readings = await measure(peersInUse.map(cellOfPeer));

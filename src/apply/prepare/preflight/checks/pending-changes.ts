@@ -5,6 +5,7 @@ import { say } from "./messages.js";
 /** No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot. */
 export const interfacesNew: PreflightRule = {
   name: "interfaces-new",
+  appliesTo: ["proved", "guarded", "rollback"],
   look: (context) =>
     askAll(context, {
       hosts: changedHostsThat(context, ({ os }) => os === "proxmox"),
@@ -19,6 +20,7 @@ export const interfacesNew: PreflightRule = {
 /** No OpenWrt host has uncommitted settings: the run's commit would include them. */
 export const uciChanges: PreflightRule = {
   name: "uci-changes",
+  appliesTo: ["proved", "guarded", "rollback"],
   look: (context) =>
     askAll(context, {
       hosts: changedHostsThat(context, ({ os }) => os === "openwrt"),
@@ -43,6 +45,8 @@ if command -v ifreload || [ -d /usr/libexec/ifupdown-ng ] || [ ! -e /etc/debian_
 /** Each ifupdown host that changes its files has a program that reads them: ifupdown2, or the older one. Neither is started by a change. */
 export const ifupdown2: PreflightRule = {
   name: "ifupdown2",
+  // Without ifupdown, the files that a rollback replaces are not read either.
+  appliesTo: ["proved", "guarded"],
   look: (context) => {
     const isAsked = context.program.policy.persist === "on-confirm";
     const hosts = changedHostsThat(context, ({ configuration }) =>

@@ -7,6 +7,8 @@ import { say } from "./messages.js";
 /** Each host of the fleet gives a session for probes and one for changes. */
 export const sessions: PreflightRule = {
   name: "sessions",
+  // A rollback has asked the hosts that it changes for its records, and must not wait for the others.
+  appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const { hosts } = context.program;
     const found = await inParallel(hosts, 32, (host) => inspect(context, host));

@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
-import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
+import { addressChangesOf, askAll, changedHosts, failed } from "./finding.js";
 import { say } from "./messages.js";
 import { findLostProxies } from "./proxy-commands.js";
 
@@ -15,6 +15,7 @@ ss -Hltn "sport = :\${4:-22}" 2>/dev/null | awk '{ sub(/:[0-9]+$/, "", $4); prin
 /** No SSH server listens only on addresses that the change takes away (`ListenAddress`, sshd_config(5)), and no proxy command needs one. */
 export const sshAddress: PreflightRule = {
   name: "ssh-address",
+  appliesTo: ["proved", "guarded", "rollback"],
   look: async (context) => {
     const goingOf = new Map(changedHosts(context).map((host) => [host, addressesThatGo(context, host)]));
     const going = [...goingOf].flatMap(([host, own]) => own.map((address) => [address, host] as const));
@@ -37,19 +38,9 @@ export const sshAddress: PreflightRule = {
 
 /** An address that is added again, for example with a new prefix length, does not count. */
 function addressesThatGo(context: PreflightContext, host: HostId): readonly string[] {
-  const balance = new Map<string, number>();
-  const count = (cidr: string, change: number): void => {
-    const [address = ""] = cidr.split("/");
-    balance.set(address, (balance.get(address) ?? 0) + change);
-  };
-  for (const words of commandsOf(context, host)) {
-    const [tool, object, subcommand, cidr = ""] = words.filter((word) => word !== "-6");
-    if (tool === "ip" && object === "addr" && subcommand !== "change")
-      count(cidr, subcommand === "add" ? 1 : -1);
-  }
-  for (const { addresses } of context.guardedSteps?.filter((step) => step.host === host) ?? []) {
-    for (const cidr of addresses?.added ?? []) count(cidr, 1);
-    for (const cidr of addresses?.removed ?? []) count(cidr, -1);
-  }
-  return [...balance].flatMap(([address, sum]) => (sum < 0 ? [address] : []));
+  const { added, removed } = addressChangesOf(context, host);
+  const bare = (cidr: string): string => cidr.replace(/\/.*/, "");
+  const count = (cidrs: readonly string[], address: string): number =>
+    cidrs.filter((cidr) => bare(cidr) === address).length;
+  return [...new Set(removed.map(bare))].filter((address) => count(removed, address) > count(added, address));
 }

@@ -38,6 +38,7 @@ const WELL = "The config files that the run reloads contain no setting that is n
  */
 export const unloadedLines: PreflightRule = {
   name: "unloaded-lines",
+  appliesTo: ["proved", "guarded", "rollback"],
   look: async (context) => {
     const { reloads } = context;
     const hosts = changedHosts(context).filter((host) => reloads?.hosts.has(host));

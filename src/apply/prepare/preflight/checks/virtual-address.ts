@@ -9,6 +9,9 @@ import { say } from "./messages.js";
 /** Exactly one host answers for each cluster's virtual address, as seen from two or more hosts. */
 export const virtualAddress: PreflightRule = {
   name: "virtual-address",
+  // A rollback must work in a broken cluster, and its review has its own baseline.
+  appliesTo: ["proved", "guarded"],
+  needsWorkingNetwork: true,
   look: async (context) => {
     const addresses = context.clusters.flatMap((cluster) =>
       cluster.vip === null ? [] : [{ cluster, vip: cluster.vip }],

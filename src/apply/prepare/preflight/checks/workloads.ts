@@ -5,6 +5,8 @@ import { askAll, warning } from "./finding.js";
 /** Only root can enter the network of a pod. */
 export const workloads: PreflightRule = {
   name: WORKLOADS,
+  // A rollback has the probes of its run.
+  appliesTo: ["proved", "guarded"],
   look: (context) =>
     askAll(context, {
       hosts: context.clusters
