@@ -81,7 +81,8 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
   const connections = (site.connections ?? []).flatMap((text) => {
     const [client, server] = text.split(" ").map((word) => parseIp(word));
     const port = { protocol: "tcp", number: Number(text.split(" ")[2]) } as const;
-    return client && server ? ({ direction: "out", client, server, port, count: 1 } as const) : [];
+    const direction = text.endsWith(" in") ? "in" : "out";
+    return client && server ? ({ direction, client, server, port, count: 1 } as const) : [];
   });
   const listeners = [
     ...(site.listeners ?? []).map((number) => ({ protocol: "tcp", number }) as const),

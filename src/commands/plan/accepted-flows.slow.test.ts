@@ -34,6 +34,14 @@ describe("The name of a connection", () => {
     expect(file?.waived?.map(({ name }) => name)).toEqual(BOTH);
   });
 
+  it("is another for a login, as at pre-flight and in a gate", () => {
+    const connections = ["10.20.0.5 10.0.0.11 22 in", "10.20.0.5 10.0.0.11 5432 in"];
+    const [login, client] = ["a-ssh-from-10.20.0.5", "a-to-10.20.0.5"];
+    const cut = (...accepted: string[]): PlanResult => planSite(eth0(), COVERED, { connections, accepted });
+    expect([cut(), cut(client), cut(login)].map(hintsOf)).toEqual([[login, client], [login], [client]]);
+    expect(cut(login, client).file?.waived?.map(({ name }) => name)).toEqual([login, client]);
+  });
+
   it("does not override an invariant that requires the traffic", () => {
     const fleet = "invariants: [{ flow: { from: a, to: 10.20.0.5/32 }, expect: delivered, why: storage }]";
     expect(cutConnections(BOTH, fleet).outcome.kind).toBe("refused");

@@ -29,4 +29,5 @@ export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected } from "./read-collected.js";
 export { scanForPins } from "./scan-for-pins.js";
 export { collectTraffic } from "./traffic/collect-traffic.js";
+export { indexAddresses } from "./traffic/fleet-addresses.js";
 export type { EndedRun } from "./traffic/summarize-traffic.js";

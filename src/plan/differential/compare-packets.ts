@@ -2,6 +2,7 @@ import type { HostId, Invariant } from "#model/index.js";
 import { contains, type Family, type Ip } from "#model/ip/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
+import { isNameOfLogin, nameOfInvariant } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
@@ -12,6 +13,7 @@ import { listClusterNetworks } from "./prefix-mentions.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
 import { isClusterPort, listNamedPackets, listNeededPackets } from "./use-packets.js";
+import { loginOf } from "./word-harms.js";
 
 /** What a change does to all packets. */
 export interface PacketComparison {
@@ -176,10 +178,15 @@ export function findAllowance(
     ({ from: guests }) =>
       guests.kind === "guests" && guests.of === host && guests.link === exchanges.before.incoming,
   );
-  const found = [
-    ...flows.flatMap((flow) => findInvariant(intent.invariants, flow, owners) ?? []),
-    ...ofGuests,
-  ];
+  const login = loginOf({ ...packets, owner });
+  // The name of a login and that of other traffic never waive each other.
+  const invariants = intent.invariants.filter((each) => {
+    const name = nameOfInvariant(each);
+    return name === null || packets.use === undefined || (login === null && !isNameOfLogin(name));
+  });
+  const found = [...flows.flatMap((flow) => findInvariant(invariants, flow, owners) ?? []), ...ofGuests];
+  if (found.length === 0 && login !== null)
+    return intent.invariants.find((each) => nameOfInvariant(each) === login) ?? null;
   return found.find(({ expect }) => expect !== "delivered") ?? null;
 }
 

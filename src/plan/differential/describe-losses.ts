@@ -14,6 +14,7 @@ import {
   explainHarm,
   HARMS,
   nameNamed,
+  nameOfLoss,
   nearHostOf,
   peerOf,
   storeEvidence,
@@ -23,7 +24,7 @@ type StoredLoss = NonNullable<Caveat["packets"]>[number];
 
 /** Refuses a change that affects traffic which is in use or needed, unless an invariant allows it; otherwise null. */
 export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | null {
-  const broken = distinctBy(losses.filter(isRefusal).map(asBrokenFlow), ({ from, to }) => `${from} ${to}`);
+  const broken = distinctBy(losses.filter(isRefusal).map(asBrokenFlow), ({ waiver }) => waiver);
   return broken.length === 0
     ? null
     : refused("The change would break traffic that is in use or needed.", broken);
@@ -32,11 +33,11 @@ export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | nu
 /** The same losses as caveats, for a change that is refused for another reason. */
 export function describeNeededLosses(losses: readonly PacketLoss[]): readonly Caveat[] {
   const needed = losses.filter((loss) => isRefusal(loss) && isCertainLoss(loss));
-  return distinctBy(needed, (loss) => `${nearHostOf(loss)} ${peerOf(loss)}`).map((loss) => {
+  return distinctBy(needed, nameOfLoss).map((loss) => {
     const { from, to, why } = asBrokenFlow(loss);
     const place = `${loss.use?.port?.protocol} port ${loss.use?.port?.number}`;
     const what = `the traffic between \`${from}\` and \`${to}\``;
-    const use = { name: nameOfFlow(from, peerOf(loss)), effect: "cuts-off" as const, what, place, hosts: [] };
+    const use = { name: nameOfLoss(loss), effect: "cuts-off" as const, what, place, hosts: [] };
     return { kind: "loss", message: `${why}.`, uses: [use] };
   });
 }
@@ -68,8 +69,8 @@ function asBrokenFlow(loss: PacketLoss): BrokenFlow {
     before: ["delivered"],
     after: ["lost"],
     why: `${describeUse(loss)}. It ${HARMS[harm.kind].words}: ${explainHarm(harm)}`,
-    waiver: nameOfFlow(host, peer),
-    fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file, or pass \`--accept ${nameOfFlow(host, peer)}\` for this plan.`.trimStart(),
+    waiver: nameOfLoss(loss),
+    fix: `${adviseOn(harm)} To allow the loss, add the invariant \`${invariant}\` to the fleet file, or pass \`--accept ${nameOfLoss(loss)}\` for this plan.`.trimStart(),
   };
 }
 

@@ -1,13 +1,13 @@
 import type { Invariant } from "#model/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
-import { type FlowUse, nameOfFlow, withoutAccepted } from "#plan/uses/index.js";
+import type { FlowUse } from "#plan/uses/index.js";
 import { findAllowance } from "./compare-packets.js";
 import { tryClass } from "./find-harm.js";
 import type { PacketClass } from "./packet-class.js";
 import { explainEnd } from "./send.js";
 import { type ComparedSides, openSides } from "./sides.js";
 import { listNeededPackets } from "./use-packets.js";
-import { explainHarm, HARMS, nearHostOf, peerOf } from "./word-harms.js";
+import { explainHarm, HARMS, nameOfLoss } from "./word-harms.js";
 
 /** What becomes of a connection that was seen. */
 export interface FollowedConnection {
@@ -29,7 +29,6 @@ export function followConnections(
   intent: PlanIntent,
   uses: readonly FlowUse[],
 ): ReadonlyMap<FlowUse, FollowedConnection> {
-  const forLogins = { ...intent, invariants: withoutAccepted(intent.invariants) };
   const followed = new Map<FlowUse, FollowedConnection>();
   for (const sides of openSides(networks, intent, uses))
     for (const packets of listNeededPackets(sides, [])) {
@@ -37,8 +36,8 @@ export function followConnections(
       if (use?.host == null) continue;
       followed.set(use, {
         ...follow(sides, packets),
-        name: nameOfFlow(nearHostOf({ ...packets, owner: use.host }), peerOf(packets)),
-        allowedBy: findAllowance(use.wayIn ? forLogins : intent, packets, use.host),
+        name: nameOfLoss({ ...packets, owner: use.host }),
+        allowedBy: findAllowance(intent, packets, use.host),
       });
     }
   return followed;

@@ -20,6 +20,8 @@ export function listNeededPackets(
   const sending = new Set<HostId | null>(senders.map(({ id }) => id));
   const packets = sides.uses
     .filter(({ host, evidence: { kind } }) => kind === "connection" || (kind !== "file" && sending.has(host)))
+    // Both ends may report a connection, and only its server knows that it is a login.
+    .sort((a, b) => Number(!a.wayIn) - Number(!b.wayIn))
     .flatMap((use) => packetsOf(sides, use, pairOf(sides, use.host)));
   return distinctBy(packets, ({ exchanges: { before }, use }) =>
     [before.host, before.source, before.pod, before.to, use?.port?.protocol, use?.port?.number].join(),

@@ -3,6 +3,7 @@ import { formatIp, formatPrefix, type Ip, type Prefix } from "#model/ip/index.js
 import { fewQuoted } from "#model/text/index.js";
 import { type Caveat, describePlace, type LostUse } from "#plan/file/index.js";
 import type { FileEvidence, UseEvidence, WayIn } from "#plan/uses/index.js";
+import { nameOfFlow, nameOfLogin } from "#plan/uses/index.js";
 import type { Harm, PacketClass, PacketLoss } from "./packet-class.js";
 
 interface HarmFacts {
@@ -116,6 +117,19 @@ export function nearHostOf({ from, owner, host }: Pick<PacketLoss, "from" | "own
 /** The far end, as the host sees it. A connection from outside is turned around, because an invariant goes from a host. */
 export function peerOf({ from, to }: PacketClass): Ip {
   return from?.kind === "others" ? from.sample : to.sample;
+}
+
+/** The name of a lost SSH login, whichever of its ends has reported it; null for other traffic. */
+export function loginOf({ use, owner }: Pick<PacketLoss, "use" | "owner">): string | null {
+  if (use?.wayIn === undefined || use.from.kind !== "address") return null;
+  const isServer = use.evidence.kind === "connection" && use.evidence.direction === "in";
+  const server = isServer ? use.host : (owner ?? use.host);
+  return server && nameOfLogin(server, use.from.ip);
+}
+
+/** The name by which `--accept` allows the loss of traffic in use: in a plan, at pre-flight and in a gate. */
+export function nameOfLoss(loss: PacketClass & Pick<PacketLoss, "owner">): string {
+  return loginOf(loss) ?? nameOfFlow(nearHostOf(loss), peerOf(loss));
 }
 
 /** The network of clients that the far end stands for, if any. */

@@ -2,7 +2,15 @@ import { grouped, type HostId, hostId, mapHosts, type Snapshot, viewOf } from "#
 import { familyOf, formatIp, parseIp } from "#model/ip/index.js";
 import { type FollowedConnection, followConnections } from "#plan/differential/index.js";
 import type { ClientInUse, PlanFile } from "#plan/file/index.js";
-import { type FlowUse, invariantOfName, nameOfFlow, nameOfLogin, type Use } from "#plan/uses/index.js";
+import { mayStop, readInvariants } from "#plan/review/index.js";
+import {
+  type FlowUse,
+  invariantOfName,
+  nameOfFlow,
+  nameOfLogin,
+  type Use,
+  withoutAccepted,
+} from "#plan/uses/index.js";
 import { reopenChange } from "./check-connections.js";
 
 /** The real state around a guarded step, and what the operator allows it to close. */
@@ -56,7 +64,9 @@ export function checkClients(scene: ClientScene, clients: readonly ClientInUse[]
     const alone = { ...scene, before: isolate(before, host), after: isolate(after, host) };
     for (const [use, followed] of follow(alone, own)) found.set(use, followed);
   }
+  const findStated = readInvariants(withoutAccepted(reopen(scene).intent.invariants), before);
   return [...uses].flatMap(([use, client]) => {
+    if (!found.has(use) && mayStop(findStated(hostId(client.host), client.client))) return [];
     const harmed = judge({ ...scene, after }, client, found.get(use));
     return harmed === null || accepted.includes(harmed.name) ? [] : harmed;
   });
@@ -70,15 +80,17 @@ function asUse({ host, client, server, port, wayIn }: ClientInUse): readonly Flo
   return [{ kind: "flow", host: hostId(host), ...ends, port, evidence, ...(wayIn && { wayIn }) }];
 }
 
-function follow(
-  { plan, before, after, accepted }: ClientScene,
-  uses: readonly FlowUse[],
-): ReadonlyMap<FlowUse, FollowedConnection> {
+function follow(scene: ClientScene, uses: readonly FlowUse[]): ReadonlyMap<FlowUse, FollowedConnection> {
   if (uses.length === 0) return new Map();
-  const { intent, before: start } = reopenChange({ plan, ends: { before, after: before } });
+  const { after, accepted } = scene;
+  const { intent, before: start } = reopen(scene);
   const invariants = [...accepted.flatMap((name) => invariantOfName(name) ?? []), ...intent.invariants];
   const ends = { before: start, after: { ...start, snapshot: after } };
   return followConnections(ends, { ...intent, invariants }, uses);
+}
+
+function reopen({ plan, before }: ClientScene): ReturnType<typeof reopenChange> {
+  return reopenChange({ plan, ends: { before, after: before } });
 }
 
 /** One host, to which everything else is outside the fleet. */
@@ -99,7 +111,7 @@ function judge(
   const [id, ip] = [hostId(client.host), parseIp(client.client)];
   const host = after.hosts.get(id);
   if (ip === null || host === undefined || followed?.allowedBy) return null;
-  const name = client.wayIn ? nameOfLogin(id, ip) : (followed?.name ?? nameOfFlow(id, ip));
+  const name = followed?.name ?? (client.wayIn ? nameOfLogin : nameOfFlow)(id, ip);
   const harmed = (isClosed: boolean, why: string): HarmedClient => ({ ...client, isClosed, why, name });
   if (followed?.result === "closed") return harmed(true, followed.why);
   if (followed?.result === "unknown") return harmed(false, followed.why);

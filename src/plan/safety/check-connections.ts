@@ -6,9 +6,9 @@ import {
   isCertainLoss,
   refuseLosses,
 } from "#plan/differential/index.js";
-import { intentOf, type PlanFile, type Ways } from "#plan/file/index.js";
+import { intentOf, listAccepted, type PlanFile, type Ways } from "#plan/file/index.js";
 import { type BrokenFlow, keepFilters, type PlanIntent } from "#plan/planner/index.js";
-import type { Use } from "#plan/uses/index.js";
+import { markAccepted, type Use } from "#plan/uses/index.js";
 import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/index.js";
 
 /** A plan file with its replayed steps. The first state has the wiring that both ends share. */
@@ -19,7 +19,7 @@ export interface ReplayedPlan extends Ways {
 
 /** What a stored plan does to connections, apart from those that its invariants give up. */
 export interface CheckedConnections {
-  /** One for each host and peer. `plan` would refuse these. */
+  /** One for each name that `--accept` takes. `plan` would refuse these. */
   readonly cut: readonly BrokenFlow[];
   /** Sentences about those that the model cannot follow. */
   readonly doubts: readonly string[];
@@ -61,7 +61,11 @@ export function reopenChange({ plan, ends }: Pick<ReplayedPlan, "plan" | "ends">
   const stored = intentOf(plan);
   return {
     ...changeBetween(networkOf(ends.before), networkOf(keepFilters(ends.before, ends.after))),
-    intent: { ...stored, clusters: stored.clusters.map((each) => withPodNetwork(each, ends.before)) },
+    intent: {
+      ...stored,
+      invariants: markAccepted(stored.invariants, listAccepted(plan)),
+      clusters: stored.clusters.map((each) => withPodNetwork(each, ends.before)),
+    },
   };
 }
 

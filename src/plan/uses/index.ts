@@ -11,6 +11,7 @@ export { NAMING_KINDS } from "./named-uses.js";
 export {
   invariantOfName,
   isNameOfLogin,
+  markAccepted,
   nameOfFlow,
   nameOfInvariant,
   nameOfLogin,

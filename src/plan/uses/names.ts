@@ -19,9 +19,9 @@ export function isNameOfLogin(name: string): boolean {
   return parseIp(/.-ssh-from-([^-]+)$/.exec(name)?.[1] ?? "") !== null;
 }
 
-/** The invariant that allows what such a name waives; null for any other name. */
+/** The invariant that allows what the name of a flow or a login waives; null for any other name. */
 export function invariantOfName(name: string): Invariant | null {
-  const [, host, address = ""] = /^(.+)-to-([^-]+)$/.exec(name) ?? [];
+  const [, host, address = ""] = /^(.+)-(?:to|ssh-from)-([^-]+)$/.exec(name) ?? [];
   const peer = parseIp(address);
   if (host === undefined || peer === null) return null;
   return {
@@ -34,9 +34,14 @@ export function invariantOfName(name: string): Invariant | null {
 }
 
 /** The inverse of `invariantOfName`; null for an invariant of the fleet. */
-export function nameOfInvariant({ from, to, source }: Invariant): string | null {
-  if (source.file !== OPTION || to.kind !== "prefix") return null;
-  return nameOfFlow(from.kind === "host" ? from.host : null, to.prefix.address);
+export function nameOfInvariant({ why, source }: Invariant): string | null {
+  return source.file === OPTION ? why.slice(OPTION.length + 1) : null;
+}
+
+/** A plan file stores invariants without their source. This gives it back to those that stand for the names which the plan has accepted. */
+export function markAccepted(stored: readonly Invariant[], names: readonly string[]): readonly Invariant[] {
+  const accepted = names.flatMap((name) => invariantOfName(name) ?? []);
+  return stored.map((each) => accepted.find(({ why }) => why === each.why) ?? each);
 }
 
 /** The fleet file's own invariants. An accepted flow allows the loss of that traffic, and never that of a login or a ping. */

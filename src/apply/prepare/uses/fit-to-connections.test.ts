@@ -1,9 +1,19 @@
 import { describe, expect, it } from "vitest";
 import { hostId, type Snapshot, type UsedConnection } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
+import { withRules } from "../../../../test/builders/firewall-builder.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
-import { changeBy, hostIn, lanOf, onLan, partOf, readyFrom } from "../../../../test/run/run-parts.js";
+import {
+  changeBy,
+  guardedBy,
+  guardedStep,
+  hostIn,
+  lanOf,
+  onLan,
+  partOf,
+  readyFrom,
+} from "../../../../test/run/run-parts.js";
 import { probePeers } from "../gate-probes/peer-cells.js";
 import { fitToConnections } from "./fit-to-connections.js";
 
@@ -40,8 +50,11 @@ function compare(
 ): ReturnType<typeof fitToConnections> {
   const ready = readyFrom(LAN, plan, [partOf(changeBy(hostIn(LAN, "a"), ...commands))]);
   const none = { connections: [], listeners: [], unlisted: { public: 0, overLimit: 0 } };
+  const listeners = [22, 2049].map(
+    (number) => ({ address: null, port: { protocol: "tcp", number } }) as const,
+  );
   const traffic = new Map([
-    [hostId("a"), { ...none, connections }],
+    [hostId("a"), { ...none, connections, listeners }],
     [hostId("b"), none],
   ]);
   return fitToConnections(ready, { live, traffic, accepted });
@@ -64,13 +77,58 @@ describe("The way in", () => {
     [ssh, "An SSH login comes this way"],
   ])("stops a run that would lose it, and is named as such (%#)", (used, words) => {
     expect(compare([used]).findings).toMatchObject([
-      { outcome: "failed", waiver: "a-to-10.0.1.5", detail: expect.stringContaining(words) },
+      { outcome: "failed", waiver: "a-ssh-from-10.0.1.5", detail: expect.stringContaining(words) },
     ]);
   });
 
   it("may take a router that is not known to work only if the gates' logins test that", () => {
     expect(outcomes(compare([login], { commands: [NEW_GATEWAY] }))).toEqual(["ok"]);
-    expect(outcomes(compare([session], { commands: [NEW_GATEWAY] }))).toEqual(["failed a-to-10.0.1.5"]);
+    expect(outcomes(compare([session], { commands: [NEW_GATEWAY] }))).toEqual(["failed a-ssh-from-10.0.1.5"]);
+  });
+
+  it.each([
+    ["a-to-10.0.1.5", "a-ssh-from-10.0.1.5"],
+    ["a-ssh-from-10.0.1.5", "a-to-10.0.1.5"],
+  ])("and other traffic are waived apart: a plan that accepts `%s` still stops for `%s`", (name, other) => {
+    const to = { kind: "prefix", prefix: "10.0.1.5/32" } as const;
+    const plan = {
+      invariants: [
+        { from: { kind: "host", host: "a" }, to, expect: "free", why: `--accept ${name}` } as const,
+      ],
+      waived: [{ name, why: "." }],
+    };
+    expect(outcomes(compare([ssh, NFS], { plan }))).toEqual([`failed ${other}`]);
+  });
+
+  describe("to a host with a guarded step", () => {
+    const unread = { "iptables-nft.txt": null, "iptables-legacy.txt": null, "nft.json": null };
+    const scene = {
+      commands: ["route add 10.9.0.0/24 dev e0"],
+      plan: guardedBy(guardedStep("a")),
+      live: withRules({ a: A, b: B }, { a: unread }),
+    };
+    const to = { kind: "prefix", prefix: "10.0.1.0/24" } as const;
+    const invariants = [{ from: { kind: "any" }, to, expect: "free", why: "closed" } as const];
+    const clientsInUse = [
+      { host: "a", client: "10.0.1.5", server: "10.0.0.2", port: ssh.port, wayIn: "login" } as const,
+    ];
+
+    it.each<[string, UsedConnection[], Scene]>([
+      ["a colleague is logged in", [ssh], {}],
+      ["the plan was made at another machine", [], { plan: { ...scene.plan, clientsInUse } }],
+    ])("stops the run if the rules cannot be read, and %s", (_, used, more) => {
+      expect(outcomes(compare(used, { ...scene, ...more }))).toEqual(["failed a-ssh-from-10.0.1.5"]);
+    });
+
+    it.each<[string, UsedConnection, Scene]>([
+      ["the rules can be read", ssh, { live: withRules({ a: A, b: B }, {}) }],
+      ["it is Pointsman's own login", login, { plan: { ...scene.plan, clientsInUse } }],
+      ["it is no login", connection("10.0.1.5", "10.0.0.2"), {}],
+      ["the step is another host's", ssh, { plan: guardedBy(guardedStep("b")) }],
+      ["an invariant frees it", ssh, { plan: { ...scene.plan, invariants } }],
+    ])("does not stop it if %s", (_, used, more) => {
+      expect(outcomes(compare([used], { ...scene, ...more }))).toEqual(["ok"]);
+    });
   });
 
   it("follows its host to a new address, with a warning if the operator's own session will hang", () => {

@@ -1,18 +1,14 @@
 import { distinctBy, grouped, holdsIp, hostId, type Snapshot } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
-import {
-  checkConnections,
-  choosePeersInUse,
-  listClients,
-  type ReplayedPlan,
-  reopenChange,
-} from "#plan/safety/index.js";
+import { type ClientInUse, guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
+import { checkConnections, choosePeersInUse, type ReplayedPlan, reopenChange } from "#plan/safety/index.js";
 import { type FlowUse, invariantOfName, isNameOfLogin, nameOfFlow, type Use } from "#plan/uses/index.js";
+import { listLiveClients } from "../guarded/list-live-clients.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { failed, fine, warning } from "../preflight/checks/finding.js";
 import type { ReadyPlan, RunPeer } from "../program/ready-plan.js";
+import { findBlindLogins } from "./find-blind-logins.js";
 import { listLiveUses } from "./list-live-uses.js";
 import type { LiveTraffic } from "./read-connections.js";
 
@@ -37,11 +33,12 @@ const CUT_HINTS = {
 /** Compares a plan with the connections that the hosts have now. Some may have been opened while it waited for approval. */
 export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: LiveReading): FittedPlan {
   const uses = listLiveUses(ready, live, traffic);
-  const judged = findCutConnections(ready, uses, "plan");
+  const clients = ready.plan.guarded === undefined ? [] : listLiveClients(ready.plan, live, traffic);
+  const judged = [...findCutConnections(ready, uses, "plan"), ...findBlindLogins(ready, live, clients)];
   const peers = joinPeers(ready, uses);
   const untested = [...new Set(accepted)].filter(
     (name) =>
-      (peers.some((peer) => nameOf(peer) === name) || namesClient(ready, uses, name)) &&
+      (peers.some((peer) => nameOf(peer) === name) || namesClient(ready, clients, name)) &&
       !judged.some(({ waiver }) => waiver === name),
   );
   const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
@@ -75,9 +72,9 @@ export function findCutConnections(
   subject: keyof typeof CUT_HINTS,
 ): readonly PreflightFinding[] {
   const { cut, doubts } = checkConnections(replayed, uses);
-  const failures = cut.map(({ from, to, why = "" }) => ({
+  const failures = cut.map(({ waiver, why = "" }) => ({
     ...failed(`The ${subject} would cut a connection. ${why}.`, CUT_HINTS[subject]),
-    waiver: nameOf({ host: from, address: to }),
+    ...(waiver !== undefined && { waiver }),
   }));
   return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
 }
@@ -106,13 +103,13 @@ function nameOf({ host, address }: Omit<PeerInUse, "port">): string {
   return ip === null ? address : nameOfFlow(hostId(host), ip);
 }
 
-/** Whether a guarded gate may come to print this name. The hosts' SSH sessions are not all among the uses. */
-function namesClient({ plan }: ReadyPlan, uses: readonly Use[], name: string): boolean {
-  if (plan.guarded === undefined) return false;
+/** Whether a guarded gate may come to print this name. Someone may log in before it. */
+function namesClient({ plan }: ReadyPlan, clients: readonly ClientInUse[], name: string): boolean {
+  if (isNameOfLogin(name)) return plan.guarded !== undefined;
   const peer = invariantOfName(name)?.to;
-  if (peer?.kind !== "prefix") return isNameOfLogin(name);
-  return [...(plan.clientsInUse ?? []), ...listClients(uses)].some(({ client, server }) =>
-    [client, server].includes(formatIp(peer.prefix.address)),
+  return (
+    peer?.kind === "prefix" &&
+    clients.some(({ client, server }) => [client, server].includes(formatIp(peer.prefix.address)))
   );
 }
 
