@@ -14,7 +14,7 @@ export interface Site {
   readonly fleet?: string;
   /** The nftables rules of `a` and the other changed hosts, before and after. */
   readonly rules?: readonly [string, string?];
-  /** Such as `10.0.0.11 10.20.0.5 2049`, as `a` reports them. */
+  /** Such as `10.0.0.11 10.20.0.5 2049`, as `a` reports them. One that ends with `in` was opened to `a`. */
   readonly connections?: readonly string[];
   /** The TCP ports on which `a` listens at all addresses. */
   readonly listeners?: readonly number[];

@@ -7,8 +7,8 @@
  *
  * Folders:
  * - `program`: turns a plan into commands, gates and the lengths of deadlines.
- * - `gate-probes`: what the gates measure besides pings.
- * - `guarded`: the gates of guarded phases, their clients, and what a run learns from the first hosts.
+ * - `gate-probes`: what the gates measure besides the pings that the model predicts, for proved and guarded phases alike.
+ * - `guarded`: the clients of guarded phases, and what a run learns from the first hosts.
  * - `workloads`: what the gates measure of pods and Services.
  * - `late-rollback`: tests the rollback of a finished run against the live state.
  * - `ports`: the interface to the opened hosts.

@@ -1,5 +1,5 @@
 import { describe, expect, it, vi } from "vitest";
-import { hostId, need } from "#model/index.js";
+import { err, hostId, need } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { asNames, cellNamed, lanOf, readyWith, runPhases } from "../../../../test/run/run-parts.js";
@@ -68,7 +68,8 @@ describe("Before a run on a cluster", () => {
 
   it("with a guarded phase, every host must be readable", async () => {
     const guarded = { ...program, phases: runPhases({ isGuarded: true }) };
-    expect(await fitGates({ ready, program: guarded }, lan, hostsIn(lanOf({})), [])).toMatchObject({
+    const hosts = hostsIn(lan, { sessionOf: async () => err({ why: "no answer" }) });
+    expect(await fitGates({ ready, program: guarded }, lan, hosts, [])).toMatchObject({
       error: { kind: "unreadable" },
     });
   });

@@ -1,13 +1,13 @@
 import { describeReadings, type JournalNote, type RunProgram } from "#apply/engine/index.js";
 import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
-import { surveyFleet } from "../guarded/survey.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
 import { noteWorkloads } from "../workloads/workload-cells.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
+import { surveyFleet } from "./survey.js";
 import { nameSwitchPorts, withSwitchSteps } from "./switch-gates.js";
 
 /** A run whose gates expect what works before it. The notes name what could not be measured. */
@@ -23,7 +23,7 @@ export async function fitGates(
   hosts: OpenedHosts,
   skipped: readonly string[],
 ): Promise<Result<FittedRun, Failure>> {
-  const survey = await surveyFleet(hosts, program);
+  const survey = await surveyFleet(hosts.sessionOf, live, ready.plan, program);
   if (!survey.ok) return survey;
   const workloads = skipped.includes(WORKLOADS)
     ? []

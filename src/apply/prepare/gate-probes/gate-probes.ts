@@ -1,8 +1,6 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import type { Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
-import { probeGuarded } from "../guarded/guarded-cells.js";
-import type { FleetSurvey } from "../guarded/survey.js";
 import { type CellEnds, type GateProbe, mapGates, nameOfCell } from "../program/gates.js";
 import { findKeptFlows, findTunnelledFlows } from "../program/measured-cells.js";
 import { probeNewVips } from "../program/new-vip.js";
@@ -14,8 +12,9 @@ import { probeFix } from "./fix-cells.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
 import { PEERS, probePeers } from "./peer-cells.js";
-import { probePorts } from "./port-cells.js";
 import { probeSizes } from "./size-cells.js";
+import type { FleetSurvey } from "./survey.js";
+import { probeUses } from "./use-cells.js";
 
 /** What was read from the hosts before a run, and the checks that the operator has skipped. */
 interface Surveyed {
@@ -39,9 +38,8 @@ export function findGateProbes(
     ),
     probeIpv6(ready, program, live),
     probeSizes(ready, program),
-    probePorts(ready, program),
     probeNewVips(ready),
-    probeGuarded(ready, program, survey),
+    probeUses(ready, program, survey),
     probeWorkloads(ready, program, workloads),
     skipped.includes(PEERS) ? null : probePeers(ready, program),
     probeDownHosts(ready, program),

@@ -93,7 +93,7 @@ function buildBorrower(
 }
 
 /** A plan that stops nodes or cuts guests off promises their traffic only once its proved phases are over. */
-function isInOutage({ strategy, phases, gaps = [] }: PlanFile, phase: number): boolean {
+export function isInOutage({ strategy, phases, gaps = [] }: PlanFile, phase: number): boolean {
   const cutsGuests = gaps.some(({ cause, seconds }) => cause === "guests-cut-off" && seconds === null);
   return phase < phases.length && (strategy !== "live" || cutsGuests);
 }

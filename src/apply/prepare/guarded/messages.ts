@@ -1,5 +1,4 @@
 import type { Finding } from "#checks/index.js";
-import { type Failure, failure } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 
 /** Why a guarded phase does not begin or is not confirmed, worded to follow a colon. */
@@ -10,12 +9,6 @@ export const say = {
   forecast: (faults: readonly string[]): string =>
     `the same change would break the hosts that follow: ${faults.join("; ")}. If it has a different effect there, pass \`--skip-check first-host\``,
   notRead: (hosts: readonly string[]): string => `the state of ${fewQuoted(hosts)} could not be read`,
-  notSurveyed: (hosts: readonly { readonly host: string; readonly why: string }[]): Failure =>
-    failure(
-      "unreadable",
-      `Cannot read what works on ${fewQuoted(hosts.map(({ host }) => host))}: ${hosts[0]?.why}. Nothing was changed.`,
-      { hint: "The gates of a guarded change need this. Try again once the host answers." },
-    ),
   dnsSilent: (server: string, hosts: readonly string[]): string =>
     `The new DNS server \`${server}\` does not answer ${fewQuoted(hosts)}`,
 } as const;

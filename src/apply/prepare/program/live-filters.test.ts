@@ -26,7 +26,7 @@ import {
   withFields,
 } from "../../../../test/run/run-parts.js";
 import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
-import { probePorts } from "../gate-probes/port-cells.js";
+import { probeUses } from "../gate-probes/use-cells.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { evaluateLiveFilters } from "./live-filters.js";
 import { readReadyPlan } from "./ready-plan.js";
@@ -90,7 +90,7 @@ describe("The rules that hosts have when a plan is applied", () => {
 describe("The gates of a run", () => {
   it("expect the cluster connections that succeeded before it", () => {
     const { ready, program } = prepared();
-    const cells = probePorts(ready, program)?.baseline ?? [];
+    const cells = probeUses(ready, program, new Map()).baseline;
     const readings = cells.map(
       (cell) => ({ cell, observed: cell.to === "10.0.2.2:6443" ? "delivered" : "lost", why: "" }) as const,
     );
@@ -100,7 +100,7 @@ describe("The gates of a run", () => {
         expected.filter(({ to }) => to.includes(":")),
       ),
     ).toEqual([{ from: "a", to: "10.0.2.2:6443", expected: "delivered" }]);
-    expect(probePorts(ready, { ...program, strategy: "full-stop" })).toBeNull();
+    expect(probeUses(ready, { ...program, strategy: "full-stop" }, new Map()).baseline).toEqual([]);
   });
 });
 

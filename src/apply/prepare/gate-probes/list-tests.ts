@@ -8,26 +8,32 @@ import {
   nodeAddressesOf,
   portsBetween,
 } from "#model/nodes/index.js";
-import { nameTarget, PUBLIC_DOMAIN, sizedCell } from "#model/probes/index.js";
+import { nameTarget, PUBLIC_DOMAIN, readCellTarget, sizedCell } from "#model/probes/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import { type FindStated, mayStop } from "#plan/review/index.js";
 import type { Endpoint, HostEndpoints } from "./endpoints.js";
 import type { FleetSurvey } from "./survey.js";
 
 /** A cell that has to work if another one of its sender worked before the run. Usually both are the same. */
-export interface GuardedTest {
+export interface UseTest {
+  /** `path`: packets that the model follows. The others also need a program or a machine that it does not know. */
+  readonly use: "path" | "cluster" | "quorum" | "gateway" | "dns";
   readonly from: HostId;
   readonly to: string;
   readonly before: string;
   readonly stated: ReturnType<FindStated>;
 }
 
-/** A fleet at one guarded gate. */
-export interface GuardedScene {
+/** A fleet at one gate. */
+export interface GateScene {
   /** After the proved phases. */
   readonly state: Snapshot;
   readonly survey: FleetSurvey;
   readonly nodes: ReadonlyMap<HostId, ClusterNode>;
+  /** The nodes whose ports a node tries. */
+  readonly partners: ReadonlyMap<HostId, readonly HostId[]>;
+  /** The TCP ports of corosync and Ceph that a host tries, as `ADDRESS:PORT`. */
+  readonly quorumPorts: ReadonlyMap<HostId, readonly string[]>;
   readonly endpoints: ReadonlyMap<HostId, HostEndpoints>;
   /** Each with the address that it had before the run. */
   readonly virtualAddresses: Targets;
@@ -45,7 +51,7 @@ export interface GuardedScene {
 type Targets = readonly (readonly [to: string, before: string])[];
 
 /** Everything that one host sends to another. To itself it sends only pings, which show that it still has its addresses. */
-export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): readonly GuardedTest[] {
+export function listPairTests(scene: GateScene, from: HostId, to: HostId): readonly UseTest[] {
   const [own, others] = [endpointsIn(scene, from), endpointsIn(scene, to)];
   const known = others.find(({ origin, isOfPods }) => origin !== null && !isOfPods)?.origin;
   // Between an old and a new IPv6 prefix there is only the router, which changes last.
@@ -57,30 +63,36 @@ export function listPairTests(scene: GuardedScene, from: HostId, to: HostId): re
     const isNew = target.origin === null || (target.isIpv6 && (isMoving || near?.origin === null));
     const origin = target.origin !== null && near?.origin !== null ? target.origin : (known ?? target.origin);
     if (origin === null || (isNew && near === undefined)) return [];
-    const more =
-      from === to || isNew ? [] : [...listSized(from, own, target), ...listPorts(scene, [from, to], target)];
-    return testsOf(
-      from,
-      [[target.address, origin.address], ...more],
-      scene.findStated(from, target.address, to),
-    );
+    const stated = scene.findStated(from, target.address, to);
+    const ping = testsOf("path", from, [[target.address, origin.address]], stated);
+    if (from === to || isNew) return ping;
+    return [
+      ...ping,
+      ...testsOf("path", from, listSized(from, own, target), stated),
+      ...testsOf("cluster", from, listPorts(scene, [from, to], target), stated),
+    ];
   });
 }
 
-function endpointsIn({ endpoints, done }: GuardedScene, host: HostId): readonly Endpoint[] {
+function endpointsIn({ endpoints, done }: GateScene, host: HostId): readonly Endpoint[] {
   return endpoints.get(host)?.[done.has(host) ? "changed" : "waiting"] ?? [];
 }
 
 /** The addresses of a host whose networks it has left by now. */
-function givesUp(scene: GuardedScene, host: HostId): readonly Endpoint[] {
+function givesUp(scene: GateScene, host: HostId): readonly Endpoint[] {
   const own = endpointsIn(scene, host);
   return (scene.endpoints.get(host)?.waiting ?? []).filter((old) =>
     own.every(({ network }) => network !== old.network),
   );
 }
 
-function testsOf(from: HostId, targets: Targets, stated: GuardedTest["stated"]): readonly GuardedTest[] {
-  return targets.map(([to, before]) => ({ from, to, before, stated }));
+function testsOf(
+  use: UseTest["use"],
+  from: HostId,
+  targets: Targets,
+  stated: UseTest["stated"],
+): readonly UseTest[] {
+  return targets.map(([to, before]) => ({ use, from, to, before, stated }));
 }
 
 function listSized(from: HostId, own: readonly Endpoint[], target: Endpoint): Targets {
@@ -94,10 +106,11 @@ function listSized(from: HostId, own: readonly Endpoint[], target: Endpoint): Ta
 }
 
 function listPorts(
-  scene: GuardedScene,
+  scene: GateScene,
   [from, to]: readonly [HostId, HostId],
   { address, origin }: Endpoint,
 ): Targets {
+  if (!scene.partners.get(from)?.includes(to)) return [];
   const node = scene.nodes.get(to);
   const [ip = null] = nodeAddressesOf(node?.host);
   if (ip === null || origin?.address !== formatIp(ip)) return [];
@@ -110,7 +123,8 @@ function listPorts(
   return ports.map((number) => [withPort(address, number), withPort(origin.address, number)]);
 }
 
-function withPort(address: string, port: number): string {
+/** The `to` of a cell that connects. */
+export function withPort(address: string, port: number): string {
   return `${address.includes(":") ? `[${address}]` : address}:${port}`;
 }
 
@@ -121,11 +135,16 @@ function unchanged(target: string): Targets[number] {
 /** Stands for the networks behind a default route when invariants are matched; nothing is sent to it. */
 const OUTSIDE = "0.0.0.0";
 
-/** What a host needs besides its peers: gateways, virtual addresses, addresses that invariants name, and DNS. */
-export function listHostTests(scene: GuardedScene, from: HostId): readonly GuardedTest[] {
+/** What a host needs besides its peers: gateways, virtual addresses, addresses that invariants name, quorums and DNS. */
+export function listHostTests(scene: GateScene, from: HostId): readonly UseTest[] {
   const isNode = scene.nodes.has(from);
-  const test = (address: string, ofNodes: readonly string[]): readonly GuardedTest[] =>
-    testsOf(from, [address, ...(isNode ? ofNodes : [])].map(unchanged), scene.findStated(from, address));
+  const test = (address: string, ofNodes: readonly string[]): readonly UseTest[] =>
+    testsOf(
+      "path",
+      from,
+      [address, ...(isNode ? ofNodes : [])].map(unchanged),
+      scene.findStated(from, address),
+    );
   const gateways = listGateways(scene, from);
   const mayLeave = [OUTSIDE, ...gateways.slice(0, 1)].some((each) => mayStop(scene.findStated(from, each)));
   const needsIpv6 =
@@ -135,10 +154,11 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
   const routed = needsIpv6 ? ["IPv4", "IPv6"] : ["IPv4"];
   const defaults = mayLeave ? [] : routed.map((family) => nameTarget("gateway", family));
   return [
-    ...testsOf(from, defaults.map(unchanged), undefined),
+    ...testsOf("gateway", from, defaults.map(unchanged), undefined),
     ...gateways.flatMap((address) => test(address, [nameTarget("from-pod", address)])),
     ...scene.virtualAddresses.flatMap(([address, old]) =>
       testsOf(
+        "path",
         from,
         [
           [address, old],
@@ -150,6 +170,9 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
     ...scene.named.flatMap((address) =>
       scene.findStated(from, address) === "delivered" ? test(address, []) : [],
     ),
+    ...(scene.quorumPorts.get(from) ?? []).flatMap((to) =>
+      testsOf("quorum", from, [unchanged(to)], scene.findStated(from, readCellTarget(to).address)),
+    ),
     ...listDnsTests(scene, from),
   ];
 }
@@ -157,7 +180,7 @@ export function listHostTests(scene: GuardedScene, from: HostId): readonly Guard
 /** A host-gw node has a route through every other node, and those are peers. */
 const MAX_GATEWAYS = 4;
 
-function listGateways(scene: GuardedScene, from: HostId): readonly string[] {
+function listGateways(scene: GateScene, from: HostId): readonly string[] {
   const networks = endpointsIn(scene, from).flatMap(({ network, isOfPods }) =>
     isOfPods ? [] : (parsePrefix(network) ?? []),
   );
@@ -174,10 +197,7 @@ function listGateways(scene: GuardedScene, from: HostId): readonly string[] {
     .map(formatIp);
 }
 
-function listDnsTests(
-  { survey, done, dnsGap, findStated }: GuardedScene,
-  from: HostId,
-): readonly GuardedTest[] {
+function listDnsTests({ survey, done, dnsGap, findStated }: GateScene, from: HostId): readonly UseTest[] {
   if (dnsGap.has(from) && !done.has(from)) return [];
   const { servers = [], search = [], asked = [] } = survey.get(from)?.resolver ?? {};
   const added = done.get(from)?.newDnsServers ?? [];
@@ -189,5 +209,5 @@ function listDnsTests(
     ...(kept.length === used.length ? [nameTarget("own-dns", "all")] : []),
     ...[...search, PUBLIC_DOMAIN].map((domain) => nameTarget("names", domain)),
   ];
-  return testsOf(from, targets.map(unchanged), undefined);
+  return testsOf("dns", from, targets.map(unchanged), undefined);
 }

@@ -14,13 +14,14 @@ import {
   invariantOf,
   lanOf,
   onLan,
+  quorumOf,
   readyWith,
 } from "../../../../test/run/run-parts.js";
 import { clusterOf } from "../../../../test/run/sketched-run.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
-import { probeGuarded } from "./guarded-cells.js";
+import { probeUses } from "./use-cells.js";
 
 function fleet(size: number, network = "10.0.0"): Snapshot {
   const node = (number: number): HostSketch => ({
@@ -74,10 +75,10 @@ function cellsAt(
       },
     ]),
   );
-  const probe = probeGuarded({ plan, states }, programWith({ hosts, movingAddresses: [] }), survey);
-  const worked = new Set(probe?.baseline.map(nameOfCell).filter((name) => !lost?.test(name)));
+  const probe = probeUses({ plan, states }, programWith({ hosts, movingAddresses: [] }), survey);
+  const worked = new Set(probe.baseline.map(nameOfCell).filter((name) => !lost?.test(name)));
   const cells =
-    probe?.expect({ kind: "phase", phase, cells: [] }, (cell) => worked.has(nameOfCell(cell))) ?? [];
+    probe.expect({ kind: "phase", phase, cells: [] }, (cell) => worked.has(nameOfCell(cell))) ?? [];
   return cells.filter(({ expected }) => expected === wanted).map(nameOfCell);
 }
 
@@ -201,13 +202,13 @@ describe("A guarded step on `n1`", () => {
     plan: Partial<PlanFile> = {},
     run: Partial<RunProgram> = {},
   ) =>
-    probeGuarded(
+    probeUses(
       readyWith(states, { ...guardedBy(step("n1"), step("n2")), ...plan }),
       programWith({ hosts: [...states[0].hosts.keys()], ...run }),
       new Map(),
     );
   const gateOf = (...given: Parameters<typeof probeOf>) =>
-    asNames(probeOf(...given)?.expect({ kind: "phase", phase: 1, cells: [] }, () => true));
+    asNames(probeOf(...given).expect({ kind: "phase", phase: 1, cells: [] }, () => true));
   const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
 
   it.each<[string, Parameters<typeof probeOf>, boolean]>([
@@ -229,13 +230,35 @@ describe("A guarded step on `n1`", () => {
   it("leaves proved gates alone, and keeps what the proved phases have made to work", () => {
     const cells = [cellNamed("n2 10.0.0.2"), cellNamed("n1 10.0.0.2", "any")];
     const probe = probeOf([lan(2), lan(2)]);
-    expect(probe?.gates).toEqual(["start", "phase"]);
-    expect([0, 1, 2].map((phase) => probe?.expect({ kind: "phase", phase, cells }, () => false))).toEqual([
+    expect(probe.gates).toEqual(["start", "phase"]);
+    expect([0, 1, 2].map((phase) => probe.expect({ kind: "phase", phase, cells }, () => false))).toEqual([
       cells,
       cells,
       cells.slice(0, 1),
     ]);
-    expect(probeOf([lan(2)])?.expect({ kind: "phase", phase: 1, cells }, () => false)).toEqual([]);
+    expect(probeOf([lan(2)]).expect({ kind: "phase", phase: 1, cells }, () => false)).toEqual([]);
+  });
+
+  it("has the ports of a quorum tried, but not at an address that it gives up", () => {
+    const quorums = [quorumOf({ n1: "10.0.0.1", n2: "10.0.0.2" })];
+    const moving = guardedBy(step("n1", { addresses: { removed: ["10.0.0.1/24"], added: [] } }));
+    expect(
+      [{}, moving].map((plan) =>
+        gateOf([lan(2)], { ...plan, quorums }).filter((name) => name.endsWith(":3300")),
+      ),
+    ).toEqual([["n1 10.0.0.2:3300", "n2 10.0.0.1:3300"], ["n1 10.0.0.2:3300"]]);
+  });
+
+  it("that opens its firewall before the proved phases has everything tested then", () => {
+    const guarded = { batches: [[step("n1")]], first: [[step("n1")]] };
+    const probe = probeOf([lan(2), lan(2), lan(2)], { guarded });
+    expect(
+      [1, 2].map((phase) =>
+        asNames(probe.expect({ kind: "phase", phase, cells: [] }, () => true)).includes(
+          "n1 10.0.0.2 with 1500 bytes",
+        ),
+      ),
+    ).toEqual([true, false]);
   });
 
   it("expects a forbidden loss only of pings that did not work", () => {
@@ -245,7 +268,7 @@ describe("A guarded step on `n1`", () => {
     });
     expect(
       asNames(
-        probe?.expect(
+        probe.expect(
           { kind: "phase", phase: 1, cells: [] },
           ({ from, to }) => from === "n2" && to === "fd00::1",
         ),
@@ -271,7 +294,7 @@ describe("A guarded step on `n1`", () => {
       { movingAddresses: ["10.5.0.1", "10.5.0.2", "10.5.0.3"] },
     ];
     expect(
-      asNames(probeOf(...given)?.baseline)
+      asNames(probeOf(...given).baseline)
         .join()
         .match(/10\.5\.0\.\d/g),
     ).toEqual(["10.5.0.1", "10.5.0.3"]);

@@ -4,7 +4,7 @@ import { findNodes } from "#model/nodes/index.js";
 import { nameTarget, readNamedTarget } from "#model/probes/index.js";
 import { fleetCluster, guardedStep, hostIn, lanOf, onLan } from "../../../../test/run/run-parts.js";
 import type { Endpoint, HostEndpoints } from "./endpoints.js";
-import { type GuardedScene, type GuardedTest, listHostTests, listPairTests } from "./list-tests.js";
+import { type GateScene, listHostTests, listPairTests, type UseTest } from "./list-tests.js";
 
 const [A, B] = [hostId("a"), hostId("b")];
 
@@ -25,10 +25,12 @@ const kept = (...own: Endpoint[]): HostEndpoints => ({ waiting: own, changed: ow
 const [A4, B4, A6, B6] = [end("10.0.0.1"), end("10.0.0.2"), end("fd00::1"), end("fd00::2")];
 const LAN = lanOf({ a: "10.0.0.1/24", b: "10.0.0.2/24" });
 const NODES = findNodes(LAN.hosts, [fleetCluster([], ["a", "b"])]);
-const SCENE: GuardedScene = {
+const SCENE: GateScene = {
   state: LAN,
   survey: new Map(),
   nodes: new Map(),
+  partners: new Map([[A, [B]]]),
+  quorumPorts: new Map(),
   endpoints: new Map([[A, kept(A4, A6, end("10.42.0.1"))]]),
   virtualAddresses: [],
   named: [],
@@ -37,7 +39,7 @@ const SCENE: GuardedScene = {
   dnsGap: new Set(),
   done: new Map([A, B].map((host) => [host, guardedStep(host)])),
 };
-const texts = (tests: readonly GuardedTest[]) =>
+const texts = (tests: readonly UseTest[]) =>
   tests.map(({ to, before }) => (to === before ? to : `${to} if ${before}`));
 const both = (address: string, bytes = 1500) => [address, `${address} with ${bytes} bytes`];
 
@@ -128,7 +130,7 @@ it("A node's ports are tested at its node address, and a host only pings itself"
 });
 
 const [V4, V6] = [nameTarget("gateway", "IPv4"), nameTarget("gateway", "IPv6")];
-const freeing = (...all: string[]): Partial<GuardedScene> => ({
+const freeing = (...all: string[]): Partial<GateScene> => ({
   findStated: (_, address) => (all.includes(address) ? "free" : undefined),
 });
 const ROUTED = lanOf({
@@ -140,7 +142,7 @@ const ROUTED = lanOf({
   ),
 });
 
-it.each<[string, Partial<GuardedScene>, string[]]>([
+it.each<[string, Partial<GateScene>, string[]]>([
   ["both default gateways", {}, [V4, V6]],
   ["no IPv6 gateway while IPv6 moves", { movesIpv6: true }, [V4]],
   ["no IPv6 gateway that is exempt", freeing("::"), [V4]],
