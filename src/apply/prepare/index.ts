@@ -44,6 +44,7 @@ export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askLogs } from "./health/logs.js";
 export { askMember } from "./health/member.js";
+export { addressesAt, type HeldAddress } from "./held-addresses.js";
 export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { Webhook } from "./hooks/webhook.js";
@@ -98,6 +99,7 @@ export { requestAbort, requestConfirm } from "./requests.js";
 export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, type RunHosts, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
+export { findRecentTraces, listOwnRuns } from "./run-traces.js";
 export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
 export {
   HEALTH_NOTE,

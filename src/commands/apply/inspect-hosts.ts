@@ -3,6 +3,7 @@ import {
   type ApplyRequest,
   checkLiveState,
   evaluateLiveFilters,
+  findRecentTraces,
   findRunAtWork,
   fitFiles,
   fitToConnections,
@@ -15,7 +16,6 @@ import {
   surveyQuorums,
 } from "#apply/prepare/index.js";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import { findRecentTraces } from "../sync/run-traces.js";
 
 /** A run under the hosts' current firewall rules, with the results of its checks. */
 export interface Looked {

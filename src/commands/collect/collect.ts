@@ -50,12 +50,15 @@ export interface CollectResult extends CollectedSnapshot {
  * nothing, locally or on the hosts. A host that does not respond appears in the result as unknown. Only a missing fleet file or lab is
  * a failure.
  */
-export async function collect(request: CollectRequest): Promise<Result<CollectResult, Failure>> {
+export async function collect(
+  request: CollectRequest,
+  run?: EndedRun,
+): Promise<Result<CollectResult, Failure>> {
   const loaded = loadFleet(request.fleetPath);
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
   return closeAfter(openReachTo(fleet, request.reach), async (reach) =>
-    ok(await collectFrom(fleet, probeSessions(reach))),
+    ok(await collectFrom(fleet, probeSessions(reach), run)),
   );
 }
 

@@ -1,5 +1,6 @@
 import { dirname } from "node:path";
 import type { Command } from "commander";
+import { findRecentTraces, listOwnRuns } from "#apply/prepare/index.js";
 import {
   addHostOptions,
   type CommandContext,
@@ -10,6 +11,7 @@ import {
   orFail,
   readHostOptions,
   seeEntries,
+  stateFolder,
   topicsOfCollected,
   writeOutputTree,
 } from "#output/terminal/index.js";
@@ -50,7 +52,8 @@ async function runCollect(options: CollectOptions, context: CommandContext): Pro
   const out = options.out ?? newSnapshotFolder(fleetPath, Date.now());
   // Reports an unwritable directory before any host is contacted.
   await writeOutputTree(out, new Map(), { tree: options.out ?? dirname(fleetPath) });
-  const result = orFail(await collect({ fleetPath, reach }));
+  const traces = findRecentTraces(listOwnRuns(stateFolder({}), fleetPath));
+  const result = orFail(await collect({ fleetPath, reach }, traces));
   await writeOutputTree(out, new Map([...result.files, ...inheritUnsynced(fleetPath)]));
   context.exitWith(isComplete(result) ? EXIT.done : EXIT.notMeasured);
   const text =

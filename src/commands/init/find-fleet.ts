@@ -1,3 +1,4 @@
+import type { EndedRun } from "#hosts/collect/index.js";
 import {
   addressesToAsk,
   type FoundFleet,
@@ -29,6 +30,8 @@ export interface SearchRequest extends NamingRequest {
   readonly seeds: readonly SshDestination[];
   /** Whether a neighbour is a device or an exported router that the operator has listed. It is neither queried nor described. */
   readonly isExported: (stranger: Stranger) => boolean;
+  /** What earlier runs have left in the connection tables. */
+  readonly traces?: EndedRun;
   readonly note: (text: string) => void;
 }
 
@@ -77,7 +80,7 @@ export async function findFleet(request: SearchRequest): Promise<SearchResult> {
     return why.get(one.mac) ?? { why: isAskedNext ? say.askedNext : say.onlyKnownHere, isAskedNext };
   };
   const strangers = search.strangers().map((one) => ({ ...one, ...reasonOf(one) }));
-  const machines = await withPins(logins, await withTraffic(logins, search.machines));
+  const machines = await withPins(logins, await withTraffic(logins, search.machines, request.traces));
   const crossings = await findCrossings(logins, machines, strangers);
   return {
     ...nameAll(request, machines, withDeviceRoutes(strangers, machines, crossings, request.known)),

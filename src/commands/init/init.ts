@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
+import { findRecentTraces, listOwnRuns } from "#apply/prepare/index.js";
 import { type CollectReach, closeAfter, renderWiring } from "#hosts/collect/index.js";
 import {
   compareStates,
@@ -51,6 +52,8 @@ export interface InitRequest {
   /** The working directory, in which the fleet file exists or is created. */
   readonly folder: string;
   readonly reach: CollectReach;
+  /** The directory with the journals of earlier runs. With it, the SSH sessions that those have cut are not taken for open. */
+  readonly stateFolder?: string;
   readonly now: Date;
   /** Reports progress. */
   readonly note: (text: string) => void;
@@ -91,7 +94,8 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
   const seeds = findSeeds(request.hosts, { ...file.known, hosts: staying });
   if (!seeds.ok) return seeds;
   return closeAfter(openLogins(request.reach), async (logins) => {
-    const { note, names } = request;
+    const { note, names, stateFolder } = request;
+    const runs = stateFolder === undefined ? [] : listOwnRuns(stateFolder, join(request.folder, FLEET_FILE));
     const isExported = buildIsExported(request.folder, file.known);
     const found = await findFleet({
       logins,
@@ -99,6 +103,8 @@ export async function initFleet(request: InitRequest): Promise<Result<InitResult
       names,
       known: file.known,
       isExported,
+      // The hosts have no names yet, by which a run lists its peers.
+      traces: { ...findRecentTraces(runs), peers: [] },
       note,
       findOwnHosts: (hasNixos) => findOwnHosts(request.folder, file, hasNixos),
     });

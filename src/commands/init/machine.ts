@@ -1,7 +1,13 @@
 import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
 import { renderTraffic, TRAFFIC_FILE } from "#formats/iproute2/index.js";
-import { collectSnapshot, collectTraffic, readCollected, scanForPins } from "#hosts/collect/index.js";
+import {
+  collectSnapshot,
+  collectTraffic,
+  type EndedRun,
+  readCollected,
+  scanForPins,
+} from "#hosts/collect/index.js";
 import {
   type HostSurvey,
   inBothFamilies,
@@ -76,9 +82,10 @@ export async function inspect(
 export async function withTraffic(
   { sessionOf }: InitLogins,
   machines: readonly Machine[],
+  traces?: EndedRun,
 ): Promise<readonly Machine[]> {
   const states = machines.map(({ state }) => state);
-  const found = await collectTraffic(sessionOf, states);
+  const found = await collectTraffic(sessionOf, states, traces);
   return machines.map((machine) => {
     const traffic = found.get(machine.key);
     return traffic === undefined

@@ -1,5 +1,6 @@
 import {
   controllerOf,
+  findRecentTraces,
   type HostsRequest,
   type OpenedHosts,
   openHosts,
@@ -12,7 +13,6 @@ import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import { err, type Failure, type Fleet, type HostId, ok, type Result, STATE_FOLDER } from "#model/index.js";
 import { type CollectResult, collectFrom } from "../collect/collect.js";
 import { surveyHosts } from "../sync/refresh-snapshot.js";
-import { findRecentTraces } from "../sync/run-traces.js";
 import { say } from "./messages.js";
 
 /** Which hosts are read, and how. */
@@ -21,6 +21,8 @@ export interface ReadingRequest {
   readonly hosts: HostsRequest;
   /** The hosts whose config files are read too. */
   readonly copied: readonly HostId[];
+  /** The hosts that must not be down. */
+  readonly needed: readonly HostId[];
   readonly stateFolder: string;
   /** The fleet's runs, oldest first. */
   readonly runs: readonly RunFolder[];
@@ -38,7 +40,10 @@ export function readHosts(request: ReadingRequest): Promise<Result<HostsReading,
     const collected = await collectFrom(request.fleet, opened.sessionOf, findRecentTraces(request.runs));
     const read = collected.hosts.flatMap(({ host, outcome }) => (outcome === "whole" ? [host] : []));
     // A host that is down is left to the plan, which knows whether the change needs it.
-    const unread = collected.hosts.filter(({ outcome }) => outcome === "partly" || read.length === 0);
+    const unread = collected.hosts.filter(
+      ({ host, outcome }) =>
+        outcome === "partly" || read.length === 0 || (outcome !== "whole" && request.needed.includes(host)),
+    );
     if (unread.length > 0) return err(say.notRead(unread));
     if (collected.unreadable !== null) return err(collected.unreadable);
     const lock = await findLock(request, read, opened);

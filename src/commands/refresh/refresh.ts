@@ -1,9 +1,9 @@
 import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { DEFAULT_POLICY, type HostsRequest, selectRuns, stateFoldersOf } from "#apply/prepare/index.js";
+import { DEFAULT_POLICY, type HostsRequest, listOwnRuns, stateFoldersOf } from "#apply/prepare/index.js";
 import { readCollected } from "#hosts/collect/index.js";
 import { copyOf, isNode } from "#hosts/discover/index.js";
-import { type Fleet, loginsOf, sha256Of, tryRead } from "#model/index.js";
+import { type Fleet, type HostId, loginsOf, sha256Of } from "#model/index.js";
 import {
   type CommandContext,
   CommandFailure,
@@ -45,6 +45,8 @@ export interface RefreshOptions extends ReachOptions {
   readonly fleet: string;
   /** Whether the config files next to the fleet file stand for what the hosts have, and not for what they should get. */
   readonly followsHosts: boolean;
+  /** Copies of files whose hosts must answer. Other hosts may be down. */
+  readonly needed?: readonly string[];
   /** Treats a lab's copy of the fleet as the fleet itself. */
   readonly sync?: boolean;
   readonly measure?: true;
@@ -68,15 +70,12 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
   // A sync may have given hosts new SSH destinations.
   const { fleet } = orFail(loadFleet(fleetFile));
   const known = (isWorking && findKnownFindings(folder)?.digests) || {};
-  const copied = loginsOf(fleet).filter((host) =>
-    Object.keys(known).some((path) => path.startsWith(copyOf(host, "/"))),
-  );
-  const runs =
-    tryRead(() => orFail(selectRuns({ stateFolder: state, fleetPath: fleetFile, run: null }))) ?? [];
+  const [copied, needed] = [findOwners(fleet, Object.keys(known)), findOwners(fleet, options.needed ?? [])];
+  const runs = listOwnRuns(state, fleetFile);
   context.note(say.reading(loginsOf(fleet).length));
   const free = await findFreeSnapshotFolder(fleetFile);
   const reading = orFail(
-    await readHosts({ fleet, hosts: reachOf(fleet, options), copied, stateFolder: state, runs }),
+    await readHosts({ fleet, hosts: reachOf(fleet, options), copied, needed, stateFolder: state, runs }),
   );
   const last = findWorkingState(folder).snapshot;
   const wasMeasured = last !== null && existsSync(join(last.directory, MEASURED_FILE));
@@ -97,6 +96,10 @@ export async function refresh(options: RefreshOptions, context: CommandContext):
     );
   }
   return directory;
+}
+
+function findOwners(fleet: Fleet, copies: readonly string[]): readonly HostId[] {
+  return loginsOf(fleet).filter((host) => copies.some((path) => path.startsWith(copyOf(host, "/"))));
 }
 
 function reachOf({ hosts, operator }: Fleet, options: ReachOptions): HostsRequest {

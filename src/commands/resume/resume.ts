@@ -16,6 +16,7 @@ import {
   clearRequests,
   continueWithout,
   cutTornTail,
+  findRecentTraces,
   findRemainingFaults,
   hostsOfRun,
   JOURNAL,
@@ -41,7 +42,6 @@ import {
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
-import { findRecentTraces } from "../sync/run-traces.js";
 
 /**
  * Brings an interrupted run to a consistent end, based on its journal and the hosts' current state. Continues if it can and rolls back

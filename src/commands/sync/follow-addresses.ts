@@ -1,10 +1,10 @@
+import { addressesAt, type HeldAddress } from "#apply/prepare/index.js";
 import { destinationLike, isAddress, parseDestination } from "#hosts/discover/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { askJumpHosts, findKnownKeys } from "#hosts/transport/index.js";
 import { distinctBy, type Fleet, hasNoLogin } from "#model/index.js";
 import { formatPrefix, parseIPv6, parseIpPrefix } from "#model/ip/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
-import { addressesAt, type HeldAddress } from "./held-addresses.js";
 import type { RunEnd } from "./sync-files.js";
 
 /** A host whose SSH destination leads, or may lead, to an address that it no longer has. */

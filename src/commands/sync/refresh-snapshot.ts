@@ -1,7 +1,13 @@
 import { existsSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type HostsRequest, openHosts } from "#apply/prepare/index.js";
+import {
+  findRecentTraces,
+  type HostsRequest,
+  listRuns,
+  openHosts,
+  type RunFolder,
+} from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
@@ -11,9 +17,9 @@ import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 import { askMachine } from "../init/machine.js";
-import { listTraces } from "./run-traces.js";
 
 interface RefreshRequest {
+  readonly folder: RunFolder;
   readonly fleet: Fleet;
   readonly fleetFile: string;
   readonly hosts: HostsRequest;
@@ -30,15 +36,16 @@ export interface RefreshedSnapshot {
 
 /** Saves a snapshot next to the fleet file. Hosts are reached as in the run, so renumbered ones need no new entry in `known_hosts`. */
 export async function refreshSnapshot(
-  { fleet, fleetFile, hosts, read }: RefreshRequest,
+  { folder, fleet, fleetFile, hosts, read }: RefreshRequest,
   applied: AppliedFiles,
   isSurveyed: boolean,
 ): Promise<RefreshedSnapshot> {
   const directory = await findFreeSnapshotFolder(fleetFile);
+  const runs = listRuns(join(folder.path, "../../.."), folder.fleet);
   const startMs = Date.now();
   const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
   const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {
-    const collected = await collectFrom(fleet, sessionOf, listTraces([read]));
+    const collected = await collectFrom(fleet, sessionOf, findRecentTraces(runs, read));
     const isUsable = isComplete({
       ...collected,
       hosts: collected.hosts.filter(

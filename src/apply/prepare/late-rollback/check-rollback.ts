@@ -1,9 +1,8 @@
 import type { KeptStep, PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import type { EndedRun } from "#hosts/collect/index.js";
-import { type Cluster, type Fleet, holdsIp, type Snapshot } from "#model/index.js";
+import type { Cluster, Fleet, Snapshot } from "#model/index.js";
 import { type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
-import type { FlowUse } from "#plan/uses/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { findGatewaySwaps } from "../preflight/checks/new-gateway.js";
@@ -95,17 +94,6 @@ async function findCut(
   const traffic = await readConnections(hosts.sessionOf, live, { recentRuns });
   const ends = { plan, ends: { before, after } };
   const replayed = { ...ends, states: [before], phases: [], changes: new Map() } as const;
-  const uses = listLiveUses(ends, live, traffic).filter((use) => !isLeftByRun(use, ends.ends));
+  const uses = listLiveUses(ends, live, traffic);
   return findCutConnections(replayed, uses, "rollback");
-}
-
-/** When a jump host gives up an address, the hosts keep the dead sessions from it until TCP's keepalive ends them, after two hours. */
-function isLeftByRun(
-  { wayIn, from }: FlowUse,
-  { before, after }: Record<"before" | "after", Snapshot>,
-): boolean {
-  if (wayIn !== "recorded" || from.kind !== "address") return false;
-  const isHeldIn = ({ hosts }: Snapshot): boolean =>
-    [...hosts.values()].some((host) => holdsIp(host, from.ip));
-  return isHeldIn(after) && !isHeldIn(before);
 }

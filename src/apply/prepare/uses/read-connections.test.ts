@@ -49,6 +49,16 @@ it.each([
   expect(listClients(await readConnections(hostsWith(login), LAN, { recentRuns }))).toEqual(expected);
 });
 
+it.each([
+  ["a session from an address that a run has removed is dead", "10.0.1.6", ["10.0.1.5 login"]],
+  ["this run's login from such an address is alive", "10.0.1.5", ["10.0.1.5 login", "10.0.1.6"]],
+  ["a session from another address is alive", "10.0.1.7", ["10.0.1.5 login", "10.0.1.6"]],
+])("After a jump host has moved, %s", async (_, moved, expected) => {
+  vi.stubEnv("SSH_CONNECTION", "");
+  const recentRuns = { peers: [], addresses: new Set<string>(), hasMoved: (ip: string) => ip === moved };
+  expect(listClients(await readConnections(hostsWith(FROM_DESK), LAN, { recentRuns }))).toEqual(expected);
+});
+
 it("A snapshot does not get the public address of a login", async () => {
   const traffic = await collectTraffic(hostsWith(FROM_HOME), [...LAN.hosts.values()]);
   expect(listClients(traffic)).toEqual(["10.0.1.5", "10.0.1.6"]);

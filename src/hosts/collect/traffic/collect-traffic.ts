@@ -2,11 +2,11 @@ import { readFileSync } from "node:fs";
 import { packagePath } from "#disk/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH, withNodeTools } from "#hosts/probe/index.js";
 import { type Host, type HostId, type Traffic, withDefinitions } from "#model/index.js";
-import { type Ip, isPublicIp } from "#model/ip/index.js";
+import { formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
 import { parseTables } from "./parse-tables.js";
 import { type EndedRun, isRoutable, summarizeTraffic } from "./summarize-traffic.js";
-import { markWaysIn, parseWayIn } from "./ways-in.js";
+import { markWaysIn, parseWayIn, readOwnSession, withoutDeadSessions } from "./ways-in.js";
 
 const SCRIPT = packagePath("host/read/traffic.sh");
 /** Of each table: about 4 MB for the largest. */
@@ -42,10 +42,17 @@ export async function collectTraffic(
   const read = found.flat();
   // The session comes first: commands on this machine inherit it, and would pass it off as their login.
   const ways = [
-    parseWayIn(process.env["SSH_CONNECTION"] ?? "", "session"),
+    parseWayIn(readOwnSession(), "session"),
     ...read.map(({ login }) => parseWayIn(login, "login")),
   ].filter((way) => way !== null);
   const mayAdd = (client: Ip): boolean =>
     isRoutable(client) && (purpose === "compared" || !isPublicIp(client));
-  return new Map(read.map(({ host, traffic }) => [host.id, markWaysIn(traffic, host, ways, mayAdd)]));
+  const isGone = (client: Ip): boolean =>
+    fleet.hostOf(client) === undefined && run?.hasMoved?.(formatIp(client)) === true;
+  return new Map(
+    read.map(({ host, traffic }) => [
+      host.id,
+      withoutDeadSessions(markWaysIn(traffic, host, ways, mayAdd), isGone),
+    ]),
+  );
 }

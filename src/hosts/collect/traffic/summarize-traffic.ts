@@ -26,6 +26,8 @@ export interface EndedRun {
   readonly peers: readonly { readonly host: string; readonly address: string; readonly port: number }[];
   /** The hosts' addresses before and after its change. */
   readonly addresses: ReadonlySet<string>;
+  /** Whether a run has added or removed this address so recently that SSH sessions from it may still look open. It reads plans. */
+  readonly hasMoved?: (address: string) => boolean;
 }
 
 /** What a snapshot keeps of a host's tables. The order does not depend on the kernel's. */

@@ -1,11 +1,28 @@
-import { distinctBy, type Host, type Traffic, type UsedConnection } from "#model/index.js";
+import { readFileSync } from "node:fs";
+import { distinctBy, type Host, type Traffic, tryRead, type UsedConnection } from "#model/index.js";
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
+import { SSH_PORT } from "#model/nodes/index.js";
 import { ownIps } from "./fleet-addresses.js";
 
 /** An SSH connection by which the operator reaches a host. */
 export type KnownWayIn = Pick<UsedConnection, "client" | "server" | "port"> & {
   readonly wayIn: NonNullable<UsedConnection["wayIn"]>;
 };
+
+/** A terminal, sudo and a few shells are far fewer. */
+const MAX_ANCESTORS = 32;
+
+/** `SSH_CONNECTION` of the session in which this process runs. sudo and `su -` clear it, but an ancestor still has it; proc(5). */
+export function readOwnSession(parent = process.ppid): string {
+  let variable = process.env["SSH_CONNECTION"];
+  let pid = parent;
+  for (let left = MAX_ANCESTORS; variable === undefined && pid > 1 && left > 0; left -= 1) {
+    const read = (name: string): string => tryRead(() => readFileSync(`/proc/${pid}/${name}`, "utf8")) ?? "";
+    variable = /(?:^|\0)SSH_CONNECTION=([^\0]*)/.exec(read("environ"))?.[1];
+    pid = Number(/^PPid:\s*(\d+)$/m.exec(read("status"))?.[1]);
+  }
+  return variable ?? "";
+}
 
 /** Parses `SSH_CONNECTION`: the client's address and port, then the server's; ssh(1). null if it is empty or has another form. */
 export function parseWayIn(variable: string, wayIn: KnownWayIn["wayIn"]): KnownWayIn | null {
@@ -35,6 +52,20 @@ export function markWaysIn(
     return wayIn === undefined ? each : { ...each, wayIn };
   });
   return { ...traffic, connections };
+}
+
+/**
+ * Drops the SSH sessions to a host from addresses that are gone. When a jump host moves, nothing closes those that it has
+ * opened. The ways in must be marked already, since they are alive, and show the server's port.
+ */
+export function withoutDeadSessions(traffic: Traffic, isGone: (client: Ip) => boolean): Traffic {
+  const inbound = traffic.connections.filter(({ direction }) => direction === "in");
+  const ports = new Set([SSH_PORT, ...inbound.flatMap(({ wayIn, port }) => (wayIn ? port.number : []))]);
+  const dead = inbound.filter(
+    ({ wayIn, client, port }) =>
+      !wayIn && port.protocol === "tcp" && ports.has(port.number) && isGone(client),
+  );
+  return { ...traffic, connections: traffic.connections.filter((each) => !dead.includes(each)) };
 }
 
 function keyOf({ client, server, port }: Omit<KnownWayIn, "wayIn">): string {

@@ -1,7 +1,7 @@
-import { reachableAddresses } from "#apply/prepare/index.js";
 import { fixedAddresses, type HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
+import { reachableAddresses } from "./open-hosts.js";
 
 /** An address of either family. A guarded step does not tell the link of those that it adds. */
 export interface HeldAddress {
