@@ -50,7 +50,7 @@ export function registerPlan(program: Command, context: CommandContext): void {
 async function runPlan(options: PlanCommandOptions, context: CommandContext): Promise<void> {
   if (options.refresh !== true && (options.sshConfig ?? options.lab) !== undefined)
     throw usageFailure(
-      "`--ssh-config` and `--lab` work only with `--refresh`. Without it, `plan` contacts no host.",
+      "`--ssh-config` and `--lab` work only with `--refresh`.",
       "Add `--refresh`, or remove the option.",
     );
   const made = await makePlan(options.refresh ? withKeptSshConfig(options, context) : options, context);

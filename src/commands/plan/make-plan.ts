@@ -34,7 +34,7 @@ import { plan } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanOptions } from "./plan-options.js";
 import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
-import { refreshStart } from "./refresh-start.js";
+import { refreshStart, replaceOldSnapshot } from "./refresh-start.js";
 import { viewNoPlan } from "./view-no-plan.js";
 
 /** A plan that was found, and written to the files that the options name. */
@@ -62,7 +62,7 @@ export async function makePlan(
   context: CommandContext,
 ): Promise<MadePlan | null> {
   refuseSameFile(given);
-  const options = findStart(given.refresh ? await refreshStart(given, context) : given, context);
+  const options = await chooseStart(given, context);
   const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
   const stale = findOutdated(known);
   const edited = blaming(stale, () => withProgress(context, READING, () => readChange(options)));
@@ -96,6 +96,12 @@ export async function makePlan(
   const readTexts = () => readPlannedTexts(file, fleet, result.before.snapshot);
   const print: MadePlan["print"] = (next, to) => printPlan(view(), { ...details, readTexts }, next, to);
   return { file, result, ways, options, isAccepted, outdated, view, print };
+}
+
+async function chooseStart(given: PlanOptions, context: CommandContext): Promise<PlanOptions> {
+  if (given.refresh) return findStart(await refreshStart(given, context), context);
+  const found = findStart(given, context);
+  return given.snapshot === undefined ? replaceOldSnapshot(found, context) : found;
 }
 
 /** A refusal for an outdated start may advise undoing what the hosts rightly have, so that is cleared up first. */

@@ -1,4 +1,4 @@
-import { fails } from "#model/index.js";
+import { type Failure, fails } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 
 function planAfresh(isSnapshotNamed: boolean): string {
@@ -11,6 +11,12 @@ export const say = {
     message: `The snapshot is older than run \`${run}\`.`,
     hint: planAfresh(isSnapshotNamed),
   })),
+  olderThanFiles: fails("refused", (paths: readonly string[], isSnapshotNamed: boolean) => ({
+    message: `The snapshot is out of date: another checkout has recorded a different version of ${fewQuoted(paths)} on the hosts.`,
+    hint: planAfresh(isSnapshotNamed),
+  })),
+  keptSnapshot: ({ message }: Failure): string =>
+    `Warning: The plan starts from the old snapshot, because no new one was taken. ${message}\n`,
   unsynced: fails("refused", (run: string) => ({
     message: `Your config files lack the edits of run \`${run}\`.`,
     hint: `Run \`pointsman sync ${run}\`, then plan again.`,

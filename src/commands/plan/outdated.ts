@@ -13,6 +13,7 @@ import {
 import { findLastFindings } from "../init/findings.js";
 import { say } from "./messages.js";
 import type { PlanOptions } from "./plan-options.js";
+import { findPulledFiles } from "./pulled-files.js";
 
 /**
  * Why the start of a plan is not what the hosts have, as far as that is known without asking them. Given a plan, only the files that it
@@ -26,6 +27,8 @@ export function findOutdated(
   if (fleet === undefined || snapshot === undefined || options.toSnapshot !== undefined) return null;
   const run = options.refresh ? undefined : findLaterRun({ fleet, snapshot }, options);
   if (run !== undefined) return say.olderThanRun(run, isSnapshotNamed);
+  const pulled = options.refresh ? [] : [...findPulledFiles(fleet, snapshot).keys()];
+  if (pulled.length > 0) return say.olderThanFiles(pulled, isSnapshotNamed);
   const written = plan === null ? null : listWritten(plan);
   const paths = findOtherFiles(snapshot, fleet, from)
     .filter(([path, held]) => written === null || (written.has(path) && written.get(path) !== held))
