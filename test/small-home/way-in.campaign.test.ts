@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, expect, it } from "vitest";
 import { writeFiles } from "../cli/snapshot-files.js";
@@ -33,17 +33,17 @@ clusters:
 const FIRST = ["10.7.0.11", "10.7.0.12", "10.7.0.13"];
 const MOVED = ["10.8.0.11", "10.8.0.12", "10.8.0.13"];
 const APPLY = ["apply", "plan.json", "--yes", "--sync", "--log-watch", "0"];
-/** The stand-in's pods are not masqueraded, so they lose the old subnet. */
-const PLAN_SUBNET =
-  "plan --refresh --change subnet.yaml -o plan.json --accept n2-10.42.0.0/24 --accept n3-10.42.1.0/24";
+const PLAN_SUBNET = "plan --refresh --change subnet.yaml -o plan.json";
+/** flannel's rule, which the stand-in for k3s lacks. Without it, pods do lose the old subnet. */
+const MASQUERADE = "iptables -t nat -A POSTROUTING -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE";
 const PROXY_COMMAND = "ProxyCommand ssh -F ssh.conf -W %h:%p bastion";
 
 let home: SmallHome;
 beforeEach(async () => {
   home = new SmallHome("wayin", FILES);
   await home.open();
-  await home.on("n2", "systemctl start k3s");
-  await home.on("n3", "systemctl start k3s-agent");
+  await home.on("n2", `${MASQUERADE}; systemctl start k3s`);
+  await home.on("n3", `${MASQUERADE}; systemctl start k3s-agent`);
 }, 900_000);
 afterEach(() => home.remove(), 300_000);
 
@@ -63,6 +63,13 @@ async function expectRun(code: number, ...words: readonly string[]): Promise<str
   return text.replace(/\s+/g, " ");
 }
 
+/** The connections of `n2` in one of the snapshots. */
+function readTraffic(index: number): string {
+  const snapshots = join(home.desk, "snapshots");
+  const name = readdirSync(snapshots).sort().at(index) ?? "";
+  return readFileSync(join(snapshots, name, "hosts/n2/traffic.json"), "utf8");
+}
+
 async function expectAddresses(addresses: readonly string[]): Promise<void> {
   const script =
     "ip -o -4 addr show dev eth0 | awk '{ print $4 }'; systemctl list-timers --no-legend 'pointsman*'";
@@ -80,12 +87,14 @@ it("A run follows its jump host to a new address and back, and stops first if a 
   configure(FIRST);
   expect(await expectRun(0, ...APPLY)).toMatch(/set `HostName 10\.7\.0\.31` for `?bastion/);
   await expectAddresses(moved);
-  const snapshot = await home.atDesk([
-    "sh",
-    "-c",
-    "cat $(ls -d snapshots/* | head -n 1)/hosts/n2/traffic.json",
-  ]);
-  expect(snapshot.stdout).toMatch(/"client":"10\.7\.0\.11".*"wayIn":"login"/);
+  expect(readTraffic(0)).toMatch(/"client":"10\.7\.0\.11".*"wayIn":"login"/);
+  // The node still lists the sessions from the old address, but no later snapshot does.
+  expect(await home.on("n2", "ss -Htn state established dst 10.7.0.11")).toContain(":22");
+  expect(readTraffic(-1)).not.toContain("10.7.0.11");
+  configure(moved);
+  await expectRun(0, "collect");
+  expect(readTraffic(-1)).not.toContain("10.7.0.11");
+  await expectRun(0, ...PLAN_SUBNET.split(" "));
   configure(moved, PROXY_COMMAND);
   expect(await expectRun(3, "rollback", "--yes")).toContain("goes through n1 at 10.7.0.31");
   configure(moved);
@@ -111,7 +120,7 @@ kill -KILL $run`;
   await expectAddresses(FIRST);
 });
 
-it("A run on a node, in an SSH session from the office, does not wait for its own connections", async () => {
+it("A run on a node, under sudo in an SSH session from the office, does not wait for its own connections", async () => {
   const [desk, keys] = [home.desk, dirname(home.sshConfig)];
   const parts = ["bin", "dist/pointsman.js", "dist/program.cjs", "host", "package.json"].map((part) =>
     join(ROOT, part),
@@ -124,7 +133,7 @@ it("A run on a node, in an SSH session from the office, does not wait for its ow
     `cat >${desk}/pointsman.yaml; /usr/local/lib/k3s-standin/k3s etcd-snapshot save`,
     fleet,
   );
-  const pointsman = `${process.execPath} ${join(ROOT, "bin/pointsman")}`;
+  const pointsman = `sudo ${process.execPath} ${join(ROOT, "bin/pointsman")}`;
   const job = `cd ${desk} && ${pointsman} ${PLAN_SUBNET} --ssh-config ${keys}/config &&
 ${pointsman} ${APPLY.join(" ")} --ssh-config ${keys}/config`;
   // The session hangs when the old address goes, and `ssh` then ends.
@@ -138,6 +147,8 @@ ${pointsman} ${APPLY.join(" ")} --ssh-config ${keys}/config`;
   );
   console.log(log);
   expect(await home.on("n2", "cat /root/code"), log).toBe("0");
+  const first = `cat $(ls -d ${desk}/snapshots/* | head -n 1)/hosts/n2/traffic.json`;
+  expect(await home.on("n2", first)).toMatch(/"client":"10\.9\.0\.90".*"wayIn":"session"/);
   expect(log).toContain("SSH sessions to this machine at 10.7.0.12 will hang");
   await expectAddresses(MOVED);
 });
