@@ -86,7 +86,7 @@ const PACKAGES = {
   yaml: ["formats", "hosts/discover", "plan/review", "output/results"],
   zod: ["formats", "plan/file", "monitor/watch", "workspace", "apply", "output", "commands"],
   "get-east-asian-width": ["model/text"],
-  diff: ["output/results"],
+  diff: ["output/results", "apply/prepare"],
   commander: ["output/terminal", "commands"],
 };
 
