@@ -403,3 +403,23 @@ it("A port that an unchanged host forwards is lost if its server answers through
   });
   expect(listLosses(result)).toContain("lost 192.168.5.0/24 > 192.168.5.1/32 tcp/443");
 });
+
+describe("A router whose uplink gives up its address", () => {
+  const uplink = (address: string): string =>
+    `${eth0("post-up sysctl -w net.ipv4.ip_forward=1")};auto eth1;iface eth1 inet ${address};up ip route add 10.80.0.0/16 via 198.51.100.1 dev eth1 onlink`;
+  const OLD = uplink("static;address 198.51.100.2/29");
+  const CLIENT = { connections: ["10.80.0.5 10.0.0.11 5432 in"] };
+
+  it("is refused if a client comes that way", () => {
+    expect(listRefused(planSite(OLD, uplink("manual"), CLIENT))).toEqual(["a 10.80.0.5 undefined"]);
+  });
+
+  it("loses what lies beyond it otherwise", () => {
+    expect(listLosses(planSite(OLD, uplink("manual")))).toContain("lost 10.0.0.0/24 > 10.80.0.0/16");
+  });
+
+  it("is only doubted if it gets another address", () => {
+    const losses = listLosses(planSite(OLD, uplink("static;address 198.51.100.3/29"), CLIENT));
+    expect(losses).toContain("unsure 10.0.0.0/24 > 10.80.0.0/16");
+  });
+});

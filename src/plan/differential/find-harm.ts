@@ -1,7 +1,8 @@
-import { type Address, isDefaultRoute, networkOf } from "#model/index.js";
+import { networkOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
+import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
 import { countHops, explainEnd, listOutcomes, stateIn, type Walked } from "./send.js";
@@ -144,36 +145,6 @@ function hasWayBack({ world }: Side, { nextHop, packet }: PacketEnd, was: Ip): b
   return (world.owners.get(source) ?? [])
     .flatMap((owner) => stateIn(world, owner).host.addresses)
     .some((own) => own.ip === source && [was, destination].some((ip) => contains(networkOf(own), ip)));
-}
-
-/** Machines outside the fleet do not follow their router to another address. */
-function findLostGateway({ sides, packets: { exchanges }, before }: Compared): Harm | null {
-  const { host, incoming, source } = exchanges.before;
-  if (incoming === undefined || source === undefined || before.request?.nextHop == null) return null;
-  const state = stateIn(sides.before.world, host);
-  const gateway = state.linkByName
-    .get(incoming)
-    ?.addresses.find((own) => contains(networkOf(own), source))?.ip;
-  const isUplink = state.host.routes.some((route) => isDefaultRoute(route) && route.link === incoming);
-  if (gateway === undefined || isUplink || sides.after.world.owners.has(gateway)) return null;
-  return { kind: "no-gateway", gateway };
-}
-
-/** A router outside the fleet has a route to sources beyond its own wire, and that names the address of the host through which they leave. */
-function findLostWayBack({ sides, before, after }: Compared): Harm | null {
-  const addressesAt = ({ world }: Side, { host, link }: PacketEnd): readonly Address[] =>
-    stateIn(world, host).linkByName.get(link)?.addresses ?? [];
-  const findGone = (was: PacketEnd | null, is: PacketEnd | null): Ip | undefined => {
-    const router = was?.nextHop;
-    if (!was || !is || !router || router !== is.nextHop || router === was.packet.destination)
-      return undefined;
-    if (addressesAt(sides.after, is).some((own) => contains(networkOf(own), is.packet.source)))
-      return undefined;
-    const known = addressesAt(sides.before, was).filter((own) => contains(networkOf(own), router));
-    return known.some(({ ip }) => sides.after.world.owners.has(ip)) ? undefined : known[0]?.ip;
-  };
-  const gateway = findGone(before.request, after.request) ?? findGone(before.reply, after.reply);
-  return gateway === undefined ? null : { kind: "no-gateway", gateway };
 }
 
 function findNewDoubt({ before, after }: Compared): Harm | null {
