@@ -8,6 +8,7 @@ const SESSION = "8.8.4.4 49153 10.0.0.2 22";
 
 afterEach(() => vi.unstubAllEnvs());
 
+// Only Linux shows the environment of another process in /proc.
 it.skipIf(!existsSync("/proc/self/environ"))(
   "The session is found in an ancestor if sudo has cleared its variable",
   async () => {
