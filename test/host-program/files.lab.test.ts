@@ -12,6 +12,7 @@ import {
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { type PersistItem, whyOf } from "#apply/engine/index.js";
+import { readHostProgram } from "#commands/index.js";
 import { openNixos } from "./nixos-host.js";
 import {
   DASH,
@@ -23,6 +24,10 @@ import {
   until,
   WIDEN,
 } from "./test-host.js";
+
+/** Each record holds a copy of the host program, and some small files. */
+const PROGRAM_BYTES = Buffer.byteLength(readHostProgram().text);
+const ONE_RECORD_BYTES = PROGRAM_BYTES + 400_000;
 
 const undo: (() => void)[] = [];
 
@@ -181,28 +186,31 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
   it("with the state directory full: arming is refused, and an armed change is still rolled back", async () => {
     const host = await open(shell);
     const state = join(host.dir, "state");
-    mountSmall(state, "size=400k");
+    mountSmall(state, `size=${ONE_RECORD_BYTES}`);
     const before = await host.dump();
     expect(await arm(host, [])).toBe("");
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
-    expect(() => writeFileSync(join(state, "ballast"), "x".repeat(500_000))).toThrow(/ENOSPC/);
+    expect(() => writeFileSync(join(state, "ballast"), "x".repeat(ONE_RECORD_BYTES))).toThrow(/ENOSPC/);
     expect(await host.run(["revert", "run-p1"])).toMatchObject({
       code: 0,
       stdout: "reverted run-p1 level 1\n",
     });
     expect(await host.dump()).toBe(before);
     expect(await host.run(["release", "run-p1"])).toMatchObject({ code: 0 });
-    // More than the space that archiving a record may have freed.
-    const long = "ip\tlink\tset\tdev\te0\tup\n".repeat(15_000);
+    // Archiving a record frees its copy of the program. This is clearly more, and fits once the ballast is gone.
+    const long = "x".repeat(PROGRAM_BYTES + 200_000);
     const staged = await host.run(["stage", "run-p2", "forward"], long);
     expect(staged.code).toBe(3);
     expect(whyOf(staged.stdout)).toMatch(/No space left/);
+    rmSync(join(state, "ballast"));
+    await until(() => host.processes().length === 0);
+    expect(await host.run(["stage", "run-p2", "forward"], long)).toMatchObject({ code: 0 });
   });
 
   it("with the state directory read-only: the rollback timer still reverts, and reports that it could not record that", async () => {
     const host = await open(shell);
     const state = join(host.dir, "state");
-    mountSmall(state, "size=400k");
+    mountSmall(state, `size=${ONE_RECORD_BYTES}`);
     const before = await host.dump();
     expect(await arm(host, [])).toBe("");
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
