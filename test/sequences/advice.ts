@@ -20,7 +20,7 @@ export function readAdvice(
   const text = message.replaceAll(/\s+/g, " ");
   const remedies: Remedy[] = [];
   for (const { host, marker } of unloaded) {
-    const isNamed = text.includes(marker) || text.includes(`correct the file on ${host}`);
+    const isNamed = text.includes(marker) || new RegExp(`correct the file on \\W?${host}\\b`).test(text);
     if (isNamed && /\b(?:remove|delete|drop)\b/i.test(text)) remedies.push({ kind: "remove-line", host });
   }
   for (const host of off)
