@@ -114,7 +114,14 @@ export { makeFolder, replaceFile, unlessMissing } from "./store/durable-files.js
 export { cutTornTail } from "./store/file-journal.js";
 export { type LockAnswer, lockHolder, takeLock } from "./store/file-lock.js";
 export { clearRequests } from "./store/requests.js";
-export { createRunFolder, keepText, listRuns, lockFolderOf, type RunFolder } from "./store/run-folder.js";
+export {
+  createRunFolder,
+  keepText,
+  listRuns,
+  listRunsBeside,
+  lockFolderOf,
+  type RunFolder,
+} from "./store/run-folder.js";
 export { copySystem } from "./systems/copy-system.js";
 export { fitToConnections } from "./uses/fit-to-connections.js";
 export { readConnections } from "./uses/read-connections.js";

@@ -1,10 +1,10 @@
 import { existsSync } from "node:fs";
-import { dirname, join } from "node:path";
+import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import {
   findRecentTraces,
   type HostsRequest,
-  listRuns,
+  listRunsBeside,
   openHosts,
   type RunFolder,
 } from "#apply/prepare/index.js";
@@ -41,7 +41,7 @@ export async function refreshSnapshot(
   isSurveyed: boolean,
 ): Promise<RefreshedSnapshot> {
   const directory = await findFreeSnapshotFolder(fleetFile);
-  const runs = listRuns(join(folder.path, "../../.."), folder.fleet);
+  const runs = listRunsBeside(folder);
   const startMs = Date.now();
   const changed = findChangedHosts(read.plan).filter((host) => loginsOf(fleet).includes(host));
   const answers = await closeAfter(openHosts(hosts), async ({ sessionOf }) => {

@@ -46,6 +46,11 @@ export function listRuns(stateFolder: string, fleet: string | null): readonly Ru
     .sort((a, b) => (a.runId < b.runId ? -1 : 1));
 }
 
+/** The runs of the same fleet in the same state directory, this one among them. */
+export function listRunsBeside({ path, fleet }: RunFolder): readonly RunFolder[] {
+  return listRuns(join(path, "../../.."), fleet);
+}
+
 function nameOfFolder(name: string): string {
   try {
     return name === "%" ? "" : decodeURIComponent(name);
