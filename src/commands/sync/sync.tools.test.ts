@@ -60,7 +60,7 @@ async function renumbered(secret = "S3cr3t", files = {}, options = ["--change", 
     const result = await syncCheckout(request);
     return { ...result, text: renderSync(request, result, "pointsman sync r1", PLAIN) };
   };
-  return { path, note, sync, read: (file: string) => readFileSync(join(path, file), "utf8") };
+  return { path, folder, note, sync, read: (file: string) => readFileSync(join(path, file), "utf8") };
 }
 
 describe("After a run, the config files", () => {
@@ -166,4 +166,17 @@ it("A continued run uses the key of the old address until the new one has its ow
   expect(await words()).toContain("HostKeyAlias=[10.0.0.1]:2222");
   writeFileSync(join(path, "known"), `[10.0.0.11]:2222 ${KEY}\n`, { flag: "a" });
   expect(await words()).toContain("HostKeyAlias=[10.0.0.11]:2222");
+});
+
+it("A virtual IP that was the only edit leaves the fleet file again after a rollback", async () => {
+  const { path, folder, sync, read } = await renumbered();
+  writeFileSync(join(path, "pointsman.yaml"), `${FLEET}clusters: { c: { servers: [a], vip: 10.0.0.100 } }\n`);
+  const note = { directory: path, files: [], vips: { c: "10.0.0.101" }, oldVips: { c: "10.0.0.100" } };
+  writeFileSync(join(folder.path, CHECKOUT_NOTE), JSON.stringify(note));
+  await sync("after", "none");
+  expect(read("pointsman.yaml")).toContain("vip: 10.0.0.100");
+  await sync("after", "all");
+  expect(read("pointsman.yaml")).toContain("vip: 10.0.0.101");
+  await sync("before", "none");
+  expect(read("pointsman.yaml")).toContain("vip: 10.0.0.100");
 });

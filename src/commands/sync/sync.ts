@@ -87,8 +87,12 @@ async function writeBehind(
   files: readonly DifferingFile[],
 ): Promise<void> {
   if (!files.some(({ kind }) => kind === "behind")) return;
-  writeFile(join(folder.path, SYNCED), "");
+  markSynced(folder);
   await writeFiles(directory, files);
+}
+
+function markSynced(folder: RunFolder): void {
+  writeFile(join(folder.path, SYNCED), "");
 }
 
 function otherEnd(end: RunEnd): RunEnd {
@@ -97,7 +101,7 @@ function otherEnd(end: RunEnd): RunEnd {
 
 /** Merges as `init` does, so comments and the operator's own values stay. */
 async function updateFleetFile(
-  { fleet, fleetFile, read, end }: SyncRequest,
+  { folder, fleet, fleetFile, read, end }: SyncRequest,
   logins: readonly MovedLogin[],
   note: CheckoutNote | null,
 ): Promise<readonly FleetChange[]> {
@@ -144,6 +148,8 @@ async function updateFleetFile(
     describe("now", end === "after"),
     describe("old", end === "before"),
   );
+  // A new virtual IP may be the run's only edit.
+  if (Object.keys(vips).length > 0) markSynced(folder);
   if (text !== old) await addOutputFiles(dirname(fleetFile), new Map([[basename(fleetFile), text]]));
   return changes;
 }
