@@ -55,7 +55,7 @@ export const say = {
   })),
   emptyFile: error.located("empty-file", (path: string) => ({
     source: startOf(path),
-    message: "The file is empty. It should contain the output of `ip`, `bridge` or `nft`.",
+    message: "The file is empty. It should contain JSON.",
     hint: "Collect this host again. Even a command with nothing to show prints `[]`.",
   })),
   notText: error("not-text", () => ({

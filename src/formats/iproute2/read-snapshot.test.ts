@@ -160,11 +160,7 @@ describe("invalid content is an error with a location", () => {
     [
       "an empty file",
       { ...GOOD, "hosts/a/route.json": "" },
-      [
-        "iproute2/empty-file",
-        "hosts/a/route.json:1:1",
-        "The file is empty. It should contain the output of `ip`, `bridge` or `nft`.",
-      ],
+      ["iproute2/empty-file", "hosts/a/route.json:1:1", "The file is empty. It should contain JSON."],
     ],
     [
       "a wrong type",
