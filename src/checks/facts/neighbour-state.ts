@@ -1,7 +1,12 @@
-import type { Neighbour } from "#model/index.js";
+import { type Host, holdsIp, type Neighbour } from "#model/index.js";
 
-/** Whether the kernel uses this entry without resolving it first; include/net/neighbour.h, NUD_VALID. */
-export function isInUse(entry: Neighbour): boolean {
-  const isResolved = entry.state !== "failed" && entry.state !== "incomplete";
-  return !entry.isProxy && entry.mac !== null && isResolved;
+/**
+ * The entries that the kernel uses without resolving them first; include/net/neighbour.h, NUD_VALID. It never uses one for the host's own
+ * address, such as the one that a virtual IP's new holder keeps from before the failover.
+ */
+export function listNeighboursInUse(host: Host): readonly Neighbour[] {
+  return host.neighbours.filter(({ state, isProxy, mac, ip }) => {
+    const isResolved = state !== "failed" && state !== "incomplete";
+    return !isProxy && mac !== null && isResolved && !holdsIp(host, ip);
+  });
 }

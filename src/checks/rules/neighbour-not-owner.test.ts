@@ -32,6 +32,11 @@ describe("neighbour-not-owner", () => {
     expect(finding?.wayOut).toContain("`ip neigh flush dev eth0 to 10.10.0.2 nud all`");
   });
 
+  it("ignores an entry for the host's own address, which a virtual IP's new holder keeps", () => {
+    const snapshot = fleet("10.10.0.3 lladdr 02:00:00:00:02:01 dev eth0 nud stale");
+    expect(runRule(neighbourNotOwner, { snapshot })).toEqual([]);
+  });
+
   it("ignores correct entries, failed ones, and owners on another segment", () => {
     const snapshot = fleet(
       "10.10.0.2 lladdr 02:00:00:00:01:01 dev eth0 nud stale",

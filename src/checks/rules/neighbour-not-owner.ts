@@ -2,7 +2,7 @@ import { familyOfHost, type Host, isPlaceholder, isUnread, type Neighbour } from
 import { FAMILIES, formatIp } from "#model/ip/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { checkNeighbourMac } from "../facts/conflicts.js";
-import { isInUse } from "../facts/neighbour-state.js";
+import { listNeighboursInUse } from "../facts/neighbour-state.js";
 import { ownersFrom } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 import { wordsOf } from "../findings/words.js";
@@ -21,7 +21,7 @@ export const neighbourNotOwner = defineRule({
 function check(input: CheckInput): readonly Found[] {
   const { neighboursOf } = topologyOf(input.snapshot);
   return [...input.snapshot.hosts.values()].flatMap((host) =>
-    host.neighbours.filter(isInUse).flatMap((entry) => {
+    listNeighboursInUse(host).flatMap((entry) => {
       const members = neighboursOf(host, entry.link);
       // All members of a domain share one array.
       const legs = ownersFrom(input.snapshot, host, entry.link, entry.ip).flatMap((owner) =>

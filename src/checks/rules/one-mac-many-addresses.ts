@@ -2,7 +2,7 @@ import { grouped, type Host, type Neighbour } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { quoted } from "#model/text/index.js";
 import { compileHost, type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
-import { isInUse } from "../facts/neighbour-state.js";
+import { listNeighboursInUse } from "../facts/neighbour-state.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -18,7 +18,7 @@ export const oneMacManyAddresses = defineRule({
 
 function check(input: CheckInput): readonly Found[] {
   return [...input.snapshot.hosts.values()].flatMap((host) =>
-    grouped(host.neighbours.filter(isInUse), (entry) => `${entry.link} ${entry.mac}`).flatMap((entries) =>
+    grouped(listNeighboursInUse(host), (entry) => `${entry.link} ${entry.mac}`).flatMap((entries) =>
       checkMac(input, host, entries),
     ),
   );
