@@ -111,7 +111,7 @@ function connections(input: CheckInput, from: ClusterNode, node: ClusterNode): r
           (port.to === "all" || node.isServer === true) && (port.from === "all" || from.isServer === true),
       }),
     );
-  return [...tcp, ...listPodNetworkNeeds(input, from, node, to)];
+  return [...tcp, ...listPodNetworkNeeds(input, from, node, to), ...listSpeakerNeeds(input, from, node, to)];
 }
 
 function listPodNetworkNeeds(
@@ -128,6 +128,26 @@ function listPodNetworkNeeds(
   return ports
     .filter(({ isSkipped }) => !(isSkipped && isFlat))
     .map(({ protocol, number, ...rest }) => ({ ...rest, to, port: { protocol, number }, isCertain: true }));
+}
+
+/** MetalLB's default; the speakers agree over it on who answers for an address in layer 2 (internal/speakerlist). */
+const SPEAKER_PORT = 7946;
+
+/** A node on which nothing listens there has no speaker, or another port. If its listeners were not read, the port may be needed. */
+function listSpeakerNeeds(input: CheckInput, from: ClusterNode, node: ClusterNode, to: Ip): readonly Need[] {
+  const isElecting = input.balancers?.pools.some(({ announcers }) => announcers.includes("MetalLB"));
+  const listens = [from, node].map(({ host }) =>
+    host.traffic?.listeners.some(({ port }) => port.number === SPEAKER_PORT),
+  );
+  if (!isElecting || from.host === node.host || from.cluster !== node.cluster || listens.includes(false))
+    return [];
+  return (["tcp", "udp"] as const).map((protocol) => ({
+    to,
+    port: { protocol, number: SPEAKER_PORT },
+    purpose: "the election among MetalLB's speakers",
+    isCertain: true,
+    ...(listens.includes(undefined) && { isOptional: true }),
+  }));
 }
 
 function primaryFamilyOf({ fleet }: CheckInput, node: ClusterNode): Family | undefined {

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { findBalancers, readManifest } from "#formats/pins/index.js";
 import { twoNodes, withRules } from "../../../test/builders/firewall-builder.js";
 import { flannelType } from "../../../test/builders/fleet-builder.js";
 import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
+import { ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
 import { clusterPortClosed } from "./cluster-port-closed.js";
 
 /** They route to each other's pods directly, so their tunnel is left over. */
@@ -58,6 +60,27 @@ describe("cluster-port-closed", () => {
     };
     expect(check(1, 2)).toEqual([expect.stringContaining(`${protocol.toUpperCase()} port 10351`)]);
     expect(check(2)).toEqual([]);
+  });
+
+  it("names the port of MetalLB's speakers, unless a pool has no layer 2 or the nodes do not listen there", () => {
+    const check = (announcement: string, listening?: number): readonly string[] => {
+      const { hosts, segments } = withRules(NODES, { n2: ["-A INPUT -p udp --dport 7946 -j DROP"] });
+      const port = { protocol: "tcp", number: listening ?? 0 } as const;
+      const traffic = {
+        connections: [],
+        listeners: [{ address: null, port }],
+        unlisted: { public: 0, overLimit: 0 },
+      };
+      const read = new Map([...hosts].map(([id, host]) => [id, listening ? { ...host, traffic } : host]));
+      const manifests = POOLS.metallb("10.0.0.200-10.0.0.210") + ofMetalLb(announcement);
+      const balancers = findBalancers(readManifest(manifests, "lb.yaml", null));
+      return lines(runRule(clusterPortClosed, { snapshot: { hosts: read, segments }, balancers }));
+    };
+    expect(check("L2Advertisement", 7946)).toEqual([
+      expect.stringMatching(/^error .*UDP port 7946.*speakers/),
+    ]);
+    expect(check("L2Advertisement")).toEqual([expect.stringMatching(/^warning /)]);
+    expect([...check("L2Advertisement", 22), ...check("BGPAdvertisement", 7946)]).toEqual([]);
   });
 
   it("names an API that the nodes reach and their pods do not", () => {
