@@ -39,6 +39,13 @@ export interface HostOwners {
   readonly isIpv6First?: true;
 }
 
+/** An address that a program puts on the interface of the host that wins an election. */
+export interface ElectedAddress {
+  readonly ip: Ip;
+  /** Missing if it is not known. */
+  readonly program?: "keepalived" | "kube-vip";
+}
+
 /** The address of a node before a change, and after it. */
 export type NodeMove = Pick<EtcdMove, "oldIp" | "newIp">;
 

@@ -4,7 +4,7 @@ import type { EtcdHealth, EtcdMove } from "./etcd-state.js";
 import type { FileFacts } from "./file-facts.js";
 import type { Firewall } from "./firewall.js";
 import type { FlannelObjects } from "./flannel-objects.js";
-import type { HostOwners } from "./host-owners.js";
+import type { ElectedAddress, HostOwners } from "./host-owners.js";
 import type { HostId, LinkName } from "./identifiers.js";
 import type { Issue, Source } from "./issue.js";
 import type { Link } from "./link.js";
@@ -77,6 +77,8 @@ export interface Host extends FileFacts {
    * the host's.
    */
   readonly owners?: HostOwners;
+  /** The addresses that a program may give it or take away at any moment, whether or not it has them now. Only plans note them. */
+  readonly elected?: readonly ElectedAddress[];
   /** What makes this host's behaviour uncertain; a walk that depends on it is `unknown`. */
   readonly unmodelled: readonly Issue[];
 }
@@ -113,7 +115,7 @@ export interface UnknownFilter {
   readonly seesBridged: boolean;
 }
 
-export type { AnnouncedAddress, HostOwners, NodeMove, NodeMoves } from "./host-owners.js";
+export type { AnnouncedAddress, ElectedAddress, HostOwners, NodeMove, NodeMoves } from "./host-owners.js";
 
 export type Scope = "global" | "site" | "link" | "host" | "nowhere";
 

@@ -222,6 +222,7 @@ export {
   DEFAULT_RULES,
   DEFAULT_TABLE,
   type DnsServer,
+  type ElectedAddress,
   type FdbEntry,
   type Host,
   type HostOwners,
@@ -368,7 +369,14 @@ export {
 export type { Overlay, OverlayNode, OverlayTable } from "./overlay.js";
 export { leasedPart, withoutAutomatic } from "./owners/leased.js";
 export { EMPTY_PART, ownedPart, withOwnedPart, withoutPodNetwork } from "./owners/owned-part.js";
-export { isRoutedByCni, ownerOfAddress, ownerOfLink, ownerOfRule } from "./owners/owner.js";
+export {
+  findElected,
+  isRoutedByCni,
+  ownerOfAddress,
+  ownerOfLink,
+  ownerOfRule,
+  virtualAddressesOf,
+} from "./owners/owner.js";
 export { claimPodRoutes, type ServiceOf, tellOwners } from "./owners/tell-owners.js";
 export { effectOfPath, type PathEffect } from "./path-effects.js";
 export { placeOnHost, type TreeFile } from "./place-on-host.js";
@@ -393,6 +401,7 @@ export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } 
 export { withDefinitions } from "./shell-definitions.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
+export { statesAddress } from "./states-address.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { TOPICS, type Topic } from "./topic.js";
 export type { Listener, Traffic, UsedConnection } from "./traffic.js";

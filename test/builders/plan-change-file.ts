@@ -9,21 +9,29 @@ import {
   plan,
 } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import type { HostId, Snapshot } from "#model/index.js";
+import { type HostId, mapHosts, type Snapshot } from "#model/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { type Files, withFiles } from "./plan-files.js";
+import { runIpLines } from "./run-ip-lines.js";
 
 /** The plan for `change.yaml` in these files, or its error as the operator sees it, with the location. */
 export function planChangeFile(files: Files): PlanResult | string {
   return withFiles(files, (folder) => planIn(folder, null));
 }
 
-/** The same from live hosts, with all their files except `unread`. */
-export function planLiveChange(files: Files, unread: readonly string[] = []): PlanResult | string {
+/** The same from live hosts, with all their files except `unread`. `since` has the arguments of each `ip` that ran on a host after its boot. */
+export function planLiveChange(
+  files: Files,
+  unread: readonly string[] = [],
+  since: Readonly<Record<string, readonly string[]>> = {},
+): PlanResult | string {
   return withFiles(files, (folder) => {
     const opened = openNetwork(sourceIn(folder));
     if (!opened.ok) throw new Error(opened.error.message);
-    const { hosts, segments } = opened.value.snapshot;
+    const { hosts, segments } = mapHosts(
+      opened.value.snapshot,
+      (host) => runIpLines(host, since[host.id] ?? []).stages.at(-1) ?? host,
+    );
     const live = new Map([...hosts].filter(([id]: readonly [HostId, unknown]) => !unread.includes(id)));
     const ports = (segment: Snapshot["segments"][number]): Snapshot["segments"][number] => ({
       ...segment,

@@ -27,6 +27,20 @@ export function balancedService(name: string, more = ""): string {
   );
 }
 
+/** The same as the cluster reports it, once it has an address. */
+export function assignedService(name: string, ip: string): string {
+  return `${balancedService(name)}status: { loadBalancer: { ingress: [{ ip: ${ip} }] } }\n`;
+}
+
+/** A static pod of kube-vip that announces the API's address and those of Services by ARP. */
+export function staticKubeVip(address: string): string {
+  const env = Object.entries({ address, vip_arp: "true", svc_enable: "true" }).map(([name, value]) => ({
+    name,
+    value,
+  }));
+  return manifest("v1 Pod", "kube-system/kube-vip-s1", `spec: ${JSON.stringify({ containers: [{ env }] })}`);
+}
+
 /** kube-vip's DaemonSet, with these variables switched on. */
 export function kubeVip(...names: readonly string[]): string {
   const env = [

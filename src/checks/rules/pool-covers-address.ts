@@ -1,6 +1,7 @@
 import { FAMILIES, formatIp, type Ip } from "#model/ip/index.js";
 import { type AddressPool, formatRanges, isInRange, rangesIn, shareAddresses } from "#model/pools/index.js";
 import { clustersOf } from "../facts/cluster-view.js";
+import { isStatic, movingAddressesOf } from "../facts/moving-addresses.js";
 import { clustersOfPool, describePool, distinctPools } from "../facts/pool-facts.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
@@ -57,13 +58,21 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
 
 /** What each known address is used for. The later, more exact description counts. */
 function listUsers(input: CheckInput, pool: AddressPool): ReadonlyMap<Ip, string> {
-  const { snapshot, configurations, balancers } = input;
-  const assigned = new Set(balancers?.services.flatMap((service) => service.assigned));
-  // kube-vip and kube-proxy's IPVS mode put the addresses of Services on the nodes.
-  const isOfService = ({ link, address: { ip, length, isSecondary } }: PlacedAddress): boolean =>
-    link.name === "kube-ipvs0" ||
-    ((length === input.family.bits || isSecondary) && assigned.has(ip)) ||
-    (length === input.family.bits && [pool.object.program, ...pool.announcers].includes("kube-vip"));
+  const { snapshot, configurations } = input;
+  const assigned = new Map(
+    movingAddressesOf(input).flatMap((each) => (each.isOfService ? [[each.ip, each]] : [])),
+  );
+  // kube-vip and kube-proxy's IPVS mode put the addresses of Services on the nodes. Manifests do not say which are assigned.
+  const isOfService = (placed: PlacedAddress): boolean => {
+    const { host, link, address } = placed;
+    const moving = assigned.get(address.ip);
+    const isElected =
+      moving === undefined
+        ? address.length === input.family.bits &&
+          [pool.object.program, ...pool.announcers].includes("kube-vip")
+        : moving.isOnInterface && moving.candidates.includes(host.id);
+    return link.name === "kube-ipvs0" || (isElected && !isStatic(input, placed));
+  };
   return new Map([
     ...[...configurations].flatMap(([host, { dhcpReservations = [] }]) =>
       dhcpReservations.map(({ ip }) => [ip, `a DHCP reservation on \`${host}\``] as const),

@@ -5,9 +5,15 @@ import {
   onServers,
   withChange,
 } from "../../../test/builders/control-plane.js";
-import { planChangeFile } from "../../../test/builders/plan-change-file.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { checkFiles, type Files } from "../../../test/builders/plan-files.js";
-import { kubeVip, manifest, ofMetalLb, POOLS } from "../../../test/kubernetes/pool-manifests.js";
+import {
+  assignedService,
+  kubeVip,
+  manifest,
+  ofMetalLb,
+  POOLS,
+} from "../../../test/kubernetes/pool-manifests.js";
 
 const [FREE, FAR] = ["10.0.0.240-10.0.0.250", "10.9.0.1-10.9.0.9"];
 const L2 = ofMetalLb("L2Advertisement");
@@ -159,4 +165,20 @@ it.each([
   expect(typeof result === "string" ? result : result.checked.newErrors.map(({ rule }) => rule)).toEqual(
     newErrors,
   );
+});
+
+it.each([
+  ["MetalLB", POOLS.metallb(FREE) + L2],
+  ["kube-vip", POOLS.kubeVip(FREE) + kubeVip("svc_enable", "vip_arp")],
+])("A node must not take the address that %s has given to a Service", (_, objects) => {
+  const newErrors = (address: string): unknown => {
+    const result = planLiveChange({
+      ...site(),
+      "state/hosts/s1/pools.yaml": objects + assignedService("shop", "10.0.0.241"),
+      "change.yaml": `version: 1\nchanges:\n  - { hosts: a1, addresses: { add: [${address}/24] } }\n`,
+    });
+    return typeof result === "string" ? result : result.checked.newErrors.map(({ rule }) => rule);
+  };
+  expect(newErrors("10.0.0.241")).toEqual(["pool-covers-address"]);
+  expect(newErrors("10.0.0.239")).toEqual([]);
 });

@@ -1,5 +1,6 @@
 import { type Host, isDescribedByFacts, networkOf, type Route } from "#model/index.js";
 import { contains, FAMILIES, familyOf, formatIp, formatUrlHost, type Ip } from "#model/ip/index.js";
+import { kubeVipAddressOf } from "#model/pools/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
 import { findStranded } from "../facts/pool-facts.js";
 import { allAddresses } from "../facts/topology.js";
@@ -33,9 +34,7 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
     host?.addresses.some((own) => contains(networkOf(own), vip)) === true;
   const isOfServers =
     servers.some((host) => isNear(host) || isNear(input.today?.hosts.get(host.id))) ||
-    input.balancers?.objects.some(
-      ({ content }) => (content["address"] ?? content["vip_address"]) === address,
-    );
+    input.balancers?.objects.some((object) => kubeVipAddressOf(object) === vip);
   const mayBeProxy = !isOfServers && servers.every((host) => isRoutedOn(input, host, vip));
   const rest = mayBeProxy
     ? "so it works only if a load balancer behind their router has it"

@@ -7,6 +7,7 @@ import {
   type BalancerObject,
   type BalancerProgram,
   type Balancers,
+  isInRange,
   rangeOfNetwork,
   type UnreadPool,
 } from "#model/pools/index.js";
@@ -45,7 +46,9 @@ export function findBalancers({ objects, unread }: BalancerManifest): Balancers 
         source,
       })),
   );
-  const services = objects.filter(({ role }) => role === "service").map(readService);
+  const services = objects
+    .filter(({ role }) => role === "service")
+    .map((object) => readService(object, pools, objects));
   return { objects, pools, services, unread: [...unread, ...invalid] };
 }
 
@@ -135,12 +138,7 @@ function findAnnouncers(
   const ofKind = (wanted: string): readonly BalancerObject[] => objects.filter(({ kind }) => kind === wanted);
   const isAdvertised = (kind: string): boolean => ofKind(kind).some((each) => selects(each, pool));
   const hasKubeVip = (mode: string): boolean =>
-    objects.some(
-      ({ content }) =>
-        isOn(content, "svc_enable") &&
-        isOn(content, mode) &&
-        (pool.program === "kube-vip" || !isOn(content, "lb_class_only")),
-    );
+    objects.some(({ content }) => isOn(content, mode) && isServedByKubeVip(content, pool));
   const hasCilium = ofKind("CiliumL2AnnouncementPolicy").some(
     ({ content: { spec } }) =>
       isOn(spec, "loadBalancerIPs") &&
@@ -161,6 +159,12 @@ function findAnnouncers(
       ["bgp_enable", "vip_routingtable"].some(hasKubeVip) ||
       (hasSession && !hasMetalLb),
   };
+}
+
+/** Whether these settings make kube-vip serve the Services of a pool, or those that have none. */
+function isServedByKubeVip(settings: unknown, pool: BalancerObject | undefined): boolean {
+  const isOwn = pool === undefined || pool.program === "kube-vip";
+  return isOn(settings, "svc_enable") && (isOwn || !isOn(settings, "lb_class_only"));
 }
 
 function isOn(fields: unknown, key: string): boolean {
@@ -192,16 +196,27 @@ function matches(selector: unknown, labels: unknown): boolean {
   );
 }
 
-function readService(object: BalancerObject): BalancedService {
+function readService(
+  object: BalancerObject,
+  pools: readonly AddressPool[],
+  objects: readonly BalancerObject[],
+): BalancedService {
   const { spec, metadata, status } = object.content;
   const parse = (values: readonly unknown[]): readonly Ip[] => [
     ...new Set(
       values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIp(word.trim()) ?? []),
     ),
   ];
+  const assigned = parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip")));
+  const pool = pools.find(({ ranges }) =>
+    ranges.some((range) => assigned.some((ip) => isInRange(range, ip))),
+  );
+  const near = objects.filter(({ server }) => server === object.server);
+  const hasKubeVip = near.some(({ content }) => isServedByKubeVip(content, pool?.object));
   return {
     object,
-    assigned: parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip"))),
+    assigned,
+    announcer: hasKubeVip ? "kube-vip" : (pool?.announcers[0] ?? pool?.object.program ?? null),
     // For kube-vip, the annotation counts if there are both.
     requested: parse([...Object.values(fieldsAt(metadata, "annotations")), valueAt(spec, "loadBalancerIP")]),
     pool: POOL_ANNOTATIONS.map((key) => textAt(metadata, "annotations", key)).find(Boolean) ?? "",

@@ -5,7 +5,7 @@ import type { LinkName } from "../identifiers.js";
 import { isSameList } from "../lists.js";
 import { memoized } from "../memoized.js";
 import { compareRoutes, isSameRoute, routesBeside } from "../route-order.js";
-import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule } from "./owner.js";
+import { ownerOfAddress, ownerOfLink, ownerOfRoute, ownerOfRule, virtualAddressesOf } from "./owner.js";
 
 /** Both parts of a host; together they are the whole. */
 interface Split {
@@ -110,7 +110,7 @@ function findSplit(host: Host): Split {
   const addresses = new Set(
     host.addresses.filter((each) => isOn(each.link) || ownerOfAddress(each, host) !== null),
   );
-  const moving = new Set(host.owners.virtualAddresses);
+  const moving = new Set(virtualAddressesOf(host));
   const lists = {
     links: divide(host.links, ({ name }) => links.has(name)),
     addresses: divide(host.addresses, (each) => addresses.has(each)),

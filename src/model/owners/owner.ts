@@ -1,6 +1,6 @@
-import { covers, type Prefix, prefixKey } from "#model/ip/index.js";
+import { covers, type Ip, type Prefix, prefixKey } from "#model/ip/index.js";
 import { SOFTWARE } from "#model/software/index.js";
-import type { Address, Host, HostOwners, Route, Rule } from "../host.js";
+import type { Address, ElectedAddress, Host, HostOwners, Route, Rule } from "../host.js";
 import type { Link, LinkType } from "../link.js";
 import { isReservedBy, roleOfLink } from "../link-role.js";
 import { memoized } from "../memoized.js";
@@ -82,6 +82,19 @@ function ifRunning(program: Program | undefined, { links }: Pick<Host, "links">)
 }
 
 /** The software that moves an address from host to host, or null. */
-export function ownerOfAddress({ ip }: Address, { owners }: Pick<Host, "owners">): Owner | null {
-  return owners?.virtualAddresses.includes(ip) === true ? "virtual address" : null;
+export function ownerOfAddress({ ip }: Address, host: Pick<Host, "owners" | "elected">): Owner | null {
+  return virtualAddressesOf(host).includes(ip) ? "virtual address" : null;
+}
+
+/** The addresses that do not count as a host's own: its cluster's virtual IP, and those that it may be elected for. */
+export function virtualAddressesOf({
+  owners,
+  elected = [],
+}: Pick<Host, "owners" | "elected">): readonly Ip[] {
+  return [...(owners?.virtualAddresses ?? []), ...elected.map(({ ip }) => ip)];
+}
+
+/** null unless the host may be elected for this address. */
+export function findElected({ elected }: Pick<Host, "elected">, ip: Ip): ElectedAddress | null {
+  return elected?.find((each) => each.ip === ip) ?? null;
 }

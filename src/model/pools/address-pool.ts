@@ -60,6 +60,8 @@ export interface BalancedService {
   readonly requested: readonly Ip[];
   /** The MetalLB pool that it asks for; empty if any will do. */
   readonly pool: string;
+  /** The program that announces its addresses; null if none is known. kube-vip counts first, since it also puts them on an interface. */
+  readonly announcer: BalancerProgram | null;
 }
 
 /** What a change does to the addresses of Services. */

@@ -1,5 +1,5 @@
 /**
- * The address pools of a cluster's load balancers, and the Services that use them.
+ * The address pools of a cluster's load balancers, the Services that use them, and all addresses that move between hosts.
  *
  * For: pools as data, and the arithmetic of their ranges.
  * Not for: reading them (`formats/pins`), or changing them (`plan/guarded`).
@@ -26,4 +26,5 @@ export {
   subtractRanges,
   type UnreadPool,
 } from "./address-pool.js";
+export { kubeVipAddressOf, listMovingAddresses, type MovingAddress } from "./moving-address.js";
 export type { VrrpInstance } from "./vrrp.js";

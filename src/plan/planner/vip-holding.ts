@@ -1,6 +1,5 @@
 import { type AddressHolder, type Cluster, DISTRIBUTIONS, type Fleet } from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
-import type { BalancerObject } from "#model/pools/index.js";
+import { type BalancerObject, kubeVipAddressOf } from "#model/pools/index.js";
 import type { Network } from "#simulate/boot/index.js";
 
 /** What holds a cluster's new virtual IP. */
@@ -18,9 +17,7 @@ export interface VipHolding {
  */
 export function findVipHolding(cluster: Cluster, { balancers, fleet }: Network): VipHolding {
   const { oldVip, newHolder = "keepalived", distribution } = cluster;
-  const own = (balancers?.objects ?? []).filter(
-    ({ content }) => parseIp(String(content["address"] ?? content["vip_address"])) === oldVip,
-  );
+  const own = (balancers?.objects ?? []).filter((object) => kubeVipAddressOf(object) === oldVip);
   if (newHolder === "other" || own.some(({ content }) => !/^(?:1|t|true)$/i.test(String(content["vip_arp"]))))
     return { program: "other", isAutomatic: false, daemonSet: null };
   if (newHolder === "keepalived" && own.length === 0)

@@ -1,0 +1,137 @@
+import { familyOf, type Ip, parseIp } from "#model/ip/index.js";
+import { type ClusterNode, findNodes } from "#model/nodes/index.js";
+import { holdsIp, viewOf } from "../family-view.js";
+import type { Cluster, Fleet } from "../fleet.js";
+import type { Address, Host } from "../host.js";
+import type { HostId } from "../identifiers.js";
+import { hasRole } from "../link-role.js";
+import type { Snapshot } from "../snapshot.js";
+import {
+  type BalancedService,
+  type BalancerObject,
+  type BalancerProgram,
+  type Balancers,
+  nameObject,
+} from "./address-pool.js";
+import type { VrrpInstance } from "./vrrp.js";
+
+/** An address whose holder a program chooses, and may choose anew at any moment: a virtual IP, or that of a LoadBalancer Service. */
+export interface MovingAddress {
+  readonly ip: Ip;
+  /** What it is for, as a noun phrase. */
+  readonly use: string;
+  readonly isOfService: boolean;
+  /** null if it is not known. */
+  readonly program: BalancerProgram | "keepalived" | null;
+  /** The hosts that may hold it. */
+  readonly candidates: readonly HostId[];
+  /** Its holder has it on an interface. MetalLB and Cilium only answer for it. */
+  readonly isOnInterface: boolean;
+}
+
+/** What is known of a network's elections. */
+interface Elections {
+  readonly snapshot: Snapshot;
+  readonly fleet?: Fleet | null | undefined;
+  readonly balancers?: Balancers | undefined;
+  readonly vrrp?: readonly VrrpInstance[] | undefined;
+}
+
+/** All addresses that move, each once. */
+export function listMovingAddresses(network: Elections): readonly MovingAddress[] {
+  const { snapshot, fleet, balancers, vrrp = [] } = network;
+  const clusters = fleet?.clusters ?? [];
+  const nodes = findNodes(snapshot.hosts, clusters);
+  const nodesOf = (name: string | undefined): readonly ClusterNode[] =>
+    [...nodes.values()].filter(({ cluster }) => cluster === name);
+  const all = [
+    ...vrrp.flatMap(listOfVrrp),
+    ...clusters.flatMap((cluster) => findEndpoint(cluster, nodesOf(cluster.name), network)),
+    ...(balancers?.services ?? []).flatMap((service) => {
+      const { server } = service.object;
+      const members = server === null ? [...nodes.values()] : nodesOf(nodes.get(server)?.cluster);
+      return listOfService(service, members, network);
+    }),
+  ];
+  const joined = new Map<Ip, MovingAddress>();
+  for (const address of all) {
+    const first = joined.get(address.ip) ?? address;
+    const candidates = [...new Set([...first.candidates, ...address.candidates])];
+    joined.set(address.ip, { ...first, candidates });
+  }
+  return [...joined.values()];
+}
+
+/** The virtual IP of the API that a workload of kube-vip holds, or null. */
+export function kubeVipAddressOf({ content }: BalancerObject): Ip | null {
+  return parseIp(String(content["address"] ?? content["vip_address"]));
+}
+
+function listOfVrrp({ host, addresses }: VrrpInstance): readonly MovingAddress[] {
+  return addresses.map((ip) => ({
+    ip,
+    use: "a virtual IP of keepalived",
+    isOfService: false,
+    program: "keepalived",
+    candidates: [host],
+    isOnInterface: true,
+  }));
+}
+
+/** The servers are taken to share the address, unless it is that of a load balancer in front of them. */
+function findEndpoint(
+  { name, vip: ip }: Cluster,
+  nodes: readonly ClusterNode[],
+  { snapshot, balancers, vrrp = [] }: Elections,
+): readonly MovingAddress[] {
+  if (ip === null) return [];
+  const program = balancers?.objects.some((object) => kubeVipAddressOf(object) === ip) ? "kube-vip" : null;
+  const isOutside = (id: HostId): boolean => nodes.every(({ host }) => host.id !== id);
+  const isInFront =
+    vrrp.some(({ host, addresses }) => addresses.includes(ip) && isOutside(host)) ||
+    [...snapshot.hosts.values()].some((host) => holdsIp(host, ip) && isOutside(host.id));
+  if (program === null && isInFront) return [];
+  const use = `the virtual IP of \`${name}\``;
+  return [{ ip, use, isOfService: false, program, candidates: findServers(ip, nodes), isOnInterface: true }];
+}
+
+/** ServiceLB assigns the nodes' own addresses, and those do not move. */
+function listOfService(
+  { object, assigned, announcer: program }: BalancedService,
+  nodes: readonly ClusterNode[],
+  { balancers }: Elections,
+): readonly MovingAddress[] {
+  const isStaticPod =
+    program === "kube-vip" &&
+    balancers?.objects.every((each) => each.program !== "kube-vip" || each.kind !== "DaemonSet");
+  return assigned.flatMap((ip) => {
+    const held = nodes.flatMap(({ host }) => listHeld(host, ip));
+    if (held.some(isOwnAddress)) return [];
+    return {
+      ip,
+      use: `the address of the Service \`${nameObject(object)}\``,
+      isOfService: true,
+      program,
+      candidates: isStaticPod ? findServers(ip, nodes) : nodes.map(({ host }) => host.id),
+      isOnInterface: program === null ? held.length > 0 : program === "kube-vip",
+    };
+  });
+}
+
+/** If an agent has the address, the election is not among the servers alone. */
+function findServers(ip: Ip, nodes: readonly ClusterNode[]): readonly HostId[] {
+  const isOpen = nodes.some(({ host, isServer }) => isServer === false && listHeld(host, ip).length > 0);
+  return nodes.filter(({ isServer }) => isOpen || isServer !== false).map(({ host }) => host.id);
+}
+
+/** kube-vip adds an address without a subnet, or in one that the node is in already. */
+function isOwnAddress({ ip, length, isSecondary }: Address): boolean {
+  return length < familyOf(ip).bits && !isSecondary;
+}
+
+/** In IPVS mode, kube-proxy puts every Service's address on an interface of its own, on each node. */
+function listHeld(host: Host, ip: Ip): readonly Address[] {
+  return viewOf(host, familyOf(ip)).addresses.filter(
+    (each) => each.ip === ip && !hasRole(each.link, "service"),
+  );
+}
