@@ -6,7 +6,7 @@ import { SECRET } from "../../../test/builders/pinning-files.js";
 import { planAsChange, planAsDiff } from "../../../test/builders/two-states.js";
 import { planGuarded, withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import {
-  balancedService,
+  assignedService,
   bgpPeer,
   kubeVip,
   manifest,
@@ -17,7 +17,7 @@ import {
 const RANGE = "10.0.0.240-10.0.0.250";
 const POOL = POOLS.metallb(RANGE);
 const [L2, BGP, PEER] = [ofMetalLb("L2Advertisement"), ofMetalLb("BGPAdvertisement"), bgpPeer()];
-const SHOP = `${balancedService("shop")}status: { loadBalancer: { ingress: [{ ip: 10.0.0.241 }] } }\n`;
+const SHOP = assignedService("shop", "10.0.0.241");
 
 const plan = (before: string, after: string, collected?: string): PlanResult =>
   planGuarded(withManifests(before, after), collected);
@@ -108,18 +108,19 @@ describe("A pool that nothing would announce", () => {
     expect(plan(POOL + L2, POOL, POOL + L2 + SHOP).outcome.kind).toBe("refused");
   });
 
-  it("is refused if its interface joins a bond on every node, until the bond is listed", () => {
+  it.each([
+    ["[a, b]", planAsChange],
+    ["b", planAsDiff],
+  ])("is refused if its interface joins a bond on %s, until the bond is listed", (hosts, planAs) => {
     const change = (interfaces: string) => ({
-      entries: ["hosts: [a, b], bond: { name: bond0, ports: [eth0, eth1] }"],
+      entries: [`hosts: ${hosts}, bond: { name: bond0, ports: [eth0, eth1] }`],
       files: { "apps/lb.yaml": POOL + ofMetalLb("L2Advertisement", `interfaces: [${interfaces}]`) },
       hasCluster: true,
     });
-    for (const planAs of [planAsChange, planAsDiff]) {
-      expect(planAs(change("eth0"))?.outcome).toMatchObject({
-        kind: "refused",
-        why: expect.stringMatching(/`bond0`.*apps\/lb.yaml/),
-      });
-      expect(planAs(change("eth0, bond0"))?.outcome.kind).toBe("proved");
-    }
+    expect(planAs(change("eth0"))?.outcome).toMatchObject({
+      kind: "refused",
+      why: expect.stringMatching(/`bond0`.*apps\/lb.yaml/),
+    });
+    expect(planAs(change("eth0, bond0"))?.outcome.kind).toBe("proved");
   });
 });

@@ -1,5 +1,5 @@
 import { findBalancers, listAt } from "#formats/pins/index.js";
-import { distinctBy } from "#model/index.js";
+import { distinctBy, type Host, type HostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import {
   type AddressPool,
@@ -35,7 +35,7 @@ export function findSilencedPools(ends: OpenedChange): readonly RefusedOutcome[]
     : " If the cluster has one that the manifests lack, run `pointsman collect`, and plan from that snapshot.";
   const silenced = [
     // Objects change after the hosts, so the old ones must work with the new interfaces.
-    ...findSilenced(old).map((pool) => ({ pool, why: describeLostInterfaces(pool, old, ends) })),
+    ...findSilentNodes(used, old, ends),
     ...findSilenced(applyChanges(old, changes.value)).map((pool) => ({
       pool,
       why: `Nothing would announce the ${namePool(pool)}, so its Services would be unreachable. It needs an announcement in layer 2 on an interface of the nodes, or one by BGP with a peer.${doubt}`,
@@ -75,17 +75,54 @@ function listPools(objects: readonly BalancerObject[], network: Network): readon
   return findBalancers({ objects: objects.filter(announces), unread: [] }).pools;
 }
 
+function hasInterface(advertisement: BalancerObject, network: Network): boolean {
+  const nodes = listNodes(network);
+  return nodes.length === 0 || nodes.some((node) => answersOn(node, advertisement));
+}
+
 /** MetalLB answers only on the listed interfaces, and never on a port of a bond or bridge (internal/layer2/announcer.go). */
-function hasInterface({ content }: BalancerObject, { fleet, snapshot }: Network): boolean {
+function answersOn({ links }: Host, { content }: BalancerObject): boolean {
   const names = listAt(content, "spec", "interfaces");
-  const nodes = (fleet?.clusters ?? [])
+  return names.length === 0 || links.some(({ name, master }) => master === null && names.includes(name));
+}
+
+function listNodes({ fleet, snapshot }: Network): readonly Host[] {
+  return (fleet?.clusters ?? [])
     .flatMap(({ servers, agents }) => [...servers, ...agents])
     .flatMap(({ host }) => snapshot.hosts.get(host) ?? []);
-  return (
-    names.length === 0 ||
-    nodes.length === 0 ||
-    nodes.some(({ links }) => links.some(({ name, master }) => master === null && names.includes(name)))
-  );
+}
+
+/** The network in which only this node counts. */
+function withOnly(node: HostId, network: Network): Network {
+  const { snapshot } = network;
+  return {
+    ...network,
+    snapshot: { ...snapshot, hosts: new Map([...snapshot.hosts].filter(([id]) => id === node)) },
+  };
+}
+
+/**
+ * MetalLB elects a node without looking at its interfaces (speaker/layer2_controller.go), so each one that answers for a pool now must
+ * still do so.
+ */
+function findSilentNodes(
+  used: readonly AddressPool[],
+  objects: readonly BalancerObject[],
+  ends: NetworkEnds,
+): readonly { readonly pool: AddressPool; readonly why: string }[] {
+  const limited = objects.filter(({ kind }) => kind === "L2Advertisement");
+  const changed = listNodes(ends.before).filter((node) => {
+    const next = ends.after.snapshot.hosts.get(node.id);
+    return next && limited.some((each) => answersOn(node, each) && !answersOn(next, each));
+  });
+  return changed.flatMap(({ id }) => {
+    const own = { before: withOnly(id, ends.before), after: withOnly(id, ends.after) };
+    const [had, has] = [listPools(objects, own.before), listPools(objects, own.after)];
+    return used
+      .filter((pool) => findHeirsWithout(isAnnounced, pool, had).length === 0)
+      .flatMap((pool) => findHeirsWithout(isAnnounced, pool, has))
+      .map((pool) => ({ pool, why: describeLostInterfaces(pool, objects, own) }));
+  });
 }
 
 function isAnnounced(pool: AddressPool): boolean {
@@ -140,7 +177,7 @@ function describeLostInterfaces(
   const files = [...new Set(stated?.map(({ source }) => source.file))];
   const place = files.length === 0 ? "" : ` in ${fewQuoted(files)}`;
   const next = masters.length === 0 ? "the new interface" : fewQuoted([...new Set(masters)]);
-  return `The ${namePool(pool)} is announced only on ${fewQuoted(names.map(String))}, where MetalLB would no longer answer. First add ${next} to \`interfaces\` of the L2Advertisement ${fewQuoted(lost.map(nameObject))}${place}, in a change of its own. The interface need not exist yet.`;
+  return `The ${namePool(pool)} is announced only on ${fewQuoted(names.map(String))}, where MetalLB on ${fewQuoted([...after.snapshot.hosts.keys()])} would no longer answer. First add ${next} to \`interfaces\` of the L2Advertisement ${fewQuoted(lost.map(nameObject))}${place}, in a change of its own. The interface need not exist yet.`;
 }
 
 /** The pools in use whose Services are left to BGP. */
