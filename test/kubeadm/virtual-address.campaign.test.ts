@@ -4,7 +4,8 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
 import { KubeadmSite } from "./cluster.js";
-import { awaitVip, useVip } from "./virtual-endpoint.js";
+import { useKubeVip } from "./kube-vip.js";
+import { useVip } from "./virtual-endpoint.js";
 
 const SERVERS = Number(process.env["POINTSMAN_SERVERS"] ?? 1);
 const HOUR = 3_600_000;
@@ -14,25 +15,6 @@ const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
 const log = join(mkdtempSync(join(tmpdir(), "kubeadm-vip-")), "commands.log");
 const site = new KubeadmSite({ name: "kv", servers: SERVERS, log });
 const servers = site.nodes.slice(0, SERVERS);
-
-/** A stand-in that always wins the election: it has its address from its start to SIGTERM (kube-vip, pkg/cluster). */
-const KUBE_VIP = `apiVersion: v1
-kind: Pod
-metadata: { name: kube-vip, namespace: kube-system }
-spec:
-  hostNetwork: true
-  containers:
-    - name: kube-vip
-      image: localhost/lab/busybox:1
-      command:
-        - sh
-        - -c
-        - trap "ip addr del $address/32 dev eth0; exit" TERM; while sleep 1; do ip addr add $address/32 dev eth0; done
-      securityContext: { capabilities: { add: [NET_ADMIN] } }
-      env:
-        - { name: address, value: ${VIP} }
-        - { name: cp_enable, value: "true" }
-        - { name: vip_arp, value: "true" }`;
 
 function onEach(hosts: readonly string[], script: string): Promise<readonly string[]> {
   return Promise.all(hosts.map((host) => site.on(host, script)));
@@ -114,13 +96,7 @@ it("A renumbering takes it along, and back", { timeout: HOUR }, () =>
   ),
 );
 
-// The stand-in holds no election.
-it.runIf(SERVERS === 1)("A static pod's address moves and comes back", { timeout: HOUR }, async () => {
-  await site.on(
-    "cp1",
-    `systemctl stop keepalived; rm /etc/keepalived/keepalived.conf; echo '${KUBE_VIP}' >/etc/kubernetes/manifests/kube-vip.yaml`,
-  );
-  await awaitVip(site, VIP);
-  await site.kubectl("-n kube-system wait --for=create pod/kube-vip-cp1 --timeout 120s");
+it("A static pod's address moves and comes back", { timeout: HOUR }, async () => {
+  await useKubeVip(site, VIP);
   await moveAlone();
 });
