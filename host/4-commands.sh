@@ -41,17 +41,18 @@ put_first() {
   network_of "$2"
   wanted=$network promoted=$(cat "/proc/sys/net/ipv4/conf/$1/promote_secondaries")
   promote_all "$1" "$promoted"
-  addresses "$1" | while IFS= read -r line; do with_words put_last; done
+  addresses "$1" | while IFS= read -r line; do
+    case $line$TAB in *ary"$TAB$own$TAB"*) break ;; *) with_words put_last ;; esac
+  done
   promote "$1" "$promoted"
   rm -f "$R/lent.$$"
 }
 put_last() {
   network_of "$2"
-  [ "$1:$network" = "primary:$wanted" ] && [ "$2" != "$own" ] || return 0
+  [ "$network" = "$wanted" ] || return 0
   [ "$whom" = all ] || within "${2%/*}" "$keep" || return 0
   shift
-  lend "2$TAB$link$TAB${line#*"$TAB"}"
-  addr_del "$1" dev "$link" && ip addr add "$@" dev "$link"
+  move_last "$@"
 }
 # Deletes an address on link $dev as the kernel would, but keeps virtual addresses, which would be lost without promote_secondaries.
 delete_address() {
@@ -65,6 +66,9 @@ delete_address() {
   esac
   promote "$dev" "$promoted"
   rm -f "$R/lent.$$"
+  for mate in $mates; do
+    if ! in_keep "$mate" && addresses "$dev" | grep -qF "secondary$TAB$mate"; then put_first "$dev" "$mate" keep && break; fi
+  done
   return "$code"
 }
 same_network() { while IFS=$TAB read -r rank mate _; do network_of "$mate" && [ "$rank:$network" != "secondary:$1" ] || say "$mate"; done; }
@@ -80,6 +84,7 @@ each_of_batch() {
 # In one process, a re-added address is missing for under a millisecond. busybox has no batch mode, and virtual addresses need more care.
 run_batch() {
   dev_of "$@"
+  if [ "${2:-} ${3:-}" = 'addr del' ] && replaces_batch "$4"; then return 0; fi
   if holds_keep "$dev" || ! has_iproute2; then each_of_batch run_line "$@"; return; fi
   shift
   printf '%s ' "$@" | tr ';' '\n' | ip -force -batch -
@@ -171,7 +176,7 @@ run_line() {
     lease-renew:*) shift && lease_renew "$@" ;;
     lease-gateway:*) lease_gateway "$2" "$3" ;;
     cutover-end:*) shift && announce "$@" ;;
-    cutover-begin:* | repeat-at-boot:* | reboot-if-stuck:* | start-timeout:*) ;;
+    cutover-begin:* | repeat-at-boot:* | own-address-first:* | reboot-if-stuck:* | start-timeout:*) ;;
     sysctl:*)
       case $3 in net.ipv6.conf.*) [ -d /proc/sys/net/ipv6 ] || return 0 ;; esac # under ipv6.disable=1 there is nothing to set
       sysctl_path "${3%%=*}" && say "${3#*=}" >"$path" ;;
@@ -194,11 +199,11 @@ run_line() {
       dev_of "$@"
       shift 3
       case $1:${2:-} in *:*:*) false ;; */*:dev) holds_keep "$dev" ;; *) false ;; esac || { addr_del "$@"; return; } # IPv6 has no secondary addresses
-      delete_address "$@" ;;
+      delete_address "$@" && own_address_first "$dev" ;;
     ip:addr*:add)
       dev_of "$@"
       "$@" || return
-      case $4 in *:*) ;; */*) ! holds_keep "$dev" || put_first "$dev" "$4" keep ;; esac ;;
+      case $4 in *:*) ;; */*) ! holds_keep "$dev" || { put_first "$dev" "$4" keep && own_address_first "$dev"; } ;; esac ;;
     ip:link:add) add_link "$@" && keep_ipv6 "$@" ;;
     ip:neigh*:flush) flush_neighbours "$@" ;;
     ip:neigh*:del*) if has_iproute2; then "$@"; else shift 3 && ip neigh flush to "$@" nud all; fi ;;

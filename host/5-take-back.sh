@@ -271,6 +271,7 @@ take_back() {
     *) level=2 ;;
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }
+  [ "$level" = 1 ] || each_fact "$touched" own_address_first
   [ "$1" = armed ] || ! is_guarded || finish_undo
   [ -z "$complaints" ] || problem="${problem:+$problem; }$complaints"
   [ "$1" = armed ] || wake_keepalived

@@ -12,6 +12,7 @@ checked_line() {
     cutover-begin:1) return 0 ;;
     cutover-end:*) case $* in */*) ;; *) return 0 ;; esac ;;
     repeat-at-boot:1) services=no && empty "$R/repeats"; return ;;
+    own-address-first:2) say "$2" >"$R/own-address-first"; return ;;
     reboot-if-stuck:1) empty "$R/reboots"; return ;;
     start-timeout:2)
       case $2 in 0* | *[!0-9]* | ??????*) trouble="line $n: expected seconds from 1 to 99999, found \`$2\`"; return 1 ;; esac

@@ -205,6 +205,102 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     expect(addresses).toMatch(/10\.10\.0\.2\/16 brd \S+ scope global e0/);
   });
 
+  describe("with a virtual address that would get ahead of a node's own", () => {
+    const VIP = "10.10.0.100/32";
+    const FIRST: Change = {
+      ...WIDEN,
+      forward: [["own-address-first", "e0"], ...WIDEN.forward],
+      keep: ["10.10.0.100"],
+    };
+    const listAddresses = async (host: TestHost): Promise<readonly string[]> =>
+      (await host.sh("ip -o -4 addr show dev e0")).match(/(?<=inet )\S+/g) ?? [];
+
+    /** The host program looks only at its name and its settings. */
+    async function startKubeVip(host: TestHost, setting: string): Promise<void> {
+      const program = join(host.dir, "kube-vip");
+      await host.sh(`cp /usr/bin/sleep ${program}; ${setting} ${program} 300 >/dev/null 2>&1 &
+        until grep -qx kube-vip /proc/$!/comm; do sleep 0.1; done`);
+    }
+
+    it.each([1, 2])("at level %i, and leaves it to kube-vip to add it again", async (level) => {
+      const host = await armed(level === 1 ? FIRST : { ...FIRST, revert: [] }, `ip addr add ${VIP} dev e0`);
+      await startKubeVip(host, "vip_arp=true");
+      expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await listAddresses(host)).toEqual(["10.10.0.2/8"]);
+      await host.sh(`ip addr add ${VIP} dev e0`);
+      expect(await host.run(["revert", "run-p1"])).toMatchObject({
+        stdout: `reverted run-p1 level ${level}\n`,
+      });
+      expect(await listAddresses(host)).toEqual(["10.10.0.2/16"]);
+    });
+
+    it("and keeps it, behind the node's own, if no program would add it again", async () => {
+      const host = await armed(FIRST, `ip addr add ${VIP} dev e0`);
+      await startKubeVip(host, "bgp_enable=true");
+      expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await listAddresses(host)).toEqual(["10.10.0.2/8", VIP]);
+      expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await host.dump()).toBe(host.before);
+    });
+
+    it("and does not add it for a batch of 0.3.0, once it has moved away", async () => {
+      const batch = [
+        "ip-batch",
+        "addr",
+        "del",
+        VIP,
+        "dev",
+        "e0",
+        ";",
+        "addr",
+        "add",
+        VIP,
+        "dev",
+        "e0",
+        ";",
+      ] as const;
+      const change = {
+        forward: [...WIDEN.forward, batch],
+        revert: [...WIDEN.revert, batch],
+        keep: ["10.10.0.100"],
+      };
+      const host = await armed(change, `ip addr add ${VIP} dev e0`);
+      expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await listAddresses(host)).toEqual(["10.10.0.2/8", VIP]);
+      await host.sh(`ip addr del ${VIP} dev e0`);
+      expect(await host.run(["revert", "run-p1"])).toMatchObject({ stdout: "reverted run-p1 level 1\n" });
+      expect(await listAddresses(host)).toEqual(["10.10.0.2/16"]);
+    });
+  });
+
+  it("around virtual addresses in its subnet, which never become its primary one", async () => {
+    const [add, remove] = [
+      ["ip", "addr", "add"],
+      ["ip", "addr", "del"],
+    ] as const;
+    const [old, next] = [
+      ["10.10.0.2/16", "dev", "e0"],
+      ["10.10.0.4/16", "dev", "e0"],
+    ] as const;
+    const host = await armed(
+      {
+        forward: [
+          [...add, ...next],
+          [...remove, ...old],
+        ],
+        revert: [],
+        keep: ["10.10.0.100", "10.10.0.101"],
+      },
+      "for n in 100 101; do ip addr add 10.10.0.$n/16 dev e0; done; echo 1 >/proc/sys/net/ipv4/conf/e0/promote_secondaries",
+    );
+    expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+    expect((await host.sh("ip -o -4 addr show dev e0 primary")).match(/(?<=inet )\S+/g)).toEqual([
+      "10.10.0.4/16",
+    ]);
+    expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
+    expect(await host.sh("ip -o -4 addr show dev e0 primary")).toContain("10.10.0.2/16");
+  });
+
   it("nothing of the pod network, whatever it does meanwhile", async () => {
     const host = await armed({ ...WIDEN, revert: [] });
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });

@@ -39,6 +39,7 @@ const PROGRAMS = [
   "cutover-begin",
   "cutover-end",
   "repeat-at-boot",
+  "own-address-first",
   "bridge",
   "sysctl",
   "service-stop",

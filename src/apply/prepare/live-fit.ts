@@ -67,8 +67,8 @@ export function findMisfits(
   return [...planned.hosts.values()].flatMap((wanted) => {
     const found = live.hosts.get(wanted.id);
     if (found === undefined || wanted.links.length === 0) return [];
-    const own = ownPart(withBareRoutes(wanted), wanted.owners);
-    const rest = ownPart(withBareRoutes(found), wanted.owners, own.routes);
+    const own = ownPart(withBareRoutes(wanted), wanted);
+    const rest = ownPart(withBareRoutes(found), wanted, own.routes);
     const later = way.flatMap(({ hosts }) => hosts.get(wanted.id) ?? []);
     const lasting = own.links.map(({ name }) => name).filter(isLasting);
     const promotion = new Set(lasting.flatMap((link) => findPromotionKeys(link, own, later, moving)));
@@ -87,9 +87,8 @@ export function findMisfits(
 }
 
 function ownIpv6(found: Host, wanted: Host, moving: ReadonlySet<Ip>): readonly [Host, Host] {
-  const { owners } = viewOf(wanted, IPV6);
   const partOf = (host: Host, stated?: readonly Route[]): Host =>
-    plain(ownPart(withBareRoutes(viewOf(host, IPV6)), owners, stated), moving);
+    plain(ownPart(withBareRoutes(viewOf(host, IPV6)), viewOf(wanted, IPV6), stated), moving);
   const own = partOf(wanted);
   const rest = partOf(found, own.routes);
   const neighbours = rest.neighbours
@@ -131,12 +130,12 @@ function withBareRoutes(host: Host): Host {
  * A host without the parts that other software manages, as far as the plan knows the owners; older versions knew none. Routes that the
  * plan treats as the host's own stay, whatever their protocol: a lease may have set one that a file states.
  */
-function ownPart(host: Host, owners: Host["owners"], own: readonly Route[] = []): Host {
+function ownPart(host: Host, { owners, elected }: Host, own: readonly Route[] = []): Host {
   if (owners === undefined) return host;
-  const told = { ...host, owners };
+  const told = { ...host, owners, ...(elected && { elected }) };
   const stated = new Set(own.map(routeKey));
   const routes = ownedPart(told).routes.filter((route) => stated.has(routeKey(route)));
-  const { owners: _, ...bare } = withOwnedPart(told, { ...NOTHING, routes });
+  const { owners: _, elected: _elected, ...bare } = withOwnedPart(told, { ...NOTHING, routes });
   return bare;
 }
 

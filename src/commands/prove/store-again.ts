@@ -11,7 +11,7 @@ import {
 import { prepareChange } from "#plan/planner/index.js";
 import { changeBetween, findOtherHosts, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows } from "#verdict/index.js";
-import { openNetwork, type PlannedTree } from "#workspace/index.js";
+import { openNetwork, type PlannedTree, withOtherInputs } from "#workspace/index.js";
 import { plan as planAgain } from "../plan/plan.js";
 import { asSources } from "../plan/plan-request.js";
 import { describeEnds } from "../plan/store-plan.js";
@@ -79,7 +79,12 @@ function makeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
 function storeEnds(ends: OpenedChange): PlanFile {
   const others = findOtherHosts(ends);
-  const change = prepareChange(others?.staying ?? ends);
+  const staying = others?.staying ?? ends;
+  const change = prepareChange({
+    ...staying,
+    before: withOtherInputs(staying.before),
+    after: withOtherInputs(staying.after),
+  });
   const described = describeEnds(others === null ? change : { ...ends, before: ends.after });
   return store({ ...described, files: findChangedFiles(change) });
 }

@@ -18,6 +18,7 @@ export {
   cniSchema,
   componentsSchema,
   dnsSchema,
+  electedSchema,
   etcdHealthSchema,
   etcdSchema,
   flannelSchema,

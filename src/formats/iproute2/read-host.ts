@@ -16,6 +16,7 @@ import {
   cniSchema,
   componentsSchema,
   dnsSchema,
+  electedSchema,
   etcdHealthSchema,
   etcdSchema,
   fdbSchema,
@@ -120,8 +121,9 @@ function readClusterFiles(
 }
 
 /** The software that manages parts of this host's network. The files are optional. */
-function readOwners(reading: FolderReading, folder: string): Pick<Host, "owners" | "podNetwork"> {
+function readOwners(reading: FolderReading, folder: string): Pick<Host, "owners" | "elected" | "podNetwork"> {
   const owners = readJson(reading, `${folder}/owners.json`, ownersSchema);
+  const elected = readJson(reading, `${folder}/elected.json`, electedSchema);
   const podNetwork = readJson(reading, `${folder}/pod-network.json`, podNetworkSchema);
-  return { ...(owners && { owners }), ...(podNetwork && { podNetwork }) };
+  return { ...(owners && { owners }), ...(elected && { elected }), ...(podNetwork && { podNetwork }) };
 }

@@ -1,6 +1,7 @@
 import { renderFirewalls } from "#formats/netfilter/index.js";
 import {
   consecutiveRuns,
+  type ElectedAddress,
   type FdbEntry,
   type Host,
   type HostOwners,
@@ -87,7 +88,14 @@ function renderHost(host: Host): readonly RenderedFile[] {
     ...(host.wireguard === undefined ? [] : [["wireguard.txt", renderWireguard(host.wireguard)] as const]),
     ...(host.routeros === undefined ? [] : [["routeros.json", renderJson(host.routeros)] as const]),
     ...(host.owners === undefined ? [] : [["owners.json", renderJson(rawOwners(host.owners))] as const]),
+    ...(host.elected === undefined
+      ? []
+      : [["elected.json", renderJson(host.elected.map(rawElected))] as const]),
   ];
+}
+
+function rawElected({ ip, program }: ElectedAddress): unknown {
+  return { ip: formatIp(ip), program };
 }
 
 function rawOwners(owners: HostOwners): unknown {

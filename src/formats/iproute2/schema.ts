@@ -226,6 +226,11 @@ export const ownersSchema = z.object({
   isIpv6First: z.literal(true).exactOptional(),
 });
 
+/** elected.json: the addresses that a program may give this host. */
+export const electedSchema = z.array(
+  z.object({ ip: addressText, program: z.enum(["keepalived", "kube-vip"]).exactOptional() }),
+);
+
 /** An array of `element` in which the empty objects of old `ip` versions are left out. */
 export function withoutEmpty<T extends z.ZodType>(element: T): z.ZodType<z.output<T>[], unknown> {
   return z.preprocess(dropEmpty, z.array(element));

@@ -15,6 +15,7 @@ import {
   type OwnedPart,
   type OwnerResult,
   ownedPart,
+  ownerOfAddress,
   type Route,
   settingKind,
   settingsBetween,
@@ -144,7 +145,7 @@ function findNeed(host: Host, after: Host, have: OwnedPart): Need {
   const isTold = isSameValue(host.owners?.announced ?? null, announced) && isSameNode(host, after);
   const [held, wanted] = host.isIpv6View
     ? [withoutKernelEntries(have), withoutKernelEntries(expected)]
-    : [have, expected];
+    : [withoutLocalRoutes(have), withoutLocalRoutes(expected)];
   const isMet = isTold && isSamePart(host, held, wanted);
   const ends = ({ links, addresses }: OwnedPart): OwnedPart => ({ ...EMPTY_PART, links, addresses });
   const [oldIp, newIp] = [host.owners?.nodeIp, after.owners?.nodeIp];
@@ -158,6 +159,15 @@ function findNeed(host: Host, after: Host, have: OwnedPart): Need {
       ...(move === null ? [] : putNodeFirst(host, move, announced)),
     ],
   };
+}
+
+/** The kernel's route to a virtual address names the primary address of its subnet, and follows that by itself. */
+function withoutLocalRoutes(part: OwnedPart): OwnedPart {
+  const isLocal = ({ type, destination }: Route): boolean =>
+    type === "local" && part.addresses.some(({ ip }) => ip === destination.address);
+  return part.routes.some(isLocal)
+    ? { ...part, routes: part.routes.filter((route) => !isLocal(route)) }
+    : part;
 }
 
 /** Link-local addresses follow from MAC addresses, which files do not give. */
@@ -210,7 +220,7 @@ function putFirst(
     host.etcdPeer !== undefined &&
     address.isSecondary &&
     !staying.has(addressKey(address)) &&
-    !host.owners?.virtualAddresses.includes(address.ip);
+    ownerOfAddress(address, host) === null;
   const promoted = onLink
     .slice(place + 1)
     .filter((address) => secondaries.has(addressKey(address)) || wouldMisleadEtcd(address))

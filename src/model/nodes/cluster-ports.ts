@@ -10,6 +10,7 @@ import { linksInUse } from "../left-overs.js";
 import type { Link } from "../link.js";
 import { hasRole, isCniLink } from "../link-role.js";
 import { memoized } from "../memoized.js";
+import { findElected } from "../owners/owner.js";
 import { podNetworkPortsOn } from "./pod-network-modes.js";
 
 /** A TCP port of a cluster, with who has to reach it and where. */
@@ -169,7 +170,9 @@ export function nodeAddressOf(host: Host): Ip | null {
     .filter(({ table, destination }) => table === MAIN_TABLE && destination.length === 0)
     .sort((a, b) => a.metric - b.metric);
   // IPv6 lists a virtual address before the host's own.
-  const fixed = own.filter(({ ip }) => !(host.isIpv6View && owners?.virtualAddresses.includes(ip)));
+  const fixed = own.filter(
+    ({ ip }) => !(host.isIpv6View && owners?.virtualAddresses.includes(ip)) && !findElected(host, ip),
+  );
   const named = [
     etcdPeer,
     owners?.nodeIp,

@@ -48,6 +48,8 @@ export function listScripts(
 /** What `apply` does to a service is often the riskiest part of a plan, so it must not look like a comment. */
 function showAction(action: Action): string {
   const line = renderAction(action);
+  if (action.kind === "shell" && action.movesElected)
+    return `${line}  # and any virtual address ahead of its own`;
   return action.kind === "service" || action.kind === "second-restart" ? `!${line.slice(1)}` : line;
 }
 

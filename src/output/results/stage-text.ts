@@ -88,6 +88,7 @@ const INTERRUPTED: Readonly<Record<Interruption["of"], string>> = {
   api: "the API",
   services: "Services",
   vip: "the old virtual IP",
+  elected: "virtual addresses",
   pods: "pod traffic",
   guests: "guests",
   dns: "DNS",

@@ -193,9 +193,10 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
 
 function factsOfNetwork(plan: PlanFile, end: "before" | "after"): readonly Fact[] {
   const { network, rules, overlays, unmodelled, ipv6 = [] } = plan;
-  const files = Object.entries({ ...network[end], ...restoreRules(rules, end) }).map(
-    ([path, content]) => [path, statedPart(path, content)] as const,
-  );
+  // Which addresses are elected follows from the cluster's objects too, and older plans do not say.
+  const files = Object.entries({ ...network[end], ...restoreRules(rules, end) })
+    .filter(([path]) => !path.endsWith("/elected.json"))
+    .map(([path, content]) => [path, statedPart(path, content)] as const);
   const tables = (overlays?.tables ?? []).map((table) => sha256OfJson(table));
   return [
     ...files.map(([path, content]): Fact => [path.split("/")[1] ?? path, path, content]),

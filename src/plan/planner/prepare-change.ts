@@ -1,4 +1,4 @@
-import { forgetLeaving, noteMoves, type OpenedChange, shareNics } from "#simulate/boot/index.js";
+import { forgetLeaving, noteElected, noteMoves, type OpenedChange, shareNics } from "#simulate/boot/index.js";
 import { noteSettings } from "./note-endpoints.js";
 import { type PlanIntent, planIntent } from "./plan-intent.js";
 
@@ -11,7 +11,7 @@ export interface Change extends OpenedChange {
 
 /** Makes the two ends comparable, notes on their hosts what only a restart can change, and finds what the change must keep. */
 export function prepareChange(opened: OpenedChange): Change {
-  const given = { ...opened, ...noteMoves(forgetLeaving(shareNics(opened))) };
+  const given = { ...opened, ...noteMoves(noteElected(forgetLeaving(shareNics(opened)))) };
   const noted = { ...given, ...noteSettings(given) };
   return { ...noted, given, intent: planIntent(noted) };
 }

@@ -15,6 +15,7 @@ import {
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { isWiringHost } from "#plan/search/index.js";
+import { findElectedIn, putsElectedFirst } from "./elected-addresses.js";
 import { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 import { podMtuSetBy } from "./pod-resize.js";
 
@@ -25,6 +26,8 @@ export type Action =
       readonly kind: "shell";
       readonly commands: readonly CommandWords[];
       readonly operation: Operation | null;
+      /** The host program then removes any elected address that has got ahead of the node's own. */
+      readonly movesElected?: true;
     }
   | {
       /** `service`: `apply` does it to a node, its pods, keepalived or a DHCP client. `manual`: the operator does it. `automatic`: other software does it unasked. */
@@ -59,7 +62,8 @@ export function actionsOf(start: Host, operations: readonly Operation[]): readon
   let host = start;
   return operations.map((operation) => {
     const kind = kindOn(start, operation);
-    if (kind === "shell") return { kind, operation, commands: commandsOn(start, operation) };
+    const effect = putsElectedFirst(start, operation) && { movesElected: true as const };
+    if (kind === "shell") return { kind, operation, commands: commandsOn(start, operation), ...effect };
     const action = { kind, operation, host };
     if (isDevice(start)) host = stateAfter(host, operation);
     return action;
@@ -90,6 +94,7 @@ export function shellAction(words: CommandWords): Action {
 
 function kindOn(host: Host, operation: Operation): Actor {
   if (isDevice(host) || isWiringHost(host.id) || findUnknownValue(operation) !== null) return "manual";
+  if (findElectedIn(host, operation) !== null) return "automatic";
   if (isRenewal(operation) || podMtuSetBy(operation) || holderOf(operation)?.isAutomatic) return "service";
   return isNodeOperation(operation) && isDriven(host) ? "service" : kindOf(operation);
 }

@@ -16,6 +16,7 @@ export {
   shellAction,
 } from "./action.js";
 export { findBeyondBusybox, forBusybox } from "./busybox.js";
+export { findReorderedLink, listDisturbed } from "./elected-addresses.js";
 export { backendSetBy, isOnlyFlannel, restartsFlannelPod } from "./flannel-pod.js";
 export { findUnknownValue, withoutPlaceholders } from "./placeholder-values.js";
 export { findPodResize, podMtuSetBy } from "./pod-resize.js";

@@ -5,6 +5,7 @@ import { shellCommand } from "#model/text/index.js";
 import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
 import { type Action, actionsOf, holderOf, isRenewal, kindOf } from "./action.js";
 import { deviceWords } from "./device-words.js";
+import { findElectedIn } from "./elected-addresses.js";
 import { isOnlyFlannel, summarizeFlannelMtu } from "./flannel-pod.js";
 import { findUnknownValue } from "./placeholder-values.js";
 import { describeEtcdStep, withDropInOf } from "./render-etcd.js";
@@ -70,6 +71,11 @@ export function instructionOf(action: Action): string {
     return `wait until the Node (and for a server, the \`kubernetes\` endpoints) shows ${formatIp(action.nodeIp)}, then run \`systemctl restart ${action.unit}\` again, or the node enforces no network policy`;
   const { host, operation } = action;
   if (isDevice(host)) return deviceWords(host, operation);
+  const elected = findElectedIn(host, operation);
+  if (elected !== null && "route" in operation)
+    return `the kernel keeps the route of ${formatIp(elected.ip)}, if this host still holds that address`;
+  if (elected !== null)
+    return `${elected.program ?? "its program"} puts ${formatIp(elected.ip)} back, if this host still holds it`;
   const part = wiringPartOf(host.id);
   const own =
     part === null ? describeNodeStep(host, operation, action.start) : wordsOf(host, part, operation);

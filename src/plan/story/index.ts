@@ -11,3 +11,4 @@ export { findStages, type NamedStage } from "./find-stages.js";
 export { isLightChange, SETTLE_SECONDS, shortenSettling } from "./light-change.js";
 export type { Interruption, PhaseEffects } from "./phase-effects.js";
 export { findRecreatedPods } from "./recreated-pods.js";
+export { listRestarts } from "./restarts.js";

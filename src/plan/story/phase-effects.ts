@@ -12,6 +12,7 @@ export interface Interruption {
     | "api"
     | "services"
     | "vip"
+    | "elected"
     | "traffic"
     | "pods"
     | "guests"
@@ -101,6 +102,8 @@ const PARTIAL_GAPS: ReadonlyMap<string, Interruption["of"]> = new Map([
   ["cutover-pods", "pods"],
   ["pool-changes", "services"],
   ["vip-moves", "vip"],
+  ["virtual-address-removed", "elected"],
+  ["holder-restarts", "elected"],
   ["guests-cut-off", "guests"],
   ["dns-server-moves", "dns"],
   ["pods-keep-mtu", "large-packets"],

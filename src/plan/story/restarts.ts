@@ -20,15 +20,20 @@ export interface Restart {
   readonly kind: "server" | "static-pods" | "agent" | "other";
 }
 
+type RestartScene = Pick<SteppedPlan, "clusters" | "ends">;
+
 /** The restarts of a phase. A program that restarts twice is listed twice. */
-export function listRestarts(plan: SteppedPlan, { steps, guarded }: NumberedPhase): readonly Restart[] {
+export function listRestarts(
+  plan: RestartScene,
+  { steps, guarded }: Pick<NumberedPhase, "steps" | "guarded">,
+): readonly Restart[] {
   return [
     ...steps.flatMap(({ host, forward }) => forward.flatMap((action) => restartsOf(plan, host, action))),
     ...guarded.flatMap((step) => guardedRestartsOf(plan, step)),
   ];
 }
 
-function restartsOf(plan: SteppedPlan, host: string, action: Action): readonly Restart[] {
+function restartsOf(plan: RestartScene, host: string, action: Action): readonly Restart[] {
   if (action.kind === "second-restart") return [nodeRestart(plan, host, action.unit)];
   if (action.kind === "shell" || action.start?.isDeferred) return [];
   const { operation, host: state } = action;
@@ -43,7 +48,7 @@ function restartsOf(plan: SteppedPlan, host: string, action: Action): readonly R
   return [...node, ...flannel];
 }
 
-function nodeRestart(plan: SteppedPlan, host: string, service: string | null | undefined): Restart {
+function nodeRestart(plan: RestartScene, host: string, service: string | null | undefined): Restart {
   const { units, title, embedsControlPlane } = factsOfService(service);
   if (isServer(plan, host))
     return {
@@ -56,7 +61,7 @@ function nodeRestart(plan: SteppedPlan, host: string, service: string | null | u
 }
 
 /** A lone server may use SQLite. */
-function hasEtcd(plan: SteppedPlan, host: string): boolean {
+function hasEtcd(plan: RestartScene, host: string): boolean {
   const { ends } = plan;
   return clustersOf(plan).some((cluster) => {
     const members = ends === undefined ? [] : findEtcdMembers(cluster, ends.before);
@@ -66,7 +71,7 @@ function hasEtcd(plan: SteppedPlan, host: string): boolean {
 
 /** kubeadm's components reload their certificates, and its static pods restart only if their own address changes. */
 function kubeadmRestarts(
-  plan: SteppedPlan,
+  plan: RestartScene,
   { id: host, owners }: Host,
   operation: Operation,
 ): readonly Restart[] {
@@ -82,7 +87,7 @@ function kubeadmRestarts(
     : [{ host, program: "kubelet", kind: "agent" }];
 }
 
-function guardedRestartsOf(plan: SteppedPlan, step: GuardedStep): readonly Restart[] {
+function guardedRestartsOf(plan: RestartScene, step: GuardedStep): readonly Restart[] {
   const { host, activations } = step;
   return activations.flatMap((activation): readonly Restart[] => {
     const program = explainActivation(activation, step)?.restarts;

@@ -33,6 +33,6 @@ export function listPhases({ phases, guarded }: SteppedPlan): readonly NumberedP
 }
 
 /** Whether a host runs the control plane of a cluster. */
-export function isServer({ clusters }: SteppedPlan, host: string): boolean {
+export function isServer({ clusters }: Pick<SteppedPlan, "clusters">, host: string): boolean {
   return clusters.some(({ servers }) => servers.includes(host));
 }

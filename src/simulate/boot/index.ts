@@ -39,6 +39,7 @@ export {
   wholeNetwork,
   withOriginalColumns,
 } from "./network.js";
+export { noteElected } from "./note-elected.js";
 export { noteMoves } from "./note-moves.js";
 export { findOpenedFiles } from "./opened-files.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";

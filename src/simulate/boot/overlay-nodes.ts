@@ -2,6 +2,7 @@ import {
   type Cluster,
   familiesOfCluster,
   familyOfHost,
+  findElected,
   flagsOfK3s,
   flannelAddress,
   type Host,
@@ -152,7 +153,11 @@ function explainNoLink(
 export function nodeAddress(host: Host, k3s: K3sConfiguration | null): Ip | null {
   if (findLeasedLink(host, k3s?.flannelLink ?? null) !== null) return null;
   const name = k3s?.flannelLink ?? defaultLink(host);
-  return host.addresses.find((each) => each.link === name && each.scope === "global")?.ip ?? null;
+  return (
+    host.addresses.find(
+      ({ link, scope, ip }) => link === name && scope === "global" && !findElected(host, ip),
+    )?.ip ?? null
+  );
 }
 
 /** The link that flannel chooses or may choose, if its address, or the route that selects it, comes from an unknown lease. */

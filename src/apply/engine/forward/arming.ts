@@ -20,7 +20,8 @@ import { messages } from "../wording/messages.js";
 export async function armAll(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { record, steps } = trial;
   const { deadlineSeconds, persist } = run.program.policy;
-  const keep = [...run.program.movingAddresses, ...(run.program.podNetworks ?? [])];
+  const { movingAddresses, electedAddresses = [], podNetworks = [] } = run.program;
+  const keep = [...movingAddresses, ...electedAddresses, ...podNetworks];
   const byHost = new Map(steps.map((step) => [step.host, step]));
   const replies = await setTimers(run, {
     verb: "arm",

@@ -186,6 +186,7 @@ const program = z.object({
   services: z.array(z.object({ host, units: z.array(z.string()) })),
   starts: z.array(restartBatch).exactOptional(),
   movingAddresses: z.array(z.string()),
+  electedAddresses: strings.exactOptional(),
   podNetworks: strings.exactOptional(),
   tightClusters: strings.exactOptional(),
   quorums: z.array(quorum).exactOptional(),

@@ -21,6 +21,7 @@ const PROGRAMS: readonly string[] = [
     "service-stop",
     "service-start",
     "repeat-at-boot",
+    "own-address-first",
   ],
   ...[
     "node-settings",

@@ -185,6 +185,8 @@ export interface RunProgram {
   readonly starts?: readonly ClusterBatch[];
   /** Addresses that may move between hosts during the run (virtual addresses); their moves do not count as outside changes. */
   readonly movingAddresses: readonly string[];
+  /** Further addresses that no record holds: those of Services and of other keepalived instances. Missing: none. */
+  readonly electedAddresses?: readonly string[];
   /** Networks of pods whose routes flannel moves while the run goes on: no record holds them. Missing: nothing restarts. */
   readonly podNetworks?: readonly string[];
   /** Clusters that lose quorum if another member fails while one is down; missing: none. */

@@ -149,7 +149,9 @@ function asPlanned(
   program: RunProgram,
 ): ReadonlyMap<HostId, Host> {
   const told = tellOwners(foldOverlays(withoutPods(live)), clustersOf(plan));
-  const moving = program.movingAddresses.flatMap((text) => parseIp(text) ?? []);
+  const moving = [...program.movingAddresses, ...(program.electedAddresses ?? [])].flatMap(
+    (text) => parseIp(text) ?? [],
+  );
   const withOwners = (host: Host): Host => {
     const owners = after.hosts.get(host.id)?.owners ?? host.owners;
     return owners

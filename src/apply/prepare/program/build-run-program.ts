@@ -82,10 +82,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     ...countSample(peers),
     phases: all,
     services: services.value,
-    movingAddresses: [
-      ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
-      ...findNewVips(ready),
-    ],
+    ...listMoving(ready, request.fleet),
     ...clusterFacts(ready),
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
@@ -93,6 +90,21 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   return ok(
     openMeasured(shortenIfLight(withTimeLimits(program, request.policy), ready, request.policy), ready),
   );
+}
+
+function listMoving(
+  ready: ReadyPlan,
+  fleet: Fleet | null,
+): Pick<RunProgram, "movingAddresses" | "electedAddresses"> {
+  const movingAddresses = [
+    ...(fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
+    ...findNewVips(ready),
+  ];
+  const elected = [...ready.states[0].hosts.values()]
+    .flatMap((host) => host.elected ?? [])
+    .map(({ ip }) => formatIp(ip));
+  const electedAddresses = [...new Set(elected)].filter((address) => !movingAddresses.includes(address));
+  return { movingAddresses, ...(electedAddresses.length > 0 && { electedAddresses }) };
 }
 
 /**

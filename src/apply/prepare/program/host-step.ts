@@ -11,7 +11,13 @@ import {
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { guardedStepsOf, type RunStep } from "#plan/file/index.js";
-import { type Action, drivenUnitOf, findPodResize, lastRestartOf } from "#plan/steps/index.js";
+import {
+  type Action,
+  drivenUnitOf,
+  findPodResize,
+  findReorderedLink,
+  lastRestartOf,
+} from "#plan/steps/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { resizeAgain } from "./flannel-commands.js";
@@ -59,6 +65,7 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     host,
     forward: [
       ...leaseChecksOf(ready, placed),
+      ...keepOwnAddressFirst(step),
       ...commandsOf(ready, placed, "there"),
       ...closing.forward,
       ...repeated,
@@ -81,6 +88,13 @@ function leaseChecksOf({ plan }: ReadyPlan, { step, isTemporary }: PlacedStep): 
     ? null
     : findGatewayCheck(step.change.stages);
   return check === null ? [] : [check];
+}
+
+/** It holds for the rollback too. */
+function keepOwnAddressFirst({ change, fromStage, toStage }: RunStep): readonly CommandWords[] {
+  const start = change.stages[fromStage];
+  const link = start && findReorderedLink(start, change.operations.slice(fromStage, toStage));
+  return link ? [["own-address-first", link]] : [];
 }
 
 type Way = "there" | "back";

@@ -9,7 +9,14 @@ import {
   type RunbookTask,
   START_SECONDS,
 } from "#apply/engine/index.js";
-import { type CommandWords, factsOfService, type HostId, hostId, need } from "#model/index.js";
+import {
+  type CommandWords,
+  factsOfService,
+  type HostId,
+  hostId,
+  need,
+  virtualAddressesOf,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { buildRunStep, provedFilesOf, type RunStep } from "#plan/file/index.js";
 import { type Action, isOfNode, isOnlyFlannel } from "#plan/steps/index.js";
@@ -55,7 +62,7 @@ export function buildRunbookProgram(ready: ReadyPlan, options: RunbookOptions): 
   const persist = need(itemsByHost({ ...ready, plan: { ...plan, files } }, null, systems));
   const building = { ...options, ready, runId, persist, systems };
   const { starts = [], podNetworks = [] } = clusterFacts(ready);
-  const vips = [...states[0].hosts.values()].flatMap(({ owners }) => owners?.virtualAddresses ?? []);
+  const vips = [...states[0].hosts.values()].flatMap(virtualAddressesOf);
   return {
     runId,
     phases: [

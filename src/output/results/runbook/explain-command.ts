@@ -8,6 +8,8 @@ const EXPLANATIONS: Readonly<Record<string, (words: readonly string[]) => string
   "lease-renew": () => "renew the DHCP lease, and wait for these routes; the server must offer them by now",
   "lease-gateway": () => "fail unless the DHCP server offers this gateway",
   "repeat-at-boot": () => "a reboot repeats this step until the host's files are written",
+  "own-address-first": () =>
+    "remove a virtual address that gets ahead of the node's own; its program adds it again",
   "reboot-if-stuck": () => "no commands undo this step: the host restores its saved state, or else reboots",
   "reset-connections": () => "abort the TCP connections of this address, except logins",
   "node-settings": ([, ip]) =>

@@ -1,4 +1,11 @@
-import { fixedIpv6, type Host, hasRole, hostId, isContainerNetworkLink } from "#model/index.js";
+import {
+  fixedIpv6,
+  type Host,
+  hasRole,
+  hostId,
+  isContainerNetworkLink,
+  virtualAddressesOf,
+} from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { sshTarget } from "#model/nodes/index.js";
 import { shellCommand, singleQuote } from "#model/text/index.js";
@@ -109,7 +116,7 @@ export class RunbookLogins {
         .filter(
           ({ scope, link }) => scope === "global" && !isContainerNetworkLink(link) && !hasRole(link, "veth"),
         )
-        .filter(({ ip }) => !state?.owners?.virtualAddresses.includes(ip))
+        .filter(({ ip }) => !virtualAddressesOf(state ?? {}).includes(ip))
         .map(({ ip }) => formatIp(ip))
         .filter((ip) => !lent.has(ip)),
     );

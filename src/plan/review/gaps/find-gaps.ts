@@ -4,6 +4,7 @@ import { findChannelGaps } from "./channel-gaps.js";
 import { findCutoverGaps } from "./cutover-gaps.js";
 import { findDnsGaps } from "./dns-gaps.js";
 import { findGuestGaps } from "./guest-gaps.js";
+import { findFailoverGaps, findReorderGaps } from "./holder-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
@@ -21,6 +22,8 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findNetifdGaps,
   findStpGaps,
   findDnsGaps,
+  findReorderGaps,
+  findFailoverGaps,
 ];
 
 /** The losses that a plan's steps cause, in phase order. */

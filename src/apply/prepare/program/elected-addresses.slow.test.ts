@@ -1,0 +1,111 @@
+import { describe, expect, it } from "vitest";
+import { hostId, mapHosts, need } from "#model/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
+import { controlPlane, onServers, storedPlan } from "../../../../test/builders/control-plane.js";
+import { planLiveChange } from "../../../../test/builders/plan-change-file.js";
+import type { Files } from "../../../../test/builders/plan-files.js";
+import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
+import { assignedService, staticKubeVip } from "../../../../test/kubernetes/pool-manifests.js";
+import { findMisfits } from "../live-fit.js";
+import { buildHostStep } from "./host-step.js";
+import { type ReadyPlan, replayWhole } from "./ready-plan.js";
+
+const [VIP, SHOP] = ["10.0.0.100", "10.0.0.200"];
+const CLUSTER = {
+  ...controlPlane({ ofCluster: `vip: ${VIP}`, settings: onServers("disable: [servicelb]\n") }),
+  "state/hosts/s1/pools.yaml": staticKubeVip(VIP) + assignedService("shop", SHOP),
+};
+const ROUTER = {
+  "pointsman.yaml": `version: 1\nname: x\nhosts: { r1: { os: debian, configuration: [{ networkd: r1/etc/systemd/network }] } }
+segments: { lan: { ports: [{ host: r1, link: eth0 }] } }\n`,
+  "r1/etc/systemd/network/lan.network": "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.2/24\n",
+  "r1/etc/keepalived/keepalived.conf": `vrrp_instance lan {\ninterface eth0\nvirtual_ipaddress {\n${VIP}/24\n}\n}\n`,
+};
+const PLACE = { index: 0, persist: [], outlivesBoot: false, isTemporary: true, skipsSnapshot: false };
+
+function plan(files: Files, entry: string, holder: string, ...addresses: readonly string[]): ReadyPlan {
+  const change = { "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n` };
+  const since = { [holder]: addresses.map((address) => `addr add ${address} dev eth0`) };
+  const read = storedPlan(planLiveChange({ ...files, ...change }, [], since));
+  expect(reprovePlan(read).kind).toBe("proved");
+  return replayWhole(read, "");
+}
+
+/** All that a host is told, in both directions. */
+function commandsOf(ready: ReadyPlan, host: string): string {
+  const own = ready.steps.flat().filter((step) => step.host === host);
+  const built = own.map((step) => need(buildHostStep(ready, { ...PLACE, step })));
+  return built
+    .flatMap(({ forward, revert }) => [...forward, ...revert].map((words) => words.join(" ")))
+    .join("\n");
+}
+
+function gapsOf({ plan: { gaps = [] } }: ReadyPlan): readonly string[] {
+  const timed = gaps.filter(({ seconds, addresses }) => seconds !== null && addresses.includes(VIP));
+  return timed.map(({ cause, hosts, addresses }) => [cause, ...hosts, ...addresses].join(" "));
+}
+
+describe("A server that gets a new address", () => {
+  it.each([
+    ["s3", 32],
+    ["s3", 24],
+    ["s1", 32],
+  ])("has the same protection, with the elected addresses on %s as /%i", (holder, length) => {
+    const ready = plan(
+      CLUSTER,
+      "renumber: { s3: 10.0.0.33 }",
+      holder,
+      `${VIP}/${length}`,
+      `${SHOP}/${length}`,
+    );
+    const commands = commandsOf(ready, "s3");
+    expect(commands).toContain("own-address-first eth0");
+    expect(commands).not.toMatch(/10\.0\.0\.[12]00\//);
+    expect(gapsOf(ready)).toEqual(
+      expect.arrayContaining([
+        `virtual-address-removed s3 ${VIP} ${SHOP}`,
+        `holder-restarts s3 ${VIP} ${SHOP}`,
+      ]),
+    );
+  });
+});
+
+describe("A new prefix length", () => {
+  it("keeps each candidate's own address first, and is not made stale by a failover", () => {
+    const ready = plan(CLUSTER, "hosts: [s2, a1], prefix: 23", "s2", `${VIP}/32`, `${SHOP}/32`);
+    expect(commandsOf(ready, "s2")).toContain("own-address-first eth0");
+    expect(commandsOf(ready, "a1")).not.toContain("own-address-first");
+    expect(gapsOf(ready)).toEqual([`virtual-address-removed s2 ${VIP} ${SHOP}`]);
+    expect(JSON.stringify(ready.plan.caveats ?? [])).not.toContain(VIP);
+
+    const [start] = ready.states;
+    const misfitsAfter = (lines: Readonly<Record<string, string>>): readonly string[] => {
+      const live = mapHosts(start, ({ owners: _, elected: __, ...host }) => {
+        const line = lines[host.id];
+        return runIpLines(host, line === undefined ? [] : [line]).stages.at(-1) ?? host;
+      });
+      return findMisfits(live, start, new Set()).map(({ host }) => host);
+    };
+    expect(misfitsAfter({ s2: `addr del ${SHOP}/32 dev eth0`, s3: `addr add ${SHOP}/32 dev eth0` })).toEqual(
+      [],
+    );
+    expect(misfitsAfter({ s3: "addr add 10.0.0.201/32 dev eth0" })).toEqual([hostId("s3")]);
+  });
+});
+
+describe("A router with keepalived", () => {
+  it.each(["renumber: { r1: 10.0.0.3 }", "hosts: r1, prefix: 23"])(
+    "never adds its virtual IP: %s",
+    (entry) => {
+      const ready = plan(ROUTER, entry, "r1", `${VIP}/24`);
+      expect(commandsOf(ready, "r1")).not.toContain(VIP);
+      expect(gapsOf(ready)).toEqual([`virtual-address-removed r1 ${VIP}`]);
+    },
+  );
+
+  it("has no such gap for a new route", () => {
+    expect(
+      gapsOf(plan(ROUTER, "hosts: r1, routes: { add: [10.9.0.0/24 via 10.0.0.9] }", "r1", `${VIP}/24`)),
+    ).toEqual([]);
+  });
+});
