@@ -1,6 +1,7 @@
 import {
   defaultRouteScope,
   isDiscard,
+  type Link,
   linkName,
   type NextHop,
   ROUTE_TYPES,
@@ -17,6 +18,7 @@ import type { TableNames } from "./table-names.js";
 
 interface Place {
   readonly tables: TableNames;
+  readonly links: readonly Link[];
   readonly source: Source;
 }
 
@@ -67,7 +69,8 @@ export function isIpv6Route(route: RawRoute): boolean {
   );
 }
 
-function readRoute(reading: FolderReading, raw: RawRoute, { tables, source }: Place): Route | null {
+function readRoute(reading: FolderReading, raw: RawRoute, place: Place): Route | null {
+  const { tables, source } = place;
   const destination = parseIpPrefix(raw.dst, reading.family);
   if (destination === null || familyOf(destination.address) !== reading.family) {
     const { name } = reading.family;
@@ -76,7 +79,7 @@ function readRoute(reading: FolderReading, raw: RawRoute, { tables, source }: Pl
     );
     return null;
   }
-  if (!isModelled(reading, raw, source)) return null;
+  if (!isModelled(reading, raw, place)) return null;
   const type = ROUTE_TYPES.find((known) => known === raw.type);
   if (type === undefined) {
     reading.unmodelled.push(say.routeType(source, raw.dst, raw.type));
@@ -120,9 +123,10 @@ function readOptions(raw: RawRoute): Pick<Route, "options"> {
 }
 
 /** Reports what the model omits. @returns false if the entire route must be omitted. */
-function isModelled(reading: FolderReading, raw: RawRoute, source: Source): boolean {
+function isModelled(reading: FolderReading, raw: RawRoute, { links, source }: Place): boolean {
   if (raw.encap !== undefined) reading.unmodelled.push(say.encapsulation(source, raw.dst, raw.encap));
-  if (raw.metrics.length > 0 && !isAdvertised(raw)) reading.notes.push(say.routeMetrics(source, raw.dst));
+  if (raw.metrics.length > 0 && !isAdvertised(raw) && !repeatsLinkMtu(raw, links))
+    reading.notes.push(say.routeMetrics(source, raw.dst));
   if (raw.tos !== undefined && Number(raw.tos) !== 0) {
     reading.notes.push(say.routeTos(source, raw.dst, raw.tos));
     return false;
@@ -132,6 +136,15 @@ function isModelled(reading: FolderReading, raw: RawRoute, source: Source): bool
     return false;
   }
   return true;
+}
+
+/** Such a metric changes nothing for any packet. Calico's Felix writes it into each route over its tunnel. */
+function repeatsLinkMtu(raw: RawRoute, links: readonly Link[]): boolean {
+  const stated = raw.metrics.flatMap((each) => Object.entries(each ?? {}));
+  const mtus = (raw.nexthops.length === 0 ? [raw] : raw.nexthops).map(
+    ({ dev = raw.dev }) => links.find(({ name }) => name === dev)?.mtu,
+  );
+  return stated.every(([name, value]) => name === "mtu" && mtus.every((mtu) => mtu === Number(value)));
 }
 
 function readHop(reading: FolderReading, hop: RawRoute["nexthops"][number], source: Source): NextHop {

@@ -10,6 +10,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { recordedFiles } from "../../../test/builders/recorded-calico.js";
 import { readSnapshot, renderSnapshot } from "./index.js";
 
 const OLD = {
@@ -141,4 +142,17 @@ it("reads a static gateway that the kernel prints as a hop of an advertised rout
     "fe80::1 ra",
     "fd00::7 static",
   ]);
+});
+
+it.each([
+  ["the MTU of its interface", '"mtu":1450', 0],
+  ["a smaller MTU", '"mtu":1400', 12],
+  ["that MTU and another metric", '"mtu":1450,"advmss":1300', 12],
+])("reports Calico's routes only if they change packets: with %s", (_, metrics, count) => {
+  const files = [...recordedFiles("healthy")].map(
+    ([path, text]) => [path, text.replaceAll('[{"mtu":1450}]', `[{${metrics}}]`)] as const,
+  );
+  const read = readSnapshot(treeOf(new Map(files)));
+  const { issues } = read.ok ? read.value : expect.unreachable();
+  expect(issues.filter(({ code }) => code === "iproute2/route-metrics")).toHaveLength(count);
 });

@@ -105,7 +105,7 @@ export function readStacks(
   const addresses = readAddresses(reading, given.raw, given.source);
   const listed = readMixed(readings, ROUTES, {
     isIpv6: isIpv6Route,
-    convert: (own, batch, source) => readRoutes(own, batch, { tables, source }),
+    convert: (own, batch, source) => readRoutes(own, batch, { tables, links: given.links, source }),
     counter: routeCounter,
   });
   const printed = listed.ipv4 && nameProtocols(listed.ipv4);
