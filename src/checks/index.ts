@@ -22,6 +22,13 @@ export {
 export { whyK3sDoesNotStart } from "./facts/k3s-start.js";
 export { modelPings } from "./facts/measured-pings.js";
 export { sourceOfMtu } from "./facts/mtu-source.js";
+export {
+  adviseOnStranded,
+  describeStranded,
+  findPodNetworkMove,
+  findStrandedNodes,
+  type PodNetworkMove,
+} from "./facts/pod-network-ends.js";
 export { addressesOf, isOfDelegation, type PlacedAddress } from "./facts/topology.js";
 export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
 export { HARMS } from "./findings/rule.js";

@@ -11,6 +11,9 @@ import { compileHost, routeOutput } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { isLive } from "./flannels.js";
 
+/** More peers would tell nothing new. */
+export const MAX_PEERS = 8;
+
 /** A node whose pod network is known by its needs. */
 export interface SetUpNode extends ClusterNode {
   readonly setup: PodNetworkSetup;
@@ -38,27 +41,26 @@ export function podNetworkEndOf(input: CheckInput, host: Host): PodNetworkEnd | 
   const method = host.podNetwork?.detection ?? "";
   // Files do not tell in which order the kernel lists the interfaces.
   const isTold = isLive(input) || method.startsWith("can-reach=") || listDetected(host)?.length === 1;
-  const detected = isTold ? detectAddress(input, host) : undefined;
+  const detected = isTold ? detectAddress(host, input.today?.hosts.get(host.id)) : undefined;
   if (detected) return { address: detected, isCertain: true };
   const address = host.addresses.find(({ ip }) => ip === nodeAddressOf(host));
   return address === undefined ? null : { address, isCertain: own.length === 1 };
 }
 
-function listOwnAddresses({ links, addresses }: Host): readonly Address[] {
+/** The global addresses outside the pod network. */
+export function listOwnAddresses({ links, addresses }: Host): readonly Address[] {
   const outer = new Set(links.flatMap((link) => (isClusterLink(link) ? [] : link.name)));
   return addresses.filter(({ link, scope }) => scope === "global" && outer.has(link));
 }
 
 /**
  * The address that the pod network's detection finds; null if there is none, and undefined if that is unknown. It tries the newest
- * interface first; Calico, node/pkg/lifecycle/startup/autodetection/interfaces.go, GetInterfaces.
+ * interface first; Calico, node/pkg/lifecycle/startup/autodetection/interfaces.go, GetInterfaces. `now` is the host before a change.
  */
-export function detectAddress({ today }: CheckInput, host: Host): Address | null | undefined {
+export function detectAddress(host: Host, now = host): Address | null | undefined {
   const found = listDetected(host);
   if (found === undefined) return undefined;
-  const order = [
-    ...new Set([...(today?.hosts.get(host.id)?.links ?? []), ...host.links].map(({ name }) => name)),
-  ];
+  const order = [...new Set([...now.links, ...host.links].map(({ name }) => name))];
   return found.toSorted((one, other) => order.indexOf(other.link) - order.indexOf(one.link))[0] ?? null;
 }
 

@@ -3,25 +3,32 @@ import { contains, formatIp, formatPrefix, parseIPv4 } from "#model/ip/index.js"
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { evaluateUndelivered } from "../facts/filtered-flows.js";
 import { isLive } from "../facts/flannels.js";
+import { adviseOnStranded, describeStranded, findStrandedNodes } from "../facts/pod-network-ends.js";
 import {
   describeOrigin,
   detectAddress,
   listSetUpNodes,
+  MAX_PEERS,
   type SetUpNode,
   splitDetection,
 } from "../facts/pod-network-nodes.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
-/** Nodes on which the settings of Calico or Cilium find no address or interface, or another one. */
+/** Nodes on which the settings of Calico or Cilium find no address or interface, or the wrong one. */
 export const podNetworkAddress = defineRule({
   name: "pod-network-address",
+  harm: "breaks",
   title: "The pod network misses the node's address",
   explanation:
     "Calico detects each node's address by a method such as `interface=` or `cidr=`, and repeats that while it runs. Cilium attaches to the interfaces in `devices`. Neither setting follows a change of the hosts.",
   check: (input) => {
     const nodes = listSetUpNodes(input).filter(({ host }) => isLive(input) || !hasLease(input, host));
+    const stranded = checkUsedAddresses(input, nodes);
     return nodes.flatMap((node) => {
-      const faults = [checkDetection(input, node, nodes), checkDevices(input, node)];
+      const faults = [
+        stranded.get(node.host) ?? checkDetection(input, node, nodes),
+        checkDevices(input, node),
+      ];
       const shared = { host: node.host.id, source: null, evidence: [describeOrigin(node.setup)] };
       return faults.flatMap((fault) => (fault === null ? [] : { ...shared, ...fault }));
     });
@@ -31,9 +38,6 @@ export const podNetworkAddress = defineRule({
 type Fault = Pick<Found, "severity" | "message" | "wayOut">;
 
 const DEPLOY = "Deploy that before the change, and plan again from a new snapshot or from the new manifests.";
-
-/** More peers would tell nothing new. */
-const MAX_PEERS = 8;
 
 function hasLease({ configurations }: CheckInput, { id }: Host): boolean {
   return configurations.get(id)?.dynamicLinks.some(({ protocol }) => protocol === "dhcp") === true;
@@ -47,9 +51,20 @@ function describe({ ip, link }: Address): string {
   return `\`${formatIp(ip)}\` on \`${link}\``;
 }
 
+/** The target of a change still has the tunnels of its start. */
+function checkUsedAddresses(input: CheckInput, nodes: readonly SetUpNode[]): ReadonlyMap<Host, Fault> {
+  const found = isLive(input) && input.today === undefined ? findStrandedNodes(input.snapshot, nodes) : [];
+  return new Map(
+    found.map((each) => [
+      each.host,
+      { severity: "error", message: describeStranded(each), wayOut: adviseOnStranded(each) },
+    ]),
+  );
+}
+
 function checkDetection(input: CheckInput, node: SetUpNode, all: readonly SetUpNode[]): Fault | null {
   const now = input.today?.hosts.get(node.host.id) ?? node.host;
-  const [was, is] = [detectAddress(input, now), detectAddress(input, node.host)];
+  const [was, is] = [detectAddress(now), detectAddress(node.host, now)];
   if (is === null) return findsNothing(node, now, was);
   if (!was || !is || was.ip === is.ip) return null;
   if (was.ip === nodeAddressOf(now) && is.ip === nodeAddressOf(node.host)) return staysBehind(node, was, is);

@@ -37,6 +37,7 @@ export {
   modesOf,
   podNetworkPortsOn,
   portsOfSetup,
+  setupOf,
 } from "./pod-network-modes.js";
 export { findMovedSubnets, findTunnelSources, skipsTunnel } from "./pod-network-moves.js";
 export { findSshPorts, type SshPorts, sshTarget } from "./ssh-ports.js";

@@ -11,10 +11,15 @@ import { detectPodNetworks } from "../link-role.js";
 import { memoized } from "../memoized.js";
 import type { PodNetworkSetup } from "../pod-network-setup.js";
 
-/** The ports that a node's pod network needs, by its settings or else by the node's interfaces. */
+/** How a node's pod network runs, by its settings or else by the node's interfaces. */
+export const setupOf = memoized(
+  (host: Host): PodNetworkSetup | undefined => host.podNetwork ?? findShownSetup([host]) ?? undefined,
+);
+
+/** The ports that a node's pod network needs. */
 export const podNetworkPortsOn = memoized((host: Host): readonly PodNetworkPort[] => {
-  const setup = host.podNetwork ?? findShownSetup([host]);
-  return setup === null ? [] : portsOfSetup(setup);
+  const setup = setupOf(host);
+  return setup === undefined ? [] : portsOfSetup(setup);
 });
 
 /** The ports of all modes in use. */
@@ -38,7 +43,7 @@ export function factsOfSetup(setup: PodNetworkSetup | undefined): PodNetworkFact
 
 /** Whether a host's firewall was read with the sets of its pod network, which that program keeps up to date. */
 export function hasOwnFilter(host: Host): boolean {
-  const patterns = recordOf(host.podNetwork ?? findShownSetup([host]) ?? undefined)?.firewall?.sets ?? [];
+  const patterns = recordOf(setupOf(host))?.firewall?.sets ?? [];
   const names = [...(host.firewall?.ipsets?.keys() ?? [])];
   return patterns.some((pattern) => names.some((name) => new RegExp(`^${pattern}`).test(name)));
 }

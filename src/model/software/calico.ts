@@ -1,5 +1,8 @@
 import type { Software } from "./software.js";
 
+/** BIRD waits for up to 30 s after an error, and retries after 5 s; confd/etc/calico/confd/templates/bird.cfg.template. */
+const SESSION_SECONDS = 35;
+
 /** https://github.com/projectcalico/calico */
 export const CALICO = {
   name: "Calico",
@@ -59,9 +62,10 @@ export const CALICO = {
         ],
         overhead: 50,
         shownBy: /^vxlan\.calico$/,
+        usesNodeLink: true,
       },
       // felix/calc/l3_route_resolver.go, nodeInOurSubnet
-      { name: "CrossSubnet", isOnlyAcrossSubnets: true },
+      { name: "CrossSubnet", isOnlyAcrossSubnets: true, usesNodeLink: true },
       {
         name: "WireGuard",
         ports: [{ protocol: "udp", number: 51820, purpose: "Calico's WireGuard tunnel" }],
@@ -69,12 +73,13 @@ export const CALICO = {
         shownBy: /^wireguard\.cali$/,
       },
       // confd/pkg/backends/calico/bgp_processor.go, processIPPool: BIRD installs the routes that it learns as they are.
-      { name: "direct routes", needs: "neighbours" },
-      { name: "native routing", needs: "routers" },
+      { name: "direct routes", needs: "neighbours", usesNodeLink: true },
+      { name: "native routing", needs: "routers", sessionSeconds: SESSION_SECONDS },
       {
         name: "BGP",
         ports: [{ protocol: "tcp", number: 179, purpose: "Calico's BGP sessions" }],
         shownByRoutes: "bird",
+        sessionSeconds: SESSION_SECONDS,
       },
       // typha/pkg/syncproto/sync_proto.go, DefaultPort
       {
@@ -85,6 +90,8 @@ export const CALICO = {
     // node/pkg/lifecycle/startup/autodetection/autodetection_linux.go
     skippedLinks:
       /^(?:docker|cbr|dummy|podman|virbr|lxcbr|veth|lo|br-|cali|tunl|flannel|kube-ipvs|cni|nodelocaldns|[\w-]+\.cali)/,
+    // node/pkg/lifecycle/startup/startup.go, DEFAULT_MONITOR_IP_POLL_INTERVAL; felix/dataplane/linux/int_dataplane.go, keepVXLANDeviceInSync
+    following: { detectionSeconds: 60, repairSeconds: 10, annotation: "projectcalico.org/IPv4Address" },
     // The others connect to Typha.
     agents: ["k8s-app=calico-typha", "k8s-app=canal", "k8s-app=calico-node"],
     proxyLink: "bpfin.cali",

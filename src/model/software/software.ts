@@ -112,6 +112,15 @@ export interface PodNetworkFacts {
   readonly modes?: readonly PodNetworkMode[];
   /** The interfaces that it passes over when it takes the first address that it finds. */
   readonly skippedLinks?: RegExp;
+  /** While it runs, it follows its node to another address or interface by itself. */
+  readonly following?: {
+    /** How often it looks for the node's address. */
+    readonly detectionSeconds: number;
+    /** How often it sets its interfaces and routes right. */
+    readonly repairSeconds: number;
+    /** Where it notes the address on the Node. */
+    readonly annotation: string;
+  };
   /** An MTU in its settings is that of the node's interface, and includes the overhead. By default it is that of the pods. */
   readonly statesOuterMtu?: true;
   /** A label of each kind of its pods that reads the node's address only at startup, in the order in which they must restart. */
@@ -144,6 +153,10 @@ export interface PodNetworkMode {
   readonly isOnlyAcrossSubnets?: true;
   /** The route chooses the source of its packets, but nodes accept only the one address by which they know each other. */
   readonly checksSources?: true;
+  /** Its tunnel or its routes are bound to the interface that has the node's address. */
+  readonly usesNodeLink?: true;
+  /** The routes to a node's pods are withdrawn when it gets another address, and its sessions take up to this long to return. */
+  readonly sessionSeconds?: number;
 }
 
 /** A port that checks and proofs protect between nodes. Gates also connect to it, if it is TCP. */

@@ -45,7 +45,7 @@ export const CLUSTER_FAULTS = {
   }),
   "vxlan-wrong-source": {
     title: "Wrong VXLAN source address",
-    checks: ["flannel-link-ambiguous"],
+    checks: ["flannel-link-ambiguous", "pod-network-address"],
     rival: "The interface is correct, but the tunnel's UDP port is blocked.",
     decide: [
       "ip -d link show type vxlan; tcpdump -ni any udp port 8472",

@@ -31,7 +31,7 @@ export const LINK_FAULTS = {
   },
   "wrong-node-ip": {
     title: "Wrong node IP",
-    checks: ["node-ip-ambiguous"],
+    checks: ["node-ip-ambiguous", "pod-network-address"],
     rival: "The node IP is correct, but a firewall blocks the kubelet port.",
     decide: [
       "kubectl get nodes -o wide; ip -br address",

@@ -7,6 +7,7 @@ import type { Suspect } from "./hypothesis.js";
 import { suspectLinks } from "./links.js";
 import { suspectPodBridges } from "./pod-bridge.js";
 import { suspectPodNetwork } from "./pod-network.js";
+import { suspectPodNetworkAddresses } from "./pod-network-address.js";
 import { suspectRoutes } from "./routes.js";
 import { suspectServices } from "./services.js";
 import { suspectUnseen } from "./unseen.js";
@@ -20,6 +21,7 @@ export const SUSPECTS: readonly Suspect[] = [
   suspectFilters,
   suspectServices,
   suspectPodNetwork,
+  suspectPodNetworkAddresses,
   suspectPodBridges,
   suspectGateways,
   suspectAdvertisements,
