@@ -67,6 +67,7 @@ export {
 } from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
+export { describePodCut } from "./gaps/pod-network-gaps.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
 export { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "./hosts/evaluate-hosts.js";
 export { joinUrlOf, leadsTo } from "./hosts/join-url.js";

@@ -39,6 +39,7 @@ export {
   isOfNode,
   lastRestartOf,
   laysPodNetwork,
+  movesNode,
   needsNoFiles,
 } from "./restarts.js";
 export {

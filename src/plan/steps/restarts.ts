@@ -18,6 +18,11 @@ export function drivenUnitOf({ stages: [start] }: HostChange): string | null {
   return start === undefined || !isDriven(start) ? null : (start.owners?.service ?? null);
 }
 
+/** Whether a node restarts at a new address. `apply` then replaces the pods that keep the old one. */
+export function movesNode({ stages, operations }: HostChange): boolean {
+  return operations.some(isRestart) && nodeMovesOf(stages[0], stages.at(-1)).length > 0;
+}
+
 /** Whether an operation is done to the cluster's software on a host, and not to its kernel. */
 export function isOfNode(operation: Operation): boolean {
   return isOfEtcd(operation) || isRestart(operation);

@@ -100,6 +100,8 @@ function findPodPauses(phase: NumberedPhase, stopped: readonly string[]): readon
 /** The interruptions that do not stop all traffic of their hosts, by cause. */
 const PARTIAL_GAPS: ReadonlyMap<string, Interruption["of"]> = new Map([
   ["cutover-pods", "pods"],
+  ["pod-network-link", "pods"],
+  ["pod-network-address", "pods"],
   ["pool-changes", "services"],
   ["vip-moves", "vip"],
   ["virtual-address-removed", "elected"],

@@ -32,7 +32,7 @@ export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
     };
     const brief = cut.filter(({ host }) => !atSwitch.has(host));
     return [
-      ...gapOf(brief, "cutover", Math.max(...brief.map(secondsOf))),
+      ...gapOf(brief, "cutover", Math.max(...brief.map(cutoverSecondsOf))),
       ...gapOf(
         cut.filter(({ host }) => atSwitch.has(host)),
         "switch-tag",
@@ -56,7 +56,8 @@ const CUTOVER_MESSAGES = {
     `Pods on ${hosts} do not reach other nodes until the pod network is set up again, for up to ${seconds} s.`,
 };
 
-function secondsOf({ stages, first, last }: PhaseMove): number {
+/** How long the host itself is cut off. */
+export function cutoverSecondsOf({ stages, first, last }: PhaseMove): number {
   const goesDown = first.links.some(
     ({ name, isUp, type }) =>
       isUp &&

@@ -8,11 +8,13 @@ import { findFailoverGaps, findReorderGaps } from "./holder-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
+import { findPodNetworkGaps } from "./pod-network-gaps.js";
 import { findStpGaps } from "./stp-gaps.js";
 
 /** One function for each cause. */
 const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findCutoverGaps,
+  findPodNetworkGaps,
   findChannelGaps,
   findMtuGaps,
   findPodMtuGaps,
