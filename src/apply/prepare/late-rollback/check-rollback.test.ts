@@ -34,7 +34,7 @@ it.each([
       live: LAN,
       states: {
         ...{ beforeRun: LAN, afterRun: LAN, today: LAN, rolledBack: LAN },
-        hosts: [{ ...UNKNOWN, today: A, rolledBack: A }],
+        hosts: [{ ...UNKNOWN, today: A, rolledBack: A, move: null }],
       },
     },
   );

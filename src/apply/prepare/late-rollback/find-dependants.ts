@@ -1,4 +1,4 @@
-import { applyOperation, type Host, isCniLink, isIpv6Read, viewOf } from "#model/index.js";
+import { applyOperation, type Host, isCniLink, isIpv6Read, roleOfLink, viewOf } from "#model/index.js";
 import { IPV4, samePrefix } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { type HostFact, listFacts, withoutFacts } from "./host-facts.js";
@@ -8,11 +8,16 @@ const MOST_NAMED = 6;
 
 /** Describes what has come to one host since the run and would not survive the rollback, and what the rollback could no longer restore. */
 export function findDependants(host: HostRollback): readonly string[] {
-  const { today, rolledBack, later, removed, isExact, podNetwork } = host;
+  const { today, rolledBack, later, removed, isExact, podNetwork, move } = host;
   const left = listFacts(rolledBack);
   const gone = withoutFacts(later, left);
   const isOfPods = (fact: HostFact): boolean => fact.kind === "link" && isCniLink(fact.item.name);
-  const lost = gone.filter((fact) => podNetwork !== "restarts" || !isOfPods(fact));
+  const comesBack = (fact: HostFact): boolean =>
+    fact.kind === "link" &&
+    (podNetwork === "restarts"
+      ? isOfPods(fact)
+      : roleOfLink(fact.item.name)?.software === (move?.name ?? ""));
+  const lost = gone.filter((fact) => !comesBack(fact));
   const staying = withoutFacts(later, gone);
   const unrestored = withoutFacts(isExact ? removed : [], left).filter(
     (fact) => !isOfPods(fact) && (fact.family === IPV4 || isIpv6Read(today)),

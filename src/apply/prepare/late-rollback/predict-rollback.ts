@@ -1,4 +1,5 @@
 import type { KeptStep } from "#apply/engine/index.js";
+import { findPodNetworkMove, type PodNetworkMove } from "#checks/index.js";
 import {
   type Host,
   type HostId,
@@ -29,6 +30,8 @@ export interface HostRollback {
   readonly isExact: boolean;
   /** Whether the software of the pod network reacts, and whether it starts again. The prediction leaves its part as it is. */
   readonly podNetwork: "stays" | "follows" | "restarts";
+  /** Where a pod network goes that follows its node by itself; null if it stays, or is of another kind. */
+  readonly move: PodNetworkMove | null;
 }
 
 /** A network at four times. All have the same hosts and wiring. */
@@ -91,15 +94,20 @@ function predictHost(
   const ofPods = acts.filter(({ isLease }) => isLease !== true);
   const reaction = ofPods.some(({ isRestart }) => isRestart) ? "restarts" : "follows";
   const operations = [...effect.rollback, ...ofKernel];
+  const rolledBack = [...operations, ...later.flatMap(addAgain)].reduce(tryOperation, today);
+  // Only the plan has the pod network's settings.
+  const settings = after.podNetwork && { podNetwork: after.podNetwork };
+  const move = findPodNetworkMove({ ...today, ...settings }, { ...rolledBack, ...settings });
   return {
     today,
-    rolledBack: [...operations, ...later.flatMap(addAgain)].reduce(tryOperation, today),
+    rolledBack,
+    move,
     operations,
     later,
     added: withoutFacts(planned, old),
     removed: withoutFacts(old, planned),
     isExact: guarded.length === 0 && ofPods.length === acts.length,
-    podNetwork: ofPods.length === 0 ? "stays" : reaction,
+    podNetwork: ofPods.length === 0 && move === null ? "stays" : reaction,
   };
 }
 

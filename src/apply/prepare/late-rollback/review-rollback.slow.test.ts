@@ -1,11 +1,13 @@
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
-import { hostId, type Snapshot } from "#model/index.js";
+import { hostId, linkName, mapHosts, type PodNetworkSetup, type Snapshot } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { parsePlanFile } from "#plan/file/index.js";
 import { fleet } from "../../../../test/builders/fleet-text.js";
 import { renderLivePlan } from "../../../../test/builders/proved-plan.js";
+import { recordedCalico, withW2 } from "../../../../test/builders/recorded-calico.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
+import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
 import { scratchRun } from "../../../../test/run/scratch-run.js";
 import { hostsIn } from "../../../../test/run/scripted-sessions.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
@@ -13,12 +15,12 @@ import { reviewRollback } from "./review-rollback.js";
 import { readRollbackBaseline } from "./rollback-baseline.js";
 
 interface Case {
-  readonly before: string;
-  readonly after: string;
+  readonly before: string | Snapshot;
+  readonly after: string | Snapshot;
   /** Statements that `after` has got since, or the whole network of today. */
   readonly since?: string;
-  readonly today?: string;
-  /** What `a` has reached before the run. */
+  readonly today?: string | Snapshot;
+  /** What the first host has reached before the run. */
   readonly probes?: readonly string[];
   /** The answer of `a` for a guarded step that follows the proved ones. */
   readonly guarded?: string;
@@ -39,19 +41,24 @@ function collecting(snapshot: Snapshot, outcome = "whole", alive: readonly strin
   } as unknown as OpenedHosts;
 }
 
+function build(given: string | Snapshot): Snapshot {
+  return typeof given === "string" ? fleet(given) : given;
+}
+
 async function review(
   { before, after, since = "", today, probes = [], guarded, lost = [], alive }: Case,
   outcome?: string,
 ) {
-  const text = renderLivePlan({ before: fleet(before), after: fleet(after) }, { to: "after", files: [] });
+  const text = renderLivePlan({ before: build(before), after: build(after) }, { to: "after", files: [] });
   const read = parsePlanFile(text, "plan.json");
   const phases = read.ok ? read.value.plan.phases : expect.unreachable();
   const steps = phases.flatMap((phase, at) =>
     phase.steps.map(({ host }) => ({ host: hostId(host), phase: at + 1, answer: "" })),
   );
   if (guarded !== undefined) steps.push({ host: hostId("a"), phase: phases.length + 1, answer: guarded });
-  const live = fleet(today ?? `${after}; a: ${since}`);
-  const baseline = probes.map((to): Cell => ({ from: hostId("a"), to, expected: "delivered" }));
+  const live = build(today ?? `${after}; a: ${since}`);
+  const [from = hostId("a")] = live.hosts.keys();
+  const baseline = probes.map((to): Cell => ({ from, to, expected: "delivered" }));
   const program = {
     ...programWith({}),
     hosts: [...live.hosts.keys()],
@@ -263,4 +270,71 @@ it("No objection says that traffic works now if it was measured as lost", async 
   const today = GATEWAY.after.replace("ip_forward=1", "ip_forward=0");
   const { objections } = await review({ ...GATEWAY, today, lost: GATEWAY.probes });
   expect(objections.join()).not.toContain("works now");
+});
+
+describe("A late rollback under real Calico", () => {
+  const TUNNEL_OF_W2 = "10.244.80.193";
+
+  /** The run has given the second NIC of `w2` an address, and Calico has moved there. */
+  function secondNic(settings: Partial<PodNetworkSetup> | null = {}): Case {
+    const before = recordedCalico("healthy", settings);
+    const after = onW2(before, "link set eth1 up", "addr add 192.168.77.22/24 dev eth1");
+    return { before, after, today: recordedCalico("wrong-address", null), probes: [TUNNEL_OF_W2] };
+  }
+
+  function onW2(snapshot: Snapshot, ...commands: readonly string[]): Snapshot {
+    return withW2(snapshot, (host) => runIpLines(host, commands).stages.at(-1) ?? host);
+  }
+
+  it("declares a gap for a tunnel that has followed the run's bridge", async () => {
+    // No bridge is proved under a firewall that was not read.
+    const before = mapHosts(recordedCalico("healthy"), ({ filter: _, ...host }) => host);
+    const after = onW2(
+      before,
+      "link add name br0 address 52:54:00:00:00:16 type bridge",
+      "link set eth0 master br0",
+      "link set br0 up",
+      "addr del 10.10.0.22/24 dev eth0",
+      "addr add 10.10.0.22/24 dev br0",
+      "route replace default via 10.10.0.1 dev br0 proto static",
+    );
+    const today = withW2(after, (host) => ({
+      ...host,
+      links: host.links.map(({ type, ...link }) => ({
+        ...link,
+        type: type.kind === "vxlan" ? { ...type, lower: linkName("br0") } : type,
+      })),
+    }));
+    expect(await review({ before, after, today, probes: [TUNNEL_OF_W2] })).toMatchObject({
+      objections: [],
+      leftOut: null,
+      warnings: [
+        { detail: "Pods on `w2` are cut off from other nodes for up to 10 s while Calico moves to `eth0`." },
+      ],
+    });
+  });
+
+  it("names Calico and declares a longer gap if it removes the address in use", async () => {
+    const detail =
+      /removes `192.168.77.22`, which Calico uses\. .* up to 70 s while Calico moves to 10.10.0.22/;
+    expect(await review(secondNic())).toMatchObject({
+      objections: [],
+      leftOut: null,
+      warnings: [{ detail: expect.stringMatching(detail) }],
+    });
+  });
+
+  it.each([
+    ["finds no other", { detection: "interface=eth1" }],
+    ["has settings that were not read", null],
+  ])("stops if it removes that address, and Calico %s", async (_, settings) => {
+    expect((await review(secondNic(settings))).objections).toEqual([
+      expect.stringContaining("which Calico uses. It is not known to find another address"),
+    ]);
+  });
+
+  it("says nothing of Calico if that has stayed where it was", async () => {
+    const given = secondNic({ detection: "interface=eth0" });
+    expect(await review({ ...given, today: given.after })).toMatchObject({ objections: [], warnings: [] });
+  });
 });

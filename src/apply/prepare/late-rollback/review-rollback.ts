@@ -23,6 +23,7 @@ import { type CheckedRun, checkRollback } from "./check-rollback.js";
 import { compareFlows } from "./compare-flows.js";
 import { findDependants } from "./find-dependants.js";
 import { findHarmedGuests, findNewErrors } from "./find-harm.js";
+import { reviewPodNetwork } from "./pod-network.js";
 import { predictRollback, type RollbackStates } from "./predict-rollback.js";
 import { type RollbackBaseline, saveRollbackBaseline, withoutProbes } from "./rollback-baseline.js";
 
@@ -88,7 +89,8 @@ async function simulateRollback(
     const whole = { ...snapshot, hosts: live };
     const states = predictRollback(replayPlan(read), steps, asPlanned(whole, read, program));
     const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states });
-    return withChecks(evaluateRollback({ read, program, failing }, states), checks);
+    const ofPods = states.hosts.flatMap(reviewPodNetwork);
+    return withChecks(evaluateRollback({ read, program, failing }, states), [...ofPods, ...checks]);
   } catch (error) {
     if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
