@@ -1,10 +1,11 @@
-import { networkOf } from "#model/index.js";
+import { networkOf, roleOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
 import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
+import { listClusterNetworks } from "./prefix-mentions.js";
 import { countHops, explainEnd, listOutcomes, stateIn, type Walked } from "./send.js";
 import type { ComparedSides, Side } from "./sides.js";
 
@@ -121,21 +122,37 @@ function findLostWire({
 }
 
 /** Beyond another router, the source is that router's business. */
-function findNewSource({
-  sides,
-  before: { request: before, source },
-  after: { request: after, source: chosen },
-}: Compared): Harm | null {
+function findNewSource(compared: Compared): Harm | null {
+  const { sides } = compared;
+  const { request: before, source } = compared.before;
+  const { request: after, source: chosen } = compared.after;
   if (before === null || after === null) return null;
   const was = before.packet.source;
   const is = after.packet.source;
-  if (was === is || was === before.packet.destination) return null;
+  if (was === is || was === before.packet.destination || isRelayedToPod(compared)) return null;
   const isRenumbered = sides.before.world.owners.has(was) && !sides.after.world.owners.has(was);
   if (isRenumbered || sides.moves.byOldIp.has(was) || sides.moves.byOldIp.has(before.packet.destination))
     return null;
   const isOfRouter = source === chosen && before.nextHop !== null && !isSameBorder(sides, { before, after });
   if (isOfRouter && is !== chosen) return null;
   return { kind: hasWayBack(sides.after, after, was) ? "new-source" : "no-way-back", was, is };
+}
+
+/** A node masquerades the client of a Service on its way to a pod. That leg is the cluster's own, and the pod never sees the client. */
+function isRelayedToPod({ sides, exchange, before, after }: Compared): boolean {
+  const isRelayed = ({ request, source }: Walked, { world }: Side): boolean => {
+    if (request === null) return false;
+    const { source: seen, destination } = request.packet;
+    const isOfNode = (owner: number): boolean =>
+      sides.intent.clusters.some((cluster) => roleOf(cluster, stateIn(world, owner).host.id) !== null);
+    return (
+      seen !== source &&
+      destination !== exchange.to &&
+      (world.owners.get(seen) ?? []).some(isOfNode) &&
+      listClusterNetworks(sides).some((network) => contains(network, destination))
+    );
+  };
+  return isRelayed(before, sides.before) && isRelayed(after, sides.after);
 }
 
 /** Replies are simulated only inside the fleet. A private machine beyond it is known to reach its own subnet, and that of the old source. */
