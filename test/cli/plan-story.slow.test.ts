@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { findForeignAdvice } from "../builders/foreign-advice.js";
 import { LARGE_CHANGES, largeTutorial } from "../builders/large-tutorial.js";
 import { folderOf } from "../rule-files/fleets.js";
 import { runHere } from "./in-process.js";
@@ -31,6 +32,7 @@ describe("The text of a plan", () => {
           ?.trimEnd()
           .split("\n") ?? [];
       expect(head.length).toBeLessThanOrEqual(40);
+      expect(findForeignAdvice(text, ["k3s", "flannel"])).toEqual([]);
       expect(head.filter((line) => line.length > 100)).toEqual([]);
       expect(stagesIn(text).join()).toMatch(/k3s\+etcd|Kubernetes \(stopped\)/);
     },
@@ -69,7 +71,8 @@ describe("The text of a plan", () => {
     expect(stagesIn(text).join("\n")).toMatch(
       /certificates.* \| - \| -\n(?:.*\n)*move the servers.*control plane.*\n(?:.*\n)*move the agents.*kubelet/,
     );
-    expect(text).toContain("also restarts kube-proxy and Cilium, if you run it.");
+    expect(text).toContain("also restarts kube-proxy and the CNI's agents, if they need it.");
+    expect(findForeignAdvice(text, ["kubeadm"])).toEqual([]);
   });
 
   it("uses no pattern for addresses whose last number changes", async () => {

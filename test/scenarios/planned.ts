@@ -1,7 +1,9 @@
 import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import { formatIp } from "#model/ip/index.js";
+import { renderPlanText } from "#output/results/index.js";
 import { buildPlanFile } from "#plan/file/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind } from "#plan/search/index.js";
+import { viewOf } from "../builders/plan-view.js";
 import { newErrors } from "./findings.js";
 import type { Scenario } from "./scenario.js";
 
@@ -43,6 +45,13 @@ export function resultOf({ before, after }: Scenario, outcome: PlanOutcome): unk
   const plan = buildPlanFile(outcome, context);
   const phases = plan.phases.map((phase) => ({ ...phase, proof: { ...phase.proof, walks: 0 } }));
   return { ...plan, phases, digest: "" };
+}
+
+/** The text of a proved plan. */
+export function textOf({ before, after }: Scenario, outcome: PlanOutcome): string {
+  if (outcome.kind !== "proved") throw new RangeError(`expected \`proved\`, found \`${outcome.kind}\``);
+  const context = { version: "0", fleet: null, from: "", to: "", before, after, assumptions: [] };
+  return renderPlanText(viewOf(buildPlanFile(outcome, context)));
 }
 
 function kindsOf({ helpers }: Extract<PlanOutcome, { readonly kind: "proved" }>): TemporaryKind[] {

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { PlanOutcome } from "#commands/index.js";
 import { withoutCaches } from "#model/index.js";
+import { findForeignAdvice } from "../builders/foreign-advice.js";
 import { findBadState, hasAnySafeOrder } from "./brute.js";
-import { foundOf, planScenario, resultOf } from "./planned.js";
+import { foundOf, planScenario, resultOf, textOf } from "./planned.js";
 import { readScenario, readStory, scenarioNames } from "./scenario.js";
 
 /** The number of states per phase that are checked individually; all if there are fewer. */
@@ -45,6 +46,12 @@ describe.each(scenarioNames())("scenario %s", (name) => {
     it("has no state in its phases that brute force calls bad", () => {
       const found = outcome();
       expect(found.kind === "proved" ? findBadState(scenario, found, STATES) : found.kind).toBeNull();
+    });
+  }
+
+  if (result === "proved" && scenario.clusters.length > 0) {
+    it("has a text that speaks only of its own software, and leaves to `apply` what that does", () => {
+      expect(findForeignAdvice(textOf(scenario, outcome()), ["k3s", "flannel"])).toEqual([]);
     });
   }
 

@@ -1,4 +1,4 @@
-import { type Host, type Link, vxlanBytesOf } from "#model/index.js";
+import { type Host, isFlannelLink, type Link, vxlanBytesOf } from "#model/index.js";
 import { isFlannelVxlan } from "../facts/cluster-view.js";
 import { sourceOfMtu } from "../facts/mtu-source.js";
 import { buildMtuDoubt, type MtuDoubt } from "../facts/unknown-mtus.js";
@@ -53,6 +53,7 @@ function describe(input: CheckInput, host: Host, { link, lower, room }: Tunnel):
     ? `raise the MTU of the switches to ${link.mtu + overhead} and update \`mtu\` in the fleet file`
     : `raise the MTU of \`${lower.name}\` to ${link.mtu + overhead}`;
   const fit = isOfSegment ? `${room} on \`${lower.name}\` and ` : "";
+  const restart = isFlannelLink(link.name) ? " Restarting flannel does not resize an existing tunnel." : "";
   return {
     severity: "error",
     message: `\`${link.name}\` on \`${host.id}\` has MTU ${link.mtu} and needs ${link.mtu + overhead} with the ${overhead}-byte VXLAN overhead, but ${narrow} only supports ${room}.`,
@@ -62,6 +63,6 @@ function describe(input: CheckInput, host: Host, { link, lower, room }: Tunnel):
       `\`${link.name}\`: MTU ${link.mtu}`,
       `\`${lower.name}\`: MTU ${lower.mtu}, usable on its segment: ${room}`,
     ],
-    wayOut: `Set MTU ${fit}${room - overhead} or less on \`${link.name}\`, or ${other}. Restarting flannel does not resize an existing tunnel.`,
+    wayOut: `Set MTU ${fit}${room - overhead} or less on \`${link.name}\`, or ${other}.${restart}`,
   };
 }

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { saved } from "../../../test/builders/firewall-builder.js";
 import {
   FLANNEL_DAEMON_SET,
   type FlannelCluster,
@@ -8,6 +9,7 @@ import {
   writeFlannelCluster,
 } from "../../../test/builders/flannel-cluster.js";
 import type { HostSketch } from "../../../test/builders/fleet-builder.js";
+import { findForeignAdvice } from "../../../test/builders/foreign-advice.js";
 import { runHere } from "../../../test/cli/in-process.js";
 
 const PLAN = "plan --fleet pointsman.yaml --snapshot state --output plan.json";
@@ -34,6 +36,9 @@ async function commandsOf(cluster: FlannelCluster): Promise<readonly string[]> {
   const folder = writeFlannelCluster({ objects: flannelObjects(), ...cluster });
   const { text, code } = await run(folder, `${PLAN} --change change.yaml`);
   expect(text).not.toMatch(/pod network \(|next start/);
+  expect(
+    findForeignAdvice(text, [cluster.cluster?.includes("rke2") ? "RKE2" : "kubeadm", "flannel"]),
+  ).toEqual([]);
   expect(code).toBe(0);
   expect((await run(folder, "prove plan.json")).code).toBe(0);
   const { stdout } = await run(folder, "show plan.json --runbook");
@@ -230,5 +235,35 @@ describe("A tunnel on a WireGuard interface", () => {
     const { text } = await run(folder, `${PLAN} --change change.yaml`);
     expect(text).toMatch(/^Guarded/);
     expect(text.includes("flannel's tunnel goes with it")).toBe(isNamed);
+  });
+});
+
+describe("A client whose requests a node forwards and masquerades", () => {
+  /** `n1` passes the port 80 of its address on to this endpoint. */
+  function planWithClient(endpoint: string, change: string) {
+    const folder = writeFlannelCluster({ objects: flannelObjects(), change });
+    const rules = saved([
+      `-t nat -A PREROUTING -d 10.0.0.1/32 -p tcp --dport 80 -j DNAT --to-destination ${endpoint}:80`,
+      `-t nat -A POSTROUTING -d ${endpoint}/32 -p tcp --dport 80 -j MASQUERADE`,
+    ]);
+    const port = { protocol: "tcp", number: 80 };
+    const connections = [{ direction: "in", client: "10.0.0.77", server: "10.0.0.1", port, count: 3 }];
+    const traffic = { connections, listeners: [], unlisted: { public: 0, overLimit: 0 } };
+    writeFileSync(join(folder, "state/hosts/n1/iptables-nft.txt"), rules);
+    writeFileSync(join(folder, "state/hosts/n1/traffic.json"), JSON.stringify(traffic));
+    return run(folder, `${PLAN} --change change.yaml`);
+  }
+
+  it("does not stop a new backend, which gives the leg to the pod another source", async () => {
+    const { code, text } = await planWithClient("10.244.2.5", TO_HOST_GW);
+    expect([code, text]).toEqual([0, expect.not.stringContaining("source address")]);
+  });
+
+  it("stops a change after which a server outside the cluster sees another source", async () => {
+    const { code, text } = await planWithClient(
+      "10.1.0.50",
+      "hosts: n1, routes: { add: [10.1.0.50/32 via 10.0.0.2] }",
+    );
+    expect([code, text]).toEqual([3, expect.stringContaining("source address")]);
   });
 });

@@ -1,7 +1,11 @@
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { renderScan } from "#formats/pins/index.js";
 import { saved, withRules } from "../../../test/builders/firewall-builder.js";
 import type { HostSketch } from "../../../test/builders/fleet-builder.js";
+import { findForeignAdvice } from "../../../test/builders/foreign-advice.js";
 import { settings } from "../../../test/builders/pod-network-manifests.js";
 import { runHere } from "../../../test/cli/in-process.js";
 import { folderOf } from "../../../test/rule-files/fleets.js";
@@ -62,8 +66,15 @@ function write(manifest: string, edits: Files, others: Files = {}): string {
   });
 }
 
+/** Whatever the command says must fit the cluster. */
 async function run(folder: string, line: string) {
   const { code, stdout, stderr } = await runHere(folder, line.split(" "));
+  const manifest = readFileSync(join(folder, "now/net.yaml"), "utf8");
+  const isCilium = manifest.includes("cilium") && !line.includes("--snapshot");
+  const programs = manifest.includes("canal")
+    ? (["Calico", "flannel"] as const)
+    : ([isCilium ? "Cilium" : "Calico"] as const);
+  expect(findForeignAdvice(stdout + stderr, ["kubeadm", ...programs])).toEqual([]);
   return { code, text: (stdout + stderr).replaceAll("`", "").replace(/\s+/g, " ") };
 }
 
@@ -145,6 +156,16 @@ it("CrossSubnet needs its tunnel while nodes move to another subnet", async () =
   expect((await run(folder, PLAN)).text).toContain("IPIP (IP protocol 4) on n2");
 });
 
+it.each([
+  ["VXLAN", VXLAN, "cut off from other nodes for up to 10 s while Calico moves to 10.5.0.1"],
+  ["BGP", pool("ipipMode: Never"), "cut off from other nodes for up to 35 s while Calico moves to 10.5.0.1"],
+  ["Cilium", DIRECT, "also restarts kube-proxy and Cilium."],
+])("A renumbering under %s says what happens to the pod network", async (_, manifest, words) => {
+  const { text } = await run(write(manifest, RENUMBERED), PLAN);
+  expect(text).toContain(words);
+  expect(text).not.toContain("Only in a rollback: pods");
+});
+
 it("New settings alone are not called nothing to do", async () => {
   const { code, text } = await run(write(IPIP, { "net.yaml": VXLAN }), PLAN);
   expect([code, text]).toEqual([3, expect.stringContaining("No plan deploys them")]);
@@ -205,6 +226,22 @@ describe("A renumbering under Calico's IPIP", () => {
       expect(text).toContain("first adds");
     },
   );
+
+  it.each([
+    ["leaves the Node's annotation to Calico if that detects its address", "autodetect", false],
+    ["lists it if the address is fixed", "", true],
+  ])("%s", async (_, IP, isListed) => {
+    const lines = [
+      { kind: "calico" as const, key: "projectcalico.org/IPv4Address", addresses: ["10.0.0.2/24"] },
+    ];
+    const state = collected({
+      "hosts/n1/pod-network.yaml": IPIP + node({ IP }),
+      "hosts/n1/pins.json": renderScan({ found: [{ place: "Node n2", lines }], unread: [] }),
+    });
+    const { text } = await run(write(IPIP, RENUMBERED, state), `${PLAN} --snapshot state`);
+    expect(text).toContain("A move also recreates the pods");
+    expect(text.includes("Calico settings use addresses")).toBe(isListed);
+  });
 });
 
 describe("A new VLAN on a node", () => {

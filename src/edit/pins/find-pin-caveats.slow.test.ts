@@ -242,3 +242,12 @@ describe("A new IPv6 prefix", () => {
     expect(messagesOf(result).join()).toMatch(/The scan of `b` .* did not cover IPv6/);
   });
 });
+
+it("The operator replaces Calico's pods if the plan moves no node, and hears of no ServiceLB without k3s", () => {
+  const told = messagesOf(
+    planLive({ a: naming("calico", "10.0.0.1"), b: naming("service", "10.0.0.2") }),
+  ).join();
+  expect(told).toContain("delete the typha pods");
+  expect(told).toContain("Services and their endpoints");
+  expect(told).not.toContain("svclb");
+});

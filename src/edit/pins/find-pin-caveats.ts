@@ -1,14 +1,16 @@
-import { PIN_KINDS, type Scan, type Scans } from "#formats/pins/index.js";
+import { PIN_KINDS, type PinKind, type Scan, type Scans } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { bareOperation, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
+import { bareOperation, DISTRIBUTIONS, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
+import { factsOfSetup } from "#model/nodes/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
 import { findFirewalldChanges } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
+import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { type Changed, findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
-import { ADVICE, say } from "./messages.js";
+import { ADVICE, POD_ADVICE, say } from "./messages.js";
 import { withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
@@ -49,9 +51,9 @@ export function findPinCaveats(
   const later = scans.tree === null ? named : [...listSearched(change, openScans(after)), ofTarget];
   const left = later === named ? pins : findPins(later, changed);
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
-    const { what, when, advice } = ADVICE[kind];
+    const { what, when, advice } = adviseOn(kind, change);
     const [now, stale] = [pins, left].map((found) =>
-      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, change)),
+      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, change) && !isDetected(pin, before)),
     );
     const places = now?.length
       ? now.map((pin) => placePin(pin, before))
@@ -60,11 +62,12 @@ export function findPinCaveats(
     const uses = (stale ?? [])
       .filter((pin) => !isKeptOnPurpose(pin, when, later))
       .flatMap((pin) => asLostUses(placeInTarget(pin, change)));
+    const group = { kind, what, when, advice, places };
     return [
       {
         kind: "pins",
-        message: say.pins(kind, places),
-        pins: { kind, what, when, advice, places },
+        message: say.pins(group),
+        pins: group,
         notCovered: "hard-coded addresses",
         ...(uses.length > 0 && { uses }),
       },
@@ -82,6 +85,20 @@ export function findPinCaveats(
     ...nameOlderScans(scans, losses),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
+}
+
+function adviseOn(kind: PinKind, { before, outcome }: PinnedChange): (typeof ADVICE)[PinKind] {
+  const [own, ofPods] = [ADVICE[kind], POD_ADVICE[kind]];
+  const hasPods =
+    kind !== "service" ||
+    before.fleet?.clusters.some(({ distribution }) => DISTRIBUTIONS[distribution].hasServiceLb);
+  if (
+    ofPods === undefined ||
+    !hasPods ||
+    (outcome.kind === "proved" && outcome.change.changes.some(movesNode))
+  )
+    return own;
+  return { ...own, advice: `${own.advice} ${ofPods}` };
 }
 
 function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
@@ -116,6 +133,13 @@ function hasSteps({ place, key = "", names }: Pin, { quorums }: OpenedChange): b
       (place.endsWith(`${kind}.conf`) ||
         /^(corosync|ceph)(?:-(?:mon|osd|mgr|mds))?$/.exec(key)?.[1] === kind),
   );
+}
+
+/** A pod network that detects its address also rewrites the Node's annotation that shows it. */
+function isDetected({ key }: Pin, { snapshot }: Network): boolean {
+  const setups = [...snapshot.hosts.values()].flatMap(({ podNetwork }) => podNetwork ?? []);
+  const annotation = setups[0] && factsOfSetup(setups[0]).following?.annotation;
+  return key !== undefined && key === annotation && setups.every(({ detection }) => detection !== undefined);
 }
 
 /** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */

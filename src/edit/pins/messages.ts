@@ -63,21 +63,12 @@ export const ADVICE: Readonly<Record<PinKind, Advice>> = {
     "Load balancer pools",
     "add a pool in the new subnet, move the services and their DNS records, then remove the old pool.",
   ),
-  service: bothHeld(
-    "Services and their endpoints",
-    "set the new addresses. With k3s ServiceLB, delete one `svclb-` pod of the service after the nodes have moved.",
-  ),
-  calico: bothHeld(
-    "Calico settings",
-    "let autodetection find the new address. After a node has moved, delete the typha pods, then its `calico-node` pod.",
-  ),
-  cilium: bothHeld(
-    "Cilium settings",
-    "set the new API server address. Restart each node's agent after the node has moved, and all agents one by one at the end.",
-  ),
-  registry: bothHeld("Registries", "set the new address, and restart k3s, RKE2 or Docker there."),
+  service: bothHeld("Services and their endpoints", "set the new addresses."),
+  calico: bothHeld("Calico settings", "set the new address, or let autodetection find it."),
+  cilium: bothHeld("Cilium settings", "set the new API server address."),
+  registry: bothHeld("Registries", "set the new address, and restart the container runtime there."),
   "cluster-config": bothHeld(
-    "k3s, RKE2 or kubelet settings",
+    "Kubernetes node settings",
     "set the new address, and restart one node at a time. Keep the old address in `tls-san` while it is in use.",
   ),
   kubeconfig: bothHeld(
@@ -95,7 +86,14 @@ export const ADVICE: Readonly<Record<PinKind, Advice>> = {
   "known-hosts": afterwards("SSH known_hosts entries", "list the keys under the new addresses."),
 };
 
-/** The same for settings that name an interface. */
+/** The pods to restart as well, unless the plan moves nodes: then `apply` does that. */
+export const POD_ADVICE: Readonly<Partial<Record<PinKind, string>>> = {
+  service: "Delete one `svclb-` pod of the service after the nodes have moved.",
+  calico: "After a node has moved, delete the typha pods, then its `calico-node` pod.",
+  cilium: "Restart each node's agent after the node has moved, and all agents one by one at the end.",
+};
+
+/** As `ADVICE`, for settings that name an interface. */
 export const LINK_ADVICE = {
   rules: before(
     "Firewall settings",
@@ -132,10 +130,8 @@ const WHAT = "hard-coded old addresses";
 
 /** All messages of this directory. */
 export const say = {
-  pins: (kind: PinKind, places: readonly Pin[]): string => {
-    const { what, when, advice } = ADVICE[kind];
-    return `${what} use addresses that the change removes: ${listPlaces(places, MAX_PLACES)}. ${PIN_TIMES[when]}: ${advice}`;
-  },
+  pins: ({ what, when, advice, places }: PinGroup): string =>
+    `${what} use addresses that the change removes: ${listPlaces(places, MAX_PLACES)}. ${PIN_TIMES[when]}: ${advice}`,
   links: ({ what, when, advice, places }: PinGroup): string =>
     `${what} name an interface that is removed, recreated or loses its addresses: ${listPlaces(places, MAX_LINK_PLACES)}. ${PIN_TIMES[when]}: ${advice}`,
   linksNotScanned: (hosts: readonly HostId[]): string =>

@@ -16,7 +16,7 @@ const OF_CLUSTER: ReadonlyMap<Caveat["kind"], string> = new Map([
   ["quorum", "quorum"],
   ["restart", "the next restart"],
   ["setting", "changed settings"],
-  ["distribution", "parts that differ from k3s, such as the pod network"],
+  ["distribution", "parts that are not modelled, such as the pod network"],
 ]);
 
 /** Whether the restarts, the quorum and the flows of all members were checked, so that the guarantee can cover more than flows. */

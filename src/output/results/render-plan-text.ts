@@ -112,7 +112,7 @@ function renderDiffs(
   const isShown = ({ dialect }: ChangedFile): boolean => isVerbose === true || dialect === "k3s";
   const count = plan.files.filter(isShown).length;
   if (readTexts === undefined || count === 0) return [];
-  const omitted = [wrap(`Not shown: the changes to ${plural(count, "k3s config file")}.`, style)];
+  const omitted = [wrap(`Not shown: the changes to ${plural(count, "Kubernetes config file")}.`, style)];
   if (!isVerbose && count > MAX_COMPARED_FILES) return omitted;
   const texts = readTexts();
   if (!texts.ok) return isVerbose ? [wrap(`Cannot show the diff. ${texts.error.message}`, style)] : omitted;

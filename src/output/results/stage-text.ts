@@ -58,12 +58,15 @@ export function describeDuration(plan: PlanView, stages: readonly NamedStage[]):
 
 /** The pods that restart besides what the stages list, in sentences. */
 export function describeRecreatedPods(plan: PlanView): readonly string[] {
-  const { ofMovedNodes, cilium, kubeProxy } = findRecreatedPods(plan);
-  const everywhere = [...(kubeProxy ? ["kube-proxy"] : []), ...(cilium ? ["Cilium, if you run it"] : [])];
+  const { ofMovedNodes, serviceLb, podNetworks, hasUnknownPodNetwork, kubeProxy } = findRecreatedPods(plan);
+  const everywhere = [
+    ...(kubeProxy ? ["kube-proxy"] : []),
+    ...podNetworks.flatMap(({ name, podNetwork }) => (podNetwork?.lastAgent ? `${name}` : [])),
+    ...(hasUnknownPodNetwork ? ["the CNI's agents, if they need it"] : []),
+  ];
+  const kinds = `host network, CNI${serviceLb ? ", ServiceLB" : ""}`;
   return [
-    ...(ofMovedNodes
-      ? ["A move also recreates the pods that use the node's address (host network, CNI, ServiceLB)."]
-      : []),
+    ...(ofMovedNodes ? [`A move also recreates the pods that use the node's address (${kinds}).`] : []),
     ...(everywhere.length > 0 ? [`On all nodes, \`apply\` also restarts ${everywhere.join(" and ")}.`] : []),
   ];
 }

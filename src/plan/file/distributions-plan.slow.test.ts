@@ -161,7 +161,7 @@ clusters: { c: { distribution: ${distribution}, servers: [${hosts}] } }
     expect(stepsOf(result, "r1").join(" ")).toBe("address-add route-replace address-delete");
     expect(result.caveats).toContainEqual({
       kind: "distribution",
-      message: expect.stringContaining("not k3s"),
+      message: expect.stringContaining("distribution is not known"),
       notCovered: expect.stringContaining("the cluster"),
     });
   });

@@ -10,7 +10,7 @@ import { describeLostServices } from "./service-routes.js";
 
 /** The fix if the MTU of running pods is too large for the target. */
 export const LOWER_PODS_FIRST =
-  "First lower the MTU in the CNI config and recreate the pods. If the CNI's bridge or tunnel then still has the old MTU, as with flannel, lower it on each node with `ip link set`. Then plan from a new snapshot.";
+  "First lower the MTU in the CNI config and recreate the pods. If the CNI's bridge or tunnel then still has the old MTU, lower it on each node with `ip link set`. Then plan from a new snapshot.";
 
 /** Whether a flow is from running pods or to a Service. No invariant is suggested to exempt these. */
 export function isOfCluster({ keptMtus, isService }: BrokenFlow): boolean {

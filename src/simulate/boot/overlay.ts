@@ -45,7 +45,7 @@ export function deriveOverlay(members: WiredMembers, macOf: MacSource): BootedOv
     assumptions: [assume.noOverlay(cluster.name, why)],
   });
   if (!DISTRIBUTIONS[cluster.distribution].hasFlannel && cluster.flannelPods === undefined)
-    return none("the cluster does not run k3s");
+    return none("its distribution does not bring one");
   const backend = backendOf(members);
   if (backend === "none") return none("its flannel backend is `none`");
   if (backend === "wireguard-native") {

@@ -11,6 +11,7 @@ import {
 } from "#apply/engine/index.js";
 import { DISTRIBUTIONS, factsOfService } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
+import { findRecreatedPods } from "#plan/story/index.js";
 import { callHost, hostsWithProgram, renderCall } from "./host-program.js";
 import type { RunbookPage } from "./logins.js";
 import { distributionOf, hostOf, kubectlOf } from "./members.js";
@@ -95,8 +96,20 @@ export function finishMoves(
         describeNode(restart, side),
       ]),
   );
-  const pods = `On ${quoted(moves.map(({ host }) => host))}, delete the pods that keep the former address, one at a time: the CNI's (Typha first), those with \`hostNetwork\` such as kube-proxy, and \`svclb-\` pods. With Cilium, restart all agents once the last node has moved.`;
-  return [...again, checkbox(pods)];
+  return [...again, checkbox(describeStalePods(page, quoted(moves.map(({ host }) => host))))];
+}
+
+function describeStalePods({ plan }: RunbookPage, hosts: string): string {
+  const { serviceLb, podNetworks, hasUnknownPodNetwork } = findRecreatedPods(plan);
+  const [first, second] = podNetworks.flatMap(({ podNetwork }) => podNetwork?.agents ?? []);
+  const order = second === undefined ? "" : ` (first any with the label \`${first}\`)`;
+  const last = "restart all of its agents once the last node has moved.";
+  return [
+    `On ${hosts}, delete the pods that keep the former address, one at a time: the CNI's${order}, and those with \`hostNetwork\` such as kube-proxy.`,
+    ...(serviceLb ? ["Do the same for `svclb-` pods."] : []),
+    ...podNetworks.flatMap(({ name, podNetwork }) => (podNetwork?.lastAgent ? `For ${name}, ${last}` : [])),
+    ...(hasUnknownPodNetwork ? [`If the CNI remembers the addresses of other nodes, ${last}`] : []),
+  ].join(" ");
 }
 
 function restartAgain(page: RunbookPage, { host, unit }: NodeRestart): readonly string[] {

@@ -124,7 +124,7 @@ function clearCaches(page: RunbookPage): string {
   return [
     "## Step 3: Clear neighbour caches",
     "",
-    "This removes the ARP entries and redirects that the hosts have learnt. Permanent entries, such as flannel's, are kept.",
+    "This removes the ARP entries and redirects that the hosts have learnt. Permanent entries are kept.",
     "",
     flushCaches(page),
   ].join("\n");

@@ -1,5 +1,13 @@
 import { type Finding, isOfUnknownRule } from "#checks/index.js";
-import { grouped, type HostId, isIpv6Read, isOwnDoubt, type Snapshot, snapshotIn } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  grouped,
+  type HostId,
+  isIpv6Read,
+  isOwnDoubt,
+  type Snapshot,
+  snapshotIn,
+} from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { hostList } from "#model/text/index.js";
 import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
@@ -24,6 +32,7 @@ import { findSettingCaveats } from "./k3s-settings.js";
 import { findLastingConnections } from "./lasting-connections.js";
 import { caveat } from "./messages.js";
 import { findMtuCaveats } from "./mtus.js";
+import { nameNodeProgram } from "./node-programs.js";
 import { findOutsideCaveats } from "./outside.js";
 import { findPodNetworkWork } from "./pod-network-needs.js";
 import { findPodNetworkCaveats } from "./pod-networks.js";
@@ -184,7 +193,9 @@ function findRestartCaveats(
           if (restarted.has(host) || old === young || old === null || young === null) return [];
           return [`\`${host}\` (\`${formatIp(old)}\` to \`${formatIp(young)}\`)`];
         });
-      return moves.length === 0 ? [] : [caveat.restart(name, moves)];
+      return moves.length === 0
+        ? []
+        : [caveat.restart(name, moves, nameNodeProgram(DISTRIBUTIONS[distribution]))];
     }) ?? []
   );
 }

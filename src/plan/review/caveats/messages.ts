@@ -8,7 +8,7 @@ const MAX_LISTED = 6;
 export const caveat = {
   distribution: (cluster: string): Caveat => ({
     kind: "distribution",
-    message: `The effect on cluster \`${cluster}\` is unknown. It is not k3s, so its restarts, datastore and pod network are not checked.`,
+    message: `The effect on cluster \`${cluster}\` is unknown. Its distribution is not known, so its restarts, datastore and pod network are not checked.`,
     notCovered: `the cluster \`${cluster}\``,
   }),
   partlyRead: (hosts: readonly HostId[]): Caveat => ({
@@ -31,10 +31,10 @@ export const caveat = {
     message: `Pod traffic is tested by \`apply\` in each phase, and proved only along static routes: cluster \`${cluster}\` runs ${distribution}, whose pod network is not modelled.`,
     notCovered: `the pod network${cni === null ? "" : ` (${cni})`}`,
   }),
-  restart: (cluster: string, moves: readonly string[]): Caveat => ({
+  restart: (cluster: string, moves: readonly string[], program: string): Caveat => ({
     kind: "restart",
-    message: `The node IP of ${few(moves)} changes at the next k3s restart. The effect on cluster \`${cluster}\` (certificates, Node objects, tunnels) is not checked.`,
-    notCovered: "the next restart of k3s",
+    message: `The node IP of ${few(moves)} changes at the next restart of ${program}. The effect on cluster \`${cluster}\` (certificates, Node objects, tunnels) is not checked.`,
+    notCovered: `the next restart of ${program}`,
   }),
   setting: (hosts: readonly HostId[], change: string, restart: string, what: string): Caveat => ({
     kind: "setting",
@@ -131,9 +131,9 @@ export const caveat = {
     kind: "mtu",
     message: `\`apply\` gives the running pods on ${fewHosts(hosts)} the new MTU. Recreate those that run in gVisor or a VM (\`kubectl rollout restart\`).`,
   }),
-  podsShrinkLate: (hosts: readonly HostId[]): Caveat => ({
+  podsShrinkLate: (hosts: readonly HostId[], program: string): Caveat => ({
     kind: "way-back",
-    message: `A rollback lowers the MTU of ${fewHosts(hosts)} before that of their pods. Large packets to and from a node's pods are lost until k3s has restarted there.`,
+    message: `A rollback lowers the MTU of ${fewHosts(hosts)} before that of their pods. Large packets to and from a node's pods are lost until ${program} has restarted there.`,
   }),
   freed: (why: string, flows: readonly string[]): Caveat => ({
     kind: "freed",

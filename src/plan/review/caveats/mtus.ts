@@ -13,6 +13,7 @@ import type { Caveat } from "#plan/file/index.js";
 import { findPodResize } from "#plan/steps/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
+import { namePodNetworkProgram } from "./node-programs.js";
 
 type State = Pick<Network, "snapshot">;
 
@@ -32,7 +33,9 @@ export function findMtuCaveats(before: Network, after: Network): readonly Caveat
     ...findUnstatedSwitches(before, after),
     ...(kept.length === 0 ? [] : [caveat.podMtu(kept)]),
     ...(resized.length === 0 ? [] : [caveat.podsResized(resized)]),
-    ...(exposed.length === 0 ? [] : [caveat.podsShrinkLate(exposed)]),
+    ...exposed
+      .slice(0, 1)
+      .map((id) => caveat.podsShrinkLate(exposed, namePodNetworkProgram(told.snapshot.hosts.get(id)))),
   ];
 }
 

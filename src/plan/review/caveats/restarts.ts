@@ -4,6 +4,7 @@ import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
 import { findSecondRestart, lastRestartOf, laysPodNetwork } from "#plan/steps/index.js";
 import { caveat } from "./messages.js";
+import { namePodNetworkProgram } from "./node-programs.js";
 
 /** What a plan's restarts mean for the operator. */
 export function findRestartStepCaveats(
@@ -24,9 +25,7 @@ export function findRestartStepCaveats(
     say: (hosts: readonly HostId[]) => Caveat,
   ): readonly Caveat[] => (some.length === 0 ? [] : [say(some.map(({ host }) => host))]);
   return [
-    ...about(paused, (hosts) =>
-      caveat.podGap(hosts, paused[0]?.stages[0]?.owners?.flannelPod ? "flannel" : "k3s"),
-    ),
+    ...about(paused, (hosts) => caveat.podGap(hosts, namePodNetworkProgram(paused[0]?.stages[0]))),
     ...about(kubelets, caveat.unreadyPods),
     ...about(moved, caveat.policiesOff),
     ...about(bare, caveat.startWithoutOld),
