@@ -104,7 +104,7 @@ export type {
   RunProgram,
   SwitchTest,
 } from "./terms/run-program.js";
-export { rulesOfRun } from "./terms/run-rules.js";
+export { listElectedOn, rulesOfRun } from "./terms/run-rules.js";
 export {
   type ManualTurn,
   NEW_SYSTEM,

@@ -62,9 +62,7 @@ export async function checkLiveState(
   if (!reading.ok) return reading;
   const { snapshot } = reading.value;
   const comparable = program.fix === undefined ? snapshot : asDiagnosed(snapshot, planned, hosts);
-  const moving = new Set(
-    [...program.movingAddresses, ...(program.electedAddresses ?? [])].flatMap((text) => parseIp(text) ?? []),
-  );
+  const moving = new Set(program.movingAddresses.flatMap((text) => parseIp(text) ?? []));
   const misfitsAt = (end: "before" | "after"): readonly Misfit[] =>
     findMisfits(comparable, withComparedIpv6(ready, end === "before" ? planned : wanted), moving, way);
   const misfits = [

@@ -1,3 +1,4 @@
+import { hostId } from "#model/index.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import { BLIND, FAILED, step } from "../../../../test/rollout/scene-parts.js";
 import { ABORTED, halt } from "../rounds/halt.js";
@@ -20,6 +21,18 @@ scenes(
           "file-1\tnew\nforward\t\nrevert\t\npersist\tfile\\t/a\\t-\\tfile-1\\n\nkeep\tvip\\npods\\n\nend\n",
         ],
       },
+    ],
+    "uploads only the elected addresses of that host": [
+      {
+        policy: { persist: "never" },
+        program: {
+          elected: [
+            { hosts: [hostId("h1")], addresses: ["own"] },
+            { hosts: [hostId("h2")], addresses: ["other"] },
+          ],
+        },
+      },
+      { uploads: ["forward\t\nrevert\t\npersist\t\nkeep\town\\n\nend\n"] },
     ],
     "uploads no file that is never written": [
       { policy: { persist: "never" } },

@@ -12,7 +12,7 @@ import type { RoundTrial } from "../rounds/trial.js";
 import { phaseRecord } from "../terms/record-id.js";
 import { answerMsOf, patienceMsOf } from "../terms/restart-time.js";
 import type { HostStep, RunPhase } from "../terms/run-program.js";
-import { rulesOfPhase } from "../terms/run-rules.js";
+import { listElectedOn, rulesOfPhase } from "../terms/run-rules.js";
 import { filesOf } from "../terms/step-files.js";
 import { messages } from "../wording/messages.js";
 
@@ -20,8 +20,7 @@ import { messages } from "../wording/messages.js";
 export async function armAll(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { record, steps } = trial;
   const { deadlineSeconds, persist } = run.program.policy;
-  const { movingAddresses, electedAddresses = [], podNetworks = [] } = run.program;
-  const keep = [...movingAddresses, ...electedAddresses, ...podNetworks];
+  const ofAll = [...run.program.movingAddresses, ...(run.program.podNetworks ?? [])];
   const byHost = new Map(steps.map((step) => [step.host, step]));
   const replies = await setTimers(run, {
     verb: "arm",
@@ -31,6 +30,7 @@ export async function armAll(run: RunContext, trial: RoundTrial): Promise<Halt |
       const step = stepWith(byHost.get(host), persist);
       const path = pathWithoutText(filesOf(step));
       if (path !== null) return { kind: "refused", why: messages.textMissing(path) };
+      const keep = [...new Set([...ofAll, ...listElectedOn(run.program, host)])];
       return arm(to, { record, seconds: deadlineSeconds, step, keep });
     },
   });

@@ -186,7 +186,7 @@ const program = z.object({
   services: z.array(z.object({ host, units: z.array(z.string()) })),
   starts: z.array(restartBatch).exactOptional(),
   movingAddresses: z.array(z.string()),
-  electedAddresses: strings.exactOptional(),
+  elected: z.array(z.object({ hosts: z.array(host), addresses: strings })).exactOptional(),
   podNetworks: strings.exactOptional(),
   tightClusters: strings.exactOptional(),
   quorums: z.array(quorum).exactOptional(),

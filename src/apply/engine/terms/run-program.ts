@@ -185,8 +185,8 @@ export interface RunProgram {
   readonly starts?: readonly ClusterBatch[];
   /** Addresses that may move between hosts during the run (virtual addresses); their moves do not count as outside changes. */
   readonly movingAddresses: readonly string[];
-  /** Further addresses that no record holds: those of Services and of other keepalived instances. Missing: none. */
-  readonly electedAddresses?: readonly string[];
+  /** Missing: none. */
+  readonly elected?: readonly ElectedOn[];
   /** Networks of pods whose routes flannel moves while the run goes on: no record holds them. Missing: nothing restarts. */
   readonly podNetworks?: readonly string[];
   /** Clusters that lose quorum if another member fails while one is down; missing: none. */
@@ -205,4 +205,10 @@ export interface RunProgram {
   readonly fix?: { readonly keepsQuorum: boolean };
   /** The directory of the host program and its state, for any hosts that do not use /var/lib/pointsman. */
   readonly stateFolders?: readonly { readonly host: HostId; readonly folder: string }[];
+}
+
+/** The addresses that a program may give these hosts or take away. No record there holds them; on another host they may be static. */
+interface ElectedOn {
+  readonly hosts: readonly HostId[];
+  readonly addresses: readonly string[];
 }

@@ -1,3 +1,4 @@
+import type { HostId } from "#model/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import type { RunPhase, RunProgram } from "./run-program.js";
 
@@ -73,4 +74,12 @@ export function rulesOfPhase(program: RunProgram, phase: RunPhase): PhaseRules {
     flushesCaches: isFix || phase.steps.some(({ atSwitch }) => atSwitch !== undefined),
     soaks: isFirstGuarded && second !== undefined,
   };
+}
+
+/** The addresses that a program may give a host or take away during the run. */
+export function listElectedOn(
+  { elected = [] }: Pick<RunProgram, "elected">,
+  host: HostId,
+): readonly string[] {
+  return elected.flatMap(({ hosts, addresses }) => (hosts.includes(host) ? addresses : []));
 }

@@ -32,7 +32,7 @@ export interface RunbookPhase extends RunPhase {
 }
 
 /** A run in which the operator takes the controller's place. */
-export interface RunbookProgram extends Pick<RunProgram, "runId" | "starts" | "stateFolders"> {
+export interface RunbookProgram extends Pick<RunProgram, "runId" | "elected" | "starts" | "stateFolders"> {
   readonly phases: readonly RunbookPhase[];
   /** Virtual addresses and pod networks, which no rollback touches. */
   readonly keep: readonly string[];

@@ -151,14 +151,12 @@ function asPlanned(
   program: RunProgram,
 ): ReadonlyMap<HostId, Host> {
   const told = tellOwners(foldOverlays(withoutPods(live)), clustersOf(plan));
-  const moving = [...program.movingAddresses, ...(program.electedAddresses ?? [])].flatMap(
-    (text) => parseIp(text) ?? [],
-  );
+  const moving = program.movingAddresses.flatMap((text) => parseIp(text) ?? []);
   const withOwners = (host: Host): Host => {
-    const owners = after.hosts.get(host.id)?.owners ?? host.owners;
-    return owners
-      ? { ...host, owners: { ...owners, virtualAddresses: [...owners.virtualAddresses, ...moving] } }
-      : host;
+    const { owners = host.owners, elected } = after.hosts.get(host.id) ?? host;
+    if (owners === undefined) return host;
+    const virtualAddresses = [...owners.virtualAddresses, ...moving];
+    return { ...host, owners: { ...owners, virtualAddresses }, ...(elected && { elected }) };
   };
   return new Map([...told.hosts].map(([id, host]) => [id, withOwners(host)]));
 }

@@ -11,6 +11,7 @@ import {
   err,
   type Failure,
   type Fleet,
+  grouped,
   type HostId,
   hostId,
   k3sUnitOf,
@@ -82,7 +83,11 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     ...countSample(peers),
     phases: all,
     services: services.value,
-    ...listMoving(ready, request.fleet),
+    movingAddresses: [
+      ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
+      ...findNewVips(ready),
+    ],
+    ...electedIn(ready),
     ...clusterFacts(ready),
     policy: policy.value,
     ...(plan.fix && { fix: { keepsQuorum: false } }),
@@ -92,19 +97,16 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   );
 }
 
-function listMoving(
-  ready: ReadyPlan,
-  fleet: Fleet | null,
-): Pick<RunProgram, "movingAddresses" | "electedAddresses"> {
-  const movingAddresses = [
-    ...(fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
-    ...findNewVips(ready),
-  ];
-  const elected = [...ready.states[0].hosts.values()]
-    .flatMap((host) => host.elected ?? [])
-    .map(({ ip }) => formatIp(ip));
-  const electedAddresses = [...new Set(elected)].filter((address) => !movingAddresses.includes(address));
-  return { movingAddresses, ...(electedAddresses.length > 0 && { electedAddresses }) };
+/** Hosts with the same elected addresses share an entry. */
+export function electedIn({ states: [start] }: ReadyPlan): Pick<RunProgram, "elected"> {
+  const all = [...start.hosts.values()].flatMap(({ id, elected }) =>
+    elected === undefined ? [] : { id, addresses: elected.map(({ ip }) => formatIp(ip)) },
+  );
+  const elected = grouped(all, ({ addresses }) => addresses.join()).map((same) => ({
+    hosts: same.map(({ id }) => id),
+    addresses: same[0].addresses,
+  }));
+  return elected.length === 0 ? {} : { elected };
 }
 
 /**

@@ -7,6 +7,7 @@ import type { Files } from "../../../../test/builders/plan-files.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
 import { assignedService, staticKubeVip } from "../../../../test/kubernetes/pool-manifests.js";
 import { findMisfits } from "../live-fit.js";
+import { electedIn } from "./build-run-program.js";
 import { buildHostStep } from "./host-step.js";
 import { type ReadyPlan, replayWhole } from "./ready-plan.js";
 
@@ -74,6 +75,7 @@ describe("A new prefix length", () => {
   it("keeps each candidate's own address first, and is not made stale by a failover", () => {
     const ready = plan(CLUSTER, "hosts: [s2, a1], prefix: 23", "s2", `${VIP}/32`, `${SHOP}/32`);
     expect(commandsOf(ready, "s2")).toContain("own-address-first eth0");
+    expect(electedIn(ready)).toEqual({ elected: [{ hosts: ["s1", "s2", "s3"], addresses: [VIP, SHOP] }] });
     expect(commandsOf(ready, "a1")).not.toContain("own-address-first");
     expect(gapsOf(ready)).toEqual([`virtual-address-removed s2 ${VIP} ${SHOP}`]);
     expect(JSON.stringify(ready.plan.caveats ?? [])).not.toContain(VIP);
@@ -102,6 +104,16 @@ describe("A router with keepalived", () => {
       expect(gapsOf(ready)).toEqual([`virtual-address-removed r1 ${VIP}`]);
     },
   );
+
+  it("keeps an address that its own files state", () => {
+    const owner = {
+      ...ROUTER,
+      "r1/etc/systemd/network/lan.network": `[Match]\nName=eth0\n[Network]\nAddress=${VIP}/24\n`,
+    };
+    const ready = plan(owner, "hosts: r1, prefix: 23", "r1");
+    expect(commandsOf(ready, "r1")).toContain(`ip addr add ${VIP}/24`);
+    expect(electedIn(ready)).toEqual({});
+  });
 
   it("has no such gap for a new route", () => {
     expect(

@@ -9,18 +9,11 @@ import {
   type RunbookTask,
   START_SECONDS,
 } from "#apply/engine/index.js";
-import {
-  type CommandWords,
-  factsOfService,
-  type HostId,
-  hostId,
-  need,
-  virtualAddressesOf,
-} from "#model/index.js";
+import { type CommandWords, factsOfService, type HostId, hostId, need } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { buildRunStep, provedFilesOf, type RunStep } from "#plan/file/index.js";
 import { type Action, isOfNode, isOnlyFlannel } from "#plan/steps/index.js";
-import { buildFileSteps, clusterFacts } from "./build-run-program.js";
+import { buildFileSteps, clusterFacts, electedIn } from "./build-run-program.js";
 import { findBatches, touchesNodes } from "./cluster-batches.js";
 import { findUnbuilt, itemsByHost, type Persist } from "./find-persist.js";
 import { buildGuardedStep, buildOpeningSteps, GUARDED_GATE } from "./guarded-phases.js";
@@ -62,7 +55,7 @@ export function buildRunbookProgram(ready: ReadyPlan, options: RunbookOptions): 
   const persist = need(itemsByHost({ ...ready, plan: { ...plan, files } }, null, systems));
   const building = { ...options, ready, runId, persist, systems };
   const { starts = [], podNetworks = [] } = clusterFacts(ready);
-  const vips = [...states[0].hosts.values()].flatMap(virtualAddressesOf);
+  const vips = [...states[0].hosts.values()].flatMap(({ owners }) => owners?.virtualAddresses ?? []);
   return {
     runId,
     phases: [
@@ -71,6 +64,7 @@ export function buildRunbookProgram(ready: ReadyPlan, options: RunbookOptions): 
     ],
     starts,
     keep: [...new Set([...vips.map(formatIp), ...findNewVips(ready), ...podNetworks])],
+    ...electedIn(ready),
     rebuilt,
     manualFiles,
     stateFolders: [...stateFoldersOf(plan.hosts)].map(([host, folder]) => ({ host: hostId(host), folder })),

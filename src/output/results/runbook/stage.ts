@@ -1,4 +1,10 @@
-import { listStagedRows, patchStep, type RunbookRecord, type StagedRow } from "#apply/engine/index.js";
+import {
+  listElectedOn,
+  listStagedRows,
+  patchStep,
+  type RunbookRecord,
+  type StagedRow,
+} from "#apply/engine/index.js";
 import type { CommandWords } from "#model/index.js";
 import { oneLine } from "#model/text/index.js";
 import { newFileMode, type RunStep } from "#plan/file/index.js";
@@ -39,7 +45,9 @@ export function stageRecord(page: RunbookPage, record: RunbookRecord, planned?: 
     ...renderList("[persist]", rows.persist),
     ...renderList(
       "[keep]  # a rollback leaves these alone",
-      program.keep.map((address) => ({ words: [address] })),
+      [...new Set([...program.keep, ...listElectedOn(program, host)])].map((address) => ({
+        words: [address],
+      })),
     ),
     "[end]",
   ];
