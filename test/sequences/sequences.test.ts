@@ -208,6 +208,15 @@ describe("The operator", () => {
     expect(readAdvice(message, [], [])).toEqual([{ kind: "command", command: "pointsman init" }]);
   });
 
+  it.each(["To drop it, correct the file on `a1`.", "Expected a name for `MACVTAP=`. Fix the value."])(
+    "corrects a file if told to: %s",
+    (message) => {
+      const host = "a1";
+      expect(readAdvice(message, [{ host, marker: "MACVTAP" }], [])).toEqual([{ kind: "remove-line", host }]);
+      expect(readAdvice(message, [{ host: "a2", marker: "MTUBytes" }], [])).toEqual([]);
+    },
+  );
+
   it("removes only an unloaded line that the message names", () => {
     const unloaded = [
       { host: "s1", marker: "10.97.1.0/24" },
