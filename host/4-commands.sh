@@ -42,15 +42,15 @@ put_first() {
   wanted=$network promoted=$(cat "/proc/sys/net/ipv4/conf/$1/promote_secondaries")
   promote_all "$1" "$promoted"
   addresses "$1" | while IFS= read -r line; do
-    case $line$TAB in *ary"$TAB$own$TAB"*) break ;; *) with_words put_last ;; esac
+    case $line$TAB in *ary"$TAB$own$TAB"*) break ;; *) with_words put_last || break ;; esac
   done
   promote "$1" "$promoted"
   rm -f "$R/lent.$$"
 }
-put_last() {
+put_last() { # fails at an address that stays: those after it are secondary to it
   network_of "$2"
   [ "$network" = "$wanted" ] || return 0
-  [ "$whom" = all ] || within "${2%/*}" "$keep" || return 0
+  [ "$whom" = all ] || in_keep "$2" || return
   shift
   move_last "$@"
 }

@@ -243,6 +243,25 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
       expect(await host.dump()).toBe(host.before);
     });
 
+    it("and leaves one alone that is secondary to the node's own", async () => {
+      const second = ["10.10.0.4/16", "dev", "e0"] as const;
+      const host = await armed(
+        {
+          ...FIRST,
+          forward: [
+            ["own-address-first", "e0"],
+            ["ip", "addr", "add", ...second],
+          ],
+          revert: [["ip", "addr", "del", ...second]],
+        },
+        "ip addr add 10.10.0.100/16 dev e0",
+      );
+      await startKubeVip(host, "vip_arp=true");
+      expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
+      expect(await host.dump()).toBe(host.before);
+    });
+
     it("and does not add it for a batch of 0.3.0, once it has moved away", async () => {
       const batch = [
         "ip-batch",

@@ -5,6 +5,7 @@ import {
   distinctBy,
   type ElectedAddress,
   findElected,
+  groupBy,
   type Host,
   type HostId,
   isSameValue,
@@ -24,11 +25,14 @@ import type { Network } from "./network.js";
 export function noteElected({ before, after }: NetworkEnds): NetworkEnds {
   const moving = [before, after].flatMap(listMovingAddresses).filter(({ isOnInterface }) => isOnInterface);
   if (moving.length === 0) return { before, after };
-  const mayHold = (host: HostId, { ip, candidates }: MovingAddress): boolean =>
-    candidates.includes(host) &&
-    [before, after].every(({ configurations }) => !statesAddress(configurations.get(host), ip));
+  const claims = moving.flatMap((address) => address.candidates.map((host) => ({ host, address })));
+  const byHost = groupBy(claims, ({ host }) => host);
+  const isStated = (host: HostId, { ip }: MovingAddress): boolean =>
+    [before, after].some(({ configurations }) => statesAddress(configurations.get(host), ip));
   const note = (host: Host): Host => {
-    const own = moving.filter((address) => mayHold(host.id, address));
+    const own = (byHost.get(host.id) ?? []).flatMap(({ address }) =>
+      isStated(host.id, address) ? [] : address,
+    );
     return own.length === 0 ? host : { ...host, elected: distinctBy(own, ({ ip }) => ip).map(toElected) };
   };
   const noteTarget = (host: Host): Host => {
