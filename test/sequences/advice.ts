@@ -21,7 +21,8 @@ export function readAdvice(
   const remedies: Remedy[] = [];
   for (const { host, marker } of unloaded) {
     const isNamed = text.includes(marker) || new RegExp(`correct the file on \\W?${host}\\b`).test(text);
-    if (isNamed && /\b(?:remove|delete|drop|fix the value)\b/i.test(text))
+    const isMistake = new RegExp(`Where: \\S*hosts/${host}/`).test(text);
+    if (isMistake || (isNamed && /\b(?:remove|delete|drop)\b/i.test(text)))
       remedies.push({ kind: "remove-line", host });
   }
   for (const host of off)

@@ -208,14 +208,14 @@ describe("The operator", () => {
     expect(readAdvice(message, [], [])).toEqual([{ kind: "command", command: "pointsman init" }]);
   });
 
-  it.each(["To drop it, correct the file on `a1`.", "Expected a name for `MACVTAP=`. Fix the value."])(
-    "corrects a file if told to: %s",
-    (message) => {
-      const host = "a1";
-      expect(readAdvice(message, [{ host, marker: "MACVTAP" }], [])).toEqual([{ kind: "remove-line", host }]);
-      expect(readAdvice(message, [{ host: "a2", marker: "MTUBytes" }], [])).toEqual([]);
-    },
-  );
+  it.each([
+    "To drop it, correct the file on `a1`.",
+    "Error: It names no interface.\n  Where: HEAD:./hosts/a1/lan.network:14:1",
+  ])("corrects a file if told to: %s", (message) => {
+    const host = "a1";
+    expect(readAdvice(message, [{ host, marker: "MACVTAP" }], [])).toEqual([{ kind: "remove-line", host }]);
+    expect(readAdvice(message, [{ host: "a2", marker: "MTUBytes" }], [])).toEqual([]);
+  });
 
   it("removes only an unloaded line that the message names", () => {
     const unloaded = [
