@@ -78,7 +78,7 @@ kube_nodes() {
     .status.addresses[?(@.type==\"InternalIP\")].address .status.addresses[?(@.type==\"ExternalIP\")].address
     $at.$brand\\.io/internal-ip $at.flannel\\.alpha\\.coreos\\.com/public-ip $at.etcd\\.$brand\\.cattle\\.io/node-address
     .metadata.labels.node-role\\.kubernetes\\.io/control-plane .spec.unschedulable $at.pointsman/cordoned-by $at.$brand\\.io/node-args
-    $at.flannel\\.alpha\\.coreos\\.com/backend-type $at.flannel\\.alpha\\.coreos\\.com/public-ipv6" nodes
+    $at.flannel\\.alpha\\.coreos\\.com/backend-type $at.flannel\\.alpha\\.coreos\\.com/public-ipv6 $at.projectcalico\\.org/IPv4Address" nodes
   kube_list lease '.metadata.name .spec.renewTime' leases.coordination.k8s.io -n kube-node-lease
   kube_list endpoints '.endpoints[*].addresses[*]' endpointslices.discovery.k8s.io -n default -l kubernetes.io/service-name=kubernetes
 }

@@ -52,7 +52,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.4.0": {
     plan: "d7f075180b1a",
-    run: "9428c448e5b3",
+    run: "13a66f88bac5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
     snapshot: "638eb9362def",

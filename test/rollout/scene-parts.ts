@@ -96,6 +96,7 @@ const NODE = {
   args: "",
   backend: "",
   announcedIpv6: "",
+  detected: "",
 };
 
 /** One line of the answer to `kube nodes`. */

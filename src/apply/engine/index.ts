@@ -79,7 +79,13 @@ export { rollbackRun } from "./rollback.js";
 export { servicesSeconds } from "./rounds/services.js";
 export { runProgram } from "./run.js";
 export { isFinished, type RunSummary, statusOf } from "./status-of.js";
-export type { BatchSide, ClusterBatch, NodeAddresses, NodeRestart } from "./terms/cluster-batch.js";
+export type {
+  BatchSide,
+  ClusterBatch,
+  Following,
+  NodeAddresses,
+  NodeRestart,
+} from "./terms/cluster-batch.js";
 export { FELIX_RESTART_SECONDS, internalIps, isMove, listAdmitting, onlyAt } from "./terms/cluster-batch.js";
 export type { HostRecord, HostStatus, RecordState } from "./terms/host-record.js";
 export type { HostReply } from "./terms/host-reply.js";

@@ -21,6 +21,8 @@ export interface PodNetworkMove {
   readonly to: Address | null;
   /** Its settings say that it detects its address. Otherwise that may be a fixed one. */
   readonly isDetected: boolean;
+  /** Its running pod is known to find `to`. Otherwise that is a guess. */
+  readonly isForeseen: boolean;
   /** How long pods are cut off once it has noticed. */
   readonly seconds: number;
   /** How long it may take to notice another address, unless its pod is replaced. */
@@ -42,7 +44,10 @@ export function findPodNetworkMove(before: Host, after: Host): PodNetworkMove | 
   const ofSessions = isKept ? [] : modes.flatMap(({ sessionSeconds }) => sessionSeconds ?? []);
   const seconds = Math.max(following.repairSeconds, ...ofSessions);
   const [{ name, detection }, { detectionSeconds }] = [setup, following];
-  return { name, from, to, isDetected: detection !== undefined, seconds, detectionSeconds };
+  // A pod gets a field of its status only when it starts.
+  const isDetected = detection !== undefined && !detection.startsWith("status.");
+  const isForeseen = detection === "kubernetes-internal-ip" || detectAddress(after, before) !== undefined;
+  return { name, from, to, isDetected, isForeseen, seconds, detectionSeconds };
 }
 
 /** Without a known method, the node IP is the best guess. */

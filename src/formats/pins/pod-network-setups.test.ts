@@ -82,6 +82,10 @@ describe("The other settings", () => {
       installation("nodeAddressAutodetectionV4: { cidrs: [10.0.0.0/24, 10.1.0.0/24] }"),
     ],
     ["kubernetes-internal-ip", installation("nodeAddressAutodetectionV4: { kubernetes: NodeInternalIP }")],
+    [
+      "status.hostIP",
+      node({ IP: "x" }).replace('"value":"x"', '"valueFrom":{"fieldRef":{"fieldPath":"status.hostIP"}}'),
+    ],
     [undefined, pool("ipipMode: Always")],
   ])("give the address detection %s", (expected, text) => {
     expect(read(text)[0]?.detection).toBe(expected);

@@ -171,7 +171,7 @@ function listEncapsulations(settings: Settings): readonly string[] {
 /** node/pkg/lifecycle/startup/startup.go, configureIPsAndSubnets. */
 function findDetection(settings: Settings): string | undefined {
   const ip = settings.get("IP");
-  if (ip?.startsWith("status.")) return "kubernetes-internal-ip";
+  if (ip?.startsWith("status.")) return ip;
   if (ip !== undefined && ip !== "autodetect") return undefined;
   const hasDefault = ip === "autodetect" || settings.get("operator") === "usual";
   return (

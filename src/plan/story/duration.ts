@@ -27,6 +27,8 @@ const USUAL = {
   stop: 30,
   /** A kubelet renews its Lease this often. */
   heartbeat: 10,
+  /** Half the time between two of Calico's looks for its address. */
+  detection: 30,
 };
 
 const RESTART_SECONDS: Readonly<Record<Restart["kind"], number>> = {
@@ -49,6 +51,7 @@ export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => numbe
       always +
       (isLight ? shortenSettling(settling) : settling) +
       longestRestarts(restarts) +
+      (restarts.length > 0 ? followingSecondsOf(plan, number) : 0) +
       (startsNodes ? USUAL.stop : 0) +
       (guarded.length > 0 ? USUAL.activation : 0) +
       (soaks && number === plan.phases.length + 1 ? NODE_MONITOR_SECONDS : 0)
@@ -60,6 +63,12 @@ export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => numbe
 function longestRestarts(restarts: readonly Restart[]): number {
   const ofHosts = [...groupBy(restarts, ({ host }) => host).values()];
   return Math.max(0, ...ofHosts.map((own) => own.reduce((sum, { kind }) => sum + RESTART_SECONDS[kind], 0)));
+}
+
+/** `apply` waits for a pod network that follows its nodes, and then for as long as its gap may last. */
+function followingSecondsOf({ gaps = [] }: SteppedPlan, number: number): number {
+  const own = gaps.filter(({ cause, phase }) => cause === "pod-network-address" && phase === number);
+  return Math.max(0, ...own.map(({ seconds }) => USUAL.detection + (seconds ?? 0)));
 }
 
 /** About how long `apply` takes with its default options, and how much of that is spent on checks before and after the stages. */

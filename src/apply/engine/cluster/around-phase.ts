@@ -10,6 +10,7 @@ import type { HostStep, RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { disconnectApiClients } from "./api-clients.js";
 import { awaitConnections, type Release } from "./connections.js";
+import { awaitFollowing, checkFollowed } from "./following.js";
 import { inspectBatches, inspectMembers } from "./inspect-batches.js";
 import { say } from "./messages.js";
 import { inspectPodRoutes } from "./pod-routes.js";
@@ -37,7 +38,10 @@ export async function clearForPhase(run: RunContext, phase: RunPhase): Promise<s
   return forDrained(run, phase, (restartBatch) => drainNodes(run, restartBatch));
 }
 
-/** Once the nodes run as on one side of a phase, uncordons them and recreates the pods that have kept the other side's address. */
+/**
+ * Once the nodes run as on one side of a phase, uncordons them, lets their pod network follow, and recreates the pods that have kept the
+ * other side's address.
+ */
 export async function renewAfterPhase(
   run: RunContext,
   phase: RunPhase,
@@ -45,13 +49,14 @@ export async function renewAfterPhase(
 ): Promise<string | null> {
   const moves = run.program.phases.filter(({ turns = [] }) => turns.some(hasMoves));
   const isLastMove = moves.at(side === "after" ? -1 : 0)?.number === phase.number;
+  const batches = phase.turns ?? [];
   return (
     (await uncordon(run, phase)) ??
-    (await forEach(phase.turns ?? [], (restartBatch) => renewPods(run, restartBatch, side))) ??
-    (await forEach(phase.turns ?? [], (restartBatch) => renewProxies(run, phase, restartBatch, side))) ??
-    (await forEach(isLastMove ? (phase.turns ?? []) : [], (restartBatch) =>
-      renewAllAgents(run, restartBatch, side),
-    ))
+    (await forEach(batches, (batch) => awaitFollowing(run, batch, side))) ??
+    (await forEach(batches, (batch) => renewPods(run, batch, side))) ??
+    (await forEach(batches, (batch) => renewProxies(run, phase, batch, side))) ??
+    (await forEach(isLastMove ? batches : [], (batch) => renewAllAgents(run, batch, side))) ??
+    (await forEach(batches, (batch) => checkFollowed(run, batch, side)))
   );
 }
 

@@ -1,5 +1,6 @@
 import type { HostId } from "#model/index.js";
 import { few, plural, quotedWith, shellCommand } from "#model/text/index.js";
+import type { KubeNode } from "../kubernetes/parse-objects.js";
 import type { HealthReading } from "../ports/ports.js";
 import type { NodeRestart } from "../terms/cluster-batch.js";
 
@@ -48,6 +49,11 @@ export const say = {
   sourcesRestored: (): string => "Calico's `externalNodesList` is as before the run",
   sourcesLeft: (why: string): string =>
     `Calico's \`externalNodesList\` may still have the networks in the FelixConfiguration's annotation \`pointsman/admitted\`. Remove them and the annotation. ${why}`,
+  notFollowedYet: (name: string, nodes: readonly KubeNode[], seconds: number): string =>
+    `${name} still uses ${listDetected(nodes)}, and looks for another address every ${seconds} s`,
+  settling: (name: string): string => `The other nodes may still be following ${name} to its new addresses`,
+  notFollowed: (name: string, nodes: readonly KubeNode[]): string =>
+    `${name} still uses ${listDetected(nodes)}, and pods would be cut off without that address. Check its address detection, and the log of its pod there`,
   holders: (address: string, hosts: readonly HostId[]): string =>
     hosts.length === 0
       ? `no server has the virtual address \`${address}\``
@@ -82,6 +88,10 @@ export const say = {
     hint: "Add the file or unit that sets `node-ip` to the fleet file (`k3s: PATH`) and plan again.",
   }),
 } as const;
+
+function listDetected(nodes: readonly KubeNode[]): string {
+  return few(nodes.map(({ name, detected }) => `\`${detected}\` on \`${name}\``));
+}
 
 function closeConnection({ host, local, remote }: OpenConnection): string {
   return `on \`${host}\`, \`${shellCommand(["ss", "-Kt", "src", local, "dst", remote])}\``;

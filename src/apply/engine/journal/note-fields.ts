@@ -77,6 +77,7 @@ type RunNote =
   | "no-node"
   | "activation-output"
   | "not-flushed"
+  | "not-followed"
   | "pods-left"
   | "pods-seen"
   | "probes-outdated"

@@ -107,6 +107,14 @@ const restartBatch = z.object({
   restartsBack: restarts.exactOptional(),
   virtualAddress: z.string().exactOptional(),
   tunnelSources: strings.exactOptional(),
+  following: z
+    .object({
+      name: z.string(),
+      detectionSeconds: z.number(),
+      settleSeconds: z.number(),
+      leaves: z.object({ before: strings, after: strings }),
+    })
+    .exactOptional(),
   peers: z.array(z.object({ host, before: strings, after: strings })).exactOptional(),
   flannelNodes: z.array(host).exactOptional(),
 } satisfies Record<keyof ClusterBatch, z.ZodType>);

@@ -15,6 +15,7 @@ it("A node has the addresses of both families, its Lease and its marks", () => {
     mark: "r",
     args: '["--advertise-address=10.0.0.5"]',
     backend: "vxlan",
+    detected: "10.0.0.7/24",
   });
   expect(parseNodes(`${full}node\tb\nlease\ta\tnoon\nlease\tb\t\nendpoints\t10.0.0.6\n`)).toEqual({
     endpoints: ["10.0.0.6"],
@@ -26,6 +27,7 @@ it("A node has the addresses of both families, its Lease and its marks", () => {
         annotated: ["10.0.0.2", "fd00::2"],
         announced: ["10.0.0.3", "fd00::3"],
         backend: ["vxlan"],
+        detected: "10.0.0.7",
         member: ["10.0.0.4"],
         hasApiServer: true,
         advertised: ["10.0.0.5", "192.0.2.1"],
@@ -40,6 +42,7 @@ it("A node has the addresses of both families, its Lease and its marks", () => {
         annotated: [],
         announced: [],
         backend: [],
+        detected: null,
         member: [],
         hasApiServer: false,
         advertised: [],

@@ -11,6 +11,8 @@ export interface KubeNode {
   readonly announced: readonly string[];
   /** flannel's `backend-type`. */
   readonly backend: readonly string[];
+  /** The address that Calico has found; null without that annotation. */
+  readonly detected: string | null;
   /** `etcd.k3s.cattle.io/node-address`. */
   readonly member: readonly string[];
   readonly hasApiServer: boolean;
@@ -60,7 +62,7 @@ export function parseNodes(text: string): KubeNodes {
   const leases = new Map(rowsOf(text, "lease").map(([name, renewed]) => [name, renewed]));
   const nodes = rowsOf(text, "node").map((row): KubeNode => {
     const [name = "", ready, internal, external, annotated, announced, member, ...rest] = row;
-    const [controlPlane, unschedulable, mark, args = "", backend, announcedIpv6] = rest;
+    const [controlPlane, unschedulable, mark, args = "", backend, announcedIpv6, detected] = rest;
     return {
       name,
       isReady: ready === "True",
@@ -68,6 +70,7 @@ export function parseNodes(text: string): KubeNodes {
       annotated: listOf(annotated),
       announced: [...listOf(announced), ...listOf(announcedIpv6)],
       backend: listOf(backend),
+      detected: detected?.split("/")[0] || null,
       member: listOf(member),
       hasApiServer: controlPlane === "true",
       advertised: [...(args.match(/(?<=advertise-address(?:=|","))[\da-f.:]+/g) ?? []), ...listOf(external)],

@@ -58,8 +58,21 @@ export interface ClusterBatch {
   readonly virtualAddress?: string;
   /** The networks from which all nodes must accept the pod network's tunnel during the run; missing: it needs no such step. */
   readonly tunnelSources?: readonly string[];
+  /** Missing: the pod network is not known to take another address in the phase. */
+  readonly following?: Following;
   /** The addresses in the peer URLs of members that move in the run; missing: none does. */
   readonly peers?: readonly ({ readonly host: HostId } & Readonly<Record<BatchSide, readonly string[]>>)[];
+}
+
+/** A pod network that finds its nodes' addresses by itself. */
+export interface Following {
+  readonly name: string;
+  /** How often it looks for them. */
+  readonly detectionSeconds: number;
+  /** How long the other nodes may take to follow it. */
+  readonly settleSeconds: number;
+  /** The addresses that the nodes have on each side of the phase, and that it gives up there. */
+  readonly leaves: Readonly<Record<BatchSide, readonly string[]>>;
 }
 
 /** The cluster before a phase, or after it. */

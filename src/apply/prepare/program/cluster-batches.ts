@@ -13,6 +13,7 @@ import { findTunnelSources } from "#model/nodes/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { isOfNode, podMtuSetBy } from "#plan/steps/index.js";
+import { findFollowing } from "./following.js";
 import { findNewVipOf } from "./new-vip.js";
 import { nodeAddressesAt, peersAt } from "./node-moves.js";
 import type { ReadyPlan } from "./ready-plan.js";
@@ -90,11 +91,14 @@ function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatc
     .filter((host) => changes.get(host)?.operations.some(({ kind }) => kind === "etcd-urls") === true)
     .map((host) => ({ host, before: peersIn(ready, host, index), after: peersIn(ready, host, index + 1) }));
   const tunnelSources = findSources(ready, [...nodes]);
+  const changed = steps.map(({ host }) => host);
+  const following = findFollowing(ready, changed, index);
   const flannelNodes = [...nodes].filter((host) => states[0].hosts.get(host)?.owners?.flannelPod);
   return {
     servers,
     ...(flannelNodes.length > 0 && { flannelNodes }),
     ...(tunnelSources.length === 0 ? {} : { tunnelSources }),
+    ...(following && { following }),
     members: [...members, ...down.map(({ host }) => hostId(host))],
     restarts,
     ...(back.length === restarts.length ? {} : { restartsBack: back }),

@@ -67,6 +67,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "activation-output": ["warning", asIs],
   "settings-loaded": ["warning", asIs],
   "not-flushed": ["warning", asIs],
+  "not-followed": ["warning", asIs],
   "pods-seen": ["audit", asIs],
   "pods-left": ["warning", asIs],
   "probes-outdated": ["remark", asIs],

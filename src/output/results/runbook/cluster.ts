@@ -86,7 +86,8 @@ export function finishMoves(
   side: BatchSide,
 ): readonly string[] {
   const moves = batches.flatMap(({ restarts }) => restarts).filter(isMove);
-  if (moves.length === 0) return [];
+  const waits = batches.flatMap((batch) => awaitFollowing(batch, side));
+  if (moves.length === 0) return waits;
   const again = batches.flatMap((batch) =>
     batch.restarts
       .filter((restart) => isMove(restart) && factsOfService(restart.unit).restartsTwice)
@@ -96,7 +97,17 @@ export function finishMoves(
         describeNode(restart, side),
       ]),
   );
-  return [...again, checkbox(describeStalePods(page, quoted(moves.map(({ host }) => host))))];
+  return [...again, ...waits, checkbox(describeStalePods(page, quoted(moves.map(({ host }) => host))))];
+}
+
+function awaitFollowing({ following }: ClusterBatch, side: BatchSide): readonly string[] {
+  if (following === undefined || following.leaves[side].length === 0) return [];
+  const { name, leaves, detectionSeconds, settleSeconds } = following;
+  return [
+    checkbox(
+      `Wait until ${name}'s annotations on the Nodes no longer show ${quoted(leaves[side])}. It looks for its address every ${detectionSeconds} s. Then wait ${settleSeconds} s for the other nodes to follow.`,
+    ),
+  ];
 }
 
 function describeStalePods({ plan }: RunbookPage, hosts: string): string {
