@@ -24,3 +24,29 @@ add_node_tools() {
     fi
   done
 } 2>/dev/null
+
+# Defines `ipset` as that in the image of a pod network's running agent. Calico brings its own, so its hosts may have none.
+borrow_ipset() {
+  local file
+  # shellcheck disable=SC2013 # these paths have no spaces
+  for file in $(grep -lsxE "$IPSET_BRINGERS" /proc/[0-9]*/comm); do
+    ipset_lender=${file%/comm}
+    if run_lent_ipset -v >/dev/null; then
+      # shellcheck disable=SC2317,SC2329 # the script that follows calls it
+      ipset() { run_lent_ipset "$@"; }
+      return
+    fi
+  done
+} 2>/dev/null
+
+# Any process can take an agent's name, so it must already have root's power over this host: CAP_SYS_ADMIN, which is bit 21, in
+# our namespaces. The working directory keeps meaning that process, even if its number is used again.
+run_lent_ipset() (
+  cd "$ipset_lender" || exit
+  for kind in user net; do
+    [ "$(readlink "ns/$kind")" = "$(readlink "/proc/self/ns/$kind")" ] || exit
+  done
+  powers=$(sed -n 's/^CapEff:[[:space:]]*//p' status)
+  [ $((0x${powers:-0} >> 21 & 1)) = 1 ] || exit
+  PATH=$PATH:/usr/sbin:/sbin chroot root ipset "$@"
+)

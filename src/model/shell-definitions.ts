@@ -50,6 +50,7 @@ function defineSoftware(): readonly Definition[] {
     variable("OTHERS_TABLES", firewallPattern("tables")),
     variable("POD_TABLES", anyPattern(podTables)),
     variable("OTHERS_COMMENTS", firewallPattern("comments")),
+    variable("IPSET_BRINGERS", firewallPattern("ipsetBringers")),
     variable("AGENT_LABELS", labelFields.join(" ")),
   ];
 }

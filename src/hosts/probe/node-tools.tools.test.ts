@@ -1,9 +1,10 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { chmodSync, copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
+import { withNodeTools } from "./node-tools.js";
 import { parseHost } from "./state/parse-host.js";
 import { readCollectScript } from "./state/script.js";
 
@@ -43,4 +44,31 @@ it("A node without `nft` is read with that of its k3s, but never with that of an
   const main = await startNode();
   expect(collectRules(main)).toBe(RULES);
   expect(collectRules(0)).toBeUndefined();
+});
+
+/** Starts a process with the name of Calico's agent. Returns what `ipset save` then runs. */
+async function borrowFrom(wrapper: readonly string[]): Promise<string> {
+  const folder = mkdtempSync(join(tmpdir(), "pointsman-node-tools-"));
+  chmodSync(folder, 0o755);
+  copyFileSync("/bin/dash", join(folder, "calico-node"));
+  const agent = spawn("env", [...wrapper, join(folder, "calico-node"), "-c", "echo ready; read -r _"]);
+  onTestFinished(() => {
+    agent.stdin.end();
+    rmSync(folder, { recursive: true });
+  });
+  await once(agent.stdout, "data");
+  const script = `ipset() { echo none; }; chroot() { echo "$PWD/$*"; }; borrow_ipset; ipset save`;
+  return execFileSync("sh", { input: withNodeTools(script), encoding: "utf8" })
+    .replace(String(agent.pid), "AGENT")
+    .trim();
+}
+
+it.runIf(process.getuid?.() === 0).each<[string, string[], string]>([
+  ["is taken from a privileged agent", [], "/proc/AGENT/root ipset save"],
+  ["is not taken from a user's process", ["setpriv", "--reuid", "65534"], "none"],
+  ["is not taken from an ordinary container", ["setpriv", "--bounding-set", "-sys_admin"], "none"],
+  ["is not taken from the root of a user namespace", ["unshare", "-Ur"], "none"],
+  ["is not taken from another network namespace", ["unshare", "-n"], "none"],
+])("Calico's `ipset` %s", async (_, wrapper, expected) => {
+  expect(await borrowFrom(wrapper)).toBe(expected);
 });

@@ -24,6 +24,7 @@ export const CALICO = {
     oldAddresses: "updated",
     chains: ["cali-"],
     sets: ["cali[0-9]"],
+    ipsetBringers: ["calico-node"],
     tables: ["calico"],
     comments: ["cali:"],
     policyChains: ["cali-([ft]w|p[io]|pr[io])-"],

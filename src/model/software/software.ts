@@ -84,6 +84,8 @@ export interface FirewallNames {
   readonly exact?: Pick<FirewallNames, "chains" | "tables" | "comments">;
   /** Its ipsets, which a rollback does not touch. */
   readonly sets?: readonly string[];
+  /** Its privileged processes that have the program `ipset` in their image. */
+  readonly ipsetBringers?: readonly string[];
   /** Tables of nftables that are all its own. */
   readonly tables?: readonly string[];
   /** The comments of the rules that it adds to the host's own chains. */

@@ -120,6 +120,7 @@ for ip in ip ip6; do
 done
 PATH=$PATH:$k3s/aux:$k3s
 { has nft && has ipset; } || add_node_tools
+has ipset || borrow_ipset
 nf_rules nft.json nft -j list ruleset
 rules ipset.txt ipset save
 settings() {
