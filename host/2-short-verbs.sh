@@ -18,6 +18,7 @@ status() {
         [ "$state" != reverting ] || ! held || at_work=1 persisted=no
         if timer_lives; then
           deadline_of && left=$((${deadline:-0} - up))
+          [ "$state" != reverting ] || [ -n "$at_work" ] || note="[stalled] ${note:+$note; }the rollback was interrupted"
         elif [ -z "$at_work" ]; then
           note="${note:+$note; }the rollback timer is not running: revert manually"
           note="[no-timer] $note" # inside the note: earlier controllers reject any other line or field

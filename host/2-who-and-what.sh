@@ -29,6 +29,7 @@ in_words() {
           failed) say '  It is only partly written to disk.' ;;
         esac
         remark=${remark#'[no-timer] '}
+        remark=${remark#'[stalled] '}
         if [ -n "$remark" ]; then say "  Note: ${remark#'[loaded] '}"; fi ;;
     esac
   done

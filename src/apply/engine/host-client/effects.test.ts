@@ -87,6 +87,11 @@ describe("What a status shows about a request whose answer was lost", () => {
     expect(effectOfRevert(cut, true).kind).toBe("to-do");
   });
 
+  it("revert: so is one that ended with its request long before its timer expires", () => {
+    const cut = record("reverting", { secondsLeft: 400, isStalled: true });
+    expect(effectOfRevert(cut, true).kind).toBe("to-do");
+  });
+
   it("claim and unclaim", () => {
     const status = (claim: string | null): Parameters<typeof effectOfClaim>[0] => ({
       bootId: "b",

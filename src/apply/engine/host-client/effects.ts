@@ -106,10 +106,11 @@ export function effectOfRevert(record: HostRecord | null, mustBeThere: boolean):
 }
 
 /**
- * An interrupted rollback is continued by the rollback timer, if one is running; written files count as written while no process is
- * working on it.
+ * A timer would continue an interrupted rollback, but may have minutes left. Written files count as written while no process is working
+ * on it.
  */
-function isAtIt({ hasRebooted, secondsLeft, persisted, reason }: HostRecord): boolean {
+function isAtIt({ hasRebooted, secondsLeft, persisted, reason, isStalled }: HostRecord): boolean {
+  if (isStalled) return false;
   return secondsLeft !== null || (!hasRebooted && persisted === "no" && reason !== "no-timer");
 }
 

@@ -131,6 +131,13 @@ it.each([
   expect(status).toMatchObject({ value: { records: [{ note, reason: "no-timer" }] } });
 });
 
+it("reads the mark of a rollback that no process works on", () => {
+  const line = "record a reverting rebooted no left 400 persisted no note [stalled] why";
+  expect(parseStatus(`${HEAD}claim -\n${line}\n`)).toMatchObject({
+    value: { records: [{ note: "why", isStalled: true }] },
+  });
+});
+
 it.each(["armed", "switching", "switched", "confirmed", "reverting", "reverted", "failed"])(
   "A record may be `%s`",
   (state) => {

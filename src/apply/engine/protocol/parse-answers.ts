@@ -19,7 +19,7 @@ const UPTIME = new RegExp(`^uptime ${SECONDS}$`);
 const CLAIM = new RegExp(`^claim (-|${NAME})$`);
 const ARMED = new RegExp(`^armed ${NAME} deadline ${SECONDS} boot ${BOOT_ID}$`, "m");
 const RECORD = new RegExp(
-  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note(?: \\[(no-timer|loaded)\\])?(?: (.*))?$`,
+  `^record (${NAME}) (\\S+) rebooted (yes|no) left (-|-?\\d{1,12}) persisted (no|yes|failed) note(?: \\[(no-timer|loaded|stalled)\\])?(?: (.*))?$`,
 );
 
 const STATES: ReadonlyMap<string, RecordState> = new Map(
@@ -77,6 +77,7 @@ function parseRecord(line: string): HostRecord | null {
     persisted: persisted === "yes" || persisted === "failed" ? persisted : "no",
     note,
     ...(mark === "no-timer" || isReleasedNoTimer(note) ? { reason: "no-timer" } : {}),
+    ...(mark === "stalled" ? { isStalled: true } : {}),
     ...(mark === "loaded" ? { hasLoaded: true } : {}),
   };
 }

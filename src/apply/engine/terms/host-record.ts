@@ -27,6 +27,8 @@ export interface HostRecord {
   readonly note: string;
   /** `no-timer`: it is not finished, and neither a rollback timer nor a running rollback will finish it. */
   readonly reason?: "no-timer";
+  /** Its rollback was interrupted, and only its timer would continue that. */
+  readonly isStalled?: true;
   /** It is reverted, but its network daemon has read settings that were not active before. The note names one. */
   readonly hasLoaded?: true;
 }
