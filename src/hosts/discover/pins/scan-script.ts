@@ -93,7 +93,7 @@ ${Object.entries(PATTERNS)
   place = source
   if (ARGC == 1) while ((getline line) > 0 && !over(${LIMITS.answerBytes})) {
     if (line == "\\001failed") print "unread failed " place
-    else if (substr(line, 1, 1) == "\\001" && line ~ /^.[A-Za-z]+ [^ ]+$/) { head = "object " substr(line, 2); key = "" }
+    else if (substr(line, 1, 1) == "\\001" && line ~ /^.[A-Za-z0-9]+ [^ ]+$/) { head = "object " substr(line, 2); key = "" }
     else take(line)
   }
 }

@@ -195,6 +195,13 @@ udp 0 0 10.0.0.1:53 0.0.0.0:* -`,
     });
   });
 
+  it("names an object whose kind has a digit, and not the one before it", () => {
+    const objects = "\\001IPAddressPool m/a\\nx: y\\n\\001L2Advertisement m/b\\nx: 10.0.0.1\\n";
+    const kubectl = `kubectl() { case $* in *api-resources*) echo services ;; *'get services'*) printf '${objects}' ;; esac; }`;
+    const { found } = scan(`grep() { return 1; }; sed() { :; }; ${kubectl}`, CLUSTER_PINS_SCRIPT);
+    expect(found.map(({ place }) => place)).toEqual(["L2Advertisement m/b"]);
+  });
+
   it("says that it has no answer from Kubernetes", () => {
     expect(scan("kubectl() { return 1; }", CLUSTER_PINS_SCRIPT).unread).toEqual([
       { place: "Kubernetes", why: "failed" },
