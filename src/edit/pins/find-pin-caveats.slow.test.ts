@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { type PinKind, renderScan, type Scan } from "#formats/pins/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { controlPlane } from "../../../test/builders/control-plane.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../test/builders/plan-files.js";
 import { runbookOf } from "../../../test/builders/plan-files.js";
@@ -250,4 +251,22 @@ it("The operator replaces Calico's pods if the plan moves no node, and hears of 
   expect(told).toContain("delete the typha pods");
   expect(told).toContain("Services and their endpoints");
   expect(told).not.toContain("svclb");
+});
+
+it("MetalLB's speaker needs no advice on a node whose pods `apply` replaces, unlike another program", () => {
+  const bound = (address: string): Scan => ({
+    found: ["speaker", "postgres"].map((key, at) => ({
+      place: `tcp port ${at + 1}`,
+      lines: [{ kind: "socket", key, addresses: [address] }],
+    })),
+    unread: [],
+  });
+  const onNode = planLiveChange({
+    ...controlPlane(),
+    "state/hosts/a1/pins.json": renderScan(bound("10.0.0.14")),
+    "change.yaml": "version: 1\nchanges:\n  - { renumber: { a1: 10.0.0.24 } }\n",
+  });
+  expect(placesOf(planned(onNode)).map(({ key }) => key)).toEqual(["postgres"]);
+  const onOther = planLive({ b: bound("10.0.0.2") });
+  expect(placesOf(onOther).map(({ key }) => key)).toEqual(["speaker", "postgres"]);
 });

@@ -53,7 +53,9 @@ export function findPinCaveats(
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const { what, when, advice } = adviseOn(kind, change);
     const [now, stale] = [pins, left].map((found) =>
-      (found.get(kind) ?? []).filter((pin) => !hasSteps(pin, change) && !isDetected(pin, before)),
+      (found.get(kind) ?? []).filter(
+        (pin) => !hasSteps(pin, change) && !isDetected(pin, before) && !isReplaced(pin, kind, change),
+      ),
     );
     const places = now?.length
       ? now.map((pin) => placePin(pin, before))
@@ -140,6 +142,13 @@ function isDetected({ key }: Pin, { snapshot }: Network): boolean {
   const setups = [...snapshot.hosts.values()].flatMap(({ podNetwork }) => podNetwork ?? []);
   const annotation = setups[0] && factsOfSetup(setups[0]).following?.annotation;
   return key !== undefined && key === annotation && setups.every(({ detection }) => detection !== undefined);
+}
+
+/** MetalLB's speaker binds to its pod's address, which is the node's (config/controllers/speaker.yaml). `apply` replaces that pod. */
+function isReplaced({ hosts, key }: Pin, kind: PinKind, { outcome }: PinnedChange): boolean {
+  if (kind !== "socket" || key !== "speaker" || outcome.kind !== "proved") return false;
+  const { changes } = outcome.change;
+  return hosts.every((host) => changes.some((change) => change.host === host && movesNode(change)));
 }
 
 /** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */
