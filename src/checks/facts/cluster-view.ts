@@ -2,6 +2,7 @@ import {
   type Cluster,
   type ClusterMember,
   type FlannelBackend,
+  factsOfService,
   familyOfHost,
   type Host,
   type Issue,
@@ -62,6 +63,12 @@ export function clustersOf(input: CheckInput): readonly ClusterView[] {
   if (stated.length > 0) return stated.map((cluster) => viewStated(input, cluster));
   const configured = viewConfigured(input);
   return configured.length > 0 ? configured : viewLive(input);
+}
+
+/** The program that reads a member's `k3s` settings, which RKE2 has too. */
+export function nameProgramOn({ owners }: Host): string {
+  const { program, title } = factsOfService(owners?.service);
+  return program === null ? "k3s" : title;
 }
 
 function viewStated(input: CheckInput, cluster: Cluster): ClusterView {

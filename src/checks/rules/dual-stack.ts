@@ -1,7 +1,13 @@
 import { familiesOfCluster, type K3sConfiguration, nodeIpsOf, statedNetworks } from "#model/index.js";
 import { type Family, familyOf, formatIp, IPV4 } from "#model/ip/index.js";
 import { k3sSettingOf } from "#model/nodes/index.js";
-import { type ClusterView, clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
+import {
+  type ClusterView,
+  clustersOf,
+  type MemberView,
+  nameProgramOn,
+  placeOfFlag,
+} from "../facts/cluster-view.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Settings of k3s that do not have the families of their cluster, or have them in another order. */
@@ -9,7 +15,7 @@ export const dualStack = defineRule({
   name: "dual-stack",
   title: "A cluster's address families do not match",
   explanation:
-    "k3s starts only if `cluster-cidr`, `service-cidr` and `node-ip` have the same address families. The first is the primary family, which etcd and the API server use, so the order matters too.",
+    "A node starts only if `cluster-cidr`, `service-cidr` and `node-ip` have the same address families. The first is the primary family, which etcd and the API server use, so the order matters too.",
   check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
 });
 
@@ -45,10 +51,10 @@ function checkNetworks(member: ReadMember): readonly Found[] {
   return [
     {
       severity: "error",
-      message: `k3s cannot start on \`${host.id}\`: \`--cluster-cidr\` has ${describe(pods)}, but \`--service-cidr\` has ${describe(services)}.`,
+      message: `${nameProgramOn(host)} cannot start on \`${host.id}\`: \`--cluster-cidr\` has ${describe(pods)}, but \`--service-cidr\` has ${describe(services)}.`,
       host: host.id,
       source: placeOfFlag(member, "service-cidr"),
-      evidence: ["k3s exits with `must share the same IP version`"],
+      evidence: [describeExit(host)],
       wayOut: "Give both flags the families that the cluster was created with, in the same order.",
     },
   ];
@@ -74,7 +80,7 @@ function checkNodeIp(member: ReadMember, families: readonly Family[]): readonly 
       source: placeOfFlag(member, "node-ip"),
       evidence: [
         `\`--node-ip=${nodeIpsOf(k3s).map(formatIp).join()}\``,
-        missing ? "k3s exits with `must share the same IP version`" : ofOrder,
+        missing ? describeExit(host) : ofOrder,
       ],
       wayOut: missing
         ? `Add the host's ${missing.name} address to \`--node-ip\`.`
@@ -85,4 +91,8 @@ function checkNodeIp(member: ReadMember, families: readonly Family[]): readonly 
 
 function describe([first, second]: readonly Family[]): string {
   return second === undefined ? `only ${first?.name}` : `${first?.name} before ${second.name}`;
+}
+
+function describeExit(host: MemberView["host"]): string {
+  return `${nameProgramOn(host)} exits with \`must share the same IP version\``;
 }

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { linkName } from "#model/index.js";
+import { linkName, mapHosts } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import {
+  buildSnapshot,
   flannelType,
   type HostSketch,
   ip,
@@ -10,6 +11,7 @@ import {
 } from "../../../test/builders/fleet-builder.js";
 import { buildIncident, buildIncidentFleet } from "../../../test/builders/incident-fleet.js";
 import { lines, runRule } from "../../../test/builders/rule-case.js";
+import { runBy } from "../../../test/run/run-parts.js";
 import { flannelLinkMissing } from "./flannel-link-missing.js";
 
 const NODES = [1, 2, 3] as const;
@@ -42,6 +44,15 @@ function cluster(first: HostSketch): SnapshotSketch {
 const bare: HostSketch = { links: { eth0: { on: "main", addresses: ["10.0.1.1/24"] } } };
 
 describe("flannel-link-missing", () => {
+  it.each([
+    ["k3s", true],
+    ["rke2-agent", false],
+    ["kubelet", false],
+  ])("speaks of k3s under the unit %s: %s", (unit, isNamed) => {
+    const snapshot = mapHosts(buildSnapshot(cluster(bare)), (host) => ({ ...host, ...runBy(unit) }));
+    expect(runRule(flannelLinkMissing, { snapshot })[0]?.wayOut?.includes("k3s")).toBe(isNamed);
+  });
+
   it("finds a node that has no tunnel although its peers use it as an endpoint", () => {
     const findings = runRule(flannelLinkMissing, { snapshot: cluster(bare) });
     expect(lines(findings)).toEqual([

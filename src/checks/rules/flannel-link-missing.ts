@@ -1,6 +1,7 @@
 import {
   addTo,
   type FdbEntry,
+  factsOfService,
   findLeftOvers,
   findSlices,
   type Host,
@@ -102,7 +103,7 @@ function checkNode(
     host: host.id,
     source: null,
     evidence,
-    wayOut: advise(flannel),
+    wayOut: advise(host, flannel),
   });
   const link = host.links.find((link) => isFlannelVxlan(link, host));
   if (link === undefined)
@@ -123,10 +124,13 @@ function checkNode(
   ];
 }
 
-function advise(flannel: NodeFlannel | undefined): string {
+function advise(host: Host, flannel: NodeFlannel | undefined): string {
   const causes = "Common causes are an interface that was deleted, and a webhook that rejects node updates.";
   if (flannel?.runsIn === "pod")
     return `Check why flannel is stuck: read the log of its pod on this node. ${causes} Fix the cause, then run \`${restartFlannelPod(flannel)}\` on a server.`;
+  const { units, hasFlannel } = factsOfService(host.owners?.service);
+  if (units !== null && !hasFlannel)
+    return `Check why flannel is stuck: read the log of its pod on this node. ${causes} Fix the cause, then delete that pod.`;
   const orPod = flannel === undefined ? ", or read the flannel pod's log" : "";
   return `Check why flannel is stuck: run \`journalctl -u k3s -u k3s-agent\`${orPod}. ${causes} Fix the cause, then restart ${flannel === undefined ? "flannel" : "k3s"} on this node.`;
 }

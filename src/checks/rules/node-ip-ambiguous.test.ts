@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { linkName } from "#model/index.js";
-import { at, ip } from "../../../test/builders/fleet-builder.js";
+import { linkName, mapHosts } from "#model/index.js";
+import { at, buildSnapshot, ip } from "../../../test/builders/fleet-builder.js";
 import { configure, k3s, lines, runRule } from "../../../test/builders/rule-case.js";
+import { runBy } from "../../../test/run/run-parts.js";
 import { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
 
 const TWO = {
@@ -18,6 +19,15 @@ describe("node-ip-ambiguous", () => {
     expect(lines(findings)).toEqual(["warning a: `a` has 2 addresses, but `--node-ip` is not set."]);
     expect(findings[0]?.source).toEqual(at("k3s.nix", 5));
     expect(findings[0]?.evidence).toEqual(["`10.10.0.2/16` on `eth0`", "`10.20.0.2/16` on `eth1`"]);
+  });
+
+  it.each([
+    ["k3s", "k3s"],
+    ["rke2-server", "RKE2"],
+  ])("names the program of the unit %s", (unit, program) => {
+    const snapshot = mapHosts(buildSnapshot(TWO), (host) => ({ ...host, ...runBy(unit) }));
+    const [found] = runRule(nodeIpAmbiguous, { snapshot, configurations: configure({ a: { k3s: k3s() } }) });
+    expect(found?.wayOut).toContain(`to the ${program} flags`);
   });
 
   it("accepts a single address besides those on the cluster's links, and a specified one", () => {

@@ -2,7 +2,7 @@ import { hidesOnlyRoutes, nodeIpsOf, type StatedTunnel } from "#model/index.js";
 import { contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few } from "#model/text/index.js";
-import { clustersOf, type MemberView, placeOfFlag } from "../facts/cluster-view.js";
+import { clustersOf, type MemberView, nameProgramOn, placeOfFlag } from "../facts/cluster-view.js";
 import { atLinkLeftDown } from "../facts/link-left-down.js";
 import {
   candidateLines,
@@ -22,7 +22,7 @@ export const nodeIpAmbiguous = defineRule({
   name: "node-ip-ambiguous",
   title: "A node's IP address is ambiguous",
   explanation:
-    "Without `--node-ip`, k3s advertises the address of the interface with the default route. On a host with several addresses that choice can change, and an etcd member cannot rejoin from a different address.",
+    "Without `--node-ip`, a node advertises the address of the interface with the default route. On a host with several addresses that choice can change, and an etcd member cannot rejoin from a different address.",
   check: (input) => {
     const hidden = privateAddresses(input.snapshot);
     return clustersOf(input).flatMap(({ members, vip }) =>
@@ -65,9 +65,9 @@ function ambiguous(member: MemberView, candidates: NodeCandidates): Found {
     shared: {
       fault: "These nodes have several addresses, but `--node-ip` is not set.",
       cells: [few(candidateLines(candidates))],
-      fix: "Add `--node-ip` to the k3s flags of each node, with the address that the other nodes use.",
+      fix: `Add \`--node-ip\` to the ${nameProgramOn(host)} flags of each node, with the address that the other nodes use.`,
     },
-    wayOut: `Add \`--node-ip\` to the k3s flags, with the address that the other nodes use (${nodeViewsOf(host).length > 1 ? "one for each family" : `for example, \`--node-ip=${first(candidates)}\``}).`,
+    wayOut: `Add \`--node-ip\` to the ${nameProgramOn(host)} flags, with the address that the other nodes use (${nodeViewsOf(host).length > 1 ? "one for each family" : `for example, \`--node-ip=${first(candidates)}\``}).`,
   };
 }
 
@@ -84,7 +84,7 @@ function notOwn(
   const near = inTunnels.find(({ address, length }) => contains(prefix(address, length), ip));
   return {
     severity: "error",
-    message: `k3s on \`${host.id}\` uses \`--node-ip=${wanted}\`, but the host does not have that address.`,
+    message: `${nameProgramOn(host)} on \`${host.id}\` uses \`--node-ip=${wanted}\`, but the host does not have that address.`,
     host: host.id,
     source: placeOfFlag(member, "node-ip"),
     evidence: fewLines([

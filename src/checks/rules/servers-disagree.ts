@@ -9,7 +9,7 @@ export const serversDisagree = defineRule({
   name: "servers-disagree",
   title: "Servers disagree on a cluster-wide flag",
   explanation:
-    "Each k3s server uses its own flags or the defaults. A new server with different values fails with `critical configuration value mismatch`. An existing member starts anyway, and passes its values to its agents.",
+    "Each server uses its own flags or the defaults. A new server with different values fails with `critical configuration value mismatch`. An existing member starts anyway, and passes its values to its agents.",
   check: (input) =>
     clustersOf(input).flatMap((cluster) => SHARED_FLAGS.flatMap((flag) => checkFlag(input, cluster, flag))),
 });
@@ -40,7 +40,7 @@ function checkFlag(input: CheckInput, cluster: ClusterView, flag: SharedFlag): r
       host: held.host,
       source: sourceOfFlag(held.k3s, flag.name),
       evidence: fewLines(all.map(describe)),
-      wayOut: `Set \`${flag.name}\` to the same value on every server, in one change. If it is set in another file, such as the k3s unit, add that file to the fleet file.`,
+      wayOut: `Set \`${flag.name}\` to the same value on every server, in one change. If it is set in another file, such as the systemd unit, add that file to the fleet file.`,
     }));
 }
 

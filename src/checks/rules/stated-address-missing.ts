@@ -1,6 +1,6 @@
 import { type Host, hidesOnlyRoutes, opaqueSetting, statedIpv6 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { clustersOf, type MemberView } from "../facts/cluster-view.js";
+import { clustersOf, type MemberView, nameProgramOn } from "../facts/cluster-view.js";
 import { tunnelsOf } from "../facts/node-candidates.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -8,9 +8,9 @@ import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 /** Addresses in k3s settings that the host does not have. Other rules cover the IPv4 addresses of `node-ip` and `server`. */
 export const statedAddressMissing = defineRule({
   name: "stated-address-missing",
-  title: "A k3s flag uses a missing address",
+  title: "A node's flag uses a missing address",
   explanation:
-    "k3s cannot start if it cannot bind to `bind-address`, and a node is unreachable at a `node-ip` that it does not have. IPv6 addresses are compared with the static ones in the config files.",
+    "A node cannot start if it cannot bind to `bind-address`, and is unreachable at a `node-ip` that it does not have. IPv6 addresses are compared with the static ones in the config files.",
   check: (input) => {
     const all = new Set([
       ...[...input.configurations.values()].flatMap(statedIpv6).map(({ ip }) => formatIp(ip)),
@@ -55,7 +55,7 @@ function checkMember(
           host: host.id,
           source,
           evidence: fewLines(own.map((each) => `\`${host.id}\` has \`${each}\``)),
-          wayOut: `Keep \`${address}\` assigned until k3s has restarted with a new address in \`--${key}\`.`,
+          wayOut: `Keep \`${address}\` assigned until ${nameProgramOn(host)} has restarted with a new address in \`--${key}\`.`,
         })),
     );
 }

@@ -228,7 +228,7 @@ describe("edit, selecting hosts and settings", () => {
     const result = edited("  - { renumber: { a: 10.0.0.9 }, link: eth0 }");
     expect(added(result)).toEqual({ a: ["address 10.0.0.9/24"] });
     expect(result.notes).toEqual([
-      "n: k3s joins via `https://10.0.0.2:6443`, but this change removes `10.0.0.2`. Update the URL yourself.",
+      "n: the node joins via `https://10.0.0.2:6443`, but this change removes `10.0.0.2`. Update the URL yourself.",
       "n: uses the next hop `10.0.0.2`, which this change removes. Add a `gateway:` or `routes:` for it.",
     ]);
   });

@@ -182,11 +182,11 @@ export const note = {
   unchecked: (hosts: readonly HostId[]): string =>
     `The edits may also change ${listed(hosts)}, whose configuration is not fully known. Check what else uses the edited lines.`,
   oldServer: (host: HostId, server: string, ip: string): string =>
-    `${host}: k3s joins via \`${server}\`, but this change removes \`${ip}\`. Update the URL yourself.`,
+    `${host}: the node joins via \`${server}\`, but this change removes \`${ip}\`. Update the URL yourself.`,
   oldNodeIp: (host: HostId, ip: string): string =>
-    `${host}: this change removes the k3s node IP \`${ip}\`. Update \`--node-ip\` yourself, or use \`renumber:\`.`,
+    `${host}: this change removes the node IP \`${ip}\`. Update \`--node-ip\` yourself, or use \`renumber:\`.`,
   oldNames: (host: HostId, names: readonly string[]): string =>
-    `${host}: the k3s certificates list ${listed(names)} (\`--tls-san\`), which this change removes. Add the new address yourself.`,
+    `${host}: the certificates list ${listed(names)} (\`--tls-san\`), which this change removes. Add the new address yourself.`,
   oldGateway: (host: HostId, gateway: string): string =>
     `${host}: uses the next hop \`${gateway}\`, which this change removes. Add a \`gateway:\` or \`routes:\` for it.`,
   leftGateway: (host: HostId, gateway: string): string =>

@@ -57,9 +57,9 @@ export const say = {
   apiServer: (cluster: string, why: string): string =>
     `Cannot query the API server of cluster \`${cluster}\` any more: ${why}`,
   distress: (host: string, words: string, count: number): string =>
-    `The k3s log on \`${host}\` has ${plural(count, "line")} with \`${words}\`.`,
+    `The Kubernetes log on \`${host}\` has ${plural(count, "line")} with \`${words}\`.`,
   logs: (host: string, why: string): string => `Cannot read the systemd journal on \`${host}\`: ${why}`,
-  noServices: "no host runs a k3s service",
+  noServices: "no host runs a Kubernetes service",
   noStart: "its clock has not been read yet, so the start time for its journal is unknown",
   /** `a`, `b` and 3 more. */
   named: (names: readonly string[]): string => quoted(names, MAX_NAMED),

@@ -142,8 +142,8 @@ describe("The journal of a host", () => {
     expect(evaluateLogs(HOST, logs)).toEqual({
       kind: "unhealthy",
       what: [
-        "The k3s log on `s1` has 12 lines with `prober detected unhealthy status`.",
-        "The k3s log on `s1` has 1 line with `peer became inactive`.",
+        "The Kubernetes log on `s1` has 12 lines with `prober detected unhealthy status`.",
+        "The Kubernetes log on `s1` has 1 line with `peer became inactive`.",
       ],
     });
   });
