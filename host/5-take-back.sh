@@ -272,6 +272,7 @@ take_back() {
   esac
   [ "$level" = 1 ] || { second_level && { each_line "$R/revert" node_again || problem=$out; }; }
   [ "$level" = 1 ] || each_fact "$touched" own_address_first
+  turn_on_kube_vips || complain "the manifest of kube-vip cannot be put back: rename \`$KUBE/manifests/$TURNED_OFF*\`"
   [ "$1" = armed ] || ! is_guarded || finish_undo
   [ -z "$complaints" ] || problem="${problem:+$problem; }$complaints"
   [ "$1" = armed ] || wake_keepalived

@@ -49,6 +49,7 @@ booted() {
     open_record
     [ "$rebooted" = yes ] || continue
     if [ "$duty" = revert ]; then
+      turn_on_kube_vips
       now
       say "$up" >"$R/deadline" && start_timer "$R" "pointsman-$ID" $((up + 1)) </dev/null
       continue

@@ -21,7 +21,7 @@ open_kubeadm() {
 checked_kubeadm_line() {
   services=no trouble="line $n: \`$*\` is not a node command"
   empty "$R/node"
-  case $1:$# in kubeadm-snapshot:1 | kubeadm-certify:[123]) ;; *:1) return 1 ;; kubeadm-move:*[13579] | kubeadm-cluster:*[13579]) ;; *) return 1 ;; esac
+  case $1:$# in kubeadm-snapshot:1 | kubeadm-handover:1 | kubeadm-certify:[123]) ;; *:1) return 1 ;; kubeadm-move:*[13579] | kubeadm-cluster:*[13579]) ;; *) return 1 ;; esac
   shift
   are_addresses "$@" && trouble=''
 }

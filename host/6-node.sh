@@ -232,6 +232,8 @@ connections() {
   local near far users name pid
   case $1 in *[!0-9a-f.:]*) usage "expected an address, found \`$1\`" ;; esac
   command -v ss >/dev/null || refuse 'ss is not installed'
+  # The former holder of a virtual address lists its dead connections until they time out.
+  [ -n "$(holds "$1")" ] || return 0
   ss -Htnp state established src "$(with_port "$1" '*')" | while read -r _ _ near far users; do
     name=${users#*\"} pid=${users#*pid=}
     name=${name%%\"*}

@@ -165,6 +165,7 @@ unlock() {
     ID=$run-$suffix
     open_record
     if over; then continue; fi
+    turn_on_kube_vips
     become "$state" failed 2>/dev/null
     to_history
     R=$S/history/$ID

@@ -15,7 +15,8 @@ switch() {
   become armed switching || refuse "record $ID is no longer armed"
   ! writes_early || to_disk
   if out='the unit for the next boot cannot be written' && tend_boot_unit &&
-    out='NetworkManager failed to restart' && borrow_links && run_lines "$R/forward"; then
+    out='NetworkManager failed to restart' && borrow_links && run_lines "$R/forward" &&
+    out='the manifest of kube-vip cannot be put back' && turn_on_kube_vips; then
     wake_keepalived
     # Save first: the daemon takes a while, and other software's additions meanwhile are not part of the change.
     trouble='the state directory cannot be written: no space, or read-only'

@@ -44,6 +44,10 @@ export interface ElectedAddress {
   readonly ip: Ip;
   /** Missing if it is not known. */
   readonly program?: "keepalived" | "kube-vip";
+  /** kube-vip runs from a manifest on each host. */
+  readonly isStaticPod?: true;
+  /** Only one of the hosts has such a manifest. */
+  readonly isAlone?: true;
 }
 
 /** The address of a node before a change, and after it. */

@@ -12,6 +12,7 @@ import {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "#plan/guarded/index.js";
+import { findGuardedGaps } from "#plan/review/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import type { Guarding } from "./guard-change.js";
 import { type DecidedChange, hasFile, placeEnds } from "./request.js";
@@ -56,7 +57,13 @@ export function planGuarded(
     unmodelledLines: whole.lines.unmodelled,
   };
   const stored = { ...whole, before: proved.change.before };
-  const written = { files, guarded: steps, guardedGaps: work.gaps, whole: stored };
+  const gaps = findGuardedGaps(steps, {
+    clusters: intent.clusters,
+    before: before.snapshot,
+    proved: proved.change.after.snapshot,
+    after: after.snapshot,
+  });
+  const written = { files, guarded: steps, guardedGaps: [...work.gaps, ...gaps], whole: stored };
   return { ...result, outcome, whole, file: request.ports.store(result, written) };
 }
 

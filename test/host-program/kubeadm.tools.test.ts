@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { X509Certificate } from "node:crypto";
-import { readFileSync, rmSync } from "node:fs";
+import { readdirSync, readFileSync, rmSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import { EMPTY_PART } from "#model/index.js";
 import { instructionOf } from "#plan/steps/index.js";
@@ -159,6 +159,107 @@ describe("A kubeadm node that moves", () => {
       expect(openNode().arm({ forward: [line] })).toMatch(/^3 /);
     },
   );
+});
+
+describe("A server with kube-vip", () => {
+  const FOLDER = "etc/kubernetes/manifests";
+  const MANIFEST = `${FOLDER}/kube-vip.yaml`;
+  const OF_API = 'env:\n- name: cp_enable\n  value: "true"\n';
+  const STEP = {
+    forward: ["kubeadm-handover", "ip link set dev e0 mtu 1400"],
+    revert: ["kubeadm-handover", "ip link set dev e0 mtu 1500"],
+  };
+  const manifestsOf = (host: StandInHost) => readdirSync(host.at(FOLDER));
+
+  /** It holds the API's Lease while its manifest is in place, and `heir` does after that. Commands log which manifests run. */
+  function openHolder(files: Readonly<Record<string, string>> = {}): StandInHost {
+    const host = openNode({ [MANIFEST]: OF_API, heir: "s2", pods: "kube-vip-s2 s2 True\n", ...files });
+    host.standIn(
+      "kubectl",
+      `case $* in
+        *leases*)
+          echo "kube-system/plndr-cp-lock|$([ -e ${MANIFEST} ] && echo "1|w1" || echo "2|$(cat heir)")"
+          echo 'kube-system/plndr-svcs-lock|1|w1'
+          echo 'kube-system/other|1|w1' ;;
+        *) cat pods ;;
+      esac`,
+    );
+    host.precede("ip", `case $* in *mtu*) echo $6 $(ls ${FOLDER}) >>log; exit ;; esac`);
+    return host;
+  }
+
+  it("keeps it off during a step and during its late rollback, and at no other time", () => {
+    const host = openHolder({ [`${FOLDER}/etcd.yaml`]: "" });
+    host.bring(STEP, "switch", "confirm");
+    expect(manifestsOf(host)).toEqual(["etcd.yaml", "kube-vip.yaml"]);
+    expect(host.run("revert run-p1")).toBe("0 reverted run-p1 level 1");
+    expect(host.log()).toEqual(["1400 etcd.yaml", "1500 etcd.yaml"]);
+    expect([manifestsOf(host), read(host, MANIFEST)]).toEqual([["etcd.yaml", "kube-vip.yaml"], OF_API]);
+  });
+
+  it.each([
+    [
+      "no other is ready",
+      { pods: "kube-vip-s2 s2 False\nkube-vip-cloud-provider-a s2 True\nkube-vip-w1 w1 True\n" },
+      "ready on no other",
+    ],
+    ["nobody takes the Lease", { heir: "" }, "plndr-cp-lock` within 25 s"],
+    [
+      "nobody takes it in the time of its own timers",
+      {
+        heir: "",
+        [MANIFEST]: `${OF_API}- { name: vip_leaseduration, value: "5" }\n- { name: vip_retryperiod, value: '1' }\n`,
+      },
+      "within 10 s",
+    ],
+  ])("changes nothing if %s", (_, files, why) => {
+    const host = openHolder(files);
+    host.bring(STEP);
+    expect(host.run("switch run-p1")).toMatch(new RegExp(`^4 .*${why}.*rolled back$`));
+    expect([host.log(), manifestsOf(host)]).toEqual([[], ["kube-vip.yaml"]]);
+  });
+
+  it("is rolled back even if nobody can take over", () => {
+    const host = openHolder();
+    host.bring(STEP, "switch");
+    host.write("pods", "");
+    expect(host.run("revert run-p1")).toMatch(/^0 /);
+    expect(host.log()).toEqual(["1400", "1500 kube-vip.yaml"]);
+  });
+
+  it("first stops the one that needs the virtual IP, and passes over a Lease that is no longer renewed", () => {
+    const host = openHolder({ [`${FOLDER}/services.yaml`]: 'env: [{"name": "svc_enable", "value": "1"}]' });
+    host.standIn("mv", 'case $2 in */.pointsman-off.*) basename "$1" >>log ;; esac; exec /bin/mv "$@"');
+    host.bring(STEP, "switch");
+    expect(host.log()).toEqual(["services.yaml", "kube-vip.yaml", "1400"]);
+  });
+
+  it.each([
+    ["its timer", ["expire run-p1"], "first"],
+    ["a reboot", ["booted"], "second"],
+  ])("starts it again after a killed step by %s", (_, subcommands, boot) => {
+    const host = openHolder();
+    host.bring(STEP);
+    host.precede("ip", 'case $* in *"mtu 1400") kill -9 "$(cat pid)" ;; esac');
+    host.write(
+      "program",
+      read(host, "program").replace("\nset -uf", () => `\necho $$ >${host.at("pid")}; set -uf`),
+    );
+    host.run("switch run-p1");
+    expect(manifestsOf(host)).toEqual([".pointsman-off.kube-vip.yaml"]);
+    expect(read(host, "etc/systemd/system.control/pointsman-boot.service")).toContain("booted");
+    host.boot(boot);
+    host.write("proc/uptime", "999.00 0\n");
+    for (const subcommand of subcommands) host.run(subcommand);
+    expect(manifestsOf(host)).toEqual(["kube-vip.yaml"]);
+  });
+
+  it("keeps a manifest that was written meanwhile", () => {
+    const host = openHolder();
+    host.precede("ip", `case $* in *mtu*) echo new >${MANIFEST} ;; esac`);
+    host.bring(STEP, "switch");
+    expect([manifestsOf(host), read(host, MANIFEST)]).toEqual([["kube-vip.yaml"], "new\n"]);
+  });
 });
 
 describe("A kubeadm node with IPv6", () => {

@@ -33,12 +33,16 @@ export function assignedService(name: string, ip: string): string {
 }
 
 /** A static pod of kube-vip that announces the API's address and those of Services by ARP. */
-export function staticKubeVip(address: string): string {
+export function staticKubeVip(address: string, node = "s1"): string {
   const env = Object.entries({ address, vip_arp: "true", svc_enable: "true" }).map(([name, value]) => ({
     name,
     value,
   }));
-  return manifest("v1 Pod", "kube-system/kube-vip-s1", `spec: ${JSON.stringify({ containers: [{ env }] })}`);
+  return manifest(
+    "v1 Pod",
+    `kube-system/kube-vip-${node}`,
+    `spec: ${JSON.stringify({ containers: [{ env }] })}`,
+  );
 }
 
 /** kube-vip's DaemonSet, with these variables switched on. */

@@ -55,7 +55,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "13a66f88bac5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",
-    snapshot: "638eb9362def",
+    snapshot: "b869124452cd",
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",

@@ -4,7 +4,7 @@ import type { Source } from "#model/index.js";
 import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
-import { findGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
+import { findGaps, findSpeakerGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
 import { choosePeersInUse, listClients } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
@@ -29,7 +29,8 @@ export function fileOf(
   const clusters = ends.fleet?.clusters ?? [];
   const down = foreseeReturn(whole, checked.newFindings, findMissedFiles(request, whole));
   const isProved = outcome.kind === "proved";
-  const gaps = isProved ? findGaps({ ...outcome, ...outcome.change, clusters, files, guarded }) : [];
+  const steps = isProved ? { ...outcome, ...outcome.change, clusters, files, guarded } : null;
+  const gaps = steps === null ? [] : [...findGaps(steps), ...findSpeakerGaps(steps, before)];
   const allGaps = [...gaps, ...guardedGaps];
   const stopsNodes = isProved && outcome.strategy !== "live";
   const uses = listUses(change, planIntent(change));

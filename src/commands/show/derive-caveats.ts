@@ -40,7 +40,7 @@ function findSshCaveats({ plan, before, after }: ReadPlan): readonly Caveat[] {
 export function deriveGaps(read: ReadPlan): readonly Gap[] {
   const steps = replaySteps(read);
   return joinGaps(
-    read.plan.gaps ?? [],
+    read.plan,
     steps === null
       ? []
       : findGaps({ ...steps, guarded: guardedStepsOf(read.plan), switchSteps: read.plan.switchSteps }),

@@ -14,7 +14,7 @@ export const harm = {
   }),
   holder: ({ link, to }: LostLink, program: string, source: Source): EditRefusal => ({
     message: `${program} uses \`${link}\`, so its virtual IP would not move to \`${to}\`.`,
-    hint: `Stop ${program} on this host and set its interface to \`${to}\`. ${PLAN_AGAIN} Start it after the change. The IP stays up only if another holder keeps running.`,
+    hint: `Stop ${program} on this host and set its interface to \`${to}\`. ${PLAN_AGAIN} Start it after the change, and do the same in reverse for a rollback. The IP stays up only if another holder keeps running.`,
     source,
   }),
   unlisted: ({ link, to }: LostLink, address: string): EditRefusal => ({

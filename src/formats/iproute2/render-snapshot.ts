@@ -94,8 +94,8 @@ function renderHost(host: Host): readonly RenderedFile[] {
   ];
 }
 
-function rawElected({ ip, program }: ElectedAddress): unknown {
-  return { ip: formatIp(ip), program };
+function rawElected({ ip, program, isStaticPod, isAlone }: ElectedAddress): unknown {
+  return { ip: formatIp(ip), program, isStaticPod, isAlone };
 }
 
 function rawOwners(owners: HostOwners): unknown {

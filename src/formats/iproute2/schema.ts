@@ -228,7 +228,12 @@ export const ownersSchema = z.object({
 
 /** elected.json: the addresses that a program may give this host. */
 export const electedSchema = z.array(
-  z.object({ ip: addressText, program: z.enum(["keepalived", "kube-vip"]).exactOptional() }),
+  z.object({
+    ip: addressText,
+    program: z.enum(["keepalived", "kube-vip"]).exactOptional(),
+    isStaticPod: z.literal(true).exactOptional(),
+    isAlone: z.literal(true).exactOptional(),
+  }),
 );
 
 /** An array of `element` in which the empty objects of old `ip` versions are left out. */

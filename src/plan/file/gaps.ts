@@ -21,11 +21,18 @@ export const gapSchema = z.strictObject({
 /** A loss that a plan declares. */
 export type Gap = z.infer<typeof gapSchema>;
 
+/** The cause of a gap whose length is not known, but whose addresses come back with the API. */
+export const NO_HOLDER = "no-other-holder";
+
 /** The addresses whose end a plan declares as a gap, such as a virtual IP that moves. */
-export function listGivenUp({ gaps = [] }: { readonly gaps?: readonly Gap[] }): ReadonlySet<string> {
+export function listGivenUp({
+  gaps = [],
+}: {
+  readonly gaps?: readonly Pick<Gap, "kind" | "cause" | "addresses" | "seconds">[];
+}): ReadonlySet<string> {
   return new Set(
-    gaps.flatMap(({ kind, seconds, addresses }) =>
-      kind === "interruption" && seconds === null ? addresses : [],
+    gaps.flatMap(({ kind, cause, seconds, addresses }) =>
+      kind === "interruption" && seconds === null && cause !== NO_HOLDER ? addresses : [],
     ),
   );
 }

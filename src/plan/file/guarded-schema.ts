@@ -95,5 +95,5 @@ export const guardedSchema = z.strictObject({
 /** What one host writes and runs without a proof. */
 export type GuardedStep = z.infer<typeof guardedStep>;
 
-/** A gap that begins with the first phase of a pass. */
-export type GuardedGap = Omit<Gap, "phase"> & Required<Pick<GuardedStep, "pass">>;
+/** A gap that begins with the first phase of a pass in which one of its hosts has a step, or else with the first of all. */
+export type GuardedGap = Omit<Gap, "phase"> & Pick<GuardedStep, "pass">;

@@ -19,7 +19,7 @@ export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-
 export { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";
 export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
-export { type Gap, listGivenUp } from "./gaps.js";
+export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export { guardedStepsOf, openingStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";
 export { changesIpv6 } from "./ipv6-summary.js";

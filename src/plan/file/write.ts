@@ -123,10 +123,16 @@ function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number):
   const first = proved === 0 ? [] : batchOpenings(guarded, context);
   const rest = first.length === 0 ? guarded : guarded.filter((step) => !isOpening(step));
   const batches = orderGuarded(rest, facts, findVipHolders(fleet, facts.before));
-  const more = guardedGaps.map(({ pass, ...gap }) => ({
-    ...gap,
-    phase: proved + 1 + batches.findIndex(([step]) => step?.pass === pass),
-  }));
+  const more = guardedGaps
+    .map(({ pass, ...gap }) => {
+      const ofPass = batches.filter(([step]) => step?.pass === pass);
+      const [own = []] = [
+        ...ofPass.filter((batch) => batch.some(({ host }) => gap.hosts.includes(host))),
+        ...ofPass,
+      ];
+      return { ...gap, phase: proved + 1 + batches.indexOf(own) };
+    })
+    .toSorted((one, other) => one.phase - other.phase);
   const stored = { batches, ...(first.length > 0 && { first }), ...(vrrp && { vrrp }) };
   return { result: "guarded", guarded: stored, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
 }

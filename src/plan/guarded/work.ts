@@ -15,7 +15,7 @@ export type FoundWork = Result<PlannedWork, Obstacle>;
 /** A step that writes no file. */
 export function commandStep(
   host: HostId,
-  pass: GuardedGap["pass"],
+  pass: NonNullable<GuardedStep["pass"]>,
   ...activations: Activation[]
 ): GuardedStep {
   return { host, pass, files: [], activations, checks: [] };

@@ -66,8 +66,10 @@ export {
   votersOf,
 } from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
+export { findGuardedGaps } from "./gaps/guarded-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { describePodCut } from "./gaps/pod-network-gaps.js";
+export { findSpeakerGaps } from "./gaps/speaker-gaps.js";
 export { type FindStated, mayStop, readInvariants } from "./gates/intent.js";
 export { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "./hosts/evaluate-hosts.js";
 export { joinUrlOf, leadsTo } from "./hosts/join-url.js";

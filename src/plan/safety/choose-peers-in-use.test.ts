@@ -75,7 +75,10 @@ it.each<[string, Partial<PeerScene>]>([
   ["is freed by an invariant", { fleet: { clusters, invariants } }],
   ["is on a node that stops", { stopsNodes: true }],
   ["is in a quorum that moves", { quorums: [{ ...quorumOf({ b: "10.0.0.2" }), movesIn: 1 }] }],
-  ["is in a declared gap", { gaps: [{ kind: "interruption", addresses: ["10.0.0.2"], seconds: null }] }],
+  [
+    "is in a declared gap",
+    { gaps: [{ kind: "interruption", cause: "vip-moves", addresses: ["10.0.0.2"], seconds: null }] },
+  ],
   ["is down", { down: [{ addresses: ["10.0.0.2"] }] }],
   [
     "is a load balancer",

@@ -29,6 +29,7 @@ import {
   type DownHost,
   type Gap,
   type GuardedStep,
+  listGivenUp,
   MAX_PEERS_IN_USE,
   type PeerInUse,
 } from "#plan/file/index.js";
@@ -43,7 +44,7 @@ export interface PeerScene {
   readonly fleet: Pick<Fleet, "clusters" | "invariants"> | null;
   readonly stopsNodes: boolean;
   readonly guarded: readonly GuardedStep[];
-  readonly gaps: readonly Pick<Gap, "kind" | "addresses" | "seconds">[];
+  readonly gaps: readonly Pick<Gap, "kind" | "cause" | "addresses" | "seconds">[];
   readonly down: readonly Pick<DownHost, "addresses">[];
   readonly quorums?: readonly Quorum[] | undefined;
   /** What else is known of the current network. */
@@ -115,9 +116,7 @@ function findEnding(scene: PeerScene): ReadonlySet<Ip> {
   });
   const declared = [
     ...guarded.flatMap(listRemoved),
-    ...gaps.flatMap(({ kind, seconds, addresses }) =>
-      kind === "interruption" && seconds === null ? addresses : [],
-    ),
+    ...listGivenUp({ gaps }),
     ...down.flatMap(({ addresses }) => addresses),
   ];
   return new Set([...ofHosts, ...declared.flatMap((text) => parseIp(text) ?? [])]);

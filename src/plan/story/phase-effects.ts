@@ -1,5 +1,5 @@
 import { hostId, memoized } from "#model/index.js";
-import { type Gap, stopsFor } from "#plan/file/index.js";
+import { type Gap, NO_HOLDER, stopsFor } from "#plan/file/index.js";
 import { wiringPartOf } from "#plan/search/index.js";
 import { isDuringTurn, laysPodNetwork, renderQuorumPhase } from "#plan/steps/index.js";
 import { listRestarts, type Restart } from "./restarts.js";
@@ -48,7 +48,11 @@ export function findEffects(plan: SteppedPlan, phase: NumberedPhase): PhaseEffec
   return { ...phase, hosts, restarts, stopped, interruptions, isManual: needsPerson(plan, phase) };
 }
 
-function findStopped({ strategy, clusters }: SteppedPlan, phase: NumberedPhase): readonly string[] {
+/** The nodes on which Kubernetes is stopped throughout a phase. */
+export function findStopped(
+  { strategy, clusters }: Pick<SteppedPlan, "strategy" | "clusters">,
+  phase: Pick<NumberedPhase, "steps" | "isTrial">,
+): readonly string[] {
   if (strategy === "live" || phase.isTrial || phase.steps.length === 0) return [];
   const members = membersOf(clusters);
   const candidates =
@@ -103,9 +107,13 @@ const PARTIAL_GAPS: ReadonlyMap<string, Interruption["of"]> = new Map([
   ["pod-network-link", "pods"],
   ["pod-network-address", "pods"],
   ["pool-changes", "services"],
+  ["speaker-moves", "services"],
   ["vip-moves", "vip"],
   ["virtual-address-removed", "elected"],
+  ["holder-reloads", "elected"],
+  ["holder-hands-over", "elected"],
   ["holder-restarts", "elected"],
+  [NO_HOLDER, "elected"],
   ["guests-cut-off", "guests"],
   ["dns-server-moves", "dns"],
   ["pods-keep-mtu", "large-packets"],

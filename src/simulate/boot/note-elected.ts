@@ -14,7 +14,7 @@ import {
   statesAddress,
 } from "#model/index.js";
 import { contains } from "#model/ip/index.js";
-import { listMovingAddresses, type MovingAddress } from "#model/pools/index.js";
+import { kubeVipAddressOf, listMovingAddresses, type MovingAddress } from "#model/pools/index.js";
 import type { NetworkEnds } from "./change.js";
 import type { Network } from "./network.js";
 
@@ -33,7 +33,8 @@ export function noteElected({ before, after }: NetworkEnds): NetworkEnds {
     const own = (byHost.get(host.id) ?? []).flatMap(({ address }) =>
       isStated(host.id, address) ? [] : address,
     );
-    return own.length === 0 ? host : { ...host, elected: distinctBy(own, ({ ip }) => ip).map(toElected) };
+    const elected = distinctBy(own, ({ ip }) => ip).map((address) => toElected(address, before));
+    return own.length === 0 ? host : { ...host, elected };
   };
   const noteTarget = (host: Host): Host => {
     const isChanged = !isSameValue(host.addresses, before.snapshot.hosts.get(host.id)?.addresses);
@@ -46,8 +47,25 @@ export function noteElected({ before, after }: NetworkEnds): NetworkEnds {
   return { before: map(before, note), after: map(after, noteTarget) };
 }
 
-function toElected({ ip, program }: MovingAddress): ElectedAddress {
-  return program === "keepalived" || program === "kube-vip" ? { ip, program } : { ip };
+function toElected(address: MovingAddress, network: Network): ElectedAddress {
+  const { ip, program } = address;
+  if (program === "kube-vip") return { ip, program, ...describeKubeVip(address, network) };
+  return program === "keepalived" ? { ip, program } : { ip };
+}
+
+/** A manifest in the config directory may be that of any number of hosts, so only the cluster's own pods are counted. */
+function describeKubeVip(
+  { ip, isOfService }: MovingAddress,
+  { balancers }: Network,
+): Pick<ElectedAddress, "isStaticPod" | "isAlone"> {
+  const own = (balancers?.objects ?? []).filter(({ program }) => program === "kube-vip");
+  const pods = own.filter(
+    (each) =>
+      each.kind === "Pod" && (isOfService ? "svc_enable" in each.content : kubeVipAddressOf(each) === ip),
+  );
+  if (pods.length === 0 || own.some(({ kind }) => kind === "DaemonSet")) return {};
+  const running = new Set(pods.flatMap(({ server, name }) => (server === null ? [] : name)));
+  return { isStaticPod: true, ...(running.size === 1 && { isAlone: true }) };
 }
 
 /** A secondary address may be deleted with its primary, so the host program lets none of a host's own follow an elected one. */

@@ -41,7 +41,7 @@ const PROGRAMS: readonly string[] = [
     "etcd-hand-over",
     "etcd-certified",
   ],
-  ...["kubeadm-snapshot", "kubeadm-certify", "kubeadm-move", "kubeadm-cluster"],
+  ...["kubeadm-snapshot", "kubeadm-certify", "kubeadm-handover", "kubeadm-move", "kubeadm-cluster"],
   ...["cutover-begin", "cutover-end"],
 ];
 

@@ -1,20 +1,39 @@
 import { describe, expect, it } from "vitest";
 import { hostId, mapHosts, need } from "#model/index.js";
+import { listGivenUp, type RunStep } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { controlPlane, onServers, storedPlan } from "../../../../test/builders/control-plane.js";
 import { planLiveChange } from "../../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../../test/builders/plan-files.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
-import { assignedService, staticKubeVip } from "../../../../test/kubernetes/pool-manifests.js";
+import {
+  assignedService,
+  kubeVip,
+  ofMetalLb,
+  staticKubeVip,
+} from "../../../../test/kubernetes/pool-manifests.js";
 import { findMisfits } from "../live-fit.js";
 import { electedIn } from "./build-run-program.js";
 import { buildHostStep } from "./host-step.js";
 import { type ReadyPlan, replayWhole } from "./ready-plan.js";
 
 const [VIP, SHOP] = ["10.0.0.100", "10.0.0.200"];
-const CLUSTER = {
+const SERVERS = ["s1", "s2", "s3"];
+const poolsOf = (...workloads: readonly string[]): Files => ({
+  "state/hosts/s1/pools.yaml": workloads.join("") + assignedService("shop", SHOP),
+});
+const CLUSTER: Files = {
   ...controlPlane({ ofCluster: `vip: ${VIP}`, settings: onServers("disable: [servicelb]\n") }),
-  "state/hosts/s1/pools.yaml": staticKubeVip(VIP) + assignedService("shop", SHOP),
+  ...poolsOf(...SERVERS.map((node) => staticKubeVip(VIP, node))),
+};
+/** Each host's network file is in a directory, which a new bridge needs. */
+const KUBEADM: Files = {
+  ...Object.fromEntries(
+    Object.entries(CLUSTER).map(([path, text]) => [path.replace(/(\w+)\.network/, "$1/lan.network"), text]),
+  ),
+  "pointsman.yaml": (CLUSTER["pointsman.yaml"] ?? "")
+    .replace(/\.network \}, \{ k3s: [^}]*/g, ", at: /etc/systemd/network ")
+    .replace("vip:", "distribution: kubeadm, backend: none, vip:"),
 };
 const ROUTER = {
   "pointsman.yaml": `version: 1\nname: x\nhosts: { r1: { os: debian, configuration: [{ networkd: r1/etc/systemd/network }] } }
@@ -22,7 +41,7 @@ segments: { lan: { ports: [{ host: r1, link: eth0 }] } }\n`,
   "r1/etc/systemd/network/lan.network": "[Match]\nName=eth0\n[Network]\nAddress=10.0.0.2/24\n",
   "r1/etc/keepalived/keepalived.conf": `vrrp_instance lan {\ninterface eth0\nvirtual_ipaddress {\n${VIP}/24\n}\n}\n`,
 };
-const PLACE = { index: 0, persist: [], outlivesBoot: false, isTemporary: true, skipsSnapshot: false };
+const PLACE = { persist: [], outlivesBoot: false, isTemporary: true, skipsSnapshot: false };
 
 function plan(files: Files, entry: string, holder: string, ...addresses: readonly string[]): ReadyPlan {
   const change = { "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n` };
@@ -35,7 +54,8 @@ function plan(files: Files, entry: string, holder: string, ...addresses: readonl
 /** All that a host is told, in both directions. */
 function commandsOf(ready: ReadyPlan, host: string): string {
   const own = ready.steps.flat().filter((step) => step.host === host);
-  const built = own.map((step) => need(buildHostStep(ready, { ...PLACE, step })));
+  const indexOf = (step: RunStep) => ready.steps.findIndex((steps) => steps.includes(step));
+  const built = own.map((step) => need(buildHostStep(ready, { ...PLACE, step, index: indexOf(step) })));
   return built
     .flatMap(({ forward, revert }) => [...forward, ...revert].map((words) => words.join(" ")))
     .join("\n");
@@ -68,6 +88,67 @@ describe("A server that gets a new address", () => {
         `holder-restarts s3 ${VIP} ${SHOP}`,
       ]),
     );
+  });
+});
+
+describe("A server of kubeadm with kube-vip", () => {
+  const MOVE = "renumber: { s3: 10.0.0.33 }";
+
+  it("hands over before its address is touched, in both directions, whoever is the holder now", () => {
+    const ready = plan(KUBEADM, MOVE, "s1", `${VIP}/32`);
+    const handOvers = commandsOf(ready, "s3").match(/^etcd-hand-over .*\nkubeadm-handover$/gm);
+    expect(handOvers).toHaveLength(2);
+    expect(gapsOf(ready)).toEqual([`holder-hands-over s3 ${VIP} ${SHOP}`]);
+    expect(commandsOf(ready, "s1")).not.toContain("kubeadm-handover");
+  });
+
+  it("hands over before its interface goes into a bridge", () => {
+    const ready = plan(KUBEADM, "hosts: s3, bridge: { name: br0, ports: [eth0] }", "s1", `${VIP}/32`);
+    expect(commandsOf(ready, "s3")).toMatch(/kubeadm-handover\n(.*\n)*cutover-begin/);
+    expect(gapsOf(ready)).toEqual([`holder-hands-over s3 ${VIP} ${SHOP}`]);
+  });
+
+  it("declares the failover of a DaemonSet instead", () => {
+    const daemonSet = poolsOf(kubeVip("vip_arp", "svc_enable", `address=${VIP}`));
+    const ready = plan({ ...KUBEADM, ...daemonSet }, MOVE, "s1", `${VIP}/32`);
+    expect(commandsOf(ready, "s3")).not.toContain("kubeadm-handover");
+    expect(gapsOf(ready)).toContain(`holder-restarts s3 ${VIP} ${SHOP}`);
+  });
+
+  it("promises no length if no other server runs kube-vip, and still needs the addresses", () => {
+    const ready = plan({ ...KUBEADM, ...poolsOf(staticKubeVip(VIP, "s3")) }, MOVE, "s3", `${VIP}/32`);
+    expect(commandsOf(ready, "s3")).not.toContain("kubeadm-handover");
+    expect(ready.plan.gaps).toContainEqual(
+      expect.objectContaining({ cause: "no-other-holder", addresses: [VIP, SHOP], seconds: null }),
+    );
+    expect([...listGivenUp(ready.plan)]).toEqual([]);
+  });
+});
+
+describe("A node with MetalLB", () => {
+  const pool = ofMetalLb("IPAddressPool", `addresses: [${SHOP}/32]`);
+  const files = { ...KUBEADM, ...poolsOf(pool, ofMetalLb("L2Advertisement")) };
+
+  it.each([
+    ["hosts: a1, bridge: { name: br0, ports: [eth0] }", [12]],
+    ["renumber: { a1: 10.0.0.34 }", [12]],
+    ["hosts: a1, prefix: 23", []],
+  ])("declares that its speaker must follow: %s", (entry, seconds) => {
+    const gaps = plan(files, entry, "a1").plan.gaps?.filter(({ cause }) => cause === "speaker-moves") ?? [];
+    expect(gaps.map((gap) => gap.seconds)).toEqual(seconds);
+  });
+});
+
+describe("A guarded step", () => {
+  const write = (host: string, path: string) => `hosts: ${host}, files: [{ from: new, to: ${path} }]`;
+
+  it.each([
+    ["s2", "/etc/rancher/k3s/config.yaml.d/a.yaml", [`holder-restarts s2 ${VIP} ${SHOP}`]],
+    ["s2", "/etc/systemd/network/other.network", [`holder-reloads s2 ${VIP} ${SHOP}`]],
+    ["s2", "/etc/sysctl.d/a.conf", []],
+    ["a1", "/etc/rancher/k3s/config.yaml.d/a.yaml", []],
+  ])("on %s for %s declares %j", (host, path, gaps) => {
+    expect(gapsOf(plan({ ...CLUSTER, new: "# new\n" }, write(host, path), "s1", `${VIP}/32`))).toEqual(gaps);
   });
 });
 

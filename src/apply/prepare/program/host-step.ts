@@ -18,6 +18,7 @@ import {
   findReorderedLink,
   lastRestartOf,
 } from "#plan/steps/index.js";
+import { listHolderLosses } from "#plan/story/index.js";
 import { findHeirs } from "./cluster-batches.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { resizeAgain } from "./flannel-commands.js";
@@ -61,17 +62,18 @@ export function buildHostStep(ready: ReadyPlan, placed: PlacedStep): Result<Host
     step.toStage === change.operations.length &&
     !guardedStepsOf(ready.plan).some((each) => each.host === host);
   const repeated: readonly CommandWords[] = placed.outlivesBoot && !isLast ? [["repeat-at-boot"]] : [];
+  const handOver = handsOver(ready, placed) ? withHandOver : (same: readonly CommandWords[]) => same;
   const built = {
     host,
     forward: [
       ...leaseChecksOf(ready, placed),
       ...keepOwnAddressFirst(step),
-      ...commandsOf(ready, placed, "there"),
+      ...handOver(commandsOf(ready, placed, "there")),
       ...closing.forward,
       ...repeated,
       ...ipv6Of(forward),
     ],
-    revert: [...closing.revert, ...commandsOf(ready, placed, "back"), ...ipv6Of(rollback)],
+    revert: [...closing.revert, ...handOver(commandsOf(ready, placed, "back")), ...ipv6Of(rollback)],
     persist: [...(step.hasLastRestart ? early : []), ...late],
     ...(step.isWaiting && { isWaiting: true as const }),
     ...releasedIn(step),
@@ -95,6 +97,19 @@ function keepOwnAddressFirst({ change, fromStage, toStage }: RunStep): readonly 
   const start = change.stages[fromStage];
   const link = start && findReorderedLink(start, change.operations.slice(fromStage, toStage));
   return link ? [["own-address-first", link]] : [];
+}
+
+function handsOver({ plan, steps, states }: ReadyPlan, { step, index }: PlacedStep): boolean {
+  if (step.change.stages[0]?.elected === undefined) return false;
+  const phase = { steps: steps[index] ?? [], guarded: [], isTrial: plan.phases[index]?.isTrial === true };
+  const losses = listHolderLosses({ ...plan, ends: { before: states[0] } }, phase);
+  return losses.some(({ host, outcome }) => host === step.host && outcome === "handed-over");
+}
+
+/** It comes before an address is touched, but after etcd's hand-over, which may refuse the step. */
+function withHandOver(commands: readonly CommandWords[]): readonly CommandWords[] {
+  const place = commands.findIndex(([name]) => name === "etcd-hand-over") + 1;
+  return commands.toSpliced(place, 0, ["kubeadm-handover"]);
 }
 
 type Way = "there" | "back";

@@ -30,6 +30,7 @@ const EXPLANATIONS: Readonly<Record<string, (words: readonly string[]) => string
   "kubeadm-snapshot": () => "save a snapshot of etcd in /var/backups/etcd",
   "kubeadm-certify": ([ip]) =>
     ip === undefined ? "restore the old certificates" : "add to the certificates, without a restart",
+  "kubeadm-handover": () => "stop kube-vip for this step, and wait until another server has its Leases",
   "kubeadm-move": () =>
     "replace FROM TO... in manifests, kubelet flags and kubeconfigs, and restart what reads them",
   "kubeadm-cluster": () => "replace FROM TO... in the cluster's ConfigMaps, and restart kube-proxy",

@@ -1,10 +1,10 @@
-import type { Gap } from "#plan/file/index.js";
+import type { Gap, PlanFile } from "#plan/file/index.js";
 import { findMasqueradeGaps, findRemovedAddressGaps } from "./address-gaps.js";
 import { findChannelGaps } from "./channel-gaps.js";
 import { findCutoverGaps } from "./cutover-gaps.js";
 import { findDnsGaps } from "./dns-gaps.js";
 import { findGuestGaps } from "./guest-gaps.js";
-import { findFailoverGaps, findReorderGaps } from "./holder-gaps.js";
+import { findHolderGaps } from "./holder-gaps.js";
 import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
@@ -24,8 +24,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findNetifdGaps,
   findStpGaps,
   findDnsGaps,
-  findReorderGaps,
-  findFailoverGaps,
+  findHolderGaps,
 ];
 
 /** The losses that a plan's steps cause, in phase order. */
@@ -34,8 +33,14 @@ export function findGaps(steps: PlannedSteps): readonly Gap[] {
   return FINDERS.flatMap((find) => find(steps)).toSorted((a, b) => order(a) - order(b));
 }
 
-/** The derived gaps, and the stated ones of other causes: those cannot be derived from a plan file. */
-export function joinGaps(stated: readonly Gap[], derived: readonly Gap[]): readonly Gap[] {
+/** The derived gaps, and the stated ones of other causes or of guarded phases: those cannot be derived from a plan file. */
+export function joinGaps(
+  { gaps = [], phases }: Pick<PlanFile, "gaps" | "phases">,
+  derived: readonly Gap[],
+): readonly Gap[] {
   const causes = new Set(derived.map(({ cause }) => cause));
-  return [...derived, ...stated.filter(({ cause }) => !causes.has(cause))];
+  return [
+    ...derived,
+    ...gaps.filter(({ cause, phase }) => !causes.has(cause) || (phase ?? 0) > phases.length),
+  ];
 }

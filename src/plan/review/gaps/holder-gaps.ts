@@ -1,16 +1,23 @@
-import { type ElectedAddress, hostId } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import { type ElectedAddress, grouped, hostId, isNetworkTool } from "#model/index.js";
+import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { few, fewHosts } from "#model/text/index.js";
-import { buildRunStep, type Gap, storeCluster } from "#plan/file/index.js";
+import {
+  buildRunStep,
+  type Gap,
+  type GuardedGap,
+  type GuardedStep,
+  NO_HOLDER,
+  storeCluster,
+} from "#plan/file/index.js";
 import { listDisturbed } from "#plan/steps/index.js";
-import { listRestarts } from "#plan/story/index.js";
+import { type HolderLoss, listHolderLosses } from "#plan/story/index.js";
 import { listMoves } from "./moves.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** Why elected addresses stop answering, and for how long with their programs' default timers. */
 interface Cause {
   readonly cause: string;
-  readonly seconds: number;
+  readonly seconds: number | null;
   readonly explain: (hosts: string) => string;
 }
 
@@ -22,57 +29,114 @@ const REMOVED: Cause = {
     `A virtual address that gets ahead of the host's own on ${hosts} is removed, and its program adds it again.`,
 };
 
-/** kube-vip's Lease lasts 15 s, and the other hosts try for it every 2 to 4.4 s (client-go, leaderelection.go). */
-const RESTARTED: Cause = {
-  cause: "holder-restarts",
-  seconds: 20,
+/** Beside the program's 4 s, the daemon takes a moment to set the interface up. */
+const RELOADED: Cause = {
+  cause: "holder-reloads",
+  seconds: 6,
   explain: (hosts) =>
-    `If kube-vip on ${hosts} is the holder when its API server restarts, the failover waits for its Lease to expire.`,
+    `Reloading the network on ${hosts} may remove a virtual address, and its program adds it again.`,
 };
 
-/** An elected address is removed where it gets ahead of a host's own. */
-export function findReorderGaps(steps: PlannedSteps): readonly Gap[] {
-  return listMoves(steps).flatMap((moves, index) => {
-    const hit = moves.flatMap(({ host, first, operations }) =>
-      operations
-        .flatMap((operation) => listDisturbed(first, operation))
-        .map((address) => ({ host, address })),
-    );
-    return describe(
-      REMOVED,
-      hit.map(({ host }) => host),
-      hit.map(({ address }) => address),
-      index + 1,
-    );
-  });
-}
+/**
+ * The other hosts look at kube-vip's Lease every 2 to 4.4 s (client-go, leaderelection.go). Unless it is released, they wait for 15 s from
+ * the look at which they saw its last renewal.
+ */
+const OF_OUTCOME: Readonly<Record<HolderLoss["outcome"], Cause>> = {
+  "handed-over": {
+    cause: "holder-hands-over",
+    seconds: 6,
+    explain: (hosts) => `kube-vip on ${hosts} is stopped for the step, and another server takes over.`,
+  },
+  expires: {
+    cause: "holder-restarts",
+    seconds: 25,
+    explain: (hosts) =>
+      `If kube-vip on ${hosts} is the holder when it loses its API server or interface, the failover waits for its Lease to expire.`,
+  },
+  "no-heir": {
+    cause: NO_HOLDER,
+    seconds: null,
+    explain: (hosts) => `kube-vip needs the API, and no other host can take over from ${hosts}.`,
+  },
+};
 
-/** kube-vip renews its Leases through the API server on its own host. */
-export function findFailoverGaps({ before, changes, phases, clusters }: PlannedSteps): readonly Gap[] {
-  const listOfKubeVip = (host: string): readonly ElectedAddress[] =>
-    before.hosts.get(hostId(host))?.elected?.filter(({ program }) => program === "kube-vip") ?? [];
+const RETIRED: Cause = {
+  ...OF_OUTCOME["handed-over"],
+  explain: (hosts) =>
+    `kube-vip on ${hosts} restarts without the old virtual IP, and hands over its Services.`,
+};
+
+type Hit = Pick<HolderLoss, "host" | "addresses">;
+
+/** The gaps of elected addresses in proved phases. One that was handed over is no longer there to be removed. */
+export function findHolderGaps(steps: PlannedSteps): readonly Gap[] {
+  const { before, changes, phases, strategy, guarded = [] } = steps;
+  if (![...before.hosts.values()].some(({ elected }) => elected !== undefined)) return [];
   const known = new Map(changes.map((change) => [change.host, change]));
-  const plan = { clusters: clusters.map(storeCluster), ends: { before } };
+  const plan = { strategy, clusters: steps.clusters.map(storeCluster), ends: { before } };
+  const moves = listMoves(steps);
   return phases.flatMap((phase, index) => {
-    const steps = phase.steps
-      .filter(({ host }) => listOfKubeVip(host).length > 0)
-      .map((step) => buildRunStep(step, known.get(step.host)));
-    const hosts = listRestarts(plan, { steps, guarded: [] })
-      .filter(({ kind }) => kind === "server" || kind === "static-pods")
-      .map(({ host }) => host);
-    return describe(RESTARTED, hosts, hosts.flatMap(listOfKubeVip), index + 1);
+    const own = phase.steps.map((step) => buildRunStep(step, known.get(step.host)));
+    const losses = listHolderLosses(plan, { steps: own, guarded: [], isTrial: phase.isTrial === true });
+    const removed = (moves[index] ?? []).map(({ host, first, operations }) => {
+      const handed = losses.find((each) => each.host === host && each.outcome === "handed-over");
+      const disturbed = operations.flatMap((operation) => listDisturbed(first, operation));
+      return { host, addresses: disturbed.flatMap(({ ip }) => (handed?.addresses.includes(ip) ? [] : ip)) };
+    });
+    const gaps = [...describe(REMOVED, removed), ...describeLosses(losses, guarded)];
+    return gaps.map((gap) => ({ ...gap, phase: index + 1 }));
   });
 }
 
-function describe(
-  { cause, seconds, explain }: Cause,
-  holders: readonly string[],
-  elected: readonly ElectedAddress[],
-  phase: number,
-): readonly Gap[] {
-  if (elected.length === 0) return [];
-  const hosts = [...new Set(holders)];
-  const addresses = [...new Set(elected.map(({ ip }) => formatIp(ip)))];
-  const message = `${few(addresses)} may not answer for up to ${seconds} s, also in a rollback. ${explain(fewHosts(hosts))}`;
-  return [{ kind: "interruption", cause, hosts, addresses, phase, seconds, message }];
+/** The gaps of elected addresses in a guarded step. Servers take such steps one at a time. */
+export function findGuardedHolderGaps(
+  step: GuardedStep,
+  { before, clusters }: Pick<PlannedSteps, "before" | "clusters">,
+): readonly GuardedGap[] {
+  const host = before.hosts.get(hostId(step.host));
+  if (host?.elected === undefined) return [];
+  const plan = { strategy: "live" as const, clusters: clusters.map(storeCluster), ends: { before } };
+  const losses = listHolderLosses(plan, { steps: [], guarded: [step], isTrial: false });
+  const isReloaded = step.activations.some(({ tool }) => isNetworkTool(tool));
+  const isRetired = step.activations.some(({ variant }) => variant === "kube-vip-retire");
+  const ofServices = host.elected.filter(
+    ({ ip, program }) => program === "kube-vip" && formatIp(ip) !== step.movedVip?.from,
+  );
+  const hit = (elected: readonly ElectedAddress[]): readonly Hit[] => [
+    { host: host.id, addresses: elected.map(({ ip }) => ip) },
+  ];
+  const gaps = [
+    ...describe(RELOADED, hit(isReloaded ? host.elected : [])),
+    ...describe(RETIRED, hit(isRetired ? ofServices : [])),
+    ...describeLosses(losses, []),
+  ];
+  return gaps.map((gap) => ({ ...gap, ...(step.pass && { pass: step.pass }) }));
+}
+
+/** The copy of kube-vip that holds a new virtual IP shares the fate of the original. */
+function describeLosses(
+  losses: readonly HolderLoss[],
+  guarded: readonly GuardedStep[],
+): readonly Omit<Gap, "phase">[] {
+  const moved = guarded.flatMap(({ movedVip }) => movedVip ?? []);
+  const withCopy = (ip: Ip): readonly Ip[] => [
+    ip,
+    ...moved.flatMap(({ from, to }) => (from === formatIp(ip) ? (parseIp(to) ?? []) : [])),
+  ];
+  return grouped(losses, ({ outcome }) => outcome).flatMap((same) =>
+    describe(
+      OF_OUTCOME[same[0].outcome],
+      same.map(({ host, addresses }) => ({ host, addresses: addresses.flatMap(withCopy) })),
+    ),
+  );
+}
+
+function describe({ cause, seconds, explain }: Cause, all: readonly Hit[]): readonly Omit<Gap, "phase">[] {
+  const hits = all.filter(({ addresses }) => addresses.length > 0);
+  if (hits.length === 0) return [];
+  const hosts = hits.map(({ host }) => host);
+  const addresses = [...new Set(hits.flatMap((hit) => hit.addresses))].map(formatIp);
+  const length = seconds === null ? "until an API server is back" : `for up to ${seconds} s`;
+  const message = `${few(addresses)} may not answer ${length}, also in a rollback. ${explain(fewHosts(hosts))}`;
+  return [{ kind: "interruption", cause, hosts, addresses, seconds, message }];
 }

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { mapHosts, type PodNetworkSetup } from "#model/index.js";
+import { hostId, mapHosts, type PodNetworkSetup } from "#model/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { fleet } from "../../../../test/builders/fleet-text.js";
-import { findPodNetworkGaps } from "./pod-network-gaps.js";
+import { findGuardedPodGaps, findPodNetworkGaps } from "./pod-network-gaps.js";
 
 const POD = "cali0123456789a";
 const PLAIN = "e0 on=lan mac=1 10.0.0.1/24; e1 on=san";
@@ -57,6 +57,17 @@ describe("The pods of a node under Calico", () => {
   ])("%s", (_, ...[from, to, gaps, settings]) => {
     expect(gapsOf(from, to, settings)).toEqual(gaps);
   });
+});
+
+it.each([
+  [BRIDGED, ["pod-network-link 20"]],
+  [SECOND, ["pod-network-address 70"]],
+  [PLAIN, []],
+])("A guarded step to `%s` declares %j", (to, gaps) => {
+  const podNetwork = { name: "Calico", origin: "", modes: ["VXLAN"], detection: "first-found" };
+  const [start, end] = [PLAIN, to].map((own) => fleet(`a: ${own}; ${POD}`).hosts.get(hostId("a")));
+  const found = start && end && findGuardedPodGaps({ ...start, podNetwork }, { ...end, podNetwork });
+  expect(found?.map(({ cause, seconds }) => `${cause} ${seconds}`)).toEqual(gaps);
 });
 
 it("No length is promised for a pod network that is not known to follow its node", () => {

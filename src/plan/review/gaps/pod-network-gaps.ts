@@ -2,7 +2,7 @@ import { findPodNetworkMove, type PodNetworkMove } from "#checks/index.js";
 import { type Host, type HostId, holdsIp, isRestart } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findNodes } from "#model/nodes/index.js";
-import type { Gap } from "#plan/file/index.js";
+import type { Gap, GuardedGap } from "#plan/file/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import { cutoverSecondsOf } from "./cutover-gaps.js";
 import { listMoves, type PhaseMove } from "./moves.js";
@@ -10,14 +10,13 @@ import type { PlannedSteps } from "./planned-steps.js";
 
 /** The gaps of pods whose network follows its node by itself, to another interface or address. */
 export function findPodNetworkGaps(steps: PlannedSteps): readonly Gap[] {
-  if (steps.strategy === "full-stop") return [];
   const nodes = findNodes(steps.before.hosts, steps.clusters);
   const moved = steps.changes.flatMap((change) => {
     const { host, stages } = change;
     const [start, end] = [stages[0], stages.at(-1)];
     const move = nodes.size > 1 && nodes.has(host) && start && end && findPodNetworkMove(start, end);
     if (!move || move.to === null) return [];
-    return { start, end, move, isDriven: movesNode(change) };
+    return { start, end, move, isDriven: steps.strategy !== "full-stop" && movesNode(change) };
   });
   if (moved.length === 0) return [];
   const phases = listMoves(steps).map((moves) => new Map(moves.map((step) => [step.host, step])));
@@ -32,6 +31,20 @@ export function findPodNetworkGaps(steps: PlannedSteps): readonly Gap[] {
     return step === undefined ? [] : declare(node, step, index + 1);
   });
 }
+
+/** The same for a guarded step, after which no pod is replaced: the pod network must notice a new address by itself. */
+export function findGuardedPodGaps(start: Host, end: Host): readonly GuardedGap[] {
+  const move = findPodNetworkMove(start, end);
+  if (move === null || move.to === null) return [];
+  const isKept = move.to.ip === move.from.ip;
+  const seconds = move.seconds + (isKept ? RELOAD_SECONDS : move.detectionSeconds);
+  const cause = isKept ? "pod-network-link" : "pod-network-address";
+  const message = `${describePodCut(start.id, move, seconds)}, and again in a rollback.`;
+  return [{ kind: "interruption", cause, hosts: [start.id], addresses: [], seconds, message }];
+}
+
+/** An allowance for the host's tool to set up the new interface. */
+const RELOAD_SECONDS = 10;
 
 interface MovedNode {
   readonly start: Host;

@@ -1,0 +1,105 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
+# --- kube-vip as a static pod of kubeadm: handing its addresses to another server
+
+# The kubelet ignores a manifest whose name starts with a dot, and stops its pod.
+TURNED_OFF=.pointsman-off.
+
+# kubeadm-handover: stops kube-vip until the record's commands have run. On SIGTERM it releases its Leases and deletes its addresses, so
+# the others need not wait for them to expire (pkg/election/election.go). A rollback never fails here.
+kubeadm_handover() {
+  if [ "$state" = reverting ] && [ ! -e "$R/handed-over" ]; then return 0; fi
+  # One without the control plane reaches the API through the virtual IP, so it goes first (pkg/manager/manager.go).
+  if turn_off_kube_vips without && turn_off_kube_vips with; then
+    patiently 5 is_kube_vip_gone
+    empty "$R/handed-over" 2>/dev/null && return
+  fi
+  [ "$state" = reverting ]
+}
+turn_off_kube_vips() { # with|without the control plane
+  local manifest role
+  names "$KUBE/manifests" '' | while IFS= read -r manifest; do
+    manifest=$KUBE/manifests/$manifest
+    if is_set_in "$manifest" cp_enable; then
+      role=with
+    elif is_set_in "$manifest" svc_enable; then
+      role=without
+    else
+      continue
+    fi
+    if [ "$role" = "$1" ]; then turn_off_kube_vip "$manifest" </dev/null || exit; fi
+  done
+}
+# If the API does not answer, no Lease is known, and none is waited for. The functions that it calls read `held`.
+turn_off_kube_vip() { # MANIFEST
+  local held limit
+  held=$(list_leases | grep -E "^$(lease_pattern "$1") [^ ]* self\$")
+  if [ -n "$held" ] && ! patiently 20 has_other_kube_vip; then
+    say 'cannot hand over the virtual addresses: kube-vip is ready on no other server; fix it there first'
+    return 1
+  fi
+  # The others look every 1 to 2.2 retry periods, and take a Lease that was not released once it expires (client-go, leaderelection.go).
+  limit=$(($(variable_in "$1" vip_leaseduration 15) + 5 * $(variable_in "$1" vip_retryperiod 2)))
+  empty "$R/kube-vip-off" && to_disk && tend_boot_unit && mv "$1" "${1%/*}/$TURNED_OFF${1##*/}" || return
+  [ -n "$held" ] || return 0
+  if ! patiently "$limit" is_handed_over && ! is_handed_over except-unused; then
+    say "no other server has taken kube-vip's Lease \`${held%% *}\` within $limit s; see its logs there"
+    return 1
+  fi
+  if is_set_in "$1" vip_preserve_on_leadership_loss; then delete_preserved; fi
+}
+# variable_in MANIFEST NAME DEFAULT: the value of an environment variable, in any style of YAML.
+variable_in() {
+  sed 's/#.*//' "$1" 2>/dev/null | tr -s "\"'{},: \t\r\n" ' ' | sed -n "s|.* name $2 value \([A-Za-z0-9./-]*\).*|\1|p" | grep . || say "$3"
+}
+is_set_in() { variable_in "$1" "$2" false | grep -qix -e 1 -e t -e true; }
+# Prints an extended regular expression for the NAMESPACE/NAME of the manifest's Leases (cmd/kube-vip.go, pkg/lease/lease.go).
+lease_pattern() {
+  local api='' services=''
+  if is_set_in "$1" cp_enable; then api=$(variable_in "$1" vip_leasename plndr-cp-lock); fi
+  if is_set_in "$1" svc_enable; then services="$(variable_in "$1" svc_leasename plndr-svcs-lock)|kubevip-[^ ]*"; fi
+  say "([^ ]*/)?($api${api:+${services:+|}}$services)"
+}
+# Prints each Lease as NAMESPACE/NAME RENEWED self|other|nobody. kube-vip goes by the name of its node, or else of its host.
+list_leases() {
+  own_api --request-timeout 3s get leases.coordination.k8s.io -A --field-selector 'metadata.namespace!=kube-node-lease' \
+    -o 'jsonpath={range .items[*]}{.metadata.namespace}/{.metadata.name}|{.spec.renewTime}|{.spec.holderIdentity}{"\n"}{end}' 2>/dev/null |
+    awk -F '|' -v node="$node_name" -v host="$(uname -n)" \
+      '{ print $1, $2, ($3 == "" ? "nobody" : $3 == node || tolower($3) == tolower(host) ? "self" : "other") }'
+}
+# A Lease that was neither renewed nor released in all that time is unused: a kube-vip that was killed has left it behind.
+is_handed_over() { # [except-unused]
+  local leases awaited="$held"
+  leases=$(list_leases)
+  if [ $# != 0 ]; then awaited=$(missing "$held" "$leases"); fi
+  [ -z "$(missing "$(say "$awaited" | cut -d ' ' -f 1)" "$(say "$leases" | sed -n 's/ .* other$//p')")" ]
+}
+# A static pod's name ends with that of its node, unlike that of kube-vip's cloud provider.
+has_other_kube_vip() {
+  own_api --request-timeout 3s -n kube-system get pods \
+    -o 'jsonpath={range .items[*]}{.metadata.name} {.spec.nodeName} {.status.conditions[?(@.type=="Ready")].status}{"\n"}{end}' 2>/dev/null |
+    awk -v node="$node_name" '$1 ~ "kube-?vip.*-" $2 "$" && $2 != node && $3 == "True" { found = 1 } END { exit !found }'
+}
+is_kube_vip_gone() { [ -z "$(processes_named kube-vip)" ]; }
+# Such a kube-vip deletes its addresses only if it sees the next leader (pkg/cluster/clusterLeaderElection.go).
+delete_preserved() {
+  local link address
+  ip -o -4 addr show | while read -r _ link _ address _; do
+    if in_keep "$address" && ! is_cni "$link"; then addr_del "$address" dev "$link"; fi
+  done
+}
+# Puts back what `kubeadm-handover` has turned off. A manifest that was written meanwhile stays, and the record keeps the old one.
+turn_on_kube_vips() {
+  local folder="$KUBE/manifests" manifest
+  [ -e "$R/kube-vip-off" ] || return 0
+  names "$folder" "$TURNED_OFF" | while IFS= read -r manifest; do
+    if [ -e "$folder/$manifest" ]; then
+      mv -f "$folder/$TURNED_OFF$manifest" "$R/replaced-$manifest" || exit
+    else
+      mv "$folder/$TURNED_OFF$manifest" "$folder/$manifest" || exit
+    fi
+  done || return
+  sync "$folder" 2>/dev/null || sync
+  rm -f "$R/kube-vip-off" 2>/dev/null || :
+}
