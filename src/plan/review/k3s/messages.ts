@@ -36,7 +36,7 @@ export const refusal = {
       ({ host, name, address, source }) =>
         `\`${address}\` in \`${name}\` on \`${host}\` (${formatSource(source)})`,
     );
-    return `The change removes addresses that k3s settings still use: ${few(each)}. Keep the addresses, or update these settings too. To get the edited files for a change file, run \`pointsman edit\`.`;
+    return `The change removes addresses that the nodes' settings still use: ${few(each)}. Keep the addresses, or update these settings too. To get the edited files for a change file, run \`pointsman edit\`.`;
   },
 } as const;
 
@@ -44,15 +44,15 @@ export const refusal = {
 export const doubt = {
   unread: (host: HostId, { flag, why, source }: K3sUnread): string => {
     const what = flag === null ? "flags" : flag === "config" ? "settings" : `\`--${flag}\``;
-    return `The change depends on the k3s ${what} on \`${host}\`, but ${why} (${formatSource(source)}). Set the value in the host's k3s config, and plan again.`;
+    return `The change depends on the node's ${what} on \`${host}\`, but ${why} (${formatSource(source)}). Set the value in its config, and plan again.`;
   },
   environment: (path: string): string => `\`K3S_URL\` is unknown because \`${path}\` was not read`,
   lateSans: (host: HostId, source: Source): string =>
-    `The certificates of \`${host}\` need more names during the change, but \`tls-san\` at ${formatSource(source)} would replace them: k3s reads that file after \`${K3S_DROP_IN}\`. Rename the file, or write \`tls-san+\` there.`,
+    `The certificates of \`${host}\` need more names during the change, but \`tls-san\` at ${formatSource(source)} would replace them: that file is read after \`${K3S_DROP_IN}\`. Rename the file, or write \`tls-san+\` there.`,
   unstatedIpv6: (host: HostId, address: string): string =>
-    `The change removes \`${address}\` from \`${host}\`. k3s may be using it, because \`node-ip\` has no IPv6 address. Set both addresses in \`node-ip\` first.`,
+    `The change removes \`${address}\` from \`${host}\`. The node may be using it, because \`node-ip\` has no IPv6 address. Set both addresses in \`node-ip\` first.`,
   changed: (names: readonly string[]): string =>
-    `Changes to these k3s settings are not modelled: ${fewQuoted(names)}.`,
+    `Changes to these node settings are not modelled: ${fewQuoted(names)}.`,
 } as const;
 
 function shown(value: string): string {
