@@ -374,6 +374,7 @@ export {
   isRoutedByCni,
   ownerOfAddress,
   ownerOfLink,
+  ownerOfRoute,
   ownerOfRule,
   virtualAddressesOf,
 } from "./owners/owner.js";

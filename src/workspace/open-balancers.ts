@@ -7,7 +7,7 @@ import { readCollectedInputs } from "./collected-inputs.js";
 import { openManifestFiles } from "./manifest-files.js";
 import { noteIssues } from "./note-issues.js";
 
-/** A network with the load balancers of its snapshot and of the manifests in its config directory; the same one if there are none. */
+/** A network with the load balancers of its snapshot and of the manifests in its config directory; the same one if nothing is known of them. */
 export function withBalancers(network: Network): Network {
   const { directory, snapshot } = network;
   const { texts, issues } = openOwnFiles(network);
@@ -22,7 +22,7 @@ export function withBalancers(network: Network): Network {
   const noted = noteIssues(network, [...issues, ...files.flatMap(({ text }) => (text.ok ? [] : text.error))]);
   const read = [...collected, stated];
   const [objects, unread] = [read.flatMap((each) => each.objects), read.flatMap((each) => each.unread)];
-  if (objects.length + unread.length === 0) return noted;
+  if (objects.length + unread.length + collected.length === 0) return noted;
   const balancers = { ...stated, ...findBalancers({ objects, unread }), isCollected: collected.length > 0 };
   const ofPools = balancers.unread.map((pool) =>
     issueOf(pool, balancers.isCollected && texts.has(pool.source.file)),

@@ -1,5 +1,5 @@
 import { isDevice, memoized, statesAddress } from "#model/index.js";
-import { listMovingAddresses, type MovingAddress } from "#model/pools/index.js";
+import { listMovingAddresses, listRequestedAddresses, type MovingAddress } from "#model/pools/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import type { PlacedAddress } from "./topology.js";
 
@@ -7,6 +7,11 @@ import type { PlacedAddress } from "./topology.js";
 export const movingAddressesOf = memoized((input: CheckInput): readonly MovingAddress[] =>
   listMovingAddresses({ ...input, snapshot: input.today ?? input.snapshot }),
 );
+
+/** The same for the addresses that manifests and Services ask for. */
+export function requestedAddressesOf(input: CheckInput): readonly MovingAddress[] {
+  return listRequestedAddresses({ ...input, snapshot: input.today ?? input.snapshot });
+}
 
 /** Only files tell a static address from one that a host holds for the moment. */
 export function isStatic({ fleet, configurations }: CheckInput, { host, address }: PlacedAddress): boolean {

@@ -1,19 +1,14 @@
-import { grouped, type Host } from "#model/index.js";
-import { isClusterLink } from "#model/nodes/index.js";
+import { grouped } from "#model/index.js";
 import {
   type AddressPool,
-  type AddressRange,
   type BalancerObject,
   formatRanges,
   isSameObject,
   namePool,
-  rangeOfNetwork,
   subtractRanges,
 } from "#model/pools/index.js";
-import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { type ClusterView, clustersOf } from "./cluster-view.js";
-import { addressesOf } from "./topology.js";
 
 /** Each pool once, even if both the cluster and a manifest have it. The manifest counts, because that is where it is edited. */
 export function distinctPools({ balancers }: CheckInput): readonly AddressPool[] {
@@ -59,46 +54,4 @@ export function clustersOfPool(
   return clustersOf(input).filter(
     ({ members }) => server === null || members.some(({ host }) => host.id === server),
   );
-}
-
-/**
- * The addresses for which no packet would reach these hosts: they are in no subnet on the hosts' segments, and no route leads there.
- * Empty if a lease or an unread file leaves the subnets unknown.
- */
-export function findStranded(
-  input: CheckInput,
-  hosts: readonly Host[],
-  ranges: readonly AddressRange[],
-): readonly AddressRange[] {
-  const links = hosts.flatMap((host) =>
-    host.links.flatMap((link) => (isClusterLink(link) ? [] : { host, link })),
-  );
-  const own = addressesOf(links).map(({ address }) => address);
-  const left = subtractRanges(
-    ranges,
-    own.flatMap(({ ip, length }) => (length < input.family.bits ? rangeOfNetwork(ip, length) : [])),
-  );
-  if (left.length === 0 || own.length === 0 || hosts.some(hasUnknownAddresses)) return [];
-  const topology = topologyOf(input.snapshot);
-  const neighbours = new Set(links.flatMap(({ host, link }) => topology.neighboursOf(host, link.name)));
-  const nextHops = new Set([
-    ...own.map(({ ip }) => ip),
-    ...clustersOf(input).flatMap(({ vip }) => vip ?? []),
-  ]);
-  const ways = [...neighbours].flatMap(({ host, link }) =>
-    host.routes.filter(
-      ({ type, destination, gateway, link: out }) =>
-        type === "unicast" &&
-        destination.length > 0 &&
-        (gateway === null ? out === link.name : nextHops.has(gateway)),
-    ),
-  );
-  return subtractRanges(
-    left,
-    ways.map(({ destination }) => rangeOfNetwork(destination.address, destination.length)),
-  );
-}
-
-function hasUnknownAddresses({ unmodelled }: Host): boolean {
-  return unmodelled.some(({ concerns }) => concerns === undefined || concerns === "lease");
 }

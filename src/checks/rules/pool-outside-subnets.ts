@@ -6,7 +6,8 @@ import {
   rangesIn,
   shareAddresses,
 } from "#model/pools/index.js";
-import { clustersOfPool, describePool, distinctPools, findDoubt, findStranded } from "../facts/pool-facts.js";
+import { describeRouter, findStranded } from "../facts/find-stranded.js";
+import { clustersOfPool, describePool, distinctPools, findDoubt } from "../facts/pool-facts.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Addresses for Services that no packet from outside the cluster can reach. */
@@ -28,12 +29,13 @@ const PRIVATE = [
 
 function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
   const nodes = clustersOfPool(input, pool).flatMap(({ members }) => members.map(({ host }) => host));
-  const stranded = findStranded(
+  const found = findStranded(
     input,
     nodes.length > 0 ? nodes : [...input.snapshot.hosts.values()],
     rangesIn(pool.ranges, input.family),
   );
-  if (stranded.length === 0) return [];
+  if (found === null) return [];
+  const { ranges: stranded, router } = found;
   const doubt =
     findDoubt(input, pool) ??
     (input.family === IPV6 ? "a router may advertise or delegate that prefix" : null) ??
@@ -50,6 +52,7 @@ function checkPool(input: CheckInput, pool: AddressPool): readonly Found[] {
       ],
       wayOut:
         "Move the pool into the nodes' subnet. If a router forwards it to the nodes, add that route to its entry in the fleet file.",
+      ...(router !== null && describeRouter(router, `addresses of the ${describePool(pool)}`)),
     },
   ];
 }

@@ -1,8 +1,9 @@
 import { type Host, isDescribedByFacts, networkOf, type Route } from "#model/index.js";
 import { contains, FAMILIES, familyOf, formatIp, formatUrlHost, type Ip } from "#model/ip/index.js";
-import { kubeVipAddressOf } from "#model/pools/index.js";
+import { isInRange, kubeVipAddressOf, type MovingAddress } from "#model/pools/index.js";
 import { type ClusterView, clustersOf, endpointOf } from "../facts/cluster-view.js";
-import { findStranded } from "../facts/pool-facts.js";
+import { describeRouter, findStranded } from "../facts/find-stranded.js";
+import { movingAddressesOf } from "../facts/moving-addresses.js";
 import { allAddresses } from "../facts/topology.js";
 import { fewLines } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
@@ -15,20 +16,55 @@ export const vipOutsideSubnets = defineRule({
   explanation:
     "A virtual IP moves between servers by ARP, which works only in their subnet. Elsewhere it needs BGP or a route, or nodes and clients lose the API.",
   harm: "breaks",
-  check: (input) => clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
+  check,
 });
+
+function check(input: CheckInput): readonly Found[] {
+  const { objects = [], pools = [] } = input.balancers ?? {};
+  if (objects.some(({ content }) => [content["bgp_enable"], content["vip_routingtable"]].includes("true")))
+    return [];
+  // `pool-outside-subnets` reports the addresses in pools. Only kube-vip serves a Service without one.
+  const ofServices = movingAddressesOf(input).filter(
+    ({ ip, isOfService, program }) =>
+      isOfService &&
+      program === "kube-vip" &&
+      !pools.some(({ ranges }) => ranges.some((range) => isInRange(range, ip))),
+  );
+  return [
+    ...clustersOf(input).flatMap((cluster) => checkCluster(input, cluster)),
+    ...ofServices.flatMap((address) => checkService(input, address)),
+  ];
+}
+
+function checkService(input: CheckInput, { ip, use, candidates }: MovingAddress): readonly Found[] {
+  const hosts = candidates.flatMap((id) => input.snapshot.hosts.get(id) ?? []);
+  const stranded =
+    familyOf(ip) === input.family ? findStranded(input, hosts, [{ first: ip, last: ip }]) : null;
+  if (stranded === null) return [];
+  const what = `\`${formatIp(ip)}\`, ${use}`;
+  return [
+    {
+      severity: "error",
+      message: `No subnet of the nodes contains ${what}, and no route leads it to them.`,
+      host: null,
+      source: null,
+      evidence: [],
+      wayOut:
+        "Let the Service request an address in their subnet, or add the router's route to the fleet file.",
+      ...(stranded.router !== null && describeRouter(stranded.router, what)),
+    },
+  ];
+}
 
 function checkCluster(input: CheckInput, { name, vip, members, source }: ClusterView): readonly Found[] {
   const servers = members.flatMap(({ host, isServer }) => (isServer ? host : []));
   if (vip === null || familyOf(vip) !== input.family) return [];
-  if (findStranded(input, servers, [{ first: vip, last: vip }]).length === 0) return [];
+  const stranded = findStranded(input, servers, [{ first: vip, last: vip }]);
+  if (stranded === null) return [];
   const isOfProxy = allAddresses(input.snapshot).some(
     ({ host, address }) => address.ip === vip && !servers.includes(host),
   );
-  const isRouted = input.balancers?.objects.some(({ content }) =>
-    [content["bgp_enable"], content["vip_routingtable"]].includes("true"),
-  );
-  if (isOfProxy || isRouted) return [];
+  if (isOfProxy) return [];
   const address = formatIp(vip);
   const isNear = (host: Host | undefined): boolean =>
     host?.addresses.some((own) => contains(networkOf(own), vip)) === true;
@@ -52,6 +88,8 @@ function checkCluster(input: CheckInput, { name, vip, members, source }: Cluster
       ),
       wayOut:
         "Keep its subnet until a change file with `vip` has moved it. If a router or a load balancer serves it, add that device and its route to the fleet file.",
+      ...(stranded.router !== null &&
+        describeRouter(stranded.router, `the virtual IP \`${address}\` of \`${name}\``)),
     },
   ];
 }

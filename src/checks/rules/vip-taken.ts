@@ -1,9 +1,8 @@
 import { distinctBy, groupBy, isDevice } from "#model/index.js";
 import { FAMILIES, formatIp } from "#model/ip/index.js";
-import { isInRange, kubeVipAddressOf, type MovingAddress, nameObject } from "#model/pools/index.js";
+import { isInRange, type MovingAddress } from "#model/pools/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
-import { clustersOf } from "../facts/cluster-view.js";
-import { isStatic, movingAddressesOf } from "../facts/moving-addresses.js";
+import { isStatic, movingAddressesOf, requestedAddressesOf } from "../facts/moving-addresses.js";
 import { allAddresses, type PlacedAddress } from "../facts/topology.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
@@ -18,14 +17,13 @@ export const vipTaken = defineRule({
   check,
 });
 
-type VirtualAddress = Omit<MovingAddress, "isOnInterface">;
-
 function check(input: CheckInput): readonly Found[] {
   const ranges = (input.balancers?.pools ?? []).flatMap((pool) => pool.ranges);
   // `pool-covers-address` reports the addresses of Services in pools.
-  const virtual = distinctBy([...movingAddressesOf(input), ...listWanted(input)], ({ ip }) => ip).filter(
-    ({ ip, isOfService }) => !isOfService || !ranges.some((range) => isInRange(range, ip)),
-  );
+  const virtual = distinctBy(
+    [...movingAddressesOf(input), ...requestedAddressesOf(input)],
+    ({ ip }) => ip,
+  ).filter(({ ip, isOfService }) => !isOfService || !ranges.some((range) => isInRange(range, ip)));
   if (virtual.length === 0) return [];
   const owners = groupBy(allAddresses(input.snapshot), ({ address }) => address.ip);
   // If a host has it now, it is either handed over or found by `duplicate-address`.
@@ -38,40 +36,11 @@ function check(input: CheckInput): readonly Found[] {
   );
 }
 
-/** The addresses that only manifests ask for. Those may be leftovers, and with ServiceLB, a Service requests the address of a node. */
-function listWanted(input: CheckInput): readonly VirtualAddress[] {
-  const { objects = [], services = [] } = input.balancers ?? {};
-  return clustersOf(input).flatMap(({ name, vip, members }) => {
-    const endpoints = vip === null ? objects.flatMap((object) => kubeVipAddressOf(object) ?? []) : [];
-    const ofNodes = new Set(members.flatMap(({ host }) => host.addresses.map(({ ip }) => ip)));
-    return [
-      ...endpoints.map((ip) => ({
-        ip,
-        use: `the virtual IP of \`${name}\``,
-        isOfService: false,
-        program: null,
-        candidates: members.flatMap(({ host, isServer }) => (isServer ? host.id : [])),
-      })),
-      ...services.flatMap(({ object, requested }) =>
-        requested
-          .filter((ip) => !ofNodes.has(ip))
-          .map((ip) => ({
-            ip,
-            use: `the address of the Service \`${nameObject(object)}\``,
-            isOfService: true,
-            program: null,
-            candidates: members.map(({ host }) => host.id),
-          })),
-      ),
-    ];
-  });
-}
-
 /** The address may repeat at another site, or on the loopback of a server behind a balancer. */
 function isNextToHolder(
   { snapshot }: CheckInput,
   { host, link }: PlacedAddress,
-  { candidates }: VirtualAddress,
+  { candidates }: MovingAddress,
 ): boolean {
   return topologyOf(snapshot)
     .neighboursOf(host, link.name)
@@ -82,11 +51,11 @@ function isNextToHolder(
  * VRRP allows one of its routers to own the address (RFC 5798), and a device in the fleet file may stand for the whole group. Without a
  * known program, it may be the ordinary address of a proxy.
  */
-function isOutsider({ host }: PlacedAddress, { program, candidates }: VirtualAddress): boolean {
+function isOutsider({ host }: PlacedAddress, { program, candidates }: MovingAddress): boolean {
   return program !== null && !candidates.includes(host.id) && !isDevice(host);
 }
 
-function describe({ host, address }: PlacedAddress, { ip, use }: VirtualAddress): Found {
+function describe({ host, address }: PlacedAddress, { ip, use }: MovingAddress): Found {
   return {
     severity: "error",
     message: `\`${formatIp(ip)}\` on \`${host.id}\` is a duplicate address: it is also ${use}.`,

@@ -26,5 +26,11 @@ export {
   subtractRanges,
   type UnreadPool,
 } from "./address-pool.js";
-export { kubeVipAddressOf, listMovingAddresses, type MovingAddress } from "./moving-address.js";
+export { followSessions, listMovedSessions, type MovedSession } from "./learned-routes.js";
+export {
+  kubeVipAddressOf,
+  listMovingAddresses,
+  listRequestedAddresses,
+  type MovingAddress,
+} from "./moving-address.js";
 export type { VrrpInstance } from "./vrrp.js";

@@ -1,11 +1,16 @@
-import { familyOf, type Ip, parseIp } from "#model/ip/index.js";
+import { contains, FAMILIES, familyOf, type Ip, isZeroIp, parseIp } from "#model/ip/index.js";
 import { type ClusterNode, findNodes } from "#model/nodes/index.js";
+import type { HostConfiguration } from "../configuration.js";
 import { holdsIp, viewOf } from "../family-view.js";
 import type { Cluster, Fleet } from "../fleet.js";
 import type { Address, Host } from "../host.js";
 import type { HostId } from "../identifiers.js";
-import { hasRole } from "../link-role.js";
+import type { Issue } from "../issue.js";
+import { networkOf } from "../kernel/address-network.js";
+import { hasRole, roleOfLink } from "../link-role.js";
+import { grouped } from "../maps.js";
 import type { Snapshot } from "../snapshot.js";
+import { statesAddress } from "../states-address.js";
 import {
   type BalancedService,
   type BalancerObject,
@@ -35,6 +40,8 @@ interface Elections {
   readonly fleet?: Fleet | null | undefined;
   readonly balancers?: Balancers | undefined;
   readonly vrrp?: readonly VrrpInstance[] | undefined;
+  readonly configurations?: ReadonlyMap<HostId, HostConfiguration>;
+  readonly issues?: readonly Issue[];
 }
 
 /** All addresses that move, each once. */
@@ -50,16 +57,40 @@ export function listMovingAddresses(network: Elections): readonly MovingAddress[
     ...(balancers?.services ?? []).flatMap((service) => {
       const { server } = service.object;
       const members = server === null ? [...nodes.values()] : nodesOf(nodes.get(server)?.cluster);
-      return listOfService(service, members, network);
+      return listOfService(service, listAnnounced(service), members, network);
     }),
   ];
+  const known = new Set([...all.map(({ ip }) => ip), ...clusters.map(({ oldVip }) => oldVip)]);
+  const unexplained = clusters
+    .flatMap(({ name }) => listUnexplained(nodesOf(name), network))
+    .filter(({ ip }) => !known.has(ip));
   const joined = new Map<Ip, MovingAddress>();
-  for (const address of all) {
+  for (const address of [...all, ...unexplained]) {
     const first = joined.get(address.ip) ?? address;
     const candidates = [...new Set([...first.candidates, ...address.candidates])];
     joined.set(address.ip, { ...first, candidates });
   }
   return [...joined.values()];
+}
+
+/** The addresses that manifests or Services ask for. They may be leftovers, so no program is known to announce them. */
+export function listRequestedAddresses(network: Elections): readonly MovingAddress[] {
+  const { snapshot, fleet, balancers } = network;
+  const clusters = fleet?.clusters ?? [];
+  const endpoints = (balancers?.objects ?? []).flatMap((object) => kubeVipAddressOf(object) ?? []);
+  const all = grouped([...findNodes(snapshot.hosts, clusters).values()], ({ cluster }) => cluster).flatMap(
+    (nodes) => {
+      const name = nodes[0].cluster;
+      const isStated = clusters.some((cluster) => cluster.name === name && cluster.vip !== null);
+      return [
+        ...(isStated ? [] : endpoints).flatMap((vip) => findEndpoint({ name, vip }, nodes, network)),
+        ...(balancers?.services ?? []).flatMap((service) =>
+          listOfService(service, service.requested, nodes, network),
+        ),
+      ];
+    },
+  );
+  return all.map((address) => ({ ...address, program: null }));
 }
 
 /** The virtual IP of the API that a workload of kube-vip holds, or null. */
@@ -80,7 +111,7 @@ function listOfVrrp({ host, addresses }: VrrpInstance): readonly MovingAddress[]
 
 /** The servers are taken to share the address, unless it is that of a load balancer in front of them. */
 function findEndpoint(
-  { name, vip: ip }: Cluster,
+  { name, vip: ip }: Pick<Cluster, "name" | "vip">,
   nodes: readonly ClusterNode[],
   { snapshot, balancers, vrrp = [] }: Elections,
 ): readonly MovingAddress[] {
@@ -95,16 +126,27 @@ function findEndpoint(
   return [{ ip, use, isOfService: false, program, candidates: findServers(ip, nodes), isOnInterface: true }];
 }
 
+/** kube-vip announces what a Service requests, and reports it afterwards (pkg/services/services.go). 0.0.0.0 asks for a lease. */
+function listAnnounced({ object, assigned, requested, announcer }: BalancedService): readonly Ip[] {
+  const isPending =
+    announcer === "kube-vip" &&
+    object.server !== null &&
+    requested.length > 0 &&
+    !requested.some((ip) => isZeroIp(ip) || assigned.includes(ip));
+  return isPending ? requested : assigned;
+}
+
 /** ServiceLB assigns the nodes' own addresses, and those do not move. */
 function listOfService(
-  { object, assigned, announcer: program }: BalancedService,
+  { object, announcer: program }: BalancedService,
+  addresses: readonly Ip[],
   nodes: readonly ClusterNode[],
   { balancers }: Elections,
 ): readonly MovingAddress[] {
   const isStaticPod =
     program === "kube-vip" &&
     balancers?.objects.every((each) => each.program !== "kube-vip" || each.kind !== "DaemonSet");
-  return assigned.flatMap((ip) => {
+  return addresses.flatMap((ip) => {
     const held = nodes.flatMap(({ host }) => listHeld(host, ip));
     if (held.some(isOwnAddress)) return [];
     return {
@@ -116,6 +158,37 @@ function listOfService(
       isOnInterface: program === null ? held.length > 0 : program === "kube-vip",
     };
   });
+}
+
+/** If the Services were not read, a node's address without a subnet may be one of theirs, unless the node's files state it. */
+function listUnexplained(
+  nodes: readonly ClusterNode[],
+  { balancers, configurations, issues = [] }: Elections,
+): readonly MovingAddress[] {
+  const isUnread = issues.some(({ notRead }) => notRead?.input === "pools" && !notRead.isSuperseded);
+  if (balancers?.isCollected && !isUnread) return [];
+  const held = nodes.flatMap(({ host }) => {
+    const files = configurations?.get(host.id);
+    return files?.steps.length ? listSingle(host).filter((ip) => !statesAddress(files, ip)) : [];
+  });
+  return held.map((ip) => ({
+    ip,
+    use: "an address that a program has put on a node",
+    isOfService: true,
+    program: null,
+    candidates: nodes.map(({ host }) => host.id),
+    isOnInterface: true,
+  }));
+}
+
+/** The addresses without a subnet that lie in one of their interface, which is where ARP can announce them. */
+function listSingle(host: Host): readonly Ip[] {
+  const all = FAMILIES.flatMap((family) => viewOf(host, family).addresses).filter(
+    ({ link, scope }) => scope === "global" && roleOfLink(link) === null,
+  );
+  const isBeside = ({ ip, link }: Address): boolean =>
+    all.some((own) => own.link === link && isOwnAddress(own) && contains(networkOf(own), ip));
+  return all.filter((each) => each.length === familyOf(each.ip).bits && isBeside(each)).map(({ ip }) => ip);
 }
 
 /** If an agent has the address, the election is not among the servers alone. */
