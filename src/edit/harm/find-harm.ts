@@ -15,6 +15,7 @@ import {
   viewOf,
 } from "#model/index.js";
 import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
+import { listMovingAddresses } from "#model/pools/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
@@ -104,15 +105,25 @@ function findHolders(
   { live, openScans }: Collected,
 ): readonly HostHarm[] {
   const scans = (live && openScans?.(ends.before)) ?? { hosts: new Map(), tree: null };
-  return findLinkUses(ends, moves, scans).flatMap(({ lost, where, place, named: { kind, line = 1 } }) => {
-    const program = /kube-vip.*\.ya?ml$/.test(place) ? "kube-vip" : kind;
-    if (where === "shared" || (program !== "keepalived" && program !== "kube-vip")) return [];
-    const source = { file: place, line, column: 1 };
-    return {
-      host: lost.host,
-      ...harm.holder(lost, program, where === "copy" ? ends.after.placeOf(source) : source),
-    };
-  });
+  // A manifest alone may be a leftover.
+  const elections = ends.before.balancers?.isCollected ? listMovingAddresses(ends.before) : [];
+  const mayHold = (host: HostId): boolean =>
+    elections.some(({ program, candidates }) => program === "kube-vip" && candidates.includes(host));
+  return findLinkUses(ends, moves, scans).flatMap(
+    ({ lost, where, place, named: { kind, key, line = 1 } }) => {
+      if (where === "shared")
+        return key?.startsWith("vip_") && mayHold(lost.host)
+          ? { host: lost.host, ...harm.holders(lost, key, place) }
+          : [];
+      const program = /kube-vip.*\.ya?ml$/.test(place) ? "kube-vip" : kind;
+      if (program !== "keepalived" && program !== "kube-vip") return [];
+      const source = { file: place, line, column: 1 };
+      return {
+        host: lost.host,
+        ...harm.holder(lost, program, where === "copy" ? ends.after.placeOf(source) : source),
+      };
+    },
+  );
 }
 
 function findUnlisted(

@@ -17,6 +17,11 @@ export const harm = {
     hint: `Stop ${program} on this host and set its interface to \`${to}\`. ${PLAN_AGAIN} Start it after the change, and do the same in reverse for a rollback. The IP stays up only if another holder keeps running.`,
     source,
   }),
+  holders: ({ link, to }: LostLink, key: string, place: string): EditRefusal => ({
+    message: `kube-vip may elect this host, but \`${key}\` in \`${place}\` names \`${link}\` and not \`${to}\`.`,
+    hint: `Remove that setting, so that it uses the interface of each host's default route. ${PLAN_AGAIN}`,
+    source: null,
+  }),
   unlisted: ({ link, to }: LostLink, address: string): EditRefusal => ({
     message: `\`${address}\` on \`${link}\` is in no config file, so it would not move to \`${to}\`.`,
     hint: `If it is a virtual IP, stop its holder on this host and set that to \`${to}\`. Otherwise add it to the files. ${PLAN_AGAIN}`,
