@@ -8,6 +8,7 @@ import {
   type GuardedChange,
   type Obstacle,
   type PlannedWork,
+  placeWork,
 } from "#plan/guarded/index.js";
 import { leadIn, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
 import {
@@ -55,9 +56,9 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const fleet = after.fleet && { ...after.fleet, ...intent };
   const first = batchOpenings(work.value.steps, { fleet, before: before.snapshot, quorums });
   const led = leadIn(outcome, first.length, intent);
-  return led === null
-    ? { kind: "unguardable", obstacle: NOT_FIRST }
-    : { kind: "guarded", part: { ...part.value, outcome: led }, work: work.value };
+  if (led === null) return { kind: "unguardable", obstacle: NOT_FIRST };
+  const placed = placeWork({ outcome: led, work: work.value }, whole);
+  return { kind: "guarded", part: { ...part.value, outcome: placed.outcome }, work: placed.work };
 }
 
 const NOT_FIRST: Obstacle = {

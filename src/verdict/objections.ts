@@ -1,6 +1,7 @@
 import { causesFirst } from "#checks/index.js";
 import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
 import { stopAtSources } from "#edit/owners/index.js";
+import { refuseUnknownNeighbours } from "#edit/pins/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
 import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
 import {
@@ -76,6 +77,12 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   { name: "k3s-node-ports", leadsTo: "refused", isCheck: true, find: findClosedNodePorts },
   { name: "stranded-service", leadsTo: "refused", isCheck: true, find: findStrandedServices },
   { name: "silenced-pool", leadsTo: "refused", isCheck: true, find: findSilencedPools },
+  {
+    name: "bgp-neighbour",
+    leadsTo: "refused",
+    isCheck: true,
+    find: (ends) => refuseUnknownNeighbours(ends, ends.request.ports.openScans),
+  },
   {
     name: HARMED_PROGRAMS,
     leadsTo: "refused",

@@ -11,6 +11,7 @@ import {
   tellNetworks,
   tellOwners,
 } from "#model/index.js";
+import { followSessions } from "#model/pools/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { renderLine } from "#plan/steps/index.js";
@@ -47,6 +48,7 @@ import {
 } from "#simulate/live/index.js";
 import { startFromHeldFiles } from "./left-behind.js";
 import { say } from "./messages.js";
+import { withBalancers } from "./open-balancers.js";
 import { openSnapshot } from "./open-network.js";
 
 /**
@@ -67,7 +69,8 @@ export function changeLive(
   if (!held.ok) return held;
   const files = held.value;
   const running = collectedWithout(collected.value, files.down?.hosts);
-  const live = carryWithFlannel(directory, files, withoutMovedVips(running, files));
+  const readServices = () => withBalancers(collected.value).balancers?.services ?? [];
+  const live = carryWithFlannel(directory, files, withoutMovedVips(running, files, readServices));
   const wired = live.ok ? assumeCables(files, live.value) : null;
   return wired === null ? live : changeLive(directory, wired, collected);
 }
@@ -117,7 +120,11 @@ function carryChange(
   const unheld = isIdle && findChangedFiles(files).length === 0 ? findUnheld(snapshot, booted.whole) : [];
   if (unheld.length > 0) return err(say.saidAndNotHeld(unheld, directory));
   const state = {
-    hosts: carrySysctls(hosts, configurations, after.configurations),
+    hosts: carrySysctls(
+      followSessions(snapshot.hosts, hosts, fleet?.clusters ?? []),
+      configurations,
+      after.configurations,
+    ),
     segments: collected.snapshot.segments,
   };
   const shared = signedByOthers.filter((id) => hosts.get(id) !== snapshot.hosts.get(id));

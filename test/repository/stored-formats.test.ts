@@ -51,7 +51,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.4.0": {
-    plan: "d7f075180b1a",
+    plan: "be1a42bb07ff",
     run: "13a66f88bac5",
     rollback: "94b4e522941c",
     watch: "d9af436dab4e",

@@ -107,7 +107,10 @@ function findRefusal(
   const way = { changes: [...changes.values()], phases };
   const [refused] = findRunbookOnly({ ...way, strategy: plan.strategy ?? "live" });
   if (refused !== undefined) return say.notApplied(refused.message);
-  if (guardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip"))
+  if (
+    plan.guarded?.between ||
+    guardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip")
+  )
     return say.noBalancer();
   if (!touchesNodes(ready)) return null;
   if (fleetFile === null) return say.noNodes(planPath);

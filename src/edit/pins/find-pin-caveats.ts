@@ -3,15 +3,17 @@ import { originalTree } from "#formats/secrets/index.js";
 import { bareOperation, DISTRIBUTIONS, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import { factsOfSetup } from "#model/nodes/index.js";
+import { listMovedSessions } from "#model/pools/index.js";
 import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
-import { findFirewalldChanges } from "#plan/guarded/index.js";
+import { findFirewalldChanges, findMovedVips } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
+import { withoutKeptNeighbours } from "./bgp-neighbours.js";
 import { type Changed, findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, POD_ADVICE, say } from "./messages.js";
-import { withoutMovedVip } from "./moved-vip.js";
+import { withoutMovedServices, withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
@@ -104,12 +106,15 @@ function adviseOn(kind: PinKind, { before, outcome }: PinnedChange): (typeof ADV
 }
 
 function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
-  const { snapshot } = change.before;
+  const { snapshot, fleet } = change.before;
+  const vips = findMovedVips(change).map(({ from }) => from);
+  const sessions = listMovedSessions(snapshot.hosts, change.after.snapshot.hosts, fleet?.clusters ?? []);
   return [
-    ...[...hosts].map(([host, scan]) => ({
-      host,
-      ...withoutUpdated(withoutMovedVip(scan, host, change), snapshot.hosts.get(host)),
-    })),
+    ...[...hosts].map(([host, scan]) => {
+      const unmoved = withoutMovedVip(withoutMovedServices(scan, change), host, change);
+      const open = withoutKeptNeighbours(unmoved, host, sessions);
+      return { host, ...withoutUpdated(open, snapshot.hosts.get(host), vips) };
+    }),
     ...(tree === null ? [] : [{ host: null, ...tree }]),
   ];
 }
@@ -159,12 +164,13 @@ const OF_KUBEADM = [
   /\bkube-(?:system\/(?:kube-proxy|kubeadm-config)|public\/cluster-info)$/,
 ];
 
-function withoutUpdated(scan: Scan, host: Host | undefined): Scan {
+function withoutUpdated(scan: Scan, host: Host | undefined, movedVips: readonly string[]): Scan {
   const moves = host?.owners?.moves;
   if (moves === undefined) return scan;
-  const updated = new Set(
-    [moves.own, moves.second ?? moves.own, ...moves.servers].map(({ oldIp }) => formatIp(oldIp)),
-  );
+  const updated = new Set([
+    ...[moves.own, moves.second ?? moves.own, ...moves.servers].map(({ oldIp }) => formatIp(oldIp)),
+    ...movedVips,
+  ]);
   const found = scan.found.map((one) =>
     OF_KUBEADM.some((pattern) => pattern.test(one.place))
       ? {

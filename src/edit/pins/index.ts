@@ -6,6 +6,7 @@
  * Law: a hard-coded address is reported, never changed; if something was not scanned, the plan says so.
  */
 
+export { refuseUnknownNeighbours } from "./bgp-neighbours.js";
 export { findLinkCaveats } from "./find-link-caveats.js";
 export { findLinkUses, findRewritingHosts } from "./find-link-uses.js";
 export { findPinCaveats } from "./find-pin-caveats.js";

@@ -1,7 +1,8 @@
 import type { Scan } from "#formats/pins/index.js";
 import { configuredAddresses, type HostId } from "#model/index.js";
 import { canonicalIps, formatIp } from "#model/ip/index.js";
-import { findMovedVips } from "#plan/guarded/index.js";
+import { nameObject } from "#model/pools/index.js";
+import { findMovedVips, listMovedServices } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** The one file that `apply` edits; see plan/activation/vrrp-instance.ts. */
@@ -35,4 +36,22 @@ export function withoutMovedVip(scan: Scan, host: HostId, change: OpenedChange):
     return { ...one, lines };
   });
   return { ...scan, found };
+}
+
+/** A scan without the addresses that Services get from their load balancer, where `apply` gives them new ones. */
+export function withoutMovedServices(scan: Scan, change: OpenedChange): Scan {
+  if (!scan.found.some(({ isOfCluster }) => isOfCluster)) return scan;
+  const moved = new Set(
+    listMovedServices(change).flatMap(({ object, assigned }) =>
+      assigned.map((ip) => `Service ${nameObject(object)} ${formatIp(ip)}`),
+    ),
+  );
+  const found = scan.found.map((one) => ({
+    ...one,
+    lines: one.lines.map((line) => ({
+      ...line,
+      addresses: line.addresses.filter((word) => !moved.has(`${one.place} ${word}`)),
+    })),
+  }));
+  return moved.size === 0 ? scan : { ...scan, found };
 }

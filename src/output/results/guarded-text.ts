@@ -2,7 +2,7 @@ import { type Activation, effectOfPath, grouped, inUndoOrder } from "#model/inde
 import { hostList, list, plural } from "#model/text/index.js";
 import { explainActivation } from "#plan/activation/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
-import { newFileMode } from "#plan/file/index.js";
+import { allGuardedStepsOf, newFileMode } from "#plan/file/index.js";
 import { wrap } from "./layout.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -35,12 +35,18 @@ export function describeGuardedOrder({ guarded, phases }: GuardedPlan): string {
   const last = phases.length + batches.length;
   const describe = (own: readonly string[], end: number): string =>
     `${own.length === 1 ? "Phase" : `Phases ${end - own.length + 1} to`} ${end} of ${last}, guarded: ${own.join("; then ")}`;
-  return [...(first.length === 0 ? [] : [describe(first, first.length)]), describe(batches, last)].join(". ");
+  const between = guarded?.between ?? [];
+  const parts = [
+    { own: first, end: first.length },
+    { own: between.map(({ host }) => host), end: between.at(-1)?.inPhase ?? 0 },
+    { own: batches, end: last },
+  ];
+  return parts.flatMap(({ own, end }) => (own.length === 0 ? [] : describe(own, end))).join(". ");
 }
 
 /** Hosts with the same diff or the same commands are one entry. `isVerbose` adds unchanged lines, and the commands of Pointsman's own activations. */
-export function listGuardedEntries({ guarded }: GuardedPlan, isVerbose: boolean): readonly GuardedEntry[] {
-  const steps = [...(guarded?.first ?? []), ...(guarded?.batches ?? [])].flat();
+export function listGuardedEntries(plan: GuardedPlan, isVerbose: boolean): readonly GuardedEntry[] {
+  const steps = allGuardedStepsOf(plan);
   const shorten = (diff: readonly string[]): readonly string[] =>
     isVerbose ? diff : diff.filter((line) => !/^(?: |@@)/.test(line));
   const diffs = steps.flatMap(({ host, pass, files, modules = [] }) =>
@@ -107,21 +113,23 @@ const PASS_TITLES: Readonly<Record<NonNullable<GuardedStep["pass"]>, string>> = 
 };
 
 /** The verdict of a guarded plan, without its first word. */
-export function describeGuardedSize({ guarded, phases }: GuardedPlan): string {
+export function describeGuardedSize(plan: GuardedPlan): string {
+  const { guarded, phases } = plan;
   const batches = guarded?.batches ?? [];
-  const first = guarded?.first?.length ?? 0;
+  const early = (guarded?.first?.length ?? 0) + (guarded?.between?.length ?? 0);
+  const hosts = new Set(allGuardedStepsOf(plan).map(({ host }) => host));
   const proved =
     phases.length === 0
       ? ""
-      : `, ${first === 0 ? "after" : "around"} ${plural(phases.length - first, "proved phase")}`;
-  return `${plural(new Set(batches.flat().map(({ host }) => host)).size, "host changes", "hosts change")} without a proof in ${plural(first + batches.length, "phase")}${proved}.`;
+      : `, ${guarded?.between ? "among" : early === 0 ? "after" : "around"} ${plural(phases.length - early, "proved phase")}`;
+  return `${plural(hosts.size, "host changes", "hosts change")} without a proof in ${plural(early + batches.length, "phase")}${proved}.`;
 }
 
 /** What protects the steps that are not proved. Nothing does if all that they write acts at the next boot. */
-export function describeGuardedMeans({ guarded }: GuardedPlan): string {
+export function describeGuardedMeans(plan: GuardedPlan): string {
   const isAtBoot = ({ files, modules = [] }: GuardedStep): boolean =>
     files.length > 0 && modules.length === 0 && files.every(({ at }) => effectOfPath(at).kind === "boot");
-  return guarded?.batches.flat().every(isAtBoot)
+  return allGuardedStepsOf(plan).every(isAtBoot)
     ? "The files act at the next boot. The rollback timer and the tests cover only what the commands do now."
     : "One host goes first, under the rollback timer. If a test fails, every host is rolled back.";
 }

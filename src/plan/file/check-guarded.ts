@@ -1,17 +1,23 @@
 import { effectOfPath, grouped, isPlainPath, sha256Of } from "#model/index.js";
 import { findWrongOrder } from "./guarded-order.js";
-import { guardedStepsOf, isOpening, openingStepsOf } from "./guarded-steps.js";
+import {
+  allGuardedStepsOf,
+  guardedStepsAt,
+  guardedStepsOf,
+  isOpening,
+  openingStepsOf,
+} from "./guarded-steps.js";
 import type { ReadPlan } from "./read.js";
 
 /** What is wrong with a plan's guarded steps, or null. Their effect cannot be checked, but their hosts, paths and order can. */
 export function checkGuarded(read: ReadPlan): string | null {
   const { result, guarded, hosts } = read.plan;
-  if (guarded === undefined)
+  const steps = allGuardedStepsOf(read.plan);
+  if (steps.length === 0)
     return result === "guarded" ? "The plan is marked as guarded, but has no guarded steps." : null;
   if (result !== "guarded") return `The plan has guarded steps, but is marked as \`${result}\`.`;
   const withLogin = new Set(hosts.flatMap(({ name, device }) => (device ? [] : name)));
-  const batches = [...(guarded.first ?? []), ...guarded.batches];
-  for (const [{ host, files }, second] of grouped(batches.flat(), (step) => `${step.pass} ${step.host}`)) {
+  for (const [{ host, files }, second] of grouped(steps, (step) => `${step.pass} ${step.host}`)) {
     if (!withLogin.has(host)) return `\`${host}\` has a guarded step, but is not a host with a login.`;
     if (second !== undefined) return `\`${host}\` has more than one guarded step.`;
     const wrong = checkPaths(
@@ -21,9 +27,11 @@ export function checkGuarded(read: ReadPlan): string | null {
     if (wrong !== null) return wrong;
   }
   // The commands of a fix run on all its hosts at once.
-  const isFix =
-    read.plan.fix !== undefined && guarded.batches.flat().every(({ files }) => files.length === 0);
-  return isFix ? null : (checkOpenings(read) ?? findWrongOrder(batches, read));
+  const isFix = read.plan.fix !== undefined && steps.every(({ files }) => files.length === 0);
+  const { first = [], batches = [] } = guarded ?? {};
+  return isFix
+    ? null
+    : (checkOpenings(read) ?? checkBetween(read) ?? findWrongOrder([...first, ...batches], read));
 }
 
 /** Plans of 0.3.0 may write a server's manifests. */
@@ -57,4 +65,17 @@ function checkOpenings({ plan }: ReadPlan): string | null {
       return `The temporary \`${wrong.at}\` on \`${host}\` has another digest, or is never replaced.`;
   }
   return null;
+}
+
+/** The proof knows nothing of such a step, so it writes no file and has its phase to itself. */
+function checkBetween({ plan }: ReadPlan): string | null {
+  const wrong = plan.guarded?.between?.find((step) => {
+    const index = (step.inPhase ?? 0) - 1;
+    const isAlone =
+      plan.phases[index]?.steps.length === 0 && guardedStepsAt(plan, index).every((each) => each === step);
+    return !isAlone || step.pass !== "pools" || step.files.length > 0;
+  });
+  return wrong === undefined
+    ? null
+    : `The guarded step of \`${wrong.host}\` between the proved phases must only change pools, in a phase of its own.`;
 }

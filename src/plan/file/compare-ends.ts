@@ -1,6 +1,6 @@
 import { hasNoOptions, withoutBondState, withoutOptions } from "#formats/iproute2/index.js";
 import { sha256OfJson } from "#model/index.js";
-import { guardedStepsOf, openingStepsOf } from "./guarded-steps.js";
+import { allGuardedStepsOf } from "./guarded-steps.js";
 import type { HostIpv6 } from "./ipv6-summary.js";
 import {
   isOfEarlierVersion,
@@ -181,7 +181,7 @@ function factsOf(plan: PlanFile, part: PlanPart): readonly Fact[] {
       return [
         ...plan.files.map((file): Fact => [file.path, file]),
         // git does not store who may read a file, so another checkout may not know that it is private.
-        ...[...openingStepsOf(plan), ...guardedStepsOf(plan)].map(
+        ...allGuardedStepsOf(plan).map(
           (step): Fact => [
             step.host,
             { ...step, files: step.files.map(({ isPrivate: _, ...file }) => file) },

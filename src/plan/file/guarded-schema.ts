@@ -64,6 +64,8 @@ const movedVip = z.strictObject({
 const guardedStep = z.strictObject({
   host: z.string().min(1),
   pass: z.enum(GUARDED_PASSES).exactOptional(),
+  /** Only in `between`: the proved phase in which it runs, which has no steps of its own. */
+  inPhase: z.number().int().positive().exactOptional(),
   /** The step gives up a virtual IP. The gates test its successor instead. */
   movedVip: movedVip.exactOptional(),
   files: z.array(guardedFile),
@@ -81,13 +83,15 @@ const guardedStep = z.strictObject({
   loweredMtu: z.number().int().positive().exactOptional(),
 });
 
-const batches = z.array(z.array(guardedStep).min(1)).min(1);
+const batches = z.array(z.array(guardedStep).min(1));
 
 /** The part of a plan that is not proved. Each batch is one more phase after the proved ones. */
 export const guardedSchema = z.strictObject({
   batches,
   /** The batches of the pass `new-rules`, if there are proved phases. They run in the first of those, which have no steps. */
-  first: batches.exactOptional(),
+  first: batches.min(1).exactOptional(),
+  /** The steps of the pass `pools`, if a proved phase takes the old subnet from a router. They run before it, one in a phase. */
+  between: z.array(guardedStep).min(1).exactOptional(),
   /** The VRRP instances of the target. A gate fails if a host's rules come to block them. Missing if none is known. */
   vrrp: z.array(vrrpSchema).readonly().exactOptional(),
 });
@@ -95,5 +99,5 @@ export const guardedSchema = z.strictObject({
 /** What one host writes and runs without a proof. */
 export type GuardedStep = z.infer<typeof guardedStep>;
 
-/** A gap that begins with the first phase of a pass in which one of its hosts has a step, or else with the first of all. */
-export type GuardedGap = Omit<Gap, "phase"> & Pick<GuardedStep, "pass">;
+/** Without `phase`, a gap begins with the first phase of its pass in which one of its hosts has a step, or else with the first of all. */
+export type GuardedGap = Omit<Gap, "phase"> & Pick<GuardedStep, "pass"> & { readonly phase?: number };

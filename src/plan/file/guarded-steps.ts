@@ -1,7 +1,7 @@
 import type { GuardedStep } from "./guarded-schema.js";
 import type { ChangedFile, PlanFile } from "./schema.js";
 
-/** The guarded steps that lead to the target. Each host and file of a step that opens a firewall is in one of these too. */
+/** The guarded steps that follow the proved phases. Each host and file of a step that opens a firewall is in one of these too. */
 export function guardedStepsOf({ guarded }: Pick<PlanFile, "guarded">): readonly GuardedStep[] {
   return (guarded?.batches.flat() ?? []).filter((step) => !isOpening(step));
 }
@@ -9,6 +9,20 @@ export function guardedStepsOf({ guarded }: Pick<PlanFile, "guarded">): readonly
 /** The steps that open firewalls before the rest of a plan. */
 export function openingStepsOf({ guarded }: Pick<PlanFile, "guarded">): readonly GuardedStep[] {
   return [...(guarded?.first ?? []), ...(guarded?.batches ?? [])].flat().filter(isOpening);
+}
+
+/** All guarded steps, in the order in which they run. */
+export function allGuardedStepsOf({ guarded }: Pick<PlanFile, "guarded">): readonly GuardedStep[] {
+  const { first = [], between = [], batches = [] } = guarded ?? {};
+  return [...first.flat(), ...between, ...batches.flat()];
+}
+
+/** The guarded steps that have the proved phase at this index to themselves. */
+export function guardedStepsAt(
+  { guarded }: Pick<PlanFile, "guarded">,
+  index: number,
+): readonly GuardedStep[] {
+  return guarded?.first?.[index] ?? guarded?.between?.filter(({ inPhase }) => inPhase === index + 1) ?? [];
 }
 
 /** Whether a step opens a firewall for the rest of its plan. */

@@ -21,7 +21,15 @@ export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
-export { guardedStepsOf, openingStepsOf, provedFilesOf, switchesSystem } from "./guarded-steps.js";
+export {
+  allGuardedStepsOf,
+  guardedStepsAt,
+  guardedStepsOf,
+  isOpening,
+  openingStepsOf,
+  provedFilesOf,
+  switchesSystem,
+} from "./guarded-steps.js";
 export { changesIpv6 } from "./ipv6-summary.js";
 export {
   describePlace,

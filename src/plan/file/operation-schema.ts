@@ -110,6 +110,10 @@ const route = z.strictObject({
   metric: count,
   scope,
   preferredSource: ip.nullable(),
+  nextHops: z
+    .array(z.strictObject({ gateway: ip.nullable(), link: name.nullable(), isOnlink: z.boolean() }))
+    .readonly()
+    .exactOptional(),
   isOnlink: z.boolean(),
   isDead: z.boolean(),
   options: z.record(z.string(), z.string()).exactOptional(),

@@ -121,20 +121,33 @@ function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number):
   const { guarded = [], guardedGaps = [], gaps = [], fleet, vrrp } = context;
   if (guarded.length === 0) return {};
   const first = proved === 0 ? [] : batchOpenings(guarded, context);
-  const rest = first.length === 0 ? guarded : guarded.filter((step) => !isOpening(step));
+  const between = guarded.filter(({ inPhase }) => inPhase !== undefined);
+  const rest = guarded.filter((step) => !between.includes(step) && (first.length === 0 || !isOpening(step)));
   const batches = orderGuarded(rest, facts, findVipHolders(fleet, facts.before));
-  const more = guardedGaps
-    .map(({ pass, ...gap }) => {
-      const ofPass = batches.filter(([step]) => step?.pass === pass);
-      const [own = []] = [
-        ...ofPass.filter((batch) => batch.some(({ host }) => gap.hosts.includes(host))),
-        ...ofPass,
-      ];
-      return { ...gap, phase: proved + 1 + batches.indexOf(own) };
-    })
-    .toSorted((one, other) => one.phase - other.phase);
-  const stored = { batches, ...(first.length > 0 && { first }), ...(vrrp && { vrrp }) };
-  return { result: "guarded", guarded: stored, ...(more.length > 0 && { gaps: [...gaps, ...more] }) };
+  const more = guardedGaps.map(({ pass, phase, ...gap }) => {
+    const ofPass = batches.filter(([step]) => step?.pass === pass);
+    const [own = []] = [
+      ...ofPass.filter((batch) => batch.some(({ host }) => gap.hosts.includes(host))),
+      ...ofPass,
+    ];
+    return { ...gap, phase: phase ?? proved + 1 + batches.indexOf(own) };
+  });
+  const stored = {
+    batches,
+    ...(first.length > 0 && { first }),
+    ...(between.length > 0 && { between }),
+    ...(vrrp && { vrrp }),
+  };
+  return {
+    result: "guarded",
+    guarded: stored,
+    ...(more.length > 0 && { gaps: inPhaseOrder([...gaps, ...more], proved) }),
+  };
+}
+
+/** A gap without a phase comes when the proved phases end. */
+function inPhaseOrder(gaps: readonly Gap[], proved: number): readonly Gap[] {
+  return gaps.toSorted((one, other) => (one.phase ?? proved + 0.5) - (other.phase ?? proved + 0.5));
 }
 
 function encodeRemarks(context: PlanContext): object {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { renderScan } from "#formats/pins/index.js";
-import { guardedStepsOf } from "#plan/file/index.js";
+import { allGuardedStepsOf, guardedStepsOf } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import {
   type ControlPlane,
@@ -22,11 +22,11 @@ const SHOP = `${balancedService("shop")}status: { loadBalancer: { ingress: [{ ip
 const pinned = (ip: string): string => balancedService("shop", `loadBalancerIP: ${ip}`);
 
 function passesOf(result: PlanResult | string): readonly string[] {
-  return guardedStepsOf(storedPlan(result).plan).map(({ pass, host }) => `${pass} ${host}`);
+  return allGuardedStepsOf(storedPlan(result).plan).map(({ pass, host }) => `${pass} ${host}`);
 }
 
 function activateOf(result: PlanResult): string {
-  return guardedStepsOf(storedPlan(result).plan)[0]?.activations[0]?.activate ?? "";
+  return allGuardedStepsOf(storedPlan(result).plan)[0]?.activations[0]?.activate ?? "";
 }
 
 function changing(entry: string, given: ControlPlane = {}, tree = "before"): Files {
@@ -211,7 +211,7 @@ describe("A renumbering", () => {
   it("takes the virtual IP and the pools of manifests along, without an option", () => {
     const result = planChangeFile({ ...changing(RENUMBER, WITH_VIP, "."), "lb.yaml": POOLS.legacy(FROM) });
     expect(passesOf(result)).toEqual(["pools s1", ...OLD_VIP]);
-    expect(guardedStepsOf(storedPlan(result).plan)[2]?.movedVip).toMatchObject({
+    expect(guardedStepsOf(storedPlan(result).plan)[1]?.movedVip).toMatchObject({
       to: "10.1.0.10",
       beside: "10.1.0.12",
     });

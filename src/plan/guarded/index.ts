@@ -27,8 +27,9 @@ export {
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
+export { placeWork } from "./place-work.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
-export { findStrandedServices } from "./service-moves.js";
+export { findStrandedServices, listMovedServices } from "./service-moves.js";
 export { findMovedVips, findRemainingVips } from "./vip-steps.js";
 export type { PlannedWork } from "./work.js";

@@ -68,12 +68,11 @@ function buildStep(
   const services = before.balancers?.isCollected ? before.balancers.services : null;
   const { kubectl, ownKubectl } = DISTRIBUTIONS[cluster.distribution];
   const ordered = changes.toSorted((a, b) => rank(a) - rank(b));
-  const messages = [...describeChanges(ordered), ...(ends.renumbered.length > 0 ? [POOLS_FOLLOW] : [])];
   return ok({
     steps: [
       commandStep(host, "pools", changeObjects(ownKubectl ?? kubectl, ordered, findServiceMoves(changes))),
     ],
-    caveats: messages.map((message) => ({ kind: "request", message })),
+    caveats: describeChanges(ordered).map((message) => ({ kind: "request", message })),
     gaps: findServiceGaps(host, changes, services, findBgpRisks(changes, ends)),
   });
 }
@@ -88,9 +87,6 @@ function rank({ object, from, to }: ObjectChange): number {
   if (to === null) return isNamed ? 5 : 4;
   return object.role === "service" ? 3 : 2;
 }
-
-const POOLS_FOLLOW =
-  "The pools move after the nodes. If the router leaves the old subnet first, their Services are unreachable in between.";
 
 function describeChanges(changes: readonly ObjectChange[]): readonly string[] {
   const [old, young] = [balancersAt("from", changes).pools, balancersAt("to", changes).pools];

@@ -62,6 +62,28 @@ export function findServiceMoves(changes: readonly ObjectChange[]): ServiceMoves
   return { lost, carried: [...held.map((range) => ({ range, offset: 0n })), ...shifted], edited };
 }
 
+/** The Services of the cluster that a change gives other addresses. */
+export function listMovedServices(ends: OpenedChange): readonly BalancedService[] {
+  const changes = findObjectChanges(ends);
+  const { lost, edited } = findServiceMoves(changes.ok ? changes.value : []);
+  return selectServices(
+    ends.before.balancers?.services ?? [],
+    lost,
+    edited.map(({ name }) => name),
+  );
+}
+
+/** Those with an address that are in one of the ranges, or have one of the names. */
+function selectServices(
+  services: readonly BalancedService[],
+  ranges: readonly AddressRange[],
+  names: readonly string[],
+): readonly BalancedService[] {
+  return services.filter(({ object, assigned }) =>
+    assigned.some((ip) => ranges.some((range) => isInRange(range, ip)) || names.includes(nameObject(object))),
+  );
+}
+
 /** kube-vip writes an address into its Service, and never looks at the pool again (syncLoadBalancer). */
 function isEnforced({ object }: ObjectChange): boolean {
   return object.program !== "kube-vip";
@@ -151,10 +173,7 @@ export function findServiceGaps(
   const moves = findServiceMoves(changes);
   const edited = moves.edited.map(({ name }) => name);
   const gap = (ranges: readonly AddressRange[], named: readonly string[], effect: string) => {
-    const isHit = (ip: Ip): boolean => ranges.some((range) => isInRange(range, ip));
-    const hit = (services ?? []).filter(({ object, assigned }) =>
-      assigned.some((ip) => isHit(ip) || named.includes(nameObject(object))),
-    );
+    const hit = selectServices(services ?? [], ranges, named);
     const names = services === null ? named : hit.map(({ object }) => nameObject(object));
     const isOpen = services === null && ranges.length > 0;
     if (names.length === 0 && !isOpen) return [];

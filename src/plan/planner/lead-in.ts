@@ -9,8 +9,13 @@ export function canLeadIn(outcome: PlanOutcome): boolean {
   return outcome.kind !== "proved" || (outcome.strategy === "live" && !outcome.switchSteps?.length);
 }
 
-/** Puts phases without steps before those of a proved outcome, for work that is not proved; null if that is not possible. */
-export function leadIn(outcome: PlanOutcome, count: number, intent: PlanIntent): PlanOutcome | null {
+/** Puts phases without steps before the one at this index, for work that is not proved; null if that is not possible. */
+export function leadIn(
+  outcome: PlanOutcome,
+  count: number,
+  intent: PlanIntent,
+  index = 0,
+): PlanOutcome | null {
   if (outcome.kind !== "proved" || count === 0) return outcome;
   if (!canLeadIn(outcome)) return null;
   const { change, strategy, attempts, tried } = outcome;
@@ -19,7 +24,11 @@ export function leadIn(outcome: PlanOutcome, count: number, intent: PlanIntent):
     ...intent,
     strategy,
     pods: podLifeUnder([strategy]),
-    phases: [...Array.from({ length: count }, () => ({ steps: [] })), ...outcome.phases],
+    phases: [
+      ...outcome.phases.slice(0, index),
+      ...Array.from({ length: count }, () => ({ steps: [] })),
+      ...outcome.phases.slice(index),
+    ],
   });
   return (
     phases &&

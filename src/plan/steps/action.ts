@@ -11,6 +11,7 @@ import {
   movedHolder,
   type NodeProgram,
   type Operation,
+  ownerOfRoute,
   settingKind,
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
@@ -117,6 +118,17 @@ export function isRenewal(
   operation: Operation,
 ): operation is Extract<Operation, { readonly kind: "owner-acts" }> & { readonly isLease: true } {
   return operation.kind === "owner-acts" && operation.isLease === true;
+}
+
+/** Whether a router's routing daemon follows the nodes by itself. On a node, such a daemon is part of the pod network. */
+export function learnsRoutes(host: Host, operation: Operation): boolean {
+  return (
+    operation.kind === "owner-acts" &&
+    kindOf(operation) === "automatic" &&
+    host.owners?.service === null &&
+    host.owners.podNetworks.length === 0 &&
+    operation.expected.routes.some((route) => ownerOfRoute(route, host) === "routing daemon")
+  );
 }
 
 /** What is done to the software of a cluster, and not to the kernel. */

@@ -3,7 +3,7 @@ import { type Host, isDevice, isOfEtcd, type LinkName, type Operation } from "#m
 import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { placeOfLink, type WiringPart, wiringPartOf } from "#plan/search/index.js";
-import { type Action, actionsOf, holderOf, isRenewal, kindOf } from "./action.js";
+import { type Action, actionsOf, holderOf, isRenewal, kindOf, learnsRoutes } from "./action.js";
 import { deviceWords } from "./device-words.js";
 import { findElectedIn } from "./elected-addresses.js";
 import { isOnlyFlannel, summarizeFlannelMtu } from "./flannel-pod.js";
@@ -76,6 +76,8 @@ export function instructionOf(action: Action): string {
     return `the kernel keeps the route of ${formatIp(elected.ip)}, if this host still holds that address`;
   if (elected !== null)
     return `${elected.program ?? "its program"} puts ${formatIp(elected.ip)} back, if this host still holds it`;
+  if (learnsRoutes(host, operation))
+    return "its routing daemon learns the routes from the nodes' new addresses";
   const part = wiringPartOf(host.id);
   const own =
     part === null ? describeNodeStep(host, operation, action.start) : wordsOf(host, part, operation);

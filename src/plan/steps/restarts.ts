@@ -11,7 +11,14 @@ import {
 } from "#model/index.js";
 import { nodeAddressOf, nodeMovesOf, nodeViewsOf } from "#model/nodes/index.js";
 import type { HostChange, Step, Strategy } from "#plan/search/index.js";
-import { type Action, isDriven, isRenewal, type NodeStart, type SecondRestart } from "./action.js";
+import {
+  type Action,
+  isDriven,
+  isRenewal,
+  learnsRoutes,
+  type NodeStart,
+  type SecondRestart,
+} from "./action.js";
 
 /** The unit that runs a host's node, if the host program can control it; otherwise null. */
 export function drivenUnitOf({ stages: [start] }: HostChange): string | null {
@@ -77,12 +84,13 @@ export function findSystemPart(change: HostChange): NodeStart["system"] {
   return isForMtu ? undefined : "unit";
 }
 
-/** An agent gets the flannel backend from the servers, a lease comes from its server, and the files of holders and of kubeadm are generated. */
-export function needsNoFiles({ operations, stages }: HostChange): boolean {
-  const { storesAddresses } = factsOfService(stages[0]?.owners?.service);
+/** An agent gets the flannel backend from the servers, leases and learned routes come from others, and the files of holders and of kubeadm are generated. */
+export function needsNoFiles({ operations, stages: [start] }: HostChange): boolean {
+  const { storesAddresses } = factsOfService(start?.owners?.service);
   return operations.every(
     (each) =>
       isRenewal(each) ||
+      (start !== undefined && learnsRoutes(start, each)) ||
       (each.kind === "owner-acts" && each.service === FLANNEL_POD && each.settings !== undefined) ||
       (each.kind === "owner-acts" && each.serversAt !== undefined) ||
       (each.kind === "owner-acts" &&

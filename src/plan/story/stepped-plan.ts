@@ -1,4 +1,11 @@
-import type { GuardedStep, PlanFile, PlanFilePhase, RunStep, Ways } from "#plan/file/index.js";
+import {
+  type GuardedStep,
+  guardedStepsAt,
+  type PlanFile,
+  type PlanFilePhase,
+  type RunStep,
+  type Ways,
+} from "#plan/file/index.js";
 
 /** A plan file with the steps that follow from its operations. */
 export interface SteppedPlan
@@ -22,11 +29,12 @@ export interface NumberedPhase {
 }
 
 /** All phases in the order in which they run. */
-export function listPhases({ phases, guarded }: SteppedPlan): readonly NumberedPhase[] {
+export function listPhases(plan: SteppedPlan): readonly NumberedPhase[] {
+  const { phases, guarded } = plan;
   const proved = phases.map(({ steps, isTrial = false }, index) => ({
     isTrial,
     steps,
-    guarded: guarded?.first?.[index] ?? [],
+    guarded: guardedStepsAt(plan, index),
   }));
   const later = (guarded?.batches ?? []).map((batch) => ({ isTrial: false, steps: [], guarded: batch }));
   return [...proved, ...later].map((phase, index) => ({ ...phase, number: index + 1 }));

@@ -14,6 +14,12 @@ export function buildFateOfVip({
 }: Pick<OpenedChange, "before" | "after" | "renumbered">): (address: Ip) => Fate {
   const isNew = (ip: Ip): boolean => !isVirtualIn(before, ip);
   const poolsGrow = rangesIn(after).some(({ first, last }) => isNew(first) || isNew(last));
+  // kube-vip needs no pool.
+  const requested = new Set(
+    before.balancers?.services.flatMap((service) =>
+      service.announcer === "kube-vip" ? service.requested : [],
+    ),
+  );
   const gaining = new Set(
     (after.vrrp ?? []).flatMap(({ host, addresses }) => (addresses.some(isNew) ? host : [])),
   );
@@ -30,9 +36,10 @@ export function buildFateOfVip({
     (before.directory === undefined || after.directory !== undefined) &&
     !after.issues.some(({ notRead }) => notRead?.input === "vrrp" || notRead?.input === "pools");
   return (address) => {
-    if (!isVirtualIn(before, address)) return "kept";
-    if (renumbered.some(({ from }) => contains(from, address))) return "moved";
-    if (isVirtualIn(after, address)) return "kept";
+    const isVirtual = isVirtualIn(before, address);
+    if ((isVirtual || requested.has(address)) && renumbered.some(({ from }) => contains(from, address)))
+      return "moved";
+    if (!isVirtual || isVirtualIn(after, address)) return "kept";
     if (isReplaced(address)) return "moved";
     return isComparable && endsWithItsSetting(before, address) ? "deleted" : "kept";
   };

@@ -1,16 +1,33 @@
-import { changeViews, type Host, mapHosts } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { changeViews, type Host, mapHosts, statesAddress } from "#model/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
+import type { BalancedService } from "#model/pools/index.js";
 import { withoutTargets } from "#model/probes/index.js";
 import type { OpenedChange } from "./change.js";
 import type { Network } from "./network.js";
 
 /**
- * Collected state without the virtual IPs that a renumbering takes along. Guarded steps move those, so the proof must neither keep one
- * reachable nor take it for its holder's own address.
+ * Collected state without the moving addresses that a renumbering takes along: the virtual IPs of clusters, and those of Services.
+ * Guarded steps move these, so the proof must neither keep one reachable nor take it for its holder's own address.
  */
-export function withoutMovedVips(live: Network, { after, renumbered }: OpenedChange): Network {
-  const moved = new Set(after.fleet?.clusters.flatMap(({ oldVip }) => oldVip ?? []));
-  if (renumbered.length === 0 || moved.size === 0) return live;
+export function withoutMovedVips(
+  live: Network,
+  { before, after, renumbered }: OpenedChange,
+  readServices: () => readonly BalancedService[],
+): Network {
+  if (renumbered.length === 0) return live;
+  const ofServices = readServices()
+    .flatMap(({ announcer, requested }) => (announcer === "kube-vip" ? requested : []))
+    .filter((ip) => renumbered.some(({ from }) => contains(from, ip)))
+    .filter((ip) =>
+      [...after.configurations.values(), ...before.configurations.values()].every(
+        (each) => !statesAddress(each, ip),
+      ),
+    );
+  const moved = new Set([
+    ...(after.fleet?.clusters ?? []).flatMap(({ oldVip }) => oldVip ?? []),
+    ...ofServices,
+  ]);
+  if (moved.size === 0) return live;
   const { snapshot, measurement } = live;
   return {
     ...live,

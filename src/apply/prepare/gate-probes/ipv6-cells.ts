@@ -148,7 +148,7 @@ function findRerouted({ plan, states }: ReadyPlan, { hosts }: RunProgram): reado
       ({ ipv6 }) => ipv6?.addresses.map(({ ip }) => ip) ?? [],
     ),
   );
-  const isFinal = provesIpv6(plan) && plan.guarded === undefined;
+  const isFinal = provesIpv6(plan) && !plan.guarded?.batches.length;
   return hosts.flatMap((from) => {
     const routes = states.map((state) =>
       state.hosts

@@ -89,7 +89,8 @@ async function findCut(
   { hosts, recentRuns }: CheckedRun,
   { plan, live, states }: PredictedRollback,
 ): Promise<readonly PreflightFinding[]> {
-  if (!states.hosts.every(({ isExact }) => isExact)) return [];
+  // The prediction does not know that Services get their old addresses back.
+  if (plan.guarded?.between !== undefined || !states.hosts.every(({ isExact }) => isExact)) return [];
   const { today: before, rolledBack: after } = comparable(states);
   const traffic = await readConnections(hosts.sessionOf, live, { recentRuns });
   const ends = { plan, ends: { before, after } };

@@ -32,7 +32,7 @@ import { findBatches, findStarts, touchesNodes } from "./cluster-batches.js";
 import { deadlineBudget } from "./deadline.js";
 import { choosePairs, expectCells, type GatePair } from "./expected-cells.js";
 import { findPersist, findUnbuilt, type Persist, type WriteRequest } from "./find-persist.js";
-import { buildGuardedPhases, buildOpeningSteps } from "./guarded-phases.js";
+import { buildEarlySteps, buildGuardedPhases } from "./guarded-phases.js";
 import { buildHostStep } from "./host-step.js";
 import { shortenIfLight } from "./light-change.js";
 import { findManualSteps, isOfPerson, withSwitchTurn } from "./manual-steps.js";
@@ -227,7 +227,7 @@ function buildSteps(
     if (!step.isManual || built.value.forward.length + built.value.persist.length > 0)
       steps.push(built.value);
   }
-  return ok([...buildOpeningSteps(ready.plan, index), ...steps, ...buildFileSteps(ready, index, persist)]);
+  return ok([...buildEarlySteps(ready, index), ...steps, ...buildFileSteps(ready, index, persist)]);
 }
 
 /** A host of which only files change gets them in the last phase. */

@@ -13,12 +13,15 @@ import type { Cell } from "#model/probes/index.js";
 import {
   clustersOf,
   type GuardedStep,
+  guardedStepsAt,
   guardedStepsOf,
+  isOpening,
   type PlanFile,
   switchesSystem,
 } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { SETTLE_SECONDS } from "#plan/story/index.js";
+import { touchesNodes } from "./cluster-batches.js";
 import type { WriteRequest } from "./find-persist.js";
 import { say } from "./messages.js";
 import { isOfHost, persistItems, readPlannedText } from "./persist-items.js";
@@ -62,9 +65,17 @@ export function buildGuardedPhases(
   return ok(phases);
 }
 
-/** The steps that open firewalls in one of the first phases, which have no proved steps. Their texts are in the plan. */
-export function buildOpeningSteps({ guarded }: PlanFile, index: number): readonly HostStep[] {
-  return (guarded?.first?.[index] ?? []).map((step) => need(buildGuardedStep(step, null, new Map(), [])));
+/** The guarded steps of a proved phase, which then has no others. Their texts are in the plan. */
+export function buildEarlySteps(ready: ReadyPlan, index: number): readonly HostStep[] {
+  const { plan, steps } = ready;
+  return guardedStepsAt(plan, index).map((planned) => {
+    const step = need(buildGuardedStep(planned, null, new Map(), []));
+    // At boot, a host replays only what came after its last record without this word.
+    const later = [...steps.slice(index).flat(), ...guardedStepsOf(plan)];
+    const isMidway =
+      !isOpening(planned) && touchesNodes(ready) && later.some(({ host }) => host === step.host);
+    return isMidway ? { ...step, forward: [["repeat-at-boot"]] } : step;
+  });
 }
 
 /** Of two etcd members, neither can ever be spared. Saying so now is better than stopping after the agents have changed. */

@@ -16,7 +16,7 @@ import { type Action, isOfNode, isOnlyFlannel } from "#plan/steps/index.js";
 import { buildFileSteps, clusterFacts, electedIn } from "./build-run-program.js";
 import { findBatches, touchesNodes } from "./cluster-batches.js";
 import { findUnbuilt, itemsByHost, type Persist } from "./find-persist.js";
-import { buildGuardedStep, buildOpeningSteps, GUARDED_GATE } from "./guarded-phases.js";
+import { buildEarlySteps, buildGuardedStep, GUARDED_GATE } from "./guarded-phases.js";
 import { buildHostStep, type PlacedStep } from "./host-step.js";
 import { withSwitchTurn } from "./manual-steps.js";
 import { lacksCommand } from "./mixed-manual-steps.js";
@@ -93,7 +93,7 @@ function buildPhase(building: Building, index: number): Omit<RunbookPhase, "gate
   const number = index + 1;
   const id = phaseRecord(runId, number, 0);
   const outlivesBoot = touchesNodes(ready);
-  const records = buildOpeningSteps(ready.plan, index).map(
+  const records = buildEarlySteps(ready, index).map(
     (step): RunbookRecord => ({ kind: "record", id, step: limitStep(step, START_SECONDS, {}) }),
   );
   const manual = new Map<HostId, ManualTurn>();

@@ -1,12 +1,13 @@
 import { bareOperation } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
+import { allGuardedStepsOf } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
 
 /** One line on what a plan affects in a fleet of this size: hosts, cluster members, gateways, and how much is stopped. */
 export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
   const steps = plan.phases.flatMap((phase) => phase.steps.filter(({ place }) => place === "host"));
-  const guarded = plan.guarded?.batches.flat() ?? [];
+  const guarded = allGuardedStepsOf(plan);
   const hosts = new Set<string>([...steps, ...guarded].map(({ host }) => host));
   const gateways = new Set(
     steps.filter(({ forward }) => forward.some(changesGateway)).map(({ host }) => host),
@@ -23,7 +24,7 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
     ...(restarts > 0
       ? [`restarts on ${plural(restarts, "node")}, one server at a time`]
       : describeStops(plan)),
-    ...(plan.guarded?.first ?? plan.guarded?.batches ?? [])
+    ...(plan.guarded?.first ?? plan.guarded?.between?.map((step) => [step]) ?? plan.guarded?.batches ?? [])
       .slice(0, 1)
       .map(
         (first) =>

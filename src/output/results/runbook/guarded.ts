@@ -15,7 +15,7 @@ const UNLESS_PASSED = `awk '{ print } /^passed / { ok = 1 } END { if (!ok) print
 
 /** The guarded phases that follow the proved ones. */
 export function renderGuardedSteps(page: RunbookPage): readonly string[] {
-  if (page.plan.guarded === undefined) return [];
+  if (!page.plan.guarded?.batches.length) return [];
   const diffs = listGuardedEntries(page.plan, true).filter(({ kind }) => kind === "diff");
   return [
     "## Guarded steps",

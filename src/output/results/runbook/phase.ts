@@ -1,5 +1,5 @@
 import { batchesAfterRollback, isMove, type RunbookPhase } from "#apply/engine/index.js";
-import { orderSteps, type RunStep } from "#plan/file/index.js";
+import { guardedStepsAt, isOpening, orderSteps, type RunStep } from "#plan/file/index.js";
 import { isDuringTurn, isOfNode, renderQuorumPhase } from "#plan/steps/index.js";
 import { placedInstruction } from "../manual-steps.js";
 import { expectations } from "../plan-phases.js";
@@ -41,7 +41,12 @@ export function renderPhase(page: RunbookPage, proved: ProvedPhase): readonly st
   ];
   const work = [
     `### Phase ${run.number} of ${plan.phases.length}`,
-    ...(index < (plan.guarded?.first?.length ?? 0) ? [OPENS_FIREWALL] : []),
+    ...guardedStepsAt(plan, index)
+      .slice(0, 1)
+      .map(
+        (step) =>
+          `This phase ${isOpening(step) ? "lets the new traffic through firewalld" : "changes the address pools"}. It is not proved, so only your tests decide.`,
+      ),
     ...checkConnections(page, run),
     ...renderQuorumPhase(plan, run.number, "forward").map(checkbox),
     // Step 2 has stopped the services of `full-stop`.
@@ -67,9 +72,6 @@ export function renderPhase(page: RunbookPage, proved: ProvedPhase): readonly st
     ...(plan.strategy === "rolling-stop" ? renderStart(page, phase) : []),
   ];
 }
-
-const OPENS_FIREWALL =
-  "This phase lets the new traffic through firewalld. It is not proved, so only your tests decide.";
 
 /** What follows a test that has passed. */
 export function closePhase(page: RunbookPage, { records, turns = [] }: RunbookPhase): readonly string[] {

@@ -9,6 +9,8 @@ import { lastRestartOf } from "#plan/steps/index.js";
 /** Connections to these end with the node's restart, and logins do not count. */
 const ENDING_PORTS: ReadonlySet<number> = new Set([22, ...CLUSTER_PORTS.map(({ number }) => number)]);
 
+const BGP_PORT = 179;
+
 /** Names the connections for which a run would pause: it removes a node's old address only when no TCP socket uses it. */
 export function findLastingConnections(changes: readonly HostChange[]): readonly Caveat[] {
   const named = changes.flatMap((change) => {
@@ -26,10 +28,13 @@ export function findLastingConnections(changes: readonly HostChange[]): readonly
 /** Pods are recreated when their node has moved, which ends their connections to it. */
 function listConnections({ traffic, owners }: Host, address: Ip): readonly UsedConnection[] {
   const isPod = (ip: Ip): boolean => owners?.podNetworks.some((network) => contains(network, ip)) === true;
+  // A routing daemon listens for BGP. A load balancer's speaker only connects, and is a pod too.
+  const hasDaemon = traffic?.listeners?.some(({ port }) => port.number === BGP_PORT);
   return (traffic?.connections ?? []).filter(
     ({ client, server, port }) =>
       port.protocol === "tcp" &&
       !ENDING_PORTS.has(port.number) &&
+      (port.number !== BGP_PORT || hasDaemon) &&
       [client, server].includes(address) &&
       ![client, server].some(isPod),
   );

@@ -9,6 +9,7 @@ import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 import { findPodNetworkGaps } from "./pod-network-gaps.js";
+import { findSessionGaps } from "./session-gaps.js";
 import { findStpGaps } from "./stp-gaps.js";
 
 /** One function for each cause. */
@@ -24,6 +25,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findNetifdGaps,
   findStpGaps,
   findDnsGaps,
+  findSessionGaps,
   findHolderGaps,
 ];
 

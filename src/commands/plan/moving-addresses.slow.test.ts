@@ -1,0 +1,231 @@
+import { describe, expect, it } from "vitest";
+import { buildRunbookProgram, replayWhole } from "#apply/prepare/index.js";
+import type { PlanResult } from "#commands/index.js";
+import { renderScan, type ScannedPlace } from "#formats/pins/index.js";
+import { checkGuarded, type ReadPlan } from "#plan/file/index.js";
+import { reprovePlan } from "#plan/safety/index.js";
+import { needsNoFiles } from "#plan/steps/index.js";
+import { controlPlane, onServers, storedPlan } from "../../../test/builders/control-plane.js";
+import { planLiveChange } from "../../../test/builders/plan-change-file.js";
+import type { Files } from "../../../test/builders/plan-files.js";
+import {
+  assignedService,
+  bgpPeer,
+  kubeVip,
+  ofMetalLb,
+  POOLS,
+} from "../../../test/kubernetes/pool-manifests.js";
+
+const [VIP, SHOP] = ["10.0.0.100", "10.0.0.200"];
+const POOL = POOLS.metallb("10.0.0.200-10.0.0.210") + assignedService("shop", SHOP);
+const METALLB = POOL + ofMetalLb("L2Advertisement");
+const KUBE_VIP =
+  kubeVip(`address=${VIP}`, "vip_arp", "svc_enable") +
+  assignedService("shop", SHOP).replace(
+    "spec:",
+    `  annotations: { kube-vip.io/loadbalancerIPs: ${SHOP} }\nspec:`,
+  );
+const HELD = { s2: [`addr add ${SHOP}/32 dev eth0`] };
+
+interface Site {
+  /** What the cluster has reported; missing if it was not asked. */
+  readonly pools?: string;
+  readonly hasVip?: true;
+  /** The arguments of each `ip` that ran on a host after its boot. */
+  readonly since?: Readonly<Record<string, readonly string[]>>;
+  readonly files?: Files;
+}
+
+/** For a cluster whose router has files too. No client is connected. */
+function plan(entry: string, { pools, hasVip, since, files }: Site): PlanResult {
+  const cluster = controlPlane({
+    settings: onServers("disable: [servicelb]\n"),
+    ...(hasVip && { ofCluster: `vip: ${VIP}` }),
+  });
+  const fleet = (cluster["pointsman.yaml"] ?? "")
+    .replace(/k3s: \S+/g, "$&, at: /etc/rancher/k3s/config.yaml")
+    .replace(
+      /device: .*/,
+      "os: debian, sysctls: { net.ipv4.ip_forward: 1 }, configuration: [{ networkd: gw.network }] }",
+    )
+    .replace("s3.network", "s3");
+  const all = {
+    ...cluster,
+    ...files,
+    "s3/eth0.network": cluster["./s3.network"] ?? "",
+    "pointsman.yaml": fleet,
+    "gw.network": "[Match]\nName=lan\n[Network]\nAddress=10.0.0.1/24\n",
+    "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n`,
+    ...(pools !== undefined && { "state/hosts/s1/pools.yaml": pools }),
+  };
+  const result = planLiveChange(all, [], since);
+  if (typeof result === "string") throw new Error(result);
+  return result;
+}
+
+function scanOf(host: string, ...found: ScannedPlace[]): Files {
+  return { [`state/hosts/${host}/pins.json`]: renderScan({ found, unread: [] }) };
+}
+
+function commandsOf(read: ReadPlan): string {
+  const { phases } = buildRunbookProgram(replayWhole(read, ""), {});
+  const steps = phases.flatMap((phase) => phase.steps);
+  return steps
+    .flatMap(({ forward, revert }) => [...forward, ...revert].map((words) => words.join(" ")))
+    .join("\n");
+}
+
+function standingOf({ objections }: PlanResult): readonly string[] {
+  return objections.map(({ name }) => name);
+}
+
+describe("A node's single address that no file states", () => {
+  it.each([
+    ["damaged", { pools: "kind: IPAddressPool\nspec: [" }],
+    ["missing", {}],
+  ])("is never added if the pools are %s", (_, site) => {
+    const commands = commandsOf(storedPlan(plan("renumber: { s2: 10.0.0.32 }", { ...site, since: HELD })));
+    expect(commands).toContain("own-address-first eth0");
+    expect(commands).not.toContain(`${SHOP}/32`);
+  });
+
+  it("is the node's own if the cluster has no such Service", () => {
+    const read = storedPlan(plan("renumber: { s2: 10.0.0.32 }", { pools: "", since: HELD }));
+    expect(commandsOf(read)).toContain(`addr add ${SHOP}/32`);
+  });
+});
+
+describe("A new subnet", () => {
+  const RENUMBER = "renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }";
+  const findPhase = ({ plan: { phases } }: ReadPlan, host: string, kind: string): number =>
+    phases.findIndex(({ steps }) =>
+      steps.some(
+        (step) => step.host === host && step.operations.some(({ operation }) => operation.kind === kind),
+      ),
+    ) + 1;
+
+  it.each<readonly [string, Site]>([
+    ["MetalLB", { pools: METALLB }],
+    ["kube-vip", { pools: KUBE_VIP, hasVip: true, since: HELD }],
+  ])("moves the Services of %s while the router has both subnets", (_, site) => {
+    const read = storedPlan(plan(`hosts: all, ${RENUMBER}`, site));
+    const leaves = findPhase(read, "gw", "address-delete");
+    expect(read.plan.guarded?.between).toMatchObject([{ pass: "pools", inPhase: leaves - 1 }]);
+    expect(findPhase(read, "gw", "address-add")).toBeLessThan(leaves - 1);
+    const lasting = read.plan.gaps?.filter(
+      ({ kind, seconds }) => kind === "interruption" && seconds === null,
+    );
+    expect(lasting?.map(({ addresses, phase }) => [...addresses, phase])).toEqual([
+      [SHOP, leaves - 1],
+      ...(site.hasVip ? [[VIP, leaves]] : []),
+    ]);
+    expect([reprovePlan(read).kind, checkGuarded(read)]).toEqual(["proved", null]);
+    // Without the word, a reboot would not replay the steps before this one.
+    expect(buildRunbookProgram(replayWhole(read, ""), {}).phases[leaves - 2]?.steps).toMatchObject([
+      {
+        host: "s1",
+        forward: [["repeat-at-boot"]],
+        guarded: { activations: [{ variant: "change-objects" }] },
+      },
+    ]);
+  });
+
+  it("is refuted if the pools share a phase with proved steps", () => {
+    const read = storedPlan(plan(`hosts: all, ${RENUMBER}`, { pools: METALLB }));
+    const between = (read.plan.guarded?.between ?? []).map((step) => ({ ...step, inPhase: 1 }));
+    expect(checkGuarded({ ...read, plan: { ...read.plan, guarded: { batches: [], between } } })).toContain(
+      "`s1`",
+    );
+  });
+
+  it("moves the pools last if the router keeps the old subnet", () => {
+    const site = { pools: METALLB, since: { gw: ["addr add 10.1.0.1/24 dev lan"] } };
+    const { guarded } = storedPlan(plan(`hosts: role=node, ${RENUMBER}, gateway: 10.1.0.1`, site)).plan;
+    expect([guarded?.between, guarded?.batches]).toMatchObject([undefined, [[{ pass: "pools" }]]]);
+  });
+
+  it("does not ask the operator to give a Service its new address", () => {
+    const service = (name: string, ip: string): ScannedPlace => ({
+      place: `Service default/${name}`,
+      isOfCluster: true,
+      lines: [{ kind: "service", key: "ip", addresses: [ip] }],
+    });
+    const files = scanOf("s1", service("shop", SHOP), service("other", "10.0.0.12"));
+    const { caveats } = plan(`hosts: all, ${RENUMBER}`, { pools: METALLB, files });
+    expect(caveats.flatMap(({ pins }) => pins?.places ?? []).map(({ place }) => place)).toEqual([
+      "Service default/other",
+    ]);
+  });
+});
+
+describe("A longer prefix on the router", () => {
+  it.each<readonly [string, Site]>([
+    ["pool-outside-subnets", { pools: METALLB }],
+    ["vip-outside-subnets", { pools: KUBE_VIP }],
+  ])("is refused by `%s` if it leaves a Service out", (rule, site) => {
+    expect(plan("hosts: gw, prefix: 25", site).outcome).toMatchObject({
+      kind: "refused",
+      findings: [{ rule, message: expect.stringContaining("`gw`") }],
+    });
+    const pools = (site.pools ?? "").replaceAll(SHOP, "10.0.0.50").replace("10.0.0.210", "10.0.0.60");
+    expect(plan("hosts: gw, prefix: 25", { pools }).outcome.kind).toBe("proved");
+  });
+
+  it("is refused if it leaves the virtual IP out, although no host has it now", () => {
+    expect(standingOf(plan("hosts: gw, prefix: 26", { hasVip: true }))).toEqual(["vip-outside-subnets"]);
+  });
+});
+
+describe("A node from which the router has learned a route by BGP", () => {
+  const move = (...neighbours: readonly string[]): PlanResult =>
+    plan("renumber: { a1: 10.0.0.34 }", {
+      pools: POOL + ofMetalLb("BGPAdvertisement") + bgpPeer(),
+      since: { gw: [`route add ${SHOP}/32 via 10.0.0.14 dev lan proto bird`] },
+      files: scanOf("gw", {
+        place: "/etc/bird/bird.conf",
+        lines: neighbours.map((word, at) => ({
+          kind: "bgp-peer",
+          key: "neighbor",
+          line: at + 1,
+          addresses: [word],
+        })),
+      }),
+    });
+
+  it("keeps its address while the router knows only that one", () => {
+    expect(move("10.0.0.14").objections).toMatchObject([
+      { name: "bgp-neighbour:gw", isWaivable: true, why: expect.stringContaining("`10.0.0.34`") },
+    ]);
+  });
+
+  it.each([[["10.0.0.14", "10.0.0.34"]], [["10.0.0.0/24"]]])(
+    "moves with a gap if the neighbours are %j",
+    (words) => {
+      const read = storedPlan(move(...words));
+      expect(reprovePlan(read).kind).toBe("proved");
+      expect(read.plan.gaps?.filter(({ cause }) => cause === "bgp-session-moves")).toMatchObject([
+        { kind: "interruption", hosts: ["a1"], addresses: [SHOP] },
+      ]);
+      expect(commandsOf(read)).not.toContain(SHOP);
+      expect([...replayWhole(read, "").changes.values()].filter(needsNoFiles)).toMatchObject([
+        { host: "gw" },
+      ]);
+      expect(JSON.stringify(read.plan.caveats)).not.toContain("bird.conf");
+    },
+  );
+});
+
+describe("A NIC that joins a bridge", () => {
+  const files = scanOf("s1", {
+    place: "DaemonSet kube-system/kube-vip-ds",
+    isOfCluster: true,
+    lines: [{ kind: "kube-vip", key: "vip_interface", addresses: [], links: ["eth0"] }],
+  });
+  const BRIDGE = "hosts: s3, bridge: { name: br0, ports: [eth0] }";
+
+  it("is refused on each host that kube-vip may elect, if its DaemonSet names the NIC", () => {
+    const site = { pools: KUBE_VIP, hasVip: true, since: HELD } as const;
+    expect(standingOf(plan(BRIDGE, { ...site, files }))).toContain("harmed-programs:s3");
+    expect(standingOf(plan(BRIDGE, site))).not.toContain("harmed-programs:s3");
+  });
+});
