@@ -33,18 +33,18 @@ turn_off_kube_vips() { # with|without the control plane
 }
 # If the API does not answer, no Lease is known, and none is waited for. The functions that it calls read `held`.
 turn_off_kube_vip() { # MANIFEST
-  local held limit
+  local held longest
   held=$(list_leases | grep -E "^$(lease_pattern "$1") [^ ]* self\$")
   if [ -n "$held" ] && ! patiently 20 has_other_kube_vip; then
     say 'cannot hand over the virtual addresses: kube-vip is ready on no other server; fix it there first'
     return 1
   fi
   # The others look every 1 to 2.2 retry periods, and take a Lease that was not released once it expires (client-go, leaderelection.go).
-  limit=$(($(variable_in "$1" vip_leaseduration 15) + 5 * $(variable_in "$1" vip_retryperiod 2)))
+  longest=$(($(variable_in "$1" vip_leaseduration 15) + 5 * $(variable_in "$1" vip_retryperiod 2)))
   empty "$R/kube-vip-off" && to_disk && tend_boot_unit && mv "$1" "${1%/*}/$TURNED_OFF${1##*/}" || return
   [ -n "$held" ] || return 0
-  if ! patiently "$limit" is_handed_over && ! is_handed_over except-unused; then
-    say "no other server has taken kube-vip's Lease \`${held%% *}\` within $limit s; see its logs there"
+  if ! patiently "$longest" is_handed_over && ! is_handed_over except-unused; then
+    say "no other server has taken kube-vip's Lease \`${held%% *}\` within $longest s; see its logs there"
     return 1
   fi
   if is_set_in "$1" vip_preserve_on_leadership_loss; then delete_preserved; fi

@@ -214,6 +214,7 @@ describe("A server with kube-vip", () => {
     ],
   ])("changes nothing if %s", (_, files, why) => {
     const host = openHolder(files);
+    host.write("proc/uptime", "500.00 0\n");
     host.bring(STEP);
     expect(host.run("switch run-p1")).toMatch(new RegExp(`^4 .*${why}.*rolled back$`));
     expect([host.log(), manifestsOf(host)]).toEqual([[], ["kube-vip.yaml"]]);
