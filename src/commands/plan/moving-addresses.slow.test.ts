@@ -130,6 +130,11 @@ describe("A new subnet", () => {
     ]);
   });
 
+  it("declares that the new virtual IP fails over too when a server restarts", () => {
+    const { gaps = [] } = storedPlan(plan(`hosts: all, ${RENUMBER}`, { pools: KUBE_VIP, hasVip: true })).plan;
+    expect(gaps.findLast(({ cause }) => cause === "holder-restarts")?.addresses).toContain("10.1.0.100");
+  });
+
   it("is refuted if the pools share a phase with proved steps", () => {
     const read = storedPlan(plan(`hosts: all, ${RENUMBER}`, { pools: METALLB }));
     const between = (read.plan.guarded?.between ?? []).map((step) => ({ ...step, inPhase: 1 }));

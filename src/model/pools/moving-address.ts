@@ -111,12 +111,17 @@ function listOfVrrp({ host, addresses }: VrrpInstance): readonly MovingAddress[]
 
 /** The servers are taken to share the address, unless it is that of a load balancer in front of them. */
 function findEndpoint(
-  { name, vip: ip }: Pick<Cluster, "name" | "vip">,
+  { name, vip: ip, oldVip, newHolder }: Pick<Cluster, "name" | "vip" | "oldVip" | "newHolder">,
   nodes: readonly ClusterNode[],
   { snapshot, balancers, vrrp = [] }: Elections,
 ): readonly MovingAddress[] {
   if (ip === null) return [];
-  const program = balancers?.objects.some((object) => kubeVipAddressOf(object) === ip) ? "kube-vip" : null;
+  // A copy of kube-vip holds the successor of its address.
+  const held = newHolder === "other" ? [ip] : [ip, oldVip];
+  const isOfKubeVip = balancers?.objects.some((object) =>
+    held.some((each) => each === kubeVipAddressOf(object)),
+  );
+  const program = isOfKubeVip ? "kube-vip" : null;
   const isOutside = (id: HostId): boolean => nodes.every(({ host }) => host.id !== id);
   const isInFront =
     vrrp.some(({ host, addresses }) => addresses.includes(ip) && isOutside(host)) ||

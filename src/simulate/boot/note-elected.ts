@@ -33,7 +33,7 @@ export function noteElected({ before, after }: NetworkEnds): NetworkEnds {
     const own = (byHost.get(host.id) ?? []).flatMap(({ address }) =>
       isStated(host.id, address) ? [] : address,
     );
-    const elected = distinctBy(own, ({ ip }) => ip).map((address) => toElected(address, before));
+    const elected = distinctBy(own, ({ ip }) => ip).map((address) => toElected(address, { before, after }));
     return own.length === 0 ? host : { ...host, elected };
   };
   const noteTarget = (host: Host): Host => {
@@ -47,21 +47,23 @@ export function noteElected({ before, after }: NetworkEnds): NetworkEnds {
   return { before: map(before, note), after: map(after, noteTarget) };
 }
 
-function toElected(address: MovingAddress, network: Network): ElectedAddress {
+function toElected(address: MovingAddress, ends: NetworkEnds): ElectedAddress {
   const { ip, program } = address;
-  if (program === "kube-vip") return { ip, program, ...describeKubeVip(address, network) };
+  if (program === "kube-vip") return { ip, program, ...describeKubeVip(address, ends) };
   return program === "keepalived" ? { ip, program } : { ip };
 }
 
 /** A manifest in the config directory may be that of any number of hosts, so only the cluster's own pods are counted. */
 function describeKubeVip(
   { ip, isOfService }: MovingAddress,
-  { balancers }: Network,
+  { before: { balancers }, after }: NetworkEnds,
 ): Pick<ElectedAddress, "isStaticPod" | "isAlone"> {
   const own = (balancers?.objects ?? []).filter(({ program }) => program === "kube-vip");
+  const present = after.fleet?.clusters.find(({ vip }) => vip === ip)?.oldVip ?? ip;
   const pods = own.filter(
     (each) =>
-      each.kind === "Pod" && (isOfService ? "svc_enable" in each.content : kubeVipAddressOf(each) === ip),
+      each.kind === "Pod" &&
+      (isOfService ? "svc_enable" in each.content : kubeVipAddressOf(each) === present),
   );
   if (pods.length === 0 || own.some(({ kind }) => kind === "DaemonSet")) return {};
   const running = new Set(pods.flatMap(({ server, name }) => (server === null ? [] : name)));
