@@ -14,6 +14,8 @@ export interface CollectedInput {
   /** Relative to the snapshot directory that was asked for. */
   readonly file: string;
   readonly text: Result<string, Issue>;
+  /** It is taken from an earlier snapshot. */
+  readonly isEarlier?: true;
 }
 
 /** The file with this name of each host that has one. If no host has, those of `findFullSnapshot` count. */
@@ -32,7 +34,7 @@ export function readCollectedInputs(
     });
   const own = readIn("");
   const full = own.length === 0 ? findFullSnapshot(directory) : null;
-  return full === null ? own : readIn(`../${basename(full)}`);
+  return full === null ? own : readIn(`../${basename(full)}`).map((each) => ({ ...each, isEarlier: true }));
 }
 
 /**

@@ -16,9 +16,11 @@ export function withBalancers(network: Network): Network {
     directory === undefined
       ? []
       : readCollectedInputs(directory, [...snapshot.hosts.keys()], POOLS_FILE, "pools");
-  const collected = files.flatMap(({ host, file, text }) =>
-    text.ok ? readManifest(text.value, file, host) : [],
-  );
+  const collected = files.flatMap(({ host, file, text, isEarlier }) => {
+    if (!text.ok) return [];
+    const { objects, unread } = readManifest(text.value, file, host);
+    return { objects: isEarlier ? objects.map(({ reported: _, ...lasting }) => lasting) : objects, unread };
+  });
   const noted = noteIssues(network, [...issues, ...files.flatMap(({ text }) => (text.ok ? [] : text.error))]);
   const read = [...collected, stated];
   const [objects, unread] = [read.flatMap((each) => each.objects), read.flatMap((each) => each.unread)];

@@ -8,7 +8,7 @@ function object(apiVersion: string, kind: string, path: string, rest: object): o
 
 /** A custom resource without a schema. */
 export function definition(kind: string, group: string, scope: string, version = "v1"): object {
-  const plural = `${kind.toLowerCase()}s`;
+  const plural = kind.toLowerCase().replace(/s?$/, (end) => (end ? "ses" : "s"));
   const schema = { openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true } };
   const versions = [{ name: version, served: true, storage: true, schema }];
   return object("apiextensions.k8s.io/v1", "CustomResourceDefinition", `${plural}.${group}`, {

@@ -32,6 +32,16 @@ export function assignedService(name: string, ip: string): string {
   return `${balancedService(name)}status: { loadBalancer: { ingress: [{ ip: ${ip} }] } }\n`;
 }
 
+/** The same with what `collect` adds. Each speaker is a node, followed by its interfaces. */
+export function reportedService(
+  name: string,
+  ip: string,
+  ready: boolean,
+  speakers?: readonly string[],
+): string {
+  return `${assignedService(name, ip)}reported: ${JSON.stringify({ ready, speakers })}\n`;
+}
+
 /** A static pod of kube-vip that announces the API's address and those of Services by ARP. */
 export function staticKubeVip(address: string, node = "s1"): string {
   const env = Object.entries({ address, vip_arp: "true", svc_enable: "true" }).map(([name, value]) => ({

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { findBalancers, readManifest } from "#formats/pins/index.js";
-import { CLUSTER_PINS_SCRIPT, parsePools } from "#hosts/discover/index.js";
+import { CLUSTER_PINS_SCRIPT, POOLS_SCRIPT, parsePools } from "#hosts/discover/index.js";
 import { formatRanges } from "#model/pools/index.js";
 import { copyKubeVip, retireKubeVip } from "#plan/activation/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
@@ -66,6 +66,7 @@ beforeAll(async () => {
     writeFileSync(join(folder, name), `#!/bin/sh\n${text}\n`, { mode: 0o755 });
   const items = [
     definition("IPAddressPool", "metallb.io", "Namespaced", "v1beta1"),
+    definition("ServiceL2Status", "metallb.io", "Namespaced", "v1beta1"),
     definition("BGPPeer", "metallb.io", "Namespaced", "v1beta2"),
     definition("BFDProfile", "metallb.io", "Namespaced", "v1beta1"),
     definition("CiliumLoadBalancerIPPool", "cilium.io", "Cluster", "v2"),
@@ -120,6 +121,27 @@ it("BGP peers are created, edited, deleted and restored, and their passwords sta
   expect(read()).toBe("");
   sh(remove.undo);
   expect(read()).toBe(start);
+});
+
+it("A Service is read with whether it has a ready endpoint, and with the speaker that last claimed it", () => {
+  const read = () =>
+    findBalancers(readManifest(parsePools(sh(POOLS_SCRIPT)) ?? "", "")).services[0]?.object.reported;
+  const slice = (name: string, ready: boolean) => ({
+    ...{ apiVersion: "discovery.k8s.io/v1", kind: "EndpointSlice", addressType: "IPv4" },
+    metadata: { name, labels: { "kubernetes.io/service-name": "shop" } },
+    endpoints: [{ addresses: ["10.42.0.5"], conditions: { ready } }],
+  });
+  const status = {
+    ...{ apiVersion: "metallb.io/v1beta1", kind: "ServiceL2Status" },
+    metadata: { name: "l2-a", labels: { "metallb.io/node": "w2" } },
+    status: { node: "w1", serviceName: "shop", serviceNamespace: "default", interfaces: [{ name: "eth0" }] },
+  };
+  const create = (...items: readonly object[]) =>
+    sh("kubectl create --validate=false -f -", JSON.stringify({ apiVersion: "v1", kind: "List", items }));
+  create(slice("shop-a", false));
+  expect(read()).toEqual({ isReady: false });
+  create(slice("shop-b", true), status);
+  expect(read()).toEqual({ isReady: true, speakers: [{ node: "w2", interfaces: ["eth0"] }] });
 });
 
 it("The scan finds the interface that a Service chooses for kube-vip", () => {

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { askVirtualAddress, measureCells, type SessionOf } from "#hosts/probe/index.js";
-import { type HostId, hostId } from "#model/index.js";
+import { askAddresses, measureCells, type SessionOf } from "#hosts/probe/index.js";
+import { type HostId, hostId, ok } from "#model/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { openNetwork, type TestNetwork } from "./namespaces.js";
 
@@ -75,34 +75,51 @@ describe("Cells of real hosts", () => {
 });
 
 describe("A virtual address on real hosts", () => {
-  const observers = ["a", "b", "c"].map(hostId);
+  const [VIP, FREE, B, D] = ["10.0.0.100", "10.0.0.77", "02:0b:00:00:00:02", "02:0b:00:00:00:44"];
+  const ask = (sessions: SessionOf, hosts: string, ...addresses: readonly string[]) =>
+    askAddresses(sessions, new Map([...hosts].map((host) => [hostId(host), addresses])));
+  const withoutArping: SessionOf = async (host) => {
+    const opened = await sessionOf(host);
+    if (!opened.ok) return opened;
+    const hide = (word: string): string => word.replace("command -v arping", "false");
+    return ok({
+      close: () => opened.value.close(),
+      run: ({ words: [first, ...rest], ...command }) =>
+        opened.value.run({ ...command, words: [first, ...rest.map(hide)] }),
+    });
+  };
 
-  it("has one holder, whose MAC address is seen", async () => {
-    const answers = await askVirtualAddress(sessionOf, "10.0.0.100", observers);
-    expect(answers).toEqual([
-      { kind: "heard", observer: "a", isHolder: false, macs: ["02:0b:00:00:00:02"] },
-      { kind: "heard", observer: "b", isHolder: true, macs: [] },
-      { kind: "heard", observer: "c", isHolder: false, macs: ["02:0b:00:00:00:02"] },
+  it("has one holder, whose MAC address is seen; a free one has none, and a remote one is not asked for", async () => {
+    network.run("a", "ip", "route", "add", "10.5.0.0/24", "via", "10.0.0.2", "proto", "bird");
+    const answers = await ask(sessionOf, "abc", VIP, FREE, "10.5.0.1");
+    expect(answers.filter(({ address }) => address === VIP)).toMatchObject([
+      { isHolder: false, macs: [B], hasLearntRoute: false },
+      { isHolder: true, macs: [], ownMacs: [B] },
+      { isHolder: false, macs: [B] },
     ]);
+    expect(answers.slice(1, 3)).toMatchObject([{ macs: [] }, { macs: null, hasLearntRoute: true }]);
   });
 
   it("has two answers if two hosts have it, also for a holder", async () => {
-    network.run("d", "ip", "addr", "add", "10.0.0.100/32", "dev", "e0");
-    const answers = await askVirtualAddress(sessionOf, "10.0.0.100", observers);
-    network.run("d", "ip", "addr", "del", "10.0.0.100/32", "dev", "e0");
-    const heard = answers.map((answer) => (answer.kind === "heard" ? [...answer.macs].sort() : [answer.why]));
-    expect(heard).toEqual([
-      ["02:0b:00:00:00:02", "02:0b:00:00:00:44"],
-      ["02:0b:00:00:00:44"],
-      ["02:0b:00:00:00:02", "02:0b:00:00:00:44"],
-    ]);
+    network.run("d", "ip", "addr", "add", `${VIP}/32`, "dev", "e0");
+    const answers = await ask(sessionOf, "abc", VIP);
+    network.run("d", "ip", "addr", "del", `${VIP}/32`, "dev", "e0");
+    expect(answers.map(({ macs }) => macs?.toSorted())).toEqual([[B, D], [D], [B, D]]);
   });
 
-  it("is unowned if no host answers, and cannot be seen from another network", async () => {
-    network.run("a", "ip", "route", "add", "10.5.0.0/24", "via", "10.0.0.2");
-    const [here] = await askVirtualAddress(sessionOf, "10.0.0.77", [hostId("a")]);
-    const [away] = await askVirtualAddress(sessionOf, "10.5.0.1", [hostId("a")]);
-    expect(here).toMatchObject({ kind: "heard", macs: [] });
-    expect(away).toMatchObject({ kind: "not-measured" });
+  it("is asked for afresh without arping, also behind IPVS, and an entry in use is left alone", async () => {
+    const entry = (host: string, address: string, state: string) =>
+      network.run(host, "ip", "neigh", "replace", address, "lladdr", D, "nud", state, "dev", "e0");
+    for (const host of ["a", "c"]) for (const address of [VIP, FREE]) entry(host, address, "stale");
+    entry("d", FREE, "reachable");
+    network.run("d", "ip", "neigh", "flush", "to", VIP);
+    network.run("d", "ip", "link", "add", "kube-ipvs0", "type", "veth");
+    network.run("d", "ip", "addr", "add", `${VIP}/32`, "dev", "kube-ipvs0");
+    network.run("d", "sysctl", "-qw", "net.ipv4.conf.all.arp_ignore=1");
+    const answers = await ask(withoutArping, "acd", VIP, FREE);
+    expect(answers.map(({ macs }) => macs)).toEqual([[B], [], [B], [], [B], null]);
+    expect(answers.some(({ isHolder }) => isHolder)).toBe(false);
+    for (const host of "acd") expect(network.run(host, "ip", "neigh", "show", VIP)).not.toContain("lladdr");
+    expect(network.run("d", "ip", "neigh", "show", FREE)).toContain(D);
   });
 });

@@ -52,8 +52,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.4.0": {
     plan: "be1a42bb07ff",
-    run: "13a66f88bac5",
-    rollback: "94b4e522941c",
+    run: "ac7231b4a6be",
+    rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
     snapshot: "b869124452cd",
     pins: "eef04ffea11a",

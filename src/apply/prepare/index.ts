@@ -44,7 +44,7 @@ export type { HealthBaseline } from "./health/baseline.js";
 export { type ClusterHealth, type HealthRequest, watchHealth } from "./health/cluster-health.js";
 export { askLogs } from "./health/logs.js";
 export { askMember } from "./health/member.js";
-export { addressesAt, type HeldAddress } from "./held-addresses.js";
+export { addressesAt, type HeldAddress, listNodeAddresses } from "./held-addresses.js";
 export type { HookWords } from "./hooks/command-hooks.js";
 export { type HookCommand, parseCommandWords } from "./hooks/command-words.js";
 export { Webhook } from "./hooks/webhook.js";

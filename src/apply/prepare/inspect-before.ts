@@ -30,7 +30,7 @@ import { findClaims } from "./run-at-work.js";
 export interface InspectionRequest
   extends Pick<
     PreflightContext,
-    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "accepted" | "ofQuorums"
+    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "accepted" | "ofQuorums" | "sleep"
   > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan" | "peers">;
   /** What the plan does to the hosts' connections. Missing if they were not read, as for a fix. */

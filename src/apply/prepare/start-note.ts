@@ -34,6 +34,7 @@ export const healthSchema = z.strictObject({
       nodes: names,
       pods: names,
       well: z.record(z.string(), z.number()).exactOptional(),
+      addresses: z.record(z.string(), names).exactOptional(),
     }),
   ),
 });

@@ -24,6 +24,7 @@ import {
   fitToOutage,
   HEALTH_NOTE,
   keepText,
+  listNodeAddresses,
   type NamedReach,
   noteDownHosts,
   type OpenedHosts,
@@ -143,7 +144,7 @@ async function begin(
     ? await excuseBaseline(probed, hosts.measure)
     : { program: probed, notes: [] };
   const health = watchHealth({ clusters, down, sessionOf, services: program.services, baseline: null });
-  const baseline = await health.takeBaseline();
+  const baseline = await health.takeBaseline(listNodeAddresses(prepared.ready));
   const folder = createRunFolder(
     request.stateFolder,
     program,

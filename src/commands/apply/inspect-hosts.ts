@@ -71,6 +71,7 @@ async function inspection(
       ofConnections: used?.findings,
       live: fits.value.snapshot,
       now: clock.now,
+      sleep: clock.sleep,
     },
     hosts,
   );

@@ -10,8 +10,8 @@ import {
   probeSessions,
 } from "#hosts/collect/index.js";
 import {
+  askAddresses,
   askArpPrograms,
-  askVirtualAddress,
   inParallel,
   rememberRefusals,
   type SessionOf,
@@ -114,10 +114,8 @@ async function askArp(sessionOf: SessionOf, network: Network): Promise<ArpAnswer
     const [{ observer }] = questions;
     const programs = await askArpPrograms(sessionOf, observer);
     const received = await inParallel(questions, 1, async ({ ip }) => {
-      const [answer] = await askVirtualAddress(sessionOf, formatIp(ip), [observer]);
-      return answer?.kind === "heard"
-        ? [{ observer, ip, macs: answer.macs.flatMap((mac) => parseMac(mac) ?? []) }]
-        : [];
+      const [answer] = await askAddresses(sessionOf, new Map([[observer, [formatIp(ip)]]]), "arping");
+      return answer?.macs ? [{ observer, ip, macs: answer.macs.flatMap((mac) => parseMac(mac) ?? []) }] : [];
     });
     return { heard: received.flat(), programs };
   });

@@ -32,11 +32,14 @@ export interface Replica {
   readonly makeReady: (signal: AbortSignal) => Promise<readonly string[]>;
 }
 
-/** The `apply` options for any lab. A lab lacks DNS servers, the peers in use, and routers that are in neither the fleet nor the change file. */
+/**
+ * The `apply` options for any lab. A lab lacks DNS servers, the peers in use, the programs that elect the holders of addresses, and routers
+ * that are in neither the fleet nor the change file.
+ */
 const OF_A_LAB = [
   "--log-watch",
   "0",
-  ...["new-gateway", "new-dns", "peers"].flatMap((name) => ["--skip-check", name]),
+  ...["new-gateway", "new-dns", "peers", "virtual-address"].flatMap((name) => ["--skip-check", name]),
 ];
 
 /** Nothing in a copy is in use, although its addresses may answer and its bridges have a carrier. */
@@ -44,7 +47,7 @@ function acceptLosses(plan: PlanFile): readonly string[] {
   return listLostUses(plan).flatMap(({ name, test }) => (test ? ["--accept", name] : []));
 }
 
-const OF_A_PARTIAL_COPY = ["--skip-check", "baseline", "--skip-check", "virtual-address"];
+const OF_A_PARTIAL_COPY = ["--skip-check", "baseline"];
 
 interface ReplicaPlace {
   readonly name: string;

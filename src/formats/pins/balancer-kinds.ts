@@ -33,7 +33,7 @@ export const PEER_KEYS = {
 } as const;
 
 /** What is kept of an object. */
-type KeptPart = Pick<BalancerObject, "role" | "program" | "content" | "withheld">;
+type KeptPart = Pick<BalancerObject, "role" | "program" | "content" | "withheld" | "reported">;
 
 /** The part of an object that concerns load balancers, or null. `parse` reads the YAML in a ConfigMap. */
 export function reduceObject(object: unknown, parse: (text: string) => unknown): KeptPart | null {
@@ -108,7 +108,18 @@ function reduceService(object: unknown): KeptPart | null {
     spec: pick(valueAt(object, "spec"), ["loadBalancerIP"]),
     status: pick(valueAt(object, "status"), ["loadBalancer"]),
   };
-  return { role: "service", program: null, content };
+  return { role: "service", program: null, content, ...readReport(valueAt(object, "reported")) };
+}
+
+/** `collect` adds this key to a Service. */
+function readReport(report: unknown): Pick<KeptPart, "reported"> {
+  if (!hasFields(report)) return {};
+  const speakers = listAt(report, "speakers").map((each) => {
+    const [node = "", ...interfaces] = textAt(each).trim().split(/ +/);
+    return { node, interfaces };
+  });
+  const isReady = textAt(report, "ready") === "true";
+  return { reported: { isReady, ...("speakers" in report && { speakers }) } };
 }
 
 /** ServiceLB runs one DaemonSet for each Service. */

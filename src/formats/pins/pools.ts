@@ -129,6 +129,8 @@ function parseRange(word: string): AddressRange | null {
   return familyOf(first) === familyOf(last) && compareIps(first, last) <= 0 ? { first, last } : null;
 }
 
+const ROUTED_MODES = ["bgp_enable", "vip_routingtable"];
+
 /** kube-vip and Cilium announce any Service that they are not told to leave alone, whoever gave it its address. */
 function findAnnouncers(
   pool: BalancerObject,
@@ -156,7 +158,7 @@ function findAnnouncers(
     isRouted:
       protocol === "bgp" ||
       isAdvertised("BGPAdvertisement") ||
-      ["bgp_enable", "vip_routingtable"].some(hasKubeVip) ||
+      ROUTED_MODES.some(hasKubeVip) ||
       (hasSession && !hasMetalLb),
   };
 }
@@ -212,11 +214,14 @@ function readService(
     ranges.some((range) => assigned.some((ip) => isInRange(range, ip))),
   );
   const near = objects.filter(({ server }) => server === object.server);
-  const hasKubeVip = near.some(({ content }) => isServedByKubeVip(content, pool?.object));
+  const ofKubeVip = near.filter(({ content }) => isServedByKubeVip(content, pool?.object));
+  const hasMode = (mode: string): boolean => ofKubeVip.some(({ content }) => isOn(content, mode));
   return {
     object,
     assigned,
-    announcer: hasKubeVip ? "kube-vip" : (pool?.announcers[0] ?? pool?.object.program ?? null),
+    announcer: ofKubeVip.length > 0 ? "kube-vip" : (pool?.announcers[0] ?? pool?.object.program ?? null),
+    isInLayer2: pool === undefined ? hasMode("vip_arp") : pool.announcers.length > 0,
+    isRouted: pool?.isRouted ?? ROUTED_MODES.some(hasMode),
     // For kube-vip, the annotation counts if there are both.
     requested: parse([...Object.values(fieldsAt(metadata, "annotations")), valueAt(spec, "loadBalancerIP")]),
     pool: POOL_ANNOTATIONS.map((key) => textAt(metadata, "annotations", key)).find(Boolean) ?? "",

@@ -27,7 +27,7 @@ export {
 } from "./open-reach.js";
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected } from "./read-collected.js";
-export { scanForPins } from "./scan-for-pins.js";
+export { askPools, collectPools, scanForPins } from "./scan-for-pins.js";
 export { collectTraffic } from "./traffic/collect-traffic.js";
 export { indexAddresses } from "./traffic/fleet-addresses.js";
 export type { EndedRun } from "./traffic/summarize-traffic.js";

@@ -5,6 +5,7 @@ import {
   ASK_KUBECTL,
   CLUSTER_PINS_SCRIPT,
   HOST_PINS_SCRIPT,
+  POOLS_SCRIPT,
   parsePins,
   parsePodNetwork,
   parsePools,
@@ -30,8 +31,8 @@ export interface HostPins {
 
 /** A few files take milliseconds; one below `/etc/pve` may hang. */
 const FILES_MS = 20_000;
-/** Fourteen calls of kubectl, each with 8 s for a request. */
-const OBJECTS_MS = 120_000;
+/** Sixteen calls of kubectl, each with 8 s for a request. */
+const OBJECTS_MS = 135_000;
 /** Three more. */
 const FLANNEL_MS = 30_000;
 const FLANNEL_SCRIPT = packagePath("host/read/flannel.sh");
@@ -62,6 +63,40 @@ export async function scanForPins({
       const others = scans.flatMap(({ files }) => files);
       return [host, { files: [[PINS_FILE, text], ...others], isWhole: unread.length === 0 }];
     }),
+  );
+}
+
+/** A gate or a diagnosis cannot wait for each of its calls to time out. */
+const POOLS_MS = 25_000;
+
+/** The load balancers of a cluster as manifests, from the first of its servers that has an answer; null if none has. Never throws. */
+export async function askPools(
+  sessionOf: SessionOf,
+  servers: readonly HostId[],
+): Promise<{ readonly host: HostId; readonly text: string } | null> {
+  const question = { script: `${TOOL_PATH}\n${POOLS_SCRIPT}`, words: [], timeoutMs: POOLS_MS };
+  for (const host of servers.slice(0, MAX_SERVERS)) {
+    const answer = await askHost(sessionOf, host, question);
+    const text = answer.ok ? parsePools(answer.value.stdout) : null;
+    if (text !== null) return { host, text };
+  }
+  return null;
+}
+
+/** The same as files of a snapshot, for the clusters in which a Service uses a load balancer. Each is given by its servers. */
+export async function collectPools(
+  sessionOf: SessionOf,
+  clusters: PinsRequest["clusters"],
+): Promise<ReadonlyMap<string, string>> {
+  // In an outage each server may take its whole timeout, so they are asked at once.
+  const found = await inParallel(clusters, AT_ONCE, async (servers) => {
+    const answers = await Promise.all(
+      servers.slice(0, MAX_SERVERS).map((host) => askPools(sessionOf, [host])),
+    );
+    return answers.find((each) => each !== null);
+  });
+  return new Map(
+    found.flatMap((each) => (each?.text ? [[`hosts/${each.host}/${POOLS_FILE}`, each.text]] : [])),
   );
 }
 

@@ -43,7 +43,7 @@ export { findInventory, type Inventory, parseInventory } from "./inventory.js";
 export { parsePins } from "./pins/parse-pins.js";
 export { parsePodNetwork } from "./pins/pod-network-script.js";
 export { parsePools } from "./pins/pools-script.js";
-export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT } from "./pins/script.js";
+export { CLUSTER_PINS_SCRIPT, HOST_PINS_SCRIPT, POOLS_SCRIPT } from "./pins/script.js";
 export { renderSummary } from "./render-summary.js";
 export type { Repository, SkippedFile } from "./repository/candidate.js";
 export { combineFindings } from "./repository/combine-findings.js";

@@ -36,4 +36,4 @@ export type { HostFiles, UnreadRules } from "./state/parse-host.js";
 export { parseHost } from "./state/parse-host.js";
 export { readCollectScript } from "./state/script.js";
 export type { AddressAnswer } from "./virtual-address.js";
-export { askVirtualAddress } from "./virtual-address.js";
+export { askAddresses } from "./virtual-address.js";

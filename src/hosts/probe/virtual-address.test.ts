@@ -2,60 +2,52 @@ import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { parseAddressAnswer } from "./virtual-address.js";
 
-const observer = hostId("a");
-const SENT = "Sent 3 probes (3 broadcast(s))\nReceived 2 response(s)\n";
+const VIP = "10.0.0.100";
+const [A, B] = ["02:00:00:00:00:0a", "02:00:00:00:00:0b"];
+const SENT = "Sent 3 probes (3 broadcast(s))";
+const reply = (mac: string): string => `Unicast reply from ${VIP} [${mac.toUpperCase()}]  0.6ms`;
 
-describe("A host's ARP result for an address", () => {
-  it("lists each MAC address that replied, once", () => {
-    const stdout = `asked\nARPING 10.0.0.100 from 10.0.0.1 e0\nUnicast reply from 10.0.0.100 [02:00:00:00:00:0A]  0.6ms\nUnicast reply from 10.0.0.100 [02:00:00:00:00:0B]  0.7ms\nUnicast reply from 10.0.0.100 [02:00:00:00:00:0A]  0.6ms\n${SENT}`;
-    expect(parseAddressAnswer(observer, stdout)).toEqual({
-      kind: "heard",
-      observer,
-      isHolder: false,
-      macs: ["02:00:00:00:00:0a", "02:00:00:00:00:0b"],
+function parse(...lines: readonly string[]) {
+  const other = [`own ${B}`, `${VIP}0 holder`, `${VIP}0 resolved 02:00:00:00:00:0c`];
+  return parseAddressAnswer(
+    hostId("a"),
+    VIP,
+    [...other, ...lines.map((line) => `${VIP} ${line}`)].join("\n"),
+  );
+}
+
+describe("A host's result for an address", () => {
+  it.each([
+    ["arping, each once", ["asked", reply(A), reply(B), reply(A), SENT], [A, B]],
+    ["arping without a reply", ["asked", SENT], []],
+    ["the arping of Habets", ["asked", `60 bytes from ${A} (${VIP}): index=0 time=1.0 msec`], [A]],
+    ["the kernel", [`resolved ${A}`], [A]],
+    ["the kernel without a reply", ["unresolved"], []],
+  ])("lists the MAC addresses that replied to %s", (_, lines, macs) => {
+    expect(parse(...lines)).toMatchObject({ isHolder: false, macs, ownMacs: [B], why: "" });
+  });
+
+  it("shows a holder and a learnt route even if no request could be sent", () => {
+    expect(parse("learnt-route", "holder", "no-arping")).toMatchObject({
+      isHolder: true,
+      hasLearntRoute: true,
+      macs: null,
     });
   });
 
-  it("is empty if arping ran and no host replied", () => {
-    const stdout =
-      "asked\nARPING 10.0.0.100 from 10.0.0.1 e0\nSent 3 probes (3 broadcast(s))\nReceived 0 response(s)\n";
-    expect(parseAddressAnswer(observer, stdout)).toEqual({
-      kind: "heard",
-      observer,
-      isHolder: false,
-      macs: [],
-    });
-  });
-
-  it("is read from the arping of Habets too", () => {
-    const stdout =
-      "asked\nARPING 10.0.0.100\n60 bytes from 02:00:00:00:00:0a (10.0.0.100): index=0 time=1.0 msec\n";
-    expect(parseAddressAnswer(observer, stdout)).toMatchObject({ macs: ["02:00:00:00:00:0a"] });
-  });
-
   it.each([
+    [["no-arping"], "the host has no arping"],
+    [["in-use"], "the host has no arping, and uses its ARP entry"],
+    [["no-route"], "the host has no route to the address"],
+    [["off-link"], "the address is not on the host's segment, so ARP cannot reach it"],
+    [["no-ip"], "`ip addr` failed on the host"],
     [
-      "holder\nasked\nARPING 10.0.0.100 from 0.0.0.0 e0\nSent 2 probes (2 broadcast(s))\nReceived 0 response(s)\n",
-      [],
-    ],
-    ["holder\n", []],
-  ])("shows that the observer holds the address: %j", (stdout, macs) => {
-    expect(parseAddressAnswer(observer, stdout)).toEqual({ kind: "heard", observer, isHolder: true, macs });
-  });
-
-  it.each([
-    ["no-arping\n", "the host has no arping"],
-    ["holder\nno-arping\n", "the host has no arping"],
-    ["no-route\n", "the host has no route to the address"],
-    ["off-link\n", "the address is not on the host's segment, so ARP cannot reach it"],
-    ["no-ip\n", "`ip addr` failed on the host"],
-    [
-      "asked\narping: socket: Operation not permitted\n",
+      ["asked", "arping: socket: Operation not permitted"],
       "arping failed: arping: socket: Operation not permitted",
     ],
-    ["asked\n", "arping failed: no output"],
-    ["", "arping failed: no output"],
-  ])("explains why nothing was received: %j", (stdout, why) => {
-    expect(parseAddressAnswer(observer, stdout)).toEqual({ kind: "not-measured", observer, why });
+    [["asked"], "arping failed: no output"],
+    [[], "the host sent no request"],
+  ])("explains why nothing was asked: %j", (lines, why) => {
+    expect(parse(...lines)).toMatchObject({ macs: null, why });
   });
 });

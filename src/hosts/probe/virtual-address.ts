@@ -1,95 +1,154 @@
 import type { HostId } from "#model/index.js";
+import type { HolderSighting } from "#model/probes/index.js";
 import { askHost } from "./ask-host.js";
 import { inParallel } from "./in-parallel.js";
 import { TOOL_PATH } from "./ping-script.js";
 import type { SessionOf } from "./session.js";
 
-/** The replies that one host receives for an address. */
-export type AddressAnswer =
-  | {
-      readonly kind: "heard";
-      readonly observer: HostId;
-      /** Whether the observer has the address itself. */
-      readonly isHolder: boolean;
-      /** The distinct MAC addresses of other hosts that replied, in lower case; empty if none did. */
-      readonly macs: readonly string[];
-    }
-  | { readonly kind: "not-measured"; readonly observer: HostId; readonly why: string };
+/** What one host knows of an address. */
+export interface AddressAnswer extends HolderSighting {
+  readonly address: string;
+  /** Whether it has a route to the address from a routing daemon, other than a default route. */
+  readonly hasLearntRoute: boolean;
+  /** False if the host did not run the script. */
+  readonly isReached: boolean;
+  /** Why it sent no request; empty if it did. */
+  readonly why: string;
+}
 
 /**
  * The iputils and busybox arping(8) keep broadcasting with `-b`, and probe without a source address with `-D`, which lets a holder
  * detect a duplicate. Habets' arping always broadcasts and takes `-i`.
  */
+const BY_ARPING = `
+by_arping() {
+  echo 'asked'
+  case $(arping --help 2>&1) in
+    *ThomasH*|*Habets*) arping -c 3 -w 3 -i "$link" "$address" ;;
+    *) if [ -n "$held" ]; then arping -D -c 2 -w 2 -I "$link" "$address"
+       else arping -b -c 3 -w 2 -I "$link" "$address"; fi ;;
+  esac 2>&1
+}`;
+
+/**
+ * A ping makes the kernel ask, if it has no entry. A stale one has carried no packet since it expired (arp(7)), and any other is left
+ * alone. The new entry is removed, or it would answer the next time. With one hop to live, MetalLB's node does not forward the ping.
+ */
+const BY_KERNEL = `
+entry() { ip $family neigh show to "$address" dev "$link"; }
+forget() { ip $family neigh del "$address" dev "$link" || ip $family neigh flush to "$address" dev "$link"; } >/dev/null
+by_kernel() {
+  [ "$(id -u)" = 0 ] || { echo 'no-root'; return; }
+  case $(entry) in *STALE*) forget ;; esac
+  before=$(entry)
+  case $before in *lladdr*) echo 'in-use'; return ;; esac
+  ping -c 1 -W 1 -t 1 -I "$link" "$address" >/dev/null
+  case $(entry) in
+    *lladdr*) entry | sed 's/.*lladdr \\([^ ]*\\).*/resolved \\1/' ;;
+    *INCOMPLETE*|*FAILED*) echo 'unresolved' ;;
+    *) echo 'not-sent' ;;
+  esac
+  case $before in *INCOMPLETE*) ;; *) forget ;; esac
+}`;
+
+/** In IPVS mode, kube-proxy puts the address of every Service on `kube-ipvs0` of each node, and so hides the route to it. */
 const ASK_SCRIPT = `
 ${TOOL_PATH}
-address=$1
-held=$(ip -o addr show to "$address" 2>/dev/null) || { echo 'no-ip'; exit 0; }
-case $address in *:*) if [ -n "$held" ]; then echo 'holder'; else echo 'no-arp'; fi; exit 0 ;; esac
-link=$(printf '%s\\n' "$held" | sed -n 's/^[0-9]*: *\\([^ ]*\\) .*/\\1/p' | head -n 1)
-if [ -n "$link" ]; then
-  echo 'holder'
-  [ "$link" != lo ] || exit 0
-else
-  route=$(ip route get "$address" 2>/dev/null) || { echo 'no-route'; exit 0; }
-  case $route in *" via "*) echo 'off-link'; exit 0 ;; esac
-  link=$(printf '%s\\n' "$route" | sed -n 's/.* dev \\([^ ]*\\).*/\\1/p' | head -n 1)
-fi
-command -v arping >/dev/null 2>&1 || { echo 'no-arping'; exit 0; }
-echo 'asked'
-case $(arping --help 2>&1) in
-  *ThomasH*|*Habets*) arping -c 3 -w 3 -i "$link" "$address" 2>&1 </dev/null ;;
-  *) if [ -n "$held" ]; then arping -D -c 2 -w 2 -I "$link" "$address" 2>&1 </dev/null
-     else arping -b -c 3 -w 2 -I "$link" "$address" 2>&1 </dev/null; fi ;;
-esac
-exit 0
+${BY_ARPING}
+${BY_KERNEL}
+ask() {
+  case $address in *:*) family=-6 ;; *) family=-4 ;; esac
+  own=$(ip -o addr show to "$address") || { echo 'no-ip'; return; }
+  held=$(printf '%s\\n' "$own" | sed -n '/ kube-ipvs0 /d; s/^[0-9]*: *\\([^ ]*\\) .*/\\1/p' | head -n 1)
+  routes=$(ip $family route show match "$address" | grep '^[0-9a-f]*[.:]')
+  printf '%s\\n' "$routes" | grep -qE ' proto (bird|zebra|bgp|11|12|186)( |$)' && echo 'learnt-route'
+  link=$held
+  if [ -n "$held" ]; then
+    echo 'holder'
+    [ "$held" != lo ] || return
+  else
+    if [ -n "$own" ]; then route=$(printf '%s\\n' "$routes" | grep ' proto kernel ')
+    else route=$(ip route get "$address"); fi
+    case $route in '') echo 'no-route'; return ;; *" via "*) echo 'off-link'; return ;; esac
+    link=$(printf '%s\\n' "$route" | sed -n 's/.* dev \\([^ ]*\\).*/\\1/p' | head -n 1)
+  fi
+  if [ $family = -4 ] && command -v arping >/dev/null; then by_arping
+  elif [ -z "$held" ] && [ "$means" = any ]; then by_kernel
+  else echo 'no-arping'; fi
+}
+means=$1; shift
+ip -o link show | sed -n 's/.* link.ether \\([^ ]*\\).*/own \\1/p'
+for address do ask 2>/dev/null </dev/null | sed "s/^/$address /" & done
+wait
 `;
 
 const ASKING_MS = 15_000;
+const HOSTS_AT_ONCE = 16;
 
 /**
- * Sends ARP requests for an address from each observer, and collects the distinct MAC addresses that reply. Never throws. An observer
- * that holds the address checks whether another host has it too.
+ * Has each observer send fresh ARP or neighbour requests for its addresses, all at once, and collects the MAC addresses that reply. An
+ * observer that holds one checks whether another host has it too. Never throws.
+ *
+ * @param means `any`: a host without arping lets its kernel ask, unless it uses the address. That shows only one reply.
  */
-export async function askVirtualAddress(
+export async function askAddresses(
   sessionOf: SessionOf,
-  address: string,
-  observers: readonly HostId[],
+  questions: ReadonlyMap<HostId, readonly string[]>,
+  means: "arping" | "any" = "any",
 ): Promise<readonly AddressAnswer[]> {
-  return inParallel(observers, 8, async (observer) => {
-    const answer = await askHost(sessionOf, observer, {
-      script: ASK_SCRIPT,
-      words: [address],
-      timeoutMs: ASKING_MS,
-    });
-    return answer.ok
-      ? parseAddressAnswer(observer, answer.value.stdout)
-      : { kind: "not-measured", observer, why: answer.error.why };
+  const all = await inParallel([...questions], HOSTS_AT_ONCE, async ([observer, addresses]) => {
+    const words = [means, ...addresses];
+    const answer = await askHost(sessionOf, observer, { script: ASK_SCRIPT, words, timeoutMs: ASKING_MS });
+    return addresses.map((address) =>
+      answer.ok
+        ? parseAddressAnswer(observer, address, answer.value.stdout)
+        : { ...parseAddressAnswer(observer, address, ""), isReached: false, why: answer.error.why },
+    );
   });
+  return all.flat();
 }
 
-const ANSWERED = /\breply from\b.*\[([0-9a-f:]{17})\]|\bbytes from ([0-9a-f:]{17})\b/i;
+const ANSWERED = /\breply from\b.*\[([0-9a-f:]{17})\]|(?:\bbytes from|^resolved) ([0-9a-f:]{17})\b/i;
 
-/** Parses a host's output. A `Sent ... probe` line shows that arping was able to send. */
-export function parseAddressAnswer(observer: HostId, stdout: string): AddressAnswer {
-  const lines = stdout.split("\n").map((line) => line.trim());
-  const isHolder = lines.includes("holder");
+/** Shows that a request was sent. */
+const SENT = /^Sent \d+ prob|\bpackets transmitted\b|^unresolved$/i;
+
+/** Parses the lines of a host's output that are about one address. */
+export function parseAddressAnswer(observer: HostId, address: string, stdout: string): AddressAnswer {
+  const behind = (word: string): readonly string[] =>
+    stdout.split("\n").flatMap((line) => (line.startsWith(`${word} `) ? line.slice(word.length).trim() : []));
+  const lines = behind(address);
   const macs = lines.flatMap((line) => {
     const match = ANSWERED.exec(line);
     return match === null ? [] : [(match[1] ?? match[2] ?? "").toLowerCase()];
   });
-  const hasAsked = /\bSent \d+ prob|\bpackets transmitted\b/i.test(stdout);
-  if (hasAsked || macs.length > 0) return { kind: "heard", observer, isHolder, macs: [...new Set(macs)] };
-  if (isHolder && !lines.includes("asked") && !lines.includes("no-arping"))
-    return { kind: "heard", observer, isHolder, macs: [] };
-  return { kind: "not-measured", observer, why: whyNotHeard(lines) };
+  const hasAsked = macs.length > 0 || lines.some((line) => SENT.test(line));
+  return {
+    observer,
+    address,
+    isHolder: lines.includes("holder"),
+    macs: hasAsked ? [...new Set(macs)] : null,
+    ownMacs: behind("own"),
+    hasLearntRoute: lines.includes("learnt-route"),
+    isReached: true,
+    why: hasAsked ? "" : whyNotAsked(lines),
+  };
 }
 
-function whyNotHeard(lines: readonly string[]): string {
-  if (lines.includes("no-arping")) return "the host has no arping";
-  if (lines.includes("no-arp")) return "the host does not have it, and ARP cannot ask for an IPv6 address";
-  if (lines.includes("no-ip")) return "`ip addr` failed on the host";
-  if (lines.includes("no-route")) return "the host has no route to the address";
-  if (lines.includes("off-link")) return "the address is not on the host's segment, so ARP cannot reach it";
+const OBSTACLES: ReadonlyMap<string, string> = new Map([
+  ["no-arping", "the host has no arping"],
+  ["in-use", "the host has no arping, and uses its ARP entry"],
+  ["no-root", "the host has no arping, and the login is not root"],
+  ["not-sent", "the host has no arping, and could not send a ping"],
+  ["no-ip", "`ip addr` failed on the host"],
+  ["no-route", "the host has no route to the address"],
+  ["off-link", "the address is not on the host's segment, so ARP cannot reach it"],
+]);
+
+function whyNotAsked(lines: readonly string[]): string {
+  const [known] = lines.flatMap((line) => OBSTACLES.get(line) ?? []);
+  if (known !== undefined) return known;
+  if (!lines.includes("asked")) return "the host sent no request";
   const words = lines
     .slice(lines.indexOf("asked") + 1)
     .find((line) => line !== "" && !line.startsWith("ARPING"));

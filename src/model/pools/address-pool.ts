@@ -31,9 +31,19 @@ export interface BalancerObject {
   readonly content: Readonly<Record<string, unknown>>;
   /** A digest of the BGP settings in its manifest that `content` leaves out, such as a password. No plan writes those. */
   readonly withheld?: string;
+  /** For a Service: what may differ at the next reading, so no plan depends on it. Missing if it was not read. */
+  readonly reported?: ServiceReport;
   /** The server that reported it; null for a manifest. */
   readonly server: HostId | null;
   readonly source: Source;
+}
+
+/** The state of a Service when its cluster was read. */
+export interface ServiceReport {
+  /** It has a ready endpoint. */
+  readonly isReady: boolean;
+  /** The nodes that MetalLB names for it, with their interfaces if it uses only some. Missing if MetalLB names none for any Service. */
+  readonly speakers?: readonly { readonly node: string; readonly interfaces: readonly string[] }[];
 }
 
 /** Consecutive addresses, including both ends. */
@@ -62,6 +72,10 @@ export interface BalancedService {
   readonly pool: string;
   /** The program that announces its addresses; null if none is known. kube-vip counts first, since it also puts them on an interface. */
   readonly announcer: BalancerProgram | null;
+  /** A program is set up to answer ARP for its addresses. */
+  readonly isInLayer2: boolean;
+  /** BGP or a routing daemon is set up to announce them. */
+  readonly isRouted: boolean;
 }
 
 /** What a change does to the addresses of Services. */

@@ -29,6 +29,7 @@ export {
 export { followSessions, listMovedSessions, type MovedSession } from "./learned-routes.js";
 export {
   kubeVipAddressOf,
+  listHeld,
   listMovingAddresses,
   listRequestedAddresses,
   type MovingAddress,

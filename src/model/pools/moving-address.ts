@@ -207,8 +207,8 @@ function isOwnAddress({ ip, length, isSecondary }: Address): boolean {
   return length < familyOf(ip).bits && !isSecondary;
 }
 
-/** In IPVS mode, kube-proxy puts every Service's address on an interface of its own, on each node. */
-function listHeld(host: Host, ip: Ip): readonly Address[] {
+/** Where a host has such an address. In IPVS mode, kube-proxy puts every Service's on an interface of its own, which does not count. */
+export function listHeld(host: Host, ip: Ip): readonly Address[] {
   return viewOf(host, familyOf(ip)).addresses.filter(
     (each) => each.ip === ip && !hasRole(each.link, "service"),
   );

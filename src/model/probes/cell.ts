@@ -15,6 +15,8 @@ export interface Cell {
   readonly path?: ProbePath;
   /** For a peer in use: hosts that reached it before the run, over a path that has not changed by this gate. */
   readonly controls?: readonly HostId[];
+  /** For an address that moves: the hosts that are asked who answers for it. */
+  readonly asked?: readonly HostId[];
 }
 
 /** The ends that were looked up for a cell of pods or Services. */
@@ -30,7 +32,7 @@ export interface ProbePath {
 export interface CellReading {
   readonly cell: Cell;
   readonly observed: "delivered" | "lost" | "not-measured";
-  /** Why it was not measured, or which DNS servers were silent; empty otherwise. */
+  /** Why it was not measured, which DNS servers were silent, or who answers for an address that moves; empty otherwise. */
   readonly why: string;
   /** Where it was delivered, if its ends were looked up. */
   readonly path?: ProbePath;

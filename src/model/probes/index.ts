@@ -6,10 +6,13 @@
  * Law: a target is plain data, so a journal can store it.
  */
 export type { Cell, CellReading, ProbePath } from "./cell.js";
+export { countHolders, type HolderCount, type HolderSighting, isUnanswered } from "./holders.js";
 export {
   type ArpAnswers,
   type ArpProgram,
+  type ArpReplies,
   formatProbe,
+  type KubeVipManifest,
   type MeasuredPair,
   type Measurement,
   type Probe,
@@ -19,7 +22,14 @@ export {
   SIMULATED,
   withoutTargets,
 } from "./measurement.js";
-export { type NamedTarget, nameTarget, OVER, PUBLIC_DOMAIN, readNamedTarget } from "./named-target.js";
+export {
+  isOfHolder,
+  type NamedTarget,
+  nameTarget,
+  OVER,
+  PUBLIC_DOMAIN,
+  readNamedTarget,
+} from "./named-target.js";
 export { readCellTarget, sizedCell } from "./released-cell-target.js";
 export { isUnforgivingPort } from "./unforgiving-port.js";
 export { readWorkloadTarget, type WorkloadTarget } from "./workload-target.js";

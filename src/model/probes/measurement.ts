@@ -66,8 +66,27 @@ export function withoutTargets(measurement: Measurement, isLeftOut: (to: Ip) => 
 
 /** Who answered ARP requests, and which programs on the hosts may have. */
 export interface ArpAnswers {
-  readonly heard: readonly { readonly observer: HostId; readonly ip: Ip; readonly macs: readonly Mac[] }[];
+  readonly heard: readonly ArpReplies[];
+  /** The same for the addresses of LoadBalancer Services. Missing if none were asked for. */
+  readonly ofServices?: readonly ArpReplies[] | undefined;
   readonly programs: readonly ArpProgram[];
+  /** Read only if a virtual IP has no holder. */
+  readonly kubeVips?: readonly KubeVipManifest[];
+}
+
+/** What one host has received for one address. */
+export interface ArpReplies {
+  readonly observer: HostId;
+  readonly ip: Ip;
+  readonly macs: readonly Mac[];
+}
+
+/** A file from which a host runs kube-vip. */
+export interface KubeVipManifest {
+  readonly host: HostId;
+  readonly file: string;
+  /** Its `vip_interface`; empty if it states none. */
+  readonly link: string;
 }
 
 /** A process that may answer ARP. */

@@ -14,6 +14,12 @@ const FORMS = {
   "load-balancer": ["the load balancer of ", ""],
   /** The subject is `NAMESPACE/NAME on NODE`. */
   "node-port": ["the node port of ", ""],
+  /** The subject is a virtual IP, for which exactly one host must answer. */
+  holder: ["the holder of ", ""],
+  /** The same for the address of the Service `NAMESPACE/NAME`. */
+  announcer: ["the node that announces ", ""],
+  /** The subject is such a Service. The sender has a route to its address from a routing daemon. */
+  "learnt-route": ["the learnt route to ", ""],
   /** The subject is one of the targets above, or an address to ping. One of the host's pods sends. */
   "from-pod": ["", " from a pod"],
   /** The subject is an address. */
@@ -51,10 +57,13 @@ export const OF_WORKLOADS = [
   "node-port",
 ] as const;
 
+const OF_HOLDERS = ["holder", "announcer", "learnt-route"] as const;
+
 /** A form comes before those that it may contain. */
 const KINDS: readonly NamedTarget["kind"][] = [
   "from-pod",
   ...OF_WORKLOADS,
+  ...OF_HOLDERS,
   "dns-server",
   "own-dns",
   "gateway",
@@ -79,4 +88,10 @@ export function readNamedTarget(to: string): NamedTarget | null {
       return { kind, subject: to.slice(start.length, to.length - end.length) };
   }
   return null;
+}
+
+/** Whether a cell's `to` tests how an address that moves is announced. */
+export function isOfHolder(to: string): boolean {
+  const named = readNamedTarget(to);
+  return OF_HOLDERS.some((kind) => kind === named?.kind);
 }

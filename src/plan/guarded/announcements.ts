@@ -225,7 +225,7 @@ export function findBgpRisks(
     (pool) => pool.isRouted && mayBeUsed(pool, before),
   );
   const risk = (pools: readonly AddressPool[], what: string) => ({
-    message: `${what} No gate tests BGP: check the routes on the router, and roll back if they are missing.`,
+    message: `${what} Gates test only the routes that a router with a login had learnt before. Check the others, and roll back if they are missing.`,
     addresses: listServices(pools, before.balancers?.services ?? []).flatMap(({ assigned }) =>
       assigned.map(formatIp),
     ),

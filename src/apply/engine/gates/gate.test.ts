@@ -1,3 +1,4 @@
+import { nameTarget } from "#model/probes/index.js";
 import { type Scene, scenes } from "../../../../test/rollout/scene.js";
 import {
   applied,
@@ -9,6 +10,7 @@ import {
   gate,
   HANDWORK,
   ILL,
+  move,
   REFUSED,
   record,
   status,
@@ -26,6 +28,7 @@ const pass = (run: RunContext, phase: RunPhase) =>
 const ARMED: Scene = { past: applied("p1"), timers: { "p1 h1": 60, "p1 h2": 60 } };
 const failed = (...what: string[]) => halt(messages.gateFailed(1, what));
 const UNREACHED = "`h1` cannot reach `m1`";
+const ELECTIONS = [cell(nameTarget("holder", "10.0.0.9")), cell(nameTarget("announcer", "web/shop"))];
 const showing = (text: string): Scene => ({ answers: { "h2 status": [text] } });
 
 scenes("The gate of a phase", pass, ARMED, {
@@ -39,6 +42,14 @@ scenes("The gate of a phase", pass, ARMED, {
   "needs no quorum in a full stop": [
     { program: { strategy: "full-stop" } },
     { story: "probe m1, gate 1 passed" },
+  ],
+  "counts the holders of addresses that move": [
+    { phases: [{ expected: ELECTIONS }] },
+    { story: `probe ${ELECTIONS.map(({ to }) => to).join(" ")}, quorum, gate 1 passed` },
+  ],
+  "leaves Services to the next test while a speaker has its node's former address": [
+    { phases: [{ expected: ELECTIONS, turns: [batch([move("h2")])] }] },
+    { story: `probe ${ELECTIONS[0]?.to}, quorum, kubernetes-not-measured, gate 1 passed` },
   ],
   "fails at its timeout": [
     { phases: [{ gate: gate(2) }], probes: ["lost"] },

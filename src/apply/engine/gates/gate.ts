@@ -1,5 +1,5 @@
 import type { HostId } from "#model/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, isOfHolder, readNamedTarget } from "#model/probes/index.js";
 import { inspectBatches } from "../cluster/inspect-batches.js";
 import { recordOf } from "../host-client/subcommands.js";
 import { isManualStepsDone } from "../journal/manual-steps.js";
@@ -18,8 +18,10 @@ import { ABORTED, type Halt, halt } from "../rounds/halt.js";
 import { extendInTime, waitForOperator } from "../rounds/people.js";
 import { askEach } from "../rounds/round.js";
 import type { RoundTrial } from "../rounds/trial.js";
+import { isMove } from "../terms/cluster-batch.js";
 import type { HostStatus } from "../terms/host-record.js";
 import type { HostReply } from "../terms/host-reply.js";
+import type { RunPhase } from "../terms/run-program.js";
 import { rulesOfPhase } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { blameSwitch } from "./blame-switch.js";
@@ -75,7 +77,7 @@ function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<
   const nowMs = run.ports.clock.monotonicMs();
   return passGate(run, {
     phase: phase.number,
-    cells: phase.expected,
+    cells: listDue(phase),
     ...often,
     untilMs: nowMs + secondsLeft(run, trial) * 1000,
     failsAtMs: nowMs + phase.gate.timeoutSeconds * 1000,
@@ -86,6 +88,15 @@ function measure(run: RunContext, trial: RoundTrial, often: Agreement): Promise<
     lookAtCluster: () =>
       gate === "guarded" ? inspectGuarded(run, trial) : inspectBatches(run, phase, "after"),
   });
+}
+
+/**
+ * The pod that announces Services keeps its node's former address until it is replaced, after the phase is confirmed. Meanwhile it may be
+ * out of touch with the others, so its work is tested at the next gate, or at the end of the run.
+ */
+function listDue({ expected, turns = [] }: RunPhase): readonly Cell[] {
+  if (!turns.some(({ restarts }) => restarts.some(isMove))) return expected;
+  return expected.filter(({ to }) => !isOfHolder(to) || readNamedTarget(to)?.kind === "holder");
 }
 
 /** Until it is too late to confirm. */

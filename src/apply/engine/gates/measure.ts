@@ -1,5 +1,11 @@
 import { contains, parseIp, parseIpPrefix } from "#model/ip/index.js";
-import { type Cell, type CellReading, readCellTarget, readWorkloadTarget } from "#model/probes/index.js";
+import {
+  type Cell,
+  type CellReading,
+  isOfHolder,
+  readCellTarget,
+  readWorkloadTarget,
+} from "#model/probes/index.js";
 import { leaveIfWished, note, type RunContext } from "../rounds/context.js";
 import { servicesHeld } from "../rounds/services.js";
 import { describeLostLogins } from "../terms/lost-logins.js";
@@ -176,15 +182,15 @@ async function inspectOnce(run: RunContext, ask: GateAsk, count: number): Promis
 }
 
 /**
- * Workloads are left out while nodes are stopped. During a full stop with restarts, so is the whole pod network: it follows the change
- * only when the cluster starts.
+ * Workloads and elections are left out while nodes are stopped. During a full stop with restarts, so is the whole pod network: it follows
+ * the change only when the cluster starts.
  */
 function findMeasurable(run: RunContext, cells: readonly Cell[]): readonly Cell[] {
   const { starts, podNetworks = [] } = run.program;
   if (servicesHeld(run).length === 0) return cells;
   const networks = starts === undefined ? [] : podNetworks.flatMap((text) => parseIpPrefix(text) ?? []);
   return cells.filter(({ to }) => {
-    if (readWorkloadTarget(to) !== null) return false;
+    if (readWorkloadTarget(to) !== null || isOfHolder(to)) return false;
     const ip = parseIp(readCellTarget(to).address);
     return ip === null || !networks.some((network) => contains(network, ip));
   });

@@ -34,6 +34,7 @@ const cell = z.object({
   servers: z.array(host).exactOptional(),
   path: probePath.exactOptional(),
   controls: z.array(host).exactOptional(),
+  asked: z.array(host).exactOptional(),
 });
 
 const early = { isEarly: z.literal(true).exactOptional() };

@@ -1,4 +1,5 @@
 import { expect } from "vitest";
+import { nameTarget } from "#model/probes/index.js";
 import { scenes } from "../../../../test/rollout/scene.js";
 import {
   AT_SWITCH,
@@ -33,6 +34,8 @@ const DIFFERS = incomplete(messages.backDiffers("Why", [UNREACHED]), "h1");
 const SILENT = { kind: "unknown", why: messages.backUnknown("Why", ["h2"]), hosts: [H2] };
 const UNTOUCHED = { kind: "refused", why: "Why", hint: messages.nothingChangedHint() };
 const MEASURED = "probe m0, matrix-after-take-back";
+const HOLDER = cell(nameTarget("holder", "10.0.0.9"));
+const ELECTED = { program: { baseline: [cell("m0"), HOLDER] } };
 const STARTED = "revert services, release services";
 
 scenes(
@@ -90,6 +93,17 @@ scenes(
         seconds: 2,
         journal: "decision 1 take-back, revert p1, flush, matrix-after-take-back, end rollback-incomplete",
       },
+    ],
+    "waits for a failover once the cluster is healthy": [
+      { ...ELECTED, probes: ["delivered", "lost", "delivered"] },
+      {
+        result,
+        story: `decision 1 take-back, revert p1, flush, hook reverted, ${MEASURED}, health, ${`probe ${HOLDER.to} repeated, `.repeat(3)}release p1, unclaim, end rolled-back`,
+      },
+    ],
+    "is incomplete if an address has no single holder at its end": [
+      { ...ELECTED, probes: ["delivered", "lost"] },
+      { result: expect.objectContaining({ kind: "rollback-incomplete" }), seconds: 72 },
     ],
     "is not hurried by a short gate timeout": [
       { probes: ["lost"], policy: { healthTimeoutSeconds: 5, gateSeconds: 2 } },

@@ -1,10 +1,11 @@
 import { groupBy, type HostId } from "#model/index.js";
+import { type Cell, isOfHolder } from "#model/probes/index.js";
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { uncordon } from "../cluster/around-phase.js";
 import { admitSources, restoreSources } from "../cluster/tunnel-sources.js";
 import { expectedBefore } from "../gates/gate.js";
 import { awaitHealth } from "../gates/health.js";
-import { agreeOnce, type GateAnswer, patienceOf } from "../gates/measure.js";
+import { agreeOnce, type GateAnswer, passGate, patienceOf } from "../gates/measure.js";
 import {
   confirmedHosts,
   type HostWords,
@@ -131,9 +132,40 @@ async function evaluate(run: RunContext, back: Back): Promise<RunOutcome> {
   const ill =
     (await settleAfterStop(run, "before")) ?? (await awaitHealth(run, kept > 0 ? "forward" : "back"));
   if (ill !== null) return incomplete(messages.backButIll(back.why, ill, kept), []);
+  const misplaced = await inspectElections(run, back);
+  if (misplaced !== null) return misplaced;
   if (kept > 0) return { kind: "kept", phases: kept, why: back.why };
   const hasLoaded = standingOf(run).notes.has("settings-loaded");
   return { kind: "rolled-back", why: back.why, ...(hasLoaded && { hasLoaded }) };
+}
+
+/** Elections are left to the end: they need the cluster, and take longer than the network. */
+function networkBefore(run: RunContext, phase: number): readonly Cell[] {
+  return expectedBefore(run, phase).filter(({ to }) => !isOfHolder(to));
+}
+
+/** MetalLB's speakers look for lost members once a minute (internal/speakerlist). kube-vip fails over within 20 s. */
+const ELECTION_SECONDS = 75;
+
+/** Within this time, an elected host that lacks its address adds it, perhaps as the second. */
+const RETURN_SECONDS = 4;
+
+/** Null if each address that moves has one holder again. */
+async function inspectElections(run: RunContext, back: Back): Promise<RunOutcome | null> {
+  const lowest = back.numbers.at(-1);
+  const cells = lowest === undefined ? [] : expectedBefore(run, lowest).filter(({ to }) => isOfHolder(to));
+  if (lowest === undefined || cells.length === 0) return null;
+  const answer = await passGate(run, {
+    phase: lowest - 1,
+    cells,
+    consecutive: 2,
+    settleSeconds: RETURN_SECONDS,
+    untilMs: run.ports.clock.monotonicMs() + ELECTION_SECONDS * 1000,
+    mayBeLate: true,
+    withQuorum: false,
+    endsOnAbort: false,
+  });
+  return byMatrix(back, answer);
 }
 
 /** If all begun phases stay, there is no rollback to measure; why they are not done has already been reported. */
@@ -148,7 +180,7 @@ async function measureOld(run: RunContext, { numbers, trouble }: Back): Promise<
   const patience = Math.max(patienceOf(phase), gateSeconds === undefined ? 0 : healthTimeoutSeconds);
   const answer = await agreeOnce(run, {
     phase: lowest - 1,
-    cells: expectedBefore(run, lowest),
+    cells: networkBefore(run, lowest),
     // If some hosts are not restored, waiting for the network to recover is pointless: it is measured once, for the record.
     withinSeconds: trouble.failed.size + trouble.silent.size > 0 ? 0 : patience,
     withQuorum: false,
@@ -219,7 +251,7 @@ async function paceBack(run: RunContext, number: number, pace: Pace, trouble: Tr
   if (ill === null && hasGoneFurther(run, number)) return;
   const answer = await agreeOnce(run, {
     phase: number - 1,
-    cells: expectedBefore(run, number),
+    cells: networkBefore(run, number),
     withinSeconds: isConsistent && pace.opens && ill === null ? PATIENCE_SECONDS : 0,
     withQuorum: false,
     endsOnAbort: false,

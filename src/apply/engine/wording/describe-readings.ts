@@ -1,6 +1,7 @@
 import { grouped } from "#model/index.js";
 import {
   type CellReading,
+  isOfHolder,
   type NamedTarget,
   nameTarget,
   readCellTarget,
@@ -22,6 +23,7 @@ export function describeReadings(readings: readonly CellReading[], most: number)
   );
   const lines = groups.slice(0, most).map((group) => {
     const [first] = group[0];
+    if (first.observed === "lost" && isOfHolder(first.cell.to)) return first.why;
     const result = describeResult(
       first,
       group.map(([{ cell }]) => cell.to),

@@ -9,6 +9,7 @@ import type { ClusterWorkloads } from "../workloads/survey-workloads.js";
 import { probeWorkloads } from "../workloads/workload-cells.js";
 import { probeDownHosts } from "./down-cells.js";
 import { probeFix } from "./fix-cells.js";
+import { probeHolders, VIRTUAL_ADDRESS } from "./holder-cells.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 import { probeOpenCells } from "./kept-cells.js";
 import { PEERS, probePeers } from "./peer-cells.js";
@@ -41,6 +42,7 @@ export function findGateProbes(
     probeNewVips(ready),
     probeUses(ready, program, survey),
     probeWorkloads(ready, program, workloads),
+    skipped.includes(VIRTUAL_ADDRESS) ? null : probeHolders(ready, program, { live, workloads }),
     skipped.includes(PEERS) ? null : probePeers(ready, program),
     probeDownHosts(ready, program),
     probeFix(ready, program),

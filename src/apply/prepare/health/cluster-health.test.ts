@@ -163,6 +163,23 @@ it.each<[string, Answers | null, Answers, object]>([
   expect(await measure("all")).toEqual(expected);
 });
 
+it.each([
+  ["its own", "10.0.0.1", "10.0.0.1", true],
+  ["the planned one", "10.0.0.1", "10.1.0.1", true],
+  ["a virtual one", "10.0.0.1", "10.0.0.100", false],
+  ["that of another host", "10.0.0.1", "10.0.0.2", false],
+  ["any, if the plan did not know its address", "10.7.0.1", "10.0.0.100", true],
+])("lets a Node have as its address %s: %s to %s is %s", async (_, before, after, isWell) => {
+  const at = (address: string) => ({ api: `${WELL.api}at a ${address}\n` });
+  const hosts = { a: at(before) };
+  const { measure, takeBaseline } = watching(hosts);
+  await takeBaseline([["10.0.0.1", "10.1.0.1"], ["10.0.0.2"]]);
+  hosts.a = at(after);
+  expect(await measure("all")).toMatchObject(
+    isWell ? { kind: "healthy" } : { kind: "unhealthy", what: [say.strayAddress("a", after)] },
+  );
+});
+
 it("needs an answer about a stopped unit from its own host alone", async () => {
   const { measure, asked } = watching({ a: { units: null }, b: { units: null } }, STOPPED);
   expect(await measure("all")).toEqual({

@@ -7,7 +7,7 @@ import {
 } from "#apply/engine/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import type { Cluster, HostId } from "#model/index.js";
-import { type HealthBaseline, noteBaseline } from "./baseline.js";
+import { type HealthBaseline, noteBaseline, type PlannedAddresses } from "./baseline.js";
 import { type AbsentHost, discountNodes } from "./down-nodes.js";
 import { evaluateKubernetes } from "./evaluate-kubernetes.js";
 import { evaluateLogs } from "./evaluate-logs.js";
@@ -38,7 +38,7 @@ export interface HealthRequest {
 export interface ClusterHealth {
   readonly measure: MeasureHealth;
   /** Records members, units, nodes, pods and clocks before anything changes; anything unhealthy then is ignored later. */
-  readonly takeBaseline: () => Promise<HealthBaseline>;
+  readonly takeBaseline: (planned?: PlannedAddresses) => Promise<HealthBaseline>;
 }
 
 type Clocks = Readonly<Record<string, number>>;
@@ -86,14 +86,14 @@ export function watchHealth(request: HealthRequest): ClusterHealth {
           return readJournals(request, baseline, since);
       }
     },
-    takeBaseline: async () => {
+    takeBaseline: async (planned) => {
       const [members, units, views] = await Promise.all([
         askMembers(request),
         askAllUnits(request),
         askKubernetesOf(request),
       ]);
       const byName = new Map(views.map(([{ name }, view]) => [name, discountNodes(view, down, "unready")]));
-      baseline = noteBaseline({ members, units, views: byName });
+      baseline = noteBaseline({ members, units, views: byName, planned });
       if (services.length === 0) since = baseline.clocks;
       return baseline;
     },

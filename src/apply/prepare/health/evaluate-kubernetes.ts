@@ -33,10 +33,21 @@ export function evaluateKubernetes(
   const what = [
     ...(nodes.length === 0 ? [] : [say.nodes(cluster.name, say.named(nodes))]),
     ...(pods.length === 0 ? [] : [say.pods(cluster.name, say.named(pods))]),
+    ...findStrayAddresses(view.addresses, before?.addresses),
   ];
   return what.length === 0
     ? { kind: "healthy", lagSeconds: NODE_MONITOR_SECONDS }
     : { kind: "unhealthy", what };
+}
+
+/** A kubelet without `--node-ip` takes the first address of its interface, which may be a virtual one. */
+function findStrayAddresses(
+  now: Unready["addresses"] = {},
+  allowed: Unready["addresses"] = {},
+): readonly string[] {
+  return Object.entries(now).flatMap(([node, [first]]) =>
+    first === undefined || allowed[node]?.includes(first) !== false ? [] : say.strayAddress(node, first),
+  );
 }
 
 /** The newly unhealthy pods of controllers that have fewer healthy ones than before. A controller that was only scaled down has none. */

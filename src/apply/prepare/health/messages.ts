@@ -54,6 +54,8 @@ export const say = {
     `Nodes in cluster \`${cluster}\` are no longer Ready: ${nodes}.`,
   pods: (cluster: string, pods: string): string =>
     `Workloads in cluster \`${cluster}\` have fewer ready pods than before. Not ready: ${pods}.`,
+  strayAddress: (node: string, address: string): string =>
+    `The Node \`${node}\` has the InternalIP \`${address}\`, which the plan does not give it.`,
   apiServer: (cluster: string, why: string): string =>
     `Cannot query the API server of cluster \`${cluster}\` any more: ${why}`,
   distress: (host: string, words: string, count: number): string =>

@@ -11,7 +11,7 @@ import {
   tellOwners,
 } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
-import type { Cell } from "#model/probes/index.js";
+import { type Cell, isOfHolder } from "#model/probes/index.js";
 import { fewQuoted, list, plural } from "#model/text/index.js";
 import { clustersOf, invariantsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
 import { withoutPods } from "#simulate/live/index.js";
@@ -97,10 +97,15 @@ async function simulateRollback(
   }
 }
 
-/** The probes that had one result before and after the run, and have another now. Something else has changed them, so they cannot test the rollback. */
+/**
+ * The probes that had one result before and after the run, and have another now. Something else has changed them, so they cannot test the
+ * rollback. An election is no such thing: it may be under way, and the previous state has one holder.
+ */
 async function findFailing({ program, hosts }: ReviewedRun): Promise<readonly Cell[]> {
   const afterRun = new Map(program.phases.at(-1)?.expected.map((cell) => [nameOfCell(cell), cell.expected]));
-  const kept = program.baseline.filter((cell) => afterRun.get(nameOfCell(cell)) === cell.expected);
+  const kept = program.baseline.filter(
+    (cell) => afterRun.get(nameOfCell(cell)) === cell.expected && !isOfHolder(cell.to),
+  );
   const excused = await excuseBaseline({ ...program, baseline: kept }, hosts.measure);
   const working = new Set(excused.program.baseline);
   return kept.filter((cell) => !working.has(cell));

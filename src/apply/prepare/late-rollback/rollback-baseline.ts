@@ -40,7 +40,9 @@ type JudgedRun = Pick<ReadyRun, "program" | "baseline" | "clusters" | "down" | "
 /** Asks the clusters how they are now. Leaves out no probe; the review of the rollback finds those. */
 export async function takeRollbackBaseline(run: JudgedRun): Promise<RollbackBaseline> {
   const { quorums = [] } = run.program;
-  const { units, kubernetes } = await watchAgainst(run, null).takeBaseline();
+  const { units, kubernetes } = await watchAgainst(run, null).takeBaseline(
+    Object.values(run.baseline?.kubernetes ?? {}).flatMap(({ addresses = {} }) => Object.values(addresses)),
+  );
   return {
     health: { units, kubernetes },
     quorums: await Promise.all(quorums.map((quorum) => askAgain(quorum, run.hosts.sessionOf))),
@@ -108,6 +110,7 @@ function joinUnready(before: Unready, today: Unready): Unready {
     nodes: [...before.nodes, ...today.nodes],
     pods: [...before.pods, ...today.pods],
     well: Object.fromEntries(counts.map(([name, count]) => [name, Math.min(count, today.well?.[name] ?? 0)])),
+    ...(today.addresses && { addresses: today.addresses }),
   };
 }
 

@@ -1,7 +1,10 @@
+import { findBalancers, POOLS_FILE, readManifest } from "#formats/pins/index.js";
+import { askPools } from "#hosts/collect/index.js";
 import { ASK_KUBECTL } from "#hosts/discover/index.js";
 import { askHost, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import { familyOf, formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
+import type { BalancedService } from "#model/pools/index.js";
 import { isUnforgivingPort, OVER } from "#model/probes/index.js";
 
 /** A Service that has a ready endpoint, with the TCP port on which it is probed. */
@@ -66,6 +69,15 @@ export async function askPolicies(
 ): Promise<ReadonlySet<string> | null> {
   const text = await askServers(sessionOf, servers, POLICIES);
   return text === null ? null : new Set(text.split("\n").flatMap((line) => line.split("|")[1] ?? []));
+}
+
+/** All Services of type LoadBalancer, whatever their ports, and how they are announced; null if no server answers. */
+export async function askBalanced(
+  sessionOf: SessionOf,
+  servers: readonly HostId[],
+): Promise<readonly BalancedService[] | null> {
+  const pools = await askPools(sessionOf, servers);
+  return pools && findBalancers(readManifest(pools.text, POOLS_FILE, pools.host)).services;
 }
 
 async function askServers(

@@ -9,13 +9,16 @@ import {
 } from "#hosts/probe/index.js";
 import { groupBy, type HostId } from "#model/index.js";
 import {
+  type Cell,
   type CellReading,
+  isOfHolder,
   type ProbePath,
   readWorkloadTarget,
   type WorkloadTarget,
 } from "#model/probes/index.js";
 import { nameOfCell } from "../program/gates.js";
 import { findPaths, viewWorkloads, type WorkloadCell, type WorkloadView } from "./find-paths.js";
+import { measureHolders } from "./measure-holders.js";
 import { say } from "./messages.js";
 
 type Outcome = Omit<CellReading, "cell">;
@@ -40,27 +43,34 @@ const AT_ONCE = 64;
  */
 export function buildMeasure(sessions: SessionOf): MeasureCells {
   const learnt = new Map<string, ProbePath>();
+  const withPath = (cell: Cell): Cell => {
+    const path = learnt.get(nameOfCell(cell));
+    return path === undefined ? cell : { ...cell, path };
+  };
   return async (cells, options) => {
     const ofWorkloads = cells.flatMap((cell) => {
       const target = readWorkloadTarget(cell.to);
-      const path = target && learnt.get(nameOfCell(cell));
-      return target === null ? [] : { ...cell, target, ...(path && { path }) };
+      return target === null ? [] : { ...withPath(cell), target };
     });
-    if (ofWorkloads.length === 0) return measureCells(sessions, cells, options);
+    const ofHolders = cells.filter(({ to }) => isOfHolder(to)).map(withPath);
+    if (ofWorkloads.length + ofHolders.length === 0) return measureCells(sessions, cells, options);
     const sessionOf = giveUpOnSilence(sessions);
     const outcomes = new Map<string, Outcome>();
+    const keep = (cell: Cell, outcome: Outcome): void => {
+      outcomes.set(nameOfCell(cell), outcome);
+      if (outcome.path !== undefined) learnt.set(nameOfCell(cell), outcome.path);
+    };
     const view = viewWorkloads(sessionOf, ofWorkloads);
     const bySender = groupBy(ofWorkloads, ({ from }) => from);
     // No node waits for the timeouts of another host's pings.
     await inParallel([...groupBy(cells, ({ from }) => from)], AT_ONCE, async ([host, own]) => {
-      const plain = own.filter(({ to }) => readWorkloadTarget(to) === null);
+      const plain = own.filter(({ to }) => readWorkloadTarget(to) === null && !isOfHolder(to));
       for (const reading of await measureCells(sessionOf, plain, options))
         outcomes.set(nameOfCell(reading.cell), reading);
-      for (const [cell, outcome] of await measureFrom(sessionOf, host, bySender.get(host) ?? [], view)) {
-        outcomes.set(nameOfCell(cell), outcome);
-        if (outcome.path !== undefined) learnt.set(nameOfCell(cell), outcome.path);
-      }
+      for (const [cell, outcome] of await measureFrom(sessionOf, host, bySender.get(host) ?? [], view))
+        keep(cell, outcome);
     });
+    for (const reading of await measureHolders(sessionOf, ofHolders)) keep(reading.cell, reading);
     return cells.map((cell) => ({ ...(outcomes.get(nameOfCell(cell)) ?? unmeasured("")), cell }));
   };
 }

@@ -2,8 +2,9 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { findPods, inParallel, type NodePods, type SessionOf } from "#hosts/probe/index.js";
 import { type HostId, networksOf } from "#model/index.js";
 import { formatIp, offsetIp, type Prefix } from "#model/ip/index.js";
+import type { BalancedService } from "#model/pools/index.js";
 import { clustersOf, type PlanFile } from "#plan/file/index.js";
-import { API_SERVICE, askPolicies, askServices, type ProbedService } from "./ask-services.js";
+import { API_SERVICE, askBalanced, askPolicies, askServices, type ProbedService } from "./ask-services.js";
 
 /** The name of the pre-flight check. Skipping it leaves workloads out of the gates. */
 export const WORKLOADS = "workloads";
@@ -19,6 +20,8 @@ export interface ClusterWorkloads {
   readonly dns: string | null;
   /** All others. */
   readonly services: readonly ProbedService[];
+  /** Those of type LoadBalancer, including the ones that cannot be probed. Missing: none are known. */
+  readonly balanced?: readonly BalancedService[];
   /** The namespaces that are known to have network policies; "" stands for all. */
   readonly policed: ReadonlySet<string>;
 }
@@ -45,11 +48,13 @@ export function surveyWorkloads(
     const services = await askServices(sessionOf, servers);
     const sorted = sortServices(services ?? []);
     const policed = sorted.services.length === 0 ? null : await askPolicies(sessionOf, servers);
+    const balanced = services === null ? null : await askBalanced(sessionOf, servers);
     const isDenied = services === null && servers.some((server) => nodes.get(server)?.isRoot === false);
     return {
       servers,
       nodes,
       ...sorted,
+      ...(balanced?.length && { balanced }),
       policed: policed ?? new Set<string>(),
       ...(isDenied && usualAddresses(networksOf(cluster, "serviceCidr")[0] ?? null)),
     };

@@ -32,11 +32,7 @@ export function probeWorkloads(
     return clusters.flatMap((cluster) =>
       listWorkloadTests(cluster, changed, outsiders)
         .filter(({ cell, address, node }) => !mayStop(findStated(cell.from, address, node)))
-        .filter((test) => !plan.gaps?.some((gap) => isInGap(test, gap, gate)))
-        .filter(
-          (test) =>
-            gate.isLast || !isLeftBehind(test, [...cluster.nodes.keys()], states.slice(0, number + 1)),
-        )
+        .filter((test) => !isPaused(ready, test, [...cluster.nodes.keys()], gate))
         .map(({ cell }) => cell),
     );
   });
@@ -47,12 +43,25 @@ export function probeWorkloads(
   };
 }
 
-/** A gate outwaits a gap that ends by itself. Of the others, only the MTU of pods lasts beyond the run. */
-function isInGap(
+/** A gate by the number of its phase; 0 is the start. */
+interface NumberedGate {
+  readonly number: number;
+  readonly isLast: boolean;
+}
+
+/** Whether the plan lets a test of these nodes' cluster fail at a gate. */
+export function isPaused(
+  { plan, states }: Planned,
   test: WorkloadTest,
-  gap: Gap,
-  gate: { readonly number: number; readonly isLast: boolean },
+  nodes: readonly HostId[],
+  gate: NumberedGate,
 ): boolean {
+  if (plan.gaps?.some((gap) => isInGap(test, gap, gate))) return true;
+  return !gate.isLast && isLeftBehind(test, nodes, states.slice(0, gate.number + 1));
+}
+
+/** A gate outwaits a gap that ends by itself. Of the others, only the MTU of pods lasts beyond the run. */
+function isInGap(test: WorkloadTest, gap: Gap, gate: NumberedGate): boolean {
   if (gap.kind !== "interruption" || gap.seconds !== null || gate.number < (gap.phase ?? 1)) return false;
   if (gap.cause === "pods-keep-mtu")
     return (

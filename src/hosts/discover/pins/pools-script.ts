@@ -32,6 +32,20 @@ const SERVICES = manifests(
   ...["status:", "  loadBalancer: {.status.loadBalancer}"],
 );
 
+const SLICES = `'jsonpath={range .items[*]}{"\\x01"} {.metadata.namespace}/{.metadata.labels.kubernetes\\.io/service-name} {.endpoints[*].conditions.ready}${NEWLINE}{end}'`;
+/** A speaker that takes over can change only the label of the former one's ServiceL2Status (layer2_status_controller.go). */
+const SPEAKERS = `'jsonpath={range .items[*]}{"\\x02"} {.status.serviceNamespace}/{.status.serviceName} {.metadata.labels.metallb\\.io/node} {.status.interfaces[*].name}${NEWLINE}{end}'`;
+/** Adds what those two lists say to each Service that follows them. */
+const WITH_REPORTS = `
+/^\\001/ { hasSlices = 1; if (/ true/) ready[$2] = 1; next }
+/^\\002/ { hasSpeakers = 1; key = $2; $1 = $2 = ""; speakers[key] = speakers[key] "\\"" $0 "\\","; next }
+{ print }
+/^  name(space)?: "/ { split($0, quoted, "\\""); key = /^  name:/ ? quoted[2] : quoted[2] "/" key }
+/^  loadBalancer:/ && hasSlices {
+  print "reported:\\n  ready: " (key in ready ? "true" : "false")
+  if (hasSpeakers) print "  speakers: [" speakers[key] "]"
+}`;
+
 const LABELS = "  labels: {.metadata.labels}";
 
 /** A password is never asked for. */
@@ -70,10 +84,15 @@ function resources(role: string): string {
  */
 export const PRINT_POOLS = `
 list() { [ -z "$1" ] || ask --cache-dir=/dev/null get "$@" || printf '\\nfailed\\n'; }
+report() { list "$1" -A -o "$2" | grep -v '^failed$' | grep .; }
 {
   list "$(among ${resources("setting")})" -A -o ${manifests("*", LABELS, "spec: {.spec}")}
   list "$(among ${resources("peer")} ${resources("evidence")})" -A -o ${SESSIONS} | grep -vE ': ("")?$'
-  list services -A -o ${SERVICES} | grep -v ': ""$'
+  {
+    report endpointslices ${SLICES}
+    report "$(among servicel2statuses.metallb.io)" ${SPEAKERS}
+    list services -A -o ${SERVICES} | grep -v ': ""$'
+  } | awk '${WITH_REPORTS}'
   for each in 'daemonsets -A' 'pods -n kube-system'; do list $each -o 'go-template=${WORKLOADS}'; done |
     awk '${OF_BALANCERS} || /^failed$/'
   list configmaps -A -o 'go-template=${CONFIG_MAPS}' | awk '${OF_POOLS}'

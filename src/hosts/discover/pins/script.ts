@@ -70,13 +70,8 @@ const SPECS = `${JSON_HEAD}{.spec} {.specs} {.parameters} {.status.loadBalancer}
 const CALICO_NODES = `${JSON_HEAD}projectcalico.org/IPv4Address: {.metadata.annotations.projectcalico\\.org/IPv4Address}{"\\n"}{end}`;
 const OF_JSON = words({ ...OBJECT_SYNTAX, comment: "" });
 
-/**
- * The same for the objects of the host's cluster, in at most fourteen kubectl calls, each with the timeout of `ask`. Secrets are never
- * requested. Without a cache directory kubectl writes nothing. `api-resources` fails if one API is stale, but lists the others first.
- */
-export const CLUSTER_PINS_SCRIPT = `
-${SCAN}
-${ASK_KUBECTL}
+/** Ends the script unless the API server answers. `api-resources` fails if one API is stale, but lists the others first. */
+const OPEN_CLUSTER = `
 can_ask || { echo 'unread no-tool Kubernetes'; echo end; exit 0; }
 offered=$(ask --cache-dir=/dev/null api-resources -o name)
 [ -n "$offered" ] || { echo 'unread failed Kubernetes'; echo end; exit 0; }
@@ -84,7 +79,16 @@ among() {
   found=
   for name in $offered; do case " $* " in *" $name "*) found=$found,$name ;; esac; done
   echo "\${found#,}"
-}
+}`;
+
+/**
+ * The same for the objects of the host's cluster, in at most sixteen kubectl calls, each with the timeout of `ask`. Secrets are never
+ * requested. Without a cache directory kubectl writes nothing.
+ */
+export const CLUSTER_PINS_SCRIPT = `
+${SCAN}
+${ASK_KUBECTL}
+${OPEN_CLUSTER}
 wanted=$(among ${OBJECT_RESOURCES.join(" ")})
 get() { ask --cache-dir=/dev/null get "$1" -A -o "$2" || printf '\\n\\001failed\\n'; }
 get configmaps 'go-template=${CONFIG_MAPS}' | scan ConfigMaps ${words(OBJECT_SYNTAX)}
@@ -93,5 +97,16 @@ get "$wanted" 'jsonpath=${SPECS}' | scan 'volumes, services, policies and worklo
 case $wanted in *projectcalico*) get nodes 'jsonpath=${CALICO_NODES}' | scan Nodes ${OF_JSON} ;; esac
 ${PRINT_POOLS}
 ${PRINT_POD_NETWORK}
+echo end
+`;
+
+/** Only the load balancers, for `parsePools`. It prints none if no Service uses one. The first request is not retried, so a dead API costs little. */
+export const POOLS_SCRIPT = `
+${ASK_KUBECTL}
+ask get --raw /version >/dev/null || exit 0
+used=$(ask --cache-dir=/dev/null get services -A -o 'jsonpath={.items[?(@.spec.type=="LoadBalancer")].metadata.name}') || exit 0
+[ -n "$used" ] || { printf 'pools \\nend\\n'; exit 0; }
+${OPEN_CLUSTER}
+${PRINT_POOLS}
 echo end
 `;

@@ -43,6 +43,8 @@ export interface PreflightContext {
   readonly configurationFolder: string | null;
   /** Milliseconds since 1970 of this machine. */
   readonly nowMs: () => number;
+  /** Missing: nothing is waited for. */
+  readonly sleep?: (ms: number) => Promise<void>;
   /** Names of checks that the operator does not want. */
   readonly skipped: readonly string[];
   /** Names of findings that the operator accepts. Missing: none. */

@@ -1,8 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { HostRecord, HostStatus, HostStep, PersistItem } from "#apply/engine/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
-import type { AddressAnswer } from "#hosts/probe/index.js";
-import { err, hostId, ok, type Result } from "#model/index.js";
+import { err, ok, type Result } from "#model/index.js";
 import { programWith, TEST_POLICY } from "../../../../../test/builders/run-examples.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import { guardedStep, runPhases, runStep } from "../../../../../test/run/run-parts.js";
@@ -19,62 +18,6 @@ import { leftovers } from "./leftovers.js";
 import { say } from "./messages.js";
 import { oldSystem } from "./old-system.js";
 import { ifupdown2 } from "./pending-changes.js";
-import { evaluateHolders } from "./virtual-address.js";
-
-function received(observer: string, isHolder: boolean, ...macs: readonly string[]): AddressAnswer {
-  return { kind: "heard", observer: hostId(observer), isHolder, macs };
-}
-
-describe("Who answers for a virtual address", () => {
-  const deaf: AddressAnswer = { kind: "not-measured", observer: hostId("c"), why: "the host has no arping" };
-
-  it.each<[string, readonly AddressAnswer[], string, string]>([
-    [
-      "one holder that others hear",
-      [received("a", true), received("b", false, "m1")],
-      "ok",
-      "One host answers for `10.0.0.100`, `a`.",
-    ],
-    [
-      "one that none of the observers is",
-      [received("a", false, "m1"), received("b", false, "m1")],
-      "ok",
-      "One host answers for `10.0.0.100`, m1.",
-    ],
-    [
-      "a holder that could not ask, and nobody else",
-      [received("a", true), deaf],
-      "ok",
-      "One host answers for `10.0.0.100`, `a`.",
-    ],
-    [
-      "two answers",
-      [received("a", false, "m1", "m2"), received("b", false, "m1")],
-      "failed",
-      "Exactly one host must answer for the virtual address `10.0.0.100`, but `m1` and `m2` reply.",
-    ],
-    [
-      "two holders",
-      [received("a", true, "m2"), received("b", true, "m1")],
-      "failed",
-      "Exactly one host must answer for the virtual address `10.0.0.100`, but `a` and `b` have it and `m2` and `m1` reply.",
-    ],
-    [
-      "nobody",
-      [received("a", false), deaf],
-      "failed",
-      "Exactly one host must answer for the virtual address `10.0.0.100`, but none does.",
-    ],
-    [
-      "no ears",
-      [deaf],
-      "warning",
-      "Cannot check which host answers for `10.0.0.100`: `c`: the host has no arping.",
-    ],
-  ])("%s", (_, answers, outcome, detail) => {
-    expect(evaluateHolders("10.0.0.100", answers)).toMatchObject({ outcome, detail });
-  });
-});
 
 describe("A snapshot of etcd", () => {
   it.each([

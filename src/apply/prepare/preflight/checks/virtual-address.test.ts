@@ -1,12 +1,12 @@
 import { expect, it } from "vitest";
-import { type Activation, hostId } from "#model/index.js";
+import type { Activation } from "#model/index.js";
 import { ip } from "../../../../../test/builders/fleet-builder.js";
 import { runCheck } from "../../../../../test/run/run-check.js";
 import { activationBy, fleetCluster, guardedStep } from "../../../../../test/run/run-parts.js";
-import { sessionsPrinting } from "../../../../../test/run/scripted-sessions.js";
-import { failed, fine, notApplicable } from "./finding.js";
+import { sessionsAnswering, sessionsPrinting } from "../../../../../test/run/scripted-sessions.js";
+import { failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
-import { evaluateHolders, virtualAddress } from "./virtual-address.js";
+import { virtualAddress } from "./virtual-address.js";
 
 const clusters = [fleetCluster(["x"]), fleetCluster(["a"], [], { vip: ip("10.0.0.9") })];
 const HELD = fine(say.holder("10.0.0.9", "`a`"));
@@ -32,20 +32,36 @@ it.each<[string, Activation["tool"], object[]]>([
       await runCheck(virtualAddress, [], {
         clusters,
         guardedSteps,
-        sessionOf: sessionsPrinting({ a: "holder\n" }),
+        sessionOf: sessionsPrinting({ a: "10.0.0.9 holder\n" }),
       }),
     ).toEqual([HELD, ...expected]);
   },
 );
 
-it.each([
-  [["a", "b"], ["m1"], "`a` and `b` have it"],
-  [["a"], ["m1", "m2"], "`m1` and `m2` reply"],
-])("The holders %j with the replies %j fail because %s", (holders, macs, why) => {
-  expect(
-    evaluateHolders(
-      "vip",
-      holders.map((name) => ({ kind: "heard", observer: hostId(name), isHolder: true, macs })),
-    ),
-  ).toEqual(failed(say.holders("vip", why), say.holdersHint));
+const [HAS, SILENCE, IN_USE] = ["holder", "unresolved", "in-use"];
+const wrong = (found: string) => failed(say.holders("10.0.0.9", found), say.holdersHint);
+const DEAF = "the host has no arping, and uses its ARP entry";
+
+it.each<[string, (second: number) => readonly [a: string, b: string], object, number]>([
+  ["one holder, whose address all use", () => [HAS, IN_USE], HELD, 0],
+  ["two holders", () => [HAS, HAS], wrong("`a` and `b` do"), 20],
+  ["no holder", () => [SILENCE, IN_USE], wrong("none does"), 20],
+  ["a failover", (second) => [second < 16 ? SILENCE : HAS, SILENCE], HELD, 16],
+  [
+    "a load balancer in front, whose address all use",
+    () => [IN_USE, IN_USE],
+    warning(say.addressUnknown("10.0.0.9", `\`a\`: ${DEAF}; \`b\`: ${DEAF}`), ""),
+    0,
+  ],
+])("The holders are counted without arping: %s", async (_, wordsAt, expected, seconds) => {
+  let ms = 0;
+  const found = await runCheck(virtualAddress, [], {
+    clusters: [fleetCluster(["a"], ["b"], { vip: ip("10.0.0.9") })],
+    sessionOf: sessionsAnswering((host) => `10.0.0.9 ${wordsAt(ms / 1000)[host === "a" ? 0 : 1]}`),
+    nowMs: () => ms,
+    sleep: async (more) => {
+      ms += more;
+    },
+  });
+  expect([found, ms / 1000]).toEqual([[expected], seconds]);
 });

@@ -1,14 +1,16 @@
-import { type AddressAnswer, askVirtualAddress } from "#hosts/probe/index.js";
+import { type AddressAnswer, askAddresses } from "#hosts/probe/index.js";
 import { type Cluster, groupBy, hostId } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
+import { countHolders } from "#model/probes/index.js";
 import { testVrrpInstance } from "#plan/activation/index.js";
+import { VIRTUAL_ADDRESS } from "../../gate-probes/holder-cells.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { askAll, failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Exactly one host answers for each cluster's virtual address, as seen from two or more hosts. */
 export const virtualAddress: PreflightRule = {
-  name: "virtual-address",
+  name: VIRTUAL_ADDRESS,
   // A rollback must work in a broken cluster, and its review has its own baseline.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
@@ -40,36 +42,30 @@ async function inspectMoved(context: PreflightContext): Promise<readonly Preflig
   return (await Promise.all(found)).flat();
 }
 
+/** kube-vip's Lease lasts 15 s, and the other hosts try for it every 2 to 4.4 s. keepalived is faster. */
+const FAILOVER_MS = 20_000;
+const PAUSE_MS = 2000;
+
+/** A failover that is under way is waited for. */
 async function inspect(context: PreflightContext, cluster: Cluster, vip: Ip): Promise<PreflightFinding> {
+  const { sessionOf, nowMs, sleep } = context;
   const address = formatIp(vip);
-  const observers = [...cluster.servers, ...cluster.agents].map(({ host }) => host);
-  return evaluateHolders(address, await askVirtualAddress(context.sessionOf, address, observers));
-}
-
-/** Evaluates the replies that the observers received. Pure. */
-export function evaluateHolders(address: string, answers: readonly AddressAnswer[]): PreflightFinding {
-  const received = answers.flatMap((answer) => (answer.kind === "heard" ? [answer] : []));
-  const macs = [...new Set(received.flatMap((answer) => answer.macs))];
-  const holders = received.filter(({ isHolder }) => isHolder).map(({ observer }) => observer);
-  // A holder receives no reply from itself; every other observer sees one MAC address.
-  if (holders.length > 1 || macs.length > 1)
-    return failed(say.holders(address, foundWords(holders, macs)), say.holdersHint);
-  const why = answers.flatMap((answer) =>
-    answer.kind === "not-measured" ? [`\`${answer.observer}\`: ${answer.why}`] : [],
-  );
-  if (holders.length === 0 && macs.length === 0) {
-    return received.length === 0
-      ? warning(say.addressUnknown(address, why.join("; ")), "")
-      : failed(say.holders(address, "none does"), say.holdersHint);
+  const questions = new Map([...cluster.servers, ...cluster.agents].map(({ host }) => [host, [address]]));
+  const untilMs = nowMs() + FAILOVER_MS;
+  for (let waitedMs = 0; ; waitedMs += PAUSE_MS) {
+    const isLast = waitedMs >= FAILOVER_MS || nowMs() >= untilMs;
+    const finding = evaluateHolders(address, await askAddresses(sessionOf, questions));
+    if (finding.outcome !== "failed" || isLast || sleep === undefined) return finding;
+    await sleep(PAUSE_MS);
   }
-  const [holder] = holders;
-  return fine(say.holder(address, holder === undefined ? (macs[0] ?? "") : `\`${holder}\``));
 }
 
-function foundWords(holders: readonly string[], macs: readonly string[]): string {
-  const parts = [
-    ...(holders.length > 1 ? [`${say.named(holders)} have it`] : []),
-    ...(macs.length > 1 ? [`${say.named(macs)} reply`] : []),
-  ];
-  return parts.join(" and ");
+function evaluateHolders(address: string, answers: readonly AddressAnswer[]): PreflightFinding {
+  const { holders, unanswered } = countHolders(answers);
+  const [holder, second] = holders;
+  if (second !== undefined) return failed(say.holders(address, `${say.named(holders)} do`), say.holdersHint);
+  if (holder !== undefined) return fine(say.holder(address, `\`${holder}\``));
+  if (unanswered.length > 0) return failed(say.holders(address, "none does"), say.holdersHint);
+  const why = answers.map((answer) => `\`${answer.observer}\`: ${answer.why}`);
+  return warning(say.addressUnknown(address, why.join("; ")), "");
 }
