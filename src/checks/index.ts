@@ -29,6 +29,12 @@ export {
   findStrandedNodes,
   type PodNetworkMove,
 } from "./facts/pod-network-ends.js";
+export {
+  adviseOnMisheld,
+  describeMisheld,
+  findMisheldServices,
+  type MisheldService,
+} from "./facts/service-holders.js";
 export { addressesOf, isOfDelegation, type PlacedAddress } from "./facts/topology.js";
 export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
 export { HARMS } from "./findings/rule.js";

@@ -5,6 +5,7 @@ import { need } from "#model/index.js";
 import { controlPlane } from "../../test/builders/control-plane.js";
 import { type Files, withFiles } from "../../test/builders/plan-files.js";
 import { writeSite } from "../../test/builders/written-site.js";
+import { ofMetalLb, reportedService } from "../../test/kubernetes/pool-manifests.js";
 import { openNetwork } from "./open-network.js";
 
 const SITE = controlPlane({ servers: 1 });
@@ -17,8 +18,8 @@ const scan = (place?: string): string =>
   renderScan({ found: [], unread: place ? [{ place, why: "failed" }] : [] });
 const FULL = { "hosts/s1/pins.json": scan(), "hosts/a1/pins.json": scan(), "hosts/s1/pools.yaml": POOL };
 
-/** Plans a further address in a directory whose snapshots, the oldest first, have these files besides the kernel's state. */
-async function planAfter(address: string, ...snapshots: readonly Files[]) {
+/** The site with snapshots, the oldest first, that have these files besides the kernel's state. */
+function withSnapshots(snapshots: readonly Files[]): Files {
   const state = withFiles(SITE, (folder) =>
     renderSnapshot(need(openNetwork({ kind: "fleet", file: `${folder}/pointsman.yaml` })).snapshot),
   );
@@ -28,8 +29,13 @@ async function planAfter(address: string, ...snapshots: readonly Files[]) {
       text,
     ]),
   );
+  return { ...SITE, ...Object.fromEntries(saved) };
+}
+
+/** Plans a further address there. */
+async function planAfter(address: string, ...snapshots: readonly Files[]) {
   const change = `version: 1\nchanges:\n  - { hosts: a1, link: eth0, addresses: { add: [${address}/24] } }\n`;
-  const { run } = writeSite({ ...SITE, ...Object.fromEntries(saved), "change.yaml": change });
+  const { run } = writeSite({ ...withSnapshots(snapshots), "change.yaml": change });
   const { stdout, stderr } = await run("plan --change change.yaml");
   return { stdout: stdout.replace(/\s+/g, " "), stderr };
 }
@@ -39,6 +45,18 @@ it("A partial snapshot takes the pools from the last full one, and says so", asy
   expect(stdout).toMatch(/^Refused.*pool-covers-address/);
   expect(stderr).toContain("20260101T000000Z");
 });
+
+it.each(["check", "diagnose"])(
+  "`%s` takes the state of a Service from its own snapshot alone",
+  async (command) => {
+    const pools = POOL + ofMetalLb("L2Advertisement") + reportedService("shop", "10.0.0.200", true, []);
+    const { run } = writeSite(withSnapshots([{ ...FULL, "hosts/s1/pools.yaml": pools }, {}]));
+    const read = async (day: number): Promise<string> =>
+      (await run(`${command} --fleet pointsman.yaml --snapshot snapshots/2026010${day}T000000Z`)).stdout;
+    expect(await read(1)).toContain("default/shop");
+    expect(await read(2)).not.toContain("default/shop");
+  },
+);
 
 it("A plan from a partial snapshot does not cover the open connections", async () => {
   expect((await planAfter("10.0.0.99", FULL, {})).stdout).toMatch(

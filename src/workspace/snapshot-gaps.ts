@@ -54,7 +54,7 @@ export function withSnapshotGaps(network: Network): Network {
 
 /** Says which parts a partial snapshot takes from the full one before it. */
 export function describePartial(full: string): string {
-  return `The snapshot is partial, so pools, the pod network's settings and hard-coded addresses are taken from \`${basename(full)}\`.`;
+  return `The snapshot is partial, so the pools, pod network settings and hard-coded addresses that it lacks are taken from \`${basename(full)}\`.`;
 }
 
 /** A cluster that never answered may have no such objects at all. */
@@ -87,7 +87,8 @@ function findMissingTraffic(expected: readonly Host[]): readonly Issue[] {
 }
 
 /** flannel's objects name the nodes' addresses, so those of an older snapshot could contradict the state. */
-function listLeftOut({ fleet }: Network, full: string | null): readonly NotRead["input"][] {
+function listLeftOut({ fleet, directory = "" }: Network, full: string | null): readonly NotRead["input"][] {
   if (full !== null) return hasFile(full, "flannel.json") ? ["pod-network"] : [];
-  return fleet?.clusters.length ? ["scan", "pools", "pod-network"] : ["scan"];
+  if (!fleet?.clusters.length) return ["scan"];
+  return hasFile(directory, POOLS_FILE) ? ["scan", "pod-network"] : ["scan", "pools", "pod-network"];
 }

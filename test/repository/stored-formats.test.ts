@@ -55,7 +55,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "ac7231b4a6be",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
-    snapshot: "b869124452cd",
+    snapshot: "1cc3514f1e5c",
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "9df8343b9a6e",

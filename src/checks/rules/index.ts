@@ -70,6 +70,7 @@ export { ruleCapturesPods } from "./rule-captures-pods.js";
 export { ruleNotUnderstood } from "./rule-not-understood.js";
 export { secondAdvertisingRouter } from "./second-advertising-router.js";
 export { serversDisagree } from "./servers-disagree.js";
+export { serviceHolder } from "./service-holder.js";
 export { singleControlPlaneEndpoint } from "./single-control-plane-endpoint.js";
 export { statedAddressMissing } from "./stated-address-missing.js";
 export { twoDefaultRoutes } from "./two-default-routes.js";

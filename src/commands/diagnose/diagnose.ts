@@ -8,6 +8,7 @@ import {
   readArpAnswers,
   readPastes,
   say,
+  withOtherInputs,
 } from "#workspace/index.js";
 import { planChange } from "../plan/plan-change.js";
 
@@ -50,7 +51,8 @@ export function investigate(source: StateSource): Result<Investigation, Failure>
   const answers = readArpAnswers(source.directory);
   if (!answers.ok) return answers;
   const tryChange = (text: string): boolean => source.kind === "live" && isProved(source, text);
-  const diagnosed = diagnoseNetwork({ network: network.value, answers: answers.value, tryChange });
+  const { balancers } = withOtherInputs(network.value);
+  const diagnosed = diagnoseNetwork({ network: network.value, answers: answers.value, balancers, tryChange });
   return ok({ ...diagnosed, source, network: network.value });
 }
 

@@ -3,6 +3,7 @@ import {
   type CollectedSnapshot,
   type CollectReach,
   closeAfter,
+  collectPools,
   collectSnapshot,
   describeDetour,
   findDetours,
@@ -10,8 +11,10 @@ import {
   probeSessions,
 } from "#hosts/collect/index.js";
 import {
+  type AddressAnswer,
   askAddresses,
   askArpPrograms,
+  askKubeVips,
   inParallel,
   rememberRefusals,
   type SessionOf,
@@ -21,17 +24,25 @@ import {
   type Failure,
   grouped,
   type HostId,
+  holdsIp,
   loginsOf,
   ok,
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { formatIp, parseMac } from "#model/ip/index.js";
-import type { ArpAnswers } from "#model/probes/index.js";
+import { formatIp, parseIp, parseMac } from "#model/ip/index.js";
+import type { ArpAnswers, ArpReplies, KubeVipManifest } from "#model/probes/index.js";
 import { quoted } from "#model/text/index.js";
-import { chooseArpQuestions } from "#monitor/diagnose/index.js";
+import { chooseArpQuestions, chooseServiceQuestions } from "#monitor/diagnose/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { ARP_FILE, type LiveSource, loadFleet, MEASURED_FILE, openNetwork } from "#workspace/index.js";
+import {
+  ARP_FILE,
+  type LiveSource,
+  loadFleet,
+  MEASURED_FILE,
+  openNetwork,
+  withOtherInputs,
+} from "#workspace/index.js";
 import { verifyNetwork } from "../verify/verify.js";
 import { findKnownStates } from "./known-states.js";
 
@@ -45,7 +56,7 @@ export interface ExamineRequest {
   readonly keep: (files: ReadonlyMap<string, string>) => Promise<void>;
 }
 
-/** Collects the hosts, measures every pair, and asks who answers ARP. Changes nothing on them, except for ARP entries that it may pin. */
+/** Collects the hosts, measures every pair, and asks who answers ARP. Changes nothing on them but their ARP caches. */
 export async function examine({
   source,
   reach,
@@ -80,7 +91,13 @@ export async function examine({
         `No jump host reaches ${quoted(pinnable)}. To try with a temporary ARP entry, pass \`--pin-arp\`.`,
       );
     const others = [...direct.files].filter(([path]) => !lost.some((id) => path.startsWith(`hosts/${id}/`)));
-    await keep(new Map([...again.files, ...others]));
+    const reached = [...direct.hosts, ...again.hosts].flatMap(({ host, outcome }) =>
+      outcome === "not-reached" ? [] : host,
+    );
+    const servers = fleet.clusters.map((cluster) =>
+      cluster.servers.map(({ host }) => host).filter((host) => reached.includes(host)),
+    );
+    await keep(new Map([...again.files, ...others, ...(await collectPools(sessionOf, servers))]));
     const network = openNetwork(source);
     if (!network.ok) return network;
     const verified = await verifyNetwork(network.value, {
@@ -91,7 +108,7 @@ export async function examine({
     });
     if (!verified.ok) return verified;
     const { measurement } = verified.value;
-    const answers = await askArp(sessionOf, { ...network.value, measurement });
+    const answers = await askArp(sessionOf, { ...withOtherInputs(network.value), measurement });
     await keep(
       new Map([
         [MEASURED_FILE, [...renderMeasurement(measurement)].join("")],
@@ -114,10 +131,37 @@ async function askArp(sessionOf: SessionOf, network: Network): Promise<ArpAnswer
     const [{ observer }] = questions;
     const programs = await askArpPrograms(sessionOf, observer);
     const received = await inParallel(questions, 1, async ({ ip }) => {
-      const [answer] = await askAddresses(sessionOf, new Map([[observer, [formatIp(ip)]]]), "arping");
-      return answer?.macs ? [{ observer, ip, macs: answer.macs.flatMap((mac) => parseMac(mac) ?? []) }] : [];
+      const answers = await askAddresses(sessionOf, new Map([[observer, [formatIp(ip)]]]), "arping");
+      return answers.flatMap(readReplies);
     });
     return { heard: received.flat(), programs };
   });
-  return { heard: all.flatMap(({ heard }) => heard), programs: all.flatMap(({ programs }) => programs) };
+  const ofServices = [...chooseServiceQuestions(network)].map(
+    ([host, all]) => [host, all.map(formatIp)] as const,
+  );
+  return {
+    heard: all.flatMap(({ heard }) => heard),
+    ofServices: (await askAddresses(sessionOf, new Map(ofServices))).flatMap(readReplies),
+    programs: all.flatMap(({ programs }) => programs),
+    kubeVips: await askForOrphans(sessionOf, network),
+  };
+}
+
+function readReplies({ observer, address, macs }: AddressAnswer): readonly ArpReplies[] {
+  const ip = parseIp(address);
+  return ip === null || macs === null
+    ? []
+    : [{ observer, ip, macs: macs.flatMap((mac) => parseMac(mac) ?? []) }];
+}
+
+/** Without its virtual IP a cluster cannot be asked about kube-vip, so its servers' files are read. */
+async function askForOrphans(
+  sessionOf: SessionOf,
+  { fleet, snapshot }: Network,
+): Promise<readonly KubeVipManifest[]> {
+  const hosts = [...snapshot.hosts.values()];
+  const servers = (fleet?.clusters ?? [])
+    .filter(({ vip }) => vip !== null && !hosts.some((host) => holdsIp(host, vip)))
+    .flatMap((cluster) => cluster.servers);
+  return (await inParallel(servers, HOSTS_AT_ONCE, ({ host }) => askKubeVips(sessionOf, host))).flat();
 }

@@ -83,7 +83,10 @@ export async function askPools(
   return null;
 }
 
-/** The same as files of a snapshot, for the clusters in which a Service uses a load balancer. Each is given by its servers. */
+/**
+ * The same as files of a snapshot, for clusters that are given by their servers. None unless each has answered and uses a load balancer: a
+ * snapshot with some pools is taken to have all.
+ */
 export async function collectPools(
   sessionOf: SessionOf,
   clusters: PinsRequest["clusters"],
@@ -95,9 +98,10 @@ export async function collectPools(
     );
     return answers.find((each) => each !== null);
   });
-  return new Map(
-    found.flatMap((each) => (each?.text ? [[`hosts/${each.host}/${POOLS_FILE}`, each.text]] : [])),
+  const files = found.flatMap((each) =>
+    each?.text ? [[`hosts/${each.host}/${POOLS_FILE}`, each.text] as const] : [],
   );
+  return new Map(files.length === clusters.length ? files : []);
 }
 
 type Answer = Scan & Pick<HostPins, "files">;

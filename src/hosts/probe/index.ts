@@ -23,6 +23,7 @@ export { compareCells } from "./compare-cells.js";
 export { CONNECT_SCRIPT } from "./connect-script.js";
 export { findPods, type NodePods, type RunningPod } from "./find-pods.js";
 export { inParallel } from "./in-parallel.js";
+export { askKubeVips } from "./kube-vip-manifests.js";
 export type { MeasureOptions } from "./measure-cells.js";
 export { measureCells } from "./measure-cells.js";
 export { measurePairs, rememberRefusals } from "./measure-pairs.js";

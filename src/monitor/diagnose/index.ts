@@ -16,7 +16,7 @@
 
 export { diagnosePaste } from "./diagnose.js";
 export type { Cause, Diagnosis, Symptom, WayOut } from "./diagnosis.js";
-export { chooseArpQuestions } from "./fleet/arp-questions.js";
+export { chooseArpQuestions, chooseServiceQuestions } from "./fleet/arp-questions.js";
 export { type Diagnosed, diagnoseNetwork } from "./fleet/diagnose-network.js";
 export { findNewCause } from "./fleet/find-new-cause.js";
 export { describeStop } from "./fleet/fix.js";

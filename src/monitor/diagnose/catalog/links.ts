@@ -87,6 +87,18 @@ export const LINK_FAULTS = {
     rival: "The address belongs to an external load balancer, which is down.",
     decide: ["journalctl -u keepalived -n 30", "that no server is MASTER (for kube-vip, check its pod logs)"],
   },
+  "service-not-announced": {
+    title: "No node announces a Service",
+    checks: ["service-holder"],
+    rival: "A failover was under way while the hosts were being read.",
+    decide: ["arping -b -c 3 -I IFACE ADDRESS", "no reply"],
+  },
+  "service-announced-twice": {
+    title: "Several nodes announce a Service",
+    checks: ["service-holder"],
+    rival: "A failover was under way while the hosts were being read.",
+    decide: ["arping -b -c 3 -I IFACE ADDRESS", "replies from two MAC addresses"],
+  },
   "vip-not-on-announcing-node": {
     title: "Announced virtual IP is missing",
     rival: "The sender's prefix is too long, so it sends local traffic to a gateway.",

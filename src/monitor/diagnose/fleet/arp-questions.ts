@@ -1,5 +1,5 @@
-import { grouped, type HostId } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { addTo, grouped, type HostId, networkOf } from "#model/index.js";
+import { contains, type Ip } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { buildScene, isRead } from "../scene/scene.js";
 
@@ -39,4 +39,23 @@ export function chooseArpQuestions(network: Network): readonly ArpQuestion[] {
   });
   const urgent = all.toSorted((one, other) => Number(lost.has(other.ip)) - Number(lost.has(one.ip)));
   return grouped(urgent, ({ observer }) => observer).flatMap((own) => own.slice(0, MAX_OF_HOST));
+}
+
+/** Each host sends all its requests for Services at once. */
+const MAX_SERVICES = 64;
+const MAX_ASKERS = 16;
+
+/** By host: the IPv4 addresses of Services in layer 2 that lie in one of its subnets. Two holders show in what each hears of the other. */
+export function chooseServiceQuestions(network: Network): ReadonlyMap<HostId, readonly Ip[]> {
+  const { lans, moving } = buildScene(network);
+  const announced = new Set(
+    network.balancers?.services.flatMap(({ isInLayer2, assigned }) => (isInLayer2 ? assigned : [])),
+  );
+  const placed = lans.flat().filter(({ host }) => isRead(host));
+  const questions = new Map<HostId, Ip[]>();
+  for (const { ip } of moving.filter((each) => announced.has(each.ip)).slice(0, MAX_SERVICES)) {
+    const near = placed.flatMap(({ host, address }) => (contains(networkOf(address), ip) ? host.id : []));
+    for (const host of [...new Set(near)].slice(0, MAX_ASKERS)) addTo(questions, host, ip);
+  }
+  return questions;
 }

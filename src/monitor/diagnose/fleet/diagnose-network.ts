@@ -20,6 +20,8 @@ export interface NetworkFindings {
   readonly network: Network;
   /** Absent if ARP was not probed. */
   readonly answers?: ArpAnswers | undefined;
+  /** They only tell which addresses move. A fix is planned without them. */
+  readonly balancers?: Network["balancers"];
   readonly tryChange: TryChange;
 }
 
@@ -34,8 +36,11 @@ const MAX_EVIDENCE = 8;
 const MAX_FIXES = 3;
 
 /** Explains the flows that should work but do not, using the hypotheses for which the simulator reproduces exactly those losses. */
-export function diagnoseNetwork({ network, answers, tryChange }: NetworkFindings): Diagnosed {
-  const { scenes, observed, hypotheses } = suspectFamilies(network, answers);
+export function diagnoseNetwork({ network, answers, balancers, tryChange }: NetworkFindings): Diagnosed {
+  const { scenes, observed, hypotheses } = suspectFamilies(
+    { ...network, ...(balancers && { balancers }) },
+    answers,
+  );
   const [[scene], { measurement }, { symptoms }] = [scenes, network, observed];
   const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
   const tried = chosen.map(({ hypothesis }, place) =>

@@ -10,7 +10,7 @@ import {
   linkOf,
   type Operation,
 } from "#model/index.js";
-import { broadcastOf, contains, formatIp, type Ip, prefix } from "#model/ip/index.js";
+import { broadcastOf, contains, formatIp, prefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import { isSet } from "#simulate/live/index.js";
@@ -34,7 +34,6 @@ export const suspectAddresses: Suspect = (scene) => [
     ),
   ]),
   ...scene.hosts.flatMap((host) => findGone(scene, host)),
-  ...findOrphans(scene),
 ];
 
 function factOf({ host, address }: Pick<PlacedAddress, "host" | "address">): SceneFact {
@@ -125,10 +124,12 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
   const { ip, link } = all[0].address;
   const holders = grouped(all, ({ host }) => host).map(([first]) => first);
   const intruders = holders.filter((each) => inFiles(scene, each) === undefined);
-  const isVirtual =
-    scene.virtualAddresses.has(ip) ||
-    (intruders.length === holders.length &&
-      holders.every(({ address }) => address.length === scene.family.bits || address.isSecondary));
+  const moving = scene.moving.find((each) => each.ip === ip);
+  // Deleting a primary address may take others with it.
+  const isLoose =
+    intruders.length === holders.length &&
+    holders.every(({ address }) => address.length === scene.family.bits || address.isSecondary);
+  const isVirtual = scene.virtualAddresses.has(ip) || isLoose;
   const isTold = !isVirtual && intruders.length === holders.length - 1;
   const ordered = [...new Set([...intruders, ...holders])].map(({ host }) => host.id);
   const owner = isTold ? ` The config files assign it to \`${ordered.at(-1)}\`.` : "";
@@ -137,7 +138,7 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
     hosts: ordered,
     runOn: [all[0].host.id],
     standing: "fault",
-    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIp(ip)} on the same segment. Traffic goes to whichever host answers ${termsOn(all[0].host).arp}.${owner}`,
+    summary: `${some(ordered)} have ${isVirtual ? "the virtual IP " : ""}${formatIp(ip)} on the same segment. Traffic goes to whichever host answers ${termsOn(all[0].host).arp}.${owner}${moving?.isOfService && moving.program ? ` It is ${moving.use}.` : ""}`,
     evidence: holders.map(factOf),
     decide: [
       termsOn(all[0].host).solicit("-D -c 2", shellQuote(link), formatIp(ip)),
@@ -148,6 +149,22 @@ function double(scene: Scene, all: Group<PlacedAddress>): Hypothesis {
       : undefined,
     mayLose: (flow) => holders.some((holder) => dependsOn(flow, holder)),
     ...(isTold ? { mend: intruders.flatMap((intruder) => giveBack(scene, intruder)), disputed: ip } : {}),
+    ...(isLoose && { manual: releaseInTurn(holders) }),
+  };
+}
+
+/**
+ * The state does not show which holder was elected, and no plan deletes an elected address. kube-vip puts its own back within 3 s
+ * (pkg/arp/arp.go), and keepalived after a new election. Neither removes one from a host that is not the leader.
+ */
+function releaseInTurn(holders: readonly PlacedAddress[]): NonNullable<Hypothesis["manual"]> {
+  return {
+    summary:
+      "Run one of these, wait 5 s, and look at `ip -br address` on each host. Stop as soon as only one has the address. The elected host puts it back by itself. If all do, they cannot reach each other or their Lease.",
+    commands: holders.map(({ host, address: { ip, length, link } }) => ({
+      host: host.id,
+      command: `ip addr del ${formatIp(ip)}/${length} dev ${shellQuote(link)}`,
+    })),
   };
 }
 
@@ -202,26 +219,5 @@ function findGone(scene: Scene, host: Host): readonly Hypothesis[] {
         },
       ],
     };
-  });
-}
-
-/** Virtual addresses with no holder. A host that did not answer may hold one. */
-function findOrphans(scene: Scene): readonly Hypothesis[] {
-  const isOrphan = (ip: Ip | null): ip is Ip =>
-    ip !== null && scene.virtualAddresses.has(ip) && scene.ownersOf(ip).length === 0;
-  return scene.clusters.flatMap(({ vip, servers, name }) => {
-    if (!isOrphan(vip)) return [];
-    const hosts = servers.map(({ host }) => host);
-    return {
-      class: "vip-on-no-host",
-      cluster: name,
-      hosts,
-      standing: "oddity",
-      summary: `No server in cluster \`${name}\` holds the virtual IP ${formatIp(vip)}.`,
-      evidence: scene.hosts.flatMap(({ id }): readonly SceneFact[] =>
-        hosts.includes(id) ? [[id, "ip address", `no ${formatIp(vip)}`]] : [],
-      ),
-      loses: ({ to }) => to === vip,
-    } satisfies Hypothesis;
   });
 }

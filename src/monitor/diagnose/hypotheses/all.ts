@@ -3,6 +3,7 @@ import { suspectArp } from "./arp.js";
 import { suspectBridges } from "./bridges.js";
 import { suspectFilters } from "./filters.js";
 import { suspectAdvertisements, suspectGateways } from "./gateways.js";
+import { suspectHolders } from "./holders.js";
 import type { Suspect } from "./hypothesis.js";
 import { suspectLinks } from "./links.js";
 import { suspectPodBridges } from "./pod-bridge.js";
@@ -15,6 +16,7 @@ import { suspectUnseen } from "./unseen.js";
 /** If two explain the same symptoms, the one listed first wins, since later ones are often its consequences. */
 export const SUSPECTS: readonly Suspect[] = [
   suspectAddresses,
+  suspectHolders,
   suspectBridges,
   suspectLinks,
   suspectArp,

@@ -18,6 +18,7 @@ import {
 } from "#model/index.js";
 import { type Family, familyOf, IPV4, type Ip } from "#model/ip/index.js";
 import { API_PORT, type ClusterNode, findNodes, isClusterLink, KUBELET_PORT } from "#model/nodes/index.js";
+import { type Balancers, listMovingAddresses, type MovingAddress } from "#model/pools/index.js";
 import type { ArpAnswers } from "#model/probes/index.js";
 import { type Network, servicesOf } from "#simulate/boot/index.js";
 import { type DomainMember, type Topology, topologyOf } from "#simulate/dataplane/index.js";
@@ -42,6 +43,9 @@ export interface Scene extends Topology {
   /** The systemd unit that runs a node; null if unknown. */
   readonly unitOf: (host: HostId) => string | null;
   readonly virtualAddresses: ReadonlySet<Ip>;
+  /** All addresses that move, in both families. */
+  readonly moving: readonly MovingAddress[];
+  readonly balancers: Balancers | undefined;
   /** The addresses of each broadcast domain, without those of the pod network. */
   readonly lans: readonly (readonly PlacedAddress[])[];
   readonly answers: ArpAnswers;
@@ -85,6 +89,8 @@ export function buildScene(
     virtualAddresses: new Set(
       clusters.flatMap(({ vip }) => (vip !== null && familyOf(vip) === family ? vip : [])),
     ),
+    moving: listMovingAddresses(network),
+    balancers: network.balancers,
     lans: topology.domains.map((members) => inUse(addressesOf(members.filter(isOfLan)))),
     answers,
     unusedPorts: !needsKubelet && isOpen(API_PORT) && !isOpen(KUBELET_PORT) ? [KUBELET_PORT] : [],
