@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { openNetwork, type PlanResult } from "#commands/index.js";
 import { type Host, hostId, mapHosts } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
-import { guardedStepsOf, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
+import { allGuardedStepsOf, guardedStepsOf, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { type Network, noteMoves } from "#simulate/boot/index.js";
 import { storedPlan } from "../builders/control-plane.js";
@@ -145,7 +145,7 @@ describe("A new IPv6 prefix for a cluster", () => {
       ...ofKubeadm({ families: [6], servers: 1 }, PREFIX, VIP),
       "lb.yaml": pool,
     });
-    expect(guardedStepsOf(storedPlan(planned).plan).slice(0, 2)).toMatchObject([
+    expect(allGuardedStepsOf(storedPlan(planned).plan).slice(0, 2)).toMatchObject([
       { pass: "pools" },
       { movedVip: { to: "2001:db8:20::100", beside: "2001:db8:20::1" } },
     ]);
