@@ -36,7 +36,9 @@ export function findWayBetween(stage: Host, other: Host): Difference {
 }
 
 function findAlong({ oldIp, newIp }: Ends, start: Host, end: Host): Difference {
-  const plain = findOrderedDifference(withoutMove(start), withoutMove(end));
+  // An elected address in the member's subnet must not become the primary one when the old address goes.
+  const find = start.elected === undefined ? findDifference : findOrderedDifference;
+  const plain = find(withoutMove(start), withoutMove(end));
   if (plain.kind === "not-found") return plain;
   const steps = stepsBetween({ oldIp, newIp }, start, end);
   const certificates = (names: "both" | "old"): readonly Operation[] =>
