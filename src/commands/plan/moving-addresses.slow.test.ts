@@ -31,16 +31,18 @@ interface Site {
   /** What the cluster has reported; missing if it was not asked. */
   readonly pools?: string;
   readonly hasVip?: true;
+  /** More keys of the cluster in the fleet file. */
+  readonly ofCluster?: string;
   /** The arguments of each `ip` that ran on a host after its boot. */
   readonly since?: Readonly<Record<string, readonly string[]>>;
   readonly files?: Files;
 }
 
 /** For a cluster whose router has files too. No client is connected. */
-function plan(entry: string, { pools, hasVip, since, files }: Site): PlanResult {
+function plan(entry: string, { pools, hasVip, ofCluster = "", since, files }: Site): PlanResult {
   const cluster = controlPlane({
     settings: onServers("disable: [servicelb]\n"),
-    ...(hasVip && { ofCluster: `vip: ${VIP}` }),
+    ofCluster: hasVip ? `vip: ${VIP}` : ofCluster,
   });
   const fleet = (cluster["pointsman.yaml"] ?? "")
     .replace(/k3s: \S+/g, "$&, at: /etc/rancher/k3s/config.yaml")
@@ -93,6 +95,23 @@ describe("A node's single address that no file states", () => {
     const read = storedPlan(plan("renumber: { s2: 10.0.0.32 }", { pools: "", since: HELD }));
     expect(commandsOf(read)).toContain(`addr add ${SHOP}/32`);
   });
+});
+
+describe("A new prefix length", () => {
+  const TO_PODS = "route add 10.42.9.0/24 via 10.0.0.14 proto bird";
+
+  it.each(["backend: none", "backend: host-gw", "backend: vxlan"])(
+    "restarts the holder no more than any other host, with %s",
+    (ofCluster) => {
+      const countRestarts = (since: readonly string[]): number => {
+        const site = { pools: KUBE_VIP, ofCluster, since: { s2: [TO_PODS, ...since] } };
+        const { phases } = storedPlan(plan("hosts: role=node, prefix: 23", site)).plan;
+        const operations = phases.flatMap(({ steps }) => steps).flatMap((step) => step.operations);
+        return operations.filter(({ operation }) => operation.kind === "owner-acts").length;
+      };
+      expect(countRestarts(HELD.s2)).toBe(countRestarts([]));
+    },
+  );
 });
 
 describe("A new subnet", () => {

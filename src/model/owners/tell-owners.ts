@@ -12,7 +12,7 @@ import { findLeftOvers, findSlices, type Slices } from "../left-overs.js";
 import { isFlannelLink } from "../link-role.js";
 import { distinctBy } from "../maps.js";
 import { mapHosts, type Snapshot } from "../snapshot.js";
-import { isRoutedByCni, ownerOfLink } from "./owner.js";
+import { findElected, isRoutedByCni, ownerOfLink } from "./owner.js";
 
 /** The service that sets up a cluster member's pod network, or null if unknown. */
 export type ServiceOf = (cluster: Cluster, host: HostId) => string | null;
@@ -115,6 +115,8 @@ function announcedBy(
     ({ destination, gateway, link }) =>
       gateway !== null && isRoutedByCni(destination, owners) && !(link !== null && left.has(link)),
   );
-  const first = routedAddress(host, way?.link, gateways);
+  // No step leaves an elected address ahead of the host's own.
+  const addresses = host.addresses.filter(({ ip }) => findElected(host, ip) === null);
+  const first = routedAddress({ ...host, addresses }, way?.link, gateways);
   return first === undefined ? null : { link: first.link, ip: first.ip };
 }
