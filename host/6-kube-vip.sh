@@ -5,6 +5,8 @@
 
 # The kubelet ignores a manifest whose name starts with a dot, and stops its pod.
 TURNED_OFF=.pointsman-off.
+# A watch through the former holder is silent. Its client pings after 30 s, and gives up 15 s later (apimachinery, pkg/util/net/http.go).
+RECONNECT_SECONDS=47
 
 # kubeadm-handover: stops kube-vip until the record's commands have run. On SIGTERM it releases its Leases and deletes its addresses, so
 # the others need not wait for them to expire (pkg/election/election.go). A rollback never fails here.
@@ -33,7 +35,7 @@ turn_off_kube_vips() { # with|without the control plane
 }
 # If the API does not answer, no Lease is known, and none is waited for. The functions that it calls read `held`.
 turn_off_kube_vip() { # MANIFEST
-  local held longest
+  local held longest off="${1%/*}/$TURNED_OFF${1##*/}"
   held=$(list_leases | grep -E "^$(lease_pattern "$1") [^ ]* self\$")
   if [ -n "$held" ] && ! patiently 20 has_other_kube_vip; then
     say 'cannot hand over the virtual addresses: kube-vip is ready on no other server; fix it there first'
@@ -41,13 +43,15 @@ turn_off_kube_vip() { # MANIFEST
   fi
   # The others look every 1 to 2.2 retry periods, and take a Lease that was not released once it expires (client-go, leaderelection.go).
   longest=$(($(variable_in "$1" vip_leaseduration 15) + 5 * $(variable_in "$1" vip_retryperiod 2)))
-  empty "$R/kube-vip-off" && to_disk && tend_boot_unit && mv "$1" "${1%/*}/$TURNED_OFF${1##*/}" || return
+  empty "$R/kube-vip-off" && to_disk && tend_boot_unit && mv "$1" "$off" || return
   [ -n "$held" ] || return 0
   if ! patiently "$longest" is_handed_over && ! is_handed_over except-unused; then
     say "no other server has taken kube-vip's Lease \`${held%% *}\` within $longest s; see its logs there"
     return 1
   fi
-  if is_set_in "$1" vip_preserve_on_leadership_loss; then delete_preserved; fi
+  if is_set_in "$off" vip_preserve_on_leadership_loss; then delete_preserved; fi
+  # Until kube-proxy has reconnected, it would not learn that this API server stops, and would keep sending the pods' calls here.
+  if is_set_in "$off" cp_enable; then sleep "$RECONNECT_SECONDS"; fi
 }
 # variable_in MANIFEST NAME DEFAULT: the value of an environment variable, in any style of YAML.
 variable_in() {

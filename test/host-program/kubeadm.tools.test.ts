@@ -220,6 +220,25 @@ describe("A server with kube-vip", () => {
     expect([host.log(), manifestsOf(host)]).toEqual([[], ["kube-vip.yaml"]]);
   });
 
+  it.each([
+    ["waits for the clients to reconnect if it was the holder", "w1", ["47", "1400"]],
+    ["does not wait if it was not", "s3", ["1400"]],
+  ])("%s", (_, holder, log) => {
+    const host = openHolder();
+    host.standIn("sleep", 'echo "$1" >>log');
+    if (holder !== "w1") host.standIn("kubectl", `echo 'kube-system/plndr-cp-lock|1|${holder}'`);
+    host.bring(STEP, "switch");
+    expect(host.log()).toEqual(log);
+  });
+
+  it("deletes the addresses that kube-vip is told to leave behind", () => {
+    const preserving = `${OF_API}- { name: vip_preserve_on_leadership_loss, value: "true" }\n`;
+    const host = openHolder({ [MANIFEST]: preserving });
+    host.precede("ip", 'case $* in "-o -4 addr show") echo listed >>log ;; *mtu*) exit ;; esac');
+    host.bring(STEP, "switch");
+    expect(host.log()).toContain("listed");
+  });
+
   it("is rolled back even if nobody can take over", () => {
     const host = openHolder();
     host.bring(STEP, "switch");

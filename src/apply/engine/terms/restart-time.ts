@@ -29,8 +29,8 @@ const WAITS = [
   { commands: ["node-flannel"], seconds: (start: number) => restartSeconds(start) + 120 },
   { commands: ["node-system", "node-backend", "kubeadm-cluster"], seconds: (start: number) => start + 60 },
   { commands: ["node-pods", "node-cni", "lease-renew", "lease-gateway"], seconds: () => 60 },
-  // Up to three kube-vips in turn: those of the Services, and of an old and a new virtual IP.
-  { commands: ["kubeadm-handover"], seconds: () => 120 },
+  // Up to three kube-vips in turn: those of the Services, and of an old and a new virtual IP. The clients of the last two then reconnect.
+  { commands: ["kubeadm-handover"], seconds: () => 220 },
   { commands: ["address-wait"], seconds: () => 60 },
 ];
 
