@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import type { KubeadmSite } from "./cluster.js";
+import { importImages, REAL_PROGRAMS, readManifest } from "./real-programs.js";
 import { awaitVip } from "./virtual-endpoint.js";
 
 const MANIFEST = "/etc/kubernetes/manifests/kube-vip.yaml";
@@ -29,12 +30,16 @@ function serversOf({ nodes }: KubeadmSite): readonly string[] {
   return nodes.filter((node) => node.startsWith("cp"));
 }
 
-/** Replaces the keepalived of `useVip` with `kube-vip.py` on each server. */
+/** Replaces the keepalived of `useVip` on each server with the real kube-vip if there is one, or else with `kube-vip.py`. */
 export async function useKubeVip(site: KubeadmSite, vip: string): Promise<void> {
-  const program = readFileSync(new URL("kube-vip.py", import.meta.url), "utf8");
-  const script = `cat >/root/kube-vip <<'END'\n${program}END\nchmod +x /root/kube-vip
-    systemctl stop keepalived; rm /etc/keepalived/keepalived.conf; echo '${manifestOf(vip)}' >${MANIFEST}`;
-  await Promise.all(serversOf(site).map((host) => site.on(host, script)));
+  const standIn = readFileSync(new URL("kube-vip.py", import.meta.url), "utf8");
+  const manifest = REAL_PROGRAMS ? readManifest("kube-vip") : manifestOf(vip);
+  for (const host of serversOf(site)) {
+    if (REAL_PROGRAMS) await importImages(site, "kube-vip", [host]);
+    else await site.feed(host, "cat >/root/kube-vip && chmod +x /root/kube-vip", standIn);
+  }
+  const replace = `systemctl stop keepalived; rm /etc/keepalived/keepalived.conf; cat >${MANIFEST}`;
+  await Promise.all(serversOf(site).map((host) => site.feed(host, replace, manifest)));
   await awaitVip(site, vip);
   for (const host of serversOf(site))
     await site.kubectl(`-n kube-system wait --for=create pod/kube-vip-${host} --timeout 120s`);
@@ -65,4 +70,12 @@ export async function failOver(site: KubeadmSite, address: string): Promise<void
   );
   await awaitHolders(site, address);
   await site.on(holder, `mv /root/kube-vip.yaml ${MANIFEST}`);
+}
+
+/** Stops kube-vip on all servers, and starts it again. */
+export async function restartKubeVip(site: KubeadmSite): Promise<void> {
+  const runs = "grep -qsx kube-vip /proc/[0-9]*/comm";
+  const script = `mv ${MANIFEST} /root; timeout 90 sh -c 'while ${runs}; do sleep 0.5; done'
+    mv /root/kube-vip.yaml ${MANIFEST}; timeout 90 sh -c 'until ${runs}; do sleep 0.5; done'`;
+  await Promise.all(serversOf(site).map((host) => site.on(host, script)));
 }
