@@ -42,15 +42,32 @@ describe.each(Object.entries(SETUPS))("%s", (_, setup) => {
   });
 
   it.each(Object.entries(JOBS))("%s", async (_, entryFor) => {
+    await plan(entryFor(await site.findHolder()));
     const before = await site.readState();
-    site.write("change.yaml", `version: 1\nchanges:\n  - { ${entryFor(await site.findHolder())} }\n`);
-    await site.sh("pointsman plan --change change.yaml -o plan.json 2>&1");
     await measure("apply plan.json --log-watch 0", EXIT.done);
     expect.soft(await site.readState()).not.toBe(before);
     await measure("rollback", EXIT.rolledBack);
     expect(await site.readState()).toBe(before);
   });
 });
+
+/** Follows the advice if a Service of kube-vip must first be recreated in the new subnet. */
+async function plan(entry: string): Promise<void> {
+  const command = `echo '{ version: 1, changes: [{ ${entry} }] }' >change.yaml
+    pointsman plan --change change.yaml -o plan.json 2>&1`;
+  const { code, stdout } = await site.attempt("operator", command);
+  if (code === EXIT.done) return;
+  const [advice] = /kubectl -n [^`]+ replace --force -f -/.exec(stdout.replace(/\s+/g, " ")) ?? [];
+  if (advice === undefined) throw new Error(stdout);
+  await site.on(
+    "gw",
+    "sed -i -E 's,10.10(.0../16),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply",
+  );
+  await site.on("cp1", `export KUBECONFIG=/etc/kubernetes/admin.conf; ${advice}`);
+  await site.expectOneHolderEach();
+  await site.init();
+  await site.sh(command);
+}
 
 /** Runs a command, judges what the clients lost, and then whether all works from scratch. */
 async function measure(command: string, code: number): Promise<void> {

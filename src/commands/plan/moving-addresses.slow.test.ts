@@ -25,6 +25,7 @@ const KUBE_VIP =
     "spec:",
     `  annotations: { kube-vip.io/loadbalancerIPs: ${SHOP} }\nspec:`,
   );
+const OF_API = kubeVip(`address=${VIP}`, "vip_arp");
 const HELD = { s2: [`addr add ${SHOP}/32 dev eth0`] };
 
 interface Site {
@@ -125,7 +126,7 @@ describe("A new subnet", () => {
 
   it.each<readonly [string, Site]>([
     ["MetalLB", { pools: METALLB }],
-    ["kube-vip", { pools: KUBE_VIP, hasVip: true, since: HELD }],
+    ["MetalLB beside kube-vip", { pools: METALLB + OF_API, hasVip: true }],
   ])("moves the Services of %s while the router has both subnets", (_, site) => {
     const read = storedPlan(plan(`hosts: all, ${RENUMBER}`, site));
     const leaves = findPhase(read, "gw", "address-delete");
@@ -149,8 +150,15 @@ describe("A new subnet", () => {
     ]);
   });
 
+  it("is refused while kube-vip has a Service in the old subnet, but not once that is recreated", () => {
+    const site = { hasVip: true, since: { gw: ["addr add 10.1.0.1/24 dev lan"] } } as const;
+    const entry = `hosts: role=node, ${RENUMBER}, gateway: 10.1.0.1`;
+    expect(standingOf(plan(entry, { ...site, pools: KUBE_VIP }))).toEqual(["stranded-service:default/shop"]);
+    expect(standingOf(plan(entry, { ...site, pools: KUBE_VIP.replaceAll(SHOP, "10.1.0.200") }))).toEqual([]);
+  });
+
   it("declares that the new virtual IP fails over too when a server restarts", () => {
-    const { gaps = [] } = storedPlan(plan(`hosts: all, ${RENUMBER}`, { pools: KUBE_VIP, hasVip: true })).plan;
+    const { gaps = [] } = storedPlan(plan(`hosts: all, ${RENUMBER}`, { pools: OF_API, hasVip: true })).plan;
     expect(gaps.findLast(({ cause }) => cause === "holder-restarts")?.addresses).toContain("10.1.0.100");
   });
 

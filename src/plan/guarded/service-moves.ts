@@ -9,6 +9,7 @@ import {
   formatRanges,
   isInRange,
   isSameObject,
+  listMovingAddresses,
   nameObject,
   namePool,
   rangesIn,
@@ -107,11 +108,11 @@ function findRebuiltBlocks(change: ObjectChange): readonly AddressRange[] {
   return rangesAt("from", [change]).filter((range) => !young.some((each) => isSameValue(each, range)));
 }
 
-/** Why the new pools would leave a Service without an address. */
+/** Why the new pools or requests would leave a Service without an address. */
 export function findStrandedServices(ends: OpenedChange): readonly RefusedOutcome[] {
   const changes = findObjectChanges(ends);
   if (!changes.ok) return [];
-  const { lost } = findServiceMoves(changes.value);
+  const { lost, edited } = findServiceMoves(changes.value);
   const { services = [], isCollected = false } = ends.after.balancers ?? {};
   const kept = balancersAt("to", changes.value).pools.map(namePool);
   const removed = balancersAt("from", changes.value).pools.filter((pool) => !kept.includes(namePool(pool)));
@@ -126,12 +127,29 @@ export function findStrandedServices(ends: OpenedChange): readonly RefusedOutcom
   };
   const reasons = [
     ...services.map((service) => ({ subject: nameObject(service.object), why: explain(service) })),
+    ...edited.map((edit) => ({ subject: edit.name, why: findDroppedByKubeVip(edit, ends.before) })),
     ...[IPV4, IPV6].map((family) => ({
       subject: family.name,
       why: findShortage(changes.value, ends.after, family),
     })),
   ];
   return reasons.flatMap(({ subject, why }) => (why === null ? [] : about([subject], refused(why))));
+}
+
+/**
+ * When a Service's address changes, kube-vip 1.2.3 drops it and then waits for its endpoints forever (pkg/services, AddOrModify). A
+ * rollback is such a change too.
+ */
+function findDroppedByKubeVip(
+  { name, from, to }: ServiceMoves["edited"][number],
+  before: Network,
+): string | null {
+  const isRunning = before.balancers?.objects.some(({ content }) => "svc_enable" in content) ?? false;
+  const holder = listMovingAddresses(before).find(({ ip }) => ip === from);
+  if (!isRunning || holder?.program !== "kube-vip" || to === null || to === from) return null;
+  const [namespace, service] = name.split("/");
+  const recreate = `kubectl -n ${namespace} get service ${service} -o yaml | sed 's/\\b${formatIp(holder.ip)}\\b/${formatIp(to)}/' | kubectl replace --force -f -`;
+  return `Service \`${name}\` would get \`${formatIp(to)}\`, but kube-vip 1.2.3 stops announcing a Service whose address changes, until kube-vip restarts. Make sure that the router has the new subnet. Then recreate the Service, which keeps its cluster IP and node ports: \`${recreate}\`. Run \`pointsman collect\`, and plan again.`;
 }
 
 function findShortage(
