@@ -129,7 +129,7 @@ export function adviseOnMisheld({ address: { program }, holders, mute }: Misheld
   if (program === "MetalLB")
     return holders.length > 0
       ? `${unless} the speakers cannot reach each other. Allow TCP and UDP port 7946 between the nodes.`
-      : `${unless} read the Service's events with \`kubectl describe service\`. With \`externalTrafficPolicy: Local\`, a node that MetalLB may use must have one of its pods.`;
+      : `${unless} read the Service's events with \`kubectl describe service\`. With \`externalTrafficPolicy\` set to \`Local\`, a node that MetalLB may use must have one of its pods.`;
   return holders.length > 0
     ? `${unless} a former holder has kept the address. Compare with the holder of its Lease: \`kubectl get leases -A\`.`
     : `${unless} read the logs of the pods of ${program ?? "its load balancer"}.`;
