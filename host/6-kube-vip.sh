@@ -6,7 +6,7 @@
 # The kubelet ignores a manifest whose name starts with a dot, and stops its pod.
 TURNED_OFF=.pointsman-off.
 # A watch through the former holder is silent. Its client pings after 30 s, and gives up 15 s later (apimachinery, pkg/util/net/http.go).
-RECONNECT_SECONDS=47
+RECONNECT_TIME=47
 
 # kubeadm-handover: stops kube-vip until the record's commands have run. On SIGTERM it releases its Leases and deletes its addresses, so
 # the others need not wait for them to expire (pkg/election/election.go). A rollback never fails here.
@@ -51,7 +51,7 @@ turn_off_kube_vip() { # MANIFEST
   fi
   if is_set_in "$off" vip_preserve_on_leadership_loss; then delete_preserved; fi
   # Until kube-proxy has reconnected, it would not learn that this API server stops, and would keep sending the pods' calls here.
-  if is_set_in "$off" cp_enable; then sleep "$RECONNECT_SECONDS"; fi
+  if is_set_in "$off" cp_enable; then sleep "$RECONNECT_TIME"; fi
 }
 # variable_in MANIFEST NAME DEFAULT: the value of an environment variable, in any style of YAML.
 variable_in() {
