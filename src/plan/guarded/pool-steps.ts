@@ -108,6 +108,6 @@ function describeChanges(changes: readonly ObjectChange[]): readonly string[] {
         ? `No gate tests the session of the new BGPPeer \`${object.name}\`. Check it on the router before Services depend on it.`
         : [],
     ),
-    `The plan changes ${names} with kubectl. If Flux, Argo CD, Helm or k3s deploys that, update its source too, or it will undo the change.`,
+    `The plan changes ${names} with kubectl. If Flux, Argo CD, Helm or another tool deploys that, update its source too, or it will undo the change.`,
   ];
 }

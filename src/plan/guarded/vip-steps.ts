@@ -104,6 +104,6 @@ function chooseActivations(moved: MovedVip, servers: AddressPairs): readonly [Ac
 
 function explain({ program, to }: MovedVip, isRenumbered: boolean): readonly string[] {
   const along = `The virtual IP moves too. ${program} must hold it, and ${to} must be unused. \`pointsman apply\` certifies it, brings it up and points the nodes at it. The old one fails over when its holder moves, and a rollback interrupts both for one election. Update the backends of a proxy behind it yourself.`;
-  const copy = `A copy of kube-vip (0.6.1 or later) holds ${to}, without the metrics port. The original is removed, or restarts with only its Services, whose addresses then fail over. From then on it reaches the API through ${to}, so they fail whenever that does. If Helm, Flux or k3s deploys it, do the same in its source. Do not give it ${to} while the copy runs.`;
+  const copy = `A copy of kube-vip (0.6.1 or later) holds ${to}, without the metrics port. The original is removed, or restarts with only its Services, whose addresses then fail over. From then on it reaches the API through ${to}, so they fail whenever that does. If Helm, Flux or another tool deploys it, do the same in its source. Do not give it ${to} while the copy runs.`;
   return [...(isRenumbered ? [along] : []), ...(program === "kube-vip" ? [copy] : [])];
 }

@@ -29,6 +29,8 @@ const USUAL = {
   heartbeat: 10,
   /** Half the time between two of Calico's looks for its address. */
   detection: 30,
+  /** A holder gives up its Leases, and waits for its clients to reconnect. */
+  handOver: 55,
 };
 
 const RESTART_SECONDS: Readonly<Record<Restart["kind"], number>> = {
@@ -52,6 +54,7 @@ export function buildEstimate(plan: SteppedPlan): (phase: PhaseEffects) => numbe
       (isLight ? shortenSettling(settling) : settling) +
       longestRestarts(restarts) +
       (restarts.length > 0 ? followingSecondsOf(plan, number) : 0) +
+      handOverSecondsOf(plan, number) +
       (startsNodes ? USUAL.stop : 0) +
       (guarded.length > 0 ? USUAL.activation : 0) +
       (soaks && number === plan.phases.length + 1 ? NODE_MONITOR_SECONDS : 0)
@@ -69,6 +72,12 @@ function longestRestarts(restarts: readonly Restart[]): number {
 function followingSecondsOf({ gaps = [] }: SteppedPlan, number: number): number {
   const own = gaps.filter(({ cause, phase }) => cause === "pod-network-address" && phase === number);
   return Math.max(0, ...own.map(({ seconds }) => USUAL.detection + (seconds ?? 0)));
+}
+
+/** Only proved steps wait. */
+function handOverSecondsOf({ gaps = [], phases }: SteppedPlan, number: number): number {
+  const handsOver = gaps.some(({ cause, phase }) => cause === "holder-hands-over" && phase === number);
+  return handsOver && number <= phases.length ? USUAL.handOver : 0;
 }
 
 /** About how long `apply` takes with its default options, and how much of that is spent on checks before and after the stages. */

@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { hostId, mapHosts, need } from "#model/index.js";
+import { viewPlan } from "#output/results/index.js";
 import { listGivenUp, type RunStep } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
+import { findStages } from "#plan/story/index.js";
 import { controlPlane, onServers, storedPlan } from "../../../../test/builders/control-plane.js";
 import { planLiveChange } from "../../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../../test/builders/plan-files.js";
@@ -100,6 +102,16 @@ describe("A server of kubeadm with kube-vip", () => {
     expect(handOvers).toHaveLength(2);
     expect(gapsOf(ready)).toEqual([`holder-hands-over s3 ${VIP} ${SHOP}`]);
     expect(commandsOf(ready, "s1")).not.toContain("kubeadm-handover");
+  });
+
+  it("is expected to take longer for it", () => {
+    const secondsOf = (files: Files): number => {
+      const ready = plan(files, MOVE, "s1", `${VIP}/32`);
+      const stages = findStages(viewPlan(ready.plan, ready));
+      return stages.reduce((sum, { seconds }) => sum + seconds, 0);
+    };
+    const daemonSet = poolsOf(kubeVip("vip_arp", "svc_enable", `address=${VIP}`));
+    expect(secondsOf(KUBEADM) - secondsOf({ ...KUBEADM, ...daemonSet })).toBeGreaterThan(47);
   });
 
   it("hands over before its interface goes into a bridge", () => {

@@ -22,7 +22,7 @@ export function findLostPodNetwork(before: Network, after: Network): readonly Re
     if (young === undefined || DISTRIBUTIONS[young.distribution].program === null) return [];
     const [was, is] = [clusterNetwork(before, old, "podCidr"), clusterNetwork(after, young, "podCidr")];
     if (covers(is, was)) return [];
-    const why = `The pod CIDR of \`${old.name}\` changes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`. Nodes keep their old pod subnets, so k3s would fail to start. Keep the CIDR, or rebuild the cluster.`;
+    const why = `The pod CIDR of \`${old.name}\` changes from \`${formatPrefix(was)}\` to \`${formatPrefix(is)}\`. Nodes keep their old pod subnets, so ${DISTRIBUTIONS[young.distribution].title} would fail to start. Keep the CIDR, or rebuild the cluster.`;
     return about([old.name], refused(why));
   });
 }

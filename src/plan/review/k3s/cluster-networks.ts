@@ -1,8 +1,16 @@
-import { distinctBy, groupBy, networkIn, networksOf, statedNetworks, valuesOfFlag } from "#model/index.js";
+import {
+  DISTRIBUTIONS,
+  distinctBy,
+  groupBy,
+  networkIn,
+  networksOf,
+  statedNetworks,
+  valuesOfFlag,
+} from "#model/index.js";
 import { covers, familyOf, formatIp, formatPrefix, IPV6, offsetIp, type Prefix } from "#model/ip/index.js";
 import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { type K3sMember, membersOf } from "./members.js";
-import { refusal } from "./messages.js";
+import { type Named, refusal } from "./messages.js";
 
 /**
  * Why a running cluster cannot take the networks of the target. A Node gets its pod ranges and a Service its address once, when it
@@ -13,7 +21,8 @@ export function findFixedNetworks({ before, after }: NetworkEnds): readonly Refu
   const found = membersOf(after)
     .filter(isReadServer)
     .flatMap((server) => {
-      const { name } = server.cluster;
+      const { name, distribution } = server.cluster;
+      const named = { cluster: name, program: DISTRIBUTIONS[distribution].title };
       const servers = current.get(name);
       if (servers === undefined) return [];
       const changed = FIXED.filter(
@@ -24,7 +33,7 @@ export function findFixedNetworks({ before, after }: NetworkEnds): readonly Refu
       return changed
         .filter((each) => !follows(each))
         .map(({ setting, read, why }) =>
-          about([`${name}:${setting}`], refused(why(name, read(servers[0]), read(server)))),
+          about([`${name}:${setting}`], refused(why(named, read(servers[0]), read(server)))),
         );
     });
   return distinctBy(found, ({ subjects }) => `${subjects}`);
@@ -43,7 +52,7 @@ interface Fixed {
   readonly read: (server: K3sMember) => string;
   /** If missing, the values must be equal. */
   readonly isKept?: (old: K3sMember, young: K3sMember) => boolean;
-  readonly why: (cluster: string, from: string, to: string) => string;
+  readonly why: (cluster: Named, from: string, to: string) => string;
 }
 
 const FIXED: readonly Fixed[] = [

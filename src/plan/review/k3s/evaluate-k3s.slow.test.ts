@@ -51,7 +51,7 @@ function planTrees(before: Files, after: Files): PlanResult {
       ]),
     );
   return planFiles({
-    "pointsman.yaml": fleet(),
+    "pointsman.yaml": before["pointsman.yaml"] ?? fleet(),
     ...side("before", before),
     ...side("after", { ...before, ...after }),
   });
@@ -317,6 +317,12 @@ describe("the networks of a running cluster", () => {
   ])("cannot change from %j to %j", (from, to, expected) => {
     const result = planTrees({ "s1/config.yaml": SERVER + from }, { "s1/config.yaml": SERVER + to });
     expect(verdict(result)).toMatch(expected);
+  });
+
+  it("names RKE2 if the cluster runs that", () => {
+    const site = { "pointsman.yaml": fleet().replace("servers:", "distribution: rke2, servers:") };
+    const text = verdict(planTrees(site, { "s1/config.yaml": `${SERVER}cluster-dns: 10.43.0.53\n` }));
+    expect(text).toMatch(/^refused: The DNS address .* restart RKE2 on all nodes/);
   });
 });
 

@@ -9,26 +9,32 @@ export interface Stale {
   readonly source: Source;
 }
 
-/** Why a target is refused for what it does to k3s, and what works instead. */
+/** A cluster, and the program that runs its nodes. */
+export interface Named {
+  readonly cluster: string;
+  readonly program: string;
+}
+
+/** Why a target is refused for what it does to k3s or RKE2, and what works instead. */
 export const refusal = {
-  secondFamily: (cluster: string, from: string): string =>
+  secondFamily: ({ cluster, program }: Named, from: string): string =>
     [
-      `\`${cluster}\` would become dual stack, which k3s supports only for new clusters. A Node gets its pod ranges when it is created, and flannel exits on a Node that lacks one. Convert it manually, with downtime:`,
-      "1. Plan and apply the hosts' new addresses and routes, without the k3s settings.",
+      `\`${cluster}\` would become dual stack, which ${program} supports only for new clusters. A Node gets its pod ranges when it is created, and flannel exits on a Node that lacks one. Convert it manually, with downtime:`,
+      `1. Plan and apply the hosts' new addresses and routes, without the ${program} settings.`,
       "2. Back up the datastore, and note each Node's labels and taints.",
-      "3. Remove all nodes but one server, one at a time: drain it, delete its Node, and stop k3s.",
+      `3. Remove all nodes but one server, one at a time: drain it, delete its Node, and stop ${program}.`,
       `4. On that server, add the second family to \`cluster-cidr\`, \`service-cidr\` and \`node-ip\`, with ${from} first. Delete its Node and reboot.`,
       "5. Give the other nodes the same settings, and reboot them to join again. A server needs an empty `server/db` for that.",
       "6. Recreate all pods. Set `ipFamilyPolicy` on Services that need both families.",
     ].join("\n"),
-  families: (cluster: string, from: string, to: string): string =>
+  families: ({ cluster }: Named, from: string, to: string): string =>
     `The families in \`cluster-cidr\` of \`${cluster}\` change from ${shown(from)} to ${shown(to)}. Nodes keep their pod ranges, and Services their primary family. Keep the families and their order, or create a new cluster.`,
-  podIpv6: (cluster: string, from: string, to: string): string =>
-    `The IPv6 pod network of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. A Node gets its pod ranges only when it is created, and k3s does not start with Nodes whose ranges do not match \`cluster-cidr\`. Plan the hosts' addresses without this. Then change \`cluster-cidr\`, delete each Node and restart k3s on it, or create a new cluster.`,
-  services: (cluster: string, from: string, to: string): string =>
-    `The Service CIDR of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Restarting k3s is not enough. Services, including \`kubernetes\` and \`kube-dns\`, keep their addresses until recreated, and running pods keep using those two. Keep \`service-cidr\`, or recreate every Service and then every pod in a maintenance window.`,
-  dns: (cluster: string, from: string, to: string): string =>
-    `The DNS address of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Services keep their addresses until they are recreated, so new pods would query an address that \`kube-dns\` does not have. Keep \`cluster-dns\`, or delete the Service \`kube-dns\`, restart k3s on all nodes and recreate every pod in a maintenance window.`,
+  podIpv6: ({ cluster, program }: Named, from: string, to: string): string =>
+    `The IPv6 pod network of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. A Node gets its pod ranges only when it is created, and ${program} does not start with Nodes whose ranges do not match \`cluster-cidr\`. Plan the hosts' addresses without this. Then change \`cluster-cidr\`, delete each Node and restart ${program} on it, or create a new cluster.`,
+  services: ({ cluster, program }: Named, from: string, to: string): string =>
+    `The Service CIDR of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Restarting ${program} is not enough. Services, including \`kubernetes\` and \`kube-dns\`, keep their addresses until recreated, and running pods keep using those two. Keep \`service-cidr\`, or recreate every Service and then every pod in a maintenance window.`,
+  dns: ({ cluster, program }: Named, from: string, to: string): string =>
+    `The DNS address of \`${cluster}\` changes from ${shown(from)} to ${shown(to)}. Services keep their addresses until they are recreated, so new pods would query an address that \`kube-dns\` does not have. Keep \`cluster-dns\`, or delete the Service \`kube-dns\`, restart ${program} on all nodes and recreate every pod in a maintenance window.`,
   nodePorts: (host: HostId): string =>
     `\`${host}\` would lose its node ports: \`nodeport-addresses\` in its \`kube-proxy-arg\` covers none of its new addresses. Add the new network there first, as a guarded change of its own.`,
   stale: (all: readonly Stale[]): string => {
