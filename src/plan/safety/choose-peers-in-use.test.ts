@@ -56,6 +56,7 @@ it.each<[string, UsedConnection]>([
   ["a public address", dialled("203.0.113.5")],
   ["SSH", dialled("10.20.0.5", 22)],
   ["MySQL", dialled("10.20.0.5", 3306)],
+  ["BGP", dialled("10.20.0.5", 179)],
   ["a pod", dialled("10.42.1.7")],
   ["a Service", dialled("10.43.0.9")],
   ["a container", dialled("172.17.0.2")],

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
-import { hostId, type Snapshot } from "#model/index.js";
+import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { withRules } from "../../../../test/builders/firewall-builder.js";
@@ -42,6 +42,17 @@ it.each<[string, Snapshot, string[], string[]]>([
   expect(asNames(probe.expect({ kind: "phase", phase: 2, cells: [] }, () => true))).toEqual(expected);
   expect(probe.expect({ kind: "phase", phase: 2, cells: [] }, () => false)).toEqual([]);
   expect(probe.expect({ kind: "start", phase: 0, cells: [] }, () => true)).toEqual([]);
+});
+
+it("Calico's port for BGP is tried after a guarded phase, but not after a proved one", () => {
+  const state = mapHosts(LAN, (host) => ({
+    ...host,
+    podNetwork: { name: "Calico", origin: "test", modes: ["BGP"] },
+  }));
+  const tryAt = (ready: ReturnType<typeof readyWith>): readonly string[] =>
+    probeUses(ready, run("a", "b"), new Map()).baseline.map(({ to }) => to);
+  expect(tryAt(readyWith([state, state], { clusters }))).not.toContain("10.0.0.2:179");
+  expect(tryAt(readyWith([state], { clusters, ...guardedBy(guardedStep("a")) }))).toContain("10.0.0.2:179");
 });
 
 const RING = quorumOf({ a: "10.0.0.1", b: "10.0.0.2", c: "10.0.0.3" });

@@ -3,7 +3,7 @@ import { addressOfDnsServer } from "#model/dns/index.js";
 import { type HostId, holdsIp, isDefaultRoute, type Snapshot } from "#model/index.js";
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { nodeAddressesOf } from "#model/nodes/index.js";
-import { nameTarget, readCellTarget } from "#model/probes/index.js";
+import { isUnforgivingPort, nameTarget, readCellTarget } from "#model/probes/index.js";
 import { guardedStepsOf, listGivenUp } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
 import { evaluateFlow, type World } from "#simulate/dataplane/index.js";
@@ -39,7 +39,10 @@ export function selectForProved(
         // Stopped services do not listen, and a renumbered node listens elsewhere: the cluster health check covers those.
         case "cluster":
           return (
-            program.strategy === "live" && steady.has(readCellTarget(to).address) && !isLostIn(worldOf, test)
+            program.strategy === "live" &&
+            steady.has(readCellTarget(to).address) &&
+            !upsetsServer(test) &&
+            !isLostIn(worldOf, test)
           );
         // The model never reaches a member outside the fleet, so there only the measurement counts.
         case "quorum":
@@ -68,6 +71,12 @@ function listSteadyAddresses(states: Planned["states"]): ReadonlySet<string> {
       return first !== undefined && later.every((ip) => ip === first) ? formatIp(first) : [];
     }),
   );
+}
+
+/** Only a guarded phase, which can close a port unforeseen, is worth a restart of the nodes' BGP sessions. */
+function upsetsServer({ to }: UseTest): boolean {
+  const { probe } = readCellTarget(to);
+  return probe.kind === "tcp" && isUnforgivingPort(probe.port);
 }
 
 function isLostIn(worldOf: (to: Ip) => World, { from, to: target }: UseTest): boolean {
