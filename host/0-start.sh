@@ -14,6 +14,7 @@
 #   state, persisted, rebooted, deadline, unwritable   what is known about the open record
 #   touched, keep the links whose facts count, and the virtual addresses, which do not
 #   before, present, stay, gone, extra   facts: saved, current, of other software, missing and unexpected
+#   primaries     the addresses that Calico's BIRD has seen last
 #   trouble       why the last function failed; problem and complaints collect that for a rollback
 #   kind, target, item, was, text, new, old   the current file of `each_item` or `each_file`
 #   line, n, out  the current line of `each_line`, its number, and the output of its command

@@ -231,5 +231,5 @@ tell_again() {
   case $1:$2 in secondary:* | */32) return ;; esac
   within "${2%/*}" "$keep" || ip -o -4 addr show dev "$link" | grep -F " $2 " | grep -qE ' (dynamic|deprecated) ' || { shift && ip addr change "$@" dev "$link"; }
 }
-try_line() { out=$(run_line "$@" 2>&1 </dev/null 3<&-) || { out="line $n: $*: $out"; return 1; }; }
+try_line() { out=$(run_line "$@" 2>&1 </dev/null 3<&-) || { out="line $n: $*: $out"; return 1; }; wake_bird; }
 

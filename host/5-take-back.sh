@@ -10,9 +10,9 @@ as_switched() {
   [ "$present" != "$after" ] || return 0
   gone=$(missing "$after" "$present") came=$(missing "$present" "$after")
   away=$(moved "$gone")
-  gone=$(missing "$gone" "$away")
-  undone=$(missing "$came" "$(missing "$came" "$before")")
-  undone=${undone:-$(rivals "$came" "$(missing "$after" "$before" && missing "$before" "$after")")}
+  gone=$(missing "$gone" "$away" | unlearned)
+  undone=$(missing "$came" "$(missing "$came" "$before")" | unlearned)
+  undone=${undone:-$(rivals "$came" "$({ missing "$after" "$before" && missing "$before" "$after"; } | unlearned)")}
   [ -n "$gone$undone" ] || return 0
   gone=${gone%%"$NL"*} undone=${undone:-$came} && undone=${undone%%"$NL"*}
   gone=${gone#*"$TAB"} undone=${undone#*"$TAB"}
@@ -20,6 +20,8 @@ as_switched() {
   trouble="another process has changed the network since the change was applied: $trouble"
   return 1
 }
+# Drops the routes of routing daemons, which come and go with their sessions and are no part of a change.
+unlearned() { sed -E "/${TAB}proto$TAB(bird|zebra|bgp)($TAB|\$)/d"; }
 # Changes by other software before the confirmation are never rolled back.
 keep_what_came() {
   ! is_guarded || { keep_guarded; return; }
@@ -249,6 +251,7 @@ take_back() {
   uncover_netifd_file # a killed `switch` may have left it
   finish_reloads
   forget_guests
+  watch_bird
   [ ! -e "$R/ipv6" ] || bare=$(say "$touched" | while IFS= read -r link; do has_ipv6 "$link" || say "$link"; done)
   persisted_of
   # A host that booted from its old files has nothing to roll back.
@@ -279,6 +282,7 @@ take_back() {
   [ "$persisted" = no ] || { unpersist && persisted_is no; } || on_disk=${trouble:-what was written was not restored}
   [ "$1" = armed ] || daemon_back || problem="${problem:+$problem; }$trouble"
   [ "$1" = armed ] || [ -n "$problem" ] || end_as_saved
+  wake_bird
   [ -z "$on_disk" ] || problem="${problem:-the live network is restored, but a reboot may reapply the change}; $on_disk"
   [ -z "$unwritable" ] || problem="${problem:+$problem; }the state directory cannot be written"
   # If no process can be started, nothing was restored: fail, so that the rollback timer retries.

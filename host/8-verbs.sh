@@ -14,6 +14,7 @@ switch() {
   save_view before && get_saved before && before=$got # differences since `arm` are not part of the change
   become armed switching || refuse "record $ID is no longer armed"
   ! writes_early || to_disk
+  watch_bird
   if out='the unit for the next boot cannot be written' && tend_boot_unit &&
     out='NetworkManager failed to restart' && borrow_links && run_lines "$R/forward" &&
     out='the manifest of kube-vip cannot be put back' && turn_on_kube_vips; then
@@ -21,6 +22,7 @@ switch() {
     # Save first: the daemon takes a while, and other software's additions meanwhile are not part of the change.
     trouble='the state directory cannot be written: no space, or read-only'
     save_view after && tell_daemon lay_trial && { ! is_guarded || activate; } && trouble=''
+    wake_bird
     out=$trouble # discard warnings of the last command, such as systemctl's about a unit that changed on disk
   fi
   if [ -z "${out:-}" ]; then

@@ -205,6 +205,34 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     expect(addresses).toMatch(/10\.10\.0\.2\/16 brd \S+ scope global e0/);
   });
 
+  it.each([
+    ["bird", 0],
+    ["static", 3],
+  ])("and confirms after a route has changed only if a daemon learned it: %s", async (protocol, code) => {
+    const route = `10.77.0.0/24 dev e0 proto ${protocol} via`;
+    const host = await armed(WIDEN, `ip route add ${route} 10.10.0.7`);
+    expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 0 });
+    await host.sh(`ip route replace ${route} 10.10.0.8`);
+    expect(await host.run(["confirm", "run-p1"])).toMatchObject({ code });
+  });
+
+  it.each([
+    ["Calico's BIRD", "/var/run/calico/bird.ctl", "10.10.0.3/16", false],
+    ["Calico's BIRD, if the address leaves its subnet", "/var/run/calico/bird.ctl", "10.20.0.3/16", true],
+    ["another BIRD", "/run/bird/bird.ctl", "10.10.0.3/16", true],
+  ])("and restarts only a BIRD that would forget its subnet: %s", async (_, socket, address, isSpared) => {
+    const forward = [`ip addr add ${address} dev e0`, "ip addr del 10.10.0.2/16 dev e0"];
+    const change = { ...WIDEN, forward: forward.map((line) => line.split(" ")), revert: [] };
+    const host = await armed(change, "sysctl -qw net.ipv4.conf.e0.promote_secondaries=1");
+    const bird = join(host.dir, "bird");
+    for (const verb of ["switch", "revert"]) {
+      const pid = await host.sh(`cp -n /usr/bin/tail ${bird}; ${bird} -F ${socket} >/dev/null 2>&1 &
+        until grep -qx bird /proc/$!/comm; do sleep 0.1; done; echo $!`);
+      expect(await host.run([verb, "run-p1"])).toMatchObject({ code: 0 });
+      expect((await host.sh(`cat /proc/${pid.trim()}/cmdline || :`)).includes(socket)).toBe(isSpared);
+    }
+  });
+
   describe("with a virtual address that would get ahead of a node's own", () => {
     const VIP = "10.10.0.100/32";
     const FIRST: Change = {
