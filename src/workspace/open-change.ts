@@ -7,6 +7,7 @@ import { findLeftOut } from "./leave-out.js";
 import { loadFleet } from "./load-fleet.js";
 import { openManifestFiles } from "./manifest-files.js";
 import { nameTrees } from "./name-trees.js";
+import { withBalancers } from "./open-balancers.js";
 import type { FleetSource } from "./open-network.js";
 import { buildFileReader } from "./read-nixos-file.js";
 import { readSources } from "./read-sources.js";
@@ -24,6 +25,8 @@ export interface EditRequest {
   readonly text?: string;
   /** The live state, for values that the files leave open, such as the network of a DHCP link. */
   readonly live?: Snapshot;
+  /** The directory of that state, for what the cluster has reported. */
+  readonly directory?: string | undefined;
   /** Only the firewall rule edits that can be loaded before the change. */
   readonly isRulesOnly?: boolean;
   /** Also make edits that `plan` accepts only with this choice. */
@@ -48,7 +51,7 @@ export function edit(request: EditRequest): Result<EditedFleet, Failure> {
 export function openEdits(
   request: EditRequest,
 ): Result<EditedFleet & Pick<StoredTree, "storedPath">, Failure> {
-  const { from, change, live, isRulesOnly = false } = request;
+  const { from, change, live, directory, isRulesOnly = false } = request;
   const text = request.text === undefined ? readNamedFile(change, "change file") : ok(request.text);
   if (!text.ok) return text;
   const parsed = parseChange(text.value, change);
@@ -74,6 +77,8 @@ export function openEdits(
       loaded: withStatePorts(loaded.value, live ?? from.state),
       tree: readingOnce(tree.value),
       readManifests: () => openManifestFiles(tree.value, loaded.value.fleet).texts,
+      readBalancers: (network) =>
+        directory === undefined ? undefined : withBalancers({ ...network, directory }).balancers,
       live,
       leftOut: leftOut.value,
     }),

@@ -53,7 +53,7 @@ function planIn(folder: string, directory: string | null): PlanResult | string {
   const edited = edit({
     from: sourceIn(folder),
     change: join(folder, "change.yaml"),
-    ...(live === null ? {} : { live: live.value.snapshot }),
+    ...(live === null ? {} : { live: live.value.snapshot, directory: directory ?? undefined }),
   });
   if (!edited.ok) {
     const { where, message, hint } = edited.error;

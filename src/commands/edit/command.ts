@@ -62,7 +62,8 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   const { file, snapshot: newest, taken } = findFleet(options.fleet);
   const snapshot = options.snapshot ?? newest;
   if (taken !== null && snapshot === newest) context.note(`${taken}\n`);
-  const live = snapshot === null ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
+  const live =
+    snapshot === null ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot, directory: snapshot };
   const result = orFail(
     edit({
       from: { kind: "fleet", file, tree: from, nix },

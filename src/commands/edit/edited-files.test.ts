@@ -72,6 +72,7 @@ async function editWith(proposal: Proposal, hosts = ["a"]): Promise<EditedFleet>
       sources: new Map(),
       isRulesOnly: false,
       readManifests: () => new Map(),
+      readBalancers: () => undefined,
     }),
   );
 }

@@ -46,7 +46,8 @@ export function readChange(options: ChangeOptions): EditedChange | null {
       "`--change` needs a fleet file.",
       "Pass `--fleet FILE`. If you have none, `pointsman init HOST` writes one.",
     );
-  const live = snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot };
+  const live =
+    snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot, directory: snapshot };
   const source = { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) } as const;
   const result = orFail(
     editRunning({

@@ -260,4 +260,46 @@ describe("A NIC that joins a bridge", () => {
     expect(standingOf(plan(BRIDGE, { ...site, files }))).toContain("harmed-programs:s3");
     expect(standingOf(plan(BRIDGE, site))).not.toContain("harmed-programs:s3");
   });
+
+  it.each([
+    ["is not the holder", []],
+    ["is the holder", HELD.s2],
+  ])("leaves it to BIRD to move the routes to pods, if the host %s", (_, held) => {
+    const toPods = "route add 10.42.9.0/24 via 10.0.0.14 proto bird";
+    const site = { pools: KUBE_VIP, ofCluster: "backend: none", since: { s3: [toPods, ...held] } };
+    const read = storedPlan(plan(BRIDGE, site));
+    const operations = read.plan.phases.flatMap(({ steps }) => steps).flatMap((step) => step.operations);
+    expect(
+      operations.map(({ operation }) => operation).filter(({ kind }) => kind === "owner-acts"),
+    ).toMatchObject([{ isRestart: false }]);
+    expect(commandsOf(read)).toContain("ip link del dev br0");
+    expect(commandsOf(read)).not.toContain("10.42.9.0");
+    expect(buildRunbookProgram(replayWhole(read, ""), {}).keep).toContain("10.42.0.0/16");
+  });
+
+  it("is refused if it would drop what kube-proxy sends on to other nodes", () => {
+    const planWith = (chain: string, seesBridged: number, route: string) => () =>
+      plan(BRIDGE, {
+        ofCluster: "backend: none",
+        since: { s3: [`route add ${route} via 10.0.0.14 proto bird`] },
+        files: {
+          "state/hosts/s3/iptables-nft.txt": `*nat\n:${chain} - [0:0]\nCOMMIT\n`,
+          "state/hosts/s3/bridge.txt": `net.bridge.bridge-nf-call-iptables = ${seesBridged}\n`,
+        },
+      });
+    expect(planWith("KUBE-EXT-WEB", 1, "10.42.9.0/24")).toThrow("node ports");
+    expect(planWith("KUBE-SVC-WEB", 1, "10.42.9.0/24")).not.toThrow();
+    expect(planWith("KUBE-EXT-WEB", 0, "10.42.9.0/24")).not.toThrow();
+    expect(planWith("KUBE-EXT-WEB", 1, "10.77.9.0/24")).not.toThrow();
+  });
+
+  it("is planned alike whether or not the host is the holder", () => {
+    const site = { pools: KUBE_VIP, hasVip: true } as const;
+    const ofHolder = plan(BRIDGE, { ...site, since: { s3: HELD.s2 } });
+    expect(standingOf(ofHolder)).toEqual(standingOf(plan(BRIDGE, site)));
+    expect(JSON.stringify(ofHolder.caveats)).not.toContain("set its interface");
+    expect(() => plan(BRIDGE, { ...site, since: { s3: ["addr add 10.0.0.77/32 dev eth0"] } })).toThrow(
+      "10.0.0.77",
+    );
+  });
 });

@@ -36,7 +36,7 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
     leaveOut: leftOut,
     overridesChecks: leavesHarmToPlan(choices),
     ...(text === undefined ? {} : { text }),
-    ...(state === null ? {} : { live: state.value.snapshot }),
+    ...(state === null ? {} : { live: state.value.snapshot, directory: state.value.directory }),
   });
   if (!edits.ok) return edits;
   const { before, after, details } = edits.value;

@@ -59,6 +59,7 @@ interface Opened extends FileTools {
   readonly overridesChecks?: boolean;
   readonly leftOut?: readonly HostId[];
   readonly readManifests: () => ReadonlyMap<string, string>;
+  readonly readBalancers: (network: Network) => Network["balancers"];
 }
 
 /**

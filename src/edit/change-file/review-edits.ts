@@ -2,17 +2,24 @@ import { findHarm, findRisks, HARMED_PROGRAMS } from "#edit/harm/index.js";
 import type { Snapshot } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
-import { NO_DETAILS } from "#simulate/boot/index.js";
+import { type Network, NO_DETAILS } from "#simulate/boot/index.js";
 import type { EditedFleet } from "./edit-result.js";
+
+interface Reviewed {
+  readonly live: Snapshot | undefined;
+  readonly overridesChecks?: boolean;
+  readonly readBalancers: (network: Network) => Network["balancers"];
+}
 
 /** Refuses the hosts that the edited files would harm, and notes the risks. A plan finds the same in the two states. */
 export function reviewEdits(
   edits: EditedFleet,
-  { live, overridesChecks }: { readonly live: Snapshot | undefined; readonly overridesChecks?: boolean },
+  { live, overridesChecks, readBalancers }: Reviewed,
 ): EditedFleet {
   const { before, after, details } = edits;
   if (after === null) return edits;
-  const change = { ...details, before, after };
+  const balancers = readBalancers(before);
+  const change = { ...details, before: { ...before, ...(balancers && { balancers }) }, after };
   const refusals = overridesChecks ? [] : findHarm(change, { live });
   if (refusals.length === 0) {
     const risks = findRisks(change, live).map(({ message }) => message);

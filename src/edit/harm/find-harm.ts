@@ -8,6 +8,7 @@ import {
   grouped,
   type Host,
   type HostId,
+  isDefaultRoute,
   type LinkName,
   linkOf,
   portsOfLink,
@@ -15,13 +16,13 @@ import {
   viewOf,
 } from "#model/index.js";
 import { type Family, formatIp, IPV4, IPV6 } from "#model/ip/index.js";
-import { listMovingAddresses } from "#model/pools/index.js";
 import { isVlanAware } from "#model/stack/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { harm } from "./messages.js";
-import { leasingLinks, statedIps } from "./stated.js";
+import { dropsNodePorts } from "./node-ports.js";
+import { leasingLinks, listOfKubeVip, statedIps } from "./stated.js";
 
 type HostHarm = EditRefusal & { readonly host: HostId };
 
@@ -59,6 +60,7 @@ export function findHarm(ends: OpenedChange, collected: Collected): readonly Hos
     ...moves.flatMap((move) => findRule(ends, move, live.get(move.host))),
     ...(moves.length === 0 ? [] : findHolders(ends, moves, collected)),
     ...moves.flatMap((move) => findUnlisted(ends, move, live.get(move.host))),
+    ...moves.flatMap((move) => findNodePorts(ends, move, live.get(move.host))),
     ...[...live.values()].flatMap((host) => findUntagged(ends, host)),
     ...findStoppedForwarding(ends),
   ];
@@ -105,25 +107,24 @@ function findHolders(
   { live, openScans }: Collected,
 ): readonly HostHarm[] {
   const scans = (live && openScans?.(ends.before)) ?? { hosts: new Map(), tree: null };
-  // A manifest alone may be a leftover.
-  const elections = ends.before.balancers?.isCollected ? listMovingAddresses(ends.before) : [];
-  const mayHold = (host: HostId): boolean =>
-    elections.some(({ program, candidates }) => program === "kube-vip" && candidates.includes(host));
   return findLinkUses(ends, moves, scans).flatMap(
     ({ lost, where, place, named: { kind, key, line = 1 } }) => {
-      if (where === "shared")
-        return key?.startsWith("vip_") && mayHold(lost.host)
-          ? { host: lost.host, ...harm.holders(lost, key, place) }
-          : [];
+      const { host } = lost;
+      const mayHold = listOfKubeVip(ends.before, host).length > 0;
+      if (key?.startsWith("vip_") && mayHold && (where === "shared" || hasDefaultRoute(ends.before, lost)))
+        return { host, ...harm.holders(lost, key, place) };
+      if (where === "shared") return [];
       const program = /kube-vip.*\.ya?ml$/.test(place) ? "kube-vip" : kind;
       if (program !== "keepalived" && program !== "kube-vip") return [];
       const source = { file: place, line, column: 1 };
-      return {
-        host: lost.host,
-        ...harm.holder(lost, program, where === "copy" ? ends.after.placeOf(source) : source),
-      };
+      return { host, ...harm.holder(lost, program, where === "copy" ? ends.after.placeOf(source) : source) };
     },
   );
+}
+
+function hasDefaultRoute({ snapshot }: Network, { host, link }: LostLink): boolean {
+  const defaults = snapshot.hosts.get(host)?.routes.filter(isDefaultRoute) ?? [];
+  return defaults.length > 0 && defaults.every((route) => route.link === link);
 }
 
 function findUnlisted(
@@ -133,10 +134,10 @@ function findUnlisted(
 ): readonly HostHarm[] {
   const { host, link } = move;
   if (live === undefined) return [];
-  const stated = [...statedIps(before, host), ...statedIps(after, host)];
+  const known = [...statedIps(before, host), ...statedIps(after, host), ...listOfKubeVip(before, host)];
   const unlisted = (family: Family) =>
     addressesOfLink(viewOf(live, family), link).filter(
-      ({ ip, scope }) => scope === "global" && !stated.includes(ip),
+      ({ ip, scope }) => scope === "global" && !known.includes(ip),
     );
   const leases = leasingLinks(before, host).includes(link) ? 1 : 0;
   // OpenWrt derives static addresses from `ip6assign`, and those move with their interface.
@@ -144,6 +145,10 @@ function findUnlisted(
   const other =
     unlisted(IPV4)[leases] ?? unlisted(IPV6).find(({ origin }) => origin === undefined && !isOpenWrt);
   return other === undefined ? [] : [{ host, ...harm.unlisted(move, formatIp(other.ip)) }];
+}
+
+function findNodePorts(ends: NetworkEnds, move: LostLink, live: Host | undefined): readonly HostHarm[] {
+  return live && dropsNodePorts(ends, move, live) ? [{ host: move.host, ...harm.nodePorts(move) }] : [];
 }
 
 function findUntagged({ before, after }: NetworkEnds, live: Host): readonly HostHarm[] {

@@ -17,7 +17,7 @@ import type { Caveat } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { filesOfEntry, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { risk } from "./messages.js";
-import { leasingLinks, statedIps, statedOperations } from "./stated.js";
+import { leasingLinks, listOfKubeVip, statedIps, statedOperations } from "./stated.js";
 
 /** What a change of files relies on, and only the operator can check. `live` is the hosts' state, if it was collected. */
 export function findRisks(
@@ -59,6 +59,7 @@ function nameMoveRisks(
   const movesLease = leasingLinks(before, host).includes(link) && leasingLinks(after, host).includes(to);
   const vips = (before.fleet?.clusters ?? [])
     .flatMap((cluster) => (roleOf(cluster, host) === "server" ? (cluster.vip ?? []) : []))
+    .filter((vip) => !listOfKubeVip(before, host).includes(vip))
     .filter((vip) => addressesOfLink(old, link).some((own) => contains(networkOf(own), vip)));
   return [
     ...(hasNewMac ? [risk.unknownMac(link, to)] : []),

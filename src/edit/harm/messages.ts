@@ -27,6 +27,11 @@ export const harm = {
     hint: `If it is a virtual IP, stop its holder on this host and set that to \`${to}\`. Otherwise add it to the files. ${PLAN_AGAIN}`,
     source: null,
   }),
+  nodePorts: ({ to }: LostLink): EditRefusal => ({
+    message: `\`${to}\` would drop the requests to node ports and load balancers that go on to pods of other nodes, because iptables sees its frames.`,
+    hint: `Set \`net.bridge.bridge-nf-call-iptables\` to 0 on this host, for good. A bridge of pods then needs \`ip link set BRIDGE type bridge nf_call_iptables 1\` whenever it is created. Or give the pod network a tunnel. ${PLAN_AGAIN}`,
+    source: null,
+  }),
   taggedGuests: (host: HostId, ports: readonly string[]) => ({
     message: `Without VLAN filtering, ${fewQuoted(ports)} on \`${host}\` would end up in the untagged network.`,
     hint: "Move or stop the guests that have a VLAN tag first.",

@@ -119,7 +119,7 @@ function podNetworkOperations(host: Host, after: Host, have: OwnedPart): readonl
   const serversAt = after.owners?.serversAt;
   const keepsNode = viewPairs(host, after).every(([old, next]) => isSameNode(old, next));
   return [
-    ...(isRestart ? needs.flatMap(({ reorder }) => reorder()) : []),
+    ...(isRestart || needs.some(({ isTold }) => !isTold) ? needs.flatMap(({ reorder }) => reorder()) : []),
     {
       kind: "owner-acts",
       service: after.owners?.flannelPod && keepsNode ? FLANNEL_POD : (after.owners?.service ?? null),
@@ -134,9 +134,11 @@ function podNetworkOperations(host: Host, after: Host, have: OwnedPart): readonl
 /** What one family needs of the software. */
 interface Need {
   readonly isMet: boolean;
+  /** It announces the same address on the same interface. */
+  readonly isTold: boolean;
   readonly isRestart: boolean;
   readonly result: OwnerResult;
-  /** What must precede a restart, whichever family needs it. */
+  /** What must precede a restart or a move, whichever family needs it. */
   readonly reorder: () => readonly Operation[];
 }
 
@@ -152,13 +154,23 @@ function findNeed(host: Host, after: Host, have: OwnedPart): Need {
   const move = oldIp === undefined || newIp === undefined || oldIp === newIp ? null : { oldIp, newIp };
   return {
     isMet,
-    isRestart: !isMet && (!isTold || !isSamePart(host, ends(held), ends(wanted))),
+    isTold,
+    isRestart: !isMet && (!(isTold || findsLink(host, after)) || !isSamePart(host, ends(held), ends(wanted))),
     result: { announced, expected, ...(move && { nodeIp: move.newIp }) },
     reorder: () => [
       ...(announced === null ? [] : putFirst(host, announced, after.addresses)),
       ...(move === null ? [] : putNodeFirst(host, move, announced)),
     ],
   };
+}
+
+/** Whether the pod network keeps its address, and finds the interface by itself. BIRD does, unlike flannel. */
+function findsLink(host: Host, after: Host): boolean {
+  const toPods = [...host.routes, ...after.routes].filter(
+    ({ destination, gateway }) => gateway !== null && isRoutedByCni(destination, host.owners),
+  );
+  const isKept = host.owners?.announced?.ip === after.owners?.announced?.ip && isSameNode(host, after);
+  return isKept && toPods.length > 0 && toPods.every(({ protocol }) => protocol === "bird");
 }
 
 /** The kernel's route to a virtual address names the primary address of its subnet, and follows that by itself. */

@@ -137,7 +137,7 @@ export function describeOwnerActs(operation: OwnerActs): string {
   if (isLease)
     return "make sure that the DHCP server offers the routes for this step, then renew the DHCP lease";
   if (!isRestart)
-    return `${service ?? "the CNI"} learns the routes to the other nodes' pods; wait until it has them`;
+    return `${service === null || service === "kubelet" ? "the CNI" : service} learns the routes to the other nodes' pods; wait until it has them`;
   const told = announced === null ? "" : ` and announces ${announced} to the other nodes`;
   const restart =
     service === null

@@ -31,7 +31,7 @@ import {
 import { FAMILIES, IPV6, type Ip } from "#model/ip/index.js";
 import { findAdvertisedTwins, findLostIpv6, followLeases } from "./carry-ipv6.js";
 import { type BootedEnds, endsIn, findUnlisted, keepAttributes, withPortsDown } from "./carry-links.js";
-import { keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
+import { followNextHops, keepRouteAttributes, withLiveBroadcast } from "./carry-routes.js";
 import { findDrift, isSet } from "./drift.js";
 import { followOwners, putAnnouncedFirst, withRemadeLinks } from "./follow-owners.js";
 import { raiseGuestPorts } from "./guest-mtus.js";
@@ -167,7 +167,9 @@ function restore(view: Host, live: Host, change: HostChange, all: readonly Opera
   if (ran.length === 0) return followLeases(view, live, endsIn(change, family));
   const { was, is } = endsIn(change, family);
   const leased = followLeases(keepAttributes(view, live, { was, is }), live, { was, is });
-  const restored = bringBack(leased, withoutAutomatic(live), { was, is: withoutAutomatic(is) }, ran);
+  const follow = (host: Host): Host => followNextHops(host, leased);
+  const ends = { was, is: withoutAutomatic(is) };
+  const restored = bringBack(follow(leased), follow(withoutAutomatic(live)), ends, ran);
   return keepRouteAttributes(restored, live, was, [...change.leased, ...leasedPart(live).routes]);
 }
 

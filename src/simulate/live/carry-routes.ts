@@ -4,11 +4,13 @@ import {
   groupBy,
   type Host,
   isSameWay,
+  networkOf,
   type Operation,
+  ownerOfRoute,
   type Route,
   routesMissingFrom,
 } from "#model/index.js";
-import { formatPrefix, samePrefix } from "#model/ip/index.js";
+import { contains, formatPrefix, samePrefix } from "#model/ip/index.js";
 import { isSet } from "./drift.js";
 
 /**
@@ -73,4 +75,24 @@ export function withLiveBroadcast(operation: Operation, live: Host, was: Host): 
   );
   const isKept = held?.broadcast && stated?.broadcast === address.broadcast;
   return isKept ? { ...operation, address: { ...address, broadcast: held.broadcast } } : operation;
+}
+
+/** A routing daemon looks up the interface of each next hop, so its routes follow a subnet to the interface that has it in `changed`. */
+export function followNextHops(host: Host, changed: Host): Host {
+  const followHop = <Hop extends Pick<Route, "gateway" | "link">>(hop: Hop): Hop => {
+    const near = changed.addresses.filter(
+      (own) => hop.gateway !== null && contains(networkOf(own), hop.gateway),
+    );
+    const [first] = near;
+    return first === undefined || near.some(({ link }) => link === hop.link)
+      ? hop
+      : { ...hop, link: first.link };
+  };
+  const routes = host.routes.map((route) => {
+    const hops = route.nextHops ?? [route];
+    const isLearned = ownerOfRoute(route, { links: host.links }) === "routing daemon";
+    if (!isLearned || hops.every((hop) => followHop(hop) === hop)) return route;
+    return { ...followHop(route), ...(route.nextHops && { nextHops: route.nextHops.map(followHop) }) };
+  });
+  return routes.every((route, at) => route === host.routes[at]) ? host : { ...host, routes };
 }

@@ -191,15 +191,18 @@ function findTight({ plan, changes, states }: ReadyPlan): ReturnType<typeof find
   });
 }
 
-/** Facts that only apply to a run in which members are temporarily down. */
+/** Facts that only apply to a run in which members are temporarily down, or their pod network moves. */
 export function clusterFacts(ready: ReadyPlan): Pick<RunProgram, "podNetworks" | "tightClusters" | "starts"> {
   const starts = findStarts(ready);
   const tightClusters = findTight(ready).map(({ cluster }) => cluster);
   const networks = [...ready.states[0].hosts.values()].flatMap(({ owners }) =>
     [owners, owners?.ipv6].flatMap((each) => each?.podNetworks ?? []),
   );
+  const followsNodes = [...ready.changes.values()].some(({ operations }) =>
+    operations.some((each) => each.kind === "owner-acts" && each.announced !== null && !each.isLease),
+  );
   return {
-    ...(touchesNodes(ready) ? { podNetworks: [...new Set(networks.map(formatPrefix))] } : {}),
+    ...(touchesNodes(ready) || followsNodes ? { podNetworks: [...new Set(networks.map(formatPrefix))] } : {}),
     ...(starts.length === 0 ? {} : { starts }),
     ...(tightClusters.length === 0 ? {} : { tightClusters }),
   };

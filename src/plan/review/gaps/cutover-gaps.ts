@@ -1,3 +1,4 @@
+import { findPodNetworkMove } from "#checks/index.js";
 import { attributeOf, linkOf } from "#model/index.js";
 import { fewHosts } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
@@ -17,9 +18,10 @@ export function findCutoverGaps(steps: PlannedSteps): readonly Gap[] {
   const atSwitch = new Set(steps.switchSteps?.filter(isDuringTurn).map(({ ports }) => ports[0]?.host));
   return listMoves(steps).flatMap((moves, index) => {
     const cut = moves.filter(({ operations }) => operations.some(({ kind }) => kind === "cutover-begin"));
-    const waiting = cut.filter(({ operations }) =>
-      operations.some((each) => each.kind === "cutover-end" && each.awaitsOwner),
-    );
+    // A pod network whose timers are known has a gap of its own.
+    const waiting = cut
+      .filter(({ operations }) => operations.some((each) => each.kind === "cutover-end" && each.awaitsOwner))
+      .filter(({ first, last }) => findPodNetworkMove(first, last) === null);
     const gapOf = (
       own: readonly PhaseMove[],
       cause: CutoverCause,
