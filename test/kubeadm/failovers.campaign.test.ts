@@ -5,6 +5,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import fc from "fast-check";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
+import { restartKubeVip } from "./kube-vip.js";
 import { ProgramSite, SETUPS } from "./program-site.js";
 
 const HOUR = 3_600_000;
@@ -25,6 +26,8 @@ const TRIAL = fc.record({
 beforeAll(async () => {
   process.stdout.write(`Commands and their output are in ${log}\n`);
   if (!site.isUp) await site.boot();
+  // No request is counted here, and the clients take half of the cluster's CPU time.
+  await site.kubectl("delete daemonset client --ignore-not-found");
 }, HOUR);
 afterEach(({ task }) => (task.result?.state === "fail" ? site.dump() : undefined), HOUR);
 afterAll(() => (site.design.keptIn ? undefined : site.remove()), HOUR);
@@ -33,7 +36,9 @@ it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
   const [trial] = fc.sample(TRIAL, { seed, numRuns: 1, unbiased: true });
   if (trial === undefined) throw new Error("fast-check gave no value.");
   const { job, failovers, killAt, ending } = trial;
-  await site.restartAgents();
+  // This also resets the kubelet's back-off.
+  await restartKubeVip(site);
+  await site.expectOneHolderEach();
   await site.init();
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${await entryFor(job)} }\n`);
   await site.sh("rm -rf ../state; pointsman plan --change change.yaml -o plan.json");
@@ -52,8 +57,9 @@ it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
 
 /** Each job goes back and forth between two states, so any run can follow any other. */
 async function entryFor(job: string): Promise<string> {
-  const holder = await site.findHolder();
-  const own = await site.on(holder, "ip -4 -o address show eth0 | awk 'NR == 1 { print $4 }'");
+  // `init` starts at the first server's address, so that one stays.
+  const holder = (await site.findHolder()).replace("cp1", "cp2");
+  const own = await site.readAddress(holder);
   const [, third, fourth, length] = /^10\.10\.(\d+)\.(\d+)\/(\d+)$/.exec(own) ?? [];
   return job === "prefix"
     ? `hosts: role=node, prefix: ${length === "16" ? 15 : 16}`

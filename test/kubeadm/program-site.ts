@@ -7,7 +7,7 @@ import { expect, vi } from "vitest";
 import { KubeadmSite } from "./cluster.js";
 import { restartKubeVip, useKubeVip } from "./kube-vip.js";
 import { joinTwins, type LoggedRequest, parseRequests } from "./outages.js";
-import { deploy, importImages, readManifest, usePodNetwork } from "./real-programs.js";
+import { deploy, importImages, readManifest, unpack, usePodNetwork } from "./real-programs.js";
 import { useVip } from "./virtual-endpoint.js";
 
 /** A cluster with real programs. */
@@ -20,6 +20,8 @@ export interface Setup {
   readonly urls: readonly string[];
   /** The labels of the pods that run the programs, if they are DaemonSets. */
   readonly agents: readonly string[];
+  /** The router learns the URLs' addresses by BGP, so no node answers ARP for them. */
+  readonly isRouted?: true;
   /** How long after a change the programs may still react to it. */
   readonly settleSeconds: number;
   readonly install: (site: KubeadmSite) => Promise<void>;
@@ -66,32 +68,57 @@ export const SETUPS = {
     urls: OF_POOL.map((address) => `http://${address}/`),
     agents: ["app=flannel", "component=speaker"],
     settleSeconds: 10,
+    install: (site) => useMetalLb(site, { L2Advertisement: "{}" }),
+  },
+  "metallb-bgp": {
+    name: "kmb",
+    servers: 1,
+    workers: 2,
+    urls: OF_POOL.map((address) => `http://${address}/`),
+    agents: ["app=flannel", "component=speaker"],
+    isRouted: true,
+    settleSeconds: 10,
     install: async (site) => {
-      await importImages(site, "flannel");
-      await usePodNetwork(site, readManifest("flannel"), "app=flannel");
-      await importImages(site, "metallb");
-      await deploy(site, readManifest("metallb"));
-      await site.kubectl("-n metallb-system rollout status daemonset/speaker --timeout 300s");
-      await site.kubectl("-n metallb-system rollout status deployment/controller --timeout 300s");
-      await site.feed("cp1", "cat >/run/pool.yaml", POOL);
-      // The webhook answers some seconds after its pod is ready.
-      const create = "kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f /run/pool.yaml";
-      await site.on("cp1", `timeout 120 sh -c 'until ${create}; do sleep 2; done'`);
-      for (const address of OF_POOL) await deploy(site, service(address, "metallb.io/loadBalancerIPs"));
+      const peers = ["10.10.0.11", "10.10.0.21", "10.10.0.22"].map(birdPeer).join("\n");
+      await site.feed("gw", "mkdir -p /etc/bird /run/bird; cat >/etc/bird/bird.conf", `${BIRD}\n${peers}\n`);
+      await unpack(site, "gw", "bird");
+      await site.on("gw", "systemd-run -q bird -f");
+      const BGPPeer = "{ myASN: 64501, peerASN: 64500, peerAddress: 10.10.0.1 }";
+      await useMetalLb(site, { BGPAdvertisement: "{}", BGPPeer });
     },
   },
 } as const satisfies Record<string, Setup>;
 
-const POOL = `apiVersion: metallb.io/v1beta1
-kind: IPAddressPool
+const BIRD = `router id 10.10.0.1;
+protocol device {}
+protocol kernel { merge paths on; ipv4 { export all; }; }`;
+
+/** The lines of the router's `bird.conf` for one speaker. */
+export function birdPeer(address: string): string {
+  return `protocol bgp {\n  local as 64500;\n  neighbor ${address} as 64501;\n  ipv4 { import all; export none; };\n}`;
+}
+
+/** With flannel, one pool, its Services, and one more object for each kind in `specs`. */
+async function useMetalLb(site: KubeadmSite, specs: Readonly<Record<string, string>>): Promise<void> {
+  await importImages(site, "flannel");
+  await usePodNetwork(site, readManifest("flannel"), "app=flannel");
+  await importImages(site, "metallb");
+  await deploy(site, readManifest("metallb"));
+  await site.kubectl("-n metallb-system rollout status daemonset/speaker --timeout 300s");
+  await site.kubectl("-n metallb-system rollout status deployment/controller --timeout 300s");
+  const objects = Object.entries({ IPAddressPool: "{ addresses: [10.10.5.200-10.10.5.210] }", ...specs }).map(
+    ([kind, spec]) => `apiVersion: metallb.io/${kind === "BGPPeer" ? "v1beta2" : "v1beta1"}
+kind: ${kind}
 metadata: { name: lan, namespace: metallb-system }
-spec: { addresses: [10.10.5.200-10.10.5.210] }
----
-apiVersion: metallb.io/v1beta1
-kind: L2Advertisement
-metadata: { name: lan, namespace: metallb-system }
-spec: {}
-`;
+spec: ${spec}
+`,
+  );
+  await site.feed("cp1", "cat >/run/pool.yaml", objects.join("---\n"));
+  // The webhook answers some seconds after its pod is ready.
+  const create = "kubectl --kubeconfig /etc/kubernetes/admin.conf apply -f /run/pool.yaml";
+  await site.on("cp1", `timeout 120 sh -c 'until ${create}; do sleep 2; done'`);
+  for (const address of OF_POOL) await deploy(site, service(address, "metallb.io/loadBalancerIPs"));
+}
 
 function service(address: string, annotation: string): string {
   return `apiVersion: v1
@@ -121,6 +148,20 @@ export class ProgramSite extends KubeadmSite {
   protected override async prepare(): Promise<void> {
     await this.setup.install(this);
     await this.sh(`sed -i -E 's/10.10.0.([12][1-9])/&,10.20.0.\\1,10.10.1.\\1/' "$KNOWN_HOSTS"`);
+  }
+
+  /** An earlier run may have moved a node, so the operator's SSH config follows first. */
+  override async init(): Promise<void> {
+    for (const node of this.nodes) {
+      const [address] = (await this.readAddress(node)).split("/");
+      await this.sh(`sed -i '/^Host ${node}$/ { n; s/HostName .*/HostName ${address}/ }' "$SSH_CONFIG"`);
+    }
+    await super.init();
+  }
+
+  /** A node's own address, with its prefix length. */
+  async readAddress(node: string): Promise<string> {
+    return (await this.on(node, "ip -4 -o address show scope global | awk 'NR == 1 { print $4 }'")).trim();
   }
 
   /** Starts the client outside the cluster. The result stops it, and gives what all clients have sent meanwhile. */
@@ -161,10 +202,13 @@ export class ProgramSite extends KubeadmSite {
     return (url && (await this.askHolders(url))[0]) ?? "w1";
   }
 
-  /** Throws unless, within a failover's time, one node answers ARP for each URL, and a call through the router's empty cache works. */
+  /** Throws unless, within a failover's time, one node answers ARP for each URL or both workers announce it, and a call through the router's empty cache works. */
   async expectOneHolderEach(): Promise<void> {
     for (const url of this.setup.urls) {
-      const count = async () => expect(await this.askHolders(url), url).toHaveLength(1);
+      const count = async () =>
+        this.setup.isRouted
+          ? expect(await this.on("gw", `ip route show ${new URL(url).hostname}`), url).toMatch(/via.*via/s)
+          : expect(await this.askHolders(url), url).toHaveLength(1);
       await vi.waitFor(count, { timeout: 25_000, interval: 1000 });
       await this.on("gw", "ip neighbour flush all");
       await this.sh(`curl -fskm 3 ${url} || curl -fskm 3 ${url.replace("10.10.", "10.20.")}`);

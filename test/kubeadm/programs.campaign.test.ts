@@ -6,7 +6,7 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from
 import { EXIT } from "#output/terminal/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { findLongestSilence, findOutages, isDeclared, listGapsOfCaveats, type Outage } from "./outages.js";
-import { ProgramSite, SETUPS } from "./program-site.js";
+import { birdPeer, ProgramSite, SETUPS } from "./program-site.js";
 
 const HOUR = 3_600_000;
 const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
@@ -41,7 +41,8 @@ describe.each(Object.entries(SETUPS))("%s", (_, setup) => {
     expect(await site.sh("pointsman check --snapshot ../now 2>&1")).toMatch(/^\d hosts: no findings\.$/);
   });
 
-  it.each(Object.entries(JOBS))("%s", async (_, entryFor) => {
+  const jobs = Object.entries(JOBS).filter(([job]) => !("isRouted" in setup) || job === "one node's address");
+  it.each(jobs)("%s", async (_, entryFor) => {
     await plan(entryFor(await site.findHolder()));
     const before = await site.readState();
     await measure("apply plan.json --log-watch 0", EXIT.done);
@@ -51,22 +52,46 @@ describe.each(Object.entries(SETUPS))("%s", (_, setup) => {
   });
 });
 
-/** Follows the advice if a Service of kube-vip must first be recreated in the new subnet. */
-async function plan(entry: string): Promise<void> {
+/** What the operator does if a refusal has these words. */
+const ADVICE: Readonly<Record<string, (text: string) => Promise<unknown>>> = {
+  "stranded-service": async (text) => {
+    const [recreate] = /kubectl -n [^`]+ replace --force -f -/.exec(text) ?? [];
+    const widen = "sed -i -E 's,10.10(.0../16),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply";
+    await site.on("gw", widen);
+    await site.on("cp1", `export KUBECONFIG=/etc/kubernetes/admin.conf; ${recreate}`);
+  },
+  vip_interface: async () => {
+    const remove = "sed -i '/name: vip_interface/,+1d' /etc/kubernetes/manifests/kube-vip.yaml";
+    await Promise.all(
+      site.nodes.filter((node) => node.startsWith("cp")).map((node) => site.on(node, remove)),
+    );
+    await site.restartAgents();
+  },
+  "bridge-nf-call-iptables": () => {
+    const script = `[ ! -e /sys/class/net/cni0 ] || ip link set cni0 type bridge nf_call_iptables 1
+      sysctl -w net.bridge.bridge-nf-call-iptables=0`;
+    return Promise.all(site.nodes.map((node) => site.on(node, script)));
+  },
+  "bgp-neighbour": () =>
+    site.feed("gw", "cat >>/etc/bird/bird.conf && birdc configure", `${birdPeer("10.10.1.21")}\n`),
+};
+
+/** Follows the advice, each once, for as long as the plan is refused. */
+async function plan(entry: string, advice = Object.entries(ADVICE)): Promise<void> {
   const command = `echo '{ version: 1, changes: [{ ${entry} }] }' >change.yaml
     pointsman plan --change change.yaml -o plan.json 2>&1`;
   const { code, stdout } = await site.attempt("operator", command);
   if (code === EXIT.done) return;
-  const [advice] = /kubectl -n [^`]+ replace --force -f -/.exec(stdout.replace(/\s+/g, " ")) ?? [];
-  if (advice === undefined) throw new Error(stdout);
-  await site.on(
-    "gw",
-    "sed -i -E 's,10.10(.0../16),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply",
-  );
-  await site.on("cp1", `export KUBECONFIG=/etc/kubernetes/admin.conf; ${advice}`);
+  const text = stdout.replace(/\s+/g, " ");
+  const given = advice.find(([words]) => text.includes(words));
+  if (given === undefined) throw new Error(stdout);
+  await given[1](text);
   await site.expectOneHolderEach();
   await site.init();
-  await site.sh(command);
+  await plan(
+    entry,
+    advice.filter((each) => each !== given),
+  );
 }
 
 /** Runs a command, judges what the clients lost, and then whether all works from scratch. */

@@ -13,12 +13,19 @@ export function readManifest(name: string): string {
 
 /** Imports `NAME.tar` on these nodes, since no image can be pulled. */
 export async function importImages(site: KubeadmSite, name: string, nodes = site.nodes): Promise<void> {
-  for (const node of nodes) {
-    const words = site.wordsAt(node, ["ctr", "--namespace", "k8s.io", "images", "import", "-"]);
-    const place = { cwd: site.desk, env: process.env };
-    const run = await runProgram(words, place, readFileSync(pathOf(`${name}.tar`)));
-    if (run.code !== 0) throw new Error(`${node} cannot import ${name}.tar: ${run.stderr}`);
-  }
+  for (const node of nodes) await feedArchive(site, node, name, "ctr --namespace k8s.io images import -");
+}
+
+/** Unpacks the files of `NAME.tar` on a host. */
+export function unpack(site: KubeadmSite, host: string, name: string): Promise<void> {
+  return feedArchive(site, host, name, "tar -x --keep-directory-symlink -C /");
+}
+
+async function feedArchive(site: KubeadmSite, host: string, name: string, command: string): Promise<void> {
+  const place = { cwd: site.desk, env: process.env };
+  const archive = readFileSync(pathOf(`${name}.tar`));
+  const run = await runProgram(site.wordsAt(host, command.split(" ")), place, archive);
+  if (run.code !== 0) throw new Error(`${host} cannot read ${name}.tar: ${run.stderr}`);
 }
 
 /** Creates the objects of a manifest. */
