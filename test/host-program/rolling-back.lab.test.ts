@@ -221,8 +221,10 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     ["Calico's BIRD, if the address leaves its subnet", "/var/run/calico/bird.ctl", "10.20.0.3/16", true],
     ["another BIRD", "/run/bird/bird.ctl", "10.10.0.3/16", true],
   ])("and restarts only a BIRD that would forget its subnet: %s", async (_, socket, address, isSpared) => {
-    const forward = [`ip addr add ${address} dev e0`, "ip addr del 10.10.0.2/16 dev e0"];
-    const change = { ...WIDEN, forward: forward.map((line) => line.split(" ")), revert: [] };
+    const forward = [`add ${address}`, "del 10.10.0.2/16"].map(
+      (words) => ["ip", "addr", ...words.split(" "), "dev", "e0"] as const,
+    );
+    const change = { ...WIDEN, forward, revert: [] };
     const host = await armed(change, "sysctl -qw net.ipv4.conf.e0.promote_secondaries=1");
     const bird = join(host.dir, "bird");
     for (const verb of ["switch", "revert"]) {

@@ -24,7 +24,7 @@ export function unpack(site: KubeadmSite, host: string, name: string): Promise<v
 async function feedArchive(site: KubeadmSite, host: string, name: string, command: string): Promise<void> {
   const place = { cwd: site.desk, env: process.env };
   const archive = readFileSync(pathOf(`${name}.tar`));
-  const run = await runProgram(site.wordsAt(host, command.split(" ")), place, archive);
+  const run = await runProgram(site.wordsAt(host, ["sh", "-c", command]), place, archive);
   if (run.code !== 0) throw new Error(`${host} cannot read ${name}.tar: ${run.stderr}`);
 }
 

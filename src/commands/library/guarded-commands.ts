@@ -89,6 +89,7 @@ export const edit = guard(
       from: fleet,
       ...change,
       live: object.optional(),
+      directory: text.optional(),
       isRulesOnly: flag,
       overridesChecks: flag,
       leaveOut: hostNames,
