@@ -36,7 +36,6 @@ it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
   const [trial] = fc.sample(TRIAL, { seed, numRuns: 1, unbiased: true });
   if (trial === undefined) throw new Error("fast-check gave no value.");
   const { job, failovers, killAt, ending } = trial;
-  // This also resets the kubelet's back-off.
   await restartKubeVip(site);
   await site.expectOneHolderEach();
   await site.init();

@@ -72,10 +72,11 @@ export async function failOver(site: KubeadmSite, address: string): Promise<void
   await site.on(holder, `mv /root/kube-vip.yaml ${MANIFEST}`);
 }
 
-/** Stops kube-vip on all servers, and starts it again. */
+/** Stops kube-vip on all servers, and starts it again. A restarted kubelet has forgotten its back-off. */
 export async function restartKubeVip(site: KubeadmSite): Promise<void> {
   const runs = "grep -qsx kube-vip /proc/[0-9]*/comm";
   const script = `mv ${MANIFEST} /root; timeout 90 sh -c 'while ${runs}; do sleep 0.5; done'
+    systemctl restart kubelet
     mv /root/kube-vip.yaml ${MANIFEST}; timeout 90 sh -c 'until ${runs}; do sleep 0.5; done'`;
   await Promise.all(serversOf(site).map((host) => site.on(host, script)));
 }
