@@ -190,6 +190,14 @@ export const LINK_FAULTS = {
     rival: "The interface is no longer in use, but the fleet file still lists it.",
     decide: ["journalctl -k --grep INTERFACE", "that the interface went down when the outage began"],
   },
+  "nic-failed": {
+    title: "NIC hangs or is gone",
+    rival: "The driver has reset the NIC and it works again, so the outage has another cause.",
+    decide: [
+      "journalctl -k --grep INTERFACE",
+      "that these messages began with the outage, and that they repeat",
+    ],
+  },
   "port-left-bridge": {
     title: "Port detached from its bridge",
     rival: "The port belongs to a bridge that no longer exists.",

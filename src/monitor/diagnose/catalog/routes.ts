@@ -97,4 +97,12 @@ export const ROUTE_FAULTS = {
     rival: "The interface went down, and the kernel removed its routes.",
     decide: ["ip monitor route rule", "deletions when networkd restarts or `netplan apply` runs"],
   },
+  "dropped-by-host": ({ ip }) => ({
+    title: "Host drops the packets",
+    rival: "The packets are lost before they reach this host.",
+    decide: [
+      `${ip} route get ADDRESS; nstat`,
+      "the route that the packets take, and a rising count of drops",
+    ],
+  }),
 } satisfies FaultTable;

@@ -213,6 +213,7 @@ describe("On a fleet, `diagnose`", () => {
     ],
     ["certain service-down a1", on("a1", ({ listening: _, ...host }) => host), "systemctl start k3s-agent"],
     ["likely forward-drop s1", run("s1", "ip_forward=0"), "ip_forward=1"],
+    ["likely forward-drop s2", run("s2", "conf.cni0.forwarding=0"), "conf.cni0.forwarding=1"],
     ["likely host-answers-for-others s1", run("s1", "conf.eth0.proxy_arp_pvlan=1"), "proxy_arp_pvlan=0"],
     [
       "certain duplicate-address a1,s3",
@@ -422,6 +423,16 @@ describe("On a fleet, `diagnose`", () => {
       tryChange: () => false,
     }).diagnosis;
     expect(heads(found)).toEqual(["likely route-shadows a"]);
+  });
+
+  it("gives the simulator's reason for a loss that fits no class", () => {
+    const found = diagnose({ seen: [run("s2", "route del local 10.0.0.2 dev eth0 table local")] });
+    expect(found.causes.filter((cause) => cause.class === "dropped-by-host")).toContainEqual(
+      expect.objectContaining({
+        hosts: ["s1"],
+        summary: expect.stringContaining("no ARP reply for `10.0.0.2`"),
+      }),
+    );
   });
 
   it("has two other hosts probe ARP for each node", () => {

@@ -6,10 +6,11 @@ import { confirmOnBusybox, hasBusybox } from "../busybox.js";
 import type { Cause, Diagnosis, Quote, Symptom } from "../diagnosis.js";
 import { faultOf, type Hypothesis, some } from "../hypotheses/hypothesis.js";
 import type { SceneFact } from "../scene/fact.js";
-import { flowText, probeText, type SceneFlow } from "../scene/flows.js";
+import { flowText, outcomeOf, probeText, type SceneFlow } from "../scene/flows.js";
 import type { Scene } from "../scene/scene.js";
 import type { Observed } from "../scene/symptoms.js";
 import { type Chosen, choose } from "./choose.js";
+import { explainDrops } from "./explain-drops.js";
 import { findFix, type TriedFix, type TryChange } from "./fix.js";
 import { chooseFixes, type Fixable } from "./fix-plan.js";
 import { suspectFamilies } from "./suspect-families.js";
@@ -42,7 +43,8 @@ export function diagnoseNetwork({ network, answers, balancers, tryChange }: Netw
     answers,
   );
   const [[scene], { measurement }, { symptoms }] = [scenes, network, observed];
-  const chosen = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
+  const known = choose(weigh(scene.snapshot, hypotheses, observed), symptoms);
+  const chosen = [...known, ...explainDrops(scene.snapshot, symptoms, known)];
   const tried = chosen.map(({ hypothesis }, place) =>
     place < MAX_FIXES || hypothesis.manual ? findFix(network, hypothesis, tryChange) : undefined,
   );
@@ -194,13 +196,13 @@ function findUnjudged({ family }: Scene, { measurement, booted }: Network): read
 }
 
 function findUnexplained(
-  { hosts, answers }: Scene,
+  { snapshot, hosts, answers }: Scene,
   chosen: readonly Chosen[],
   symptoms: readonly SceneFlow[],
   first: Cause | undefined,
 ): readonly string[] {
   const explained = new Set(chosen.flatMap((cause) => cause.explained));
-  const left = symptoms.filter((flow) => !explained.has(flow));
+  const left = symptoms.filter((flow) => !explained.has(flow) && outcomeOf(snapshot, flow) !== "lost");
   const isOpen = left.length > 0 || (first !== undefined && first.sure !== "certain");
   if (!isOpen) return [];
   const unread = hosts.flatMap(({ id, filter }) => (filter === undefined ? [] : id));

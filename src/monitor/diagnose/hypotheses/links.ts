@@ -14,8 +14,9 @@ import { isClusterLink } from "#model/nodes/index.js";
 import { shellQuote } from "#model/text/index.js";
 import type { SceneFact } from "../scene/fact.js";
 import { touches } from "../scene/flows.js";
-import { forwardingKey, termsOn } from "../scene/routers.js";
+import { termsOn } from "../scene/routers.js";
 import { isRead, type Scene } from "../scene/scene.js";
+import { findStoppedForwarding } from "./forwarding.js";
 import { type Hypothesis, type Suspect, some, withHost } from "./hypothesis.js";
 
 /** Links that are down, have ARP disabled or have a different MTU, and settings that drop packets. */
@@ -24,7 +25,7 @@ export const suspectLinks: Suspect = (scene, { symptoms }) => {
   return [
     ...scene.lans.flatMap((lan) => [...findMtus(scene, lan), ...findNoArp(lan)]),
     ...scene.hosts.flatMap((host) => findDead(scene, host)),
-    ...asked.flatMap((host) => findSettings(scene, host)),
+    ...asked.flatMap((host) => [...findStoppedForwarding(scene, host), ...findSettings(host)]),
   ];
 };
 
@@ -135,29 +136,11 @@ function findDead({ snapshot, files }: Scene, host: Host): readonly Hypothesis[]
     });
 }
 
-function findSettings({ nodes, files, gateways, family }: Scene, host: Host): readonly Hypothesis[] {
+function findSettings(host: Host): readonly Hypothesis[] {
   const { id, sysctls } = host;
-  const stated = files.get(id)?.sysctls;
-  const isRouter =
-    nodes.has(id) ||
-    (stated === undefined ? gateways.has(id) : readSysctl(stated, forwardingKey(host)) === 1);
   const strict = [...sysctls].flatMap(([key, value]) =>
     key.endsWith(".rp_filter") && value === 1 ? key : [],
   );
-  const stopped: Hypothesis = {
-    class: "forward-drop",
-    subject: "sysctl",
-    hosts: [id],
-    standing: "oddity",
-    summary: `IP forwarding is disabled on \`${id}\`, but ${nodes.has(id) ? "its pods need it" : "the host is a router"}.`,
-    evidence: [[id, "sysctl", `${family.sysctlPrefix}${forwardingKey(host)} = 0`]],
-    rival: "A firewall also drops the forwarded packets.",
-    decide: [
-      `grep -r ${forwardingKey(host)} /etc/sysctl.conf /etc/sysctl.d /usr/lib/sysctl.d`,
-      "the file that disables forwarding on each reload",
-    ],
-    mend: [{ host: id, operations: [{ kind: "sysctl", key: forwardingKey(host), value: 1 }] }],
-  };
   const filtering: Hypothesis = {
     class: "rp-filter-drop",
     subject: "sysctl",
@@ -182,7 +165,6 @@ function findSettings({ nodes, files, gateways, family }: Scene, host: Host): re
   const hasWays =
     host.addresses.filter(({ scope, link }) => scope === "global" && !isFlannelLink(link)).length > 1;
   return [
-    ...(isRouter && readSysctl(sysctls, forwardingKey(host)) === 0 ? [stopped] : []),
     ...(strict.length > 0 && !isLoose && hasWays ? [filtering] : []),
     ...(deaf.length > 0 ? [silent] : []),
   ];

@@ -14,6 +14,7 @@ import { routeShadows } from "./longer-routes.js";
 import { nodeAddressChanged } from "./moved-nodes.js";
 import { mtuMismatch } from "./mtu.js";
 import { backendMix, bridgeCallOff } from "./netfilter.js";
+import { nicFailed } from "./nics.js";
 import { dualStack, wrongNodeAddress } from "./nodes.js";
 import { cniRoutesMissing } from "./pod-routes.js";
 import { policyRulesMissing } from "./policy.js";
@@ -31,6 +32,7 @@ import { vridCollision, vrrpBlocked } from "./vrrp.js";
 
 /** Each cause is listed before its possible effects. */
 export const RULES: readonly (readonly [FaultClass, PasteRule])[] = [
+  ["nic-failed", nicFailed],
   ["host-answers-for-others", hostAnswersForOthers],
   [
     "duplicate-machine-id",

@@ -1,0 +1,29 @@
+import { grouped } from "#model/index.js";
+import { logged } from "../paste/evidence.js";
+import { naming } from "./naming.js";
+import { captured, type PasteRule } from "./rule.js";
+
+/** The kernel's watchdog for any driver (net/sched/sch_generic.c, dev_watchdog), and those of Intel's drivers. */
+const HUNG = /NETDEV WATCHDOG: .*transmit queue \d+ timed out|Detected (?:Hardware|Tx) Unit Hang/;
+/** What igb, igc and ixgbe say if the card no longer answers on the bus. */
+const GONE = /PCIe link lost|ixgbe\S* \S+ (?:\S+ )?Adapter removed/;
+/** A driver puts the name before its message. Older kernels have it in the watchdog's. */
+const NAME =
+  /(?<=^|\s)(?:NETDEV WATCHDOG: (?!CPU)|(?=[a-z][\w.-]*: (?:NETDEV WATCHDOG: CPU|Detected|PCIe|Adapter)))(?!kernel:)([\w.-]+)/;
+
+/** The kernel reports that a NIC does not send, or is no longer there. */
+export const nicFailed: PasteRule = (evidence) =>
+  [
+    { pattern: GONE, fault: "has dropped off the PCI bus" },
+    { pattern: HUNG, fault: "has stopped sending" },
+  ].flatMap(({ pattern, fault }) =>
+    grouped(logged(evidence, pattern), ({ piece }) => piece.host).map((lines) => {
+      const names = captured(lines, NAME);
+      return {
+        basis: "fault",
+        summary: `The kernel reports that the NIC${naming("", names)} ${fault}. The fault is in the card, its firmware or its driver.`,
+        lines,
+        values: { INTERFACE: names[0] },
+      };
+    }),
+  );
