@@ -25,6 +25,8 @@ export interface Link {
   readonly permanentMac?: Mac;
   /** Bytes of payload. */
   readonly mtu: number;
+  /** The largest MTU that a NIC's driver accepts. Only a collected snapshot shows it, and no comparison looks at it. */
+  readonly maxMtu?: number;
   /** IFF_UP. */
   readonly isUp: boolean;
   /** IFF_LOWER_UP: frames can pass. */

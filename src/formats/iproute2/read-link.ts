@@ -60,6 +60,7 @@ export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: S
     mac: type.kind === "loopback" ? null : parseMac(raw.address ?? ""),
     ...(permanentMac === null ? {} : { permanentMac }),
     mtu: raw.mtu,
+    ...(type.kind === "ethernet" && isLimit(raw.max_mtu) && { maxMtu: raw.max_mtu }),
     isUp: raw.flags.includes("UP"),
     hasCarrier: raw.flags.includes("LOWER_UP"),
     master: raw.master === undefined ? null : linkName(raw.master),
@@ -68,6 +69,11 @@ export function readLink(raw: RawLink, surroundings: LinkSurroundings, source: S
     source,
   };
   return addAttributes(link, raw);
+}
+
+/** 0 means that the driver states none. Virtual interfaces state nearly the size of the largest IP packet. */
+function isLimit(mtu: number | undefined): mtu is number {
+  return mtu !== undefined && mtu > 0 && mtu < 65_000;
 }
 
 /** In the modes `balance-tlb` and `balance-alb` every port is `ACTIVE`, and only the bond names the one that gets broadcasts. */

@@ -68,6 +68,7 @@ export const linkSchema = z.looseObject({
   ifname: z.string(),
   flags,
   mtu: z.number(),
+  max_mtu: z.number().optional(),
   link_type: z.string().overwrite(nameLinkWord).optional(),
   address: z.string().optional(),
   permaddr: z.string().optional(),

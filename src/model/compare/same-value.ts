@@ -1,5 +1,5 @@
-/** A fact's source and protocol, which do not affect packets. */
-const ORIGIN: ReadonlySet<string> = new Set(["source", "protocol"]);
+/** A fact's source and protocol, and the limit of a NIC. They do not affect packets. */
+const ORIGIN: ReadonlySet<string> = new Set(["source", "protocol", "maxMtu"]);
 
 const NONE: ReadonlySet<string> = new Set();
 
