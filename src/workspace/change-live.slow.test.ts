@@ -350,6 +350,24 @@ describe("changeLive", () => {
     expect(macOf("gw")).toMatch(/^0a:/);
   });
 
+  it("gives a new VLAN the MAC address of its bridge, not that of the new bond below it", () => {
+    writeFiles(folder, {
+      "pointsman.yaml": FLEET.replace(
+        "ifupdown: new }],",
+        'ifupdown: new }], macs: { e0: "0a:00:00:00:00:e0" },',
+      ),
+      new: "auto br0\niface br0 inet static\n  address 10.0.0.2/24\n  bridge-ports e0\n",
+    });
+    const ofUdev = mac([0xca, 0, 0, 0, 0, 1]);
+    const directory = collect((host) => ({
+      ...host,
+      links: host.links.map((link) => (link.name === "br0" ? { ...link, mac: ofUdev } : link)),
+    }));
+    const change = `  - { hosts: new, bond: { name: bond0, ports: [e0] } }
+  - { hosts: new, link: br0, vlan: { id: 30 }, network: 10.30.0.0/24 }\n`;
+    expect(JSON.stringify(commandsLive(directory, change))).toContain(`name br0.30 address ${ofUdev}`);
+  });
+
   it("reports a host whose state differs from its files in the part that changes", () => {
     const directory = collect((host) => ({
       ...host,

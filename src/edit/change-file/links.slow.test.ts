@@ -145,6 +145,20 @@ describe("VLANs, bonds and bridges in a change file", () => {
     expect(text).toContain(`iface vlan30 inet manual\n  vlan-raw-device ${nic.name}`);
   });
 
+  it.each([
+    ["Proxmox with one NIC", ["eno1", "eno2"]],
+    ["Debian", []],
+  ])("bring up the ports that ifupdown2 takes down to set a bond's MAC address: %s", (name, ports) => {
+    const mac = parseMac("52:54:00:00:00:01");
+    const toLive = (host: Host) => ({ ...host, links: host.links.map((link) => ({ ...link, mac })) });
+    const files = site(name, (id) => `{ ifupdown: ${id}/etc/network/interfaces }`);
+    const text = run(files, [BOND], toLive).texts[FILE] ?? "";
+    expect(text).toContain(`hwaddress ${mac}`);
+    expect(text.match(/(?<=post-up ip link set dev )\w+(?= up)/g) ?? []).toEqual(ports);
+    const left = run({ ...files, [FILE]: text }, ["bond: { name: bond0, ports: [eno1] }"]).texts[FILE];
+    expect(left).not.toContain("dev eno2 up");
+  });
+
   it("use the MAC address that netplan matches", () => {
     const mac = 'macaddress: "bc:24:11:00:00:01"';
     const files = {

@@ -18,6 +18,7 @@ import { dropStanzas, levelOf, mainStanza, placeStanza, startAtBoot, writeStanza
 import { moveSettings } from "./edit-move.js";
 import { openStanzas, type Stanzas, stanzasOf } from "./edit-stanza.js";
 import { isLinkName } from "./interfaces.js";
+import { bringUp } from "./ports-left-down.js";
 
 /** Writes VLANs, bonds and bridges in the words of the host's tool: ifupdown, ifupdown2 or ifupdown-ng. */
 export const writeInterfacesLinks: LinkWriter = (tree, path, edit) => {
@@ -28,7 +29,8 @@ export const writeInterfacesLinks: LinkWriter = (tree, path, edit) => {
   );
   if (ovs !== undefined) return { found: "an interface of Open vSwitch", source: ovs.source };
   return linkWriter(() => files, {
-    ...{ add, join, leave, vlans, move: moveSettings },
+    ...{ add, leave, vlans, move: moveSettings },
+    join: (_, joining) => [...join(files, joining), ...keepUp(files, joining)],
     remove: (_, { link }) => dropStanzas(files, stanzasOf(files, link)),
     options: (_, { link, to }) => findUnknown(files, to) ?? writeStanza(files, link, keysOf(files, to)),
     parent: (_, { link, to }) => writeStanza(files, link, { "vlan-raw-device": to }),
@@ -140,6 +142,14 @@ function join(files: Stanzas, { link, master }: LinkEditOf<"join">): Proposal {
   return stanza ? addEntries(stanza, { [levelOf(stanza) === 1 ? "bond-slaves" : "bridge-ports"]: link }) : [];
 }
 
+/** ifupdown2 may leave a port down after it has set its bond's MAC address: see `warnOfPortsLeftDown`. */
+function keepUp(files: Stanzas, { link, master }: LinkEditOf<"join">): Proposal {
+  const bond = mainStanza(files, master);
+  if (bond === undefined || files.flavour !== "ifupdown2" || levelOf(bond) !== 1) return [];
+  if (entriesOf(bond, "hwaddress").length === 0) return [];
+  return addEntries(bond, { "post-up": bringUp(link) });
+}
+
 /** A VLAN or bond that came up only as a port has to come up by itself. */
 function leave(files: Stanzas, { link, master }: LinkEditOf<"leave">): Proposal {
   const stanza = mainStanza(files, link) ?? { name: link, entries: [] };
@@ -153,6 +163,9 @@ function leave(files: Stanzas, { link, master }: LinkEditOf<"leave">): Proposal 
           .join(" ") || "none",
       ),
     ),
+    ...linesOf(files, master, "post-up")
+      .filter(({ value }) => value === bringUp(link))
+      .flatMap(dropEntry),
     ...stanza.entries
       .filter(
         ({ key }) => /^(?:bridge-|mstpctl-|bond-master)/.test(key) || (isNic && key.startsWith("bond-")),

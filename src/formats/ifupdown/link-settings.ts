@@ -7,6 +7,7 @@ import { addStep, type IfupdownDraft } from "./draft.js";
 import { type Interface, optionOf, unitOf } from "./interfaces.js";
 import type { LinkPlan } from "./links.js";
 import { say } from "./messages.js";
+import { warnOfPortsLeftDown } from "./ports-left-down.js";
 
 /** Sets the MAC address, MTU and sysctls of a link. */
 export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
@@ -18,6 +19,7 @@ export function setLink(boot: Boot, iface: Interface, plan: LinkPlan): void {
     const mac = option === null ? null : readMac(option, boot.draft);
     if (option !== null && mac !== null) add({ kind: "link-mac", link, mac }, option);
   }
+  warnOfPortsLeftDown(iface, plan, boot.draft);
   const option = mtuOption(boot, iface);
   const mtu = readNumber(option, "an MTU in bytes", boot.draft);
   if (option !== null && mtu !== null) setMtu(boot, iface, { link, mtu, source: option.value.source });

@@ -1,7 +1,7 @@
 import { type CommandError, isFilterCommand, whyOfCommand } from "#formats/commands/index.js";
 import { printable, startOf } from "#formats/reading/index.js";
 import { issuesOf } from "#model/index.js";
-import { truncate } from "#model/text/index.js";
+import { quotedAnd, truncate } from "#model/text/index.js";
 import type { InterfaceOption, Word } from "./document.js";
 
 const { error, warning, unmodelled } = issuesOf("ifupdown");
@@ -57,6 +57,10 @@ export const say = {
     source: name.source,
     message: `\`${shorten(name.text)}\` (${facts}) does not come up at boot, because it has no \`auto\` or \`allow-hotplug\` line.`,
     hint: `To bring it up at boot, add \`auto ${shorten(name.text)}\`.`,
+  })),
+  portsLeftDown: warning("ports-left-down", (bond: string, commands: readonly string[]) => ({
+    message: `A boot may leave a port of \`${shorten(bond)}\` down. ifupdown2 takes the ports down to set \`hwaddress\`, and on a busy host it can miss one when it brings them up again.`,
+    hint: `Add ${quotedAnd(commands.map((command) => `post-up ${shorten(command)}`))} to the stanza.`,
   })),
   neverPlugged: warning.located("not-at-boot", (name: Word, addresses: readonly string[]) => ({
     about: [name.text, ...addresses],

@@ -27,3 +27,18 @@ it.each([
     );
   },
 );
+
+it.each([
+  ["hwaddress 02:00:00:00:00:01", [false, true, false]],
+  ["hwaddress 02:00:00:00:00:01\n post-up ip link set dev e0 up", [false, true, false]],
+  ["hwaddress 02:00:00:00:00:01\n post-up ip link set dev e0 up\n up ip l set e1 up", [false, false, false]],
+  ["mtu 9000", [false, false, false]],
+])("Under ifupdown2, a bond with `%s` has a warning if a boot may leave a port down", (lines, expected) => {
+  const tree = treeOf(new Map([["f", `auto b\niface b inet manual\n bond-slaves e0 e1\n ${lines}\n`]]));
+  const isWarned = TOOLS.map((versions) =>
+    readIfupdown({ ...tree, host: { id: hostId("h"), os: "debian", versions, ports: [] } }, "f").issues.some(
+      ({ code }) => code === "ifupdown/ports-left-down",
+    ),
+  );
+  expect(isWarned).toEqual(expected);
+});

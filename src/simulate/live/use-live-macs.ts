@@ -46,8 +46,32 @@ export function useLiveMacs(
     }
   }
   real.delete(NO_MAC);
+  const ofVlans = new Map(
+    [...derived.hosts.values()].flatMap((host) =>
+      listNewVlans(host, live.hosts.get(host.id), findSetMacs(files.configurations.get(host.id)), stated),
+    ),
+  );
   const tables = new Map<OverlayTable, OverlayTable>();
-  return mapHosts(derived, (host) => translate(host, live.hosts.get(host.id), { real, stated, tables }));
+  return mapHosts(derived, (host) =>
+    translate(host, live.hosts.get(host.id), { real, stated, ofVlans, tables }),
+  );
+}
+
+/** Each with the address that its parent has now. udev may have given a bridge another one than that of its port. */
+function listNewVlans(
+  host: Host,
+  live: Host | undefined,
+  set: ReadonlyMap<string, Mac>,
+  stated: ReadonlySet<Link>,
+): readonly (readonly [Link, Mac])[] {
+  return host.links.flatMap((link) => {
+    if (link.type.kind !== "vlan" || live === undefined || set.has(link.name)) return [];
+    const parent = linkOf(host, link.type.lower);
+    const isNew = linkOf(live, link.name) === null;
+    if (!isNew || parent?.type.kind !== "bridge" || parent.mac !== link.mac || stated.has(parent)) return [];
+    const mac = linkOf(live, parent.name)?.mac ?? NO_MAC;
+    return mac === NO_MAC ? [] : [[link, mac] as const];
+  });
 }
 
 /** A NIC that leaves its bond gets its own address back. */
@@ -70,10 +94,11 @@ function findSetMacs(configuration: HostConfiguration | undefined): ReadonlyMap<
 interface Translation {
   readonly real: ReadonlyMap<Mac, Mac>;
   readonly stated: ReadonlySet<Link>;
+  readonly ofVlans: ReadonlyMap<Link, Mac>;
   readonly tables: Map<OverlayTable, OverlayTable>;
 }
 
-function translate(host: Host, live: Host | undefined, { real, stated, tables }: Translation): Host {
+function translate(host: Host, live: Host | undefined, { real, stated, ofVlans, tables }: Translation): Host {
   const swap = <T extends { readonly mac: Mac | null }>(fact: T): T => {
     const mac = fact.mac === null ? undefined : real.get(fact.mac);
     return mac === undefined || mac === fact.mac ? fact : { ...fact, mac };
@@ -81,6 +106,8 @@ function translate(host: Host, live: Host | undefined, { real, stated, tables }:
   const translated = (table: OverlayTable): OverlayTable => ({ ...table, nodes: table.nodes.map(swap) });
   const links = host.links.map((link) => {
     if (link.mac === NO_MAC) return { ...link, mac: (live && linkOf(live, link.name)?.mac) ?? link.mac };
+    const inherited = ofVlans.get(link);
+    if (inherited !== undefined) return { ...link, mac: inherited };
     return stated.has(link) ? link : swap(link);
   });
   const shared = withLinkLocalsOf({ ...host, links, fdb: host.fdb.map(swap) }, live);
