@@ -88,10 +88,10 @@ export const say = {
     message: `NetworkManager does not activate \`${port}\`, because its controller \`${controller}\` has no profile.`,
     hint: "Refer to the controller by interface name or profile UUID, not by `id`.",
   })),
-  unknownLinkName: unmodelled("unknown-link-name", (profile: string, found: string, mac: string | null) => ({
+  unknownLinkName: unmodelled("unknown-link-name", (profile: string, found: string, nic: string | null) => ({
     message: `Cannot tell which interface the profile \`${profile}\` applies to: ${found}.`,
     hint: "Set `interface-name`, or list the host's interfaces with `macs` and `drivers` in the fleet file.",
-    ...(mac !== null && { about: [mac] }),
+    ...(nic !== null && { about: [nic] }),
   })),
   samePriority: unmodelled("same-priority", (link: string, first: string, second: string) => ({
     message: `The profiles \`${first}\` and \`${second}\` both match \`${link}\` with the same priority. NetworkManager picks the most recently used.`,

@@ -56,9 +56,10 @@ export function chooseProfiles(all: readonly Profile[], choosing: Choosing): rea
     });
 }
 
-/** With the MAC address that would settle it, for which `init` adds a NIC. */
-function unknownLink({ source, id, match: { mac } }: Profile, found: string): Issue {
-  return say.unknownLinkName(source, id, found, mac);
+/** With the MAC address that would settle it, or `*` if any NIC would. `init` adds such a NIC. */
+function unknownLink(profile: Profile, found: string): Issue {
+  const label = profile.match.mac ?? (needsNic(profile) && isLoose(profile) ? "*" : null);
+  return say.unknownLinkName(profile.source, profile.id, found, label);
 }
 
 let collator: Intl.Collator | undefined;

@@ -53,7 +53,7 @@ export function readCandidate(tree: ConfigurationTree, candidate: HostCandidate)
   const used = new Set<string>((needed.length > 0 ? needed : legs.slice(0, 1)).flatMap(({ nics }) => nics));
   const unnamed: KnownPort[] = [];
   for (const [label, id] of labels)
-    if (used.has(label) || parseMac(label) !== null)
+    if (used.has(label) || parseMac(label) !== null || (label === "*" && legs.length === 0))
       unnamed.push(portFor(label, id, [...named, ...unnamed.map((port) => port.name)]));
   const unread = unsupported.flatMap(({ about = [] }) => about.filter(isLinkName).map(linkName));
   // NixOS runs DHCP on whatever NIC it has, and so does dhcpcd.
