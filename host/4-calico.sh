@@ -5,7 +5,7 @@
 
 # BIRD 1.6 forgets a subnet when one of its primary addresses goes, even if another stays (nest/rt-dev.c, nest/iface.c). It then sends
 # the other nodes' pods to the default gateway, until it starts again.
-calico_birds() {
+list_birds() {
   { processes_named bird && processes_named bird6; } | while IFS= read -r process; do
     ! tr '\0' ' ' <"$process/cmdline" | grep -q /run/calico/ || say "${process##*/}"
   done 2>/dev/null
@@ -13,7 +13,7 @@ calico_birds() {
 # Prints LINK:NETWORK and the address, for each one that is not secondary.
 list_primaries() { ip -o addr show | awk "$NETWORK_BITS"' / scope global / && !/ (secondary|temporary) / { print $2 ":" network_bits($4), $4 }'; }
 # Sets primaries, which stays empty on a host without that BIRD.
-watch_bird() { primaries=$([ -z "$(calico_birds)" ] || list_primaries); }
+watch_bird() { primaries=$([ -z "$(list_birds)" ] || list_primaries); }
 # Restarts it if it has lost a subnet since the last call. Its pod starts it again at once. SIGTERM would make its peers drop its routes.
 wake_bird() {
   [ -n "${primaries:-}" ] || return 0
@@ -24,5 +24,5 @@ wake_bird() {
     !is_earlier { subnets[$1]; addresses[$0] }
     is_earlier && $1 in subnets && !($0 in addresses) { is_lost = 1 }
     END { exit !is_lost }' || return 0
-  for pid in $(calico_birds); do kill -9 "$pid" 2>/dev/null || :; done
+  for pid in $(list_birds); do kill -9 "$pid" 2>/dev/null || :; done
 }
