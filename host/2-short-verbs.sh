@@ -58,6 +58,10 @@ unclaim() {
   lock "$S/claims"
   claim=$(readlink "$S/claim" 2>/dev/null) || claim=$ID
   [ "$claim" = "$ID" ] || refuse_claimed "$claim"
+  if [ -e "$S/trial-boot/state.switched" ] || [ -e "$S/trial-boot/state.reverting" ]; then
+    refuse "the timer of a trial boot is running: resume run $ID, or roll it back"
+  fi
+  [ ! -d "$S/trial-boot" ] || rm -rf "$S/trial-boot"
   rm -f "$S/claim" || refuse "the state directory \`$S\` cannot be written"
   for suffix in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$suffix"; done # sent, and never armed
   say "unclaimed $ID"

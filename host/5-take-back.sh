@@ -256,6 +256,7 @@ take_back() {
   persisted_of
   # A host that booted from its old files has nothing to roll back.
   case $1:$rebooted:$persisted in confirmed:yes:no) lasts || booted_with_later || set -- armed ;; confirmed:yes:failed) set -- partly ;; esac
+  if ! is_guarded && has_booted_old_files; then set -- armed; fi
   [ "$rebooted" = no ] || [ "$persisted" = no ] || is_guarded || { say "$boot" >"$R/goal-boot"; } 2>/dev/null
   [ -z "$unwritable" ] || set -- partly # an earlier attempt could not have been recorded
   # A guarded change has not begun before the last part of the state is saved.

@@ -56,7 +56,7 @@ note_later_rules() {
 choose_goal() {
   goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
   rules=$(firewall) || rules=$old_rules
-  if [ -e "$R/was-confirmed" ]; then
+  if [ -e "$R/was-confirmed" ] && ! has_booted_new_names; then
     # Days may have passed, so only the differences that the change made are reverted.
     touched=$({ say "$touched" && own_links; } | sort -u)
     before=$(without_change "$before" "$(saved after)" "$(view)")
@@ -72,6 +72,8 @@ choose_goal() {
   store firewall-before "$old_rules"
   rm -f "$R/was-confirmed" 2>/dev/null
 }
+# Facts name their links. So neither the saved nor the present state is the goal if the rollback may rename a NIC.
+has_booted_new_names() { [ "$rebooted" = yes ] && grep -qE "^file.*$TAB/etc/(systemd/network/[^$TAB]*\.link|udev/rules\.d/)" "$R/guarded"; }
 # Whether this boot began with the files of a later phase of the run, which also held the change of this record.
 booted_with_later() { (cd "$S" && set +f && grep -qsx "$boot" ./*/"${ID%-p[0-9]*}"-p*/goal-boot); }
 # The host has booted from its old files, and the saved state is that of another boot. Only what the undo has removed of it is put back.

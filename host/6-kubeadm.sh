@@ -118,11 +118,14 @@ rewrite_files() {
   ! grep -qsF -e "--node-ip=$2 " "$KUBELET_FLAGS" || filter_file "$KUBELET_FLAGS" sed "s/--node-ip=$2 //" || return
   would_detect "$@" || filter_file "$KUBELET_FLAGS" sed "s/^KUBELET_KUBEADM_ARGS=\"/&--node-ip=$2 /"
 }
-# Whether a kubelet without `--node-ip` would go from $1 to $2. It prefers the address of its name, and then the first of the link, which
-# may be a virtual one (pkg/kubelet/nodestatus/setters.go).
+# Whether a kubelet without `--node-ip` would go from $1 to $2. It prefers the address of its name, and then the first of the default
+# route's link, which may be a virtual one (pkg/kubelet/nodestatus/setters.go).
 would_detect() {
+  ! is_on_other_link "$1" "$2" || ip "$(family_of "$2")" route show default | grep -qF " dev $(link_with "$2") " || return 1
   ! within "$1" "$(resolve "$node_name")" && ip -o "$(family_of "$2")" addr show | awk -v own="$2/" 'seen[$2]++ && index($4, own) == 1 { exit 1 }'
 }
+link_with() { ip -o addr show to "$1" | awk '{ print $2; exit }'; }
+is_on_other_link() { set -- "$(link_with "$1")" "$(link_with "$2")" && [ -n "$1" ] && [ -n "$2" ] && [ "$1" != "$2" ]; }
 # Copies the text of file $1 with the addresses of $pairs replaced, and fails if it has none. A name such as 10.0.0.1.example stays.
 # So does a line that has both addresses. Of /etc/hosts, only the line of the control plane's name is the cluster's.
 # Identities stay too, or existing tokens would be rejected. kubeadm-config may have a flag's value on the line after its `name:`.
@@ -212,7 +215,7 @@ movable() {
   [ -z "$second" ] || return 0 # only the kubelet restarts
   [ $# != 2 ] || has_manifest kube-apiserver || return 0 # where only workers move, `reset-connections` follows
   for server in $(api_addresses); do
-    say "$server" | renumber >/dev/null || ! stays_behind "$server" "$1" "$2" ||
+    say "$server" | renumber >/dev/null || is_on_other_link "$1" "$2" || ! stays_behind "$server" "$1" "$2" ||
       refuse "its API server at $server stays in the old subnet, so the node would never stop using $1: move both, or use a runbook with --manual-kubeadm"
   done
   has_manifest kube-apiserver || return 0

@@ -32,9 +32,10 @@ can_restore_at_boot() {
   done
   trouble=''
 }
+is_stopping() { [ "$(systemctl is-system-running)" = stopping ]; }
 # No undo can start during a shutdown. The record stays `reverting`, for the next boot.
 leave_to_next_boot() {
-  ! is_own_systemd || [ "$(systemctl is-system-running)" != stopping ] || fail 'the host is shutting down, and finishes the rollback at its next boot'
+  ! is_own_systemd || ! is_stopping || fail 'the host is shutting down, and finishes the rollback at its next boot'
 }
 unconfirmed() { # prints the guarded records that may have unconfirmed files on disk
   for other in $(names "$S/records" ''); do

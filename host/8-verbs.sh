@@ -66,6 +66,7 @@ revert() { # [SECONDS for a new login]
   state_of || refuse "no record \`$ID\` on this host"
   lock_by_force
   open_record
+  end_trial_boot
   if [ -n "$1" ]; then guard_login "$1"; else forget_login; fi
   if [ "$state" = confirmed ] && [ -e "$R/recalled" ] && ! is_guarded; then accept_later_changes; fi
   while [ "$state" != reverted ]; do

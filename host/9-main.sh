@@ -12,6 +12,7 @@ case $verb in
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;
   renumber) shift && renumber_by_hand "$@" ;;
+  trial-boot) shift 2 && trial_boot "$@" ;;
   kube) kube "$@" ;;
   *) "$verb" ;;
 esac

@@ -25,6 +25,10 @@ export interface NodeComponent {
   readonly port?: number;
   /** Of the API server: the port of the cluster's endpoint, which may be a load balancer's. */
   readonly endpointPort?: number;
+  /** Of the kubelet: the IPv4 address in its `--node-ip`. */
+  readonly nodeIp?: string;
+  /** Of a running etcd: it has no manifest, so something other than the kubelet has started it. */
+  readonly isService?: true;
   /** Of the kubelet: the IPv6 address in its `--node-ip`, as `ip` writes it. */
   readonly nodeIpv6?: string;
   /** With `no-manifest`: where the manifest seems to have been moved. */

@@ -134,6 +134,8 @@ export interface Cluster {
   };
   /** The backend that a change file asks of flannel's pods; only in its target. */
   readonly newBackend?: FlannelBackend;
+  /** The network whose addresses a change file asks kubeadm's nodes to use; only in its target. */
+  readonly nodeNetwork?: Prefix;
   /** Both are IPv4's, and unused in a cluster without IPv4. */
   readonly podCidr: Prefix;
   readonly serviceCidr: Prefix;

@@ -36,6 +36,7 @@ import {
 } from "#plan/review/index.js";
 import { findMissedFiles } from "./loose-files.js";
 import type { ObjectionRow } from "./objection.js";
+import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange } from "./stages.js";
 
@@ -70,6 +71,8 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     leadsTo: "refused",
     find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
+  { name: "lost-nic-name", leadsTo: "refused", isCheck: true, find: refuseLostNames },
+  { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,
   ...TO_PODS,
   { name: "k3s-fixed-network", leadsTo: "refused", isCheck: true, find: findFixedNetworks },
@@ -102,6 +105,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     leadsTo: "unknown",
     find: ({ before, after }) => findUnlistedGuests(before, after),
   },
+  { name: "unknown-nic", leadsTo: "unknown", find: doubtLostNames },
   { name: "unknown-mac", leadsTo: "unknown", find: ({ before, after }) => findUnknownMac(before, after) },
 ];
 
@@ -162,6 +166,7 @@ export const TO_REST: readonly ObjectionRow<ReviewedChange>[] = [
     isCheck: true,
     find: ({ outcome, given }) => findK3sDoubts(outcome, given),
   },
+  { name: "name-at-boot", leadsTo: "guardable", find: doubtFollowedRenames },
   { name: "only-settings", leadsTo: "guardable", find: findOnlySettings },
   ...TO_RULES,
   {

@@ -15,6 +15,8 @@ export interface KubeadmOptions {
   readonly networks?: Networks;
   /** The primary one first; by default only IPv4. */
   readonly families?: Families;
+  /** The nodes also have `eth1` in 10.30.0.0/24, which no router is on. */
+  readonly hasSecondNic?: true;
   readonly proxyMode?: ProxyMode;
   /** Who routes to the pods of other nodes; by default netplan. */
   readonly podRoutes?: "netplan" | "daemon";
@@ -52,6 +54,7 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
     families[0],
   );
   const routed = options.podRoutes === "daemon" ? [] : nodes;
+  const cabled = options.hasSecondNic ? nodes : [];
   return {
     name: options.name,
     keptIn: options.keptIn,
@@ -59,10 +62,10 @@ export function kubeadmDesign(options: KubeadmOptions): SiteDesign {
     source: (tree) => {
       const files = [...nodes, ...routers, "desk"].map((host) => [
         `${host}/50-lan.yaml`,
-        netplan(host, routed, families, networks),
+        netplan(host, routed, families, networks) + (cabled.includes(host) ? secondNic(host) : ""),
       ]);
       writeFiles(tree, {
-        "lab.yaml": fleet({ servers, agents, routers }, families, options.backend),
+        "lab.yaml": fleet({ servers, agents, routers, cabled }, families, options.backend),
         ...Object.fromEntries(files),
       });
       return { file: join(tree, "lab.yaml"), tree };
@@ -111,8 +114,17 @@ function netplan(host: string, routed: readonly string[], families: Families, ne
   return `${start}      routes:\n${route("default", `${network}.1`)}${toPods.join("")}`;
 }
 
+function secondNic(host: string): string {
+  return `    eth1:\n      addresses: [10.30.0.${numberOf(host)}/24]\n`;
+}
+
 function fleet(
-  { servers, agents, routers }: Readonly<Record<"servers" | "agents" | "routers", readonly string[]>>,
+  {
+    servers,
+    agents,
+    routers,
+    cabled,
+  }: Readonly<Record<"servers" | "agents" | "routers" | "cabled", readonly string[]>>,
   families: Families,
   backend: KubeadmOptions["backend"],
 ): string {
@@ -138,6 +150,7 @@ function fleet(
     ]),
     segments: {
       lan: { ports: ports([...nodes, ...routers], "eth0") },
+      ...(cabled.length > 0 && { fast: { ports: ports(cabled, "eth1") } }),
       office: { ports: [...ports(routers, "eth1"), ...ports(["desk"], "eth0")] },
     },
     clusters: {

@@ -51,14 +51,14 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "9df8343b9a6e",
   },
   "0.4.0": {
-    plan: "be1a42bb07ff",
-    run: "ac7231b4a6be",
+    plan: "4c1e533672bf",
+    run: "2e779e99dd93",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
-    snapshot: "1cc3514f1e5c",
+    snapshot: "9bd81c63c2bc",
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
-    change: "9df8343b9a6e",
+    change: "18bec88ed5e4",
   },
 };
 

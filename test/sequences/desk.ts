@@ -72,7 +72,8 @@ export class Desk {
     const sync = job.syncsAtOnce ? "--sync" : "";
     const limit = isHarmful(job) ? "--gate-timeout 10" : "";
     const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
-    const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${systems}`;
+    const boot = job.hasTrialBoot ? "--reboot all --reboot-timeout 180" : "";
+    const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${boot} ${systems}`;
     const answer = await this.type(
       job.kill === undefined ? `timeout 1200 ${apply}` : killed(apply, job.kill.after),
     );

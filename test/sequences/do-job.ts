@@ -33,7 +33,13 @@ export async function doJob(session: Session, job: JobStep): Promise<StepResult>
   const hosts = job.hosts.filter((host) => !runs.some(({ missed }) => missed?.host === host));
   const task = buildTask({ ...job, hosts }, consoles.known);
   if (task === null || task.hosts.every((host) => consoles.off.has(host))) return SKIPPED;
-  return doTask(session, job, task);
+  return doTask(session, isTidy(session, hosts) ? job : { ...job, hasTrialBoot: undefined }, task);
+}
+
+/** Whether these hosts would come back from a boot as they are, to a cluster that is whole. */
+function isTidy({ consoles, untidiness }: Session, hosts: readonly HostName[]): boolean {
+  const planted = [...untidiness.unloaded.values(), ...untidiness.byHand];
+  return consoles.off.size === 0 && !planted.some(({ host }) => hosts.includes(host));
 }
 
 /** Brings a host that was left out up to date, as the run advised: `collect`, then the same change file or the edits in git. */

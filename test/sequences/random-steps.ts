@@ -14,6 +14,7 @@ interface JobChoice extends Choice<JobStep["what"]> {
   readonly forms: readonly JobStep["form"][];
   readonly count: "one" | "some" | "all";
   readonly hasIpv6?: true;
+  readonly hasTrialBoot?: true;
 }
 
 const BOTH = ["change", "git"] as const;
@@ -26,6 +27,7 @@ const JOBS: readonly JobChoice[] = [
   { what: "route", weight: 9, hosts: HOST_NAMES, forms: BOTH, count: "some", hasIpv6: true },
   { what: "gateway", weight: 5, hosts: [...DEBIAN, "nix"], forms: BOTH, count: "some", hasIpv6: true },
   { what: "address", weight: 5, hosts: HOST_NAMES, forms: BOTH, count: "one", hasIpv6: true },
+  { what: "route", weight: 3, hosts: ["a2"], forms: BOTH, count: "one", hasTrialBoot: true },
   { what: "policy-rule", weight: 3, hosts: DEBIAN, forms: ["git"], count: "some" },
   { what: "dns", weight: 2, hosts: DEBIAN, forms: ["change"], count: "some" },
   { what: "sysctl", weight: 2, hosts: DEBIAN, forms: ["change"], count: "some" },
@@ -102,6 +104,7 @@ function randomJob(random: RandomSource): JobStep {
     first: random.pick(["nothing", "collect", "collect", "init"] as const),
     syncsAtOnce: random.chance(0.7),
     reboot: random.between(0, 11),
+    ...(choice.hasTrialBoot && { hasTrialBoot: true }),
   };
   if (!random.chance(0.15)) return job;
   return {

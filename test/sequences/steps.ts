@@ -37,6 +37,8 @@ const job = z.strictObject({
   syncsAtOnce: z.boolean().default(true),
   /** The controller is killed when it has announced this many actions. The operator then runs `recovery`. */
   kill: z.strictObject({ after: z.int().min(1), recovery: z.enum(["resume", "rollback"]) }).optional(),
+  /** `apply --reboot all`, if nothing that a boot would lose or load is planted on its hosts. */
+  hasTrialBoot: z.literal(true).optional(),
   /** Chooses the changed host that reboots. */
   reboot: z.int().min(0).default(0),
 });
@@ -84,6 +86,7 @@ export type SequenceStep = Sequence["steps"][number];
 export function describeStep(step: SequenceStep): string {
   if (step.kind === "untidy") return [step.what, "on", step.host, step.option ?? []].flat().join(" ");
   if (step.kind === "rollback") return `rollback of the run of age ${step.age}`;
+  const boot = step.hasTrialBoot ? ", with a trial boot" : "";
   const kill = step.kill === undefined ? "" : `, killed, then ${step.kill.recovery}`;
-  return `${step.what}${step.family === 6 ? " (IPv6)" : ""} on ${step.hosts.join(" ")}, ${step.form}${kill}`;
+  return `${step.what}${step.family === 6 ? " (IPv6)" : ""} on ${step.hosts.join(" ")}, ${step.form}${boot}${kill}`;
 }

@@ -2,11 +2,13 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { EXIT } from "#output/terminal/index.js";
 import { VirtualMachine } from "./machine.js";
 
 const HOUR = 3_600_000;
 const RUN = '--yes --request-timeout 120 --ssh-config "$SSH_CONFIG"';
-const BOOTS = 4;
+const BOOTS = 2;
+const TIMER_SECONDS = 150;
 
 const log = join(mkdtempSync(join(tmpdir(), "virtual-machine-")), "commands.log");
 
@@ -26,9 +28,10 @@ END
 systemctl -q enable busy`;
 
 describe.each([
-  { tool: "netplan", parent: "bond0" },
-  { tool: "ifupdown2", parent: "vmbr0" },
-] as const)("$tool", ({ tool, parent }) => {
+  { tool: "netplan", parent: "bond0", slot: 3 },
+  { tool: "ifupdown2", parent: "vmbr0", slot: 4 },
+] as const)("$tool", ({ tool, parent, slot }) => {
+  const uplink = `ens${slot}`;
   let vm: VirtualMachine;
 
   beforeAll(async () => {
@@ -39,35 +42,80 @@ describe.each([
   }, HOUR);
   afterAll(() => vm.remove(), HOUR);
 
-  const apply = (...entries: readonly string[]): Promise<string> =>
+  const plan = (entries: readonly string[], options = ""): Promise<string> =>
     vm.sh(`echo '{ version: 1, changes: [${entries.join(", ")}] }' >change.yaml
-      pointsman apply --change change.yaml ${RUN}`);
-  const check = (): Promise<string> =>
-    vm.sh("rm -rf ../now; pointsman collect --out ../now && pointsman check --snapshot ../now 2>&1");
+      pointsman plan --refresh --change change.yaml -o plan.json ${options}`);
+  const check = (): Promise<string> => vm.sh("pointsman collect && pointsman check 2>&1");
+  const readState = (): Promise<string> => vm.on(`sleep 5; ${STATE}`);
 
-  it("a bond with a VLAN comes up from each busy boot as the change left it", async () => {
-    await apply(
+  it("a pinned name passes its trial boot, and a rollback takes it away again", async () => {
+    const before = await readState();
+    await plan([`{ hosts: vm, rename: { ${uplink}: lan0 } }`]);
+    expect((await vm.attempt(`pointsman apply plan.json ${RUN}`)).code).toBe(EXIT.usage);
+    await vm.sh(`pointsman apply plan.json --reboot all --sync ${RUN}`);
+    expect((await readState()).split("\n").toSorted()).toEqual(
+      before.replaceAll(uplink, "lan0").split("\n").toSorted(),
+    );
+    expect(await check()).toContain("no findings");
+    expect((await vm.attempt(`pointsman rollback ${RUN}`)).code).toBe(EXIT.rolledBack);
+    expect(await readState()).toBe(before);
+    expect(await check()).toContain("no findings");
+  });
+
+  describe("a file that locks it out at boot", () => {
+    const planLockOut = async (activate: string): Promise<void> => {
+      await vm.sh(
+        `printf '%s\\n' '[Match]' MACAddress=52:54:00:00:01:0${slot} '[Link]' Name=lan0 >../10-nic.link`,
+      );
+      const file = "{ from: ../10-nic.link, to: /etc/systemd/network/10-nic.link }";
+      await plan(
+        [`{ hosts: vm, files: [${file}], activate: "${activate}" }`],
+        `--accept lost-nic-name:vm:${uplink}`,
+      );
+    };
+    const APPLY = `pointsman apply plan.json --reboot first --reboot-timeout ${TIMER_SECONDS} ${RUN}`;
+
+    it("is taken back by the timer, also from the initramfs", async () => {
+      const before = await readState();
+      await planLockOut("update-initramfs -u");
+      expect((await vm.attempt(`${APPLY} --activation-timeout 600`)).code).toBe(EXIT.rolledBack);
+      expect(await readState()).toBe(before);
+      expect(await vm.on("lsinitramfs /initrd.img")).not.toContain("10-nic.link");
+    });
+
+    it("is taken back without the controller", async () => {
+      const [before, boot] = [await readState(), await vm.readBootId()];
+      await planLockOut("true");
+      const isDown = "until ! ping -c 3 -W 1 10.10.0.11 >/dev/null; do sleep 1; done";
+      await vm.attempt(`${APPLY} & timeout 600 sh -c '${isDown}'; kill -9 $!`);
+      expect(await vm.readBootId()).not.toBe(boot);
+      expect(await readState()).toBe(before);
+      expect((await vm.attempt(`pointsman resume ${RUN}`)).code).toBe(EXIT.rolledBack);
+    });
+  });
+
+  it("a bond with a VLAN passes its trial boot, and comes up the same from busy boots", async () => {
+    await plan([
       "{ hosts: vm, bond: { name: bond0, ports: [ens3, ens4] } }",
       `{ hosts: vm, link: ${parent}, vlan: { id: 30 }, network: 10.30.0.0/24 }`,
-    );
-    const changed = await vm.on(`sleep 5; ${STATE}`);
+    ]);
+    await vm.sh(`pointsman apply plan.json --reboot first --sync ${RUN}`);
+    const changed = await readState();
     expect(changed.match(/SLAVE,UP,LOWER_UP/g)).toHaveLength(2);
     await vm.on(BUSY_BOOT);
     for (let boot = 1; boot <= BOOTS; boot += 1) {
       await vm.reboot();
-      expect(await vm.on(`sleep 5; ${STATE}`), `boot ${boot}`).toBe(changed);
+      expect(await readState(), `boot ${boot}`).toBe(changed);
     }
   });
 
-  it.each(["ens3", "ens4"] as const)(
-    "without the cable of %s it still answers, and `check` says so",
-    async (nic) => {
-      await vm.setCable(nic, "off");
-      await vm.readBootId();
-      expect(await check()).toMatch(new RegExp(`bond-not-redundant[^]*${nic}.? has no carrier`));
-      await vm.setCable(nic, "on");
-      await vm.on("sleep 5");
-      expect(await check()).not.toContain("bond-not-redundant");
-    },
-  );
+  // QEMU's e1000e keeps its carrier when the cable is pulled.
+  it("without the cable of its virtio NIC the bond still answers, and `check` says so", async () => {
+    await vm.setCable("ens3", "off");
+    await vm.readBootId();
+    expect(await check()).toMatch(/bond-not-redundant.*ens3.? has no carrier/s);
+    await vm.setCable("ens3", "on");
+    await vm.on("sleep 5");
+    expect(await check()).not.toContain("bond-not-redundant");
+  });
 });

@@ -12,6 +12,7 @@
  * - `gates`: measures and decides after a phase.
  * - `cluster`: what a phase waits for if members stop or restart, and what its gate requires of etcd.
  * - `rollback`: rolls back phases while the controller is alive.
+ * - `reboot`: boots hosts from their new files after the last phase, under a timer.
  * - `kubernetes`: checks nodes that have restarted, recreates their pods, and drains them.
  * - `rounds`: code shared by both directions, such as claims and waiting for rollback timers.
  * - `host-client`: calls the host program.
@@ -121,6 +122,7 @@ export {
 } from "./terms/runbook-program.js";
 export { stateFolderOf } from "./terms/state-folder.js";
 export { type FilePatch, filesOf, patchFiles, patchStep, type StepFile, textOf } from "./terms/step-files.js";
+export { rebootSecondsOf, type TrialBoot } from "./terms/trial-boot.js";
 export type { QuorumWatch, WatchedQuorum } from "./terms/watched-quorum.js";
 export { describeReadings } from "./wording/describe-readings.js";
 export { OUTCOME_WORDS, RECORD_STATES } from "./wording/states.js";

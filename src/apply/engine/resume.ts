@@ -16,6 +16,7 @@ import {
   whereItStood,
 } from "./journal/where-it-stood.js";
 import type { RunPorts } from "./ports/ports.js";
+import { hasBegunBoots } from "./reboot/try-boots.js";
 import { noTrouble, rollBackPhase } from "./rollback/rollback.js";
 import { rollbackSteps } from "./rollback/rollback-steps.js";
 import { claimHosts, giveBack, giveBackAndEnd, takeOver } from "./rounds/claims.js";
@@ -131,6 +132,7 @@ async function goOn(run: RunContext, standing: Standing): Promise<RunOutcome> {
   const last = begun.at(-1);
   const phase = run.program.phases.find(({ number }) => number === last?.number);
   if (last === undefined || phase === undefined) return beginForward(run);
+  if (hasBegunBoots(run)) return goForward(run, phase.number + 1);
   return last.decision === "confirm" ? carryOn(run, phase) : beginAgain(run, phase, last);
 }
 

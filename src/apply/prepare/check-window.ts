@@ -1,4 +1,4 @@
-import { isMove, type RunProgram, servicesSeconds } from "#apply/engine/index.js";
+import { isMove, type RunProgram, rebootSecondsOf, servicesSeconds } from "#apply/engine/index.js";
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { isWithin, parseWindow } from "./hooks/maintenance-window.js";
 import { say } from "./messages.js";
@@ -6,9 +6,9 @@ import { say } from "./messages.js";
 /**
  * The longest that a run may take going forward: the matrix before and after, every phase up to its rollback timer, stopping and
  * starting services, health and logs. Under `rolling-stop`, services are stopped for each phase and the cluster is awaited after each.
- * So it is after each move of a node. The operator's response time is not included.
+ * So it is after each move of a node, and after each trial boot. The operator's response time is not included.
  */
-export function longestSeconds({ phases, services, strategy, policy }: RunProgram): number {
+export function longestSeconds({ phases, services, strategy, policy, boots = [] }: RunProgram): number {
   const matrix = Math.max(0, ...phases.map(({ gate }) => gate.timeoutSeconds));
   const restartBatches = strategy === "rolling-stop" ? phases.length : 0;
   const standstills = services.length === 0 ? 0 : Math.max(1, restartBatches);
@@ -18,6 +18,7 @@ export function longestSeconds({ phases, services, strategy, policy }: RunProgra
     phases.length * policy.deadlineSeconds +
     standstills * 2 * servicesSeconds(policy) +
     (restartBatches + moves + 1) * policy.healthTimeoutSeconds +
+    boots.length * (rebootSecondsOf(policy) + policy.healthTimeoutSeconds) +
     policy.logWatchSeconds
   );
 }

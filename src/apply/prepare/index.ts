@@ -82,6 +82,7 @@ export { findRunbookOnly } from "./program/runbook-only.js";
 export { buildRunbookProgram, type RunbookOptions } from "./program/runbook-program.js";
 export { stateFoldersOf, withStateFolders } from "./program/state-folders.js";
 export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
+export { listUntestedAtBoot } from "./program/trial-boots.js";
 export { reviewHa } from "./quorums/review-ha.js";
 export { surveyQuorums } from "./quorums/survey-quorums.js";
 export type {

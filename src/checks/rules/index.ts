@@ -44,6 +44,7 @@ export { neighbourNotOwner } from "./neighbour-not-owner.js";
 export { nextHopDoesNotForward } from "./next-hop-does-not-forward.js";
 export { nextHopNotOnlink } from "./next-hop-not-onlink.js";
 export { nextHopUnowned } from "./next-hop-unowned.js";
+export { nicRenamedAtBoot } from "./nic-renamed-at-boot.js";
 export { nicsSwapped } from "./nics-swapped.js";
 export { nodeIpAmbiguous } from "./node-ip-ambiguous.js";
 export { nodeIpExpires } from "./node-ip-expires.js";

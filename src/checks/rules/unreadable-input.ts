@@ -2,6 +2,7 @@ import type { Issue } from "#model/index.js";
 import { isOfNodeLink } from "../facts/cluster-view.js";
 import { hostOf } from "../facts/refusals.js";
 import { defineRule, type Found, foundOfIssue } from "../findings/rule.js";
+import { LOST_NAME } from "./nic-renamed-at-boot.js";
 
 /** Issues from the file readers, other than unmodelled features. */
 export const unreadableInput = defineRule({
@@ -13,6 +14,7 @@ export const unreadableInput = defineRule({
   check: (input) =>
     input.issues.flatMap((issue): readonly Found[] => {
       if (issue.severity === "unmodelled" || issue.code.startsWith("boot/") || isOfNodeLink(issue)) return [];
+      if (issue.code === LOST_NAME) return [];
       return [foundOfIssue(issue, isOfStockLine(issue) ? "note" : issue.severity, hostOf(input, issue))];
     }),
 });

@@ -26,6 +26,7 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly waitConfirm?: true;
   readonly allPairs?: true;
   readonly drain?: true;
+  readonly reboot?: "first" | "all";
   readonly skipCheck?: readonly string[];
   readonly accept?: readonly string[];
   readonly window?: string;
@@ -49,6 +50,12 @@ export function addApplyOptions(command: Command): Command {
     .option("--pause", "change one host at a time, and ask before the next")
     .option("--wait-confirm", "wait for you to confirm each phase")
     .option("--drain", "drain each node before it restarts")
+    .addOption(
+      new Option(
+        "--reboot <hosts>",
+        "then test the new files by rebooting one host of each kind, or all, under a rollback timer",
+      ).choices(["first", "all"]),
+    )
     .addOption(
       new Option(
         "--on-failure <policy>",
@@ -105,7 +112,7 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
 }
 
 function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
-  const { persist, oneByOne, pause, onFailure, waitConfirm, drain, allPairs } = options;
+  const { persist, oneByOne, pause, onFailure, waitConfirm, drain, reboot, allPairs } = options;
   return {
     ...(persist === undefined ? {} : { persist }),
     ...(oneByOne === true || pause === true ? { order: "one-by-one" } : {}),
@@ -113,6 +120,7 @@ function readPolicy(options: ApplyOptions): Partial<RunPolicy> {
     ...(onFailure === undefined ? {} : { onFailure }),
     ...(waitConfirm === true ? { awaitsConfirmation: true } : {}),
     ...(drain === true ? { drains: true } : {}),
+    ...(reboot && { reboots: reboot }),
     ...(allPairs && { allPairs }),
     ...readTimes(options),
   };

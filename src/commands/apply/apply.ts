@@ -25,6 +25,7 @@ import {
   HEALTH_NOTE,
   keepText,
   listNodeAddresses,
+  listUntestedAtBoot,
   type NamedReach,
   noteDownHosts,
   type OpenedHosts,
@@ -43,6 +44,7 @@ import {
 } from "#apply/prepare/index.js";
 import { closeAfter } from "#hosts/collect/index.js";
 import { type Failure, ok, type Result, sha256Of } from "#model/index.js";
+import { few } from "#model/text/index.js";
 import { checkApproved } from "./check-approved.js";
 import { inspectAround, type Looked } from "./inspect-hosts.js";
 
@@ -172,6 +174,7 @@ async function begin(
       ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
       ...noteDownHosts(prepared),
       ...noteOfUnwritten(prepared),
+      ...noteOfUntested(program),
       ...fitted.value.notes,
       ...notes,
     ]),
@@ -219,6 +222,14 @@ function noteOfUnwritten({ program, ready }: PreparedRun): readonly JournalNote[
   if (program.phases.length > 0 || names.length === 0) return [];
   const detail = `${names.join(", ")}. Edit them on the hosts, then run \`pointsman init\`.`;
   return [{ what: "files-not-written", detail }];
+}
+
+/** No gate can see what such a file does. */
+function noteOfUntested({ phases, boots }: RunProgram): readonly JournalNote[] {
+  const names = listUntestedAtBoot(phases, boots).map(({ host, path }) => `\`${path}\` on \`${host}\``);
+  if (names.length === 0) return [];
+  const detail = `Not tested, because only a boot reads such files: ${few(names)}. \`apply --reboot\` tests them under a timer.`;
+  return [{ what: "boot-untested", detail }];
 }
 
 function notBegun({ program }: PreparedRun, checks: readonly PreflightCheck[]): RunReport {

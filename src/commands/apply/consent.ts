@@ -133,7 +133,18 @@ function sayCaveats(
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }
 
-function sayRisks({ tightClusters, policy }: RunProgram, { progress }: ConsentOptions["watch"]): void {
+function sayRisks(
+  { tightClusters, policy, boots = [] }: RunProgram,
+  { progress }: ConsentOptions["watch"],
+): void {
   if (tightClusters !== undefined) progress.say(sayOfRun.noSpare(tightClusters));
   if (policy.drains === true) progress.say(sayOfRun.drainLoses());
+  const drains = boots.some(({ turn }) => turn !== undefined);
+  if (boots.length > 0)
+    progress.say(
+      sayOfRun.reboots(
+        boots.map(({ host }) => host),
+        drains,
+      ),
+    );
 }

@@ -48,6 +48,7 @@ const TIMES = [
     "how long a pod may take to be replaced",
     "as for health; more for slow pods",
   ],
+  ["rebootTimeout", "rebootSeconds", 30, "how long a host may take to boot, with `--reboot`", "900"],
   ["checkTimeout", "checkSeconds", 1, "how long a host's `check` commands may take", "20"],
   ["hookTimeout", "hookSeconds", 1, "how long a hook may take", "60"],
   ["requestTimeout", "requestTimeoutMs", 5, "how long a host may take to answer", "15 or more"],

@@ -22,6 +22,7 @@ import {
 import { findKnownFindings } from "../init/findings.js";
 import { findMovedLogins, type MovedLogin } from "./follow-addresses.js";
 import { findStaleCopies, recordRun } from "./follow-hosts.js";
+import { followRenames, withRenamedPorts } from "./follow-renames.js";
 import { listBehind } from "./left-behind.js";
 import { refreshSnapshot } from "./refresh-snapshot.js";
 import { compareFiles, type DifferingFile, type RunEnd, writeFiles } from "./sync-files.js";
@@ -65,14 +66,21 @@ export async function syncCheckout(request: SyncRequest): Promise<SyncResult> {
   if (isWritten) await writeBehind(folder, directory, files);
   const logins =
     hosts.reach.kind === "ssh" ? await findMovedLogins(fleet, read, end, hosts.reach.configFile) : [];
-  const fleetChanges = await updateFleetFile(request, logins, isWritten ? note : null);
+  const fleetChanges = [
+    ...(await updateFleetFile(request, logins, isWritten ? note : null)),
+    ...(isWritten ? await followRenames(request) : []),
+  ];
   const last = basename(fleetFile) === FLEET_FILE ? findWorkingState(dirname(fleetFile)).snapshot : null;
   const result = { isWritten, fleetChanges, logins };
   const placed = (file: DifferingFile): DifferingFile => ({ ...file, path: join(directory, file.path) });
   if (last === null) return { ...result, files: files.map(placed), snapshot: null };
   const applied = describeApplied(request, isHome ? note : null, readAppliedFiles(last.directory));
   const isFromInit = isHome && findKnownFindings(directory) !== null;
-  const refreshed = await refreshSnapshot(request, applied, isFromInit);
+  const refreshed = await refreshSnapshot(
+    { ...request, fleet: withRenamedPorts(request) },
+    applied,
+    isFromInit,
+  );
   const surveyed = { directory, plan: read.plan, end, surveys: refreshed.surveys };
   const stale = findStaleCopies(surveyed).filter(({ path }) => !files.some((file) => file.path === path));
   if (isWritten) await writeBehind(folder, directory, stale);

@@ -125,16 +125,12 @@ function flagEdits({
   configuration,
 }: HostAim): readonly Edit[] {
   const flags = { ...flagsOf(configuration.k3s), "tls-san": null };
+  const stated = nodeIpsOf(configuration.k3s).map(formatIp);
   const edit = (subject: FlagEdit["subject"], to: string | null): readonly Edit[] =>
     to === null ? [] : [{ subject, link: null, from: flags[subject] ?? null, to }];
   return [
-    ...nodeIpsOf(configuration.k3s).map(
-      (from, at): Edit => ({
-        subject: "node-ip",
-        link: null,
-        from: formatIp(from),
-        to: formatIp(nodeIps[at] ?? from),
-      }),
+    ...nodeIps.map(
+      (to, at): Edit => ({ subject: "node-ip", link: null, from: stated[at] ?? null, to: formatIp(to) }),
     ),
     ...edit("flannel-backend", backend),
     ...edit("flannel-iface", flannelLink),
@@ -144,12 +140,14 @@ function flagEdits({
 }
 
 /** A list that has the new address already stays as it is. */
-function addressFlagEdits({ configuration, moved }: HostAim): readonly Edit[] {
+function addressFlagEdits({ configuration, moved, movedNodes }: HostAim): readonly Edit[] {
   return ADDRESS_FLAGS.flatMap((subject) => {
     const names = namesOfFlag(configuration.k3s, subject);
+    const isForOthers = subject === "tls-san" || subject === "node-external-ip";
+    const moves = isForOthers ? moved : new Map([...movedNodes, ...moved]);
     return names.flatMap((from) => {
       const ip = parseIp(from);
-      const to = ip === null ? undefined : moved.get(ip);
+      const to = ip === null ? undefined : moves.get(ip);
       return to === undefined || names.includes(formatIp(to))
         ? []
         : [{ subject, link: null, from, to: formatIp(to) }];

@@ -19,6 +19,8 @@ import { type ChangeContext, type Granting, settle } from "./granting.js";
 import { type AimedAddress, aimedRoutes, type HostAim, isInSubnet, startAim } from "./host-aim.js";
 import { withoutLeased } from "./leased.js";
 import { mistake, note } from "./messages.js";
+import { applyNodeNetwork } from "./node-network.js";
+import { renameNics } from "./rename-nics.js";
 import { givenUp, renumberHosts } from "./renumber.js";
 import { applyWork } from "./request-work.js";
 import { checkScope, noteUnknownAddresses } from "./scope.js";
@@ -108,6 +110,21 @@ function applyEntry(context: ChangeContext, entry: ChangeEntry): void {
     case "backend":
       applyBackend(context, entry);
       return;
+    case "node-network": {
+      const cluster = findCluster(context, entry);
+      if (cluster !== null) applyNodeNetwork(context, cluster, entry);
+      return;
+    }
+    case "rename": {
+      const granting = grantingOf(
+        context,
+        entry.hosts,
+        { links: null, segment: null, within: null },
+        entry.source,
+      );
+      if (granting !== null) renameNics(granting, entry);
+      return;
+    }
     case "vip": {
       const cluster = findCluster(context, entry);
       if (cluster !== null) applyVip(context, cluster, entry);

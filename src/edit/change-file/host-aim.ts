@@ -78,6 +78,8 @@ export interface HostAim {
   newSan: string | null;
   /** Maps an address in the files to its new address. Other k3s flags are updated to match. */
   moved: ReadonlyMap<Ip, Ip>;
+  /** The same for nodes that keep their old addresses too. Only the flags that say where the cluster runs follow. */
+  movedNodes: ReadonlyMap<Ip, Ip>;
 }
 
 /** `was` is null for a new address. */
@@ -157,6 +159,7 @@ export function startAim(
     device: host.device ?? null,
     newSan: null,
     moved: new Map(),
+    movedNodes: new Map(),
   };
 }
 

@@ -105,6 +105,14 @@ export const mistake = {
     message: `\`flannelBackend\` has no effect on \`${cluster}\`: ${title} has no built-in flannel.`,
     hint: "If flannel runs in pods, run `pointsman collect` and pass that snapshot: it has flannel's ConfigMap. Otherwise change the manifest or Helm values of the cluster's CNI.",
   })),
+  noNodeSettings: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
+    message: `The settings of these nodes of \`${cluster}\` were not found: ${listed(hosts)}.`,
+    hint: "Add the file that starts k3s or RKE2 to each host's `configuration` in the fleet file.",
+  })),
+  notInNodeNetwork: error("no-address", (host: string, network: string, has: readonly string[]) => ({
+    message: `\`${host}\` has no static address in \`${network}\`.${has.length === 0 ? "" : ` It has ${listed(has)}.`}`,
+    hint: `Give each node one first, for example with \`{ hosts: role=node, link: eth1, network: ${network} }\`.`,
+  })),
   noServers: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
     message: `No k3s config was found for these servers of \`${cluster}\`: ${listed(hosts)}.`,
     hint: "Add the file that starts k3s to each host's `configuration` in the fleet file.",
@@ -201,6 +209,8 @@ export const note = {
     `On NixOS, each restart activates the planned system, which lacks a keepalived that you configure meanwhile. Better add \`${address}\` to \`services.keepalived.vrrpInstances\`, deploy that, and plan again with \`vipHolder: other\`.`,
   vipStays: (address: string): string =>
     `The virtual IP \`${address}\` stays in the old subnet. To move it first, bring up another, and plan with \`vip\` and \`vipHolder: other\`.`,
+  podsStay: (cluster: string): string =>
+    `The pod network of \`${cluster}\` chooses its interface by its own settings, which are not changed. See \`pointsman docs second-nic\`.`,
   fleetBackend: (cluster: string, backend: string): string =>
     `The fleet file has (or defaults to) \`backend: ${backend}\` for \`${cluster}\`. Update it along with these edits.`,
   /** The assumptions about a router, as a sentence for the operator. */

@@ -12,6 +12,7 @@ import {
   isIPv6,
   moveIp,
   type Prefix,
+  prefix,
   replaceIps,
 } from "#model/ip/index.js";
 import type { SubnetMove } from "#model/pools/index.js";
@@ -19,6 +20,7 @@ import type { EditedTexts } from "./edit-hosts.js";
 import type { Granting } from "./granting.js";
 import { aimedText, type HostAim } from "./host-aim.js";
 import { mistake } from "./messages.js";
+import { isOtherAddressOfNode } from "./node-network.js";
 import { addressesInScope, blameUnread } from "./scope.js";
 import { renumberVips } from "./virtual-address.js";
 
@@ -94,9 +96,19 @@ export function renumberHosts(granting: Granting, requests: readonly NewAddress[
 
 function planMove(granting: Granting, aim: HostAim, request: NewAddress, moved: Map<Ip, Ip>): void {
   const candidates = addressesInScope(granting, aim, familyOf(request.ip));
-  if (candidates.some(({ ip }) => ip === request.ip)) return;
   const [only] = candidates;
   const { source } = request;
+  const held = candidates.find(({ ip }) => ip === request.ip);
+  if (held !== undefined) {
+    if (candidates.length > 1 && request.length === null && isOtherAddressOfNode(granting, aim, held.ip))
+      granting.refusals.push({
+        host: aim.host.id,
+        message: `It has ${aimedText(held)} already, and \`renumber\` does not choose the address that its cluster uses.`,
+        hint: `To run the cluster on that network, write \`{ cluster: NAME, nodeNetwork: ${formatPrefix(prefix(held.ip, held.length))} }\`.`,
+        source,
+      });
+    return;
+  }
   if (only === undefined) {
     const has = aim.addresses.map(aimedText);
     granting.issues.push(

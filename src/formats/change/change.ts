@@ -62,6 +62,20 @@ export type ChangeEntry =
       readonly source: Source;
     }
   | {
+      readonly kind: "node-network";
+      readonly cluster: string;
+      readonly clusterSource: Source;
+      readonly network: Prefix;
+      readonly source: Source;
+    }
+  | {
+      readonly kind: "rename";
+      readonly hosts: readonly HostSelector[];
+      /** The new names, by the present ones. */
+      readonly names: ReadonlyMap<string, string>;
+      readonly source: Source;
+    }
+  | {
       readonly kind: "vip";
       readonly cluster: string;
       readonly clusterSource: Source;

@@ -1,7 +1,6 @@
 import {
   keySourceAt,
   type ParsedDocument,
-  type PathStep,
   parseChecked,
   parseNetwork,
   showKeys,
@@ -22,6 +21,7 @@ import {
 } from "#model/ip/index.js";
 import type { ChangeEntry, ChangeScope, HostSelector, NewAddress, RequestedChange, Wish } from "./change.js";
 import { checkFamilies, checkUnicast, checkWish } from "./check-families.js";
+import { convertClusterEntry, type ParsedEntry } from "./convert-cluster.js";
 import { convertLinks } from "./convert-links.js";
 import { convertNewRoute, convertOldRoute } from "./convert-route.js";
 import { convertRouters } from "./convert-routers.js";
@@ -29,13 +29,6 @@ import { convertSettings } from "./convert-settings.js";
 import { withWork } from "./convert-work.js";
 import { ACTIONS, say } from "./messages.js";
 import type { ChangeDocument, EntryDocument } from "./schema.js";
-
-interface Entry {
-  readonly document: EntryDocument;
-  readonly valueAt: (...path: readonly PathStep[]) => Source;
-  readonly keyAt: (...path: readonly PathStep[]) => Source;
-  readonly issues: Issue[];
-}
 
 /** Converts a schema-valid document into a change; a contradiction is an issue. */
 export function convertChange(parsed: ParsedDocument<ChangeDocument>): {
@@ -54,13 +47,17 @@ export function convertChange(parsed: ParsedDocument<ChangeDocument>): {
   );
   const vip = entries.find((entry) => entry.kind === "vip");
   if (vip !== undefined && document.changes.length > 1) issues.push(say.vipNotAlone(vip.source));
+  const rename = entries.find((entry) => entry.kind === "rename");
+  const keys = document.changes.flatMap((each) => Object.keys(each));
+  if (rename !== undefined && keys.some((key) => key !== "hosts" && key !== "rename"))
+    issues.push(say.renameNotAlone(rename.source));
   return { change: { entries, routers: convertRouters(parsed, issues) }, issues };
 }
 
-function convertEntry(entry: Entry): readonly ChangeEntry[] {
+function convertEntry(entry: ParsedEntry): readonly ChangeEntry[] {
   const { document, issues, keyAt } = entry;
-  if (document.vip !== undefined || document.vipHolder !== undefined) return convertVip(entry);
-  if (document.cluster !== undefined || document.flannelBackend !== undefined) return convertBackend(entry);
+  const ofCluster = convertClusterEntry(entry);
+  if (ofCluster !== null) return ofCluster;
   if (document.onlink !== undefined && (document.gateway ?? document.gateway6) === undefined) {
     issues.push(say.onlinkAlone(keyAt("onlink")));
   }
@@ -78,6 +75,10 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
     issues.push(selector);
     return [];
   });
+  if (document.rename !== undefined) {
+    const names = new Map(Object.entries(document.rename));
+    return [{ kind: "rename", hosts: selectors, names, source: keyAt("rename") }];
+  }
   return withWork(entry, {
     kind: "hosts",
     hosts: selectors,
@@ -88,51 +89,13 @@ function convertEntry(entry: Entry): readonly ChangeEntry[] {
   });
 }
 
-function convertBackend({ document, issues, keyAt, valueAt }: Entry): readonly ChangeEntry[] {
-  const { cluster, flannelBackend, ...others } = document;
-  if (cluster !== undefined && flannelBackend === undefined && Object.keys(others).length > 0) {
-    issues.push(say.clusterAsHosts(keyAt("cluster"), cluster));
-    return [];
-  }
-  for (const key of Object.keys(others)) {
-    issues.push(
-      key === "hosts" && cluster === undefined
-        ? say.hostsForCluster(keyAt(key), "flannelBackend")
-        : say.misplaced(keyAt(key), key, "`flannelBackend`"),
-    );
-  }
-  if (cluster === undefined) issues.push(say.missingInEntry(keyAt(), "cluster"));
-  if (flannelBackend === undefined) issues.push(say.missingInEntry(keyAt(), "flannelBackend"));
-  if (cluster === undefined || flannelBackend === undefined) return [];
-  const clusterSource = valueAt("cluster");
-  return [
-    { kind: "backend", cluster, clusterSource, backend: flannelBackend, source: keyAt("flannelBackend") },
-  ];
-}
-
-function convertVip({ document, issues, keyAt, valueAt }: Entry): readonly ChangeEntry[] {
-  const { cluster, vip, vipHolder: holder = "keepalived", ...others } = document;
-  for (const key of Object.keys(others)) {
-    issues.push(
-      key === "hosts" && cluster === undefined
-        ? say.hostsForCluster(keyAt(key), "vip")
-        : say.misplaced(keyAt(key), key, "`vip`"),
-    );
-  }
-  if (cluster === undefined) issues.push(say.missingInEntry(keyAt(), "cluster"));
-  if (vip === undefined) issues.push(say.missingInEntry(keyAt(), "vip"));
-  if (cluster === undefined || vip === undefined) return [];
-  const { ip } = maybeLength(vip);
-  return [{ kind: "vip", cluster, clusterSource: valueAt("cluster"), ip, holder, source: keyAt("vip") }];
-}
-
 type Renumber = NonNullable<EntryDocument["renumber"]>;
 
 function isNetworks(renumber: Renumber): renumber is { from: string; to: string } {
   return "from" in renumber && "to" in renumber;
 }
 
-function convertNewAddresses(entry: Entry, renumber: Renumber): readonly ChangeEntry[] {
+function convertNewAddresses(entry: ParsedEntry, renumber: Renumber): readonly ChangeEntry[] {
   const { document, issues, keyAt, valueAt } = entry;
   const { renumber: _renumber, link: _link, segment: _segment, within: _within, ...others } = document;
   for (const key of Object.keys(others)) {
@@ -150,7 +113,7 @@ function convertNewAddresses(entry: Entry, renumber: Renumber): readonly ChangeE
   return [{ kind: "renumber-hosts", hosts, scope: convertScope(entry) }];
 }
 
-function convertScope({ document, valueAt }: Entry): ChangeScope {
+function convertScope({ document, valueAt }: ParsedEntry): ChangeScope {
   const { link, segment, within } = document;
   const names = typeof link === "string" ? [link] : (link ?? []);
   return {
@@ -161,7 +124,7 @@ function convertScope({ document, valueAt }: Entry): ChangeScope {
 }
 
 /** DHCP and renumbering come first and removals precede additions, so that each request sees the result of the others. */
-function convertRequests(entry: Entry): readonly Wish[] {
+function convertRequests(entry: ParsedEntry): readonly Wish[] {
   const { document, keyAt, valueAt } = entry;
   const { mtu, dhcp } = document;
   return [
@@ -189,14 +152,14 @@ function convertRequests(entry: Entry): readonly Wish[] {
 function convertPrefix({
   document: { prefix: length, within, renumber, network },
   keyAt,
-}: Entry): readonly Wish[] {
+}: ParsedEntry): readonly Wish[] {
   if (length === undefined) return [];
   const isIpv6 = (within ?? renumber?.to ?? network)?.includes(":") ?? length > IPV4.bits;
   return [{ kind: "prefix", family: isIpv6 ? IPV6 : IPV4, length, source: keyAt("prefix") }];
 }
 
 /** A bare address means a /32 or a /128. */
-function convertRenumber({ document, issues, keyAt, valueAt }: Entry): readonly Wish[] {
+function convertRenumber({ document, issues, keyAt, valueAt }: ParsedEntry): readonly Wish[] {
   const { renumber } = document;
   if (renumber === undefined || !isNetworks(renumber)) return [];
   for (const key of Object.keys(renumber).filter((key) => key !== "from" && key !== "to"))
@@ -222,7 +185,10 @@ function showWidening(from: Prefix, to: Prefix): string | null {
   return showKeys({ ...(isSame ? { within: ends.from } : { renumber: ends }), prefix: to.length });
 }
 
-function convertNetwork({ document: { network, vlan, moveTo, renumber }, keyAt }: Entry): readonly Wish[] {
+function convertNetwork({
+  document: { network, vlan, moveTo, renumber },
+  keyAt,
+}: ParsedEntry): readonly Wish[] {
   if (network === undefined) return [];
   const replaces = (vlan?.move === true || moveTo !== undefined) && renumber === undefined;
   return [
@@ -230,7 +196,7 @@ function convertNetwork({ document: { network, vlan, moveTo, renumber }, keyAt }
   ];
 }
 
-function convertGateway({ document, keyAt, issues }: Entry): readonly Wish[] {
+function convertGateway({ document, keyAt, issues }: ParsedEntry): readonly Wish[] {
   if (document.onlink !== undefined && document.gateway && document.gateway6)
     issues.push(say.misplaced(keyAt("gateway6"), "gateway6", "both `gateway` and `onlink`"));
   return (["gateway", "gateway6"] as const).flatMap((key) => {
@@ -243,7 +209,7 @@ function convertGateway({ document, keyAt, issues }: Entry): readonly Wish[] {
 }
 
 function convertRoutes(
-  { document, issues, valueAt }: Entry,
+  { document, issues, valueAt }: ParsedEntry,
   action: "add" | "remove",
   convert: (text: string, source: Source) => Wish | Issue,
 ): readonly Wish[] {

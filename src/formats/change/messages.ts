@@ -25,6 +25,7 @@ export const EXPECTED = {
   domain: "a domain such as `lan` or `corp.example.com`",
   dns: "`servers`, `search` or both",
   sysctls: "at least one sysctl with its value",
+  rename: "at least one NIC with its new name",
   newName: "a name of at most 15 letters, digits, `-`, `_` and `.` that starts with a letter",
   vlans: "a VLAN ID from 1 to 4094, or a range such as `20-29`",
   owner: "`USER` or `USER:GROUP`",
@@ -51,6 +52,7 @@ export const EXAMPLES = {
   vlans: "[10, 20-29]",
   remove: "vmbr0.30",
   moveTo: "eno1",
+  rename: "{ enp4s0: lan0 }",
   network: "10.30.0.0/24",
   prefix: "16",
   addresses: "{ add: [10.0.0.9/24] }",
@@ -69,6 +71,7 @@ export const EXAMPLES = {
   undo: "systemctl stop site-firewall",
   check: "curl -fsS https://registry.lan/v2/",
   flannelBackend: "host-gw",
+  nodeNetwork: "10.30.0.0/24",
   vip: "10.0.0.100",
   routers: "{ 10.0.0.1: { forwards: default } }",
   forwards: "[default, 10.9.0.0/16]",
@@ -88,6 +91,7 @@ export const ACTIONS = [
   "bond",
   "bridge",
   "remove",
+  "rename",
   "network",
   "dns",
   "sysctls",
@@ -124,6 +128,14 @@ export const say = {
   hostsForCluster: error("misplaced-key", (key: string) => ({
     message: `\`hosts\` cannot be combined with \`${key}\`, which changes a whole cluster.`,
     hint: "Write `cluster: CLUSTER` instead.",
+  })),
+  nodeNetworkOfIpv6: error("wrong-value", () => ({
+    message: "`nodeNetwork` must be an IPv4 network.",
+    hint: "To move the nodes' IPv6 addresses, use `renumber`.",
+  })),
+  renameNotAlone: error("misplaced-key", () => ({
+    message: "`rename` cannot be combined with other changes, because it takes effect only at a boot.",
+    hint: "Put it in a change file of its own.",
   })),
   incompleteFile: error("wrong-value", () => ({
     message: "A file needs either `from` and `to`, or `remove` alone.",

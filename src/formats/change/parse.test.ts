@@ -171,7 +171,7 @@ describe("parseChange: invalid files", () => {
     ],
     [
       "- { hosts: all }",
-      "c.yaml:3:3 This entry changes nothing. Add one of `renumber`, `prefix`, `addresses`, `gateway`, `gateway6`, `routes`, `mtu`, `vlan`, `bond`, `bridge`, `remove`, `network`, `dns`, `sysctls`, `dhcp`, `files`, `activate`, or remove the entry.",
+      "c.yaml:3:3 This entry changes nothing. Add one of `renumber`, `prefix`, `addresses`, `gateway`, `gateway6`, `routes`, `mtu`, `vlan`, `bond`, `bridge`, `remove`, `rename`, `network`, `dns`, `sysctls`, `dhcp`, `files`, `activate`, or remove the entry.",
     ],
     [
       "- { hosts: role=nod, prefix: 8 }",

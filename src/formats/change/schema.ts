@@ -116,7 +116,7 @@ const entry = z.strictObject({
     ),
   cluster: name
     .optional()
-    .describe("The cluster whose flannel backend or virtual IP changes. Used instead of hosts."),
+    .describe("The cluster whose flannel backend, virtual IP or network changes. Used instead of hosts."),
   link: oneOrMore(link).optional().describe("Only these interfaces of each host."),
   segment: name.optional().describe("Only each host's interface on this segment."),
   within: network.optional().describe("Only the addresses of each host that are in this network."),
@@ -125,6 +125,11 @@ const entry = z.strictObject({
   bridge: bridge.optional().describe("Creates or changes a bridge, which gets the addresses of its ports."),
   remove: link.optional().describe("A VLAN, bond or bridge to remove."),
   moveTo: link.optional().describe("The interface that takes over from the removed one. Requires remove."),
+  rename: z
+    .record(link, newName)
+    .refine((value) => Object.keys(value).length > 0, { error: EXPECTED.rename })
+    .optional()
+    .describe("Fixed names for NICs, by their present names. They take effect at a boot."),
   network: network.optional().describe("A network for the interface. Each host keeps its host number."),
   renumber: renumber.optional().describe("New addresses: from one network into another, or host by host."),
   prefix: z
@@ -166,6 +171,9 @@ const entry = z.strictObject({
     .describe("A line for sh that runs once the old files are back. Defaults to activate."),
   check: name.optional().describe("A line for sh that must exit 0 on each host after the change."),
   flannelBackend: z.enum(FLANNEL_BACKENDS).optional().describe("The flannel backend. Requires cluster."),
+  nodeNetwork: network
+    .optional()
+    .describe("The IPv4 network whose addresses the nodes use for the cluster. Requires cluster."),
   vip: text((value) => parseIp(value) !== null, EXPECTED.vip, `^${IP}$`)
     .optional()
     .describe("A virtual address for the control plane. Requires cluster."),

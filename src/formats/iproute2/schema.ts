@@ -280,6 +280,8 @@ export const componentsSchema = z.array(
     pid: z.int().min(1).exactOptional(),
     port: tcpPort.exactOptional(),
     endpointPort: tcpPort.exactOptional(),
+    nodeIp: z.ipv4().exactOptional(),
+    isService: z.literal(true).exactOptional(),
     nodeIpv6: z.ipv6().exactOptional(),
     movedTo: z
       .string()

@@ -42,7 +42,11 @@ function answerFor(
 }
 
 /** A port with a predictable name had the kernel name `ethN`, but N is unknown. */
-function fitsOriginal({ match }: LinkDocument, link: Candidate, placed: ReadonlySet<string>): boolean | null {
+export function fitsOriginal(
+  { match }: LinkDocument,
+  link: Candidate,
+  placed: ReadonlySet<string>,
+): boolean | null {
   const asNamed = fits(match, link, placed);
   if (asNamed !== false || !/^en[a-z]/.test(link.name)) return asNamed;
   const originals = Array.from({ length: 10 }, (_, index) => `eth${index}`);

@@ -37,6 +37,7 @@ export { keepAbsent } from "./fleet-file/keep-absent.js";
 export { type KnownFleet, readKnownFleet } from "./fleet-file/known-fleet.js";
 export type { FleetChange } from "./fleet-file/merge-fleet-file.js";
 export { hasOwnSettings, removeHost } from "./fleet-file/remove-hosts.js";
+export { renameNicsInFleet } from "./fleet-file/rename-nics.js";
 export { isFoundInFiles, type OpenFleetFile, openFleetFile } from "./fleet-file/update-fleet-file.js";
 export type { FoundDevice, FoundFleet, FoundHost, NoLogin, SilentHost } from "./found.js";
 export { findInventory, type Inventory, parseInventory } from "./inventory.js";

@@ -79,6 +79,8 @@ const guardedStep = z.strictObject({
   addresses: z.strictObject({ removed: z.array(cidr), added: z.array(cidr) }).exactOptional(),
   /** The next hops that the new files replace. Pre-flight pings both. */
   gateways: z.array(z.strictObject({ old: ip, next: ip })).exactOptional(),
+  /** The NICs that get another name at the next boot, which the step's other files use. A trial boot must follow. */
+  renames: z.array(z.strictObject({ from: line, to: line })).exactOptional(),
   /** The smallest MTU that the new files lower an interface to. The gate sends no larger packets. */
   loweredMtu: z.number().int().positive().exactOptional(),
 });

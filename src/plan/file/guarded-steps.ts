@@ -44,3 +44,12 @@ export function provedFilesOf(plan: Pick<PlanFile, "files" | "guarded">): readon
     dialect === "nixos" ? !switched.has(host) : !written.has(`${host} ${at}`),
   );
 }
+
+/** The NICs that a plan gives other names. Its networks have the old ones. */
+export function listRenames(
+  plan: Parameters<typeof allGuardedStepsOf>[0],
+): readonly Readonly<Record<"host" | "from" | "to", string>>[] {
+  return allGuardedStepsOf(plan).flatMap(({ host, renames = [] }) =>
+    renames.map((each) => ({ host, ...each })),
+  );
+}

@@ -26,6 +26,7 @@ export {
   guardedStepsAt,
   guardedStepsOf,
   isOpening,
+  listRenames,
   openingStepsOf,
   provedFilesOf,
   switchesSystem,

@@ -11,9 +11,9 @@ import {
 import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/review/index.js";
-import type { Network, OpenedChange } from "#simulate/boot/index.js";
+import { findNameChange, type Network, type OpenedChange, type RenamedNic } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
-import { chooseActivations } from "./choose-activations.js";
+import { chooseActivations, hasTool } from "./choose-activations.js";
 import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
 import { buildFirewalldSteps, findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 import { findNodeRestart, findRemovedTunnels, findStaleFlannels, refuseClusterChange } from "./nodes.js";
@@ -26,6 +26,7 @@ import {
   refuseHost,
   refuseUnwritten,
 } from "./refusals.js";
+import { activateByBoot, findFollowedRenames } from "./renames.js";
 import { type FileDisplay, maskDiff, storeFile } from "./store-file.js";
 import { buildVipWork } from "./vip-steps.js";
 import { buildWireguardWork } from "./wireguard-steps.js";
@@ -77,7 +78,11 @@ function buildHostSteps(change: GuardedChange): Result<readonly GuardedStep[], O
   const pending = groupBy(findPendingFiles(change), ({ host }) => host);
   const steps: GuardedStep[] = [];
   for (const host of change.after.fleet?.hosts ?? []) {
-    const step = buildStep(host, pending.get(host.id) ?? [], change);
+    const renamed = findFollowedRenames(findNameChange(change, host));
+    const step =
+      renamed.length === 0
+        ? buildStep(host, pending.get(host.id) ?? [], change)
+        : buildRenamingStep(host, renamed, change);
     if (!step.ok) return step;
     const { files, activations, checks } = step.value;
     if (files.length + activations.length + checks.length > 0) steps.push(step.value);
@@ -128,6 +133,7 @@ function buildStep(
   host: FleetHost,
   pending: readonly ChangedFile[],
   change: GuardedChange,
+  isForBoot = false,
 ): Result<GuardedStep, Obstacle> {
   const { before, proved, after, display } = change;
   const asked = change.requested.get(host.id);
@@ -137,7 +143,9 @@ function buildStep(
   const read = pending.filter(
     ({ dialect, at }) => dialect !== "nixos" && !own.some((file) => file.at === at),
   );
-  const files = [...read.map((file) => readFile(file, change)), ...own];
+  const files = [...read.map((file) => readFile(file, change)), ...own].map((file) =>
+    isForBoot && !hasTool(host, file.at) ? { ...file, hasCommand: true } : file,
+  );
   const obstacle = files
     .map((file) => refuseHost(host) ?? refuseFile(host, file))
     .find((each) => each !== null);
@@ -168,6 +176,22 @@ function buildStep(
     checks: [...(modules.length > 0 ? listResolverChecks(host.id, change) : []), ...(asked?.checks ?? [])],
     ...(newDnsServers.length > 0 && { newDnsServers }),
     ...findIntendedChanges(host.id, proved, after),
+  });
+}
+
+/** The model sees no difference, since the NICs keep their old names in it. So the step has all changed files of the host. */
+function buildRenamingStep(
+  host: FleetHost,
+  renamed: readonly RenamedNic[],
+  change: GuardedChange,
+): Result<GuardedStep, Obstacle> {
+  const pending = findChangedFiles(change).filter((file) => file.host === host.id);
+  const step = buildStep(host, pending, change, true);
+  if (!step.ok) return step;
+  return ok({
+    ...step.value,
+    activations: activateByBoot(step.value.activations, renamed),
+    renames: renamed.map(({ nic, name }) => ({ from: nic, to: name })),
   });
 }
 

@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
-import { fewQuoted } from "#model/text/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import { removesSysctl } from "#plan/activation/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
 import type { AccountedLines } from "#plan/review/index.js";
@@ -80,23 +80,26 @@ export function findRemovedSysctls(steps: readonly GuardedStep[]): readonly Cave
 
 /** Such a file has no effect while the timer runs, so every host passes its gate and gets it. */
 export function findBootEffects(steps: readonly GuardedStep[]): readonly Caveat[] {
-  const late = steps.flatMap(({ host, files }) =>
+  const late = steps.flatMap(({ host, files, renames }) =>
     files.flatMap(({ at }) => {
       const effect = effectOfPath(at);
-      return effect.kind === "boot" ? { host, at, reader: effect.reader } : [];
+      return effect.kind === "boot" ? { host, at, reader: effect.reader, renames } : [];
     }),
   );
-  return grouped(late, ({ reader }) => reader).map((same) => {
+  return grouped(late, ({ reader, renames }) => `${reader} ${renames === undefined}`).map((same) => {
     const paths = fewQuoted([...new Set(same.map(({ at }) => at))]);
     const hosts = [...new Set(same.map(({ host }) => host))];
-    const advice =
-      hosts.length > 1
-        ? "Change and reboot one host first, with its console at hand"
-        : "Have its console at hand when you reboot";
+    const names = new Set(
+      same.flatMap(({ renames = [] }) => renames.map(({ from, to }) => `\`${from}\` to \`${to}\``)),
+    );
+    const rest =
+      names.size > 0
+        ? `It renames ${few([...names])}, and the other files follow. So \`apply\` needs \`--reboot all\`.`
+        : "Unless your own command has that effect at once, no gate sees it. To test it under a timer, apply with `--reboot first`.";
     return {
       kind: "setting",
-      message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. Unless your own command has that effect at once, no test sees it and no timer undoes it. ${advice}.`,
-      notCovered: `the effect of ${paths} at the next boot`,
+      message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. ${rest}`,
+      ...(names.size === 0 && { notCovered: `the effect of ${paths} at the next boot` }),
     };
   });
 }

@@ -18,6 +18,7 @@ export {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "./caveats.js";
+export { hasTool } from "./choose-activations.js";
 export {
   findAwakenedServers,
   isResolverFile,
@@ -30,6 +31,7 @@ export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export { placeWork } from "./place-work.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";
+export { findFollowedRenames, findOtherEdit, listNameUsers } from "./renames.js";
 export { findStrandedServices, listMovedServices } from "./service-moves.js";
 export { findMovedVips, findRemainingVips } from "./vip-steps.js";
 export type { PlannedWork } from "./work.js";

@@ -1,4 +1,4 @@
-import { factsOfService, findPodBridgeMtu, type Host, type HostId } from "#model/index.js";
+import { componentOf, factsOfService, findPodBridgeMtu, type Host, type HostId } from "#model/index.js";
 import { isIPv6, parseIp } from "#model/ip/index.js";
 import { QUORUM_NAMES } from "#model/quorum/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
@@ -108,8 +108,11 @@ const REJOIN =
   "Add the new addresses in one plan. Then reset each node that moves and join it at its new address, one at a time. Remove the old addresses in a second plan.";
 
 /** With IPv6, only the moves that test/kubeadm runs on a real cluster are allowed. */
-function findLimit({ owners, etcdPeer }: Host, last: Host | undefined): string | null {
+function findLimit(first: Host, last: Host | undefined): string | null {
+  const { owners, etcdPeer } = first;
   const { moves, isIpv6First = false } = owners ?? {};
+  if (componentOf(first, "etcd")?.isService && moves !== undefined && moves.own.oldIp !== moves.own.newIp)
+    return "only an etcd that runs as a static pod can be moved. This one runs as a service, as kubespray sets it up. Replace the members one at a time with the tool that installed them.";
   if (etcdPeer !== undefined && etcdPeer !== last?.etcdPeer && isIPv6(etcdPeer) !== isIpv6First)
     return `etcd can move only in the family of the cluster's first \`podCidr\`. ${REJOIN}`;
   if (moves === undefined) return null;

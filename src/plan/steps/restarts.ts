@@ -93,9 +93,8 @@ export function needsNoFiles({ operations, stages: [start] }: HostChange): boole
       (start !== undefined && learnsRoutes(start, each)) ||
       (each.kind === "owner-acts" && each.service === FLANNEL_POD && each.settings !== undefined) ||
       (each.kind === "owner-acts" && each.serversAt !== undefined) ||
-      (each.kind === "owner-acts" &&
-        each.settings !== undefined &&
-        (storesAddresses || !needsFiles(each.settings))),
+      (storesAddresses && (each.kind === "owner-acts" || isOfEtcd(each))) ||
+      (each.kind === "owner-acts" && each.settings !== undefined && !needsFiles(each.settings)),
   );
 }
 

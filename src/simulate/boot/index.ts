@@ -28,6 +28,7 @@ export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
 export { type ChangeEnds, fromLibraryEnds, type LibraryNetwork, toLibraryEnds } from "./library-networks.js";
+export { findEndedNames, findNameChange, type NameChange } from "./name-changes.js";
 export {
   type LoadedFleet,
   type Network,
@@ -50,6 +51,7 @@ export { assignLeases } from "./pod-leases.js";
 export { sharePodRoutes } from "./pod-routes.js";
 export { type FileReader, filesOfEntry, readFormat, readHost, readHosts } from "./read-configurations.js";
 export { recordingTree } from "./recording-tree.js";
+export { findRenamedNics, type RenamedNic, withOldNames, wordOfLink } from "./renamed-nics.js";
 export { servicesOf } from "./services.js";
 export { shareNics } from "./share-nics.js";
 export { type DerivedNetwork, deriveSnapshot } from "./snapshot.js";

@@ -1,3 +1,4 @@
+import type { NicName } from "#formats/networkd/index.js";
 import { type ConfigurationFile, type FleetHost, fails, formatSource, type Issue } from "#model/index.js";
 
 /** What is wrong with the configuration files that a fleet names. */
@@ -7,6 +8,21 @@ export const say = {
     ...issue,
     message: "A secret on this line is not valid. It is not shown.",
     hint: "Check its length, and put it in quotes if it has special characters.",
+  }),
+  lostName: ({ nic, name, source, isCertain }: NicName): Issue => ({
+    code: "udev/lost-name",
+    severity: "warning",
+    about: isCertain ? [nic] : [],
+    message: `The next boot ${isCertain ? "renames" : "may rename"} \`${nic}\` to \`${name}\`, and the network files do not use that name. The NIC would stay unconfigured.`,
+    source,
+    hint: `Use \`${name}\` in the network files too, or remove the name here. If the initramfs has a copy of this file, rebuild it.`,
+  }),
+  newName: ({ nic, name, source }: NicName): Issue => ({
+    code: "udev/new-name",
+    severity: "warning",
+    message: `A boot renames \`${nic}\` to \`${name}\`, but the fleet file has the old name. Using the old name.`,
+    source,
+    hint: "Do not reload the network before that boot. Afterwards, `pointsman sync` or `init` puts the new name in the fleet file.",
   }),
   missingConfiguration: fails("usage", (host: string, file: ConfigurationFile) => ({
     message: `Cannot find \`${file.path}\`, the ${file.dialect} config of \`${host}\`.`,

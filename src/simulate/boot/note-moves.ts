@@ -9,7 +9,6 @@ import {
   familyOfHost,
   type Host,
   type HostOwners,
-  holdsIp,
   mapHosts,
   type NodeMove,
   nodeIpIn,
@@ -20,11 +19,11 @@ import {
   withoutPodNetwork,
   withWholeView,
 } from "#model/index.js";
-import { IPV6, type Ip, isIPv6, moveIp, networkPart } from "#model/ip/index.js";
+import { IPV6, type Ip, isIPv6 } from "#model/ip/index.js";
 import { nodeAddressesOf, nodeAddressOf, nodeViewsOf } from "#model/nodes/index.js";
 import { withoutTargets } from "#model/probes/index.js";
+import { followKubelet, noteKubelet } from "./kubelet-addresses.js";
 import type { Network } from "./network.js";
-import { nodeAddress } from "./overlay-nodes.js";
 import { findPodEnds, sharePodRoutes } from "./pod-routes.js";
 import { servicesOf } from "./services.js";
 
@@ -97,37 +96,25 @@ function noteIpv6(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
   return { before: note(ends.before, ends.after), after: note(ends.after, ends.before) };
 }
 
-/** A node is taken to have the address of its flannel. This records its own, where its Node shows another. */
+/** Records the addresses of kubelets and etcd members, where they are not those that the model would take for granted. */
 function noteKubelets(fleet: Fleet, ends: Ends<Network>): Ends<Network> {
-  const known = fleet.clusters.flatMap(({ flannelPods }) => [...(flannelPods?.nodes ?? [])]);
-  if (known.length === 0) return ends;
+  const clusters = fleet.clusters.filter(
+    ({ distribution, flannelPods }) => DISTRIBUTIONS[distribution].storesAddresses || flannelPods,
+  );
+  if (clusters.length === 0) return ends;
   const told = mapEnds(ends, (snapshot) => tellOwners(snapshot, fleet.clusters, servicesOf(fleet)));
-  const apart = known.flatMap(([id, { nodeIp }]) => {
-    const live = told.before.snapshot.hosts.get(id);
-    return live && nodeIp && holdsIp(live, nodeIp) && nodeIp !== nodeAddressOf(live) ? { live, nodeIp } : [];
-  });
-  const note = (end: "before" | "after"): Network => {
-    const noted = apart.flatMap(({ live, nodeIp: given }) => {
-      const host = told[end].snapshot.hosts.get(live.id);
-      const nodeIp = host && (followKubelet(given, live.addresses, host) ?? nodeAddress(host, null));
-      return host?.owners && nodeIp ? { ...host, owners: { ...host.owners, nodeIp } } : [];
-    });
-    return withHosts(ends[end], noted);
-  };
-  return apart.length === 0 ? ends : { before: note("before"), after: note("after") };
-}
-
-/** The address that a running kubelet has. If the view lacks it, a new one on its link, preferably with the same host number. */
-function followKubelet(
-  given: Ip | string | undefined,
-  had: Host["addresses"] = [],
-  { addresses }: Host,
-): Ip | null {
-  const old = had.find(({ ip }) => ip === given);
-  if (old === undefined || addresses.some(({ ip }) => ip === old.ip)) return old?.ip ?? null;
-  const added = addresses.filter(({ ip, link }) => link === old.link && had.every((each) => each.ip !== ip));
-  const twin = added.find(({ ip }) => ip === moveIp(old.ip, old.length, networkPart(ip, old.length)));
-  return (twin ?? added[0])?.ip ?? null;
+  const noted = clusters.flatMap((cluster) =>
+    [...cluster.servers, ...cluster.agents].flatMap(({ host }) => {
+      const [before, after] = [told.before.snapshot.hosts.get(host), told.after.snapshot.hosts.get(host)];
+      return (before && after && noteKubelet(cluster, { before, after })) ?? [];
+    }),
+  );
+  const note = (end: "before" | "after"): Network =>
+    withHosts(
+      ends[end],
+      noted.map((host) => host[end]),
+    );
+  return noted.length === 0 ? ends : { before: note("before"), after: note("after") };
 }
 
 function withConfigFiles(snapshot: Snapshot, { configurations }: Network): Snapshot {

@@ -36,6 +36,7 @@ import { joinK3sEntries } from "./k3s-entries.js";
 import { say } from "./messages.js";
 import { readMasked, readWatched } from "./read-masked.js";
 import { recordingTree } from "./recording-tree.js";
+import { readRenames } from "./renamed-nics.js";
 import { withDeclarationHint } from "./unread-modules.js";
 
 /**
@@ -105,16 +106,22 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
     return { ...emptyConfiguration(), issues: [say.noConfiguration(host)] };
   }
   const files = host.configuration.filter((file) => !isReadWithAnother(file, host));
+  const renames = readRenames(host, tree, readFile);
   const entries = files.map((file) => ({
     file,
     configuration: isOfGuest(file, host)
       ? { ...emptyConfiguration(), issues: [sayOfRules.ofGuest(file.source, file.path)] }
-      : readFile(tree, file),
+      : readFile(renames.tree, file),
   }));
   const listed = joinK3sEntries(host, tree, entries).map(({ configuration }) => configuration);
   // These start before the network.
   const firewalls = [readWatched(tree, (files) => readUfw(host, files)), readFirewalldOnce(host, tree)];
-  const network = mergeConfigurations([...firewalls, ...listed, readUnlisted(host, tree)]);
+  const network = mergeConfigurations([
+    ...firewalls,
+    ...listed,
+    readUnlisted(host, tree),
+    renames.configuration,
+  ]);
   const sysctls = hostEntries(host).find(({ dialect }) => dialect === "sysctl");
   return sysctls === undefined ? network : withSysctls(network, readFile(tree, sysctls));
 }

@@ -4,6 +4,7 @@ import { restoreSources } from "../cluster/tunnel-sources.js";
 import { expectedBefore } from "../gates/gate.js";
 import { awaitLastingHealth, inspectHealth } from "../gates/health.js";
 import { agreeOnce, type GateAnswer, patienceOf, type SingleAsk } from "../gates/measure.js";
+import { prepareBoots, tryBoots } from "../reboot/try-boots.js";
 import { rollbackSteps } from "../rollback/rollback-steps.js";
 import { clearForeignRecords, giveBackAndEnd, refuseRun } from "../rounds/claims.js";
 import {
@@ -34,6 +35,8 @@ export async function beginForward(run: RunContext): Promise<RunOutcome> {
   if (disagreement !== null) return refuseRun(run, disagreement, messages.baselineHint());
   const open = await clearForeignRecords(run);
   if (open !== null) return refuseRun(run, open, messages.foreignHint());
+  const unprepared = await prepareBoots(run);
+  if (unprepared !== null) return refuseRun(run, unprepared, messages.nothingChangedHint());
   return goForward(run, 1);
 }
 
@@ -80,11 +83,13 @@ async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome>
   return endRun(run, await withHaStarted(run, { kind: "left", armed: [] }));
 }
 
-/** After the last phase: services run, the cluster is healthy, and the matrix is as the plan says. */
+/** After the last phase: services run, hosts have passed their trial boots, the cluster is healthy, and the matrix is as the plan says. */
 async function finish(run: RunContext): Promise<Halt | null> {
   const left = (await startServices(run)) ?? (await settleAfterStop(run, "after"));
   if (left !== null) return halt(left);
   await restoreSources(run, "forward");
+  const unbootable = await tryBoots(run);
+  if (unbootable !== null) return unbootable;
   const ill = await awaitLastingHealth(run);
   if (ill !== null) return halt(ill);
   const last = run.program.phases.at(-1);

@@ -15,6 +15,12 @@ export const noteData = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("health-before"), isMeasured: z.boolean() }),
   /** `isAsked`: by `pointsman rollback`, and not after a failure or an abort. */
   z.object({ kind: z.literal("take-all-back"), isAsked: z.boolean() }),
+  /** `given-up`: the host has been told to boot its old files, or has not answered in time. */
+  z.object({
+    kind: z.literal("trial-boot"),
+    host: z.string(),
+    step: z.enum(["begun", "passed", "given-up"]),
+  }),
   z.object({ kind: z.literal("no-kubectl"), servers: z.array(z.string()) }),
   /** The pod being replaced, and how many ready pods its controller had; null once it is replaced. */
   z.object({ kind: z.literal("awaited-pod"), awaited: z.object({ pod, wanted: z.int() }).nullable() }),
@@ -51,6 +57,10 @@ type RunNote =
   | "workloads"
   | "workloads-gone"
   | "begins-again"
+  | "boot-begun"
+  | "boot-given-up"
+  | "boot-passed"
+  | "boot-untested"
   | "clients-unknown"
   | "cordoned"
   | "cordoning"

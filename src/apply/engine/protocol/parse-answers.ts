@@ -105,6 +105,30 @@ export function parseChecked(stdout: string): Result<FailedCheck | null, string>
   return stdout.startsWith("passed ") ? ok(null) : err(say.expected("`passed ID`", stdout.split("\n")[0]));
 }
 
+/** Where a host's trial boot stands. */
+export interface BootReport {
+  /** `armed`: it has not begun. `switched`: the new files are on trial. `reverted`: the old ones are back. */
+  readonly state: RecordState;
+  /** Since it got that state. */
+  readonly hasRebooted: boolean;
+  /** What the host had before the boot and lacks now, as phrases. */
+  readonly lost: readonly string[];
+  readonly gained: readonly string[];
+  readonly note: string;
+}
+
+/** Parses the answer to `trial-boot`. Never throws; an answer without a state returns an error message. */
+export function parseBootReport(stdout: string): Result<BootReport, string> {
+  const lines = stdout.split("\n");
+  const [, word = "", rebooted] = /^trial-boot (\S+) rebooted (yes|no)$/m.exec(stdout) ?? [];
+  const state = STATES.get(word);
+  if (state === undefined) return err(say.expected("`trial-boot STATE`", lines[0]));
+  const listed = (key: string): readonly string[] =>
+    lines.flatMap((line) => (line.startsWith(`${key} `) ? line.slice(key.length + 1) : []));
+  const note = lastLine(stdout, "note") ?? "";
+  return ok({ state, hasRebooted: rebooted === "yes", lost: listed("lost"), gained: listed("new"), note });
+}
+
 /** The reason given by a refused or failed subcommand: the text of its last `why` line, or empty if there is none. Never throws. */
 export function whyOf(stdout: string): string {
   return lastLine(stdout, "why") ?? "";

@@ -13,6 +13,7 @@ import {
   ROLL_BACK_ALL,
   type Standing,
 } from "../journal/where-it-stood.js";
+import { giveUpBoots } from "../reboot/give-up-boots.js";
 import { giveBack, refuseRun, releaseRecord } from "../rounds/claims.js";
 import { append, endRun, isAborted, note, type RunContext, standingOf } from "../rounds/context.js";
 import { ABORTED, type Halt } from "../rounds/halt.js";
@@ -40,6 +41,7 @@ export async function rollbackSteps(
   const halted = reason.scope === "policy" && isAborted(run) ? ABORTED : reason;
   if (halted.scope === "all")
     await note(run, ROLL_BACK_ALL, halted.why, { kind: ROLL_BACK_ALL, isAsked: halted.isAsked === true });
+  await giveUpBoots(run);
   const standing = standingOf(run);
   const numbers = phasesToRollBack(standing);
   if (standing.records.length === 0 && standing.phases.size === 0 && trouble.unread.size === 0)

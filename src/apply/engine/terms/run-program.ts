@@ -3,6 +3,7 @@ import type { Cell } from "#model/probes/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import type { SwitchPort } from "#plan/steps/index.js";
 import type { ClusterBatch } from "./cluster-batch.js";
+import type { TrialBoot } from "./trial-boot.js";
 import type { WatchedQuorum } from "./watched-quorum.js";
 
 /** The unit of a node reads the file at its start: the command `node-files` writes it, before the confirm. */
@@ -151,6 +152,10 @@ export interface RunPolicy {
   readonly allPairs?: true;
   /** Drain nodes before they restart; by default their pods keep running. */
   readonly drains?: true;
+  /** After the last phase, one host of each kind boots from its new files, or each host does. By default none does. */
+  readonly reboots?: "first" | "all";
+  /** How long such a boot may take; see `rebootSecondsOf`. */
+  readonly rebootSeconds?: number;
   /** How long a guarded activation may take; by default it depends on the tool. */
   readonly activationSeconds?: number;
   /** How long a gate may keep failing; by default it depends on the phase. */
@@ -183,6 +188,8 @@ export interface RunProgram {
   readonly services: readonly HostServices[];
   /** Under `full-stop`: the nodes that take up the change when the cluster starts again, by cluster. Missing: none. */
   readonly starts?: readonly ClusterBatch[];
+  /** In their order. Missing: none. */
+  readonly boots?: readonly TrialBoot[];
   /** Addresses that may move between hosts during the run (virtual addresses); their moves do not count as outside changes. */
   readonly movingAddresses: readonly string[];
   /** Missing: none. */

@@ -13,7 +13,8 @@ import {
 import { parseIp } from "#model/ip/index.js";
 import { type Cell, isOfHolder } from "#model/probes/index.js";
 import { fewQuoted, list, plural } from "#model/text/index.js";
-import { clustersOf, invariantsOf, type ReadPlan, replayPlan } from "#plan/file/index.js";
+import { clustersOf, invariantsOf, listRenames, type ReadPlan, replayPlan } from "#plan/file/index.js";
+import { wordOfLink } from "#simulate/boot/index.js";
 import { withoutPods } from "#simulate/live/index.js";
 import type { ReadyRun } from "../carry-out.js";
 import { excuseBaseline } from "../excuse-baseline.js";
@@ -82,7 +83,9 @@ async function simulateRollback(
     const unread = collected.hosts.filter(({ outcome }) => outcome !== "whole").map(({ host }) => host);
     const needed = unread.filter((host) => steps.some((step) => step.host === host));
     if (needed.length > 0) return untested(`the state of ${fewQuoted(needed)} could not be read`);
-    const { snapshot } = need(readCollected(collected, ""));
+    const { snapshot } = need(
+      readCollected({ ...collected, files: withPlannedNames(collected.files, read) }, ""),
+    );
     const live = new Map(
       [...snapshot.hosts].filter(([id]) => program.hosts.includes(id) && !unread.includes(id)),
     );
@@ -95,6 +98,18 @@ async function simulateRollback(
     if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
   }
+}
+
+/** The files of a snapshot with the names that the NICs have in the plan's networks. */
+function withPlannedNames(
+  files: ReadonlyMap<string, string>,
+  { plan }: ReadPlan,
+): ReadonlyMap<string, string> {
+  const texts = new Map(files);
+  for (const { host, from, to } of listRenames(plan))
+    for (const [path, text] of texts)
+      if (path.startsWith(`hosts/${host}/`)) texts.set(path, text.replace(wordOfLink(to), from));
+  return texts;
 }
 
 /**

@@ -18,6 +18,7 @@ import { newSystem } from "./checks/new-system.js";
 import { oldSystem } from "./checks/old-system.js";
 import { peers } from "./checks/peers.js";
 import { ifupdown2, interfacesNew, uciChanges } from "./checks/pending-changes.js";
+import { reboots } from "./checks/reboots.js";
 import { sessions } from "./checks/sessions.js";
 import { sshAddress } from "./checks/ssh-address.js";
 import { unloadedLines } from "./checks/unloaded-lines.js";
@@ -51,6 +52,7 @@ export const CHECKS: readonly PreflightRule[] = [
   etcdMembers,
   etcdSnapshot,
   virtualAddress,
+  reboots,
   newGateway,
   newDns,
   workloads,

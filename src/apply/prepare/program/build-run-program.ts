@@ -43,6 +43,7 @@ import { choosePeers, type GatePeers } from "./peers.js";
 import { DEFAULT_POLICY, FIX_POLICY } from "./policy.js";
 import type { ReadyPlan } from "./ready-plan.js";
 import { withTimeLimits } from "./time-limits.js";
+import { chooseBoots } from "./trial-boots.js";
 
 /** What a program is built from besides the plan. */
 export interface BuildRequest extends WriteRequest {
@@ -73,6 +74,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   const changed = phases.value.flatMap(({ steps }) => steps.map(({ host }) => host));
   const services = servicesToStop(strategy, request.fleet, stopsFor(strategy, ready.steps.flat(), changed));
   if (!services.ok) return services;
+  const boots = chooseBoots({ ready, fleet: request.fleet, phases: all, pairs, policy: policy.value });
+  if (!boots.ok) return boots;
   const program = {
     runId: request.runId,
     fleet: plan.fleet,
@@ -83,6 +86,7 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
     ...countSample(peers),
     phases: all,
     services: services.value,
+    ...boots.value,
     movingAddresses: [
       ...(request.fleet?.clusters ?? []).flatMap(({ vip }) => (vip === null ? [] : formatIp(vip))),
       ...findNewVips(ready),

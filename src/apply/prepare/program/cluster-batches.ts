@@ -1,4 +1,4 @@
-import type { ClusterBatch, NodeRestart } from "#apply/engine/index.js";
+import type { ClusterBatch, NodeRestart, TrialBoot } from "#apply/engine/index.js";
 import {
   type Cluster,
   type HostId,
@@ -8,8 +8,11 @@ import {
   needsRestart,
   type Operation,
   restartsNode,
+  roleOf,
+  type Snapshot,
 } from "#model/index.js";
-import { findTunnelSources } from "#model/nodes/index.js";
+import { formatIp } from "#model/ip/index.js";
+import { findTunnelSources, nodeAddressOf } from "#model/nodes/index.js";
 import { buildRunStep, clustersOf, type RunStep } from "#plan/file/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { isOfNode, podMtuSetBy } from "#plan/steps/index.js";
@@ -69,15 +72,31 @@ export function findHeirs(
     .flatMap((member) => peersIn(ready, member, index).slice(0, 1));
 }
 
-function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatch | null {
-  const { changes, states } = ready;
-  const unitOf = (host: HostId): string | null => states[0].hosts.get(host)?.owners?.service ?? null;
-  const nodes = new Set([...cluster.servers, ...cluster.agents].map(({ host }) => host));
-  const isTouched = [...nodes].some((host) => changes.get(host)?.operations.some(isOfNode) === true);
-  const servers = cluster.servers.flatMap(({ host }) => {
-    const unit = unitOf(host);
+/** The cluster of a node that reboots after the run, with that node as its only restart; nothing for another host. */
+export function findBootBatch({ plan, states }: ReadyPlan, host: HostId): Pick<TrialBoot, "turn"> {
+  const end = states.at(-1) ?? states[0];
+  const cluster = clustersOf(plan).find((each) => roleOf(each, host) !== null);
+  const node = end.hosts.get(host);
+  const unit = node?.owners?.service ?? null;
+  if (cluster === undefined || node === undefined || unit === null) return {};
+  const own = nodeAddressOf(node);
+  const addresses = { address: own === null ? "" : formatIp(own), announced: null };
+  const restarts = [{ host, unit, before: addresses, after: addresses }];
+  return { turn: { servers: listServers(cluster, end), members: findEtcdMembers(cluster, end), restarts } };
+}
+
+function listServers({ servers }: Cluster, state: Snapshot): ClusterBatch["servers"] {
+  return servers.flatMap(({ host }) => {
+    const unit = state.hosts.get(host)?.owners?.service ?? null;
     return unit === null ? [] : [{ host, unit }];
   });
+}
+
+function batchOf(ready: ReadyPlan, cluster: Cluster, index: number): ClusterBatch | null {
+  const { changes, states } = ready;
+  const nodes = new Set([...cluster.servers, ...cluster.agents].map(({ host }) => host));
+  const isTouched = [...nodes].some((host) => changes.get(host)?.operations.some(isOfNode) === true);
+  const servers = listServers(cluster, states[0]);
   if (!isTouched || servers.length === 0) return null;
   const members = findEtcdMembers(cluster, states[0]);
   const down = (ready.plan.down ?? []).filter(({ etcdOf }) => etcdOf === cluster.name);

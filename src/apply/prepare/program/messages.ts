@@ -1,6 +1,6 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
 import { fails, type HostId } from "#model/index.js";
-import { quoted } from "#model/text/index.js";
+import { fewQuoted, quoted } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 
 /** Hosts and lines named in one message. */
@@ -63,6 +63,29 @@ export const say = {
     message: `\`--on-failure keep-confirmed\` cannot be used with this plan. It reconfigures cluster nodes, and their config files are valid only before or after the complete change. ${NOTHING_CHANGED}`,
     hint: "Omit the option. To pause between phases, press Ctrl-C once, and continue with `pointsman resume`.",
   })),
+  needsReboot: fails("usage", (hosts: readonly string[], isThisMachine: boolean) => ({
+    message: `The new files of ${fewQuoted(hosts)} use names that NICs get only at a boot${isThisMachine ? ", and Pointsman does not reboot the machine that it runs on" : ""}. ${NOTHING_CHANGED}`,
+    hint: isThisMachine ? "Run it on another machine." : "Pass `--reboot all`.",
+  })),
+  nothingToReboot: fails("usage", (isOnlyThisMachine: boolean) => ({
+    message: `\`--reboot\` has no host to test: ${isOnlyThisMachine ? "only the machine that runs Pointsman gets new files" : "this run writes no files"}. ${NOTHING_CHANGED}`,
+    hint: isOnlyThisMachine ? "Run Pointsman on another machine, or omit the option." : "Omit the option.",
+  })),
+  noTrialBoot: fails("refused", (host: HostId, why: string) => ({
+    message: `\`--reboot\` cannot test \`${host}\`. ${why} ${NOTHING_CHANGED}`,
+    hint: "Omit the option, and reboot one host yourself while you have its console. Or apply the part that needs the test on its own.",
+  })),
+  whyNoBoot: {
+    nixos: (): string =>
+      "It runs NixOS, and no timer of Pointsman can make its boot loader start the old system.",
+    openwrt: (): string => "The timer needs systemd, which OpenWrt lacks.",
+    cluster: (): string =>
+      "The run also changes what its cluster knows of it, and its old files would not undo that.",
+    unproved: (other: HostId): string =>
+      `If the boot failed, it would return to its old files beside the guarded step of \`${other}\`, and no proof covers that.`,
+    lost: (from: HostId, to: string): string =>
+      `If the boot failed, it would return to its old files while the other hosts have their new ones. \`${from}\` would then not reach ${to}.`,
+  },
   pausesAlone: fails("usage", () => ({
     message: "`--pause` requires `--one-by-one`.",
     hint: "Add `--one-by-one`. Without it, all hosts of a phase change at once.",

@@ -1,5 +1,5 @@
 import { COMPONENT_NAMES, COMPONENT_STATES, type NodeComponent, programPaths } from "#model/index.js";
-import { parseIPv6 } from "#model/ip/index.js";
+import { parseIPv4, parseIPv6 } from "#model/ip/index.js";
 import { POD_NETWORKS } from "#model/software/index.js";
 
 const PROXY_LINKS = POD_NETWORKS.flatMap(({ podNetwork }) => podNetwork?.proxyLink ?? []);
@@ -72,8 +72,8 @@ components() (
     else echo coredns no-endpoints; fi
   }
   runs containerd '' || runs crio '' || for name in containerd crio; do systemctl -q is-enabled $name && unit $name && break; done; echo
-  ipv6=$(find_process kubelet && tr '\0' ' ' </proc/$pid/cmdline | sed -n 's/.* --node-ip[= ]\([^ ]*:[^ ]*\).*/ nodeIp=\1/p')
-  runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)$ipv6"
+  given=$(find_process kubelet && tr '\0' ' ' </proc/$pid/cmdline | sed -n 's/.* --node-ip[= ]\([^ ]*\).*/ nodeIp=\1/p')
+  runs kubelet 10248 || unit kubelet; echo " port=$(sed -n 's/^port: *//p' /var/lib/kubelet/config.yaml)$given"
   runs kube-proxy 10249 || proxy; echo
   dns
   exists $kube/pki/apiserver.crt $kube/manifests/kube-apiserver* || exit 0
@@ -85,7 +85,8 @@ components() (
   runs kube-controller-manager 10257 || manifest kube-controller-manager; echo
   runs kube-scheduler 10259 || manifest kube-scheduler; echo
   case $(flag etcd-servers) in '' | *//127.0.0.1:* | *'//[::1]:'*) stacked=$kube/pki/etcd/peer.crt ;; *) stacked= ;; esac
-  runs etcd 2381 || if exists $kube/manifests/etcd.* $stacked; then manifest etcd; fi; echo
+  if runs etcd 2381; then [ ! -r $kube/manifests ] || exists $kube/manifests/*etcd* || printf ' service'
+  elif exists $kube/manifests/etcd.* $stacked; then manifest etcd; fi; echo
 ) 2>/dev/null </dev/null
 `;
 
@@ -99,13 +100,15 @@ export function parseComponents(lines: readonly string[]): readonly NodeComponen
       .map(([, key = "", value]) => [key, Number(value)] as const)
       .filter(([key, value]) => key === "pid" || value < 2 ** 16);
     const movedTo = / movedTo=(\/[!-~]+)(?: |$)/.exec(line)?.[1];
-    const [nodeIpv6] = (/ nodeIp=(\S+)/.exec(line)?.[1] ?? "")
-      .split(",")
-      .flatMap((ip) => parseIPv6(ip) ?? []);
+    const given = (/ nodeIp=(\S+)/.exec(line)?.[1] ?? "").split(",");
+    const nodeIp = given.find((ip) => parseIPv4(ip) !== null);
+    const [nodeIpv6] = given.flatMap((ip) => parseIPv6(ip) ?? []);
     return {
       name,
       state,
       ...Object.fromEntries(numbers),
+      ...(nodeIp && { nodeIp }),
+      ...(line.endsWith(" service") && { isService: true as const }),
       ...(nodeIpv6 && { nodeIpv6 }),
       ...(movedTo && { movedTo }),
     };

@@ -33,6 +33,10 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   workloads: ["standing", asIs],
   "workloads-gone": ["warning", asIs],
   "begins-again": ["progress", (why) => `${why}. Rolling that phase back to repeat it`],
+  "boot-begun": ["progress", asIs],
+  "boot-given-up": ["warning", asIs],
+  "boot-passed": ["remark", asIs],
+  "boot-untested": ["warning", asIs],
   "by-hand-done": ["progress", (by, phase) => `Phase ${phase}: manual steps done${by && ` (${by})`}`],
   "by-hand-undone": ["progress", (by, phase) => `Phase ${phase}: manual steps undone${by && ` (${by})`}`],
   check: [

@@ -42,6 +42,8 @@ export const say = {
   digestQuestion: (length: number): string => `To apply, type the first ${length} hex digits of the digest: `,
   drainLoses: (): string =>
     "Warning: `--drain` evicts the pods of each node. Data in their `emptyDir` volumes is lost.",
+  reboots: (hosts: readonly string[], drains: boolean): string =>
+    `Warning: After the change, the run reboots ${quotedWith(hosts, ", then ")}.${drains ? " Nodes are drained first, so data in `emptyDir` volumes is lost." : ""}`,
   noSpare: (clusters: readonly string[]): string => {
     const names = quotedWith(clusters, " and ");
     return `Warning: while one server of ${names} is down, etcd loses quorum if another member fails. A server is stopped only while the others are healthy.`;

@@ -1,15 +1,6 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
-import { askHost, inParallel } from "#hosts/probe/index.js";
-import {
-  type ConfigurationTree,
-  type FleetHost,
-  FORMAT_FACTS,
-  type HostId,
-  overlayTree,
-  type Snapshot,
-  treeOf,
-} from "#model/index.js";
-import { deriveSeeded, readFormat, readHost } from "#simulate/boot/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { type HostId, overlayTree, type Snapshot, treeOf } from "#model/index.js";
 import {
   adviseOnUnloaded,
   type BootedFiles,
@@ -18,17 +9,9 @@ import {
 } from "#simulate/live/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
 import { changedHosts, failed, fine, notApplicable, passedOver, warning } from "./finding.js";
+import { bootFiles, readHostFiles, UNREADABLE } from "./host-files.js";
 import { say } from "./messages.js";
 import { askDaemon, type HostTexts } from "./unloaded-by-daemon.js";
-
-const PATTERNS = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
-
-/** Prints each file after a line of \001 and its path, or \002 if it cannot be read. */
-const SCRIPT = `cd / && for file in ${PATTERNS.map((pattern) => pattern.slice(1)).join(" ")}; do
-  [ -f "$file" ] || continue
-  printf '\\n\\001%s\\n' "$file"
-  cat "$file" 2>/dev/null || printf '\\002'
-done`;
 
 const WELL = "The config files that the run reloads contain no setting that is not active.";
 
@@ -55,14 +38,11 @@ interface Known extends CheckContext {
   readonly reloads: RunReloads;
 }
 
-const READING_MS = 20_000;
-
 /** The model judges what plans can load, and the daemon all else. Both may find a DNS server. */
 async function inspectHost(id: HostId, known: Known): Promise<readonly PreflightFinding[]> {
-  const question = { script: SCRIPT, words: [], timeoutMs: READING_MS };
-  const read = await askHost(known.sessionOf, id, question);
-  const texts = { now: parseFiles(read.ok ? read.value.stdout : ""), written: findNewTexts(id, known) };
-  const unread = [...texts.now].find(([, text]) => text === "\u0002");
+  const read = await readHostFiles(known.sessionOf, id);
+  const texts = { now: read.ok ? read.value : new Map<string, string>(), written: findNewTexts(id, known) };
+  const unread = [...texts.now].find(([, text]) => text === UNREADABLE);
   const modelled = read.ok && unread === undefined ? compareFiles(texts, id, known) : [];
   const held = await askDaemon(known, id, texts);
   const isNew = ({ source }: UnloadedSetting): boolean =>
@@ -70,7 +50,7 @@ async function inspectHost(id: HostId, known: Known): Promise<readonly Preflight
     !modelled.some((one) => one.source?.file === source.file && one.source.line === source.line);
   return [
     ...[...modelled, ...(held.ok ? held.value.filter(isNew) : [])].map(describeSetting),
-    ...(read.ok ? [] : [warning(say.notRead("the config files", read.error.why), "")]),
+    ...(read.ok ? [] : [warning(say.notRead("the config files", read.error), "")]),
     ...(held.ok ? [] : [warning(say.notRead("what the network daemon has loaded", held.error), "")]),
     ...(unread === undefined ? [] : [passedOver(`\`/${unread[0]}\` cannot be read without root.`)]),
     ...(known.fleet === null ? [passedOver(say.noFleet)] : []),
@@ -80,9 +60,9 @@ async function inspectHost(id: HostId, known: Known): Promise<readonly Preflight
 /** A line counts if it is in the files now, stays in them, and is not what the plan loads, by its commands or as `plan --load`. */
 function compareFiles({ now, written }: HostTexts, id: HostId, known: Known): readonly UnloadedSetting[] {
   const { live, loading, start, end } = known.reloads;
-  const found = findIn(live, id, boot(treeOf(now), id, known));
+  const found = findIn(live, id, bootFiles(treeOf(now), id, known.fleet, live));
   if (found.length === 0) return [];
-  const next = boot(overlayTree(treeOf(now), written), id, known);
+  const next = bootFiles(overlayTree(treeOf(now), written), id, known.fleet, live);
   const namesIn = (state: Snapshot): ReadonlySet<string> =>
     new Set(findIn(state, id, next).map(({ setting }) => setting));
   const remaining = namesIn(live);
@@ -94,49 +74,9 @@ function compareFiles({ now, written }: HostTexts, id: HostId, known: Known): re
   return found.filter((each) => remaining.has(each.setting) && !isRequested(each));
 }
 
-function parseFiles(printed: string): ReadonlyMap<string, string> {
-  const parts = printed.split("\n\u0001").slice(1);
-  return new Map(
-    parts.map((part) => [part.slice(0, part.indexOf("\n")), part.slice(part.indexOf("\n") + 1)]),
-  );
-}
-
 function findNewTexts(id: HostId, { program }: Known): ReadonlyMap<string, string | null> {
   const steps = program.phases.flatMap((phase) => phase.steps.filter(({ host }) => host === id));
   return new Map(steps.flatMap(filesOf).map((file) => [file.path.slice(1), textOf(file)]));
-}
-
-/** What the host's tools read as a whole. Its other files take effect only if the plan has read and changed them. */
-function entriesOf({ configuration }: FleetHost): FleetHost["configuration"] {
-  const byPlace = configuration.flatMap((entry) => {
-    const { reloadedFiles, mainFile, directory } = FORMAT_FACTS[entry.dialect];
-    const at = mainFile ?? directory;
-    return reloadedFiles.length > 0 && at !== null
-      ? [[at, { ...entry, path: at.slice(1), at }] as const]
-      : [];
-  });
-  return [...new Map(byPlace).values()];
-}
-
-/** Boots the host alone from these files, with its real NICs and leases. */
-function boot(tree: ConfigurationTree, id: HostId, { fleet, reloads }: Known): BootedFiles | null {
-  const stated = fleet?.hosts.find((host) => host.id === id);
-  if (fleet === null || stated === undefined || entriesOf(stated).length === 0) return null;
-  const isThere = ({ path }: { readonly path: string }): boolean =>
-    tree.read(path) !== null || tree.list(path).length > 0;
-  const host = { ...stated, configuration: entriesOf(stated).filter(isThere) };
-  const configuration = readHost(host, tree, readFormat);
-  const segments = fleet.segments.map((segment) => ({
-    ...segment,
-    ports: segment.ports.filter((port) => port.host === id),
-  }));
-  const alone = { ...fleet, hosts: [host], segments, clusters: [] };
-  const { snapshot } = deriveSeeded(reloads.live, {
-    fleet: alone,
-    configurations: new Map([[id, configuration]]),
-  });
-  const booted = snapshot.hosts.get(id);
-  return booted === undefined ? null : { configuration, booted };
 }
 
 function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): readonly UnloadedSetting[] {

@@ -1,0 +1,82 @@
+import { describe, expect, it } from "vitest";
+import { hostId } from "#model/index.js";
+import { programWith } from "../../../../../test/builders/run-examples.js";
+import { open } from "../../../../../test/rule-files/fleets.js";
+import { sessionsAnswering } from "../../../../../test/run/scripted-sessions.js";
+import type { CheckContext } from "./check.js";
+import { reboots } from "./reboots.js";
+
+const FLEET = `version: 1
+name: site
+hosts:
+  h1: { os: ubuntu, configuration: [{ netplan: h1/50.yaml }], macs: { eth0: "52:54:00:00:00:01" } }
+  h2: { os: ubuntu, configuration: [{ netplan: h2/50.yaml }] }
+segments:
+  lan: { ports: [{ host: h1, link: eth0 }, { host: h2, link: eth0 }] }
+`;
+
+const netplan = (number: number, route = ""): string =>
+  `network: { ethernets: { eth0: { addresses: [10.0.0.${number}/24], routes: [${route}] } } }\n`;
+
+interface Situation {
+  /** What the host's script prints. */
+  readonly risks?: string;
+  /** The files that `h1` has besides its netplan file. */
+  readonly files?: Readonly<Record<string, string>>;
+  /** A route that each of the two hosts has now. */
+  readonly routes?: readonly [string, string];
+  /** The address from which the login to `h2` arrives. */
+  readonly source?: string;
+}
+
+/** The names by which the refusals to reboot `h1` can be accepted. */
+async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10.9.0.5" }: Situation) {
+  const texts = {
+    "pointsman.yaml": FLEET,
+    "h1/50.yaml": netplan(1, routes[0]),
+    "h2/50.yaml": netplan(2, routes[1]),
+  };
+  const { snapshot: live, fleet } = open(texts).network;
+  const printed = Object.entries({ "etc/netplan/50.yaml": netplan(1), ...files })
+    .map(([path, text]) => `\n\u0001${path}\n${text}`)
+    .join("");
+  const unused = (): never => expect.unreachable();
+  const context: CheckContext = {
+    program: programWith({ hosts: [hostId("h1"), hostId("h2")], boots: [{ host: hostId("h1") }] }),
+    fleet: fleet,
+    reloads: { hosts: new Set(), live, start: live, end: live, loading: [] },
+    sessionOf: sessionsAnswering((_, script) => {
+      if (script.includes("SSH_CONNECTION")) return `${source} 40000 10.0.0.2 22\n`;
+      return script.includes("crypttab") ? risks : printed;
+    }),
+    hostProgram: { text: "", sha256: "", folderOf: unused },
+    reach: { open: unused },
+    ...{ statusOf: unused, firstStatusOf: unused, measure: unused, nowMs: unused },
+    ...{ clusters: [], configurationFolder: null, skipped: [] },
+  };
+  const findings = await reboots.look(context);
+  return findings.flatMap(({ outcome, waiver }) => (outcome === "failed" ? (waiver ?? "never") : []));
+}
+
+describe("The pre-flight check for a reboot", () => {
+  const LINK = "etc/systemd/network/10-nic.link";
+  const naming = (name: string): string => `[Match]\nMACAddress=52:54:00:00:00:01\n[Link]\nName=${name}\n`;
+
+  it.each<readonly [string, Situation, readonly string[]]>([
+    ["a plain host", {}, []],
+    ["an encrypted root", { risks: "passphrase root_crypt\n" }, ["reboot-h1-passphrase"]],
+    [
+      "guests and a new kernel",
+      { risks: "guests 2\nkernel 6.1.0-9\n" },
+      ["reboot-h1-guests", "reboot-h1-kernel"],
+    ],
+    ["a host without systemd", { risks: "no-systemd\n" }, ["never"]],
+    ["a route that no file has", { routes: ["{ to: 10.8.0.0/24, via: 10.0.0.9 }", ""] }, ["reboot-h1-files"]],
+    ["a name that any boot takes away", { files: { [LINK]: naming("lan0") } }, ["reboot-h1-files"]],
+    ["a name that a boot gives again", { files: { [LINK]: naming("eth0") } }, []],
+    ["the gateway of another host", { routes: ["", "{ to: default, via: 10.0.0.1 }"] }, ["reboot-h1-way-in"]],
+    ["a jump host", { source: "10.0.0.1" }, ["reboot-h1-way-in"]],
+  ])("judges %s", async (_, situation, names) => {
+    expect(await inspect(situation)).toEqual(names);
+  });
+});

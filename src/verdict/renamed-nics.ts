@@ -1,0 +1,89 @@
+import { FORMAT_FACTS, formatSource } from "#model/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import { listHostFiles } from "#plan/file/index.js";
+import { findFollowedRenames, findOtherEdit, listNameUsers } from "#plan/guarded/index.js";
+import { about, type RefusedOutcome, refused, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import {
+  findEndedNames,
+  findNameChange,
+  type NameChange,
+  type OpenedChange,
+  type RenamedNic,
+  wordOfLink,
+} from "#simulate/boot/index.js";
+
+/** The NICs that would lose a name at the next boot, although a file still uses it. No gate can see that. */
+export function refuseLostNames(ends: OpenedChange): readonly RefusedOutcome[] {
+  return listNameChanges(ends).flatMap((change) => {
+    const lost = [
+      ...change.renamed
+        .filter(({ isCertain }) => isCertain)
+        .map(({ nic, name, source, used }) => ({
+          nic,
+          cause: `\`${formatSource(source)}\` renames it to \`${name}\``,
+          isFoundAnyway: used === "both",
+        })),
+      ...findEndedNames(change).map(({ nic, source }) => ({
+        nic,
+        cause: `\`${source.file}\` no longer names it`,
+        isFoundAnyway: false,
+      })),
+    ];
+    return lost.flatMap(({ nic, cause, isFoundAnyway }) => {
+      const users = findUsers(change, nic, isFoundAnyway);
+      const why = `\`${nic}\` on \`${change.host.id}\` would lose its name at the next boot, because ${cause}. That name is still in ${fewQuoted(users)}.`;
+      return users.length === 0 ? [] : about([`${change.host.id}:${nic}`], refused(why));
+    });
+  });
+}
+
+/** Files that use a new name take effect only at a boot. So the NIC must be certain, and they may change nothing else. */
+export function refuseMixedRenames(ends: OpenedChange): readonly RefusedOutcome[] {
+  return listNameChanges(ends).flatMap((change) => {
+    const followed = findFollowedRenames(change);
+    const [first, uncertain] = [followed[0], followed.find(({ isCertain }) => !isCertain)];
+    if (first === undefined) return [];
+    if (uncertain !== undefined) return refused(`${describeRename(change, uncertain)}. ${MATCH_BY_MAC}`);
+    const other = findOtherEdit(change, followed);
+    const why = `${describeRename(change, first)} at the next boot, and \`${other}\` has other edits too. Plan those separately.`;
+    return other === undefined ? [] : refused(why);
+  });
+}
+
+/** The files that may take a name from a NIC, if they are about that NIC. */
+export function doubtLostNames(ends: OpenedChange): readonly UnknownOutcome[] {
+  return listNameChanges(ends).flatMap((change) =>
+    change.renamed
+      .filter(({ used, isCertain }) => used === "old" && !isCertain)
+      .map((each) => unproved(`${describeRename(change, each)}. ${MATCH_BY_MAC}`)),
+  );
+}
+
+/** The renames that only a guarded step can write. */
+export function doubtFollowedRenames(ends: OpenedChange): readonly UnknownOutcome[] {
+  return listNameChanges(ends).flatMap((change) =>
+    findFollowedRenames(change).map((each) =>
+      unproved(`${describeRename(change, each)}, and only a boot can test that.`),
+    ),
+  );
+}
+
+const MATCH_BY_MAC = "Match the NIC by its MAC address, and list that under `macs` in the fleet file.";
+
+function describeRename({ host }: NameChange, { nic, name, source, isCertain }: RenamedNic): string {
+  return `\`${source.file}\` ${isCertain ? "renames" : "may rename"} \`${nic}\` on \`${host.id}\` to \`${name}\``;
+}
+
+function listNameChanges(ends: OpenedChange): readonly NameChange[] {
+  return (ends.after.fleet?.hosts ?? []).flatMap((host) => findNameChange(ends, host) ?? []);
+}
+
+/** The host's files that have a name outside a comment. Network files that find the NIC by other means may keep it as a label. */
+function findUsers(change: NameChange, nic: string, isFoundAnyway: boolean): readonly string[] {
+  const ofNetwork = listHostFiles(change.host, change.tree)
+    .filter(({ dialect }) => FORMAT_FACTS[dialect].setsInterfaces)
+    .map(({ path }) => path);
+  return listNameUsers(change)
+    .filter((path) => !(isFoundAnyway && ofNetwork.includes(path)))
+    .filter((path) => wordOfLink(nic).test(change.tree.read(path)?.replace(/#.*/g, "") ?? ""));
+}
