@@ -73,7 +73,10 @@ choose_goal() {
   rm -f "$R/was-confirmed" 2>/dev/null
 }
 # Facts name their links. So neither the saved nor the present state is the goal if the rollback may rename a NIC.
-has_booted_new_names() { [ "$rebooted" = yes ] && grep -qE "^file.*$TAB/etc/(systemd/network/[^$TAB]*\.link|udev/rules\.d/)" "$R/guarded"; }
+has_booted_new_names() {
+  [ "$rebooted" = yes ] && grep -qE "^file.*$TAB/etc/(systemd/network/[^$TAB]*\.link|udev/rules\.d/)" "$R/guarded" &&
+    [ -n "$(missing "$(saved after | awk -F "$TAB" '$1 == 1 && NF > 3 { print $2 }')" "$(link_names)")" ]
+}
 # Whether this boot began with the files of a later phase of the run, which also held the change of this record.
 booted_with_later() { (cd "$S" && set +f && grep -qsx "$boot" ./*/"${ID%-p[0-9]*}"-p*/goal-boot); }
 # The host has booted from its old files, and the saved state is that of another boot. Only what the undo has removed of it is put back.

@@ -21,7 +21,7 @@ trial_boot() { # save | start SECONDS | confirm | revert | expire SECONDS
   esac
   open_trial "$1"
   case $1:$state:$rebooted in
-    save:armed:*) save_initramfs || refuse "the initramfs cannot be saved in \`$S\`: no space, or read-only" ;;
+    save:armed:*) save_initramfs || refuse "\`$S\` or /boot has no space for a copy of the initramfs" ;;
     start:armed:*) start_trial "$2" ;;
     start:switched:no) reboot_now ;;
     confirm:switched:no) refuse 'the host has not booted from the new files yet' ;;
@@ -58,10 +58,13 @@ save_initramfs() {
   newest=$(names /boot vmlinuz- | sort -V | tail -n 1)
   rm -rf "$R/copying" && mkdir "$R/copying" || return
   for image in "initrd.img-$(uname -r)" "initramfs-$(uname -r).img" "initrd.img-$newest" "initramfs-$newest.img"; do
-    if [ -f "/boot/$image" ]; then cp -p "/boot/$image" "$R/copying/" || return; fi
+    [ -f "/boot/$image" ] || continue
+    cp -p "/boot/$image" "$R/copying/" && has_room_for "/boot/$image" || return
   done
   sync && mv "$R/copying" "$R/initramfs"
 }
+# An image is restored beside the new one, and then renamed.
+has_room_for() { [ "$(df -Pk /boot | awk 'NR == 2 { print $4 }')" -gt "$(du -k "$1" | cut -f 1)" ]; }
 restore_initramfs() {
   local image has_changed=no
   for image in $(names "$R/initramfs" ''); do
@@ -98,9 +101,14 @@ trial_unit() { # SECONDS
     "ExecStart=/bin/sh $R/program trial-boot $ID expire $1"
 }
 reboot_now() {
+  if is_going_down; then return 0; fi
   sync
-  is_stopping || trouble=$(systemctl --no-block reboot 2>&1) || is_stopping || refuse "the host does not reboot: $trouble"
+  if trouble=$(systemctl --no-block reboot 2>&1) || is_stopping; then store asked "$boot" || :; else
+    refuse "the host does not reboot: $trouble"
+  fi
 }
+# logind may delay a shutdown, as for a kubelet that stops its pods. Until then, systemd says that it is running.
+is_going_down() { [ "$(cat "$R/asked" 2>/dev/null)" = "$boot" ] || is_stopping; }
 keep_trial() {
   become switched confirmed || refuse "the state directory \`$S\` cannot be written: no space, or read-only"
   to_disk
@@ -109,13 +117,13 @@ keep_trial() {
 }
 # A host that is shutting down must keep its timer.
 call_off_trial() {
-  if is_stopping; then return 0; fi
+  if is_going_down; then return 0; fi
   become switched armed && drop_unit "$TRIAL_UNIT" sysinit
 }
 # A rollback that reaches the host needs no second boot.
 end_trial_boot() {
   local R="$S/trial-boot" state
-  if [ -e "$R/state.switched" ] && [ "$(cat "$R/run")" = "${ID%-p[0-9]*}" ] && ! is_stopping; then keep_trial; fi
+  if [ -e "$R/state.switched" ] && [ "$(cat "$R/run")" = "${ID%-p[0-9]*}" ] && ! is_going_down; then keep_trial; fi
 }
 
 boot_old_files() {

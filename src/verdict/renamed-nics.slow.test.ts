@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import type { Files } from "../../test/builders/plan-files.js";
-import { lanStanzas, smallSite } from "../../test/builders/small-site.js";
+import { lanStanzas, onBothSides, smallSite } from "../../test/builders/small-site.js";
 import { writeSite } from "../../test/builders/written-site.js";
 
 const TEXTS = {
@@ -92,7 +92,42 @@ it("A rename by a path that the fleet file lacks is unknown", async () => {
   expect(plan).toMatchObject({ result: "unknown", why: expect.stringContaining("may rename `e0`") });
 });
 
+it("An old file for a NIC that the fleet file lacks renames no other", async () => {
+  const files = smallSite("ifupdown", TEXTS.ifupdown, `${TEXTS.ifupdown}iface stor0 inet manual\n`);
+  const { stdout } = await writeSite({
+    ...files,
+    ...onBothSides({ [LINK]: naming("stor0", "MACAddress=52:54:00:00:00:09") }),
+    "pointsman.yaml": (files["pointsman.yaml"] ?? "").replace(/ {4}macs: .*\n/, ""),
+  }).run(`${PLAN} --to after --guarded`);
+  expect(JSON.parse(stdout).result).toMatch(/^(?:proved|guarded|nothing-to-do)$/);
+});
+
 describe("`rename`", () => {
+  it.each([
+    ["e*", EXIT.refused],
+    ["wg*", EXIT.done],
+  ])("beside a rule for `%s` exits %i", async (pattern, code) => {
+    const script = { "before/h/etc/firewall.sh": `nft add rule inet f input iifname "${pattern}" accept\n` };
+    expect((await planRename("ifupdown", "e0: lan0", script)).code).toBe(code);
+  });
+
+  it("leaves the paths of files alone", async () => {
+    const lines = "up /usr/local/sbin/e0.sh\nup cat /sys/class/net/e0/mtu\n";
+    const { step } = await planRename("ifupdown", "e0: lan0", {
+      "before/h/etc/network/interfaces": TEXTS.ifupdown + lines,
+    });
+    expect(JSON.stringify(step)).toContain("/sys/class/net/lan0/mtu");
+    expect(JSON.stringify(step)).not.toContain("lan0.sh");
+  });
+
+  it("refuses a NIC that has a file without a name", async () => {
+    const file = "[Match]\nMACAddress=52:54:00:00:00:01\n[Link]\nWakeOnLan=magic\n";
+    expect((await planRename("ifupdown", "e0: lan0", { [`before/${LINK}`]: file })).text).toContain(
+      "only one file",
+    );
+    expect((await planRename("ifupdown", "e1: lan1", { [`before/${LINK}`]: file })).code).toBe(EXIT.done);
+  });
+
   it("fixes the present name without a reboot", async () => {
     const { step } = await planRename("ifupdown", "e0: e0");
     expect(step).toMatchObject({ files: [{ at: "/etc/systemd/network/50-pointsman-e0.link" }] });

@@ -20,18 +20,20 @@ export function refuseLostNames(ends: OpenedChange): readonly RefusedOutcome[] {
         .filter(({ isCertain }) => isCertain)
         .map(({ nic, name, source, used }) => ({
           nic,
+          name,
           cause: `\`${formatSource(source)}\` renames it to \`${name}\``,
           isFoundAnyway: used === "both",
         })),
       ...findEndedNames(change).map(({ nic, source }) => ({
         nic,
+        name: "",
         cause: `\`${source.file}\` no longer names it`,
         isFoundAnyway: false,
       })),
     ];
-    return lost.flatMap(({ nic, cause, isFoundAnyway }) => {
-      const users = findUsers(change, nic, isFoundAnyway);
-      const why = `\`${nic}\` on \`${change.host.id}\` would lose its name at the next boot, because ${cause}. That name is still in ${fewQuoted(users)}.`;
+    return lost.flatMap(({ nic, name, cause, isFoundAnyway }) => {
+      const users = findUsers(change, (text) => fitsOnlyOld(text, nic, name), isFoundAnyway);
+      const why = `\`${nic}\` on \`${change.host.id}\` would lose its name at the next boot, because ${cause}. That name, or a pattern for it, is still in ${fewQuoted(users)}.`;
       return users.length === 0 ? [] : about([`${change.host.id}:${nic}`], refused(why));
     });
   });
@@ -79,11 +81,23 @@ function listNameChanges(ends: OpenedChange): readonly NameChange[] {
 }
 
 /** The host's files that have a name outside a comment. Network files that find the NIC by other means may keep it as a label. */
-function findUsers(change: NameChange, nic: string, isFoundAnyway: boolean): readonly string[] {
+function findUsers(
+  change: NameChange,
+  isUser: (text: string) => boolean,
+  isFoundAnyway: boolean,
+): readonly string[] {
   const ofNetwork = listHostFiles(change.host, change.tree)
     .filter(({ dialect }) => FORMAT_FACTS[dialect].setsInterfaces)
     .map(({ path }) => path);
   return listNameUsers(change)
     .filter((path) => !(isFoundAnyway && ofNetwork.includes(path)))
-    .filter((path) => wordOfLink(nic).test(change.tree.read(path)?.replace(/#.*/g, "") ?? ""));
+    .filter((path) => isUser(change.tree.read(path)?.replace(/#.*/g, "") ?? ""));
+}
+
+/** Whether a text has the old name, or a pattern such as `enp*` or iptables' `enp+` that the new one does not fit. */
+function fitsOnlyOld(text: string, old: string, young: string): boolean {
+  const starts = [...text.matchAll(/(?<![\w/.-])([a-z][\w.-]*)[*+]/g)].map(([, start = ""]) => start);
+  return (
+    wordOfLink(old).test(text) || starts.some((start) => old.startsWith(start) && !young.startsWith(start))
+  );
 }

@@ -8,7 +8,8 @@ import { VirtualMachine } from "./machine.js";
 const HOUR = 3_600_000;
 const RUN = '--yes --request-timeout 120 --ssh-config "$SSH_CONFIG"';
 const BOOTS = 2;
-const TIMER_SECONDS = 150;
+const TIMER_SECONDS = 90;
+const IS_IN_INITRAMFS = "zstd -dc </initrd.img | grep -aq 10-nic.link";
 
 const log = join(mkdtempSync(join(tmpdir(), "virtual-machine-")), "commands.log");
 
@@ -69,7 +70,7 @@ describe.each([
       );
       const file = "{ from: ../10-nic.link, to: /etc/systemd/network/10-nic.link }";
       await plan(
-        [`{ hosts: vm, files: [${file}], activate: "${activate}" }`],
+        [`{ hosts: vm, files: [${file}], activate: "${activate}", undo: "true" }`],
         `--accept lost-nic-name:vm:${uplink}`,
       );
     };
@@ -77,10 +78,10 @@ describe.each([
 
     it("is taken back by the timer, also from the initramfs", async () => {
       const before = await readState();
-      await planLockOut("update-initramfs -u");
+      await planLockOut(`update-initramfs -u && ${IS_IN_INITRAMFS}`);
       expect((await vm.attempt(`${APPLY} --activation-timeout 600`)).code).toBe(EXIT.rolledBack);
       expect(await readState()).toBe(before);
-      expect(await vm.on("lsinitramfs /initrd.img")).not.toContain("10-nic.link");
+      expect(await vm.on(`${IS_IN_INITRAMFS} || echo restored`)).toBe("restored");
     });
 
     it("is taken back without the controller", async () => {
@@ -99,6 +100,8 @@ describe.each([
       "{ hosts: vm, bond: { name: bond0, ports: [ens3, ens4] } }",
       `{ hosts: vm, link: ${parent}, vlan: { id: 30 }, network: 10.30.0.0/24 }`,
     ]);
+    // As a kubelet does to stop its pods.
+    await vm.on("systemd-run -q systemd-inhibit --what=shutdown --mode=delay sleep 600");
     await vm.sh(`pointsman apply plan.json --reboot first --sync ${RUN}`);
     const changed = await readState();
     expect(changed.match(/SLAVE,UP,LOWER_UP/g)).toHaveLength(2);

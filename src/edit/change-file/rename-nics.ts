@@ -1,5 +1,5 @@
 import type { ChangeEntry } from "#formats/change/index.js";
-import { listNicNames } from "#formats/networkd/index.js";
+import { hasLinkFile, listNicNames } from "#formats/networkd/index.js";
 import { err, etcOf, linkName, linkOf, ok, type Result } from "#model/index.js";
 import { listHostFiles } from "#plan/file/index.js";
 import { hasTool, type Obstacle } from "#plan/guarded/index.js";
@@ -43,9 +43,18 @@ function renameOnHost(aim: HostAim, names: Request["names"]): Result<HostFiles, 
     for (const [at, text] of texts) texts.set(at, text.replace(wordOfLink(from), to));
     const isNamed =
       named.some(({ nic }) => nic === from) || [...old.values()].some((text) => setsName(text, from));
-    if (!isNamed) texts.set(`/etc/systemd/network/50-pointsman-${to}.link`, renderLinkFile(mac.value, to));
+    if (isNamed) continue;
+    if (hasLinkFile(tree, etc, facts, from)) return err(refuseSecondFile(from));
+    texts.set(`/etc/systemd/network/50-pointsman-${to}.link`, renderLinkFile(mac.value, to));
   }
   return ok(new Map([...texts].filter(([at, text]) => text !== old.get(at))));
+}
+
+function refuseSecondFile(nic: string): Obstacle {
+  return {
+    message: `Another \`.link\` file may be about \`${nic}\`, and udev applies only one file to a NIC.`,
+    hint: `Give the NIC a file of its own with those settings, its \`PermanentMACAddress=\` and \`Name=${nic}\`. Then plan again.`,
+  };
 }
 
 function hasName({ host, live, booted }: HostAim, name: string): boolean {

@@ -25,7 +25,7 @@ export const EXPECTED = {
   domain: "a domain such as `lan` or `corp.example.com`",
   dns: "`servers`, `search` or both",
   sysctls: "at least one sysctl with its value",
-  rename: "at least one NIC with its new name",
+  rename: "at least one NIC, each with a new name of its own",
   newName: "a name of at most 15 letters, digits, `-`, `_` and `.` that starts with a letter",
   vlans: "a VLAN ID from 1 to 4094, or a range such as `20-29`",
   owner: "`USER` or `USER:GROUP`",

@@ -108,6 +108,8 @@ const bridge = z.strictObject({
   stp: z.boolean().optional().describe("Defaults to false for a new bridge."),
 });
 
+const isEachOnce = (names: readonly string[]): boolean => new Set(names).size === names.length;
+
 const entry = z.strictObject({
   hosts: oneOrMore(name)
     .optional()
@@ -127,7 +129,9 @@ const entry = z.strictObject({
   moveTo: link.optional().describe("The interface that takes over from the removed one. Requires remove."),
   rename: z
     .record(link, newName)
-    .refine((value) => Object.keys(value).length > 0, { error: EXPECTED.rename })
+    .refine((value) => Object.keys(value).length > 0 && isEachOnce(Object.values(value)), {
+      error: EXPECTED.rename,
+    })
     .optional()
     .describe("Fixed names for NICs, by their present names. They take effect at a boot."),
   network: network.optional().describe("A network for the interface. Each host keeps its host number."),

@@ -1,6 +1,7 @@
 import { baseName, filesIn } from "#formats/reading/index.js";
 import type { ConfigurationTree, HostFacts, KnownPort, LinkName, Source } from "#model/index.js";
 import { portCandidate } from "./candidate.js";
+import type { LinkDocument } from "./document.js";
 import { readUnitFiles } from "./files.js";
 import { fitsOriginal } from "./link-files.js";
 import { parseFiles } from "./parse-files.js";
@@ -29,10 +30,7 @@ export function isNamingFile(path: string): boolean {
 
 /** The names that `.link` files and udev rules give a host's NICs, whichever program configures them. `etc` is its copy of /etc. */
 export function listNicNames(tree: ConfigurationTree, etc: string, host: HostFacts): readonly NicName[] {
-  const paths = filesIn(tree, `${etc}/systemd/network`, /\.link$/).filter(
-    (path) => !baseName(path).startsWith("."),
-  );
-  const { links } = parseFiles(readUnitFiles(tree, paths), { host, isFolder: true, otherLinks: [] });
+  const links = readLinkFiles(tree, etc, host);
   const rules = filesIn(tree, `${etc}/udev/rules.d`, /\.rules$/).flatMap((path) =>
     parseRules(path, tree.read(path) ?? ""),
   );
@@ -57,6 +55,23 @@ export function listNicNames(tree: ConfigurationTree, etc: string, host: HostFac
       ? byLinkFile(port)
       : [{ nic: port.name, name: rule.name, source: rule.source, isCertain: true }];
   });
+}
+
+/** Whether one of a host's `.link` files may be about this NIC. udev applies only the first that is. */
+export function hasLinkFile(tree: ConfigurationTree, etc: string, host: HostFacts, nic: string): boolean {
+  const port = host.ports.find(({ name }) => name === nic);
+  const placed = new Set(host.ports.flatMap(({ mac }) => mac ?? []));
+  return (
+    port !== undefined &&
+    readLinkFiles(tree, etc, host).some((file) => fitsOriginal(file, portCandidate(port), placed) !== false)
+  );
+}
+
+function readLinkFiles(tree: ConfigurationTree, etc: string, host: HostFacts): readonly LinkDocument[] {
+  const paths = filesIn(tree, `${etc}/systemd/network`, /\.link$/).filter(
+    (path) => !baseName(path).startsWith("."),
+  );
+  return parseFiles(readUnitFiles(tree, paths), { host, isFolder: true, otherLinks: [] }).links;
 }
 
 /** Only the usual form, which matches a MAC address; udev(7). */

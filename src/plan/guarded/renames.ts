@@ -34,9 +34,17 @@ export function findOtherEdit(change: NameChange, followed: readonly RenamedNic[
   );
 }
 
+/** udev may have kept the old name as an alternative one. Linux before 6.2 renames only an interface that is down. */
+const RENAME = [
+  'ip link property del dev "$link" altname "$name" 2>/dev/null',
+  'ip link set dev "$link" down',
+  'ip link set dev "$link" name "$name" || { ip link set dev "$link" up; exit 1; }',
+  'ip link set dev "$name" up',
+].join("; ");
+
 /**
  * The boot activates the files, so their tools only undo. Before those do, a host that has booted gives each NIC its old name again, and
- * the VLANs that are named after it. Linux before 6.2 renames only an interface that is down.
+ * the VLANs that are named after it.
  */
 export function activateByBoot(
   activations: readonly Activation[],
@@ -44,7 +52,7 @@ export function activateByBoot(
 ): Activation[] {
   const lines = followed.map(({ nic, name }) => {
     const [old, young] = [nic, name].map(shellQuote);
-    return `for link in $(ls /sys/class/net); do case $link in ${young} | ${young}.*) name=${old}\${link#${young}}; ip link set dev "$link" down && ip link set dev "$link" name "$name" && ip link set dev "$name" up || exit ;; esac; done`;
+    return `for link in $(ls /sys/class/net); do case $link in ${young} | ${young}.*) name=${old}\${link#${young}}; ${RENAME} ;; esac; done`;
   });
   return [
     ...activations.map((each) => (each.tool === "command" ? each : { ...each, activate: "true" })),

@@ -27,9 +27,11 @@ export function findNameChange(
   const [old, tree] = [originalTree(before.tree), overlayTree(originalTree(after.tree), texts)];
   const all = findRenamedNics(host, { tree, etc }, readFormat);
   const known = all.length === 0 ? [] : findRenamedNics(host, { tree: old, etc }, readFormat);
-  const renamed = all.filter(
-    (one) => !known.some(({ nic, name, used }) => nic === one.nic && name === one.name && used === one.used),
-  );
+  const isKnown = (one: RenamedNic): boolean =>
+    one.isCertain
+      ? known.some(({ nic, name, used }) => nic === one.nic && name === one.name && used === one.used)
+      : old.read(one.source.file) === tree.read(one.source.file);
+  const renamed = all.filter((one) => !isKnown(one));
   return { host, etc, old, tree, renamed };
 }
 

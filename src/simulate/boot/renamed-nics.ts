@@ -32,7 +32,7 @@ export function readRenames(
 ): { readonly tree: ConfigurationTree; readonly configuration: HostConfiguration } {
   const etc = etcOf(host);
   const renamed = etc === null ? [] : findRenamedNics(host, { tree, etc }, readFile);
-  const followed = renamed.filter(({ used }) => used === "new");
+  const followed = renamed.filter(({ used, isCertain }) => used === "new" && isCertain);
   const issues = [
     ...renamed.filter(({ used }) => used === "old").map(say.lostName),
     ...followed.map(say.newName),
@@ -49,9 +49,12 @@ export function withOldNames(text: string | null, renamed: readonly NicName[]): 
   return renamed.reduce((each, { nic, name }) => each?.replace(wordOfLink(name), nic) ?? null, text);
 }
 
-/** Matches an interface's name where it is a word, a part of a sysctl or a path, or the parent in a VLAN's name. */
+/** Matches an interface's name where it is a word, a part of a sysctl or of a path in /sys, or the parent in a VLAN's name. */
 export function wordOfLink(name: string): RegExp {
-  return new RegExp(`(?<![\\w-])${name.replace(/[^\w]/g, "\\$&")}(?![\\w-])`, "g");
+  return new RegExp(
+    `(?:(?<![\\w/-])|(?<=/(?:conf|neigh|net)/))${name.replace(/[^\w]/g, "\\$&")}(?![\\w-])`,
+    "g",
+  );
 }
 
 /** The NICs of a host that its copy of /etc renames. */
