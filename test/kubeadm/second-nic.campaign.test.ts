@@ -26,7 +26,7 @@ beforeAll(async () => {
 afterEach(({ task }) => (task.result?.state === "fail" ? site.dump() : undefined), HOUR);
 afterAll(() => (keptIn ? undefined : site.remove()), HOUR);
 
-it("the cluster moves to the second NIC, stays there through a later change, and moves back", async () => {
+it("the cluster moves to the second NIC, and stays there through a later change", async () => {
   await apply("cluster: NAME, nodeNetwork: 10.30.0.0/24");
   await expectClusterOn("10.30.0");
   expect(await site.on("w1", "ip route show default")).toContain("via 10.10.0.1");
@@ -34,6 +34,9 @@ it("the cluster moves to the second NIC, stays there through a later change, and
   expect(JSON.parse(site.read("plan.json")).result).toBe("nothing-to-do");
   await apply("hosts: role=node, routes: { add: [10.60.0.0/16 via 10.10.0.2] }");
   await expectClusterOn("10.30.0");
+});
+
+it("it moves back", async () => {
   await apply("cluster: NAME, nodeNetwork: 10.10.0.0/24");
   await expectClusterOn("10.10.0");
 });

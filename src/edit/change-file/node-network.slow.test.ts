@@ -11,7 +11,8 @@ const MOVE = "cluster: c, nodeNetwork: 10.30.0.0/24";
 
 /** The cluster of `controlPlane`, whose nodes also have `eth1` in 10.30.0.0/24. */
 function siteWith(distribution: "k3s" | "kubeadm", entry: string, settings = ""): Files {
-  const ofCluster = distribution === "k3s" ? "" : "distribution: kubeadm, backend: none";
+  const ofCluster =
+    distribution === "k3s" ? "" : "distribution: kubeadm, backend: none, podCidr: 10.244.0.0/16";
   const files = controlPlane({ ofCluster, settings: (host) => (host === "s1" ? settings : "") });
   const ports = HOSTS.map((host) => `{ host: ${host}, link: eth1 }`);
   const fleet = (files["pointsman.yaml"] ?? "")
@@ -78,6 +79,16 @@ describe("`nodeNetwork` on kubeadm", () => {
       "s2",
       "s3",
     ]);
+  });
+
+  it("takes a route to pods along, at whichever address of its node it points", async () => {
+    const files = siteWith("kubeadm", "cluster: c, nodeNetwork: 10.0.0.0/24");
+    const path = "s1/etc/systemd/network/fast.network";
+    const route = (to: string) => `[Route]\nDestination=${to}\nGateway=10.30.0.14\n`;
+    const site = writeSite({ ...files, [path]: files[path] + route("10.244.4.0/24") + route("10.9.0.0/16") });
+    const { stdout } = await site.run("edit --change change.yaml");
+    expect(stdout).toMatch(/^\+Gateway=10\.0\.0\.14$/m);
+    expect(stdout).not.toMatch(/^[-+]Destination=10\.9\./m);
   });
 
   it("is refused if etcd is a service", () => {

@@ -1,6 +1,6 @@
 import type { ChangeEntry } from "#formats/change/index.js";
-import { type Cluster, DISTRIBUTIONS, type HostId, roleOf, tellNetworks } from "#model/index.js";
-import { contains, covers, formatPrefix, type Ip, isIPv6, replaceIps } from "#model/ip/index.js";
+import { type Cluster, componentOf, DISTRIBUTIONS, type HostId, roleOf, tellNetworks } from "#model/index.js";
+import { contains, covers, formatPrefix, type Ip, isIPv6, parseIp, replaceIps } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import type { ChangeContext } from "./granting.js";
 import { type AimedAddress, aimedText, type HostAim } from "./host-aim.js";
@@ -28,8 +28,8 @@ export function applyNodeNetwork(context: ChangeContext, cluster: Cluster, reque
     if (old !== null && old !== ip) moved.set(old, ip);
   }
   const usesFlannel = hasFlannel && [...chosen.keys()].every(({ backend }) => backend !== "none");
-  const hasPodRoutes = movePodRoutes(context, cluster, moved, request);
-  if (moved.size > 0 && !usesFlannel && !hasPodRoutes) caveats.push(note.podsStay(cluster.name));
+  const hasPodRoutes = movePodRoutes(context, cluster, chosen, request);
+  if (!usesFlannel && !hasPodRoutes) caveats.push(note.podsStay(cluster.name));
   if (storesAddresses) {
     const known = changedClusters.get(cluster.name);
     changedClusters.set(cluster.name, { ...cluster, ...known, nodeNetwork: request.network });
@@ -49,15 +49,16 @@ function setNodeIp(aim: HostAim, ip: Ip): void {
   aim.nodeIps = hasIpv4 ? aim.nodeIps.map((each) => (isIPv6(each) ? each : ip)) : [...aim.nodeIps, ip];
 }
 
-/** The address by which the cluster knows a node, as far as its settings and its state tell. */
-function findNodeAddress({ nodeIps, live, booted }: HostAim): Ip | null {
-  return nodeIps.find((ip) => !isIPv6(ip)) ?? nodeAddressOf(live ?? booted);
+/** The address by which the cluster knows a node, as far as its files tell. `apply` repeats the edits, so they use no live state. */
+function findNodeAddress({ nodeIps, booted }: HostAim): Ip | null {
+  return nodeIps.find((ip) => !isIPv6(ip)) ?? nodeAddressOf(booted);
 }
 
 /** Whether a host is a node whose address is not this one, although it has that too. */
 export function isOtherAddressOfNode({ fleet }: ChangeContext, aim: HostAim, ip: Ip): boolean {
   const isNode = fleet.clusters.some((cluster) => roleOf(cluster, aim.host.id) !== null);
-  return isNode && !isIPv6(ip) && findNodeAddress(aim) !== ip;
+  const running = [aim.live?.etcdPeer, parseIp(componentOf(aim.live ?? undefined, "kubelet")?.nodeIp ?? "")];
+  return isNode && !isIPv6(ip) && ![findNodeAddress(aim), ...running].includes(ip);
 }
 
 function chooseAddresses(
@@ -79,9 +80,12 @@ function chooseAddresses(
 function movePodRoutes(
   { byHost }: ChangeContext,
   cluster: Cluster,
-  moved: ReadonlyMap<Ip, Ip>,
+  chosen: ReadonlyMap<HostAim, AimedAddress>,
   { network }: Request,
 ): boolean {
+  const moved = new Map(
+    [...chosen].flatMap(([node, { ip }]) => node.addresses.map((own) => [own.ip, ip] as const)),
+  );
   const { podCidr } = tellNetworks(cluster, new Map([...byHost].map(([id, aim]) => [id, aim.configuration])));
   let isFound = false;
   for (const aim of byHost.values()) {
