@@ -17,8 +17,13 @@ const network = (number: number): string => `[Match]\nName=eth0\n[Network]\nAddr
 const host = (name: string) => ({ role: "other", os: "debian", configuration: [{ networkd: name }] });
 const FLEET = {
   ...{ version: 1, name: "boots", operator: "desk" },
-  hosts: { a: host("a"), b: host("b"), desk: host("desk") },
-  segments: { lan: { ports: ["a", "b", "desk"].map((name) => ({ host: name, link: "eth0" })) } },
+  hosts: {
+    a: host("a"),
+    b: host("b"),
+    desk: host("desk"),
+    gw: { ...host("gw"), sysctls: { "net.ipv4.ip_forward": 1 } },
+  },
+  segments: { lan: { ports: ["a", "b", "desk", "gw"].map((name) => ({ host: name, link: "eth0" })) } },
 };
 
 const log = join(mkdtempSync(join(tmpdir(), "trial-boot-")), "commands.log");
@@ -30,13 +35,15 @@ const site = new Site(
         "a/lan.network": network(11),
         "b/lan.network": network(12),
         "desk/lan.network": network(10),
+        "gw/lan.network": network(1),
       };
       writeFiles(tree, { "lab.yaml": JSON.stringify(FLEET), ...files });
       return { file: join(tree, "lab.yaml"), tree };
     },
     filesOf: () => [],
     units: {},
-    discover: (own) => own.sh('pointsman init root@10.10.0.11 root@10.10.0.12 --ssh-config "$SSH_CONFIG"'),
+    discover: (own) =>
+      own.sh('pointsman init root@10.10.0.11 root@10.10.0.12 root@10.10.0.1 --ssh-config "$SSH_CONFIG"'),
   },
   log,
 );
@@ -117,7 +124,7 @@ const PATIENCE = { timeout: 300_000, interval: 100 };
 async function start(kill: ControllerOrder["kill"]) {
   site.write(
     "change.yaml",
-    `{ version: 1, changes: [{ hosts: [a, b], routes: { add: [${ROUTE} via 10.10.0.10] } }] }`,
+    `{ version: 1, changes: [{ hosts: [a, b], routes: { add: [${ROUTE} via 10.10.0.1] } }] }`,
   );
   await site.sh(
     'rm -rf ../state; pointsman plan --refresh --ssh-config "$SSH_CONFIG" --change change.yaml -o plan.json',

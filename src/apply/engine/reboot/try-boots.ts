@@ -80,8 +80,7 @@ async function tryBoot(run: RunContext, boot: TrialBoot): Promise<string | null>
   const last = phases.at(-1);
   // A node has its routes to pods only once the cluster's programs run again.
   const withinSeconds = boot.turn === undefined ? patienceOf(last) : policy.healthTimeoutSeconds;
-  const compared = await keepTrying(run, "back", () => askForDifferences(run, host), withinSeconds);
-  const fault = compared.ok ? compared.value : compared.error;
+  const fault = await awaitSameState(run, host, withinSeconds);
   if (fault !== null) return fault;
   const cells = last?.expected ?? baseline;
   const ask = { phase: phases.length, cells, withinSeconds, withQuorum: true, endsOnAbort: false };
@@ -89,7 +88,7 @@ async function tryBoot(run: RunContext, boot: TrialBoot): Promise<string | null>
   return passed ? confirm(run, host) : say.testsFail(host, what);
 }
 
-/** In these three, an error is something to wait for. A value ends the wait: null, or a fault that no waiting would cure. */
+/** In what follows, an error is something to wait for. A value ends the wait: null, or a fault that no waiting would cure. */
 type Outcome = Result<string | null, string>;
 
 async function askForReturn(run: RunContext, host: HostId): Promise<Outcome> {
@@ -101,12 +100,19 @@ async function askForReturn(run: RunContext, host: HostId): Promise<Outcome> {
   return hasRebooted ? ok(null) : err(say.awaited(host));
 }
 
-async function askForDifferences(run: RunContext, host: HostId): Promise<Outcome> {
-  const report = await askBoot(run, host, "start");
-  if (!report.ok) return err(say.awaited(host));
-  const { state, lost, gained } = report.value;
-  if (state !== "switched" && state !== "confirmed") return ok(say.expired(host));
-  return lost.length + gained.length === 0 ? ok(null) : err(say.differs(host, report.value));
+/** A short timer may expire meanwhile. The cause is still the difference. */
+async function awaitSameState(run: RunContext, host: HostId, seconds: number): Promise<string | null> {
+  let difference: string | undefined;
+  const ask = async (): Promise<Outcome> => {
+    const report = await askBoot(run, host, "start");
+    if (!report.ok) return err(difference ?? say.awaited(host));
+    const { state, lost, gained } = report.value;
+    if (state !== "switched" && state !== "confirmed") return ok(difference ?? say.expired(host));
+    difference = lost.length + gained.length === 0 ? undefined : say.differs(host, report.value);
+    return difference === undefined ? ok(null) : err(difference);
+  };
+  const compared = await keepTrying(run, "back", ask, seconds);
+  return compared.ok ? compared.value : compared.error;
 }
 
 async function askToKeep(run: RunContext, host: HostId): Promise<Outcome> {
