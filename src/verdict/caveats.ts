@@ -24,7 +24,6 @@ import {
 } from "#plan/review/index.js";
 import { compareTarget } from "#plan/safety/index.js";
 import { findUnwrittenFiles } from "./loose-files.js";
-import { recommendReboot } from "./recommend-reboot.js";
 import { hasFile, placeEnds } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
 
@@ -67,7 +66,6 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   podNetworks: (ends) => findEditedPodNetworks(ends),
   notRead: (ends) => findNotReadCaveats(withCopiedRules(ends)),
   interfaces: (ends) => findLinkCaveats(placeEnds(ends.request, ends), ends.request.ports.openScans),
-  reboot: (ends) => recommendReboot(ends),
 };
 
 /** The caveats that are the same whether a change is proved or guarded. */

@@ -38,7 +38,8 @@ export function planLiveChange(
       ports: segment.ports.filter(({ host }) => live.has(host)),
     });
     const directory = join(folder, "state");
-    writeFiles(directory, Object.fromEntries(renderSnapshot({ hosts: live, segments: segments.map(ports) })));
+    const rendered = [...renderSnapshot({ hosts: live, segments: segments.map(ports) })];
+    writeFiles(directory, Object.fromEntries(rendered.filter(([path]) => !(`state/${path}` in files))));
     return planIn(folder, directory);
   });
 }

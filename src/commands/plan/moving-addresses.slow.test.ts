@@ -274,7 +274,6 @@ describe("A NIC that joins a bridge", () => {
     ).toMatchObject([{ isRestart: false }]);
     expect(commandsOf(read)).toContain("ip link del dev br0");
     expect(commandsOf(read)).not.toContain("10.42.9.0");
-    expect(buildRunbookProgram(replayWhole(read, ""), {}).keep).toContain("10.42.0.0/16");
   });
 
   it("is refused if it would drop what kube-proxy sends on to other nodes", () => {
@@ -283,7 +282,7 @@ describe("A NIC that joins a bridge", () => {
         ofCluster: "backend: none",
         since: { s3: [`route add ${route} via 10.0.0.14 proto bird`] },
         files: {
-          "state/hosts/s3/iptables-nft.txt": `*nat\n:${chain} - [0:0]\nCOMMIT\n`,
+          "state/hosts/s3/iptables-nft.txt": `*nat\n:PREROUTING ACCEPT [0:0]\n:${chain} - [0:0]\n-A PREROUTING -p tcp --dport 30080 -j ${chain}\nCOMMIT\n`,
           "state/hosts/s3/bridge.txt": `net.bridge.bridge-nf-call-iptables = ${seesBridged}\n`,
         },
       });

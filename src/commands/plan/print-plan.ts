@@ -10,6 +10,7 @@ import {
 } from "#output/results/index.js";
 import type { CommandContext } from "#output/terminal/index.js";
 import { isDuringTurn, renderQuorumPhase } from "#plan/steps/index.js";
+import { recommendReboot } from "./recommend-reboot.js";
 
 /** The files that the next command needs. */
 interface SavedFiles {
@@ -28,9 +29,11 @@ export async function printPlan(
   const { style } = context;
   const text = renderPlanText(plan, style, details);
   const more = details.isVerbose ? undefined : MORE[plan.result];
+  const reboot = recommendReboot(plan);
   await context.print([
     text,
     more === undefined ? "" : `${wrap(style.faint(`Use --verbose to see ${more}.`), style)}\n`,
+    reboot === null ? "" : `${wrap(reboot, style)}\n`,
     repeatVerdict(text, context),
     next === null ? "" : `${next}\n`,
   ]);

@@ -94,8 +94,8 @@ export function findBootEffects(steps: readonly GuardedStep[]): readonly Caveat[
     );
     const rest =
       names.size > 0
-        ? `It renames ${few([...names])}, and the other files follow. So \`apply\` needs \`--reboot all\`.`
-        : "Unless your own command has that effect at once, no gate sees it. To test it under a timer, apply with `--reboot first`.";
+        ? `It renames ${few([...names])}, and the other files follow. So the plan needs \`apply --reboot all\`.`
+        : "Unless your own command has that effect at once, no gate sees it. To test it under a timer, use `apply --reboot first`.";
     return {
       kind: "setting",
       message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. ${rest}`,
