@@ -187,7 +187,7 @@ function applyBackend(context: ChangeContext, entry: Extract<ChangeEntry, { kind
       ...changedClusters.get(cluster.name),
       newBackend: backend,
     });
-  else if (silent.length > 0) issues.push(mistake.noServers(source, cluster.name, silent));
+  else if (silent.length > 0) issues.push(mistake.noK3s(source, cluster.name, "servers", silent));
   for (const aim of aims) {
     settle(context, aim, { what: "the flannel backend", value: backend, source });
     if (!isInPods) aim.backend = backend;

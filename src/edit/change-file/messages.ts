@@ -105,16 +105,12 @@ export const mistake = {
     message: `\`flannelBackend\` has no effect on \`${cluster}\`: ${title} has no built-in flannel.`,
     hint: "If flannel runs in pods, run `pointsman collect` and pass that snapshot: it has flannel's ConfigMap. Otherwise change the manifest or Helm values of the cluster's CNI.",
   })),
-  noNodeSettings: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
-    message: `The settings of these nodes of \`${cluster}\` were not found: ${listed(hosts)}.`,
-    hint: "Add the file that starts k3s or RKE2 to each host's `configuration` in the fleet file.",
-  })),
   notInNodeNetwork: error("no-address", (host: string, network: string, has: readonly string[]) => ({
     message: `\`${host}\` has no static address in \`${network}\`.${has.length === 0 ? "" : ` It has ${listed(has)}.`}`,
     hint: `Give each node one first, for example with \`{ hosts: role=node, link: eth1, network: ${network} }\`.`,
   })),
-  noServers: error("no-k3s", (cluster: string, hosts: readonly string[]) => ({
-    message: `No k3s config was found for these servers of \`${cluster}\`: ${listed(hosts)}.`,
+  noK3s: error("no-k3s", (cluster: string, role: "servers" | "nodes", hosts: readonly string[]) => ({
+    message: `No k3s config was found for these ${role} of \`${cluster}\`: ${listed(hosts)}.`,
     hint: "Add the file that starts k3s to each host's `configuration` in the fleet file.",
   })),
 

@@ -16,9 +16,9 @@ export function applyNodeNetwork(context: ChangeContext, cluster: Cluster, reque
   const { byHost, issues, changedClusters, caveats } = context;
   const { hasFlannel, storesAddresses } = DISTRIBUTIONS[cluster.distribution];
   const ids = [...cluster.servers, ...cluster.agents].map(({ host }) => host);
-  const unread = ids.filter((id) => (storesAddresses ? !byHost.has(id) : !byHost.get(id)?.configuration.k3s));
+  const unread = ids.filter((id) => !storesAddresses && !byHost.get(id)?.configuration.k3s);
   if (unread.length > 0) {
-    issues.push(mistake.noNodeSettings(request.source, cluster.name, unread));
+    issues.push(mistake.noK3s(request.source, cluster.name, "nodes", unread));
     return;
   }
   const chosen = chooseAddresses(context, ids, request);
@@ -67,11 +67,12 @@ function chooseAddresses(
   { network, source }: Request,
 ): ReadonlyMap<HostAim, AimedAddress> {
   const chosen = new Map<HostAim, AimedAddress>();
-  for (const aim of ids.flatMap((id) => byHost.get(id) ?? [])) {
-    const first = aim.addresses.find(({ ip }) => contains(network, ip));
-    const has = aim.addresses.map(aimedText);
-    if (first !== undefined) chosen.set(aim, first);
-    else issues.push(mistake.notInNodeNetwork(source, aim.host.id, formatPrefix(network), has));
+  for (const id of ids) {
+    const aim = byHost.get(id);
+    const first = aim?.addresses.find(({ ip }) => contains(network, ip));
+    const has = aim?.addresses.map(aimedText) ?? [];
+    if (aim && first) chosen.set(aim, first);
+    else issues.push(mistake.notInNodeNetwork(source, id, formatPrefix(network), has));
   }
   return chosen;
 }

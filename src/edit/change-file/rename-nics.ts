@@ -34,7 +34,7 @@ function renameOnHost(aim: HostAim, names: Request["names"]): Result<HostFiles, 
       message: "Pointsman cannot give this host a `.link` file.",
       hint: "Leave it out of `hosts`.",
     });
-  const old = readHostFiles(aim, etc);
+  const old = readCopies(aim, etc);
   const texts = new Map(old);
   const named = listNicNames(tree, etc, facts);
   for (const [from, to] of [...names].filter(([one, other]) => hasName(aim, one) || !hasName(aim, other))) {
@@ -77,7 +77,7 @@ function findMac(aim: HostAim, from: string, to: string): Result<string, Obstacl
   return ok(mac);
 }
 
-function readHostFiles({ host, tree }: HostAim, etc: string): HostFiles {
+function readCopies({ host, tree }: HostAim, etc: string): HostFiles {
   const copies = tree
     .list(etc)
     .map((path) => [`/etc${path.slice(etc.length)}`, tree.read(path) ?? ""] as const);
