@@ -1,15 +1,14 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { plan, trace } from "#commands/index.js";
 import { evaluateMatrix, type FlowResult } from "#simulate/dataplane/index.js";
+import { LIVE_STATES as FOLDER, hasLiveStates } from "../recordings/outside.js";
 import { readLabSnapshot } from "./simulator.js";
 
-/** States of real nodes and the kernel's results, next to the checkout if present. Their README describes `kernel.json`. */
-const FOLDER = fileURLToPath(new URL("../../../shared/field/live", import.meta.url));
-const states = existsSync(FOLDER)
+/** Their README describes `kernel.json`. */
+const states = hasLiveStates("the comparison of the simulator with states of real nodes")
   ? readdirSync(FOLDER).filter((name) => existsSync(join(FOLDER, name, "kernel.json")))
   : [];
 
@@ -50,7 +49,6 @@ function traceOther(name: string, cell: string): FlowResult {
   return result.value.flow;
 }
 
-// The states are not in the checkout, so a bare checkout has nothing to compare with.
 describe.skipIf(states.length === 0)("Live states of real nodes", () => {
   it.each(states)("match the kernel for every ping: %s", (name) => {
     const flows = evaluateMatrix(readLabSnapshot(join(FOLDER, name)));

@@ -2,9 +2,9 @@ import { spawnSync } from "node:child_process";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { folderOf } from "../rule-files/fleets.js";
-import { listRecordings, readRecorded } from "./recordings.js";
+import { openRecordings } from "./recordings.js";
 
-const NAMES = listRecordings("the comparison of the stand-in with netifd");
+const { names: NAMES, readRecorded } = openRecordings();
 const STANDIN = join(import.meta.dirname, "../../standin");
 
 /** Files with something that the stand-in leaves out. */
@@ -18,8 +18,7 @@ busybox awk -v form=file -f "$0/openwrt/uci-standin.awk" network | busybox awk -
 PATH=$PWD:$PATH sh "$0/apply-steps" boot /dev/null steps
 ip -j link; ip -o -4 addr; ip -4 route show table all; ip rule`;
 
-// The recordings are not in the repository.
-describe.skipIf(NAMES.length === 0)("The stand-in for netifd", () => {
+describe("The stand-in for netifd", () => {
   it.each(NAMES.filter((name) => !UNSUPPORTED.test(name)))("gives the state of %s", (name) => {
     const [links = "", ...rest] = boot(name).stdout.split("\n");
     expect(steady(rest)).toEqual(steady(readRecorded(name, "kernel.txt")?.split("\n") ?? []));

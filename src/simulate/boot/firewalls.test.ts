@@ -1,11 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { z } from "zod";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { type ConfigFormat, hostId } from "#model/index.js";
 import { openWholeNetwork } from "#workspace/index.js";
+import { LIVE_STATES as FOLDER, hasLiveStates } from "../../../test/recordings/outside.js";
 import {
   ENABLED,
   type Files,
@@ -17,9 +17,6 @@ import {
 } from "../../../test/rule-files/fleets.js";
 import { deriveFirewalls } from "./firewalls.js";
 import type { Network } from "./network.js";
-
-/** States of real nodes with the kernel's results, stored next to the checkout if available. */
-const FOLDER = fileURLToPath(new URL("../../../../shared/field/live", import.meta.url));
 
 const FILES: Files = {
   "open.nix":
@@ -36,8 +33,7 @@ const FILES: Files = {
 
 const cells = z.record(z.string(), z.boolean());
 
-// The real states are not in the checkout, and without them there is nothing to compare with.
-describe.skipIf(!existsSync(FOLDER))(
+describe.skipIf(!hasLiveStates("the comparison of firewall files with the rules that real hosts loaded"))(
   "Files substituted for the rules that real hosts loaded from them",
   () => {
     it.each<[string, ConfigFormat, Files]>([

@@ -6,13 +6,12 @@ import { readUci } from "#formats/uci/index.js";
 import { bootHost, type Host, hostId, LOCAL_TABLE, overlayTree } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import { type Files, uci } from "../rule-files/fleets.js";
-import { listRecordings, readRecorded } from "./recordings.js";
+import { openRecordings } from "./recordings.js";
 
 const ID = hostId("gw");
-const NAMES = listRecordings("the comparison of the UCI reader with netifd");
+const { names: NAMES, readRecorded } = openRecordings();
 
-// The recordings are not in the repository.
-describe.skipIf(NAMES.length === 0)("The UCI reader", () => {
+describe("The UCI reader", () => {
   it.each(NAMES)("gives the state of %s", (name) => {
     // The recorded router had no Wi-Fi.
     const host = boot(
