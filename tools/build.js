@@ -18,6 +18,7 @@ import { stripTypes } from "./strip-types.js";
 
 const DIST = join(ROOT, "dist");
 const STAMP = ".stamp";
+const BUILD_TOOLS = ["build.js", "bundle.js", "bundle-types.js", "bundled-libraries.js", "strip-types.js"];
 
 /** Exists during a build, and identifies the building process. */
 const LOCK = join(ROOT, "dist-build.lock");
@@ -112,7 +113,7 @@ function hashOfSources() {
     "package-lock.json",
     "tsconfig.json",
     "tsconfig.build.json",
-    ...["build.js", "bundle.js", "bundle-types.js", "strip-types.js"].map((name) => join("tools", name)),
+    ...BUILD_TOOLS.map((name) => join("tools", name)),
     ...listSources().map((name) => join("src", name)),
   ]) {
     hash

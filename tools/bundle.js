@@ -1,9 +1,9 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PassThrough } from "node:stream";
 import { pathToFileURL } from "node:url";
 import { rolldown } from "rolldown";
-import arrows from "../.arrows.cjs";
+import { renderBillOfMaterials, renderLicences } from "./bundled-libraries.js";
 import { ROOT } from "./spawn.js";
 
 /**
@@ -18,7 +18,8 @@ const MINIFY = { compress: false, mangle: false, codegen: { removeWhitespace: fa
 await bundleProgram();
 await bundleModule("commands/cli/main.js", "pointsman.js");
 await bundleModule("commands/index.js", "library.js");
-writeLicences();
+writeFileSync(join(folder, "program.licenses.txt"), renderLicences());
+writeFileSync(join(folder, "program.cdx.json"), renderBillOfMaterials());
 await writeCache();
 
 /** The function that `src/commands/cli/load-program.ts` calls. */
@@ -64,15 +65,6 @@ function ofThisBuild() {
     resolveId: (/** @type {string} */ specifier) =>
       specifier.startsWith("#") ? join(folder, specifier.slice(1)) : null,
   };
-}
-
-function writeLicences() {
-  const texts = Object.keys(arrows.PACKAGES).map((name) => {
-    const read = (/** @type {string} */ file) => readFileSync(join(ROOT, "node_modules", name, file), "utf8");
-    const licence = readdirSync(join(ROOT, "node_modules", name)).find((file) => /^license$/i.test(file));
-    return `The program and the library contain ${name} ${JSON.parse(read("package.json")).version}:\n\n${read(licence ?? "LICENSE").trim()}\n`;
-  });
-  writeFileSync(join(folder, "program.licenses.txt"), texts.join("\n\n"));
 }
 
 /** V8 compiles a function when it is first called, so the cache is taken after plans of two kinds. */

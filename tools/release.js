@@ -1,6 +1,6 @@
-// Builds the npm package for this commit, and keeps it only if it works outside a checkout.
+// Builds the npm package for this commit, and keeps it only if it works outside a checkout. Beside it goes the list of its libraries.
 import { execFileSync } from "node:child_process";
-import { readFileSync, rmSync } from "node:fs";
+import { copyFileSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { installNodePackages } from "./install.js";
 import { ROOT, runOrExit } from "./spawn.js";
@@ -16,5 +16,8 @@ const { name, version } = JSON.parse(readFileSync(join(ROOT, "package.json"), "u
 const file = join(ROOT, `${name}-${version}.tgz`);
 runOrExit("npm", ["pack", "--loglevel=warn"]);
 process.exitCode = runTests([], ["test/repository/release"], { POINTSMAN_PACKAGE: file });
-if (process.exitCode === 0) process.stdout.write(`\nThe package is ${file}\n`);
-else rmSync(file);
+if (process.exitCode === 0) {
+  const libraries = join(ROOT, `${name}-${version}.cdx.json`);
+  copyFileSync(join(ROOT, "dist", "program.cdx.json"), libraries);
+  process.stdout.write(`\nThe package is ${file}\nIts bundled libraries are listed in ${libraries}\n`);
+} else rmSync(file);

@@ -10,6 +10,8 @@ import { ROOT } from "./root.js";
 const manifest: { readonly version: string; readonly devDependencies: Readonly<Record<string, string>> } =
   JSON.parse(readFileSync(join(ROOT, "package.json"), "utf8"));
 
+const BUNDLED = ["commander", "diff", "get-east-asian-width", "yaml", "zod"];
+
 let folder: string;
 
 beforeAll(() => {
@@ -37,12 +39,23 @@ describe("The npm package", () => {
     const home = copyProgram("alone");
     expect(node(home, ["bin/pointsman", "--version"])).toEqual({ code: 0, text: `${manifest.version}\n` });
     const licences = readFileSync(join(home, "dist", "program.licenses.txt"), "utf8");
-    for (const name of ["commander", "diff", "get-east-asian-width", "yaml", "zod"]) {
+    for (const name of BUNDLED) {
       const file = name === "get-east-asian-width" ? "license" : "LICENSE";
       expect(licences).toContain(readFileSync(join(ROOT, "node_modules", name, file), "utf8").trim());
       expect(readLock()[`node_modules/${name}`]?.dependencies).toBeUndefined();
     }
     expect(isAscii(readFileSync(join(home, "dist", "program.cjs")))).toBe(true);
+  });
+
+  it("lists the libraries in its bundle, with their locked versions, in CycloneDX form", () => {
+    const dist = join(copyProgram("listed"), "dist");
+    expect(JSON.parse(readFileSync(join(dist, "program.cdx.json"), "utf8"))).toMatchObject({
+      bomFormat: "CycloneDX",
+      metadata: { component: { purl: `pkg:npm/pointsman@${manifest.version}` } },
+      components: BUNDLED.map((name) => ({
+        purl: `pkg:npm/${name}@${readLock()[`node_modules/${name}`]?.version}`,
+      })),
+    });
   });
 
   it("starts even if its compiled code is truncated, or is for another Node.js", () => {
@@ -83,6 +96,7 @@ describe("The npm package", () => {
 });
 
 interface LockedPackage {
+  readonly version: string;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
   readonly optionalDependencies?: Readonly<Record<string, string>>;
