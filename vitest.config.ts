@@ -177,7 +177,7 @@ export default defineConfig({
       {
         extends: true,
         test: {
-          // Hundreds of faults on real hosts: `npm run test:lab`, not part of `npm test`.
+          // Hundreds of faults on real hosts: `npm run test:campaign -- NAME`, not part of `npm test`.
           name: "campaign",
           include: ["test/**/*.campaign.test.ts"],
           testTimeout: 3_600_000,

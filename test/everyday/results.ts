@@ -35,7 +35,7 @@ export function record(result: JobResult): void {
     ...known.filter(({ job, site }) => job !== result.job || site !== result.site),
     measured,
   ].sort((a, b) => a.job - b.job || b.site.localeCompare(a.site));
-  writeFileSync(FILE, `${JSON.stringify({ command: "npm run test:everyday", jobs }, null, 2)}\n`);
+  writeFileSync(FILE, `${JSON.stringify({ command: "npm run test:campaign -- everyday", jobs }, null, 2)}\n`);
   writeFileSync(PAGE, readFileSync(PAGE, "utf8").replace(ROWS, jobs.map(renderRow).join("")));
 }
 
