@@ -268,6 +268,29 @@ it.each([
   expect(file?.lostUses?.map(({ what }) => what)).toEqual(lost);
 });
 
+it.each([
+  ["20", [{ name: "a-br0.30", place: expect.stringContaining("101.conf") }]],
+  ["30", []],
+])("A trunk that keeps only VLAN %s of two names a guest with tag 30 only if it is lost", (kept, lost) => {
+  const guest = "net0: virtio=BC:24:11:00:01:01,bridge=br0,tag=30\n";
+  const { file } = planWith("a/etc/pve/qemu-server/101.conf", guest, trunk("20 30"), trunk(kept));
+  expect(file?.result).toBe("proved");
+  expect(file?.lostUses ?? []).toMatchObject(lost);
+});
+
+it.each([
+  ["gets another id", vlan(200), [{ name: "lab", place: expect.stringContaining("multus.yaml") }]],
+  ["stays beside a new one", `${vlan(20)}auto eth0.30;iface eth0.30 inet manual`, []],
+])("A Multus network is cut off only if its VLAN is recreated: the VLAN %s", (_, after, lost) => {
+  const text = `kind: NetworkAttachmentDefinition\nspec:\n  config: '{ "type": "macvlan", "master": "lab" }'\n`;
+  const { file } = planSite(eth0(vlan(20)), eth0(after), {
+    fleet: "clusters: { c: { servers: [a] } }",
+    files: [{ "manifests/multus.yaml": text }],
+  });
+  expect(file?.result).toBe("proved");
+  expect(file?.lostUses ?? []).toMatchObject(lost);
+});
+
 it("Of thousands of named machines, the one that is lost is found", () => {
   const lines = Array.from({ length: 5000 }, (_, at) => `10.${100 + (at >> 8)}.0.${at % 256} m${at}\n`);
   const { file } = planWith("a/etc/hosts", lines.join(""), eth0(), eth0(route("blackhole 10.110.0.77/32")));

@@ -36,6 +36,51 @@ it.each([
   });
 });
 
+describe("On Proxmox VE", () => {
+  const HOST = "os: proxmox, configuration: [{ ifupdown: interfaces }]";
+
+  it("an MTU for a bond, its ports, its bridge and a VLAN is written into each stanza", () => {
+    const interfaces = `auto eno1
+iface eno1 inet manual
+auto eno2
+iface eno2 inet manual
+auto bond0
+iface bond0 inet manual
+  bond-slaves eno1 eno2
+  bond-mode active-backup
+auto vmbr0
+iface vmbr0 inet static
+  address 10.0.0.2/24
+  bridge-ports bond0
+  bridge-vlan-aware yes
+  bridge-vids 30
+auto vmbr0.30
+iface vmbr0.30 inet static
+  address 10.0.30.2/24
+`;
+    const stack = ["eno1", "eno2", "bond0", "vmbr0", "vmbr0.30"];
+    const { after } = planOn(HOST, { interfaces }, `hosts: n1, link: [${stack.join(", ")}], mtu: 9000`);
+    const stanzas = after.tree
+      ?.read("interfaces")
+      ?.split(/^auto /m)
+      .slice(1);
+    expect(stanzas?.map((stanza) => stanza.match(/mtu \d+/g))).toEqual(stack.map(() => ["mtu 9000"]));
+  });
+
+  it("a spare NIC whose stanza lacks `auto` comes up at boot once it has an address", () => {
+    const files = { interfaces: `iface eno2 inet manual\n\n${BRIDGE}` };
+    const { after, outcome } = planOn(
+      HOST,
+      files,
+      "hosts: n1, link: eno2, addresses: { add: [10.5.0.2/24] }",
+    );
+    expect(outcome.kind).toBe("proved");
+    expect(after.tree?.read("interfaces")).toMatch(
+      /^auto eno2\niface eno2 inet static\n\s+address 10\.5\.0\.2\/24\n/m,
+    );
+  });
+});
+
 describe("A flag of k3s", () => {
   it.each([
     ["goes into `config.yaml`, not into the installer's unit", "", "config.yaml"],

@@ -238,3 +238,7 @@ describe("The etcd state in a snapshot", () => {
     expect(whyOf(outcome)).toContain("`s2` is connected to only 1 of its 2 peers");
   });
 });
+
+it("Three servers that move over a router stop one at a time if no strategy is asked for", () => {
+  expect(planFiles(overRouter()).outcome).toMatchObject({ kind: "proved", strategy: "rolling-stop" });
+});
