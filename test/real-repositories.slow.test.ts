@@ -267,6 +267,18 @@ describe("A config file", () => {
     expect(issuesOf(files)).toEqual([`warning ${code}`]);
   });
 
+  it.each([
+    ["ifupdown", "a", `${stanza("eth0", "10.0.0.1")}iface eth0 inet6 auto\n`],
+    ["netplan", "a.yaml", `${NETPLAN}      dhcp6: true\n      accept-ra: true\n`],
+    ["uci", "network", LAN + uci("interface lan6 device=eth0 proto=dhcpv6")],
+  ])("of %s that configures IPv6 automatically leaves IPv4 known", (format, file, text) => {
+    expectFlows(site(format, file, text), {
+      "a 10.0.0.2": "delivered",
+      "b 10.0.0.1": "delivered",
+      "a 10.9.0.1": "lost",
+    });
+  });
+
   it("of UCI may reach its gateway by a `route` section", () => {
     const text = uci(
       "interface lan device=eth0 proto=static ipaddr=10.0.0.1/32 gateway=10.0.0.9",

@@ -218,6 +218,11 @@ describe("A fleet file or a change file", () => {
     expect(() => fleetOf(text)).toThrow(words);
   });
 
+  it("refuses a second document of changes", () => {
+    const text = `---\n${FILES["change.yaml"]}---\nversion: 1\nchanges: [{ hosts: a, mtu: 9000 }]\n`;
+    expect(() => edited({ "change.yaml": text })).toThrow(/change\.yaml:6:1 .*second YAML document/);
+  });
+
   it("names the quotes around a number", () => {
     expect(() => edited(change('mtu: "9000"'))).toThrow("Remove the quotes.");
   });

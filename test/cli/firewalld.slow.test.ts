@@ -132,6 +132,14 @@ describe.each(["--change change.yaml", "--change change.yaml --snapshot state"])
     expect(proof.stdout + proof.stderr).toMatch(/^Guarded/);
   });
 
+  it("a renumbering extends a zone that has a masked comment", async () => {
+    const comment = "<!-- from commit 3f2a9c41d07be5566a18c0de94b7712ab3c8e0f5 -->";
+    const now = { ...CONF, ...zone("trusted", comment, PODS, source("10.0.0.0/24")) };
+    const result = await plan(save(now, {}, RENUMBER), target);
+    expect(result.result, result.why).toBe("guarded");
+    expect(changedLines(result.guarded.first.flat())).toContain(`+  ${source("10.1.0.0/24")}`);
+  });
+
   it("a subnet that one host leaves stays trusted", async () => {
     const change = "{ hosts: a1, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 }, gateway: 10.1.0.9 }";
     const result = await plan(save(BY_SOURCE, {}, change), target);
@@ -215,6 +223,19 @@ describe("Between two config directories", () => {
     const result = await plan(save(BY_LINK, zoned), "--to next --guarded -o plan.json");
     expect(changedLines(openingStepsOf(result))).toEqual(['+  <interface name="br0"/>']);
     expect(changedLines(guardedStepsOf(result))).toContain('-  <interface name="eth0"/>');
+  });
+
+  it("an edit of a zone that is not modelled on either side is said to be unchecked", async () => {
+    const unread = (...lines: readonly string[]): Files => ({
+      "firewalld/zones/public.xml": `<zone ingress-priority="100">${lines.join("")}</zone>\n`,
+    });
+    const resultOf = (now: Files, next: Files) =>
+      plan(save({ ...BY_PORT, ...now }, next), "--to next --guarded");
+    const closed = await resultOf(unread(SSH, API, VXLAN), unread(VXLAN));
+    expect(closed.result).toBe("guarded");
+    expect(closed.notCovered).toContainEqual(expect.stringContaining("new firewall rules"));
+    const read = await resultOf({}, zone("public", SSH, API, VXLAN, '<service name="https"/>'));
+    expect(read.notCovered ?? []).not.toContainEqual(expect.stringContaining("new firewall rules"));
   });
 
   it("removing all files does not pass for switching firewalld off", async () => {

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
+import { stanza } from "../rule-files/fleets.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
 
@@ -54,4 +55,42 @@ it.each([
   );
   expect([code, stdout]).toEqual([3, expect.stringContaining(`Cause: ${cause}`)]);
   expect(stdout).not.toContain("VLAN of gw");
+});
+
+it.each([
+  [1500, 3, /Cause: eth1 on hv, .*MTU 1500/],
+  [9000, 0, /^Proved/],
+])("Jumbo frames through a bridge port with MTU %i exit with %i", async (ofPort, exit, words) => {
+  const folder = mkdtempSync(join(root, "case-"));
+  const tree = (name: string, mtu: number, port: number) => ({
+    [`${name}/a`]: stanza("eth0", "10.0.0.2", `mtu ${mtu}`),
+    [`${name}/b`]: stanza("eth0", "10.0.0.3", `mtu ${mtu}`),
+    [`${name}/hv`]: `auto eth0 eth1 br0
+iface eth0 inet manual
+  mtu ${mtu}
+iface eth1 inet manual
+  mtu ${port}
+iface br0 inet manual
+  bridge-ports eth0 eth1\n`,
+  });
+  const fleet = `version: 1
+name: t
+hosts:
+  a: { os: debian, configuration: [{ ifupdown: a }] }
+  b: { os: debian, configuration: [{ ifupdown: b }] }
+  hv: { role: hypervisor, os: debian, configuration: [{ ifupdown: hv }] }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: hv, link: eth0 }] }
+  guest: { ports: [{ host: b, link: eth0 }, { host: hv, link: eth1 }] }
+`;
+  writeFiles(folder, {
+    "pointsman.yaml": fleet,
+    ...tree("before", 1500, 1500),
+    ...tree("after", 9000, ofPort),
+  });
+  const { code, stdout } = await runHere(
+    folder,
+    "plan --fleet pointsman.yaml --from before --to after".split(" "),
+  );
+  expect([code, stdout]).toEqual([exit, expect.stringMatching(words)]);
 });

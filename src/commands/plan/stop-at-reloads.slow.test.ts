@@ -173,6 +173,33 @@ describe("A plan that reloads config files", () => {
     );
   });
 
+  it("is refused for an interface that is up, but disabled in its file", () => {
+    const planWith = (disabled: number): PlanResult => {
+      const wan = `config interface wan\n option device e1\n option proto static\n option ipaddr 10.7.0.1/24\n option disabled ${disabled}\n`;
+      const site = siteOf(FORMATS.uci, wan, FORMATS.uci.route(PLANNED) + wan);
+      const address = { family: "inet", local: "10.7.0.1", prefixlen: 24, scope: "global" };
+      const link = {
+        ifname: "e1",
+        flags: ["UP", "LOWER_UP"],
+        mtu: 1500,
+        link_type: "ether",
+        addr_info: [address],
+      };
+      const route = { dst: "10.7.0.0/24", dev: "e1", protocol: "kernel", scope: "link", prefsrc: "10.7.0.1" };
+      const add = (path: string, entry: object): Files => ({
+        [path]: JSON.stringify([...JSON.parse(site[path] ?? ""), entry]),
+      });
+      return planLive({
+        ...site,
+        "pointsman.yaml": `${site["pointsman.yaml"]}  wan: { ports: [{ host: h1, link: e1 }] }\n`,
+        ...add("state/hosts/h1/addr.json", link),
+        ...add("state/hosts/h1/route.json", route),
+      });
+    };
+    expect(findingsOf(planWith(1))).toEqual([expect.stringMatching(/`e1` down/)]);
+    expect(planWith(0).outcome.kind).toBe("proved");
+  });
+
   it("ignores the settings of a NIC that the host does not have", () => {
     expect(planBeside(FORMATS.netplan, "    usb0: { addresses: [10.7.0.1/24] }\n").outcome.kind).toBe(
       "proved",

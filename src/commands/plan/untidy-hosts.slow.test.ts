@@ -116,6 +116,32 @@ segments: { lan: { ports: [{ host: a, link: e0 }, { host: gw, link: lan }] } }
   });
 });
 
+it("a leased /32 is made static with the routes of its lease", () => {
+  const planned = planLiveChange({
+    "pointsman.yaml": `version: 1
+name: site
+hosts:
+  a: { os: ubuntu, configuration: [{ netplan: a.yaml }] }
+  gw: ${ROUTER}
+segments: { lan: { ports: [{ host: a, link: e0 }, { host: gw, link: lan }] } }
+`,
+    "a.yaml": "network:\n  version: 2\n  ethernets:\n    e0:\n      dhcp4: true\n",
+    gw: "auto lan\niface lan inet static\n  address 10.0.0.1/16\n",
+    "change.yaml": "version: 1\nchanges: [{ hosts: a, dhcp: false }]\n",
+    ...stateFiles({
+      a: {
+        links: { e0: { on: "lan", addresses: ["10.0.0.2/32"] } },
+        routes: [
+          "10.0.0.1/32 dev e0 proto dhcp scope link src 10.0.0.2 metric 100",
+          "10.0.0.0/16 via 10.0.0.1 dev e0 proto dhcp src 10.0.0.2 metric 100",
+        ],
+      },
+      gw: { links: { lan: { on: "lan", addresses: ["10.0.0.1/16"] } }, sysctls: { ip_forward: 1 } },
+    }),
+  });
+  expect(planned).toMatchObject({ outcome: { kind: "guarded" } });
+});
+
 it("a new peer of a bridged VXLAN gets the entry that floods, not one for the bridge's address", () => {
   const interfaces = (peers: readonly string[]): string => `auto e0
 iface e0 inet static

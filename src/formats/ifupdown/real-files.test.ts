@@ -145,6 +145,12 @@ describe("Debian's ifupdown", () => {
       `${LAN}up ethtool -K e0 tso off # why\nup echo 0 > /sys/class/net/e0/bridge/multicast_snooping`,
       UP,
     ],
+    [
+      "follows a command that has a remark",
+      `${LAN}up ip route add 10.7.0.0/16 via 10.0.0.9 # lab\npre-up /sbin/ifconfig e0 up # by pppoeconf`,
+      `${UP}, 10.7.0.0/16 via 10.0.0.9`,
+    ],
+    ["knows `prio` in a rule", `${LAN}up ip rule add from 10.0.0.1 table 100 prio 500`, UP],
     ["refuses a route with host bits", `${LAN}up ip route add 10.7.0.1/16 dev e0`, `${UP}, error command`],
     [
       "reports a DNS server that is no address",

@@ -12,6 +12,10 @@ function codesOf(url: string, module: string): readonly string[] {
 it.each([
   ["github:NixOS/nixos-hardware", "it.nixosModules.lenovo-thinkpad-x13"],
   ["github:NixOS/nixos-hardware", 'it + "/pine64/star64/sd-image.nix"'],
+  ["github:NixOS/nixos-hardware", "it.nixosModules.common-cpu-amd"],
+  ["github:nix-community/impermanence", "it.nixosModules.impermanence"],
+  ["github:nix-community/home-manager", "it.nixosModules.home-manager"],
+  ["github:ryantm/agenix", "it.nixosModules.default"],
   ["github:nix-community/srvos", "it.nixosModules.mixins-terminfo"],
   ["github:nix-community/NUR", "it.modules.nixos.default"],
   ["github:catppuccin/nix", "it.nixosModules.catppuccin"],

@@ -133,6 +133,11 @@ describe("a router's other parts", () => {
       { "a w": "lost", "r w": "delivered" },
     ],
     [
+      "a rule for `loopback`, which the file does not define",
+      ["rule in=loopback dest=10.9.0.0/24 action=prohibit"],
+      { "a w": "delivered", "r w": "lost" },
+    ],
+    [
       "a rule with a selector that is not modelled",
       ["rule dest=10.9.0.0/24 tos=4 lookup=7"],
       { "a w": "unknown", "r a": "delivered" },

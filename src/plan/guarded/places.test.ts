@@ -28,6 +28,7 @@ it.each<[string, string[], string, string[]]>([
     ["/usr/local/bin/up"],
   ],
   ["is placed in a copy of /etc if the host runs it", ["systemd/network"], "rc.local", ["/etc/rc.local"]],
+  ["is placed below `etc` if the host runs it", ["etc/systemd/network"], "etc/rc.local", ["/etc/rc.local"]],
   ["has no place if it may be the repository's own", ["systemd/network"], "Makefile", []],
   ["has no place if the layout is not that of /etc", ["units"], "netplan/lan.yaml", []],
   ["has no place if it may be an inventory", ["systemd/network"], "hosts", []],
