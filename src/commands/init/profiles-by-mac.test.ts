@@ -23,3 +23,10 @@ it.each([
   expect(stdout).toContain("Guessed NIC names");
   expect(await check()).toEqual([]);
 });
+
+it("init gives a NIC to a profile that fits any", async () => {
+  const { run, check } = writeSite({ [`${FOLDER}/any.nmconnection`]: profile(0) });
+  const { code, stdout } = await run("init");
+  expect([code, stdout]).toEqual([0, expect.stringContaining("10.0.0.31/24")]);
+  expect(await check()).toEqual([]);
+});

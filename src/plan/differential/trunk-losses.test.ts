@@ -109,3 +109,29 @@ it.each([
     losses.map((loss) => ({ host: "a", ...loss })),
   );
 });
+
+it.each([
+  ["leaves", "eth0 eth1", "eth0", [{ host: "a", bridge: "br0", ports: ["eth1"] }]],
+  ["joins", "eth0", "eth0 eth1", []],
+])(
+  "A port to a segment without listed hosts that %s a bridge has the right caveats",
+  (_, old, next, losses) => {
+    const bridge = (ports: string): string =>
+      `auto br0\niface br0 inet static\n  address 10.0.0.2/24\n  bridge-ports ${ports}\n`;
+    const { outcome, caveats } = planFiles({
+      "pointsman.yaml": `version: 1
+name: t
+hosts:
+  a: { ${PROXMOX} }
+  gw: { role: router, device: { links: { lan: [10.0.0.1/24] } } }
+segments:
+  lan: { ports: [{ host: a, link: eth0 }, { host: gw, link: lan }] }
+  workshop: { ports: [{ host: a, link: eth1 }] }
+`,
+      "before/network": bridge(old),
+      "after/network": bridge(next),
+    });
+    expect(outcome.kind).toBe("proved");
+    expect(caveats.flatMap(({ frames = [] }) => frames)).toEqual(losses);
+  },
+);
