@@ -10,8 +10,8 @@ import { evaluatePairs, expectPairs } from "#monitor/verify/index.js";
 import { PLAIN, renderRunText, renderVerifyText } from "#output/results/index.js";
 import {
   renderEntries,
+  renderEntriesOfFailure,
   renderFailure,
-  topicsOfFailure,
   topicsOfProbes,
   topicsOfRehearsal,
   topicsOfRun,
@@ -80,7 +80,7 @@ async function refusal(live: Snapshot, check: string, given: Partial<OpenedHosts
     skippedChecks: PREFLIGHT_CHECKS.filter((name) => name !== check),
   });
   if (result.ok) throw new Error("the run began");
-  return renderFailure(result.error) + renderEntries(topicsOfFailure(result.error));
+  return renderFailure(result.error) + renderEntriesOfFailure(result.error);
 }
 
 /** Why a local shell fails to become root, with stubs for `id` and `sudo`. */

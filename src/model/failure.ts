@@ -1,6 +1,6 @@
 import type { LoginFailure } from "./host-session.js";
 import { formatSource, type Issue } from "./issue.js";
-import type { Topic } from "./topic.js";
+import type { KeyEntry, Topic } from "./topic.js";
 
 /**
  * Why a command could not do its work. `usage`: something named on the command line is missing or of the wrong kind; `unreadable`: it
@@ -22,6 +22,8 @@ export interface Failure {
   readonly more: readonly string[];
   /** Its entry in docs/troubleshooting.md; missing if the hint is enough. */
   readonly topic?: Topic;
+  /** The entry of the key that is wrong, which says more than `topic`. */
+  readonly entry?: KeyEntry;
   /** The failed logins that led to it. */
   readonly logins?: readonly LoginFailure[];
 }
@@ -69,6 +71,7 @@ export function failureOfIssues(issues: readonly Issue[], root: string): Failure
     hint: first.hint,
     more,
     topic: "a-file-has-a-mistake",
+    ...(first.entry && { entry: first.entry }),
   });
 }
 

@@ -404,7 +404,7 @@ export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js"
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { statesAddress } from "./states-address.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
-export { TOPICS, type Topic } from "./topic.js";
+export { type KeyEntry, TOPICS, type Topic } from "./topic.js";
 export type { Listener, Traffic, UsedConnection } from "./traffic.js";
 export { hidesOnlyRoutes, isOfUnsupportedFile, isOwnDoubt, isUnread, isUnreadModule } from "./unread.js";
 export { isVrf, VRF_MTU, vrfOf, vrfTableOf } from "./vrf.js";

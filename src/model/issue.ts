@@ -1,4 +1,5 @@
 import type { Lease } from "./lease.js";
+import type { KeyEntry } from "./topic.js";
 
 /** Where a fact is written; line and column count from 1. A live snapshot's file has line 1 if no better position is known. */
 export interface Source {
@@ -36,6 +37,8 @@ export interface Issue {
   readonly isOfIpv6?: true;
   /** The values that code decides by, such as an option, a flag, a path or the kind of a refusal. Not in JSON output. */
   readonly about?: readonly string[];
+  /** For a mistake in a change file or fleet file. Not in JSON output. */
+  readonly entry?: KeyEntry;
   /** The input or module that was not read, as `noNetworkSettings` in the fleet file would name it. Not in JSON output. */
   readonly unread?: string;
   /** What is `unread` is known to have network settings. */

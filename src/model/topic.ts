@@ -42,5 +42,11 @@ export const TOPICS = [
   "the-journal-is-damaged",
 ] as const;
 
+/** Where the manual describes a key of the change file or the fleet file. Without a key, it is the whole page. */
+export interface KeyEntry {
+  readonly page: string;
+  readonly key: string | null;
+}
+
 /** Where the manual says what a refusal or an unknown result means, and what to do. */
 export type Topic = (typeof TOPICS)[number];

@@ -7,13 +7,12 @@ import {
   EXIT_OF_FAILURE,
   type ExitCode,
   printTo,
-  renderEntries,
+  renderEntriesOfFailure,
   renderFailure,
   streamSink,
   styleOf,
   terminalOf,
   terminalText,
-  topicsOfFailure,
   writeOutputFile,
 } from "#output/terminal/index.js";
 import { InputError, readPackageVersion } from "../index.js";
@@ -94,11 +93,7 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
 
 function explain(error: unknown, args: readonly string[], stderr: NodeJS.WriteStream): ExitCode {
   if (error instanceof CommandFailure || error instanceof InputError) {
-    writeNote(
-      stderr,
-      renderFailure(error.failure) + renderEntries(topicsOfFailure(error.failure)),
-      LABEL_WIDTH,
-    );
+    writeNote(stderr, renderFailure(error.failure) + renderEntriesOfFailure(error.failure), LABEL_WIDTH);
     return EXIT_OF_FAILURE[error.failure.kind];
   }
   if (error instanceof CommanderError) return explainUsage(error, args, stderr);

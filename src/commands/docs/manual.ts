@@ -46,7 +46,7 @@ function cutSection({ page, blocks }: ManualExcerpt, section: string): Result<Ma
     const [, marks, title = ""] = /^(#+) (.*)/.exec(block) ?? [];
     return marks === undefined ? [] : { at, level: marks.length, anchor: anchorOf(title) };
   });
-  const start = headings.find(({ anchor }) => anchor === section);
+  const start = headings.find(({ anchor }) => anchor === section.toLowerCase());
   if (start === undefined) {
     const hint = `Use one of ${quoted(headings.map(({ anchor }) => anchor))}.`;
     return err(failure("usage", `The page \`${page}\` has no section \`${section}\`.`, { hint }));

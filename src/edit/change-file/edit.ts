@@ -131,7 +131,7 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
   const before = boot(loaded.fleet);
   if (!before.ok) return before;
   const granted = grantChange(change, loaded.fleet, withLive(before.value, loaded, live), opened);
-  if (granted.issues.length > 0) return err(failureOfIssues(granted.issues, ""));
+  if (granted.issues.length > 0) return err(failureOfIssues(change.withEntries(granted.issues), ""));
   const wanted = granted.aims.flatMap((aim) => findHostEdits(aim) ?? []);
   const refused = new Set(granted.refusals.map(({ host }) => host));
   const editable = wanted.filter(({ host }) => host.device === undefined && !refused.has(host.id));
@@ -143,7 +143,8 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
     ...{ aims: granted.aims, wiring: live?.segments ?? [] },
   });
   // A refused host uses no new router, and its refusal is the cause.
-  if (fleets.issues.length > 0 && refused.size === 0) return err(failureOfIssues(fleets.issues, ""));
+  if (fleets.issues.length > 0 && refused.size === 0)
+    return err(failureOfIssues(change.withEntries(fleets.issues), ""));
   proveEdits(tree, edited, { aims: granted.aims, before: before.value.configurations, wanted, read });
   const settings = editSettings(granted, tree, edited, opened);
   const unchecked = findUncheckedHosts(tree, edited, { aims: granted.aims, read });

@@ -4,6 +4,7 @@ import type {
   FlannelBackend,
   GuardedCommands,
   HostRole,
+  Issue,
   LinkAttributes,
   LinkName,
   RouteKey,
@@ -16,6 +17,8 @@ export interface RequestedChange {
   readonly entries: readonly ChangeEntry[];
   /** What the operator states about next hops that Pointsman does not log in to. */
   readonly routers: readonly StatedRouter[];
+  /** Gives each issue that is located in the change file the manual's entry for its key. */
+  readonly withEntries: (issues: readonly Issue[]) => readonly Issue[];
 }
 
 /** What a router forwards, as an operator states it. */

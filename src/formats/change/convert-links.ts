@@ -1,8 +1,9 @@
 import type { PathStep } from "#formats/document/index.js";
 import { type Issue, type LinkAttributes, linkName, type Source } from "#model/index.js";
 import type { LinkRequest } from "./change.js";
+import { parseVlanRange } from "./link-schema.js";
 import { say } from "./messages.js";
-import { type EntryDocument, parseVlanRange } from "./schema.js";
+import type { EntryDocument } from "./schema.js";
 
 interface Entry {
   readonly document: EntryDocument;

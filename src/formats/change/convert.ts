@@ -32,7 +32,7 @@ import type { ChangeDocument, EntryDocument } from "./schema.js";
 
 /** Converts a schema-valid document into a change; a contradiction is an issue. */
 export function convertChange(parsed: ParsedDocument<ChangeDocument>): {
-  readonly change: RequestedChange;
+  readonly change: Omit<RequestedChange, "withEntries">;
   readonly issues: readonly Issue[];
 } {
   const { document, tree } = parsed;

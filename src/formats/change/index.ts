@@ -20,3 +20,4 @@ export type {
 } from "./change.js";
 export { changeJsonSchema } from "./json-schema.js";
 export { parseChange } from "./parse.js";
+export { changeSchema } from "./schema.js";

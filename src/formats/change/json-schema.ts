@@ -1,7 +1,7 @@
-import { z } from "zod";
+import { schemaForEditors } from "#formats/document/index.js";
 import { changeSchema } from "./schema.js";
 
-/** The JSON Schema of a change file (draft 7, which editors read best), as published in schemas/change.schema.json. */
+/** The JSON Schema of a change file, as published in schemas/change.schema.json. */
 export function changeJsonSchema(): Readonly<Record<string, unknown>> {
-  return z.toJSONSchema(changeSchema, { io: "input", target: "draft-7" });
+  return schemaForEditors(changeSchema);
 }

@@ -116,6 +116,7 @@ export const say = {
   noHosts: error("no-hosts", () => ({
     message: "This entry has no `hosts`.",
     hint: "Add `hosts: all`, `hosts: role=node`, `hosts: segment=NAME` or `hosts: [n1, n2]`.",
+    about: ["hosts"],
   })),
   missingInEntry: error("missing-key", (key: keyof typeof EXAMPLES) => ({
     message: `This entry has no \`${key}\`.`,

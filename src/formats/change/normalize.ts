@@ -58,7 +58,8 @@ export function normalizeChange(tree: YamlTree): Result<YamlTree, readonly Issue
   return issues.length > 0 ? err(issues) : ok({ ...tree, entries });
 }
 
-function entryKey(key: string): string | undefined {
+/** The canonical key of an entry for one of its spellings. */
+export function entryKey(key: string): string | undefined {
   return ENTRY_KEYS.find((name) => fold(name) === fold(key)) ?? canonicalKey(key, KEYS);
 }
 

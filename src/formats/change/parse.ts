@@ -1,14 +1,19 @@
-import { type DocumentKind, limitIssues, parseDocument } from "#formats/document/index.js";
+import { type DocumentKind, limitIssues, parseDocument, withEntries } from "#formats/document/index.js";
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import type { RequestedChange } from "./change.js";
 import { convertChange } from "./convert.js";
 import { EXAMPLES, say } from "./messages.js";
-import { normalizeChange } from "./normalize.js";
+import { entryKey, normalizeChange } from "./normalize.js";
 import { changeSchema } from "./schema.js";
 
 const CHANGE_FILE: DocumentKind = {
   say,
   name: "the change file",
+  page: "change-file",
+  entryAt: ([top, , key]) => {
+    if (top === "changes" && key !== undefined) return entryKey(String(key)) ?? null;
+    return changeSchema.keyof().options.find((each) => each === top) ?? null;
+  },
   examples: EXAMPLES,
   normalize: normalizeChange,
 };
@@ -26,5 +31,7 @@ export function parseChange(text: string, file: string): Result<RequestedChange,
   const parsed = parseDocument({ text, file, empty }, changeSchema, CHANGE_FILE);
   if (!parsed.ok) return parsed;
   const { change, issues } = convertChange(parsed.value);
-  return issues.length > 0 ? err(limitIssues(issues, say)) : ok(change);
+  const locate = (found: readonly Issue[]): readonly Issue[] =>
+    withEntries(found, parsed.value.tree, CHANGE_FILE);
+  return issues.length > 0 ? err(locate(limitIssues(issues, say))) : ok({ ...change, withEntries: locate });
 }

@@ -6,9 +6,10 @@
  * Law: never throws on any text; a document is returned only if it fully matches its schema.
  */
 export { looksLikeIpv6 } from "./advice.js";
-export { showKeys } from "./inline-yaml.js";
+export { inlineYaml, showKeys } from "./inline-yaml.js";
 export { keySourceAt, nodeAt, type PathStep, plainValue, sourceAt } from "./located-value.js";
 export { withLookAlikes } from "./look-alikes.js";
+export { withEntries } from "./manual-entry.js";
 export {
   choiceList,
   type DocumentMessages,
@@ -20,4 +21,4 @@ export {
 export { parseChecked, parseDestination, parseNetwork } from "./network-text.js";
 export { limitIssues, type ParsedDocument, parseDocument } from "./parse-document.js";
 export type { DocumentKind } from "./schema-issues.js";
-export { CIDR, DOTTED_QUAD, text, VALUES } from "./schema-values.js";
+export { CIDR, called, DOTTED_QUAD, optional, schemaForEditors, text, VALUES } from "./schema-values.js";

@@ -56,6 +56,7 @@ function valueMessages(error: IssueEntries) {
     missingKey: error("missing-key", (key: string, where: string, example: string) => ({
       message: `\`${key}\` is missing from ${where}.`,
       hint: `Add it, for example ${example}.`,
+      about: [key],
     })),
     wrongValue: error("wrong-value", (expected: string, value: unknown, hint: string) => ({
       message: `Expected ${expected}, found ${showValue(value)}.`,

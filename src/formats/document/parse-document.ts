@@ -4,6 +4,7 @@ import { parseYaml, resolveMergeKeys, type YamlProblem, type YamlTree } from "#f
 import { err, type Issue, ok, type Result } from "#model/index.js";
 import { nodeAt, plainValue, sourceAt } from "./located-value.js";
 import { withLookAlikes } from "./look-alikes.js";
+import { withEntries } from "./manual-entry.js";
 import type { DocumentMessages } from "./messages.js";
 import { type DocumentKind, schemaIssues } from "./schema-issues.js";
 
@@ -37,7 +38,9 @@ export function parseDocument<Document>(
   if (newer !== null) return err([newer]);
   const tree = written.ok ? (kind.normalize?.(written.value) ?? written) : written;
   const parsed = tree.ok ? checkShape(tree.value, schema, kind) : tree;
-  return parsed.ok ? parsed : err(limitIssues(withLookAlikes(text, parsed.error, kind.say), kind.say));
+  if (parsed.ok) return parsed;
+  const issues = limitIssues(withLookAlikes(text, parsed.error, kind.say), kind.say);
+  return err(written.ok ? withEntries(issues, written.value, kind) : issues);
 }
 
 function readTree(

@@ -14,6 +14,10 @@ export interface DocumentKind {
   readonly say: DocumentMessages;
   /** `the fleet file`. */
   readonly name: string;
+  /** Its reference in the manual, as `pointsman docs` names it. */
+  readonly page: string;
+  /** The key whose entry on that page covers a path; null if the path has no known key. */
+  readonly entryAt: (path: readonly PathStep[]) => string | null;
   /** A valid value for each key, as YAML. Hints show the one nearest to the mistake. */
   readonly examples: Readonly<Record<string, string>>;
   /** Rewrites alternative spellings before the schema is checked. */

@@ -17,12 +17,45 @@ export function text(check: (value: string) => boolean, expected: string, patter
   return z.string().refine(check, { error: expected }).meta({ pattern });
 }
 
+/** Gives a kind of value the name under which the manual lists it, such as `network`. */
+export function called<Value extends z.ZodType>(form: string, value: Value): Value {
+  return value.meta({ form });
+}
+
+/** A key that may be left out. `fallback` is what applies then, and completes `Defaults to ...`. */
+export function optional<Value extends z.ZodType>(
+  value: Value,
+  description: string,
+  fallback?: string,
+): z.ZodOptional<Value> {
+  return value.optional().meta({ description, ...(fallback !== undefined && { fallback }) });
+}
+
+/** The JSON Schema of a document in draft 7, which editors read best. Strict validators refuse keywords of our own. */
+export function schemaForEditors(schema: z.ZodType): Readonly<Record<string, unknown>> {
+  return z.toJSONSchema(schema, {
+    io: "input",
+    target: "draft-7",
+    override: ({ jsonSchema: node }) => {
+      if (node["fallback"] !== undefined) node.description += ` Defaults to ${node["fallback"]}.`;
+      delete node["fallback"];
+      delete node["form"];
+    },
+  });
+}
+
 /** dev_valid_name() in net/core/dev.c: 1 to 15 bytes without slash, colon or blanks. */
 const LINK = /^(?!\.{1,2}$)[^\s/:]{1,15}$/;
 
 /** The values that all our documents write alike. */
 export const VALUES = {
-  link: text((value) => LINK.test(value), EXPECTED.link, LINK.source),
+  link: called(
+    "interface",
+    text((value) => LINK.test(value), EXPECTED.link, LINK.source),
+  ),
   address: text((value) => parseIPv4(value) !== null, EXPECTED.address, `^${DOTTED_QUAD}$`),
-  network: text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${CIDR}$`),
+  network: called(
+    "network",
+    text((value) => parseNetwork(value) !== null, EXPECTED.network, `^${CIDR}$`),
+  ),
 } as const;

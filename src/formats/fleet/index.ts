@@ -10,3 +10,4 @@ export { fleetJsonSchema } from "./json-schema.js";
 export { parseFleet } from "./parse.js";
 export { GUESSED_SEGMENTS } from "./released-guess.js";
 export { renderDevice } from "./render-device.js";
+export { fleetSchema } from "./schema.js";

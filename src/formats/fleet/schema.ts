@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { CIDR, parseDestination, text, VALUES } from "#formats/document/index.js";
+import { CIDR, called, optional, parseDestination, text, VALUES } from "#formats/document/index.js";
 import { FILE_OWNERS, FLANNEL_BACKENDS, LISTED_FORMATS, PROGRAMS } from "#model/index.js";
 import { parseIp, parseMac } from "#model/ip/index.js";
 import { parseClusterNetworks } from "./cluster-networks.js";
@@ -8,35 +8,48 @@ import { EXPECTED } from "./messages.js";
 
 /** Hosts, segments, clusters and zones. One letter at least, so that no name is taken for a number or an address. */
 const NAME = /^(?=.*[A-Za-z])[A-Za-z0-9][A-Za-z0-9_.-]{0,62}$/;
-const name = text((value) => NAME.test(value), EXPECTED.name, NAME.source);
+const name = called(
+  "name",
+  text((value) => NAME.test(value), EXPECTED.name, NAME.source),
+);
 
 const { link, network } = VALUES;
-const ethernet = text(
-  (value) => parseMac(value) !== null,
-  EXPECTED.mac,
-  "^[0-9A-Fa-f]{2}([:-][0-9A-Fa-f]{2}){5}$",
+const ethernet = called(
+  "MAC address",
+  text((value) => parseMac(value) !== null, EXPECTED.mac, "^[0-9A-Fa-f]{2}([:-][0-9A-Fa-f]{2}){5}$"),
 );
 
 /** A link's address with its prefix length. */
-const linkAddress = text((value) => parseHostAddress(value) !== null, EXPECTED.linkAddress, `^${CIDR}$`);
+const linkAddress = called(
+  "address/length",
+  text((value) => parseHostAddress(value) !== null, EXPECTED.linkAddress, `^${CIDR}$`),
+);
 
-const destination = text(
-  (value) => parseDestination(value) !== null,
-  EXPECTED.destination,
-  `^(default|${CIDR})$`,
+const destination = called(
+  "destination",
+  text((value) => parseDestination(value) !== null, EXPECTED.destination, `^(default|${CIDR})$`),
 );
 
 /** An interface, whose pattern also takes an IPv4 address, or an IPv6 address with an optional interface. */
 const HOP = /^([^\s/:]{1,15}|[0-9A-Fa-f]*:[0-9A-Fa-f:]+(%[^\s/:]{1,15})?)$/;
-const nextHop = text((value) => HOP.test(value), EXPECTED.nextHop, HOP.source);
+const nextHop = called(
+  "next hop",
+  text((value) => HOP.test(value), EXPECTED.nextHop, HOP.source),
+);
 
 /** Relative to the config directory and inside it, with forward slashes. */
 const PATH = /^(?!\/)(?!(.*\/)?\.\.(\/|$))[^\\\p{Cc}]+$/u;
-const path = text((value) => PATH.test(value), EXPECTED.path, "^(?!/)(?!(.*/)?\\.\\.(/|$)).+$");
+const path = called(
+  "path",
+  text((value) => PATH.test(value), EXPECTED.path, "^(?!/)(?!(.*/)?\\.\\.(/|$)).+$"),
+);
 
 /** The path of a file on its host. */
 const PLACE = /^\/(?!(.*\/)?\.\.(\/|$))[^\p{Cc}]+$/u;
-const place = text((value) => PLACE.test(value), EXPECTED.place, "^/(?!(.*/)?\\.\\.(/|$)).+$");
+const place = called(
+  "path",
+  text((value) => PLACE.test(value), EXPECTED.place, "^/(?!(.*/)?\\.\\.(/|$)).+$"),
+);
 
 /** An ssh(1) destination on one line; a leading dash would make it an option. */
 const SSH = /^[^\s\p{Cc}-][^\s\p{Cc}]*$/u;
@@ -48,152 +61,198 @@ const line = z
   .refine((value) => value.trim() !== "" && !/\p{Cc}/u.test(value), { error: EXPECTED.line });
 
 const role = z.enum(["node", "hypervisor", "router", "other"]);
+const hostName = called("host", name);
+const sentences = z.array(z.string().min(1));
 
-const optionalPath = path.optional();
-const pathByFormat = Object.fromEntries(LISTED_FORMATS.map((format) => [format, optionalPath])) as Record<
-  (typeof LISTED_FORMATS)[number],
-  typeof optionalPath
->;
+/** What the path of each format may lead to. */
+const PATHS: Readonly<Record<(typeof LISTED_FORMATS)[number], string>> = {
+  nixos: "A NixOS module, flake or colmena hive.",
+  ifupdown: "The file `interfaces` of ifupdown, ifupdown2 or ifupdown-ng.",
+  uci: "One of OpenWrt's files `network`, `dhcp` and `firewall`.",
+  netplan: "A file of netplan, or its directory.",
+  networkd: "The directory of systemd-networkd, or a file in it.",
+  networkmanager: "A keyfile of NetworkManager, or their directory.",
+  k3s: "The `config.yaml` of k3s or RKE2, its directory, a systemd unit or an environment file.",
+  proxmox: "A file of the Proxmox VE firewall.",
+  routeros: "The output of `/export` on RouterOS.",
+  dnsmasq: "A file of dnsmasq, or its directory.",
+  netfilter: "Rules of iptables or nftables, or the directory of ufw or firewalld.",
+  routing: "A file of FRR, Quagga or BIRD.",
+};
+
+const pathByFormat = Object.fromEntries(
+  LISTED_FORMATS.map((format) => [format, optional(path, PATHS[format])]),
+) as Record<(typeof LISTED_FORMATS)[number], z.ZodOptional<typeof path>>;
 
 const configurationFile = z
   .strictObject({
     ...pathByFormat,
-    at: place.optional().describe("The path of the file or directory on the host, for `pointsman apply`."),
+    at: optional(place, "Where `apply` writes it on the host.", "the format's standard directory"),
   })
   .refine((value) => Object.keys(value).filter((key) => key !== "at").length === 1, {
     error: EXPECTED.oneDialect,
   })
   .meta({ minProperties: 1, maxProperties: 2 });
 
-const device = z
-  .strictObject({
-    links: z
-      .record(link, z.array(linkAddress))
-      .describe("Interfaces (any names), each with its addresses, such as 10.0.0.1/24."),
-    routes: z
-      .record(destination, nextHop)
-      .optional()
-      .describe("Maps each destination (a network, or default) to a next hop or an interface."),
-    forwards: z.boolean().optional().describe("Whether IP forwarding is on. Defaults to true for a router."),
-    answers: z.boolean().optional().describe("Whether it replies to ping. Defaults to true."),
-  })
-  .describe("Describes a host without a login. Cannot be combined with configuration or ssh.");
-
-const host = z.strictObject({
-  role: role.optional(),
-  os: z.enum(["nixos", "proxmox", "debian", "openwrt", "ubuntu", "other"]).optional(),
-  ssh: ssh.optional().describe("The SSH destination of the host."),
-  console: line
-    .optional()
-    .describe("How to reach the host if its network is down: its location or BMC address."),
-  configuration: z
-    .array(configurationFile)
-    .optional()
-    .describe(
-      "Files or directories relative to the config directory (--from, --to), in the order the platform applies them.",
-    ),
-  fileOwners: z
-    .partialRecord(z.enum(FILE_OWNERS), z.boolean())
-    .optional()
-    .describe("Whether a program writes the host's network files. Overrides their names and comments."),
-  macs: z.record(link, ethernet).optional().describe("MAC addresses of physical interfaces."),
-  drivers: z
-    .record(link, line)
-    .optional()
-    .describe("Drivers of physical interfaces, for config files that match by driver."),
-  versions: z
-    .partialRecord(
-      z.enum(PROGRAMS),
-      z.union([z.number().min(0), z.string().regex(/^\d+(\.\d+)*$/, { error: EXPECTED.version })]),
-    )
-    .optional()
-    .describe("Versions of the programs that read its files, such as 252 or 24.11."),
-  sysctls: z
-    .record(z.string(), z.int())
-    .optional()
-    .describe(
-      "Sysctls below net.ipv4. or net.ipv6. that the platform sets before the configuration is applied.",
-    ),
-  device: device.optional(),
+const device = z.strictObject({
+  links: z
+    .record(link, z.array(linkAddress))
+    .describe("Its interfaces, by any name, with their addresses or `[]`."),
+  routes: optional(
+    z.record(destination, nextHop),
+    "The next hop or interface for each network, or for `default`.",
+  ),
+  forwards: optional(z.boolean(), "Whether it routes packets for others.", "`true` for a `router`"),
+  answers: optional(z.boolean(), "Whether it replies to ping.", "`true`"),
 });
 
-const vlanId = z.int().min(1).max(4094).optional();
+const version = called(
+  "version",
+  z.union([z.number().min(0), z.string().regex(/^\d+(\.\d+)*$/, { error: EXPECTED.version })]),
+);
+
+const host = z.strictObject({
+  role: optional(role, "What the host is for. Change files and zones select hosts by it.", "`other`"),
+  os: optional(
+    z.enum(["nixos", "proxmox", "debian", "openwrt", "ubuntu", "other"]),
+    "Its operating system, whose defaults apply where the files are silent.",
+    "`other`",
+  ),
+  ssh: optional(ssh, "Its SSH destination.", "the host's name, or this machine for the `operator`"),
+  console: optional(
+    line,
+    "How to reach it without its network, such as its place or the address of its BMC.",
+  ),
+  configuration: optional(
+    z.array(configurationFile),
+    "Its config files, one format for each item, in the order in which the host applies them.",
+  ),
+  fileOwners: optional(
+    z.partialRecord(z.enum(FILE_OWNERS), z.boolean()),
+    "Whether a program generates its network files.",
+    "what their names and comments show",
+  ),
+  macs: optional(
+    z.record(link, ethernet),
+    "The MAC address of each NIC.",
+    "placeholders, only for the simulation",
+  ),
+  drivers: optional(z.record(link, line), "The driver of each NIC, for config files that match by driver."),
+  versions: optional(
+    z.partialRecord(z.enum(PROGRAMS), version),
+    "The versions of the programs that read its files.",
+  ),
+  sysctls: optional(
+    z.record(called("name", z.string()), z.int()),
+    "Values that are set outside its config files. Only `net.ipv4.*` and `net.ipv6.*` are modelled.",
+  ),
+  device: optional(device, "Describes a host without a login, in place of `configuration` and `ssh`."),
+});
+
+/** The keys of a host. */
+export const HOST_KEYS = host.keyof().options;
+
+const vlanId = z.int().min(1).max(4094);
+
+const port = z.strictObject({
+  host: hostName.describe("The host that is plugged in."),
+  link: link.describe("Its interface."),
+  vlan: optional(vlanId, "The VLAN that this port carries untagged, as an access port does."),
+  nativeVlan: optional(vlanId, "Like `vlan`, but a plan may ask you to start tagging it on the switch."),
+  switchPort: optional(z.union([z.string().min(1), z.int()]), "The port's name on the switch, for messages."),
+});
 
 const segment = z.strictObject({
-  nativeVlan: vlanId.describe("The `nativeVlan` of each port that states no VLAN."),
-  mtu: z.int().min(68).max(65535).optional().describe("The MTU that the switches support."),
-  ports: z.array(
+  nativeVlan: optional(vlanId, "The `nativeVlan` of each port that states no VLAN."),
+  mtu: optional(z.int().min(68).max(65535), "The largest MTU that the switches carry.", "no limit"),
+  ports: z.array(port).describe("What is plugged into the segment."),
+});
+
+const networks = called(
+  "network",
+  text(
+    (value) => parseClusterNetworks(value).length > 0,
+    EXPECTED.clusterNetworks,
+    "^[0-9A-Fa-f:.]+/[0-9]+(, *[0-9A-Fa-f:.]+/[0-9]+)?$",
+  ),
+);
+
+const members = z.array(
+  z.union([
+    hostName,
     z.strictObject({
-      host: name,
-      link,
-      vlan: vlanId.describe("The VLAN that is untagged on this switch port."),
-      nativeVlan: vlanId.describe("Overrides `vlan`: the VLAN that is untagged, unless the host tags it."),
-      switchPort: z
-        .union([z.string().min(1), z.int()])
-        .optional()
-        .describe("Its name on the switch, for messages."),
+      host: hostName.describe("The node."),
+      podCidr: optional(networks, "The subnet of its pods.", "the next in order, servers first"),
     }),
+  ]),
+);
+
+const cluster = z.strictObject({
+  distribution: optional(z.enum(["k3s", "rke2", "kubeadm", "other"]), "What installed the cluster.", "`k3s`"),
+  servers: members.min(1).describe("The nodes of the control plane."),
+  agents: optional(members, "The other nodes."),
+  backend: optional(
+    z.enum(FLANNEL_BACKENDS),
+    "The flannel backend. A node's config overrides it.",
+    "`vxlan`",
+  ),
+  podCidr: optional(networks, "The network of the pods. kubeadm needs it.", "`10.42.0.0/16`"),
+  serviceCidr: optional(
+    networks,
+    "The network of the Services.",
+    "`10.43.0.0/16`, or `10.96.0.0/12` on kubeadm",
+  ),
+  vip: optional(
+    called(
+      "address",
+      text((value) => parseIp(value) !== null, EXPECTED.vip, "^[0-9A-Fa-f:.]+$"),
+    ),
+    "The virtual address of the API.",
   ),
 });
 
-const networks = text(
-  (value) => parseClusterNetworks(value).length > 0,
-  EXPECTED.clusterNetworks,
-  "^[0-9A-Fa-f:.]+/[0-9]+(, *[0-9A-Fa-f:.]+/[0-9]+)?$",
-);
-
-const member = z.union([name, z.strictObject({ host: name, podCidr: networks.optional() })]);
-
-const cluster = z.strictObject({
-  distribution: z.enum(["k3s", "rke2", "kubeadm", "other"]).optional(),
-  servers: z.array(member).min(1),
-  agents: z.array(member).optional(),
-  backend: z.enum(FLANNEL_BACKENDS).optional(),
-  podCidr: networks.optional(),
-  serviceCidr: networks.optional(),
-  vip: text((value) => parseIp(value) !== null, EXPECTED.vip, "^[0-9A-Fa-f:.]+$").optional(),
+const zone = z.strictObject({
+  prefix: network.describe("Its network."),
+  roles: z.array(role).describe("The roles of the hosts whose addresses belong in it."),
 });
 
 const invariant = z.strictObject({
-  flow: z.strictObject({
-    from: z.string().describe("A host, any, or HOST/LINK for the unlisted guests at a port or bridge."),
-    to: z.string().describe("A host, an address, a prefix, or any."),
-  }),
-  expect: z.enum(["delivered", "lost", "free"]),
-  why: z.string().min(1).describe("The reason, shown if the invariant is violated."),
+  flow: z
+    .strictObject({
+      from: z.string().describe("A host, `any`, or `HOST/LINK` for the unlisted guests at a port or bridge."),
+      to: z.string().describe("A host, an address, a network or `any`."),
+    })
+    .describe("The traffic that it is about."),
+  expect: z
+    .enum(["delivered", "lost", "free"])
+    .describe("The flow must work, must be blocked, or may break."),
+  why: z.string().min(1).describe("The reason, which is shown when the invariant breaks."),
 });
 
 /** The shape of `pointsman.yaml`, version 1. */
 export const fleetSchema = z
   .strictObject({
-    $schema: z.string().optional(),
-    version: z.literal(1),
-    name,
-    operator: name.optional().describe("The host the operator works from."),
-    hosts: z.record(name, host),
-    segments: z
-      .record(name, segment)
-      .optional()
-      .describe("The wiring: which interfaces share a layer-2 broadcast domain."),
-    clusters: z.record(name, cluster).optional(),
-    zones: z.record(name, z.strictObject({ prefix: network, roles: z.array(role) })).optional(),
-    invariants: z.array(invariant).optional(),
-    assumptions: z
-      .array(z.string().min(1))
-      .optional()
-      .describe("Facts that no config file contains. Shown with each plan."),
-    accept: z
-      .array(z.string().min(1))
-      .optional()
-      .describe(
-        "What a plan may leave out under --strict: `pod-network`, or a CNI by the name in the verdict, such as Calico.",
-      ),
-    noNetworkSettings: z
-      .array(z.string().min(1))
-      .optional()
-      .describe(
-        "Nix inputs, modules or directories (ending in /) whose unread parts do not change the network.",
-      ),
+    $schema: optional(z.string(), "The path of the JSON Schema, for editors. Pointsman ignores it."),
+    version: z.literal(1).describe("The version of this format."),
+    name: name.describe("The name of the fleet, under which its runs are kept."),
+    operator: optional(hostName, "The host that you work from."),
+    hosts: z.record(name, host).describe("Every machine that takes part, by a name of your choice."),
+    segments: optional(z.record(name, segment), "The cabling. Each segment is one broadcast domain."),
+    clusters: optional(z.record(name, cluster), "The Kubernetes clusters."),
+    zones: optional(z.record(name, zone), "Your address plan."),
+    invariants: optional(
+      z.array(invariant),
+      "Adds to what a plan must keep working, or exempts flows from it.",
+    ),
+    assumptions: optional(sentences, "Facts that no config file contains. Each plan shows them."),
+    accept: optional(
+      sentences,
+      "What a plan may leave out under `--strict`: `pod-network`, or a CNI by its name in the verdict.",
+    ),
+    noNetworkSettings: optional(
+      sentences,
+      "Nix inputs, modules or directories (ending in `/`) whose unread parts do not change the network.",
+    ),
   })
   .meta({
     title: "Pointsman fleet file",

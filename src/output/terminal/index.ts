@@ -41,7 +41,7 @@ export {
   type WatchOptions,
 } from "./run/watch-options.js";
 export { printReport, RunWatch } from "./run/watch-run.js";
-export { renderEntries, seeEntries } from "./see-entries.js";
+export { renderEntries, renderEntriesOfFailure, seeEntries } from "./see-entries.js";
 export {
   addSourceOptions,
   addTreeOptions,
@@ -58,7 +58,6 @@ export {
   topicOfNoPlan,
   topicOfSilence,
   topicsOfCollected,
-  topicsOfFailure,
   topicsOfFlow,
   topicsOfProbes,
   topicsOfRehearsal,
