@@ -65,6 +65,14 @@ vlan: [10, 20]
 vlan: { id: 30, network: 10.30.0.0/24 }
 vlans: [30]
 move: true
+ipv6: true
+ipv6: false
+ipv6: "fd00:1::/64"
+ipv6: "fd00:1::5/64"
+ipv6: { enabled: true }
+ipv6: { address: "fd00:1::5/64" }
+firewall: { allow: [22] }
+ufw: enable
 network: 10.30.0.0/24
 network: 10.0.0.0/16
 subnet: 10.1.0.0/24

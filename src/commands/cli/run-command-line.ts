@@ -16,6 +16,7 @@ import {
   writeOutputFile,
 } from "#output/terminal/index.js";
 import { InputError, readPackageVersion } from "../index.js";
+import { guessIntent } from "./guess-intent.js";
 import { buildProgram } from "./program.js";
 
 /** Cannot be opened by name if it is a socket. */
@@ -65,11 +66,14 @@ export async function runCommandLine(
       mustGoOn = true;
     },
   };
+  const program = buildProgram(context, { stdout, stderr });
   try {
-    await buildProgram(context, { stdout, stderr }).parseAsync(args, { from: "user" });
+    await program.parseAsync(args, { from: "user" });
     return code;
   } catch (error) {
-    return explain(error, args, stderr);
+    if (error instanceof CommanderError)
+      return explainUsage(error, guessIntent(error, program, args), stderr);
+    return explain(error, stderr);
   }
 }
 
@@ -91,12 +95,11 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
   process.exit(EXIT.notMeasured);
 }
 
-function explain(error: unknown, args: readonly string[], stderr: NodeJS.WriteStream): ExitCode {
+function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
   if (error instanceof CommandFailure || error instanceof InputError) {
     writeNote(stderr, renderFailure(error.failure) + renderEntriesOfFailure(error.failure), LABEL_WIDTH);
     return EXIT_OF_FAILURE[error.failure.kind];
   }
-  if (error instanceof CommanderError) return explainUsage(error, args, stderr);
   const text = error instanceof Error ? error.message : String(error);
   stderr.write(
     `Internal error: ${text.split("\n")[0]}\n  Next:  This is a bug in Pointsman. Run the command again with \`POINTSMAN_DEBUG=1\` and report what it prints.\n`,
@@ -106,22 +109,13 @@ function explain(error: unknown, args: readonly string[], stderr: NodeJS.WriteSt
 }
 
 /** Commander has already printed any help or version. Its errors are printed only here. */
-function explainUsage(error: CommanderError, args: readonly string[], stderr: NodeJS.WriteStream): ExitCode {
+function explainUsage(error: CommanderError, guess: string | null, stderr: NodeJS.WriteStream): ExitCode {
   if (error.exitCode === 0) return EXIT.done;
   if (error.code === "commander.help") return EXIT.usage;
   const [first = "", ...rest] = error.message.replace(/^error: /, "").split("\n");
-  const suggestion = guessIntent(error, args) ?? rest.join(" ").replace(/^\(|\)$/g, "");
+  const suggestion = guess ?? rest.join(" ").replace(/^\(|\)$/g, "");
   const message = capitalize(first).replaceAll("'", "`").replace(/[.]?$/, ".");
   const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\` or \`pointsman COMMAND --help\`.`;
   writeNote(stderr, renderFailure({ kind: "usage", message, where: null, hint, more: [] }), LABEL_WIDTH);
   return EXIT.usage;
-}
-
-/** Habits from other tools, for which a similar spelling is no help. */
-function guessIntent({ code }: CommanderError, [command, ...words]: readonly string[]): string | null {
-  if (code === "commander.excessArguments" && command === "plan")
-    return "Pass a change file as `--change FILE`.";
-  if (code === "commander.unknownOption" && command === "apply" && words.includes("--dry-run"))
-    return "`pointsman show` prints a plan, and `pointsman rehearse` tries it in a lab.";
-  return null;
 }

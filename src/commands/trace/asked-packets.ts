@@ -25,6 +25,20 @@ export function parseFamily(
   return ipv4 === undefined ? ok(IPV6) : err(say.mixedFamilies(ipv4));
 }
 
+/** A host or an IPv4 address, or an IPv6 address in brackets, with a port. */
+const WITH_PORT = /^(?:([^:]+)|\[(.+)\]):(\d+)$/;
+
+/** Reads a destination such as `n2:6443` or `[fd00::2]:6443` as one with a TCP port. */
+export function splitPort<Request extends AskedPackets & { readonly to: string }>(
+  request: Request,
+): Result<Request, Failure> {
+  const [, plain, inBrackets, tcp] = WITH_PORT.exec(request.to) ?? [];
+  const to = plain ?? inBrackets;
+  if (to === undefined) return ok(request);
+  const isGiven = (request.tcp ?? request.udp ?? request.size ?? null) !== null;
+  return isGiven ? err(say.portTwice(request.to, to)) : ok({ ...request, to, tcp });
+}
+
 /** Parses the size or port. At most one may be given. */
 export function parsePackets(asked: AskedPackets): Result<Pick<FlowKey, "size" | "port">, Failure> {
   const [bytes, tcp, udp] = [asked.size, asked.tcp, asked.udp].map((given) => given?.toString());

@@ -29,7 +29,7 @@ export function registerTrace(program: Command, context: CommandContext): void {
     .summary("simulate a packet and its reply, hop by hop")
     .description("Follows one request and its reply through routes, firewalls and NAT, hop by hop.")
     .argument("<from>", "a host, pod@HOST, or the address of a host or pod")
-    .argument("<to>", "a host, pod@HOST, or any IP address, such as a Service's");
+    .argument("<to>", "a host, pod@HOST, or any IP address, such as a Service's; add :PORT for TCP");
   addFormatOptions(addPacketOptions(addSourceOptions(command)), FORMATS)
     .addHelpText("after", EXAMPLES)
     .action((from: string, to: string, options: TraceOptions) => runTrace(from, to, options, context));

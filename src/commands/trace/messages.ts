@@ -26,6 +26,10 @@ export const say = {
     message: "`--tcp`, `--udp` and `--size` cannot be used together.",
     hint: "Pass only one of them. `--size` applies to pings only.",
   })),
+  portTwice: fails("usage", (destination: string, bare: string) => ({
+    message: `\`${destination}\` asks for a TCP port, so \`--tcp\`, \`--udp\` and \`--size\` cannot be used with it.`,
+    hint: `Leave out the option, or write the destination as \`${bare}\`.`,
+  })),
   notAPort: fails("usage", (protocol: string, text: string) => ({
     message: `Expected a port from 1 to 65535 for \`--${protocol}\`, found \`${text}\`.`,
     hint: "Pass a port number, such as `443`.",

@@ -27,7 +27,7 @@ import {
   type World,
 } from "#simulate/dataplane/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
-import { type AskedPackets, parseFamily, parsePackets } from "./asked-packets.js";
+import { type AskedPackets, parseFamily, parsePackets, splitPort } from "./asked-packets.js";
 import { doubtClusterAddress } from "./doubt-cluster-address.js";
 import { findHost, hostsWithAddress } from "./find-host.js";
 import { say } from "./messages.js";
@@ -37,7 +37,7 @@ export interface TraceRequest extends AskedPackets {
   readonly source: NetworkSource;
   /** The name of a host, `pod@HOST` for some pod of it, or the address of a host or pod. */
   readonly from: string;
-  /** The name of a host, `pod@HOST`, or an address. */
+  /** The name of a host, `pod@HOST`, or an address; with `:PORT` for a TCP connection. */
   readonly to: string;
 }
 
@@ -58,7 +58,10 @@ export interface TraceExit {
 }
 
 /** Follows one packet there and back, hop by hop, with the kernel rule that decided each hop. */
-export function trace(request: TraceRequest): Result<Trace, Failure> {
+export function trace(asked: TraceRequest): Result<Trace, Failure> {
+  const split = splitPort(asked);
+  if (!split.ok) return split;
+  const request = split.value;
   const packets = parsePackets(request);
   if (!packets.ok) return packets;
   const family = parseFamily(request, [request.from, request.to]);

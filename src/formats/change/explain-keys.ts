@@ -7,14 +7,17 @@ import {
   gatewayOf,
   hintForList,
   INTERFACE,
+  isSubnet,
   networkHint,
   replacing,
   type SpeltEntry,
+  showAdded,
   showRoute,
+  wordsIn,
 } from "./hints.js";
 import { EXAMPLES, say } from "./messages.js";
 import { ENTRY_KEYS } from "./schema.js";
-import { fold, textOf } from "./spellings.js";
+import { fold, parseSwitch, textOf } from "./spellings.js";
 
 const UNSUPPORTED: readonly (readonly [key: RegExp, what: string])[] = [
   [/^mac(?:address)?$/, "MAC addresses"],
@@ -58,9 +61,19 @@ function hintForKey(key: string, value: YamlTree, entry: SpeltEntry): string | n
   if (/gate|gw|hop|^via|^vai$|^router$|^uplink$|^default/.test(key))
     return `Write ${showKeys({ gateway: address ?? "ADDRESS" })}.`;
   if (/^(?:net(?!ipv)|subnet)|mask/.test(key)) return networkHint(text, entry);
+  if (/^ipv?6$/.test(key)) return hintForIpv6(value, entry);
   if (key === "role") return `Write ${showKeys({ hosts: `role=${text}` })}.`;
   if (/^(?:add(?!r[de])|remove|del)/.test(key) && value.kind !== "map") return hintForList(key, value, entry);
   return KEY_HINTS.find(([pattern]) => pattern.test(key))?.[1] ?? null;
+}
+
+function hintForIpv6(value: YamlTree, entry: SpeltEntry): string {
+  const [address] = addressesIn(value);
+  if (address !== undefined)
+    return `Write ${isSubnet(address) ? showKeys({ network: address }) : showAdded([address], entry)}.`;
+  return wordsIn(value).some((word) => parseSwitch(word) === false)
+    ? "To turn IPv6 off, write `sysctls: { net.ipv6.conf.all.disable_ipv6: 1 }`."
+    : 'Give the usual keys IPv6 values, like `network: "fd00:1::/64"` and `gateway6: "fe80::1"`.';
 }
 
 const KEY_HINTS: readonly (readonly [key: RegExp, hint: string])[] = [
@@ -73,6 +86,10 @@ const KEY_HINTS: readonly (readonly [key: RegExp, hint: string])[] = [
     "Remove it. To delete a route or an address, list it under `remove` in `routes` or `addresses`.",
   ],
   [/^(?:become|gatherfacts|serial|type)$/, "Remove it."],
+  [
+    /^(?:firewall|ufw$|ip6?tables|nft|wireguard$|wg$)/,
+    `Copy its files and load them, like \`files: ${EXAMPLES.files}\` and \`activate: ${EXAMPLES.activate}\`.`,
+  ],
   [/^netipv|forward|^rpfilter/, `Write it like \`sysctls: ${EXAMPLES.sysctls}\`.`],
   [/^bridge|^vlanaware$|^stp$/, `Write it like \`bridge: ${EXAMPLES.bridge}\`.`],
   [/^bond|^(?:ports|slaves)$/, `Write it like \`bond: ${EXAMPLES.bond}\`.`],

@@ -26,7 +26,10 @@ export function explainLayout(
 /** Whether settings are nested by interface or address family, as in netplan and nmstate. */
 export function isNested({ key, value }: YamlEntry): boolean {
   const isKnown = /^(?:network|ethernets|interfaces|link|ipv[46]|set)$/.test(key) || INTERFACE.test(key);
-  return isKnown && itemsOf(value).some((item) => item.kind === "map" && item.entries.length > 0);
+  // IPv6 addresses alone have a better hint than to move them.
+  return (
+    isKnown && Object.keys(flatten(value)).some((inner) => key !== "ipv6" || !inner.startsWith("address"))
+  );
 }
 
 /** Offers the settings of such a block as keys of the entry. `key` is the user's spelling. */
