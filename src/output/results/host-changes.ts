@@ -36,6 +36,19 @@ export interface ValueChange {
   readonly interfaces: readonly string[];
   /** The same change without the host's own address, for plans with many hosts. */
   readonly summary?: Pick<ValueChange, "before" | "after">;
+  /** Missing for a detail, such as a sysctl or an option of a bond. */
+  readonly extent?: ChangeExtent | undefined;
+}
+
+/** What a change affects, from the least to the most. */
+export const EXTENTS = ["some-flows", "way-out", "subnet", "interface", "identity", "cluster"] as const;
+
+/** One of them. */
+export type ChangeExtent = (typeof EXTENTS)[number];
+
+/** Says how much these changes affect. */
+export function affecting(extent: ChangeExtent, changes: readonly ValueChange[]): readonly ValueChange[] {
+  return changes.map((change) => ({ ...change, extent }));
 }
 
 /** The change between two values; none if they are equal. */
@@ -146,12 +159,18 @@ const LINK_VALUES: Readonly<Record<string, (link: Link) => string>> = {
 
 function compareLinks(before: Link | null, after: Link | null): readonly ValueChange[] {
   if (before === null || after === null)
-    return compare("interface", { before, after }, (link) => `${link.name} (${describeType(link)})`);
+    return affecting(
+      "interface",
+      compare("interface", { before, after }, (link) => `${link.name} (${describeType(link)})`),
+    );
   // A bond gives its ports its own MAC address, and a bridge takes that of a port.
   const isMacDerived = before.master !== after.master || after.type.kind !== "ethernet";
   const pair = { before, after: isMacDerived ? { ...after, mac: before.mac } : after };
   return [
-    ...Object.entries(LINK_VALUES).flatMap(([subject, show]) => compare(subject, pair, show, after.name)),
+    ...affecting(
+      "subnet",
+      Object.entries(LINK_VALUES).flatMap(([subject, show]) => compare(subject, pair, show, after.name)),
+    ),
     ...differingAttributes(before, after).flatMap(({ attribute, from, to }) =>
       changed(wordOf(attribute), from || "unset", to || "unset", after.name),
     ),
@@ -182,15 +201,24 @@ function compareAddresses(pair: Pair<Address>): readonly ValueChange[] {
   const isMoved = before !== null && after !== null && before.link !== after.link;
   const links = isMoved ? [] : [(after ?? before)?.link ?? ""];
   if (!isMoved && before?.ip === after?.ip && before?.length !== after?.length)
-    return compare("prefix length", pair, ({ length }) => `/${length}`, ...links);
+    return affecting(
+      "subnet",
+      compare("prefix length", pair, ({ length }) => `/${length}`, ...links),
+    );
   const rest = ({ link, peer, scope }: Address): string =>
     `${peer === null ? "" : ` peer ${formatIp(peer)}`}${scope === "global" ? "" : ` scope ${scope}`}${isMoved ? ` on ${link}` : ""}`;
   const within = (one: Address | null): string | null =>
     one && `an address in ${formatPrefix(prefix(one.ip, one.length))}${rest(one)}`;
   const summary = { before: within(before), after: within(after) };
   return compare("address", pair, (one) => `${formatIp(one.ip)}/${one.length}${rest(one)}`, ...links).map(
-    (change) => ({ ...change, summary }),
+    (change) => ({ ...change, summary, extent: extentOfAddress(pair) }),
   );
+}
+
+/** An address that only moves to another interface follows that interface, which is the larger change. */
+function extentOfAddress({ before, after }: Pair<Address>): ChangeExtent {
+  if (before === null) return "some-flows";
+  return before.ip === after?.ip ? "subnet" : "identity";
 }
 
 const DESTINATIONS_PER_LINE = 3;
@@ -213,8 +241,12 @@ function compareRoutes(pairs: readonly Pair<Route>[]): readonly ValueChange[] {
   return grouped(shown, ({ before, after, isGateway }) => `${before} ${after} ${isGateway}`).flatMap(
     (same) => {
       const [first] = same;
-      if (first.isGateway) return compare("default gateway", first, (hop) => hop.replace(/^via /, ""));
-      return grouped([...same.entries()], ([at]) => Math.floor(at / DESTINATIONS_PER_LINE)).flatMap(
+      if (first.isGateway)
+        return affecting(
+          "way-out",
+          compare("default gateway", first, (hop) => hop.replace(/^via /, "")),
+        );
+      const routes = grouped([...same.entries()], ([at]) => Math.floor(at / DESTINATIONS_PER_LINE)).flatMap(
         (line) => {
           const to = list(line.map(([, each]) => each.to));
           return first.before === null || first.after === null
@@ -222,6 +254,7 @@ function compareRoutes(pairs: readonly Pair<Route>[]): readonly ValueChange[] {
             : changed("route", `${to} ${first.before}`, first.after);
         },
       );
+      return affecting("some-flows", routes);
     },
   );
 }
@@ -251,7 +284,10 @@ function describeNextHops({ before, after }: Pair<Route>): readonly [string | nu
 function describeOther(difference: HostDifference, family: Family): readonly ValueChange[] {
   switch (difference.kind) {
     case "rule":
-      return compare("routing rule", difference, (rule) => `${rule.priority}: ${ruleText(rule)}`);
+      return affecting(
+        "some-flows",
+        compare("routing rule", difference, (rule) => `${rule.priority}: ${ruleText(rule)}`),
+      );
     case "neighbour":
       return compare(family === IPV4 ? "ARP entry" : "neighbour", difference, describeNeighbour);
     case "fdb":

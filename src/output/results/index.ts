@@ -24,7 +24,7 @@ export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } fro
 export { wrap } from "./layout.js";
 export { listManualSteps, listSwitchSteps } from "./manual-steps.js";
 export { codeBlock, escapeMarkdown, markdownCell, markdownItem, splitValues } from "./markdown.js";
-export { type ChangeGroup, listPlanChanges, renderPlanChanges } from "./plan-changes.js";
+export { type ChangeGroup, listPlanChanges, rankChanges, renderPlanChanges } from "./plan-changes.js";
 export { listScripts } from "./plan-commands.js";
 export {
   commitLines,

@@ -3,7 +3,14 @@ import { familyOf, formatIp } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
-import { changed, listHostChanges, listIpv6Changes, type ValueChange } from "./host-changes.js";
+import {
+  affecting,
+  changed,
+  EXTENTS,
+  listHostChanges,
+  listIpv6Changes,
+  type ValueChange,
+} from "./host-changes.js";
 import { wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
 import type { TextStyle } from "./style-text.js";
@@ -28,13 +35,23 @@ export function listPlanChanges(plan: PlanView, mostOwn?: number): readonly Chan
   return mostOwn === undefined && lines > MAX_LINES ? groupChanges(summarise(all, 1)) : groups;
 }
 
+/** The changes of these groups, the largest first: by what they affect, and then by the number of their hosts. */
+export function rankChanges(
+  groups: readonly ChangeGroup[],
+): readonly (ValueChange & Pick<ChangeGroup, "hosts">)[] {
+  const rankOf = ({ extent }: ValueChange): number => (extent === undefined ? -1 : EXTENTS.indexOf(extent));
+  return groups
+    .flatMap(({ hosts, changes }) => changes.map((change) => ({ ...change, hosts })))
+    .sort((a, b) => rankOf(b) - rankOf(a));
+}
+
 function groupChanges(all: readonly OwnChange[]): readonly ChangeGroup[] {
   const shared = grouped(all, keyOf).map((same) => {
-    const { subject, before, after } = same[0];
+    const { subject, before, after, extent } = same[0];
     const interfaces = [...new Set(same.flatMap((each) => each.interfaces))];
     return {
       hosts: [...new Set(same.map(({ host }) => host))].sort(),
-      change: { subject, before, after, interfaces },
+      change: { subject, before, after, interfaces, extent },
     };
   });
   return grouped(shared, ({ hosts }) => hosts.join())
@@ -95,14 +112,21 @@ function listOwnChanges({ host, stages, operations }: HostChange): readonly OwnC
   if (old === undefined || next === undefined) return [];
   const part = wiringPartOf(host);
   if (part?.kind === "port")
-    return on(part.host, changed("switch port", segmentOf(old), segmentOf(next), part.link));
-  if (part !== null) return on(nameMover(host), changed("state", cableState(old), cableState(next)));
+    return on(
+      part.host,
+      affecting("interface", changed("switch port", segmentOf(old), segmentOf(next), part.link)),
+    );
+  if (part !== null)
+    return on(nameMover(host), affecting("interface", changed("state", cableState(old), cableState(next))));
   const settings = operations.flatMap((each) => (each.kind === "owner-acts" ? (each.settings ?? []) : []));
   const [was, is] = [settingValues(settings[0]?.from), settingValues(settings.at(-1)?.to)];
   const changes = [
     ...listHostChanges(old, next),
     ...compareNodeIps(old, next),
-    ...Object.entries(is).flatMap(([name, value]) => changed(name, was[name] ?? null, value)),
+    ...affecting(
+      settings.at(-1)?.to.kind === "pod-mtu" ? "subnet" : "cluster",
+      Object.entries(is).flatMap(([name, value]) => changed(name, was[name] ?? null, value)),
+    ),
   ];
   return on(host, changes);
 }
@@ -133,7 +157,7 @@ function compareNodeIps(old: Host, next: Host): readonly ValueChange[] {
   const [was, is] = [old, next].map((host) => nodeViewsOf(host).flatMap(addressIn).join());
   if (!was || !is) return [];
   const summary = { before: "its old address", after: "its new address" };
-  return changed("node IP", was, is).map((change) => ({ ...change, summary }));
+  return changed("node IP", was, is).map((change) => ({ ...change, summary, extent: "identity" }));
 }
 
 function settingValues(setting: HostSetting | undefined): Readonly<Record<string, string | null>> {
@@ -164,6 +188,9 @@ function listFirewallChanges({ ends }: PlanView): readonly OwnChange[] {
     const old = ends.before.hosts.get(next.id);
     if (isSame(old, next) && (!old?.ipv6 || !next.ipv6 || old.ipv6.filter || isSame(old.ipv6, next.ipv6)))
       return [];
-    return on(next.id, changed("firewall", "current rules", "rules of the new config"));
+    return on(
+      next.id,
+      affecting("some-flows", changed("firewall", "current rules", "rules of the new config")),
+    );
   });
 }

@@ -1,7 +1,7 @@
 import { few } from "#model/text/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import type { ValueChange } from "./host-changes.js";
-import { listPlanChanges } from "./plan-changes.js";
+import { listPlanChanges, rankChanges } from "./plan-changes.js";
 import type { PlanView } from "./plan-view.js";
 
 const MOST_NAMED = 2;
@@ -9,7 +9,7 @@ const LONGEST_COMMAND = 40;
 
 /** What a plan changes, in one line without its hosts. If it has no modelled or guarded change, those are its files. */
 export function summarizePlan(plan: PlanView): string {
-  const values = listPlanChanges(plan, 1).flatMap(({ changes }) => changes.map(describeValue));
+  const values = rankChanges(listPlanChanges(plan, 1)).map(describeValue);
   const guarded = guardedStepsOf(plan).flatMap(({ files, modules = [], activations }) => {
     const paths = [...files.map(({ at }) => at), ...modules.map(({ path }) => path)];
     return paths.length > 0 ? paths : activations.map(({ activate }) => shorten(activate));

@@ -5,7 +5,9 @@ import {
   gapLines,
   listManualSteps,
   listPlanChanges,
+  listSwitchSteps,
   type PlanView,
+  rankChanges,
   renderPlanVerdict,
 } from "#output/results/index.js";
 import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
@@ -28,14 +30,16 @@ export function ofPlan(read: ReadPlan, view: PlanView, story: Story): readonly A
         lines: [...tellChanges(view), tellVerdict(view), ...warnOfCheckout(story)],
       },
     ];
-  const [caveats, manual] = [caveatLines(plan), listManualSteps(view)];
+  const caveats = caveatLines(plan);
   const cure = evaluateFix(read, story);
+  const changes = tellChanges(view);
   const change = [
-    ...tellChanges(view),
+    ...changes.slice(0, 1),
+    ...tellManualSteps(view),
+    ...changes.slice(1),
     ...(plan.phases.length === 0
       ? []
       : [`${many(plan.phases.length, "phase")} on ${someOf(story.changing)}.`]),
-    ...(manual.length === 0 ? [] : [`The plan has ${many(manual.length, "manual step")}.`]),
     ...tellFiles(read),
     ...(cure === null ? [] : [cure.text]),
   ];
@@ -56,6 +60,19 @@ export function ofPlan(read: ReadPlan, view: PlanView, story: Story): readonly A
     { label: "What changes", tone: "plain", lines: change },
     { label: "What is proved", tone, lines: proof },
   ];
+}
+
+/** The first step on a host or device and the first on a switch, since they may need different people. */
+function tellManualSteps(view: PlanView): readonly string[] {
+  const kinds = [
+    ["manual step", listManualSteps(view)],
+    ["switch step", listSwitchSteps(view, false)],
+  ] as const;
+  return kinds.flatMap(([name, [first, ...rest]]) => {
+    if (first === undefined) return [];
+    const start = rest.length === 0 ? "" : ", of which this is the first";
+    return `The plan has ${many(rest.length + 1, name)}${start}. ${first}`;
+  });
 }
 
 /** Whether the failing flows work after the plan: by the tests of a fix, or else by the proof, if they fail in its start state. */
@@ -120,12 +137,10 @@ export function tellChanges(view: PlanView): readonly string[] {
   return [...(view.phases.length === 0 ? [] : tellProvedChanges(view)), guarded];
 }
 
-/** The plan's first change with its values, and the subjects of the others. */
+/** The plan's largest change with its values, and the subjects of the others. */
 function tellProvedChanges(view: PlanView): readonly string[] {
   const groups = listPlanChanges(view);
-  const [first, ...rest] = groups.flatMap(({ hosts, changes }) =>
-    changes.map((change) => ({ ...change, hosts })),
-  );
+  const [first, ...rest] = rankChanges(groups);
   if (first === undefined) {
     const notices = (view.caveats ?? []).flatMap(({ kind, message }) => (kind === "hosts" ? [message] : []));
     if (notices.length > 0) return ["Hosts are added or removed. The other hosts do not change.", ...notices];
