@@ -67,6 +67,17 @@ describe("In an Ansible repository, init", () => {
     });
     expect([code, stderr]).toEqual([64, expect.stringContaining("is not installed")]);
   });
+
+  it("runs Ansible in a UTF-8 locale, without which it does not start", async () => {
+    const listed = { all: { hosts: ["n1"] }, _meta: { hostvars: { n1: { ansible_connection: "local" } } } };
+    const script = `#!/bin/sh\ncase $LC_ALL in *.UTF-8) echo '${JSON.stringify(listed)}' ;; *) exit 1 ;; esac\n`;
+    writeFileSync(join(folder, "ansible-inventory"), script, { mode: 0o755 });
+    const { stderr } = await runHere(folder, ["init", "--inventory", "inventory.ini"], {
+      PATH: folder,
+      LC_ALL: "C",
+    });
+    expect(stderr).toContain("Skipped n1: Ansible does not reach it by SSH.");
+  });
 });
 
 describe("An update of the fleet file", () => {

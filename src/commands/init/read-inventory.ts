@@ -6,6 +6,13 @@ import { say } from "./messages.js";
 /** A dynamic inventory may ask a slow API. */
 const TIMEOUT_MS = 120_000;
 
+const ENVIRONMENT = {
+  // By default, an inventory that cannot be parsed is only a warning.
+  ANSIBLE_INVENTORY_UNPARSED_FAILED: "true",
+  // Ansible starts only in a UTF-8 locale (`initialize_locale` in ansible/cli/__init__.py). macOS may lack C.UTF-8.
+  LC_ALL: process.platform === "darwin" ? "en_US.UTF-8" : "C.UTF-8",
+};
+
 /** Asks Ansible for the hosts of an inventory, and notes those that are skipped. Fails if none is left. */
 export async function readInventory(
   path: string,
@@ -13,8 +20,7 @@ export async function readInventory(
 ): Promise<Result<Inventory["hosts"], Failure>> {
   const { error, code, isLate, stdout } = await runProcess(
     ["ansible-inventory", `--inventory=${path}`, "--list"],
-    // By default, an inventory that cannot be parsed is only a warning.
-    { timeoutMs: TIMEOUT_MS, drainMs: 1000, environment: { ANSIBLE_INVENTORY_UNPARSED_FAILED: "true" } },
+    { timeoutMs: TIMEOUT_MS, drainMs: 1000, environment: ENVIRONMENT },
   );
   if (error?.code === "ENOENT") return err(say.noAnsible());
   if (code !== 0) {
