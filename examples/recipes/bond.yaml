@@ -1,0 +1,4 @@
+version: 1
+changes:
+  - hosts: pve1
+    bond: { name: bond0, ports: [eno1, eno2], mode: active-backup }

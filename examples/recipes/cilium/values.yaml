@@ -1,0 +1,3 @@
+routingMode: tunnel
+tunnelProtocol: vxlan
+devices: eth0
