@@ -22,7 +22,7 @@ export interface SnapshotReading {
 }
 
 /**
- * Reads a snapshot directory (docs/formats/iproute2.md). Never throws, whatever the files contain. A missing file is unknown, not
+ * Reads a snapshot directory (docs/snapshot.md). Never throws, whatever the files contain. A missing file is unknown, not
  * empty, and is listed in its host's `unmodelled`. Clearly invalid content is an error, as is a host that exceeds the limits, if given.
  * After an error there is no snapshot.
  */
