@@ -55,7 +55,7 @@ export interface WorkBudget extends WorkMeter {
   walks: number;
 }
 
-/** docs/reference/limits.md states these numbers. */
+/** src/plan/proof/README.md states these numbers. */
 export function newWorkBudget(): WorkBudget {
   return { perPhase: 10_000_000, left: 30_000_000, walks: 0 };
 }
