@@ -173,13 +173,18 @@ hide_ports() {
   (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
 }
 until_calm() { # daemons answer before they are done; sets at_rest to the facts, if reading them was its last step
+  local states is_static_done=''
   calm=0 tries=0 seen=''
   while [ "$calm" -lt 3 ] && [ "$tries" -lt 100 ]; do
     pause
     calm=$((calm + 1)) tries=$((tries + 1)) at_rest=''
-    case $(daemon_state) in
-      *initialized* | *' pending'*) calm=0 seen='' ;;
+    states=$(daemon_state)
+    case $states in
+      *initialized* | *' pending'*) calm=0 seen='' is_static_done='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
+        # One more list follows, because this one is older than the daemon's sleep.
+        if [ -n "$is_static_done" ]; then return; fi
+        if waits_only_for_routers "$states"; then is_static_done=yes calm=2 && continue; fi
         present=$(daemon_view)
         if [ "$present" = "$seen" ]; then at_rest=$present; else sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); fi
         seen=$present ;;

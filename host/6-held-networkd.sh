@@ -17,8 +17,8 @@ held_by_networkd() { # of links $1
     read -r index <"/sys/class/net/$link/ifindex"
     {
       part files && network_texts "$file"
-      part lease && cat "$NETWORKD_STATE/leases/$index"
-      part state && cat "$NETWORKD_STATE/links/$index"
+      part lease && show "$NETWORKD_STATE/leases/$index"
+      part state && show "$NETWORKD_STATE/links/$index"
     } | awk -v link="$link" -v keys="^($keys)\$" -v OFS="$TAB" '
       /^\001/ { part = substr($1, 2); next }
       /^[ \t]*[#;]/ { next }
@@ -56,17 +56,22 @@ runtime_marks() {
     { previous = $0 }'
 }
 network_file_of() { # link $1; fails if networkd does not manage it
-  local index
-  read -r index <"/sys/class/net/$1/ifindex" && sed -n 's/^NETWORK_FILE=//p' "$NETWORKD_STATE/links/$index" | grep .
+  local index row
+  read -r index <"/sys/class/net/$1/ifindex" || return
+  while IFS= read -r row; do
+    case $row in NETWORK_FILE=?*) say "${row#*=}" && return ;; esac
+  done <"$NETWORKD_STATE/links/$index"
+  return 1
 } 2>/dev/null
 # Prints file $1 with its drop-ins. After a confirmation, networkd still names the trial copy.
 network_texts() (
   name=${1##*/}
   real=$(real_name_of "$name")
-  set +f
+  set +f && set --
   for folder in /usr/lib/systemd/network "$N" /etc/systemd/network; do
-    grep -hs '' "$folder/$name" "$folder/$name.d"/*.conf "$folder/$real" "$folder/$real.d"/*.conf
+    set -- "$@" "$folder/$name" "$folder/$name.d"/*.conf "$folder/$real" "$folder/$real.d"/*.conf
   done
+  grep -hs '' "$@"
   return 0
 )
 real_name_of() { case $1 in *.0pointsman.network) say "${1%.0pointsman.network}.network" ;; *) say "$1" ;; esac; }
@@ -88,3 +93,20 @@ restore_resolved() { # LINK KEY TEXT
     DNSSEC_NTA) resolvectl nta "$link" "$@" ;;
   esac
 }
+
+# networkd calls a link `configuring` until a router advertises itself, which may be never (networkd-link.c, link_check_ready). Its static
+# settings are in the kernel if networkd is asleep, and no carrier, lease or duplicate address detection is to come. $1 is its list of links.
+waits_only_for_routers() {
+  local link carrier setup file
+  [ "$daemon" != networkmanager ] || return
+  while read -r _ link _ carrier setup; do
+    [ "$setup" = configuring ] || continue
+    case $carrier in carrier | degraded | routable | enslaved) ;; *) return 1 ;; esac
+    # `keep_in` gives this value only to a file whose addresses need no new lease.
+    file=$(network_file_of "$link") && get "$N/${file##*/}.d/zz-pointsman.conf" && within KeepConfiguration=yes "$got" || return
+  done <<END
+$1
+END
+  [ -z "$(ip -o -6 addr show tentative)" ] && is_asleep "$(systemctl show -p MainPID --value systemd-networkd)"
+} 2>/dev/null
+is_asleep() { get "/proc/$1/stat" 2>/dev/null && case $got in *') S '*) ;; *) return 1 ;; esac; } # process $1

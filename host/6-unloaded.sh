@@ -75,10 +75,12 @@ compare_with_second_networkd() {
   local daemon=networkd links link live tried
   links=$(daemon_links)
   tried=$(for link in $links; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 unshare -n -m /bin/sh "$0" unloaded)
-  live=$(held_by_kernel "$links" networkd && held_sysctls "$links" && held_by_networkd "$links" && runtime_marks)
+  live=$(held_by_kernel "$links" networkd && held_sysctls "$links" && held_by_networkd "$links")
   # Without an index, the links count as the same.
   live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
-  tried=$(of_files "$(held_differences "$live" "$tried")" "$live")
+  tried=$(held_differences "$live" "$tried")
+  [ -n "$tried" ] || return 0
+  tried=$(of_files "$tried" "$(runtime_marks)")
   for link in all $links; do
     report_held networkd "$(real_file_of "$link")" "$(say "$tried" | awk -F "$TAB" -v link="$link" '$1 == link')"
   done
@@ -111,6 +113,8 @@ try_networkd() {
   mkdir "$NETWORKD_STATE/network" && { [ ! -d "$N" ] || cp -pR "$N/." "$NETWORKD_STATE/network/"; } || return
   mkdir -p "$N" && mount --bind "$NETWORKD_STATE/network" "$N" || return
   printf '[Match]\nName=pointsman*\n[Link]\nUnmanaged=yes\n' >"$N/00-0pointsman.network"
+  # Nobody answers here, so networkd is spared the wait for duplicates, leases and routers, and can report when it is done.
+  for link in all default; do say 0 >"/proc/sys/net/ipv6/conf/$link/accept_dad"; done
   while read -r link kind mac file; do
     count=$((count + 1))
     case $kind in
@@ -123,14 +127,15 @@ try_networkd() {
     mkdir -p "$N/$file.d"
     # A copy has neither the driver nor the path of the real link.
     grep -qs . "$N/$file.d/zz-pointsman-match.conf" ||
-      printf '%s\n' '[Match]' Name= MACAddress= PermanentMACAddress= Driver= Path= Type= Kind= Property= >"$N/$file.d/zz-pointsman-match.conf"
+      printf '%s\n' '[Network]' DHCP=no IPv6AcceptRA=no '[Match]' Name= MACAddress= PermanentMACAddress= Driver= Path= Type= Kind= Property= \
+        >"$N/$file.d/zz-pointsman-match.conf"
     say "Name=$link" >>"$N/$file.d/zz-pointsman-match.conf"
   done
   blank=$(held_by_kernel "$links" networkd && held_sysctls "$links")
   for program in /usr/lib/systemd/systemd-networkd /lib/systemd/systemd-networkd; do [ ! -x "$program" ] || break; done
   SYSTEMD_LOG_TARGET=null timeout 15 "$program" >/dev/null </dev/null &
   pid=$!
-  until_tried "$pid"
+  until_tried "$pid" "$count"
   # Of the kernel's settings, only those count that networkd has changed.
   { say "$blank" && part tried && held_by_kernel "$links" networkd && held_sysctls "$links"; } | awk -F "$TAB" '
     /^\001/ { all = 1; next }
@@ -140,14 +145,18 @@ try_networkd() {
   kill "$pid"
   wait "$pid"
 }
-# A link may wait for ever for a lease or a router. Its static settings are there once networkd, the child of process $1, stays idle.
+# Waits until networkd, the child of process $1, has configured $2 links. One that never gets so far, as a bridge without ports, has its
+# static settings once networkd stays idle.
 until_tried() {
-  local idle=0 child states
+  local idle=0 child states state configured
   while [ "$idle" -lt 12 ] && [ -d "/proc/$1" ] && ! grep -q ') Z' "/proc/$1/stat"; do
     pause
     read -r child _ <"/proc/$1/task/$1/children"
     states=$(grep -rhs '^ADMIN_STATE=' "$NETWORKD_STATE/links")
-    if ! grep -qs ') S' "/proc/${child:-$1}/stat"; then states=pending; fi
+    if ! is_asleep "${child:-$1}"; then states=pending; fi
+    configured=0
+    for state in $states; do [ "$state" != ADMIN_STATE=configured ] || configured=$((configured + 1)); done
+    if [ "$configured" = "$2" ]; then return; fi
     case $states in
       '' | *pending* | *initialized*) idle=0 ;;
       *configuring*) idle=$((idle + 1)) ;;
