@@ -6,7 +6,7 @@
 # BIRD 1.6 forgets a subnet when one of its primary addresses goes, even if another stays (nest/rt-dev.c, nest/iface.c). It then sends
 # the other nodes' pods to the default gateway, until it starts again.
 list_birds() {
-  { processes_named bird && processes_named bird6; } | while IFS= read -r process; do
+  processes_named 'bird6*' | while IFS= read -r process; do
     ! tr '\0' ' ' <"$process/cmdline" | grep -q /run/calico/ || say "${process##*/}"
   done 2>/dev/null
 }

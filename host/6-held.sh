@@ -20,14 +20,11 @@ held_state() { # of links $1
 held_by_kernel() { # LINKS DAEMON
   {
     part wanted && say "$1"
-    part links
-    if [ "$2" = netifd ] || ! ip -d -o link show; then ip -o link show; fi
-    part permanent && ip -4 neigh show && ip -6 neigh show
-    part proxy && ip neigh show proxy
+    part kernel && show_links_and_neighbours "$2"
   } | awk -v OFS="$TAB" '
     /^\001/ { part = substr($1, 2); next }
     part == "wanted" { wanted[$0]; next }
-    part == "links" {
+    $1 ~ /^[0-9]+:$/ {
       link = $2; sub(/(@.*)?:$/, "", link)
       if (!(link in wanted)) next
       print link, "link", "index", $1 + 0
@@ -45,8 +42,19 @@ held_by_kernel() { # LINKS DAEMON
       next
     }
     $2 != "dev" || !($3 in wanted) { next }
-    part == "permanent" && /PERMANENT/ && $4 == "lladdr" { print $3, "neighbour", $1, $5 }
-    part == "proxy" && / proxy( |$)/ { print $3, "neighbour", $1, "proxy" }'
+    /PERMANENT/ && $4 == "lladdr" { print $3, "neighbour", $1, $5 }
+    / proxy( |$)/ { print $3, "neighbour", $1, "proxy" }'
+}
+# In one process, if `ip` has batches. `link` comes last, as in `show_all`. $1 is the daemon; netifd's links are listed without details.
+show_links_and_neighbours() {
+  if [ "$1" != netifd ] && ip -d -o -batch - <<END; then return 0; fi
+neigh show
+neigh show proxy
+link show
+END
+  if [ "$1" = netifd ] || ! ip -d -o link show; then ip -o link show; fi
+  ip -4 neigh show && ip -6 neigh show
+  ip neigh show proxy
 }
 # Routers set some sysctls, and networkd writes others at each start, whatever its files say (networkd-sysctl.c, link_set_sysctl).
 held_sysctls() ( # of links $1

@@ -7,9 +7,11 @@ most=$1
 count_file=/proc/sys/net/netfilter/nf_conntrack_count
 
 # The kernel needs seconds to print a table with a million entries. Old versions of busybox have another `timeout`, or none.
-briefly() {
-  if timeout 5 true; then timeout 5 "$@"; else "$@"; fi
-}
+if timeout 5 true 2>/dev/null; then
+  briefly() { timeout 5 "$@"; }
+else
+  briefly() { "$@"; }
+fi
 
 limit() {
   awk -v most="$most" '
