@@ -34,7 +34,7 @@ export const bond = z.strictObject({
   primary: optional(link, "The port to prefer in `active-backup`."),
   hashPolicy: optional(
     z.enum(["layer2", "layer2+3", "layer3+4", "encap2+3", "encap3+4"]),
-    "How a flow chooses its port.",
+    "What chooses a flow's port: MAC addresses (2), IP addresses (3) or ports (4).",
     KERNEL,
   ),
   lacpRate: optional(z.enum(["slow", "fast"]), "How often the switch is asked to send LACP packets.", KERNEL),
