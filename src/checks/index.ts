@@ -29,6 +29,7 @@ export {
   findStrandedNodes,
   type PodNetworkMove,
 } from "./facts/pod-network-ends.js";
+export { detectAddress, splitDetection } from "./facts/pod-network-nodes.js";
 export {
   adviseOnMisheld,
   describeMisheld,

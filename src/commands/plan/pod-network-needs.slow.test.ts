@@ -139,6 +139,22 @@ describe("A change has a plan", () => {
 });
 
 it.each([
+  ["both subnets", "10.0.0.0/24, 10.5.0.0/24", "", false],
+  ["only the old subnet", "10.0.0.0/24", " --override-check", true],
+])("Whether a renumbering cuts off an address detection that has %s", async (_, cidrs, waiver, isCutOff) => {
+  const manifest = `apiVersion: operator.tigera.io/v1
+kind: Installation
+metadata: { name: default }
+spec:
+  calicoNetwork:
+    nodeAddressAutodetectionV4: { cidrs: [${cidrs}] }
+`;
+  const folder = write(manifest, RENUMBERED, { "pointsman.yaml": FLEET.replace("10.0.0.254/24, ", "") });
+  const { code, text } = await run(folder, PLAN + waiver);
+  expect([code, /cuts off 10\.0\.0\.0\/24 \(\S*net\.yaml/.test(text)], text).toEqual([0, isCutOff]);
+});
+
+it.each([
   ["VXLAN", VXLAN],
   ["CrossSubnet in one subnet", pool("ipipMode: CrossSubnet")],
 ])("A firewall may close IPIP under %s", async (_, manifest) => {

@@ -1,3 +1,4 @@
+import { detectAddress, splitDetection } from "#checks/index.js";
 import { PIN_KINDS, type PinKind, type Scan, type Scans } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import { bareOperation, DISTRIBUTIONS, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
@@ -56,7 +57,11 @@ export function findPinCaveats(
     const { what, when, advice } = adviseOn(kind, change);
     const [now, stale] = [pins, left].map((found) =>
       (found.get(kind) ?? []).filter(
-        (pin) => !hasSteps(pin, change) && !isDetected(pin, before) && !isReplaced(pin, kind, change),
+        (pin) =>
+          !hasSteps(pin, change) &&
+          !isDetected(pin, before) &&
+          !stillDetects(pin, kind, change) &&
+          !isReplaced(pin, kind, change),
       ),
     );
     const places = now?.length
@@ -147,6 +152,18 @@ function isDetected({ key }: Pin, { snapshot }: Network): boolean {
   const setups = [...snapshot.hosts.values()].flatMap(({ podNetwork }) => podNetwork ?? []);
   const annotation = setups[0] && factsOfSetup(setups[0]).following?.annotation;
   return key !== undefined && key === annotation && setups.every(({ detection }) => detection !== undefined);
+}
+
+/** An old subnet among the choices of Calico's address detection does no harm if each node has an address in another. */
+function stillDetects({ key, names }: Pin, kind: PinKind, { before, after }: OpenedChange): boolean {
+  if (kind !== "calico" || (key !== "IP_AUTODETECTION_METHOD" && key !== "cidrs")) return false;
+  const nodes = [...before.snapshot.hosts.values()].filter(({ podNetwork }) => podNetwork !== undefined);
+  const finds = (node: Host): boolean => {
+    const { values } = splitDetection(node.podNetwork);
+    const later = after.snapshot.hosts.get(node.id) ?? node;
+    return names.every(({ old }) => values.includes(old)) && Boolean(detectAddress(later, node));
+  };
+  return nodes.length > 0 && nodes.every(finds);
 }
 
 /** MetalLB's speaker binds to its pod's address, which is the node's (config/controllers/speaker.yaml). `apply` replaces that pod. */
