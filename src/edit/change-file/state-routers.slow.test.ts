@@ -131,6 +131,15 @@ describe("traffic that the second router is not declared to forward", () => {
     expect(kindOf(home("", { old, changes }))).toBe("proved");
   });
 
+  it("needs no declaration for a router that moves with its subnet", () => {
+    const links = "{ eth1: [10.7.0.1/16], wan: [203.0.113.2/30] }";
+    const old = `{ role: router, device: { links: ${links}, routes: { default: 203.0.113.1 } } }`;
+    const changes = "[{ hosts: all, renumber: { from: 10.7.0.0/16, to: 10.8.0.0/16 } }]";
+    const files = home("", { old, changes });
+    const routed = files["n1.yaml"]?.replace("routes: [", "$&{ to: 10.20.0.0/16, via: 10.7.0.1 }, ") ?? "";
+    expect(kindOf({ ...files, "n1.yaml": routed })).toBe("proved");
+  });
+
   it.each([
     ["fe80::5054:ff:fe00:1", "fd00:7::1", "proved"],
     ["fe80::5054:ff:fe00:1", "fd00:7::2", "refused"],

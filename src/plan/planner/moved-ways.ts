@@ -24,7 +24,7 @@ export function findMovedWays(
 ): readonly MovedWay[] {
   const routers = findStated(after);
   if (routers.size === 0) return [];
-  const movers = findMovers(before.snapshot, after.snapshot, routers);
+  const movers = findMovers(before.snapshot, after.snapshot, withFormerAddresses(routers, before, after));
   if (movers.length === 0) return [];
   const addresses = addressesOf();
   return movers.flatMap((mover) => addresses.flatMap((to) => moveOf(mover, to) ?? []));
@@ -52,6 +52,20 @@ function findStated({ fleet }: Network): Stated {
       return own.filter(({ ip }) => families.has(familyOf(ip))).map(({ ip }) => [ip, networks] as const);
     }),
   );
+}
+
+/** A router that only gets another address is still the same router. */
+function withFormerAddresses(routers: Stated, before: Network, after: Network): Stated {
+  const addressesOf = ({ fleet }: Network, id: HostId): readonly Ip[] =>
+    (fleet?.hosts.find((host) => host.id === id)?.device?.links ?? []).flatMap(({ addresses }) =>
+      addresses.map(({ ip }) => ip),
+    );
+  const devices = (after.fleet?.hosts ?? []).filter(({ device }) => device !== undefined);
+  const former = devices.flatMap(({ id }) => {
+    const [networks] = addressesOf(after, id).flatMap((ip) => (routers.has(ip) ? [routers.get(ip)] : []));
+    return networks === undefined ? [] : addressesOf(before, id).map((ip) => [ip, networks] as const);
+  });
+  return new Map([...former, ...routers]);
 }
 
 /** A host before or after the change. */
