@@ -264,5 +264,5 @@ export type FleetDocument = z.infer<typeof fleetSchema>;
 export type HostDocument = z.infer<typeof host>;
 export type DeviceDocument = z.infer<typeof device>;
 export type ClusterDocument = z.infer<typeof cluster>;
-export type MemberDocument = z.infer<typeof member>;
+export type MemberDocument = z.infer<typeof members>[number];
 export type InvariantDocument = z.infer<typeof invariant>;
