@@ -173,18 +173,22 @@ hide_ports() {
   (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
 }
 until_calm() { # daemons answer before they are done; sets at_rest to the facts, if reading them was its last step
-  local states is_static_done=''
+  local states was_idle=''
   calm=0 tries=0 seen=''
   while [ "$calm" -lt 3 ] && [ "$tries" -lt 100 ]; do
     pause
     calm=$((calm + 1)) tries=$((tries + 1)) at_rest=''
     states=$(daemon_state)
     case $states in
-      *initialized* | *' pending'*) calm=0 seen='' is_static_done='' ;;
+      *initialized* | *' pending'*) calm=0 seen='' was_idle='' ;;
       *configuring*) # it may wait for ever for routers and leases; static settings reach the kernel much earlier
-        # One more list follows, because this one is older than the daemon's sleep.
-        if [ -n "$is_static_done" ]; then return; fi
-        if waits_only_for_routers "$states"; then is_static_done=yes calm=2 && continue; fi
+        if waits_only_for_routers "$states"; then
+          # The list is older than the daemon's sleep, so a second one must agree.
+          if [ -n "$was_idle" ]; then return; fi
+          was_idle=yes calm=2
+          continue
+        fi
+        was_idle=''
         present=$(daemon_view)
         if [ "$present" = "$seen" ]; then at_rest=$present; else sleep 0.9 2>/dev/null || sleep 1; calm=2 tries=$((tries + 5)); fi
         seen=$present ;;

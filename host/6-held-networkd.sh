@@ -102,11 +102,17 @@ waits_only_for_routers() {
   while read -r _ link _ carrier setup; do
     [ "$setup" = configuring ] || continue
     case $carrier in carrier | degraded | routable | enslaved) ;; *) return 1 ;; esac
-    # `keep_in` gives this value only to a file whose addresses need no new lease.
-    file=$(network_file_of "$link") && get "$N/${file##*/}.d/zz-pointsman.conf" && within KeepConfiguration=yes "$got" || return
+    file=$(network_file_of "$link") || return
+    if network_texts "$file" | grep -qiE '^[[:space:]]*DHCP[[:space:]]*=[[:space:]]*(y|t|on|1|ip|v|both)'; then return 1; fi
   done <<END
 $1
 END
-  [ -z "$(ip -o -6 addr show tentative)" ] && is_asleep "$(systemctl show -p MainPID --value systemd-networkd)"
+  is_asleep "$(systemctl show -p MainPID --value systemd-networkd)" && [ -z "$(ip -o -6 addr show tentative)" ]
+} 2>/dev/null
+are_configured() { # links $1
+  local link index
+  for link in $1; do
+    read -r index <"/sys/class/net/$link/ifindex" && get "$NETWORKD_STATE/links/$index" && within ADMIN_STATE=configured "$got" || return
+  done
 } 2>/dev/null
 is_asleep() { get "/proc/$1/stat" 2>/dev/null && case $got in *') S '*) ;; *) return 1 ;; esac; } # process $1

@@ -135,7 +135,7 @@ try_networkd() {
   for program in /usr/lib/systemd/systemd-networkd /lib/systemd/systemd-networkd; do [ ! -x "$program" ] || break; done
   SYSTEMD_LOG_TARGET=null timeout 15 "$program" >/dev/null </dev/null &
   pid=$!
-  until_tried "$pid" "$count"
+  until_tried "$pid" "$links"
   # Of the kernel's settings, only those count that networkd has changed.
   { say "$blank" && part tried && held_by_kernel "$links" networkd && held_sysctls "$links"; } | awk -F "$TAB" '
     /^\001/ { all = 1; next }
@@ -145,18 +145,16 @@ try_networkd() {
   kill "$pid"
   wait "$pid"
 }
-# Waits until networkd, the child of process $1, has configured $2 links. One that never gets so far, as a bridge without ports, has its
+# Waits until networkd, the child of process $1, has configured the links $2. One that never gets so far, as a bridge without ports, has its
 # static settings once networkd stays idle.
 until_tried() {
-  local idle=0 child states state configured
+  local idle=0 child states
   while [ "$idle" -lt 12 ] && [ -d "/proc/$1" ] && ! grep -q ') Z' "/proc/$1/stat"; do
     pause
     read -r child _ <"/proc/$1/task/$1/children"
     states=$(grep -rhs '^ADMIN_STATE=' "$NETWORKD_STATE/links")
     if ! is_asleep "${child:-$1}"; then states=pending; fi
-    configured=0
-    for state in $states; do [ "$state" != ADMIN_STATE=configured ] || configured=$((configured + 1)); done
-    if [ "$configured" = "$2" ]; then return; fi
+    if [ "$states" != pending ] && are_configured "$2"; then return; fi
     case $states in
       '' | *pending* | *initialized*) idle=0 ;;
       *configuring*) idle=$((idle + 1)) ;;

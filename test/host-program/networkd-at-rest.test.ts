@@ -5,17 +5,11 @@ import { expect, it } from "vitest";
 import { ROOT } from "../repository/root.js";
 
 const SCRIPT = `${readFileSync(join(ROOT, "host/6-held-networkd.sh"), "utf8")}
-within() { [ "$1" = "$2" ]; }
-network_file_of() { echo "/run/systemd/network/$1.network"; }
+network_file_of() { [ "$1" = eth0 ] && echo 10-lan.network; }
+network_texts() { printf '[Network]\\n%s\\n' "$line"; }
 systemctl() { echo 42; }
 ip() { printf %s "$tentative"; }
-get() {
-  case $1 in
-    /proc/42/stat) got="42 (systemd-network) $process 1" ;;
-    */eth0.network.d/*) got=KeepConfiguration=$keeps ;;
-    *) return 1 ;;
-  esac
-}
+get() { [ "$1" = /proc/42/stat ] && got="42 (systemd-network) $process 1"; }
 waits_only_for_routers "1 lo loopback carrier unmanaged
 2 eth0 ether $carrier configuring
 3 eth1 ether $other"`;
@@ -23,7 +17,7 @@ waits_only_for_routers "1 lo loopback carrier unmanaged
 const AT_REST = {
   daemon: "networkd",
   carrier: "routable",
-  keeps: "yes",
+  line: "DHCP=no",
   tentative: "",
   process: "S",
   other: "off unmanaged",
@@ -34,7 +28,10 @@ it.each([
   ["it is still at work", { process: "R" }, false],
   ["it waits for the kernel", { process: "D" }, false],
   ["the link has no carrier yet", { carrier: "no-carrier" }, false],
-  ["the link needs a lease", { keeps: "static" }, false],
+  ["the link needs a lease", { line: "DHCP=ipv4" }, false],
+  ["the link needs a lease of IPv6", { line: "DHCP = ipv6" }, false],
+  ["the link needs both", { line: "DHCP=Yes" }, false],
+  ["the link hands out leases", { line: "DHCPServer=yes" }, true],
   ["an address is being tested for duplicates", { tentative: "2: eth0 inet6 fd00::2/64 tentative" }, false],
   ["nothing is known of another link's file", { other: "routable configuring" }, false],
   ["the daemon is NetworkManager", { daemon: "networkmanager" }, false],
