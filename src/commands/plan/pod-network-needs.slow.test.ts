@@ -141,6 +141,7 @@ describe("A change has a plan", () => {
 it.each([
   ["both subnets", "10.0.0.0/24, 10.5.0.0/24", "", false],
   ["only the old subnet", "10.0.0.0/24", " --override-check", true],
+  ["the old subnet and that of the storage", "10.0.0.0/24, 10.30.0.0/24", "", true],
 ])("Whether a renumbering cuts off an address detection that has %s", async (_, cidrs, waiver, isCutOff) => {
   const manifest = `apiVersion: operator.tigera.io/v1
 kind: Installation
@@ -149,7 +150,15 @@ spec:
   calicoNetwork:
     nodeAddressAutodetectionV4: { cidrs: [${cidrs}] }
 `;
-  const folder = write(manifest, RENUMBERED, { "pointsman.yaml": FLEET.replace("10.0.0.254/24, ", "") });
+  const storage = both((n) => ({
+    [`n${n}/san.yaml`]: `network: { version: 2, ethernets: { eth1: { addresses: [10.30.0.${n}/24] } } }\n`,
+  }));
+  const san = "$&\n  san: { ports: [{ host: n1, link: eth1 }, { host: n2, link: eth1 }] }";
+  const folder = write(manifest, RENUMBERED, {
+    "pointsman.yaml": FLEET.replace("10.0.0.254/24, ", "").replace("segments:", san),
+    ...under("now", storage),
+    ...under("next", storage),
+  });
   const { code, text } = await run(folder, PLAN + waiver);
   expect([code, /cuts off 10\.0\.0\.0\/24 \(\S*net\.yaml/.test(text)], text).toEqual([0, isCutOff]);
 });

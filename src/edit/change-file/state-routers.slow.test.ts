@@ -140,6 +140,20 @@ describe("traffic that the second router is not declared to forward", () => {
     expect(kindOf({ ...files, "n1.yaml": routed })).toBe("proved");
   });
 
+  it("is not declared at all by a router's routes of the other family", () => {
+    const device = '{ links: { eth1: [10.7.0.2/16, "fd00:7::2/64"] }, routes: { default: 10.7.0.1 } }';
+    const files = home("", {
+      old: '{ role: router, device: { links: { eth1: [10.7.0.1/16, "fd00:7::1/64"] } } }',
+      hosts: `  second: { role: router, device: ${device} }\n`,
+      ports: ", { host: second, link: eth1 }",
+      changes: '[{ hosts: n1, gateway6: "fd00:7::2" }]',
+    });
+    const dual = files["n1.yaml"]
+      ?.replace("addresses: [", '$&"fd00:7::11/64", ')
+      .replace("routes: [", '$&{ to: "::/0", via: "fd00:7::1" }, ');
+    expect(kindOf({ ...files, "n1.yaml": dual ?? "" })).toBe("proved");
+  });
+
   it.each([
     ["fe80::5054:ff:fe00:1", "fd00:7::1", "proved"],
     ["fe80::5054:ff:fe00:1", "fd00:7::2", "refused"],

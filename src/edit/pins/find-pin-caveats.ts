@@ -1,7 +1,14 @@
 import { detectAddress, splitDetection } from "#checks/index.js";
 import { PIN_KINDS, type PinKind, type Scan, type Scans } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { bareOperation, DISTRIBUTIONS, type Host, hasNoLogin, listRemoteServers } from "#model/index.js";
+import {
+  bareOperation,
+  DISTRIBUTIONS,
+  type Host,
+  hasNoLogin,
+  holdsIp,
+  listRemoteServers,
+} from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import { factsOfSetup } from "#model/nodes/index.js";
 import { listMovedSessions } from "#model/pools/index.js";
@@ -154,14 +161,17 @@ function isDetected({ key }: Pin, { snapshot }: Network): boolean {
   return key !== undefined && key === annotation && setups.every(({ detection }) => detection !== undefined);
 }
 
-/** An old subnet among the choices of Calico's address detection does no harm if each node has an address in another. */
+/** An old subnet among the choices of Calico's address detection does no harm if it finds each node's new address by another. */
 function stillDetects({ key, names }: Pin, kind: PinKind, { before, after }: OpenedChange): boolean {
   if (kind !== "calico" || (key !== "IP_AUTODETECTION_METHOD" && key !== "cidrs")) return false;
   const nodes = [...before.snapshot.hosts.values()].filter(({ podNetwork }) => podNetwork !== undefined);
   const finds = (node: Host): boolean => {
     const { values } = splitDetection(node.podNetwork);
     const later = after.snapshot.hosts.get(node.id) ?? node;
-    return names.every(({ old }) => values.includes(old)) && Boolean(detectAddress(later, node));
+    if (!names.every(({ old }) => values.includes(old))) return false;
+    const found = detectAddress(later, node);
+    const moves = node.addresses.some(({ ip }) => !holdsIp(later, ip));
+    return found !== undefined && found !== null && !(moves && holdsIp(node, found.ip));
   };
   return nodes.length > 0 && nodes.every(finds);
 }

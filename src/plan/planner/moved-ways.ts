@@ -1,5 +1,5 @@
-import type { Host, HostId, Route, Snapshot } from "#model/index.js";
-import { familyOf, type Ip, isIPv6, isLinkLocalIp, type Prefix } from "#model/ip/index.js";
+import type { DeviceFacts, Host, HostId, Route, Snapshot } from "#model/index.js";
+import { familyOf, formatPrefix, type Ip, isIPv6, isLinkLocalIp, type Prefix } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type CompiledHost, compileHost, lookupOwnRoute, topologyOf } from "#simulate/dataplane/index.js";
 
@@ -54,18 +54,29 @@ function findStated({ fleet }: Network): Stated {
   );
 }
 
-/** A router that only gets another address is still the same router. */
+/** A router that only gets other addresses, and keeps its routes, is still the same router. */
 function withFormerAddresses(routers: Stated, before: Network, after: Network): Stated {
-  const addressesOf = ({ fleet }: Network, id: HostId): readonly Ip[] =>
-    (fleet?.hosts.find((host) => host.id === id)?.device?.links ?? []).flatMap(({ addresses }) =>
-      addresses.map(({ ip }) => ip),
-    );
-  const devices = (after.fleet?.hosts ?? []).filter(({ device }) => device !== undefined);
-  const former = devices.flatMap(({ id }) => {
-    const [networks] = addressesOf(after, id).flatMap((ip) => (routers.has(ip) ? [routers.get(ip)] : []));
-    return networks === undefined ? [] : addressesOf(before, id).map((ip) => [ip, networks] as const);
+  const later = new Map(after.fleet?.hosts.map(({ id, device }) => [id, device]));
+  const former = (before.fleet?.hosts ?? []).flatMap(({ id, device: was }) => {
+    const is = later.get(id);
+    if (was === undefined || is === undefined || !keepsRoutes(was, is)) return [];
+    const kept = listAddresses(is);
+    return listAddresses(was).flatMap((ip) => {
+      const heir = kept.find((each) => familyOf(each) === familyOf(ip));
+      const networks = heir === undefined || kept.includes(ip) ? undefined : routers.get(heir);
+      return networks === undefined ? [] : [[ip, networks] as const];
+    });
   });
   return new Map([...former, ...routers]);
+}
+
+function keepsRoutes(was: DeviceFacts, is: DeviceFacts): boolean {
+  const kept = new Set(is.routes.map(({ destination }) => formatPrefix(destination)));
+  return was.routes.every(({ destination }) => kept.has(formatPrefix(destination)));
+}
+
+function listAddresses({ links }: DeviceFacts): readonly Ip[] {
+  return links.flatMap(({ addresses }) => addresses.map(({ ip }) => ip));
 }
 
 /** A host before or after the change. */
