@@ -70,6 +70,8 @@ ipv6: false
 ipv6: "fd00:1::/64"
 ipv6: "fd00:1::5/64"
 ipv6: { enabled: true }
+ipv6: "fd00:1::5"
+ipv6: ["fd00:1::5/64", "fd00:1::6/64"]
 ipv6: { address: "fd00:1::5/64" }
 firewall: { allow: [22] }
 ufw: enable

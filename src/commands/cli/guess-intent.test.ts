@@ -11,7 +11,9 @@ describe("A habit from another tool", () => {
     ["edit change.yaml", "`--change FILE`"],
     ["apply --file=change.yaml", "`--change FILE`"],
     ["check -f pointsman.yaml", "`--fleet FILE`"],
-    ["plan -out plan.json", "`-o FILE`"],
+    ["plan -out plan.json", "`-o`"],
+    ["show -f plan.json", "as an argument"],
+    ["init -i hosts.ini", "`--inventory FILE`"],
     ["apply plan.json -auto-approve", "`--yes`"],
     ["trace n1 n2 --port 6443", "`--tcp PORT`"],
     ["trace n1 n2 6443", "`--tcp PORT`"],
@@ -27,6 +29,7 @@ describe("A habit from another tool", () => {
   it.each([
     ["plna", "Did you mean plan?"],
     ["plan --chnage change.yaml", "Did you mean --change?"],
+    ["verify -c 3", "Next:  See"],
     ["docs -f", "Next:  See"],
     ["trace n1", "Next:  See"],
   ])("is not suspected in %s", async (line, said) => {

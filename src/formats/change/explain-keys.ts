@@ -22,12 +22,18 @@ import { fold, parseSwitch, textOf } from "./spellings.js";
 const UNSUPPORTED: readonly (readonly [key: RegExp, what: string])[] = [
   [/^mac(?:address)?$/, "MAC addresses"],
   [/^(?:routingpolicy|routerules|rules)$/, "routing rules"],
-  [/^(?:dhcpv?6|acceptra|slaac|ipv6method|method6)$/, "switching DHCPv6 or router advertisements"],
+  [
+    /^(?:dhcpv?6|acceptra|slaac|ipv6(?:method|dhcp6?|autoconf|acceptra)|method6)$/,
+    "switching DHCPv6 or router advertisements",
+  ],
 ];
 
 /** Reports a key of another tool for which change files have no equivalent. */
-export function findUnsupported({ key, source }: YamlEntry): Issue | null {
-  const [, what] = UNSUPPORTED.find(([pattern]) => pattern.test(fold(key))) ?? [];
+export function findUnsupported({ key, value, source }: YamlEntry): Issue | null {
+  const names = [key, ...(value.kind === "map" ? value.entries.map((inner) => key + inner.key) : [])].map(
+    fold,
+  );
+  const [, what] = UNSUPPORTED.find(([pattern]) => names.some((name) => pattern.test(name))) ?? [];
   if (what !== undefined && !INTERFACE.test(key)) return say.unsupported(source, key, what);
   return null;
 }
@@ -68,9 +74,11 @@ function hintForKey(key: string, value: YamlTree, entry: SpeltEntry): string | n
 }
 
 function hintForIpv6(value: YamlTree, entry: SpeltEntry): string {
-  const [address] = addressesIn(value);
-  if (address !== undefined)
-    return `Write ${isSubnet(address) ? showKeys({ network: address }) : showAdded([address], entry)}.`;
+  const found = addressesIn(value);
+  const network = found.find(isSubnet);
+  if (network !== undefined) return `Write ${showKeys({ network })}.`;
+  const added = found.map((text) => (text.includes("/") ? text : `${text}/LENGTH`));
+  if (added.length > 0) return `Write ${showAdded(added, entry)}.`;
   return wordsIn(value).some((word) => parseSwitch(word) === false)
     ? "To turn IPv6 off, write `sysctls: { net.ipv6.conf.all.disable_ipv6: 1 }`."
     : 'Give the usual keys IPv6 values, like `network: "fd00:1::/64"` and `gateway6: "fe80::1"`.';

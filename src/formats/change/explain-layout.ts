@@ -26,10 +26,9 @@ export function explainLayout(
 /** Whether settings are nested by interface or address family, as in netplan and nmstate. */
 export function isNested({ key, value }: YamlEntry): boolean {
   const isKnown = /^(?:network|ethernets|interfaces|link|ipv[46]|set)$/.test(key) || INTERFACE.test(key);
-  // IPv6 addresses alone have a better hint than to move them.
-  return (
-    isKnown && Object.keys(flatten(value)).some((inner) => key !== "ipv6" || !inner.startsWith("address"))
-  );
+  const inner = Object.keys(flatten(value));
+  // Addresses alone have a better hint.
+  return isKnown && inner.some((each) => key !== "ipv6" || !each.startsWith("address"));
 }
 
 /** Offers the settings of such a block as keys of the entry. `key` is the user's spelling. */

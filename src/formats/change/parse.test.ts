@@ -291,3 +291,11 @@ describe("A change file in a newer format", () => {
     expect(mistakes("version: 2\nlater: true")).toEqual([expect.stringContaining("upgrade Pointsman")]);
   });
 });
+
+it.each(["dhcp: false", "method: auto"])(
+  "`%s` under `ipv6` is not offered as a key, where it means IPv4",
+  (inner) => {
+    const parsed = parseChange(`version: 1\nchanges: [{ hosts: n1, ipv6: { ${inner} } }]\n`, "change.yaml");
+    expect(parsed.ok || parsed.error[0]?.hint).toContain("--to");
+  },
+);

@@ -108,7 +108,7 @@ const entry = z.strictObject({
     name,
     "The cluster to change, by its name in the fleet file. It stands in place of `hosts`.",
   ),
-  link: optional(oneOrMore(link), "Only this interface changes. Of a list, each host must have one."),
+  link: optional(oneOrMore(link), "Only these interfaces change. Each host must have at least one of them."),
   segment: optional(name, "Only each host's interface on this segment changes, with its bridge or bond."),
   within: optional(network, "Only the addresses in this network change, or the interface that has them."),
   vlan: optional(vlan, "Creates a VLAN on the selected interface, or on that of the default route."),
