@@ -93,6 +93,11 @@ describe.each([
     expect(readFileSync(join(example, "plan.html"), "utf8")).toContain("<svg");
   });
 
+  it("plans the tutorial's change", () => {
+    cpSync(join(installed, "examples", "tutorial"), join(home, "tutorial"), { recursive: true });
+    expect(sh("cd ../tutorial && pointsman plan --change change.yaml")).toMatch(/^Proved safe/);
+  });
+
   it("has every page, and all that they link to", () => {
     expect(pages().flatMap((page) => brokenLinks(page, installed))).toEqual([]);
   });

@@ -1,0 +1,93 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { writeFiles } from "../cli/snapshot-files.js";
+import { ROOT } from "../repository/root.js";
+import { HOSTS, SmallHome } from "../small-home/small-home.js";
+
+/** The commit of the last release, 0.3.0. */
+const RELEASED = "326176ce";
+
+const home = new SmallHome("upgrade");
+const old = mkdtempSync(join(tmpdir(), "pointsman-released-"));
+const OLD_PROGRAM = [process.execPath, join(old, "bin", "pointsman")] as const;
+
+const CHANGES = {
+  proved: "{ hosts: role=node, prefix: 23, routes: { add: [10.20.0.0/24 via 10.7.0.1] } }",
+  guarded: "{ hosts: role=node, sysctls: { net.core.somaxconn: 8192 } }",
+};
+const STATE = `ip -br -4 addr; ip route; sysctl net.core.somaxconn; ls /etc/sysctl.d /run/netplan 2>/dev/null
+systemctl list-timers --no-legend 'pointsman-*'; readlink /var/lib/pointsman/claim || :`;
+
+beforeAll(async () => {
+  const build = `git -C "$0" archive ${RELEASED} | tar -x && node tools/install.js && node tools/build.js`;
+  execFileSync("sh", ["-ec", build, ROOT], { cwd: old, stdio: "inherit" });
+  await home.open();
+}, 900_000);
+
+afterAll(async () => {
+  await home.remove();
+  rmSync(old, { recursive: true, force: true });
+}, 300_000);
+
+describe.each(Object.entries(CHANGES))(
+  "This version rolls back a %s run of the last release",
+  (_, change) => {
+    it.each([
+      ["that it finished", finish],
+      ["that was killed after a host had changed", interrupt],
+    ])("%s", async (_, apply) => {
+      const before = await readHosts();
+      rmSync(join(home.desk, "state"), { recursive: true, force: true });
+      writeFiles(home.desk, { "change.yaml": `version: 1\nchanges: [${change}]\n` });
+      await expectExit(0, [...OLD_PROGRAM, "collect"]);
+      await expectExit(0, [...OLD_PROGRAM, "plan", "--change", "change.yaml", "-o", "plan.json"]);
+      await apply();
+      expect(await readHosts()).not.toEqual(before);
+
+      await expectExit(4, [
+        process.execPath,
+        join(ROOT, "bin", "pointsman"),
+        "rollback",
+        "--yes",
+        "--state",
+        "state",
+      ]);
+      expect(await readHosts()).toEqual(before);
+      await home.reboot(HOSTS);
+      await expect.poll(readHosts).toEqual(before);
+    });
+  },
+);
+
+function finish(): Promise<void> {
+  return expectExit(0, [
+    ...OLD_PROGRAM,
+    "apply",
+    "plan.json",
+    "--yes",
+    "--log-watch",
+    "0",
+    "--state",
+    "state",
+  ]);
+}
+
+/** The hosts' timers are long, so it is not they that roll back. */
+function interrupt(): Promise<void> {
+  const script = `"$@" apply plan.json --yes --wait-confirm --deadline 900 --state state >apply.log 2>&1 &
+for _ in $(seq 600); do grep -rqs asked-to-confirm state && break; sleep 0.5; done
+kill -9 $!`;
+  return expectExit(0, ["sh", "-c", script, "sh", ...OLD_PROGRAM]);
+}
+
+async function expectExit(code: number, words: readonly [string, ...string[]]): Promise<void> {
+  const ended = await home.atDesk(words);
+  expect(ended.code, ended.stdout + ended.stderr).toBe(code);
+}
+
+async function readHosts(): Promise<readonly string[]> {
+  return [...(await Promise.all(HOSTS.map((host) => home.on(host, STATE)))), ...(await home.filesOf())];
+}
