@@ -13,6 +13,7 @@ const RELEASED = "326176ce";
 const home = new SmallHome("upgrade");
 const old = mkdtempSync(join(tmpdir(), "pointsman-released-"));
 const OLD_PROGRAM = [process.execPath, join(old, "bin", "pointsman")] as const;
+const PLACES = ["--state", "state", "--ssh-config", home.sshConfig];
 
 const CHANGES = {
   proved: "{ hosts: role=node, prefix: 23, routes: { add: [10.20.0.0/24 via 10.7.0.1] } }",
@@ -42,19 +43,12 @@ describe.each(Object.entries(CHANGES))(
       const before = await readHosts();
       rmSync(join(home.desk, "state"), { recursive: true, force: true });
       writeFiles(home.desk, { "change.yaml": `version: 1\nchanges: [${change}]\n` });
-      await expectExit(0, [...OLD_PROGRAM, "collect"]);
+      await expectExit(0, [...OLD_PROGRAM, "collect", "--ssh-config", home.sshConfig]);
       await expectExit(0, [...OLD_PROGRAM, "plan", "--change", "change.yaml", "-o", "plan.json"]);
       await apply();
       expect(await readHosts()).not.toEqual(before);
 
-      await expectExit(4, [
-        process.execPath,
-        join(ROOT, "bin", "pointsman"),
-        "rollback",
-        "--yes",
-        "--state",
-        "state",
-      ]);
+      await expectExit(4, [process.execPath, join(ROOT, "bin", "pointsman"), "rollback", "--yes", ...PLACES]);
       expect(await readHosts()).toEqual(before);
       await home.reboot(HOSTS);
       await expect.poll(readHosts).toEqual(before);
@@ -63,21 +57,12 @@ describe.each(Object.entries(CHANGES))(
 );
 
 function finish(): Promise<void> {
-  return expectExit(0, [
-    ...OLD_PROGRAM,
-    "apply",
-    "plan.json",
-    "--yes",
-    "--log-watch",
-    "0",
-    "--state",
-    "state",
-  ]);
+  return expectExit(0, [...OLD_PROGRAM, "apply", "plan.json", "--yes", "--log-watch", "0", ...PLACES]);
 }
 
 /** The hosts' timers are long, so it is not they that roll back. */
 function interrupt(): Promise<void> {
-  const script = `"$@" apply plan.json --yes --wait-confirm --deadline 900 --state state >apply.log 2>&1 &
+  const script = `"$@" apply plan.json --yes --wait-confirm --deadline 900 ${PLACES.join(" ")} >apply.log 2>&1 &
 for _ in $(seq 600); do grep -rqs asked-to-confirm state && break; sleep 0.5; done
 kill -9 $!`;
   return expectExit(0, ["sh", "-c", script, "sh", ...OLD_PROGRAM]);

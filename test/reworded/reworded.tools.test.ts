@@ -40,7 +40,7 @@ function install(home: string): Installed {
 function wordsOf(text: string, { home }: Installed): string {
   return withoutMarks(text)
     .replaceAll(join(home, "docs"), "docs")
-    .replace(/\b[0-9a-f]{7,}\b|\d{4}-?\d\d-?\d\dT[\d:.]+Z|[\d.e-]+ m?s\b/g, "")
+    .replace(/\b[0-9a-f]{7,}\b|\d{4}-?\d\d-?\d\dT[\d:.]+Z|[\d.e-]+\s+m?s\b/g, "")
     .replace(/^ +# /gm, "")
     .toLowerCase()
     .replace(/\s+/g, "\n");
