@@ -19,7 +19,7 @@ const CHANGES = {
   proved: "{ hosts: role=node, prefix: 23, routes: { add: [10.20.0.0/24 via 10.7.0.1] } }",
   guarded: "{ hosts: role=node, sysctls: { net.core.somaxconn: 8192 } }",
 };
-const STATE = `ip -o -4 addr; ip route; sysctl net.core.somaxconn; ls /etc/sysctl.d /run/netplan 2>/dev/null
+const STATE = `ip -o -4 addr; ip route; sysctl net.core.somaxconn; find /etc/sysctl.d /run/netplan -type f 2>/dev/null
 systemctl list-timers --no-legend 'pointsman-*'; readlink /var/lib/pointsman/claim || :`;
 
 beforeAll(async () => {
