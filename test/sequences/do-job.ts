@@ -63,7 +63,6 @@ export async function catchUp(session: Session, host: HostName): Promise<StepRes
 async function doTask(session: Session, job: JobStep, task: JobTask): Promise<StepResult> {
   const { consoles, untidiness } = session;
   if (job.first !== "nothing") await session.refresh(`pointsman ${job.first}`);
-  if (job.what === "renumber") await session.clients.pause(task.hosts);
   const isInTheWay = (host: HostName): boolean =>
     consoles.off.has(host) || untidiness.unloaded.has(host) || untidiness.edited.has(host);
   const isSafe = !isHarmful(job) && !session.hasDrifted && !task.hosts.some(isInTheWay);
@@ -106,6 +105,8 @@ async function tryJob(
   remedies: readonly Remedy[],
 ): Promise<Attempt> {
   const { desk, consoles } = session;
+  // The checks after a try that stopped have opened the connections again.
+  if (job.what === "renumber") await session.clients.pause(task.hosts);
   const before = await consoles.observe();
   await desk.fetch(task.edits);
   const reverts = desk.rewrite(task.edits);
