@@ -112,6 +112,9 @@ class Machine:
         if detected := re.fullmatch(r"ip -6 addr add \S+ dev (\S+)(?!.* nodad)( .*)?", command):
             self.net.write(f"ipv6/conf/{detected[1]}/accept_dad", 1)
             self.net.write(f"ipv6/conf/{detected[1]}/router_solicitation_delay", 0)
+        if self.specification.get("hasBusybox"):
+            # As the host program does (`addr_del`): busybox sends the prefix length only with a peer.
+            command = re.sub(r"^ip addr del ([\d.]+)(/\d+) dev ", r"ip addr del \1 peer \1\2 dev ", command)
         is_plain = PLAIN.fullmatch(command)
         if is_plain and re.match("ip [a-z]", command) and not self.specification.get("hasBusybox"):
             failure = self.ip(command[3:])[1]
