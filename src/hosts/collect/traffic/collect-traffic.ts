@@ -47,12 +47,13 @@ export async function collectTraffic(
   ].filter((way) => way !== null);
   const mayAdd = (client: Ip): boolean =>
     isRoutable(client) && (purpose === "compared" || !isPublicIp(client));
-  const isGone = (client: Ip): boolean =>
-    fleet.hostOf(client) === undefined && run?.hasMoved?.(formatIp(client)) === true;
+  const isGone = (ip: Ip): boolean =>
+    fleet.hostOf(ip) === undefined && run?.hasMoved?.(formatIp(ip)) === true;
+  const readIps = new Set(read.flatMap(({ host }) => ownIps(host)));
   return new Map(
     read.map(({ host, traffic }) => [
       host.id,
-      withoutDeadSessions(markWaysIn(traffic, host, ways, mayAdd), isGone),
+      withoutDeadSessions(markWaysIn(traffic, host, ways, mayAdd), isGone, readIps),
     ]),
   );
 }

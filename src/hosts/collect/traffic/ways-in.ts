@@ -56,16 +56,26 @@ export function markWaysIn(
 
 /**
  * Drops the SSH sessions to a host from addresses that are gone. When a jump host moves, nothing closes those that it has
- * opened. The ways in must be marked already, since they are alive, and show the server's port.
+ * opened. The ways in must be marked already, since they are alive, and show the server's port. A router also goes on tracking
+ * connections with such an address. If the other end is in `readIps`, that host's own tables say whether one is alive.
  */
-export function withoutDeadSessions(traffic: Traffic, isGone: (client: Ip) => boolean): Traffic {
+export function withoutDeadSessions(
+  traffic: Traffic,
+  isGone: (ip: Ip) => boolean,
+  readIps: ReadonlySet<Ip>,
+): Traffic {
   const inbound = traffic.connections.filter(({ direction }) => direction === "in");
   const ports = new Set([SSH_PORT, ...inbound.flatMap(({ wayIn, port }) => (wayIn ? port.number : []))]);
   const dead = inbound.filter(
     ({ wayIn, client, port }) =>
       !wayIn && port.protocol === "tcp" && ports.has(port.number) && isGone(client),
   );
-  return { ...traffic, connections: traffic.connections.filter((each) => !dead.includes(each)) };
+  const isLeftToEnd = ({ direction, wayIn, client, server }: UsedConnection): boolean =>
+    direction === "through" &&
+    !wayIn &&
+    ((readIps.has(client) && isGone(server)) || (readIps.has(server) && isGone(client)));
+  const connections = traffic.connections.filter((each) => !dead.includes(each) && !isLeftToEnd(each));
+  return { ...traffic, connections };
 }
 
 function keyOf({ client, server, port }: Omit<KnownWayIn, "wayIn">): string {
