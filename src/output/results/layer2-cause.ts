@@ -11,7 +11,8 @@ import { contains } from "#model/ip/index.js";
 import { list } from "#model/text/index.js";
 import { topologyOf } from "#simulate/dataplane/index.js";
 import type { Drop, DropCause } from "./dropped-flow.js";
-import { changed, listInterfaceChanges, type ValueChange } from "./host-changes.js";
+import { listInterfaceChanges } from "./host-changes.js";
+import { changed, type ValueChange } from "./value-change.js";
 
 /** Blames the changed interfaces of the two hosts, or else those of bridges that may lie between them. */
 export function explainLayer2({ drop, before, after }: Drop, owner: Host): DropCause | null {

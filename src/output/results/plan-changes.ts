@@ -3,17 +3,11 @@ import { familyOf, formatIp } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few, hostList, table } from "#model/text/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
-import {
-  affecting,
-  changed,
-  EXTENTS,
-  listHostChanges,
-  listIpv6Changes,
-  type ValueChange,
-} from "./host-changes.js";
+import { listHostChanges, listIpv6Changes } from "./host-changes.js";
 import { wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
 import type { TextStyle } from "./style-text.js";
+import { affecting, changed, EXTENTS, type ValueChange } from "./value-change.js";
 import { nameMover } from "./wiring-text.js";
 
 /** Changes that all of these hosts have. A host can be in several groups. */

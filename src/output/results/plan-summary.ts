@@ -1,8 +1,8 @@
 import { few } from "#model/text/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
-import type { ValueChange } from "./host-changes.js";
 import { listPlanChanges, rankChanges } from "./plan-changes.js";
 import type { PlanView } from "./plan-view.js";
+import type { ValueChange } from "./value-change.js";
 
 const MOST_NAMED = 2;
 const LONGEST_COMMAND = 40;
