@@ -59,23 +59,25 @@ it.each([
   expect(listClients(await readConnections(hostsWith(FROM_DESK), LAN, { recentRuns }))).toEqual(expected);
 });
 
-const TRACKED_BY_ROUTER =
-  "tracked tcp 6 300 ESTABLISHED src=10.42.0.9 dst=10.0.1.7 sport=49155 dport=22 src=10.0.1.7 dst=10.42.0.9 sport=22 dport=49155";
+const ENDS =
+  "src=10.42.0.9 dst=10.0.1.7 sport=49155 dport=22 src=10.0.1.7 dst=10.42.0.9 sport=22 dport=49155";
 const OPEN_ON_GUEST = "socket tcp 0A2A0009:C003 0A000107:0016 01 0";
 
 it.each([
-  ["is dead if a run has removed the address", "10.0.1.7", "", []],
-  ["is alive if the host that opened it still has it", "10.0.1.7", OPEN_ON_GUEST, ["guest out"]],
-  ["counts if that host was not read", "10.0.1.7", null, ["router through"]],
-  ["counts if it leads to another address", "10.0.1.8", "", ["router through"]],
-])("A connection that a router tracks %s", async (_, moved, ofGuest, expected) => {
+  ["is dead if a run has removed the address", {}, []],
+  ["is alive if the host that opened it still has it", { ofGuest: OPEN_ON_GUEST }, ["guest out"]],
+  ["counts if that host was not read", { ofGuest: null }, ["router through"]],
+  ["counts if it leads to another address", { moved: "10.0.1.8" }, ["router through"]],
+  ["counts over UDP, since sockets do not show that", { head: "udp 17 30" }, ["router through"]],
+])("A connection that a router tracks %s", async (_, own, expected) => {
+  const { head, moved, ofGuest } = { head: "tcp 6 300 ESTABLISHED", moved: "10.0.1.7", ofGuest: "", ...own };
   vi.stubEnv("SSH_CONNECTION", "");
   const live = lanOf({
     guest: "10.42.0.9/24",
     router: { links: { cni0: { on: "lan", addresses: ["10.42.0.1/24"] } } },
   });
   const sessions = sessionsAnswering((host) => {
-    const rows = host === "router" ? TRACKED_BY_ROUTER : ofGuest;
+    const rows = host === "router" ? `tracked ${head} ${ENDS}` : ofGuest;
     return rows === null ? 1 : `order b\n${rows}\nend\n`;
   });
   const recentRuns = { peers: [], addresses: new Set<string>(), hasMoved: (ip: string) => ip === moved };

@@ -57,7 +57,7 @@ export function markWaysIn(
 /**
  * Drops the SSH sessions to a host from addresses that are gone. When a jump host moves, nothing closes those that it has
  * opened. The ways in must be marked already, since they are alive, and show the server's port. A router also goes on tracking
- * connections with such an address. If the other end is in `readIps`, that host's own tables say whether one is alive.
+ * connections with such an address. If the other end is in `readIps`, that host's sockets say whether one over TCP is alive.
  */
 export function withoutDeadSessions(
   traffic: Traffic,
@@ -70,9 +70,10 @@ export function withoutDeadSessions(
     ({ wayIn, client, port }) =>
       !wayIn && port.protocol === "tcp" && ports.has(port.number) && isGone(client),
   );
-  const isLeftToEnd = ({ direction, wayIn, client, server }: UsedConnection): boolean =>
+  const isLeftToEnd = ({ direction, wayIn, client, server, port }: UsedConnection): boolean =>
     direction === "through" &&
     !wayIn &&
+    port.protocol === "tcp" &&
     ((readIps.has(client) && isGone(server)) || (readIps.has(server) && isGone(client)));
   const connections = traffic.connections.filter((each) => !dead.includes(each) && !isLeftToEnd(each));
   return { ...traffic, connections };
