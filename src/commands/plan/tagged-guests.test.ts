@@ -1,5 +1,7 @@
 import { expect, it } from "vitest";
 import { planFiles } from "../../../test/builders/plan-files.js";
+import { saveFiles } from "../../../test/builders/saved-fleet.js";
+import { runHere } from "../../../test/cli/in-process.js";
 
 const FLEET = `version: 1
 name: t
@@ -47,3 +49,18 @@ it.each([
     expect(outcome).toMatchObject(expected);
   },
 );
+
+it.each([
+  ["a bridge's port", "pve", BRIDGE + stanza("eno1.30", "10.0.30.11"), "on the bridge, as vmbr0.30"],
+  [
+    "one end",
+    "desk",
+    stanza("eth0.40", "10.0.1.2") + stanza("eth0.30", "10.0.30.2"),
+    "to VLAN 40 in the same change",
+  ],
+])("The fix for a new VLAN on %s fits that place", async (_, host, text, fix) => {
+  const files = { ...side("before", ""), ...side("after", ""), [`after/${host}`]: text };
+  const folder = saveFiles({ "pointsman.yaml": FLEET, ...files });
+  const { stdout } = await runHere(folder, ["plan", "--from", "before", "--to", "after"]);
+  expect(stdout.replace(/\s+/g, " ")).toContain(fix);
+});

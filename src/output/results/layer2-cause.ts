@@ -40,7 +40,7 @@ export function explainLayer2({ drop, before, after }: Drop, owner: Host): DropC
     source: first.host.links.find(({ name }) => name === (first.interfaces[0] ?? drop.link))?.source,
     text: `${list(changes.map(describeLayer2), 3)}. After that, \`${drop.host}\` and \`${owner.id}\` are not on the same segment or VLAN.`,
     fix:
-      adviseOnTags(sender, owner, after) ??
+      (ofEnds.length > 0 ? adviseOnTags(sender, owner, after) : adviseOnBridge(bridges, before)) ??
       "Both ends, and every port between them, must be up and carry the same VLAN in the same bridge.",
   };
 }
@@ -62,6 +62,20 @@ function adviseOnTags(one: Host, other: Host, { segments }: Snapshot): string | 
         : [];
     });
   return [...advise(one, other), ...advise(other, one)][0] ?? null;
+}
+
+/** The way out if a new VLAN interface is on a bridge's port. The kernel tries VLANs first: net/core/dev.c, `vlan_do_receive`. */
+function adviseOnBridge(hosts: readonly Host[], before: Snapshot): string | null {
+  const advise = (host: Host): readonly string[] =>
+    host.links.flatMap(({ name, type, master }) => {
+      const isNew = linkOf(before.hosts.get(host.id) ?? host, name) === null;
+      if (!isNew || type.kind !== "vlan" || master !== null) return [];
+      const bridge = host.links.find((link) => link.name === linkOf(host, type.lower)?.master);
+      return bridge?.type.kind === "bridge"
+        ? `Put the VLAN on the bridge, as \`${bridge.name}.${type.id}\`. On the port \`${type.lower}\`, it takes all frames of VLAN ${type.id} before the bridge gets them.`
+        : [];
+    });
+  return hosts.flatMap(advise)[0] ?? null;
 }
 
 interface Layer2Change extends ValueChange {
