@@ -54,6 +54,13 @@ describe("The destination of a trace", () => {
     });
   });
 
+  it.each([
+    ["127.0.0.1", "n1"],
+    ["10.0.0.12", "n2"],
+  ])("is named by the host that the sender finds at %s", async (address, host) => {
+    expect((await run(`trace n1 ${address}`)).stdout).toContain(`n1 to ${address} (${host}): delivered`);
+  });
+
   it.each(["n2:53 --udp 53", "n2:0", "n2:70000"])("is refused as %s", async (words) => {
     expect((await run(`trace n1 ${words}`)).code).toBe(64);
   });

@@ -14,7 +14,7 @@ import {
   topicsOfFlow,
 } from "#output/terminal/index.js";
 import type { AskedPackets } from "./asked-packets.js";
-import { hostsWithAddress } from "./find-host.js";
+import { ownersFor } from "./find-host.js";
 import { addPacketOptions } from "./packet-options.js";
 import { trace } from "./trace.js";
 
@@ -47,7 +47,7 @@ async function runTrace(
   const { network, flow } = result;
   await print({
     ...result,
-    owners: hostsWithAddress(network.snapshot, flow.to).map(({ id }) => id),
+    owners: ownersFor(flow, network.snapshot),
     ...(flow.pod === undefined && from !== flow.from ? { senderAddress: from } : {}),
   });
   if (result.exit === null) seeEntries(topicsOfFlow(result.flow), options, context);

@@ -2,13 +2,15 @@ import {
   err,
   type Failure,
   type Host,
+  type HostId,
   holdsIp,
   hostId,
   ok,
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { parseIp } from "#model/ip/index.js";
+import { isLoopbackIp, parseIp } from "#model/ip/index.js";
+import type { FlowResult } from "#simulate/dataplane/index.js";
 import { say } from "./messages.js";
 
 /** The host with this name, or else the only host with this address. */
@@ -24,6 +26,16 @@ export function findHost(snapshot: Snapshot, name: string): Result<Host, Failure
       ),
     );
   return owners[0] === undefined ? err(say.unknownHost(name, [...snapshot.hosts.keys()])) : ok(owners[0]);
+}
+
+/** The hosts that have a flow's destination. Every host has the loopback addresses, but a sender reaches only its own. */
+export function ownersFor(
+  { from, to }: Pick<FlowResult, "from" | "to">,
+  snapshot: Snapshot,
+): readonly HostId[] {
+  const address = parseIp(to);
+  if (address !== null && isLoopbackIp(address)) return [from];
+  return hostsWithAddress(snapshot, to).map(({ id }) => id);
 }
 
 /** The hosts that have this address; none if the text is not an address. */
