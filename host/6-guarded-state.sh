@@ -52,10 +52,22 @@ note_later_rules() {
     edits="${edits:+$edits; }the rollback would remove a firewall rule that was added later (\`$(first "$later")\`): remove it first"
 }
 
+# Prints the rules $1 without those of programs that the change has started, such as firewalld: its undo may stop them again.
+without_started_programs() {
+  {
+    part before && cat "$R/firewall-before"
+    part after && { cat "$R/firewall-after" 2>/dev/null || say "$1"; } # an activation that failed has saved none
+    part present && say "$1"
+  } | awk "$RULES"'
+    part != "present" { had[part, owner]; next }
+    owner == "" || ("before", owner) in had || !(("after", owner) in had)'
+}
+
 # Sets goal, and before, old_sysctls and old_rules to what the rollback must reach. They are stored for a second attempt, if there is room.
 choose_goal() {
   goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
   rules=$(firewall) || rules=$old_rules
+  rules=$(without_started_programs "$rules")
   if [ -e "$R/was-confirmed" ] && ! has_booted_new_names; then
     # Days may have passed, so only the differences that the change made are reverted.
     touched=$({ say "$touched" && own_links; } | sort -u)

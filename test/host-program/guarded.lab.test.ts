@@ -130,6 +130,28 @@ ip link set tap101i0 master br7`;
     expect(await host.sh("nft list ruleset")).not.toContain("mine");
   });
 
+  const START = "nft add table inet firewalld";
+
+  it.for([
+    ["its timer", START, ["switch run-p1"]],
+    ["a failed activation", `${START}; false`, []],
+    ["a late rollback", START, ["switch run-p1", "confirm run-p1", "release run-p1", "recall run-p1"]],
+  ] as const)("lets %s stop a firewall that the change started", async ([, activate, steps], { host }) => {
+    await armed(host, guarded(activate, "nft delete table inet firewalld"));
+    await (steps.length === 0 ? host.run(["switch", "run-p1"]) : must(host, ...steps));
+    await must(host, "revert run-p1");
+    expect(await host.sh("nft list tables")).not.toContain("firewalld");
+  });
+
+  it("brings back the rules of a program that started after it, if its undo flushes them", async ({
+    host,
+  }) => {
+    await applied(host, guarded(":", "nft flush ruleset"));
+    await host.sh(kubeProxy("iptables"));
+    await must(host, "revert run-p1");
+    expect(await host.sh("iptables -t nat -S; nft list tables")).toMatch(/KUBE-SVC-A1.*flannel-ipv4/s);
+  });
+
   it("kills an activation that hangs, and keeps its output", async ({ host }) => {
     await armed(host, guarded("echo waiting; (sleep 500 &); sleep 500", ":", { timeoutSeconds: 2 }));
     expect(await host.run(["switch", "run-p1"])).toMatchObject({ code: 4 });
