@@ -70,7 +70,7 @@ const BRIDGE = "network:\n  bridges:\n    br7: { parameters: { priority: 7 } }\n
 const PROFILES = "/etc/NetworkManager/system-connections";
 const K3S_FILE = "/etc/rancher/k3s/config.yaml";
 /** Like k3s, this unit reads its file only when it starts, and fails on a bad one. */
-const AGENT = `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c "grep node-name ${K3S_FILE} >/run/name"\n[Install]\nWantedBy=multi-user.target`;
+const AGENT = `[Service]\nType=oneshot\nRemainAfterExit=yes\nExecStart=sh -c "grep node-name ${K3S_FILE} >/run/name"`;
 const INTERFACES = "/etc/network/interfaces";
 
 const GUEST = `ip link show veth101i0 || { ip link add veth101i0 up type veth peer name veth101p
@@ -207,7 +207,6 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
       edits: { [INTERFACES]: swap("gateway", "address 10.8.0.1/24\n\tgateway") },
       isActive: hasAddress("10.8.0.1"),
     },
-    guestsBridge("ifupdown2"),
     {
       ...KUBE_PROXY,
       name: "nftables",
@@ -233,6 +232,8 @@ export const TOOL_CASES: Readonly<Record<string, readonly ToolCase[]>> = {
       isActive: "wg | grep 5001",
     },
     { name: "wg-quick, switched off", edits: { [WG_FILE]: () => null }, isActive: "! ip link show wg0" },
+    // Last, because its guest would not survive the reboot of a later case.
+    guestsBridge("ifupdown2"),
   ],
   old: CLASSIC,
   nm: [
@@ -277,7 +278,8 @@ firewall-cmd --add-port 9999/tcp; firewall-cmd --add-rich-rule '${BAN}'; firewal
       name: "k3s",
       os: "nixos",
       setup: `mkdir -p /etc/rancher/k3s; echo 'node-name: old' >${K3S_FILE}
-echo '${AGENT}' >/etc/systemd/system/k3s-agent.service; systemctl enable --now k3s-agent`,
+cd /usr/lib/systemd/system; echo '${AGENT}' >k3s-agent.service; ln -sf ../k3s-agent.service multi-user.target.wants/
+systemctl daemon-reload; systemctl start k3s-agent`,
       survives: "systemctl is-active k3s-agent",
       edits: { [K3S_FILE]: swap("old", "new") },
       isActive: "grep new /run/name",

@@ -94,9 +94,9 @@ function useCluster(backend: Backend): void {
   afterAll(() => (KEPT_IN ? undefined : site.remove()), HOUR);
 }
 
-function plan(entry: string, code = 0): Promise<string> {
+function plan(entry: string, code = 0, options = ""): Promise<string> {
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
-  return site.sh("pointsman plan --change change.yaml -o plan.json 2>&1", code);
+  return site.sh(`pointsman plan --change change.yaml -o plan.json ${options} 2>&1`, code);
 }
 
 /** Everything in which a change or its rollback must show. */
@@ -204,7 +204,8 @@ describe("host-gw", () => {
   it(SUBNET.name, () => applyAndRollBack(SUBNET));
 
   it("a copy rehearses a restart of flannel", async () => {
-    await plan(BRIDGE.entry);
+    // Without a tunnel, the bridge would drop requests to node ports. The copy has no such clients.
+    await plan(BRIDGE.entry, 0, "--accept harmed-programs:w2");
     const rehearsal = await site.sh("pointsman rehearse plan.json --systemd --fleet pointsman.yaml --json");
     expect(JSON.parse(rehearsal).runs).toMatchObject([{ exitCode: 0, isAsPromised: true }]);
   });
