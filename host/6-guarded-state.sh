@@ -53,10 +53,11 @@ note_later_rules() {
 }
 
 # Prints the rules $1 without those of programs that the change has started, such as firewalld: its undo may stop them again.
+# A record of 0.3.0 has only the rules of its confirmation. An activation that has failed has none, and has only just ended.
 without_started_programs() {
   {
     part before && cat "$R/firewall-before"
-    part after && { cat "$R/firewall-after" 2>/dev/null || say "$1"; } # an activation that failed has saved none
+    part after && { cat "$R/firewall-activated" || cat "$R/firewall-after" || say "$1"; } 2>/dev/null
     part present && say "$1"
   } | awk "$RULES"'
     part != "present" { had[part, owner]; next }

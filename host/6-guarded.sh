@@ -189,7 +189,12 @@ activate() {
   trouble='the state directory cannot be written: no space, or read-only'
   each_file note_written
 }
-activate_one() { empty "$R/begun-$number" && to_disk && run_command && others_rules_remain && guests_remain; }
+activate_one() {
+  rm -f "$R/firewall-activated"
+  empty "$R/begun-$number" && to_disk && run_command || return
+  store firewall-activated "$(firewall)"
+  others_rules_remain && guests_remain
+}
 # Daemons and leases keep changing the kernel after an activation has returned, so the kernel is left to the gate.
 as_activated() { each_file is_as_written && others_rules_remain; }
 # The subcommand. A check that fails is an answer, not an error.

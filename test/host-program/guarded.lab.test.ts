@@ -133,7 +133,7 @@ ip link set tap101i0 master br7`;
   const START = "nft add table inet firewalld";
 
   it.for([
-    ["its timer", START, ["switch run-p1"]],
+    ["an urgent rollback", START, ["switch run-p1"]],
     ["a failed activation", `${START}; false`, []],
     ["a late rollback", START, ["switch run-p1", "confirm run-p1", "release run-p1", "recall run-p1"]],
   ] as const)("lets %s stop a firewall that the change started", async ([, activate, steps], { host }) => {
