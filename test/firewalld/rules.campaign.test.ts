@@ -63,9 +63,10 @@ async function sh(script: string, ...words: readonly string[]): Promise<string> 
   return done.stdout;
 }
 
+/** The second reload brings back the policies that firewalld turns off when `eth1` leaves the zone of the round before. */
 const LOAD = `rm -f /etc/firewalld/*/*.xml
 while [ $# -gt 0 ]; do printf %s "$2" >"/$1"; shift 2; done
-nmcli connection reload; firewall-cmd -q --reload; nmcli connection up eth1 >/dev/null
+nmcli connection reload; firewall-cmd -q --reload; nmcli connection up eth1 >/dev/null; firewall-cmd -q --reload
 nft -j list ruleset`;
 
 /** The results that differ between the rules from the files and those that the real firewalld makes of them. */
@@ -91,11 +92,13 @@ async function compare(files: Files): Promise<readonly string[]> {
   return FLOWS.flatMap((flow) => {
     const [ours, theirs] = [modelled, real].map((source) => follow(source, flow).verdicts.join());
     seen.set(`${theirs}`, (seen.get(`${theirs}`) ?? 0) + 1);
-    return ours === theirs ? [] : `${flow}: ${ours}, but really ${theirs}`;
+    if (ours === "unknown") unknown.push(flow);
+    return ours === theirs || ours === "unknown" ? [] : `${flow}: ${ours}, but really ${theirs}`;
   });
 }
 
 const seen = new Map<string, number>();
+const unknown: string[] = [];
 
 it("The reader's rules decide like those of the real firewalld", async () => {
   const stock = fleetWith({ "firewalld.conf": "DefaultZone=public\n" }, "");
@@ -109,6 +112,7 @@ it("The reader's rules decide like those of the real firewalld", async () => {
   for (const { files, zone } of fc.sample(RANDOM_FIREWALLD, { numRuns: ROUNDS, seed: 1, unbiased: true }))
     expect.soft(await compare(fleetWith(files, zone)), JSON.stringify({ zone, files })).toEqual([]);
   expect(Math.min(seen.get("delivered") ?? 0, seen.get("lost") ?? 0)).toBeGreaterThan(FLOWS.length);
+  expect(unknown.length).toBeLessThan((ROUNDS * FLOWS.length) / 100);
 });
 
 it("Its stock zones and services are those of the package", async () => {

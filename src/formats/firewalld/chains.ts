@@ -194,8 +194,24 @@ function listSide({ members, setup }: Writing, root: XmlElement, side: string): 
     if (zone === "HOST" || zone === "ANY") return matching("");
     const unbound =
       zone === setup.defaultZone.value ? [matching(unreadTest("policy for the default zone"))] : [];
-    return [...members.filter((member) => member.zone === zone), ...unbound];
+    const own = members.filter((member) => member.zone === zone);
+    return [...doubtIfDeserted(own, setup.zones.get(zone)), ...unbound];
   });
+}
+
+/**
+ * firewalld 1.3 turns a zone's policies off when NetworkManager takes its last interface, even if the zone still has sources;
+ * `_interface` in firewall/core/fw_zone.py.
+ */
+function doubtIfDeserted(
+  members: readonly ZoneMember[],
+  zone: XmlElement | undefined,
+): readonly ZoneMember[] {
+  const namesInterface = zone !== undefined && childrenOf(zone, "interface").length > 0;
+  if (!namesInterface || members.some(({ isInterface }) => isInterface)) return members;
+  const doubt = (test: string): string =>
+    `${test} ${unreadTest("policy for a zone that lost its interface")}`;
+  return members.map((member) => ({ ...member, from: member.from.map(doubt), to: member.to.map(doubt) }));
 }
 
 /** `_get_table_chains_for_policy_dispatch` in firewall/core/fw_policy.py. */

@@ -71,6 +71,25 @@ describe("firewalld's files", () => {
     expect(verdictsOf(fleet(files))).toBe(verdicts);
   });
 
+  it.each([
+    ["keeps", "own", "llll"],
+    ["loses", "home", "???l"],
+  ])("have a certain policy only for a zone that has its interface: it %s it", (_, place, verdicts) => {
+    const files = fleet({
+      "zones/own.xml": zone(`<interface name="d0"/>${FROM}${HTTP}<service name="ssh"/>`),
+      "policies/p.xml": '<policy target="DROP"><ingress-zone name="own"/><egress-zone name="HOST"/></policy>',
+    });
+    const withProfile = {
+      ...files,
+      "pointsman.yaml": `${files["pointsman.yaml"]}`.replace(
+        "network/interfaces }]",
+        "network/interfaces }, { networkmanager: r/d0.nmconnection }]",
+      ),
+      "r/d0.nmconnection": `[connection]\nid=d0\ntype=dummy\ninterface-name=d0\nzone=${place}\n[ipv4]\nmethod=disabled\n`,
+    };
+    expect(verdictsOf(withProfile)).toBe(verdicts);
+  });
+
   it("mean the same with CRLF and a byte-order mark", () => {
     const files = fleet({
       ...inPublic(`<!-- <forward/> -->\n${HTTP}`),
