@@ -67,9 +67,9 @@ lost_rules() { # prints the anchors of $1 that $2 lacks
     anchor != "" { if (part == "old") lost[anchor]; else delete lost[anchor] }
     END { for (anchor in lost) print anchor }' | sort
 }
-others_rules_remain() {
+others_rules_remain() { # PRESENT-RULES
   ! activates k3s || return 0 # its flags decide which rules it keeps
-  flushed=$(lost_rules "$(cat "$R/firewall-before")" "$(firewall)")
+  flushed=$(lost_rules "$(cat "$R/firewall-before")" "$1")
   [ -z "$flushed" ] || { trouble="the change removed firewall rules of Kubernetes or other software ($(first "$flushed"))"; return 1; }
 }
 # Prints the host's own lines that only one of $1 and $2 has at that position. Sets that packets fill are compared without their elements.

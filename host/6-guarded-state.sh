@@ -53,7 +53,7 @@ note_later_rules() {
 }
 
 # Prints the rules $1 without those of programs that the change has started, such as firewalld: its undo may stop them again.
-# A record of 0.3.0 has only the rules of its confirmation. An activation that has failed has none, and has only just ended.
+# Without the rules of the activation, it takes those of the confirmation (records of 0.3.0), or else $1 (the activation has just failed).
 without_started_programs() {
   {
     part before && cat "$R/firewall-before"

@@ -190,13 +190,15 @@ activate() {
   each_file note_written
 }
 activate_one() {
+  local activated
   rm -f "$R/firewall-activated"
   empty "$R/begun-$number" && to_disk && run_command || return
-  store firewall-activated "$(firewall)"
-  others_rules_remain && guests_remain
+  activated=$(firewall)
+  store firewall-activated "$activated"
+  others_rules_remain "$activated" && guests_remain
 }
 # Daemons and leases keep changing the kernel after an activation has returned, so the kernel is left to the gate.
-as_activated() { each_file is_as_written && others_rules_remain; }
+as_activated() { each_file is_as_written && others_rules_remain "$(firewall)"; }
 # The subcommand. A check that fails is an answer, not an error.
 check() {
   open_record
