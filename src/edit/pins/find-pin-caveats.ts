@@ -25,6 +25,7 @@ import { withoutMovedServices, withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
+import { withoutReplacedOptions } from "./written-by-nixos.js";
 
 /** A change, and the result of planning it. */
 export interface PinnedChange extends OpenedChange {
@@ -125,7 +126,8 @@ function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
     ...[...hosts].map(([host, scan]) => {
       const unmoved = withoutMovedVip(withoutMovedServices(scan, change), host, change);
       const open = withoutKeptNeighbours(unmoved, host, sessions);
-      return { host, ...withoutUpdated(open, snapshot.hosts.get(host), vips) };
+      const left = withoutReplacedOptions(open, host, change);
+      return { host, ...withoutUpdated(left, snapshot.hosts.get(host), vips) };
     }),
     ...(tree === null ? [] : [{ host: null, ...tree }]),
   ];

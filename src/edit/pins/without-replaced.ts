@@ -4,6 +4,7 @@ import { findChangedFiles } from "#plan/file/index.js";
 import { placeLooseFiles } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { scanInTree, sourceOf } from "./scan-in-tree.js";
+import { withoutReplacedOptions } from "./written-by-nixos.js";
 
 /** The new text of a file, empty if it is removed; null if the change leaves it alone. */
 type ReadNew = (place: string) => string | null;
@@ -25,8 +26,10 @@ export function withoutReplaced(ends: OpenedChange, { hosts, tree }: Scans): Sca
       const path = paths.get(`${host} ${at}`);
       return path === undefined ? null : readInTree(path);
     };
+  const rescanHost = (host: HostId, scan: Scan): Scan =>
+    withoutReplacedOptions(rescan(scan, readOn(host), null), host, ends);
   return {
-    hosts: new Map([...hosts].map(([host, scan]) => [host, rescan(scan, readOn(host), null)])),
+    hosts: new Map([...hosts].map(([host, scan]) => [host, rescanHost(host, scan)])),
     tree: tree && rescan(tree, readInTree, before.fleet),
   };
 }
