@@ -48,6 +48,9 @@ ${block}`;
 function isAsExpected(sentence: string, block: string, output: string): boolean {
   const [, each] = /each server prints `(.*?)`/.exec(sentence) ?? [];
   if (each !== undefined) return output.split(each).length === block.split(/^ssh /m).length;
+  const [, node, address] = /Wait until `(.*?)` is Ready with InternalIP ([\w:.]*\w)/.exec(sentence) ?? [];
+  if (node !== undefined)
+    return output.split("\n").some((line) => line.startsWith(`${node} `) && line.includes(` ${address} `));
   return sentence.includes("prints nothing") ? output === "" : !/FAILED|UNEXPECTED/.test(output);
 }
 

@@ -30,6 +30,10 @@ while echo yes; do sleep 5; done | script -qec "sh -e typed.sh" /dev/null`;
 
 const ROUTE = "hosts: role=node, routes: { add: [10.50.0.0/16 via 10.10.0.1] }";
 
+/** The stand-in for k3s lacks flannel's rules. Without them, pods would need a route back from the subnet that they leave. */
+const MASQUERADE = `iptables -t nat -N FLANNEL-POSTRTG && iptables -t nat -A POSTROUTING -j FLANNEL-POSTRTG
+iptables -t nat -A FLANNEL-POSTRTG -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE`;
+
 let site: Site;
 
 beforeAll(() => {
@@ -89,7 +93,9 @@ describe("The quick start takes the incident's site, with a flake on each node,"
 
   it("through a new subnet", async () => {
     await site.on("nl-k8s-01", "/usr/local/lib/k3s-standin/k3s etcd-snapshot save");
-    await change(AGAIN, "hosts: all, renumber: { from: 10.10.0.0/16, to: 10.30.0.0/16 }");
+    for (const node of site.nodes) await site.on(node, MASQUERADE);
+    const shown = await change(AGAIN, "hosts: all, renumber: { from: 10.10.0.0/16, to: 10.30.0.0/16 }");
+    expect(shown).not.toContain("cuts off");
     await expectOnNodes("ip -4 -br address", /^(?!.*10\.10\.0\.).*10\.30\.0\./s);
     await redeploy(site, site.nodes);
     await expectOnNodes("systemctl show -p ExecStart -p ActiveState k3s", /--node-ip=10\.30\.0\..*=active/s);
