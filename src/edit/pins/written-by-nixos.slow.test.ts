@@ -64,7 +64,7 @@ describe("A file that NixOS writes", () => {
 
   it("loses only the addresses that its option loses", () => {
     const [before, after] = [openWithHosts("10.0.0.7 x\\n10.0.0.8 y"), openWithHosts("10.0.0.8 y")];
-    const lines = [{ kind: "hosts", line: 1, addresses: ["10.0.0.7", "10.0.0.8"] }] as const;
+    const lines = [{ kind: "hosts" as const, line: 1, addresses: ["10.0.0.7", "10.0.0.8"] }];
     const scan = { found: [{ place: "/etc/hosts", lines }], unread: [] };
     const left = withoutReplacedOptions(scan, "b" as HostId, { before, after });
     expect(left.found).toMatchObject([{ lines: [{ addresses: ["10.0.0.8"] }] }]);
