@@ -15,7 +15,7 @@ spec:
   containers:
     - name: kube-vip
       image: localhost/lab/busybox:1
-      command: [chroot, /host, /root/kube-vip]
+      command: [busybox, chroot, /host, /root/kube-vip]
       volumeMounts: [{ name: host, mountPath: /host }]
       resources: { requests: { cpu: 200m } }
       securityContext: { capabilities: { add: [NET_ADMIN, NET_RAW] } }
