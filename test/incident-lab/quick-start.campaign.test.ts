@@ -2,6 +2,7 @@ import { chmodSync, readFileSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { MASQUERADE_PODS } from "../builders/masquerade-pods.js";
 import { EXAMPLE, INCIDENT, renderFlake, renderNixpkgs } from "../everyday/incident.js";
 import { redeploy } from "../everyday/redeploy.js";
 import { Site } from "../everyday/site.js";
@@ -29,10 +30,6 @@ const AT_TERMINAL = `export PATH="$PWD/bin:$PATH" EDITOR="cp $PWD/next.yaml" NO_
 while echo yes; do sleep 5; done | script -qec "sh -e typed.sh" /dev/null`;
 
 const ROUTE = "hosts: role=node, routes: { add: [10.50.0.0/16 via 10.10.0.1] }";
-
-/** The stand-in for k3s lacks flannel's rules. Without them, pods would need a route back from the subnet that they leave. */
-const MASQUERADE = `iptables -t nat -N FLANNEL-POSTRTG && iptables -t nat -A POSTROUTING -j FLANNEL-POSTRTG
-iptables -t nat -A FLANNEL-POSTRTG -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE`;
 
 let site: Site;
 
@@ -93,7 +90,7 @@ describe("The quick start takes the incident's site, with a flake on each node,"
 
   it("through a new subnet", async () => {
     await site.on("nl-k8s-01", "/usr/local/lib/k3s-standin/k3s etcd-snapshot save");
-    for (const node of site.nodes) await site.on(node, MASQUERADE);
+    for (const node of site.nodes) await site.on(node, MASQUERADE_PODS);
     const shown = await change(AGAIN, "hosts: all, renumber: { from: 10.10.0.0/16, to: 10.30.0.0/16 }");
     expect(shown).not.toContain("cuts off");
     await expectOnNodes("ip -4 -br address", /^(?!.*10\.10\.0\.).*10\.30\.0\./s);

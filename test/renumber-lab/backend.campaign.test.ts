@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
+import { MASQUERADE_PODS } from "../builders/masquerade-pods.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { podLinks, silentPods, watchPods } from "./inspection.js";
 import { planEntry } from "./plan-entry.js";
@@ -106,7 +107,7 @@ it("A left-over `flannel.1` cuts no pods in a renumbering, nor in its rollback",
     const tunnel =
       'ip link add flannel.1 up type vxlan id 1 local "$1" dev eth0 dstport 8472 nolearning; ip addr add "$2" dev flannel.1';
     for (const { name, before, pod } of lab.nodes)
-      await lab.sh(name, tunnel, before, pod.replace(/2$/, "0/32"));
+      await lab.sh(name, `${tunnel}\n${MASQUERADE_PODS}`, before, pod.replace(/2$/, "0/32"));
     const live = join(lab.folder, "live");
     expectSuccess(
       await lab.pointsman("collect", "--fleet", lab.fleetFile, "--ssh-config", lab.sshConfig, "--out", live)

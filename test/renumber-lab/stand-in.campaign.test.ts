@@ -101,6 +101,7 @@ describe("the stand-in for k3s", () => {
 
     await lab.sh("a1", "ip link add br7 up type bridge; ip addr add 10.77.0.2/24 dev br7");
     await restartWith(lab, "a1", "node-ip: 10.10.0.2\nflannel-iface: br7");
+    await ready(lab, "a1");
     await expect.poll(tunnel).toContain("dev br7");
     await lab.sh("a1", "ip link del br7");
     await expect.poll(journal(lab, "a1")).toContain("flannel cannot recreate its tunnel");

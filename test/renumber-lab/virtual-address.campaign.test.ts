@@ -35,7 +35,7 @@ it("A cluster gets a virtual address by keepalived, not while two servers hold i
       "s3",
       "printf 'vrrp_instance own {\\ninterface eth0\\nvirtual_router_id 7\\nvirtual_ipaddress {\\n10.10.0.99/32\\n}\\n}\\n' >/etc/keepalived/keepalived.conf; systemctl start keepalived",
     );
-    expect((await lab.apply(path).ended).stdout).toMatch(/keepalived\s+already\s+runs/);
+    expect((await lab.apply(path).ended).stderr).toMatch(/keepalived\s+already\s+runs/);
     await lab.sh("s3", "systemctl stop keepalived; rm /etc/keepalived/keepalived.conf");
     // No server hears the others, so each takes the address.
     const deaf =
