@@ -30,8 +30,13 @@ function listNamed(network: Network, host: HostId): ReadonlySet<string> {
   const { fleet, configurations } = network;
   const own = fleet?.hosts.find(({ id }) => id === host);
   if (fleet === null || !own?.configuration.some(({ dialect }) => dialect === "nixos")) return new Set();
-  const lines = scanModules({ ...network, fleet: { ...fleet, hosts: [own] } }).flatMap((one) => one.lines);
-  const k3s = configurations.get(host)?.k3s;
+  const configuration = configurations.get(host);
+  const alone = {
+    fleet: { ...fleet, hosts: [own] },
+    configurations: new Map(configuration === undefined ? [] : [[host, configuration]]),
+  };
+  const lines = scanModules({ ...network, ...alone }).flatMap((one) => one.lines);
+  const k3s = configuration?.k3s;
   return new Set([
     ...lines.flatMap(({ kind, addresses }) => addresses.map((address) => `${kind} ${address}`)),
     ...(k3s ? listFlagAddresses(k3s) : []).map((address) => `cluster-config ${address}`),
