@@ -182,7 +182,7 @@ it("CrossSubnet needs its tunnel while nodes move to another subnet", async () =
 });
 
 it.each([
-  ["VXLAN", VXLAN, "cut off from other nodes for up to 10 s while Calico moves to 10.5.0.1"],
+  ["VXLAN", VXLAN, "cut off from other nodes for up to 15 s while Calico moves to 10.5.0.1"],
   ["BGP", pool("ipipMode: Never"), "cut off from other nodes for up to 35 s while Calico moves to 10.5.0.1"],
   ["Cilium", DIRECT, "also restarts kube-proxy and Cilium."],
 ])("A renumbering under %s says what happens to the pod network", async (_, manifest, words) => {

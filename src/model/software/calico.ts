@@ -3,6 +3,12 @@ import type { Software } from "./software.js";
 /** BIRD waits for up to 30 s after an error, and retries after 5 s; confd/etc/calico/confd/templates/bird.cfg.template. */
 const SESSION_SECONDS = 35;
 
+/**
+ * Felix sleeps for 10 s between two looks at its tunnel; felix/dataplane/linux/int_dataplane.go, keepVXLANDeviceInSync. The rest is an
+ * allowance for what follows: it recreates the tunnel, and then its routes and neighbours.
+ */
+const REPAIR_SECONDS = 15;
+
 /** https://github.com/projectcalico/calico */
 export const CALICO = {
   name: "Calico",
@@ -91,8 +97,12 @@ export const CALICO = {
     // node/pkg/lifecycle/startup/autodetection/autodetection_linux.go
     skippedLinks:
       /^(?:docker|cbr|dummy|podman|virbr|lxcbr|veth|lo|br-|cali|tunl|flannel|kube-ipvs|cni|nodelocaldns|[\w-]+\.cali)/,
-    // node/pkg/lifecycle/startup/startup.go, DEFAULT_MONITOR_IP_POLL_INTERVAL; felix/dataplane/linux/int_dataplane.go, keepVXLANDeviceInSync
-    following: { detectionSeconds: 60, repairSeconds: 10, annotation: "projectcalico.org/IPv4Address" },
+    // node/pkg/lifecycle/startup/startup.go, DEFAULT_MONITOR_IP_POLL_INTERVAL
+    following: {
+      detectionSeconds: 60,
+      repairSeconds: REPAIR_SECONDS,
+      annotation: "projectcalico.org/IPv4Address",
+    },
     // The others connect to Typha.
     agents: ["k8s-app=calico-typha", "k8s-app=canal", "k8s-app=calico-node"],
     proxyLink: "bpfin.cali",

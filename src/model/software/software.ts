@@ -118,7 +118,7 @@ export interface PodNetworkFacts {
   readonly following?: {
     /** How often it looks for the node's address. */
     readonly detectionSeconds: number;
-    /** How often it sets its interfaces and routes right. */
+    /** How long it may take to set its interfaces and routes right. */
     readonly repairSeconds: number;
     /** Where it notes the address on the Node. */
     readonly annotation: string;

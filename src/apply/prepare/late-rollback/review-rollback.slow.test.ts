@@ -309,14 +309,14 @@ describe("A late rollback under real Calico", () => {
       objections: [],
       leftOut: null,
       warnings: [
-        { detail: "Pods on `w2` are cut off from other nodes for up to 10 s while Calico moves to `eth0`." },
+        { detail: "Pods on `w2` are cut off from other nodes for up to 15 s while Calico moves to `eth0`." },
       ],
     });
   });
 
   it("names Calico and declares a longer gap if it removes the address in use", async () => {
     const detail =
-      /removes `192.168.77.22`, which Calico uses\. .* up to 70 s while Calico moves to 10.10.0.22/;
+      /removes `192.168.77.22`, which Calico uses\. .* up to 75 s while Calico moves to 10.10.0.22/;
     expect(await review(secondNic())).toMatchObject({
       objections: [],
       leftOut: null,

@@ -40,7 +40,7 @@ it.each(["first-found", "interface=e0", "cidr=10.0.0.0/8", "kubernetes-internal-
     const leaves = { before: [NEW], after: [OLD] };
     expect(followingOf({ detection })).toEqual([
       undefined,
-      { name: "Calico", detectionSeconds: 60, settleSeconds: 10, leaves },
+      { name: "Calico", detectionSeconds: 60, settleSeconds: 15, leaves },
       undefined,
     ]);
   },

@@ -29,12 +29,12 @@ function gapsOf(from: string, to: string, settings: Partial<PodNetworkSetup> = {
 
 describe("The pods of a node under Calico", () => {
   it.each<[string, string, string, string[], Partial<PodNetworkSetup>?]>([
-    ["wait for its tunnel to follow a bridge", PLAIN, BRIDGED, ["pod-network-link 12"]],
+    ["wait for its tunnel to follow a bridge", PLAIN, BRIDGED, ["pod-network-link 17"]],
     [
       "wait for its direct routes too",
       PLAIN,
       BRIDGED,
-      ["pod-network-link 12"],
+      ["pod-network-link 17"],
       { modes: ["direct routes", "BGP"] },
     ],
     ["do not wait for IPIP, which is bound to no interface", PLAIN, BRIDGED, [], { modes: ["IPIP", "BGP"] }],
@@ -42,7 +42,7 @@ describe("The pods of a node under Calico", () => {
       "wait when it takes a new address, and longer when a rollback removes that",
       PLAIN,
       SECOND,
-      ["pod-network-address 10", "pod-network-rolled-back 70"],
+      ["pod-network-address 15", "pod-network-rolled-back 75"],
     ],
     [
       "wait for its BGP sessions",
@@ -51,7 +51,7 @@ describe("The pods of a node under Calico", () => {
       ["pod-network-address 35", "pod-network-rolled-back 95"],
       { modes: ["IPIP", "BGP"] },
     ],
-    ["wait for its next detection if its address goes", SECOND, PLAIN, ["pod-network-address 70"]],
+    ["wait for its next detection if its address goes", SECOND, PLAIN, ["pod-network-address 75"]],
     ["go on if its detection passes over a new address", PLAIN, SECOND, [], { detection: "interface=e0" }],
     ["go on under a new route", PLAIN, `${PLAIN}; route 10.8.0.0/16 via 10.0.0.2`, []],
   ])("%s", (_, ...[from, to, gaps, settings]) => {
@@ -60,8 +60,8 @@ describe("The pods of a node under Calico", () => {
 });
 
 it.each([
-  [BRIDGED, ["pod-network-link 20"]],
-  [SECOND, ["pod-network-address 70"]],
+  [BRIDGED, ["pod-network-link 25"]],
+  [SECOND, ["pod-network-address 75"]],
   [PLAIN, []],
 ])("A guarded step to `%s` declares %j", (to, gaps) => {
   const podNetwork = { name: "Calico", origin: "", modes: ["VXLAN"], detection: "first-found" };
