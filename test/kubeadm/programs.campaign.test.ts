@@ -59,6 +59,7 @@ const ADVICE: Readonly<Record<string, (text: string) => Promise<unknown>>> = {
     const widen = "sed -i -E 's,10.10(.0../16),&\\, 10.20\\1,' /etc/netplan/50-lan.yaml && netplan apply";
     await site.on("gw", widen);
     await site.on("cp1", `export KUBECONFIG=/etc/kubernetes/admin.conf; ${recreate}`);
+    await sleep(120_000);
   },
   vip_interface: async () => {
     const remove = "sed -i '/name: vip_interface/,+1d' /etc/kubernetes/manifests/kube-vip.yaml";

@@ -149,7 +149,7 @@ function findDroppedByKubeVip(
   if (!isRunning || holder?.program !== "kube-vip" || to === null || to === from) return null;
   const [namespace, service] = name.split("/");
   const recreate = `kubectl -n ${namespace} get service ${service} -o yaml | sed 's/\\b${formatIp(holder.ip)}\\b/${formatIp(to)}/' | kubectl replace --force -f -`;
-  return `Service \`${name}\` would get \`${formatIp(to)}\`, but kube-vip 1.2.3 stops announcing a Service whose address changes, until kube-vip restarts. Make sure that the router has the new subnet. Then recreate the Service, which keeps its cluster IP and node ports: \`${recreate}\`. Run \`pointsman collect\`, and plan again.`;
+  return `Service \`${name}\` would get \`${formatIp(to)}\`, but kube-vip 1.2.3 stops announcing a Service whose address changes, until kube-vip restarts. Make sure that the router has the new subnet. Then recreate the Service, which keeps its cluster IP and node ports: \`${recreate}\`. Once no client has used the old address for two minutes, run \`pointsman collect\`, and plan again.`;
 }
 
 function findShortage(
