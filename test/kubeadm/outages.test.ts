@@ -32,6 +32,8 @@ describe("The judge of lost requests", () => {
     ["long enough", gapOf(3), true],
     ["too short", gapOf(2), false],
     ["about that address", gapOf(3, ["10.10.0.200"]), true],
+    ["about its twin", gapOf(3, ["10.20.0.200"]), true],
+    ["about the twin of another address", gapOf(3, ["10.20.0.100"]), false],
     ["about another address", gapOf(3, ["10.10.0.100"]), false],
     ["only about open connections", { ...gapOf(3), kind: "open-connections" }, false],
   ] as const)("weighs a gap that is %s", (_, gap, isEnough) => {

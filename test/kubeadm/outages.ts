@@ -92,12 +92,12 @@ export function listGapsOfCaveats(caveats: readonly { readonly kind: string }[])
     .map(([cause, seconds]) => ({ ...rest, hosts: [], addresses: [], cause, seconds }));
 }
 
-/** Pods call no address that moves, and only their calls to the API leave the pod network. */
+/** Pods call no address that moves, and only their calls to the API leave the pod network. A target also stands for its twin. */
 function isAbout({ kind, cause, addresses }: Gap, { target }: Outage): boolean {
   const isOfApi = target === "api" || target.includes(":6443");
   if (kind === "open-connections" || cause === "api-away") return isOfApi;
   if (cause.startsWith("pod-network") || addresses.length === 0) return true;
-  return addresses.some((address) => target.includes(`//${address}`));
+  return addresses.some((address) => target.includes(`//${address.replace(/^10\.20\./, "10.10.")}`));
 }
 
 function listSeries(requests: readonly LoggedRequest[]): readonly (readonly LoggedRequest[])[] {
