@@ -7,7 +7,7 @@ import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
 import { HOSTS, SmallHome } from "../small-home/small-home.js";
 
-/** The commit of the last release, 0.3.0. */
+/** The commit of 0.3.0. */
 const RELEASED = "326176ce";
 
 const home = new SmallHome("upgrade");
@@ -33,28 +33,25 @@ afterAll(async () => {
   rmSync(old, { recursive: true, force: true });
 }, 300_000);
 
-describe.each(Object.entries(CHANGES))(
-  "This version rolls back a %s run of the last release",
-  (_, change) => {
-    it.each([
-      ["that it finished", finish],
-      ["that was killed after a host had changed", interrupt],
-    ])("%s", async (_, apply) => {
-      const before = await readHosts();
-      rmSync(join(home.desk, "state"), { recursive: true, force: true });
-      writeFiles(home.desk, { "change.yaml": `version: 1\nchanges: [${change}]\n` });
-      await expectExit(0, [...OLD_PROGRAM, "collect", "--ssh-config", home.sshConfig]);
-      await expectExit(0, [...OLD_PROGRAM, "plan", "--change", "change.yaml", "-o", "plan.json"]);
-      await apply();
-      expect(await readHosts()).not.toEqual(before);
+describe.each(Object.entries(CHANGES))("This version rolls back a %s run of 0.3.0", (_, change) => {
+  it.each([
+    ["that it finished", finish],
+    ["that was killed after a host had changed", interrupt],
+  ])("%s", async (_, apply) => {
+    const before = await readHosts();
+    rmSync(join(home.desk, "state"), { recursive: true, force: true });
+    writeFiles(home.desk, { "change.yaml": `version: 1\nchanges: [${change}]\n` });
+    await expectExit(0, [...OLD_PROGRAM, "collect", "--ssh-config", home.sshConfig]);
+    await expectExit(0, [...OLD_PROGRAM, "plan", "--change", "change.yaml", "-o", "plan.json"]);
+    await apply();
+    expect(await readHosts()).not.toEqual(before);
 
-      await expectExit(4, [process.execPath, join(ROOT, "bin", "pointsman"), "rollback", "--yes", ...PLACES]);
-      expect(await readHosts()).toEqual(before);
-      await home.reboot(HOSTS);
-      await expect.poll(readHosts).toEqual(before);
-    });
-  },
-);
+    await expectExit(4, [process.execPath, join(ROOT, "bin", "pointsman"), "rollback", "--yes", ...PLACES]);
+    expect(await readHosts()).toEqual(before);
+    await home.reboot(HOSTS);
+    await expect.poll(readHosts).toEqual(before);
+  });
+});
 
 function finish(): Promise<void> {
   return expectExit(0, [...OLD_PROGRAM, "apply", "plan.json", "--yes", "--log-watch", "0", ...PLACES]);
