@@ -36,7 +36,7 @@ export function copyKubeVip(move: KubeVipMove): Activation {
     return withOriginal(move, "kube-vip-copy", {
       save: inTurn(render, `{ [ ! -e ${path} ] || ${fail(`${path} exists already`)}; }`),
       activate: install(NEW, path),
-      undo: inTurn(`rm -f ${path}`, release(to)),
+      undo: inTurn(`rm -f ${path}`, awaitGone(to), flush(to)),
     });
   return withOriginal(move, "kube-vip-copy", {
     save: inTurn(render, `k create -f ${NEW} --dry-run=server`),
@@ -54,8 +54,11 @@ export function retireKubeVip(move: KubeVipMove): Activation {
   if (daemonSet === null)
     return withOriginal(move, "kube-vip-retire", {
       save: `k set env --local -f ${OLD} -o yaml ${variables} >${NEW}`,
-      activate: inTurn(`if ${hasServices}; then ${install(NEW, path)}; else rm ${path}; fi`, release(from)),
-      undo: install(OLD, path),
+      activate: inTurn(
+        `if ${hasServices}; then ${replace(NEW, path, "cp_enable=false")}; else rm ${path} && ${awaitGone(from)}; fi`,
+        flush(from),
+      ),
+      undo: replace(OLD, path, `(vip_)?address=${from}`),
     });
   const it = nameDaemonSet(daemonSet);
   const restore = `k set env ${it} $(grep -E '^(cp_enable|(vip_)?address)=' ${VARIABLES})`;
@@ -113,7 +116,26 @@ function install(file: string, path: string): string {
   return `cp -p ${file} ${MANIFESTS}/.kube-vip && mv ${MANIFESTS}/.kube-vip ${path}`;
 }
 
+/**
+ * The kubelet stops a changed static pod at once, but starts the new one 10 to 15 s later (pkg/kubelet/pod_workers.go). If the next server
+ * did not wait for that, none would be left to hold the Services. A rollback at boot comes before the kubelet.
+ */
+function replace(file: string, path: string, variable: string): string {
+  const environments = "$(grep -lsx kube-vip /proc/[0-9]*/comm | sed s/comm/environ/)";
+  const runs = `grep -qszxE '${variable}' /dev/null ${environments}`;
+  return inTurn(install(file, path), awaitTrue(`${runs} || ! systemctl -q is-active kubelet`));
+}
+
+function awaitGone(address: string): string {
+  return awaitTrue(`[ -z "$(ip -o addr show to ${address})" ]`);
+}
+
+/** Goes on after 40 s. The gate tests the result. */
+function awaitTrue(test: string): string {
+  return `for i in $(seq 40); do ${test} && break; sleep 1; done`;
+}
+
 /** kube-vip deletes its address when it stops, unless it is killed. */
-function release(address: string): string {
-  return `for i in $(seq 40); do [ -z "$(ip -o addr show to ${address})" ] || sleep 1; done && ip addr flush to ${address}`;
+function flush(address: string): string {
+  return `ip addr flush to ${address}`;
 }

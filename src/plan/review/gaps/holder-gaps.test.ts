@@ -1,11 +1,12 @@
 import { expect, it } from "vitest";
 import { hostId, mapHosts } from "#model/index.js";
+import type { GuardedStep } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import type { Strategy } from "#plan/search/index.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
 import { fleet } from "../../../../test/builders/fleet-text.js";
 import { KUBEADM } from "../../../../test/builders/pod-cluster.js";
-import { findHolderGaps } from "./holder-gaps.js";
+import { findGuardedHolderGaps, findHolderGaps } from "./holder-gaps.js";
 
 const elected = [{ ip: ip("10.0.0.100"), program: "kube-vip" as const }];
 const build = (more: string) =>
@@ -26,4 +27,16 @@ it.each<[Strategy, string[]]>([
   const clusters = [{ ...KUBEADM, distribution: "k3s" as const, servers, agents: [] }];
   const found = findHolderGaps({ ...outcome, ...outcome.change, strategy, clusters, files: [] });
   expect(found.map(({ cause, hosts, seconds }) => `${cause} ${hosts} ${seconds}`)).toEqual(gaps);
+});
+
+it.each([
+  ["another server", {}, "holder-hands-over 6"],
+  ["no other server", { isAlone: true as const }, "holder-restarts 25"],
+])("A kube-vip that gives up the old virtual IP, with %s for its Services", (_, facts, gap) => {
+  const own = elected.map((each) => ({ ...each, ...facts }));
+  const before = mapHosts(build(""), (host) => ({ ...host, elected: own }));
+  const activations = [{ tool: "kubectl", variant: "kube-vip-retire", activate: ":", undo: ":" } as const];
+  const step: GuardedStep = { host: "a", pass: "old-vip", files: [], activations, checks: [] };
+  const found = findGuardedHolderGaps(step, { before, clusters: [] });
+  expect(found.map(({ cause, seconds }) => `${cause} ${seconds}`)).toEqual([gap]);
 });

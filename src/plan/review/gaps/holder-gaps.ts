@@ -66,6 +66,13 @@ const RETIRED: Cause = {
     `kube-vip on ${hosts} restarts without the old virtual IP, and hands over its Services.`,
 };
 
+/** The kubelet starts a changed static pod 10 to 15 s after it has stopped the old one. */
+const RETIRED_ALONE: Cause = {
+  ...OF_OUTCOME.expires,
+  explain: (hosts) =>
+    `kube-vip on ${hosts} restarts without the old virtual IP, and no other host can take over its Services.`,
+};
+
 type Hit = Pick<HolderLoss, "host" | "addresses">;
 
 /** The gaps of elected addresses in proved phases. One that was handed over is no longer there to be removed. */
@@ -102,12 +109,13 @@ export function findGuardedHolderGaps(
   const ofServices = host.elected.filter(
     ({ ip, program }) => program === "kube-vip" && formatIp(ip) !== step.movedVip?.from,
   );
+  const isAlone = ofServices.some((each) => each.isAlone);
   const hit = (elected: readonly ElectedAddress[]): readonly Hit[] => [
     { host: host.id, addresses: elected.map(({ ip }) => ip) },
   ];
   const gaps = [
     ...describe(RELOADED, hit(isReloaded ? host.elected : [])),
-    ...describe(RETIRED, hit(isRetired ? ofServices : [])),
+    ...describe(isAlone ? RETIRED_ALONE : RETIRED, hit(isRetired ? ofServices : [])),
     ...describeLosses(losses, []),
   ];
   return gaps.map((gap) => ({ ...gap, ...(step.pass && { pass: step.pass }) }));
