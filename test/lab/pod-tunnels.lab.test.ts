@@ -46,6 +46,7 @@ function sourcesFor(mode: string): readonly string[] {
   return findTunnelSources([1, 2].map((n) => [at(`10.0.0.${n}`), at(`10.5.0.${n}`)]));
 }
 
+// Network namespaces need root.
 describe.runIf(canBuildNamespaces())("In the middle of a renumbering", () => {
   // Many kernels lack IPIP. Like `tunl0`, a VXLAN interface without a local address lets the route choose its source.
   it("a tunnel without a source passes Felix's filter only with the networks that the run admits", () => {

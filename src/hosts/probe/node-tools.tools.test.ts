@@ -63,6 +63,7 @@ async function borrowFrom(wrapper: readonly string[]): Promise<string> {
     .trim();
 }
 
+// Only root can start the privileged agent, and drop its rights for the other cases.
 it.runIf(process.getuid?.() === 0).each<[string, string[], string]>([
   ["is taken from a privileged agent", [], "/proc/AGENT/root ipset save"],
   ["is not taken from a user's process", ["setpriv", "--reuid", "65534"], "none"],
