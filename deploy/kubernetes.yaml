@@ -49,7 +49,7 @@ spec:
       containers:
         - name: watch
           # Build it from the Dockerfile. No image is published.
-          image: registry.invalid/pointsman-watch:0.4.0
+          image: registry.invalid/pointsman-watch:0.5.0
           workingDir: /fleet
           # A new pod cannot tell that the lock's holder was killed. The StatefulSet already runs each shard at most once.
           command:

@@ -438,20 +438,6 @@ describe("Proving a guarded plan", () => {
     expect(JSON.parse((await run("prove plan.json --json")).stdout).result).toBe("refuted");
   });
 
-  it.each([
-    ["0.3.0", 0],
-    ["0.4.0", 7],
-  ])("exits for a plan of %s whose activations state no variant with %i", async (version, code) => {
-    const { plan, run, folder } = site(edited("a1", OFFLOAD));
-    const text = JSON.stringify(await plan("--guarded"), (key, value) =>
-      key === "variant" ? undefined : value,
-    );
-    const made: PlanFile = JSON.parse(text);
-    const older = { ...made, tool: { ...made.tool, version } };
-    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
-    expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({ code });
-  });
-
   it("says why it refutes an older one that writes a manifest of the cluster", async () => {
     const { plan, run, folder } = changing(
       "hosts: s1, files: [{ from: x, to: /opt/x.yaml }], activate: true",

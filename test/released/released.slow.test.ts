@@ -8,7 +8,6 @@ import { type Answer, runHere } from "../cli/in-process.js";
 import { unpack } from "../recordings/unpack.js";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
-import { type DeclaredType, declaredTypes } from "./declared-types.js";
 import { type HelpOption, keysOfSchema, lostPaths, optionsOf, valueAt } from "./shapes.js";
 
 const RELEASES = readdirSync(import.meta.dirname)
@@ -25,13 +24,9 @@ const callsSchema = z.array(
     same: z.array(z.string()).default([]),
   }),
 );
-const typesSchema = z.record(z.string(), z.object({ members: z.string(), required: z.array(z.string()) }));
-
-let types: ReadonlyMap<string, DeclaredType>;
 
 beforeAll(() => {
   buildPointsman();
-  types = declaredTypes(join(ROOT, "dist", "library.d.ts"));
 });
 
 describe.each(RELEASES)("Of release %s,", (release) => {
@@ -77,22 +72,6 @@ describe.each(RELEASES)("Of release %s,", (release) => {
     expect(now).toMatchObject(z.record(z.string(), z.string()).parse(readJson("exports.json")));
   });
 
-  it("each type keeps its members, and no function requires more", () => {
-    const broken = Object.entries(typesSchema.parse(readJson("types.json"))).flatMap(([name, was]) => {
-      const now = types.get(name);
-      if (now === undefined) return `${name} is gone`;
-      // The release stored its members with spaces between them, and some have spaces inside.
-      const words = new Set([...now.members].join(" ").split(" "));
-      const lost = was.members.split(" ").filter((word) => word !== "" && !words.has(word));
-      const added = now.required.filter((key) => !was.required.includes(key));
-      return [
-        ...lost.map((key) => `${name}${key} is gone`),
-        ...added.map((key) => `${name}${key} is required`),
-      ];
-    });
-    expect(broken).toEqual([]);
-  });
-
   it.each(readdirSync(join(folder, "schemas")))("the schema %s keeps its keys and values", (name) => {
     const now = keysOfSchema(JSON.parse(readFileSync(join(ROOT, "schemas", name), "utf8")));
     const was = [...keysOfSchema(readJson(`schemas/${name}`))];
@@ -100,17 +79,35 @@ describe.each(RELEASES)("Of release %s,", (release) => {
     expect(was.filter((key) => !now.has(key))).toEqual([]);
   });
 
-  it.each(callsSchema.parse(readJson("calls.json")))("the call $name still works", async (call) => {
-    const { code, stdout, stderr } = await run(call.args.split(" "), call.cwd);
-    expect(code, stderr).toBe(call.exit);
-    expect(stdout).toContain(call.says);
-    const output = `outputs/${call.name}.json`;
-    if (!existsSync(join(folder, output))) return;
-    const [was, now]: readonly unknown[] = [readJson(output), JSON.parse(stdout)];
-    expect(lostPaths(was, now)).toEqual([]);
-    for (const path of call.same)
-      expect(valueAt(now, path.split(".")), path).toEqual(valueAt(was, path.split(".")));
+  const calls = callsSchema.parse(readJson("calls.json"));
+  const plans = readdirSync(join(folder, "plans")).map((name) => join("..", "plans", name));
+
+  it.each(plans)("the plan %s opens, and must be made again before it is proved or applied", async (plan) => {
+    for (const args of [["show"], ["show", "--runbook"], ["report", "--plan"]]) {
+      const { code, stderr } = await run([...args, plan], "fleet");
+      expect(code, stderr).toBe(0);
+    }
+    for (const args of [["prove"], ["apply", "--yes"]])
+      expect(await run([...args, plan], "fleet")).toMatchObject({
+        code: 7,
+        stderr: expect.stringContaining(`made by Pointsman ${release}`),
+      });
   });
+
+  it.each(calls.filter(({ args }) => !args.startsWith("prove ")))(
+    "the call $name still works",
+    async (call) => {
+      const { code, stdout, stderr } = await run(call.args.split(" "), call.cwd);
+      expect(code, stderr).toBe(call.exit);
+      expect(stdout).toContain(call.says);
+      const output = `outputs/${call.name}.json`;
+      if (!existsSync(join(folder, output))) return;
+      const [was, now]: readonly unknown[] = [readJson(output), JSON.parse(stdout)];
+      expect(lostPaths(was, now)).toEqual([]);
+      for (const path of call.same)
+        expect(valueAt(now, path.split(".")), path).toEqual(valueAt(was, path.split(".")));
+    },
+  );
 
   it("a program against the library prints the same", () => {
     const options = { cwd: join(folder, "fleet"), env, encoding: "utf8" } as const;

@@ -60,6 +60,16 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     fleet: "508af1fbedbe",
     change: "18bec88ed5e4",
   },
+  "0.5.0": {
+    plan: "4c1e533672bf",
+    run: "2e779e99dd93",
+    rollback: "9c00b19f3286",
+    watch: "d9af436dab4e",
+    snapshot: "9bd81c63c2bc",
+    pins: "eef04ffea11a",
+    fleet: "508af1fbedbe",
+    change: "18bec88ed5e4",
+  },
 };
 
 const version = readPackageVersion();
@@ -84,9 +94,11 @@ it("A version names one set of stored formats: to change one, raise the version 
   }).toEqual(FORMATS[version]);
 });
 
-it("The changelog, the lock and the Kubernetes manifest have the version of package.json", () => {
+it("The lock and the Kubernetes manifest have the version of package.json, and so has the changelog once it is released", () => {
   const read = (path: string): string => readFileSync(join(ROOT, path), "utf8");
-  expect(/^## (\d\S*)/m.exec(read("CHANGELOG.md"))?.[1]).toBe(version);
+  const [latest, previous] = [...read("CHANGELOG.md").matchAll(/^## (\S+)/gm)].map(([, name]) => name);
+  if (latest === "Unreleased") expect(Object.keys(FORMATS).slice(-2)).toEqual([previous, version]);
+  else expect(latest).toBe(version);
   expect(JSON.parse(read("package-lock.json")).version).toBe(version);
   expect(read("deploy/kubernetes.yaml")).toContain(`pointsman-watch:${version}\n`);
 });

@@ -10,12 +10,13 @@ import { say } from "./messages.js";
 
 /**
  * An approval covers a plan for the fleet as it was then, so with a digest the checkout must match as for `prove --fleet`. Changed SSH
- * destinations and parts that cannot be compared are only reported. An invalid plan file or fleet file is left to `prepareRun`.
+ * destinations and parts that cannot be compared are only reported. An invalid or older plan, or an invalid fleet file, is left to `prepareRun`.
  */
 export function checkApproved(request: ApplyRequest): Result<null, Failure> {
   const { planPath, digest, fleetPath, tell = () => undefined } = request;
   const read = digest === undefined ? null : loadPlan(planPath);
-  if (!read?.ok || !read.value.isIntact || read.value.plan.digest !== digest) return ok(null);
+  if (!read?.ok || read.value.olderRelease !== undefined) return ok(null);
+  if (!read.value.isIntact || read.value.plan.digest !== digest) return ok(null);
   const { plan } = read.value;
   const fleetFile = fleetPath ?? locateEnds(plan, null).fleetFile;
   const loaded = existsSync(fleetFile) ? loadFleet(fleetFile) : null;

@@ -44,7 +44,7 @@ export function registerProve(program: Command, context: CommandContext): void {
     .argument("<plan>", "a plan file")
     .summary("prove a saved plan again")
     .description(
-      "Simulates the steps of a plan file and proves every state again. Exits 3 if the proof fails. Exits 7 if the file is damaged, or does not match --digest or the checkout.",
+      "Simulates the steps of a plan file and proves every state again. Exits 3 if the proof fails. Exits 7 if the file is damaged or from an older release, or does not match --digest or the checkout.",
     )
     .option(
       "--fleet <file>",

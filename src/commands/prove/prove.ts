@@ -1,5 +1,5 @@
 import { type Failure, ok, type Result } from "#model/index.js";
-import type { Caveat, Gap, PlanFile, PlannedText } from "#plan/file/index.js";
+import { type Caveat, type Gap, type PlanFile, type PlannedText, requireCurrent } from "#plan/file/index.js";
 import type { Effort } from "#plan/proof/index.js";
 import { type Reproof, reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { loadPlan, type NixUse } from "#workspace/index.js";
@@ -30,7 +30,8 @@ export interface ProveResult {
  * networks, invariants and written files with that checkout.
  */
 export function prove(path: string, fleetFile?: string, nix?: NixUse): Result<ProveResult, Failure> {
-  const read = loadPlan(path);
+  const loaded = loadPlan(path);
+  const read = loaded.ok ? requireCurrent(loaded.value, path) : loaded;
   if (!read.ok) return read;
   const { plan } = read.value;
   const reproof = reprovePlan(read.value);

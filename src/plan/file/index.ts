@@ -58,7 +58,7 @@ export {
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
-export { guessOverrides, tellsRoutesApart } from "./released-plans.js";
+export { guessOverrides } from "./released-plans.js";
 export { renderPlanFile, streamPlanFile } from "./render.js";
 export { type Replay, replayPlan, simulatedIn, type Ways } from "./replay.js";
 export {
@@ -82,5 +82,6 @@ export { storeCluster } from "./stored-clusters.js";
 export { flowsOfPhase, provesIpv6 } from "./stored-matrices.js";
 export { findUntrueSwitchStep } from "./switch-steps.js";
 export { findUntrueMark } from "./temporary-setting-marks.js";
+export { requireCurrent } from "./upgrade.js";
 export { listAccepted, type Waiver } from "./waivers.js";
 export { buildPlanFile, type PlanContext } from "./write.js";

@@ -14,6 +14,11 @@ export const say = {
     where: path,
     hint: `Upgrade to Pointsman ${writer} or later, or create a new plan with this version.`,
   })),
+  olderPlan: fails("altered", (path: string, writer: string) => ({
+    message: `This plan was made by Pointsman ${writer}. It can be shown, but not proved or applied, because the checks have changed since.`,
+    where: path,
+    hint: MAKE_AGAIN,
+  })),
   damagedPlan: fails("altered", (path: string, problem: string) => ({
     message: `The plan file is damaged: ${problem}.`,
     where: path,

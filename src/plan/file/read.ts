@@ -25,12 +25,13 @@ import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { MeasuredFlow, PlanIntent } from "#plan/planner/index.js";
 import { say } from "./messages.js";
 import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
-import { type PlanFile, planFileSchema, writerSchema } from "./schema.js";
+import { type PlanFile, planFileSchema } from "./schema.js";
 import { digestOf } from "./seal.js";
 import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
+import { findNewerRelease, upgradePlan } from "./upgrade.js";
 
 /** A plan file with its networks, and whether its digest matches. */
 export interface ReadPlan {
@@ -40,6 +41,8 @@ export interface ReadPlan {
   readonly isIntact: boolean;
   /** Hosts that are wired but have no state in one of the networks; they are dropped from the wiring. */
   readonly missing: readonly HostId[];
+  /** The release that wrote the plan, if it is older than this program. */
+  readonly olderRelease?: string;
 }
 
 /** Reads a plan file. A malformed file is `altered`: nothing can be concluded from it. `release` is this program's version. */
@@ -48,10 +51,10 @@ export function parsePlanFile(text: string, path: string, release?: string): Res
   if (json === undefined && /^\s*[^\s{]/.test(text)) return err(say.noPlan(path));
   if (json === undefined) return err(say.damagedPlan(path, "the JSON is incomplete or invalid"));
   const read = readPlan(json, path);
-  if (read.ok || release === undefined) return read;
-  const writer = writerSchema.safeParse(json).data?.tool.version;
-  const isNewer = writer !== undefined && writer.localeCompare(release, "en", { numeric: true }) > 0;
-  return isNewer ? err(say.newerPlan(path, writer, release)) : read;
+  if (release === undefined) return read;
+  if (read.ok) return ok(upgradePlan(read.value, release));
+  const writer = findNewerRelease(json, release);
+  return writer === null ? read : err(say.newerPlan(path, writer, release));
 }
 
 function readPlan(json: unknown, path: string): Result<ReadPlan, Failure> {

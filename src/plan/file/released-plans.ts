@@ -27,11 +27,6 @@ export function withoutNewDnsServers(plan: PlanFile): PlanFile {
   return { ...plan, guarded: { ...plan.guarded, batches } };
 }
 
-/** Whether a plan's matrices come from a version whose classes told hosts with routes to different networks apart. */
-export function tellsRoutesApart({ tool }: PlanFile): boolean {
-  return /^0\.[1-3]\./.test(tool.version);
-}
-
 /** The values of `overridesChecks` with which a plan may have been made, if its version did not record `waived`; otherwise null. */
 export function guessOverrides({ tool }: PlanFile): readonly boolean[] | null {
   return /^0\.[1-3]\./.test(tool.version) ? [false, true] : null;

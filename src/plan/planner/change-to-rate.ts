@@ -22,8 +22,6 @@ export interface ChangeToRate {
   readonly unlike?: ReadonlySet<HostId>;
   /** Defaults to `running`. */
   readonly pods?: PodLife;
-  /** Hosts with routes to different networks are never equivalent, as in the matrices that earlier versions stored. */
-  readonly tellsRoutesApart?: boolean;
 }
 
 /** Every host with all its stages. */

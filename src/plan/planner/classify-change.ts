@@ -35,7 +35,7 @@ export function classifyChange(
     ...networksOf(cluster, "podCidr"),
     ...networksOf(cluster, "serviceCidr"),
   ]);
-  const special = change.tellsRoutesApart ? null : [...prefixesOf(invariants), ...ofClusters];
+  const special = [...prefixesOf(invariants), ...ofClusters];
   const classes = classifyHosts(
     withTarget,
     before.segments,

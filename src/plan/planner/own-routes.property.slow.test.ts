@@ -106,7 +106,10 @@ it("Exchanging nodes together with the networks that only they route to changes 
         const found = findChanges(before, after);
         const changes = found.kind === "found" ? found.changes : [];
         const change = { before, after, changes, clusters: [], invariants: requireReach(named) };
-        const [short, full] = [conclude(change), conclude({ ...change, tellsRoutesApart: true })];
+        const [short, full] = [
+          conclude(change),
+          conclude({ ...change, unlike: new Set(before.hosts.keys()) }),
+        ];
         expect(changes).toHaveLength(NODES.length);
         expect(short.found).toEqual(full.found);
         if (short.classes < full.classes) folded += 1;

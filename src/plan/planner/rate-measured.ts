@@ -211,7 +211,7 @@ function rateOnce(change: ChangeToRate): RatedChange {
   // The target adds to `after` only if it has its own wiring.
   const rewired = target?.segments === after.segments ? undefined : target;
   const ports = String([...(change.sshPorts ?? [])]);
-  const made = [before, after, rewired, operator, ports, unlike, pods, change.tellsRoutesApart === true];
+  const made = [before, after, rewired, operator, ports, unlike, pods];
   const stated = [clusters, invariants, change.quorums ?? []];
   const last = lastRated(change.changes).value;
   if (last !== undefined && isSameList(last.made, made) && isSameValue(last.stated, stated))

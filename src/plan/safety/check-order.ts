@@ -1,5 +1,5 @@
 import type { Snapshot } from "#model/index.js";
-import { intentOf, measuredOf, type PlanFile, tellsRoutesApart } from "#plan/file/index.js";
+import { intentOf, measuredOf, type PlanFile } from "#plan/file/index.js";
 import {
   type BrokenFlow,
   buildProve,
@@ -65,7 +65,6 @@ export function orderOf(plan: PlanFile, replayed: ReplayedOrder): StoredOrder {
     strategy,
     measured: measuredOf(plan),
     pods: podLifeUnder([strategy]),
-    tellsRoutesApart: tellsRoutesApart(plan),
   };
 }
 

@@ -4,8 +4,6 @@ import { say } from "./messages.js";
 it.each([
   ["has a manual step that", say.handwork("p", ["x"])],
   ["has 2 manual steps that", say.handwork("p", ["x", "y"])],
-  ["a command in it changes settings", say.ownedCommands("p", ["x"])],
-  ["2 commands in it change settings", say.ownedCommands("p", ["x", "y"])],
 ])("A refusal counts its causes: %s", (text, { message }) => {
   expect(message).toContain(text);
 });

@@ -155,12 +155,6 @@ export const say = {
     topic: "a-plan-file-does-not-hold",
     hint: `\`pointsman prove ${path}\` shows the details. ${PLAN_AGAIN}`,
   })),
-  ownedCommands: fails("refused", (path: string, commands: readonly string[]) => ({
-    message: `The plan is from an older version, and ${commands.length === 1 ? "a command in it changes" : `${commands.length} commands in it change`} settings that other software manages: ${commands.slice(0, MAX_NAMED).join("; ")}. ${NOTHING_CHANGED}`,
-    where: path,
-    topic: "a-plan-file-does-not-hold",
-    hint: PLAN_AGAIN,
-  })),
   distributionUnknown: fails("refused", (strategy: string, cluster: string) => ({
     message: `Strategy \`${strategy}\` is not supported for cluster \`${cluster}\`: it is not k3s, and its systemd units are not known. ${NOTHING_CHANGED}`,
     topic: "the-plan-needs-its-runbook",

@@ -27,16 +27,7 @@ it.each<[string, Parameters<typeof read>, string]>([
     [amendPlan(SMALL_PLAN, { caveats: [{ kind: "hosts", message: "x" }] })],
     "has no steps to apply",
   ],
-  [
-    "with manual steps among a host's commands",
-    [released("version-0.1.0-renumber")],
-    "that `pointsman apply` does not support",
-  ],
-  [
-    "with commands for flannel's entries",
-    [released("version-0.1.0-vxlan-to-host-gw")],
-    "settings that other software manages",
-  ],
+  ["of an older release", [released("version-0.1.0-renumber")], "was made by Pointsman 0.1.0"],
 ])("A plan %s is accepted or refused for that reason", (_, given, expected) => {
   expect(read(...given)).toContain(expected);
 });

@@ -1,13 +1,4 @@
-import {
-  err,
-  type Failure,
-  type Host,
-  ok,
-  ownedPart,
-  type Result,
-  type Snapshot,
-  tellOwners,
-} from "#model/index.js";
+import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
 import {
   listRunSteps,
   type PeerInUse,
@@ -16,12 +7,12 @@ import {
   type ReadPlan,
   type RunStep,
   replayPlan,
+  requireCurrent,
   type Ways,
   withReleasedIpv6,
 } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
-import { type HostChange, statesOf } from "#plan/search/index.js";
-import { renderLine, withoutPlaceholders } from "#plan/steps/index.js";
+import { statesOf } from "#plan/search/index.js";
 import { MAX_SNAPSHOT_BYTES, readNamedFile, readPackageVersion } from "#workspace/index.js";
 import { say } from "./messages.js";
 import { findMixedManualSteps } from "./mixed-manual-steps.js";
@@ -60,9 +51,7 @@ export function readReadyPlan(path: string, digest?: string): Result<ReadyPlan, 
   const manualSteps = ready.steps
     .flat()
     .flatMap((step) => findMixedManualSteps(step, ready.plan.strategy) ?? []);
-  if (manualSteps.length > 0) return err(say.handwork(path, manualSteps));
-  const owned = findOwnedCommands(ready.states[0], ready.changes.values());
-  return owned.length > 0 ? err(say.ownedCommands(path, owned)) : ok(ready);
+  return manualSteps.length > 0 ? err(say.handwork(path, manualSteps)) : ok(ready);
 }
 
 /** The steps and states of a plan that was read from `text`. Nothing is proved or refused. */
@@ -79,32 +68,10 @@ export function replayWhole(read: ReadPlan, text: string): ReadyPlan {
 }
 
 function parseExpected(text: string, path: string, digest: string | undefined): Result<ReadPlan, Failure> {
-  const read = parsePlanFile(text, path, readPackageVersion());
+  const parsed = parsePlanFile(text, path, readPackageVersion());
+  const read = parsed.ok ? requireCurrent(parsed.value, path) : parsed;
   if (!read.ok || digest === undefined) return read;
   const { plan, isIntact } = read.value;
   if (!isIntact) return err(say.alteredPlan(path));
   return plan.digest === digest ? read : err(say.otherDigest(path, digest, plan.digest));
-}
-
-/**
- * The commands of a plan that touch what other software manages on its hosts. Current plans have none; older versions planned flannel's
- * links and entries as if they were the host's own, with MAC addresses that no host has.
- */
-function findOwnedCommands(before: Snapshot, changes: Iterable<HostChange>): readonly string[] {
-  const told = tellOwners(before, []);
-  return [...changes].flatMap(({ host, operations, stages }) => {
-    const owners = told.hosts.get(host)?.owners;
-    const isOld = before.hosts.get(host)?.owners === undefined;
-    if (owners === undefined || !isOld) return [];
-    const parts = stages.map((stage) => partText({ ...stage, owners }));
-    return operations.flatMap((operation, index) =>
-      operation.kind !== "etcd-peer" && parts[index] !== parts[index + 1]
-        ? [`\`${host}\`: \`${renderLine(withoutPlaceholders(operation))}\``]
-        : [],
-    );
-  });
-}
-
-function partText(host: Host): string {
-  return JSON.stringify(ownedPart(host));
 }
