@@ -54,7 +54,8 @@ module.exports = {
       comment:
         "A folder is free to change its files: others, and tests of the whole, see only what its index.ts offers.",
       severity: "error",
-      from: { pathNot: `^src/${part}/` },
+      // The index of `commands` is the public API, so tests import the rest of a command from its folder.
+      from: { pathNot: [`^src/${part}/`, ...(part === "commands" ? ["^test/", TEST] : [])] },
       to: {
         path: `^src/${part}/`,
         pathNot: PARTS.filter((name) => `${name}/`.startsWith(`${part}/`)).map(

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { edit } from "#commands/index.js";
 import { findRuleDifferences } from "#edit/firewall/index.js";
+import { edit } from "#workspace/index.js";
 import { planChangeFile } from "./builders/plan-change-file.js";
 import { checkFiles, type Files, planFiles, withFiles } from "./builders/plan-files.js";
 import { evaluate } from "./rule-files/fleets.js";
@@ -135,7 +135,10 @@ describe("An edit of a NixOS node", () => {
     ['[ "eth1" ]', '[ "eth1" "eth2" ]', [], 0],
   ])("from `%s` to `%s` reports a stopped server or a lost translation", (from, to, kinds, lost) => {
     const text = String(NODE["flake.nix"]);
-    const { caveats, before, after } = planFiles({
+    const {
+      caveats,
+      change: { before, after },
+    } = planFiles({
       ...NODE,
       "before/flake.nix": text,
       "after/flake.nix": text.replace(from, to),
@@ -176,7 +179,7 @@ routers: { 10.0.0.9: { forwards: [default] } }\n`,
       }),
     );
     expect(edited).toMatchObject({ value: { refusals: [], unchecked } });
-    expect(edited.ok && edited.value.after?.caveats).toHaveLength(unchecked.length);
+    expect(edited.ok && edited.value.details.caveats).toHaveLength(unchecked.length);
   });
 });
 

@@ -46,7 +46,9 @@ name: one
 hosts: { a: { os: debian, configuration: [{ ifupdown: a }] } }
 segments: { lan: { ports: [{ host: a, link: eth1 }] } }`,
     });
-    expect(typeof result === "string" ? result : result.after.tree?.read("a")).toContain("10.5.0.7/24");
+    expect(typeof result === "string" ? result : result.change.after.tree?.read("a")).toContain(
+      "10.5.0.7/24",
+    );
   });
 
   it("is guarded if DNS settings also change", () => {

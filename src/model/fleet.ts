@@ -94,8 +94,6 @@ export interface ConfigurationFile {
   readonly at?: string;
   /** The program that reads a file in the `k3s` config format, from its own directory; missing: k3s. */
   readonly program?: NodeProgram;
-  /** @deprecated Only for users of the library; read `program`. */
-  readonly isOfRke2?: true;
   /** Whose file it is. */
   readonly host?: HostFacts;
   readonly source: Source;

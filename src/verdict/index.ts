@@ -14,7 +14,6 @@ export type { Objection } from "./objection.js";
 export {
   type DecidedChange,
   hasFile,
-  type PlanResult,
   type StoredParts,
   type VerdictOptions,
   type VerdictPorts,

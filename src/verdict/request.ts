@@ -5,7 +5,7 @@ import type { GuardedChange } from "#plan/guarded/index.js";
 import type { BadState, PlanOutcome } from "#plan/planner/index.js";
 import type { ChangedLine, CheckedChange } from "#plan/review/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
-import type { LibraryNetwork, Network, OpenedChange } from "#simulate/boot/index.js";
+import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { Objection, WaiverOptions } from "./objection.js";
 
 /** How disruptive and how uncertain a plan may be. */
@@ -68,15 +68,6 @@ export interface DecidedChange {
   readonly file: PlanFile | null;
   /** The counterexample, as a state that a script can build; null if there is none. */
   readonly badState: BadState | null;
-}
-
-/** The same for users of the library. */
-export interface PlanResult extends Omit<DecidedChange, "change" | "whole"> {
-  readonly before: LibraryNetwork;
-  /** For a guarded plan, the network after its proved phases. */
-  readonly after: LibraryNetwork;
-  /** For a guarded plan, the network after all of its steps. */
-  readonly target?: LibraryNetwork;
 }
 
 /** What a plan file records about the operator's files. */

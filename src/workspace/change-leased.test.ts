@@ -1,9 +1,11 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { changeLive, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
+import { changeLive } from "#workspace/index.js";
 import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { withFiles } from "../../test/builders/plan-files.js";
+import { planOpened } from "../commands/plan/plan.js";
 import { openNetwork } from "./open-network.js";
 
 const FLEET = `version: 1
@@ -25,11 +27,9 @@ function change(was: string, is: string, addresses: readonly string[], routes: r
       openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
     );
     if (!before?.ok || !after?.ok) throw new Error("the files do not open");
-    const ends = changeLive(join(folder, "state"), { before: before.value, after: after.value });
+    const ends = changeLive(join(folder, "state"), changeBetween(before.value, after.value));
     if (!ends.ok) return ends.error.message;
-    const planned = plan({
-      from: { kind: "open", network: ends.value.before },
-      to: { kind: "open", network: ends.value.after },
+    const planned = planOpened(ends.value, {
       names: { from: "was", to: "is" },
       strategy: "auto",
       version: "0",

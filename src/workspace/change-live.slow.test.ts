@@ -2,15 +2,17 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { changeLive, edit, plan } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type Host, hostId, linkName, writeOutSnapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { type PlanFile, parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
+import { changeLive, edit } from "#workspace/index.js";
 import { buildHost, ip } from "../../test/builders/fleet-builder.js";
 import { need } from "../../test/builders/saved-fleet.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
+import { planOpened } from "../commands/plan/plan.js";
 import { loadSnapshot } from "./load-snapshot.js";
 import { openNetwork } from "./open-network.js";
 
@@ -91,13 +93,11 @@ function planLive(directory: string, change: string) {
     live: snapshot.value.snapshot,
   });
   if (!edited.ok) throw new Error(edited.error.message);
-  const { before, after, refusals } = edited.value;
+  const { before, after, details, refusals } = edited.value;
   if (after === null) throw new Error(refusals.map(({ message }) => message).join());
-  const ends = changeLive(directory, { before, after });
+  const ends = changeLive(directory, { ...details, before, after });
   if (!ends.ok) return ends.error.message;
-  const planned = plan({
-    from: { kind: "open", network: ends.value.before },
-    to: { kind: "open", network: ends.value.after },
+  const planned = planOpened(ends.value, {
     names: { from: ".", to: "change.yaml" },
     strategy: "auto",
     version: "0",
@@ -343,7 +343,7 @@ describe("changeLive", () => {
     };
     const [directory, before] = [collect((each) => each), open()];
     writeFiles(folder, { new: `${interfaces("10.0.0.2")}  hwaddress 52:54:00:00:00:99\n` });
-    const ends = changeLive(directory, { before, after: open() });
+    const ends = changeLive(directory, changeBetween(before, open()));
     if (!ends.ok) throw new Error(ends.error.message);
     const macOf = (id: string) => ends.value.after.snapshot.hosts.get(hostId(id))?.links.at(-1)?.mac;
     expect(macOf("new")).toBe("52:54:00:00:00:99");
@@ -393,7 +393,10 @@ describe("A NIC that is down and in no segment", () => {
     const open = () => need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml") }));
     const [directory, before] = [collect((host) => host), open()];
     writeFiles(folder, { "n1.yaml": first, "n2.yaml": withNic("n2", second) });
-    const { snapshot, caveats = [] } = need(changeLive(directory, { before, after: open() })).after;
+    const {
+      after: { snapshot },
+      caveats,
+    } = need(changeLive(directory, changeBetween(before, open())));
     const segments = snapshot.segments.filter(({ id }) => id !== "lan");
     return [caveats.length, ...segments.map(({ id, ports }) => `${id}: ${ports.map(({ host }) => host)}`)];
   };
@@ -424,7 +427,10 @@ describe("A NIC that is down and in no segment", () => {
     const open = () => need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml") }));
     const [directory, before] = [collect((host) => host), open()];
     writeFiles(folder, { "n1.yaml": bonded("e0, e1") });
-    const { snapshot, caveats } = need(changeLive(directory, { before, after: open() })).after;
+    const {
+      after: { snapshot },
+      caveats,
+    } = need(changeLive(directory, changeBetween(before, open())));
     expect(snapshot.segments.find(({ id }) => id === "lan")?.ports).toContainEqual({
       host: "n1",
       link: "e1",
@@ -457,7 +463,7 @@ describe("The traffic in a snapshot", () => {
     [JSON.stringify({ connections: [] }), 0],
   ])("reaches the start of a change, for the hosts that have the file: %s", (text, count) => {
     const files = need(openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null }));
-    const { hosts } = need(changeLive(withTraffic(text), { before: files, after: files })).before.snapshot;
+    const { hosts } = need(changeLive(withTraffic(text), changeBetween(files, files))).before.snapshot;
     expect(hosts.get(hostId("n1"))?.traffic?.connections).toHaveLength(count);
     expect(hosts.get(hostId("n2"))).not.toHaveProperty("traffic");
   });

@@ -22,7 +22,6 @@ import {
 import { findDanglingLink, isLeftBehind } from "./dangling-link.js";
 import { decodeHostFile, decodeText } from "./decode-text.js";
 import { type ExpectedFile, say } from "./messages.js";
-import { currentFileKind, type ReleasedFileKind } from "./released-file-kinds.js";
 import { pathOnDisk, type StoredTree } from "./stored-path.js";
 
 /** More than any configuration file of a host. */
@@ -34,7 +33,7 @@ const MAX_FILES = 200_000;
 
 /** Options for opening a directory. */
 export interface FolderTreeOptions {
-  readonly wanted?: ExpectedFile | ReleasedFileKind;
+  readonly wanted?: ExpectedFile;
   /** Bytes that one file may have. */
   readonly maxBytes?: number;
   /** Whether `read` rejects a directory in place of a file; otherwise it returns null, as some config formats accept either. */
@@ -63,7 +62,7 @@ interface Folder extends FolderTreeOptions {
  * An existing file that cannot be read throws an `InputError`, which `attempt` turns into its failure.
  */
 export function openFolderTree(path: string, options: FolderTreeOptions = {}): Result<FolderTree, Failure> {
-  const wanted = currentFileKind(options.wanted ?? "config directory");
+  const wanted = options.wanted ?? "config directory";
   try {
     const stats = statSync(path);
     if (!stats.isDirectory()) return err(say.wrongKind(wanted, path, describeKind(stats)));

@@ -64,10 +64,10 @@ export function holdHosts(
 
 /** A part has the start and the notes of the whole change. Its rules, subnets and unread files are left to the guarded steps. */
 function partOf(whole: OpenedChange, after: Network): OpenedChange {
-  const { before, down, quorums, unreadQuorums, opening, requested, caveats, remarks } = whole;
+  const { before, down, quorums, opening, requested, caveats, remarks } = whole;
   return {
     ...changeBetween(before, after),
-    ...{ down, quorums, unreadQuorums, opening, requested, caveats, remarks },
+    ...{ down, quorums, opening, requested, caveats, remarks },
     isWorkRequested: true,
   };
 }

@@ -20,7 +20,6 @@ export { type FoundSource, findSource, type SourceSearch } from "./find-source.j
 export { FLEET_FILE, findWorkingState, listSnapshots, newSnapshotFolder } from "./find-working-state.js";
 export { type FolderTreeOptions, MAX_SNAPSHOT_BYTES, openFolderTree, readNamedFile } from "./folder-tree.js";
 export { askGit } from "./git-command.js";
-export { openGitTree } from "./git-tree.js";
 export { readGuardedTexts } from "./guarded-texts.js";
 export { holdHosts } from "./hold-hosts.js";
 export { leaveOut } from "./leave-out.js";

@@ -7,13 +7,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import {
-  joinLive,
-  type LibraryNetwork,
-  type Network,
-  networkOf,
-  wholeNetwork,
-} from "#simulate/boot/index.js";
+import { joinLive, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
 import { findUnsynced } from "./applied-files.js";
 import { readingOnce } from "./folder-tree.js";
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
@@ -31,8 +25,8 @@ export type NetworkSource =
   | { readonly kind: "snapshot"; readonly directory: string }
   | FleetSource
   | LiveSource
-  /** One that is open already, such as that of edited files. */
-  | { readonly kind: "open"; readonly network: LibraryNetwork };
+  /** One that is open already. */
+  | { readonly kind: "open"; readonly network: Network };
 
 /** A fleet file and the configuration that it names. */
 export interface FleetSource {

@@ -31,8 +31,8 @@ export function withQuorums(ends: OpenedChange): OpenedChange {
   const [stated, collected] = [readStated(before).files, readCollected(before).files];
   const known = new Set(collected.map(nameOf));
   const files = [...collected, ...stated.filter((file) => !known.has(nameOf(file)))];
-  const { found, unread } = readQuorums(files, before.snapshot, proxmox);
-  if (found.length + unread.length === 0) return ends;
+  const { found } = readQuorums(files, before.snapshot, proxmox);
+  if (found.length === 0) return ends;
   const edited = readQuorums(findEdited(stated, readStated(after).files), after.snapshot, proxmox);
   // A copy may be stale, so it counts only if the edit changes its links.
   const unedited = readQuorums(stated, after.snapshot, proxmox).found;
@@ -41,14 +41,7 @@ export function withQuorums(ends: OpenedChange): OpenedChange {
   const owners = ownersOf(before.snapshot);
   const current = found.filter(({ links }) => links[0]?.ends.some(({ ip }) => ip === null || owners.has(ip)));
   const snapshots = { before: before.snapshot, after: after.snapshot };
-  return {
-    ...ends,
-    quorums: current.map((quorum) => aimQuorum(quorum, snapshots, changed)),
-    unreadQuorums: [...unread, ...edited.unread].map(({ source, message }) => ({
-      path: source?.file ?? "",
-      why: message,
-    })),
-  };
+  return { ...ends, quorums: current.map((quorum) => aimQuorum(quorum, snapshots, changed)) };
 }
 
 /** A network with an issue for each file of corosync or Ceph that was not read. */

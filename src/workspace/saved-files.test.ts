@@ -1,10 +1,11 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { edit, plan } from "#commands/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
 import { renderPlanFile } from "#plan/file/index.js";
+import { edit } from "#workspace/index.js";
 import { need, saveFiles } from "../../test/builders/saved-fleet.js";
+import { planOpened } from "../commands/plan/plan.js";
 import { loadFleet } from "./load-fleet.js";
 import { loadPlan } from "./load-plan.js";
 import { loadSnapshot } from "./load-snapshot.js";
@@ -68,12 +69,14 @@ describe.each(WAYS)("Saved as %s", (_, save) => {
   });
 
   it("a plan file is intact", () => {
-    const { before, after } = edited({});
+    const { before, after, details } = edited({});
     const { file } = need(
-      plan({
-        ...{ from: { kind: "open", network: before }, to: { kind: "open", network: after ?? before } },
-        ...{ names: { from: "", to: "" }, strategy: "auto", version: "1", overridesChecks: false },
-      }),
+      planOpened(
+        { ...details, before, after: after ?? before },
+        {
+          ...{ names: { from: "", to: "" }, strategy: "auto", version: "1", overridesChecks: false },
+        },
+      ),
     );
     const text = file === null ? "" : [...renderPlanFile(file)].join("");
     expect(need(loadPlan(join(saveFiles({ p: save(text) }), "p"))).isIntact).toBe(true);

@@ -110,10 +110,3 @@ describe("A directory", () => {
     expect(open("folder").list("a")).toEqual(["a/b/two ü\t.conf", "a/link", "a/one"]);
   });
 });
-
-it("accepts the released name of a kind of file", () => {
-  const missing = join(top, "missing");
-  const opened = openFolderTree(missing, { wanted: "folder of a run" });
-  expect(opened).toEqual(openFolderTree(missing, { wanted: "run directory" }));
-  expect(opened).not.toEqual(openFolderTree(missing));
-});

@@ -1,10 +1,10 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import type { PlanResult } from "#commands/index.js";
 import { plan } from "#commands/index.js";
 import { PINS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { type Files, withFiles } from "./plan-files.js";
 

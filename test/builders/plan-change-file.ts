@@ -1,15 +1,9 @@
 import { join } from "node:path";
-import {
-  changeLive,
-  edit,
-  type FleetSource,
-  loadSnapshot,
-  openNetwork,
-  type PlanResult,
-  plan,
-} from "#commands/index.js";
+import { openNetwork, type PlanResult } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type HostId, mapHosts, type Snapshot } from "#model/index.js";
+import { changeLive, edit, type FleetSource, loadSnapshot } from "#workspace/index.js";
+import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { type Files, withFiles } from "./plan-files.js";
 import { runIpLines } from "./run-ip-lines.js";
@@ -60,13 +54,12 @@ function planIn(folder: string, directory: string | null): PlanResult | string {
     const { where, message, hint } = edited.error;
     return `${where?.slice(folder.length + 1) ?? ""} ${message} ${hint}`;
   }
-  const { before, after, refusals } = edited.value;
+  const { before, after, details, refusals } = edited.value;
   if (after === null) throw new Error(refusals.map(({ message }) => message).join("\n"));
-  const ends = directory === null ? { before, after } : orThrow(changeLive(directory, { before, after }));
+  const files = { ...details, before, after };
+  const ends = directory === null ? files : orThrow(changeLive(directory, files));
   return orThrow(
-    plan({
-      from: { kind: "open", network: ends.before },
-      to: { kind: "open", network: ends.after },
+    planOpened(ends, {
       names: { from: ".", to: "change.yaml" },
       ...{ strategy: "auto", version: "0", overridesChecks: false },
     }),

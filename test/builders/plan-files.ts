@@ -1,9 +1,11 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { buildRunbook, type Check, check, type PlanRequest, type PlanResult, plan } from "#commands/index.js";
+import { buildRunbook, check, type PlanResult, plan } from "#commands/index.js";
 import type { Result } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
+import type { Check } from "../../src/commands/check/check.js";
+import type { PlanRequest } from "../../src/commands/plan/plan-request.js";
 
 /** Files by path. The fleet file is `pointsman.yaml`, with the config directories next to it. */
 export type Files = Readonly<Record<string, string>>;

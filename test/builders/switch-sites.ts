@@ -1,4 +1,5 @@
-import type { PlanFile, PlanRequest } from "#commands/index.js";
+import type { PlanFile } from "#commands/index.js";
+import type { PlanRequest } from "../../src/commands/plan/plan-request.js";
 import { planFiles } from "./plan-files.js";
 
 /** A stanza of ifupdown2. */

@@ -1,15 +1,10 @@
 import { join } from "node:path";
-import {
-  changeLive,
-  edit,
-  loadSnapshot,
-  openNetwork,
-  type PlanResult,
-  plan,
-  planChange,
-} from "#commands/index.js";
+import { openNetwork, type PlanResult, planChange } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { ok, type Result } from "#model/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
+import { changeLive, edit, loadSnapshot } from "#workspace/index.js";
+import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { type Files, withFiles } from "./plan-files.js";
 
@@ -92,17 +87,14 @@ export function planAsDiff(change: SiteChange): PlanResult | null {
       ...Object.fromEntries(edits.value.tree),
       ...change.rewritten,
     });
-    const files = {
-      before: orThrow(openNetwork(sourceOf(folder, "now"))),
-      after: orThrow(openNetwork(sourceOf(folder, "new"))),
-    };
+    const files = changeBetween(
+      orThrow(openNetwork(sourceOf(folder, "now"))),
+      orThrow(openNetwork(sourceOf(folder, "new"))),
+    );
     const ends = live ? changeLive(state, files) : ok(files);
     if (!ends.ok) return null;
-    const { before, after } = ends.value;
     return orThrow(
-      plan({
-        from: { kind: "open", network: before },
-        to: { kind: "open", network: after },
+      planOpened(ends.value, {
         nix: "never",
         ...choicesOf(change),
       }),

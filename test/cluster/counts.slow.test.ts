@@ -10,7 +10,7 @@ import { editFiles, provedOf } from "./networks.js";
 function countsOf(files: Files) {
   const result = planFiles(files);
   const { change, phases, strategy } = provedOf(result);
-  const { snapshot, fleet, configurations } = result.after;
+  const { snapshot, fleet, configurations } = result.change.after;
   return {
     same: {
       strategy,

@@ -1,7 +1,8 @@
 import { join } from "node:path";
-import { openNetwork, type PlanOutcome, type PlanResult } from "#commands/index.js";
-import type { Host, Snapshot } from "#model/index.js";
+import { openNetwork, type PlanResult } from "#commands/index.js";
+import { type Host, type Snapshot, writeOutSnapshot } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { type Files, withFiles } from "../builders/plan-files.js";
 
 /** A config directory as its hosts would report it: every entry explicit, MAC addresses that no file contains, and no owners. */
@@ -10,7 +11,7 @@ export function collected(files: Files, tree = "before"): Snapshot {
     openNetwork({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, tree) }),
   );
   if (!opened.ok) throw new Error(opened.error.message);
-  return mapHosts(opened.value.snapshot, ({ owners: _, ...host }) => ({
+  return mapHosts(writeOutSnapshot(opened.value.snapshot), ({ owners: _, ...host }) => ({
     ...host,
     links: host.links.map(real),
     neighbours: host.neighbours.map(real),

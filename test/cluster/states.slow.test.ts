@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import type { Host, StagedHost } from "#model/index.js";
 import { type Ip, ipv4 } from "#model/ip/index.js";
+import { findPlan, type PlanOutcome } from "#plan/planner/index.js";
 import { provePhase } from "#plan/proof/index.js";
 import { allowedStages, type Phase, wholeStages } from "#plan/search/index.js";
 import { buildEvaluator } from "../builders/brute-force.js";
@@ -120,7 +120,7 @@ describe("A plan from live hosts", () => {
         : host;
     const [before, after] = ["before", "after"].map((tree) => mapHosts(collected(wider, tree), lack));
     if (before === undefined || after === undefined) throw new Error("two trees");
-    const outcome = planSnapshots({ before, after, clusters: [], invariants: [], strategies: ["live"] });
+    const outcome = findPlan({ before, after, clusters: [], invariants: [], strategies: ["live"] });
     const toPods = provedOf({ outcome }).phases.flatMap(({ expected }) =>
       expected.filter(({ from, to }) => from !== "gw" && /^10\.42\.\d\.1$/.test(to)),
     );

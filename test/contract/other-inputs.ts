@@ -1,9 +1,12 @@
 import { join } from "node:path";
-import { changeLive, check, openNetwork, plan } from "#commands/index.js";
+import { check, openNetwork } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { renderScan } from "#formats/pins/index.js";
 import { attempt, need } from "#model/index.js";
 import { listNotCovered } from "#plan/file/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
+import { changeLive } from "#workspace/index.js";
+import { planOpened } from "../../src/commands/plan/plan.js";
 import { withFiles } from "../builders/plan-files.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import type { Files } from "./files.js";
@@ -228,10 +231,9 @@ export function planWith(input: OtherInput, text: string, change = input.harm): 
         need(openNetwork(endOf(folder, "now"))),
         need(openNetwork(endOf(folder, "new"))),
       ];
-      const ends = directory === null ? { before, after } : need(changeLive(directory, { before, after }));
-      return plan({
-        from: { kind: "open", network: ends.before },
-        to: { kind: "open", network: ends.after },
+      const read = changeBetween(before, after);
+      const ends = directory === null ? read : need(changeLive(directory, read));
+      return planOpened(ends, {
         names: { from: "now", to: "new" },
         ...{ strategy: "auto", version: "0", overridesChecks: false, guarded: true },
       });

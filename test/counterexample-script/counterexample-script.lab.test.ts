@@ -1,8 +1,9 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { type BadState, renderWitnessScript } from "#commands/index.js";
 import { applyOperation, hostId, linkName } from "#model/index.js";
+import { renderWitnessScript } from "#output/results/index.js";
+import type { BadState } from "#plan/planner/index.js";
 import { evaluateOne } from "#simulate/dataplane/index.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../builders/fleet-builder.js";
 import { withIpv6 } from "../builders/ipv6-builder.js";

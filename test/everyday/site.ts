@@ -1,7 +1,6 @@
 import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { specifyLab } from "#commands/index.js";
 import {
   defaultPlaces,
   type LabFile,
@@ -16,6 +15,7 @@ import {
   type ProxyMode,
 } from "#hosts/lab/index.js";
 import type { CommandWords } from "#model/index.js";
+import { specifyLab } from "../../src/commands/lab/lab.js";
 import { runProgram } from "../builders/run-program.js";
 import type { Run } from "../cli/command-line.js";
 import { writeFiles } from "../cli/snapshot-files.js";

@@ -1,11 +1,11 @@
 import { join } from "node:path";
 import fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
-import { specifyLab } from "#commands/index.js";
 import { newRuleCache, readFirewall } from "#formats/netfilter/index.js";
 import { labDown, labExec, labUp } from "#hosts/lab/index.js";
 import { hostId, mapHosts, viewOf, withView } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { specifyLab } from "../../src/commands/lab/lab.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { type Files, folderOf, follow, open, stanza } from "../rule-files/fleets.js";
 import { RANDOM_FIREWALLD } from "./random-files.js";

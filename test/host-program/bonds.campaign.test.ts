@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 import { ensureRoot } from "#hosts/lab/index.js";
 import { findActivations } from "#plan/activation/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";

@@ -2,8 +2,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { uninstall } from "#commands/index.js";
 import { defaultPlaces, labDownAll, labReboot } from "#hosts/lab/index.js";
+import { uninstall } from "../../src/commands/uninstall/uninstall.js";
 import {
   cableOutAndIn,
   change,

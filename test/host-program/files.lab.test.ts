@@ -12,7 +12,7 @@ import {
 import { join } from "node:path";
 import { afterEach, describe, expect, it } from "vitest";
 import { type PersistItem, whyOf } from "#apply/engine/index.js";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 import { openNixos } from "./nixos-host.js";
 import {
   DASH,

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 import { withDefinitions } from "#model/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { makeScratch } from "../run/incident-plan.js";

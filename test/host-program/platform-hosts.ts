@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 import {
   type Lab,
   type LabFile,

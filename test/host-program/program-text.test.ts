@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 
 const TEXT = readHostProgram().text;
 /** The scripts of activations run in shells of their own. */

@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type HostStep, type PersistItem, renderCommands, stagePersist } from "#apply/engine/index.js";
-import { readHostProgram } from "#commands/index.js";
+import { readHostProgram } from "#apply/prepare/index.js";
 import type { CommandWords } from "#model/index.js";
 
 /** A shell that must be able to run the host program, and whether busybox stands in for all its tools too. */

@@ -1,7 +1,6 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type FlowWatch, installSystems, specifyLab, type WatchedFlow, watchFlows } from "#commands/index.js";
 import {
   type Direction,
   type LabPlaces,
@@ -18,6 +17,9 @@ import {
   openLab,
 } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import { installSystems } from "../../src/commands/lab/install-systems.js";
+import { specifyLab } from "../../src/commands/lab/lab.js";
+import { type FlowWatch, type WatchedFlow, watchFlows } from "../../src/commands/rehearse/flow-watch.js";
 import { ETCDCTL } from "../lab-platforms/etcdctl.js";
 import { type Ended, type Started, start } from "./start.js";
 

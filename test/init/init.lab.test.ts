@@ -2,9 +2,11 @@ import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSyn
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type InitResult, initFleet, loadFleet, loadSnapshot } from "#commands/index.js";
+import { initFleet } from "#commands/index.js";
 import { type LabHost, labExec, labUp } from "#hosts/lab/index.js";
 import { hostId, linkName, segmentId } from "#model/index.js";
+import { loadFleet, loadSnapshot } from "#workspace/index.js";
+import type { InitResult } from "../../src/commands/init/init.js";
 import { testPlaces } from "../lab-hosts/places.js";
 
 const { places, remove } = testPlaces("ini");

@@ -1,7 +1,10 @@
 import { join } from "node:path";
-import { changeLive, openNetwork, type PlanResult, plan, planChange } from "#commands/index.js";
+import { openNetwork, type PlanResult, planChange } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { orFail } from "#output/terminal/index.js";
+import { changeBetween } from "#simulate/boot/index.js";
+import { changeLive } from "#workspace/index.js";
+import { planOpened } from "../../src/commands/plan/plan.js";
 import { controlPlane, onServers } from "../builders/control-plane.js";
 import { type Files, withFiles } from "../builders/plan-files.js";
 import { writeFiles } from "../cli/snapshot-files.js";
@@ -42,12 +45,10 @@ export function planGuarded(files: Files, collected?: string): PlanResult {
       if (planned.plan === null) throw new Error(planned.edits.refusals[0]?.message);
       return planned.plan;
     }
-    const read = { before, after: orFail(openNetwork(source("after"))) };
+    const read = changeBetween(before, orFail(openNetwork(source("after"))));
     const ends = collected === undefined ? read : orFail(changeLive(directory, read));
     return orFail(
-      plan({
-        from: { kind: "open", network: ends.before },
-        to: { kind: "open", network: ends.after },
+      planOpened(ends, {
         guarded: true,
       }),
     );

@@ -1,8 +1,10 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { collectSnapshot, openWholeNetwork, readCollected, specifyLab } from "#commands/index.js";
+import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { type LabPlaces, labReach, labUp } from "#hosts/lab/index.js";
-import { err, type Host, type Link, type Snapshot } from "#model/index.js";
+import { err, type Host, type Link, type Snapshot, writeOutSnapshot } from "#model/index.js";
+import { openWholeNetwork } from "#workspace/index.js";
+import { specifyLab } from "../../src/commands/lab/lab.js";
 import { differences } from "../lab-operations/comparable.js";
 import { ROOT } from "../repository/root.js";
 import { testPlaces } from "./places.js";
@@ -52,7 +54,7 @@ describe("A replica in namespaces", () => {
       const specification = await specifyLab({ name, source, kind: "netns", operator: null });
       if (!network.ok || !specification.ok) throw new Error(JSON.stringify([network, specification]));
       await labUp(specification.value, places);
-      const { snapshot } = network.value;
+      const snapshot = writeOutSnapshot(network.value.snapshot);
       const live = await collectLab(name, snapshot, places);
       for (const [id, host] of snapshot.hosts) {
         const replica = live.hosts.get(id);

@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { openWholeNetwork } from "#commands/index.js";
 import { platformFiles } from "#hosts/lab/index.js";
+import { openWholeNetwork } from "#workspace/index.js";
 
 const ROOT = join(import.meta.dirname, "../..");
 

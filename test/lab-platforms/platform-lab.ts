@@ -1,6 +1,5 @@
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
-import { type Network, openWholeNetwork } from "#commands/index.js";
 import { readSnapshot } from "#formats/iproute2/index.js";
 import {
   ensureRoot,
@@ -18,8 +17,11 @@ import {
   hostId,
   type LinkName,
   withAttributes,
+  writeOutSnapshot,
 } from "#model/index.js";
 import { formatIp, type Mac } from "#model/ip/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { openWholeNetwork } from "#workspace/index.js";
 
 /** The part of a fleet that a test uses: the hosts that it boots, and their initial state. */
 export interface PlatformLab {
@@ -37,7 +39,7 @@ export async function platformLab(given: {
 }): Promise<PlatformLab> {
   const opened = openWholeNetwork({ kind: "fleet", file: given.fleet, tree: given.tree });
   if (!opened.ok) throw new Error(JSON.stringify(opened.error));
-  const network = opened.value;
+  const network = { ...opened.value, snapshot: writeOutSnapshot(opened.value.snapshot) };
   const { fleet, tree } = network;
   if (fleet === null || tree === null) throw new Error("expected a fleet");
   const platformHost = (id: string): PlatformHost => {

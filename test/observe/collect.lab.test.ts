@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { type CollectedSnapshot, collectSnapshot, readCollected } from "#commands/index.js";
+import { type CollectedSnapshot, collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import {
   EMPTY_IPV6,

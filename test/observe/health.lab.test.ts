@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { HealthReading } from "#apply/engine/index.js";
-import { collectSnapshot, PREFLIGHT_CHECKS, preflight, readCollected, watchHealth } from "#commands/index.js";
+import { PREFLIGHT_CHECKS, preflight, watchHealth } from "#apply/prepare/index.js";
+import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, hostId } from "#model/index.js";
 import { formatIp, parseIPv4, prefix } from "#model/ip/index.js";

@@ -1,7 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { check, diagnoseSnapshot, type LiveSource } from "#commands/index.js";
+import { check } from "#commands/index.js";
 import { need } from "#model/index.js";
+import type { LiveSource } from "#workspace/index.js";
+import { diagnoseSnapshot } from "../../src/commands/diagnose/diagnose.js";
 import { editedCopy, liveSource, withMovedWorker } from "./recorded-fleet.js";
 import { unpackRecording } from "./unpack.js";
 

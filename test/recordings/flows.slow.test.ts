@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { type NetworkSource, openWholeNetwork } from "#commands/index.js";
+import type { NetworkSource } from "#commands/index.js";
 import { need } from "#model/index.js";
+import { openWholeNetwork } from "#workspace/index.js";
 import { follow } from "../rule-files/fleets.js";
 import { liveSource } from "./recorded-fleet.js";
 import { unpackRecording } from "./unpack.js";

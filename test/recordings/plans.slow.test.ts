@@ -2,8 +2,10 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { buildRunbookProgram, replayWhole } from "#apply/prepare/index.js";
-import { type LiveSource, type PlanResult, planChange, prove, show } from "#commands/index.js";
+import { type PlanResult, planChange } from "#commands/index.js";
 import { need } from "#model/index.js";
+import type { LiveSource } from "#workspace/index.js";
+import { show } from "../../src/commands/show/show.js";
 import { storedPlan } from "../builders/control-plane.js";
 import { editedCopy, liveSource, withMovedWorker } from "./recorded-fleet.js";
 import { unpackRecording } from "./unpack.js";
@@ -25,10 +27,6 @@ describe("A plan that version 0.1.0 stored for kubeadm", () => {
 
   it.each(["renum.json", "mtu.json"])("opens with its digest intact: %s", (name) => {
     expect(need(show(join(folder, name)))).toMatchObject({ isIntact: true, plan: { result: "proved" } });
-  });
-
-  it("is proved again, if it is the renumbering that the cluster went through", () => {
-    expect(need(prove(join(folder, "renum.json"))).reproof.kind).toBe("proved");
   });
 });
 

@@ -2,7 +2,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:f
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { LiveSource } from "#commands/index.js";
+import type { LiveSource } from "#workspace/index.js";
 
 /** The snapshot in `directory`, with the fleet file and the hosts' files in the folder `fleet`. */
 export function liveSource(fleet: string, directory: string): LiveSource {

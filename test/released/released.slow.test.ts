@@ -3,7 +3,6 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFil
 import { basename, delimiter, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
-import * as library from "#commands/index.js";
 import { type Answer, runHere } from "../cli/in-process.js";
 import { unpack } from "../recordings/unpack.js";
 import { buildPointsman } from "../repository/built.js";
@@ -65,11 +64,6 @@ describe.each(RELEASES)("Of release %s,", (release) => {
       const now = options.get(name);
       expect(now === undefined ? await takesHidden(command, name, was) : covers(now, was), name).toBe(true);
     }
-  });
-
-  it("each export is still there", () => {
-    const now = Object.fromEntries(Object.entries(library).map(([name, value]) => [name, typeof value]));
-    expect(now).toMatchObject(z.record(z.string(), z.string()).parse(readJson("exports.json")));
   });
 
   it.each(readdirSync(join(folder, "schemas")))("the schema %s keeps its keys and values", (name) => {

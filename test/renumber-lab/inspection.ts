@@ -1,6 +1,6 @@
-import { type FlowWatch, watchFlows } from "#commands/index.js";
 import { labWords } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import { type FlowWatch, watchFlows } from "../../src/commands/rehearse/flow-watch.js";
 import type { LabNode } from "./fleet.js";
 import type { RenumberLab } from "./renumber-lab.js";
 

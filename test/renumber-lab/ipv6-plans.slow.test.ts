@@ -149,7 +149,7 @@ describe("A new IPv6 prefix for a cluster", () => {
       { pass: "pools" },
       { movedVip: { to: "2001:db8:20::100", beside: "2001:db8:20::1" } },
     ]);
-    const tree = typeof planned === "string" ? null : planned.after.tree;
+    const tree = typeof planned === "string" ? null : planned.change.after.tree;
     expect(tree?.readOriginal("lb.yaml")).toBe(POOLS.metallb("2001:db8:20:0:1::/112"));
   });
 });
@@ -197,7 +197,7 @@ describe("An IPv6 virtual IP", () => {
     for (const entry of [ENTRY, PREFIX]) expect(whyOf(plan(entry))).toContain("vipHolder: other");
     const planned = plan(`${ENTRY}, vipHolder: other`);
     expect(whyOf(planned)).toBe("proved");
-    const tree = typeof planned === "string" ? null : planned.after.tree;
+    const tree = typeof planned === "string" ? null : planned.change.after.tree;
     expect(tree?.read("s2/config.yaml")).toContain("https://[2001:db8:10::101]:6443");
   });
 

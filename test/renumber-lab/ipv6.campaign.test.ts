@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import type { FlowWatch } from "#commands/index.js";
 import { hostId } from "#model/index.js";
+import type { FlowWatch } from "../../src/commands/rehearse/flow-watch.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import type { Tree } from "./fleet.js";
 import { announcedAddresses, memberList, watchHosts, watchPods } from "./inspection.js";

@@ -1,5 +1,5 @@
 import { afterAll, afterEach, expect, it } from "vitest";
-import { installSystems } from "#commands/index.js";
+import { installSystems } from "../../src/commands/lab/install-systems.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { announcedAddresses, podLinks, silentPods } from "./inspection.js";
 import { RenumberLab } from "./renumber-lab.js";

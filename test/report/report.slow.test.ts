@@ -1,10 +1,11 @@
 import { cpSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { openNetwork, type ReportRequest } from "#commands/index.js";
+import { openNetwork } from "#commands/index.js";
 import { hostId } from "#model/index.js";
 import { ipv4, parseIPv4 } from "#model/ip/index.js";
 import { writeCluster } from "../../bench/fleets/cluster.js";
+import type { ReportRequest } from "../../src/commands/report/report.js";
 import { buildSnapshot } from "../builders/fleet-builder.js";
 import { runHere } from "../cli/in-process.js";
 import {

@@ -1,7 +1,8 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Report, type ReportRequest, report } from "#commands/index.js";
+import { report } from "#commands/index.js";
 import type { Failure, Result } from "#model/index.js";
+import type { Report, ReportRequest } from "../../src/commands/report/report.js";
 import { runHere } from "../cli/in-process.js";
 import { INCIDENT, INCIDENT_FLEET } from "../run/incident-plan.js";
 

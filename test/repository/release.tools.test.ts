@@ -117,20 +117,21 @@ describe.each([
     cpSync(join(installed, "examples", "library", "review.mjs"), join(example, "review.mjs"));
     expect(sh("node review.mjs")).toContain("4 files to edit: proved");
     const lines = [
-      'import { check, readHostProgram } from "pointsman";',
+      'import { check } from "pointsman";',
       'export const found = check({ kind: "snapshot", directory: "." });',
       "// @ts-expect-error: a failure has no value.",
       "export const value = found.value;",
       'import type { PlanResult } from "pointsman";',
       'type Host = Extract<PlanResult["outcome"], { kind: "proved" }>["change"]["changes"][number]["stages"][number];',
       'export const asNumber = (ip: Exclude<Host["addresses"][number]["ip"], string>): number => ip;',
-      "console.log(readHostProgram().text.slice(0, 9));",
+      "console.log(found.ok);",
     ];
     mkdirSync(join(home, "typed"));
     writeFileSync(join(home, "typed", "use.mts"), lines.join("\n"));
     const tsc = [process.execPath, join(ROOT, "node_modules", compiler, "bin", "tsc")];
     const types = ["--types", "node", "--typeRoots", join(ROOT, "node_modules", "@types")];
     succeed(home, [...tsc, ...types, "--strict", "--lib", "es2023", "--module", "nodenext", "typed/use.mts"]);
-    expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("#!/bin/sh\n");
+    expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("false\n");
+    expect(sh("pointsman init --host-program")).toMatch(/^#!\/bin\/sh\n/);
   });
 });

@@ -2,9 +2,9 @@ import { spawn } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import { buildLab, removeLab } from "#commands/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
 import { ROOT } from "../repository/root.js";
 import {
   type ControllerEnd,

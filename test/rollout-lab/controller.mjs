@@ -7,7 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
  * @type {import("./kill-controller.js").ControllerOrder}
  */
 const { verb, request, kill, home } = JSON.parse(process.argv[2] ?? "");
-const { apply, resume, rollback, openFileJournals } = await import(`${home}/dist/library.js`);
+const { apply, resume, rollback } = await import(`${home}/dist/library.js`);
+const { openFileJournals } = await import(`${home}/dist/apply/prepare/open-journal.js`);
 
 const clock = {
   now: () => new Date().toISOString(),

@@ -1,13 +1,8 @@
 import { spawn } from "node:child_process";
 import { join } from "node:path";
-import type {
-  ApplyRequest,
-  ContinueRequest,
-  Failure,
-  JournalEntry,
-  NamedReach,
-  RunOutcome,
-} from "#commands/index.js";
+import type { JournalEntry, RunOutcome } from "#apply/engine/index.js";
+import type { NamedReach } from "#apply/prepare/index.js";
+import type { ApplyRequest, ContinueRequest, Failure } from "#commands/index.js";
 import { ROOT } from "../repository/root.js";
 
 /** The part of a request that can be passed to another process. */

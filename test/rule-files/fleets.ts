@@ -2,8 +2,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import { type NetworkSource, openWholeNetwork, trace } from "#commands/index.js";
+import { type NetworkSource, trace } from "#commands/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
+import { openWholeNetwork } from "#workspace/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 
 export type Files = Readonly<Record<string, string>>;

@@ -2,20 +2,20 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import type { Clock } from "#apply/engine/index.js";
+import {
+  type OpenJournal,
+  openFileJournals,
+  type RunSurroundings,
+  requestAbort,
+} from "#apply/prepare/index.js";
 import {
   type ApplyRequest,
   apply,
-  buildLab,
-  type Clock,
   type Failure,
   listRunsOfFleet,
-  type OpenJournal,
-  openFileJournals,
   type RunEvent,
   type RunReport,
-  type RunSurroundings,
-  removeLab,
-  requestAbort,
   resume,
   rollback,
   runStatus,
@@ -23,6 +23,7 @@ import {
 } from "#commands/index.js";
 import { labExec, labStateFolder, openLab } from "#hosts/lab/index.js";
 import { hostId } from "#model/index.js";
+import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
 import { stanza } from "../builders/switch-sites.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { buildReworded } from "../reworded/reword.js";

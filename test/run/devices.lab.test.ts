@@ -2,19 +2,11 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  type ApplyRequest,
-  apply,
-  buildLab,
-  type Failure,
-  plan,
-  type RunControl,
-  type RunReport,
-  removeLab,
-  requestConfirm,
-  rollback,
-} from "#commands/index.js";
+import type { RunControl } from "#apply/engine/index.js";
+import { requestConfirm } from "#apply/prepare/index.js";
+import { type ApplyRequest, apply, type Failure, plan, type RunReport, rollback } from "#commands/index.js";
 import { labExec } from "#hosts/lab/index.js";
+import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
 import { makeScratch, writePlan } from "./incident-plan.js";
 
 /** A label and a directory that no other lab on this machine uses. */

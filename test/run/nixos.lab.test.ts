@@ -3,8 +3,8 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { specifyLab } from "#commands/index.js";
 import { labExec, labUp, labWords, openLab } from "#hosts/lab/index.js";
+import { specifyLab } from "../../src/commands/lab/lab.js";
 import { type Ended, start } from "../incident-lab/start.js";
 import { testPlaces } from "../lab-hosts/places.js";
 

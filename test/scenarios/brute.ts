@@ -1,6 +1,6 @@
-import type { PlanOutcome } from "#commands/index.js";
 import type { HostId, Snapshot, StagedHost } from "#model/index.js";
 import { contains, type Ip } from "#model/ip/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { allowedStages, type HostChange, wholeStages, wiringPartOf } from "#plan/search/index.js";
 import { buildEvaluator, type Evaluator, hasSafeOrder } from "../builders/brute-force.js";
 import { hasSafeOrderRemembering } from "../builders/remembering-order.js";

@@ -1,6 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { findBadState, renderWitnessScript } from "#commands/index.js";
+import { renderWitnessScript } from "#output/results/index.js";
+import { findBadState } from "#plan/planner/index.js";
 import { planScenario } from "./planned.js";
 import { readScenario, scenarioNames } from "./scenario.js";
 

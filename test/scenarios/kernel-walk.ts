@@ -1,6 +1,6 @@
-import type { PlanOutcome } from "#commands/index.js";
 import { type Host, hostId } from "#model/index.js";
 import { formatIp, type Ip, parseIPv4 } from "#model/ip/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,

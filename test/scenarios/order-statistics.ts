@@ -1,5 +1,5 @@
-import type { PlanOutcome } from "#commands/index.js";
 import type { Host } from "#model/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { findChanges, joinWiring } from "#plan/search/index.js";
 import { type RandomSource, randomSource } from "../lab/random-source.js";
 import { type EvaluatedChange, evaluatorOf } from "./brute.js";

@@ -1,7 +1,7 @@
-import { type PlanOutcome, planSnapshots } from "#commands/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { renderPlanText } from "#output/results/index.js";
 import { buildPlanFile } from "#plan/file/index.js";
+import { findPlan, type PlanOutcome } from "#plan/planner/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind } from "#plan/search/index.js";
 import { viewOf } from "../builders/plan-view.js";
 import { newErrors } from "./findings.js";
@@ -10,7 +10,7 @@ import type { Scenario } from "./scenario.js";
 /** Plans a scenario as the command line would, treating both ends as checked; `without` is a kind of temporary setting to forbid. */
 export function planScenario(scenario: Scenario, without: TemporaryKind | null = null): PlanOutcome {
   const { before, after, clusters, operator, invariants, strategies, helpers = TEMPORARY_KINDS } = scenario;
-  return planSnapshots({
+  return findPlan({
     before,
     after,
     clusters,

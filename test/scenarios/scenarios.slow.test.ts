@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import type { PlanOutcome } from "#commands/index.js";
 import { withoutCaches } from "#model/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { findForeignAdvice } from "../builders/foreign-advice.js";
 import { findBadState, hasAnySafeOrder } from "./brute.js";
 import { foundOf, planScenario, resultOf, textOf } from "./planned.js";

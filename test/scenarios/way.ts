@@ -1,5 +1,5 @@
-import type { PlanOutcome } from "#commands/index.js";
 import type { Snapshot } from "#model/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { findChanges, type HostChange, joinWiring } from "#plan/search/index.js";
 import type { RandomSource } from "../lab/random-source.js";
 import type { Scenario } from "./scenario.js";

@@ -1,20 +1,15 @@
 import { type ChildProcess, spawn } from "node:child_process";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  checkNetwork,
-  collectSnapshot,
-  type Network,
-  plan,
-  readCollected,
-  renderMeasurement,
-  type VerifyResult,
-  verifyNetwork,
-} from "#commands/index.js";
-import { parseMeasurement } from "#formats/measured/index.js";
+import { plan } from "#commands/index.js";
+import { parseMeasurement, renderMeasurement } from "#formats/measured/index.js";
+import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { type Cluster, err, type Fleet, hostId, linkName, segmentId } from "#model/index.js";
 import { formatIp, ipv4, parseIPv4, prefix } from "#model/ip/index.js";
 import { renderVerifyText } from "#output/results/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import { checkNetwork } from "../../src/commands/check/check.js";
+import { type VerifyResult, verifyNetwork } from "../../src/commands/verify/verify.js";
 import { openNetwork, type TestNetwork } from "../observe/namespaces.js";
 
 const source = { file: "pointsman.yaml", line: 1, column: 1 };

@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { watchFleet } from "#commands/index.js";
+import { watchFleet } from "../../src/commands/watch/watch.js";
 import { FakeFleet } from "./fake-fleet.js";
 
 /** One shard of a simulated fleet, in real time. SIGUSR2 injects the faults. Each event says how many rounds have begun since. */

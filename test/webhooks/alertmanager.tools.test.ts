@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { silenceWatch, unsilenceWatch } from "#commands/index.js";
+import { silenceWatch, unsilenceWatch } from "../../src/commands/watch/silence.js";
 import { freeAddress, postRun, serve, startWatch } from "./receivers.js";
 
 const folder = mkdtempSync(join(tmpdir(), "pointsman-alertmanager-"));

@@ -4,7 +4,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { expect, onTestFinished } from "vitest";
 import type { JournalEntry, RunOutcome } from "#apply/engine/index.js";
 import { Webhook } from "#apply/prepare/index.js";
-import { watchFleet } from "#commands/index.js";
+import { watchFleet } from "../../src/commands/watch/watch.js";
 import { FakeFleet } from "../watch/fake-fleet.js";
 
 /** An address on loopback that was free a moment ago. */

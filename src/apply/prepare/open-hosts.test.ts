@@ -93,7 +93,7 @@ describe("Besides its destination, a host is contacted", () => {
           `[Match]\nName=eth0\n[Network]\n${addresses.map((each) => `Address=${each}\n`).join("")}`,
         ]),
       ),
-    }).before.snapshot;
+    }).change.before.snapshot;
 
   it.each([
     ["at the address that it keeps", ["10.0.0.1/16"], ["10.0.0.1"]],

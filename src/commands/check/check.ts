@@ -3,7 +3,7 @@ import { attempt, type Failure, ok, type Result } from "#model/index.js";
 import type { CheckResult } from "#output/results/index.js";
 import { evaluateNetwork } from "#plan/review/index.js";
 import { withTriedAdvice } from "#plan/safety/index.js";
-import { fromLibraryEnds, type LibraryNetwork } from "#simulate/boot/index.js";
+import { type Network, NO_DETAILS } from "#simulate/boot/index.js";
 import {
   type NetworkSource,
   openNetwork,
@@ -26,13 +26,13 @@ export function check(source: NetworkSource): Result<Check, Failure> {
 }
 
 /** Runs every rule on an already open network. A fix that suggests a change has itself passed check and plan. */
-export function checkNetwork(network: LibraryNetwork): Check {
+export function checkNetwork(network: Network): Check {
   return {
     hosts: [...network.snapshot.hosts.keys()],
     findings: withTriedAdvice(evaluateNetwork(withOtherInputs(withPodNetworks(network))), {
       now: network,
       target: network,
-      details: fromLibraryEnds({ before: network, after: network }),
+      details: NO_DETAILS,
       openScans,
     }),
     assumptions: network.assumptions,

@@ -1,4 +1,5 @@
 import { CommanderError } from "commander";
+import { InputError } from "#model/index.js";
 import { breakLines, capitalize } from "#model/text/index.js";
 import {
   type CommandContext,
@@ -15,7 +16,7 @@ import {
   terminalText,
   writeOutputFile,
 } from "#output/terminal/index.js";
-import { InputError, readPackageVersion } from "../index.js";
+import { readPackageVersion } from "#workspace/index.js";
 import { guessIntent } from "./guess-intent.js";
 import { buildProgram } from "./program.js";
 

@@ -1,6 +1,6 @@
 import { err, type Failure, ok, type Result } from "#model/index.js";
 import { type Diagnosed, type Diagnosis, diagnoseNetwork, diagnosePaste } from "#monitor/diagnose/index.js";
-import type { LibraryNetwork } from "#simulate/boot/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import {
   isSnapshotFolder,
   type LiveSource,
@@ -41,7 +41,7 @@ export function diagnoseSnapshot(source: StateSource): Result<Diagnosis, Failure
 /** A diagnosis with all that a plan for its fix needs. */
 export interface Investigation extends Diagnosed {
   readonly source: StateSource;
-  readonly network: LibraryNetwork;
+  readonly network: Network;
 }
 
 /** Like `diagnoseSnapshot`, for a caller that goes on to the fix. */

@@ -24,8 +24,7 @@ describe("`pointsman docs`", () => {
   it.each([
     [["the-run-was-left"], "### The run was interrupted\n"],
     [["loop"], "# loop\n"],
-    [["iproute2"], "# Snapshots\n"],
-    [["formats/iproute2", "snapshot-files"], "# Snapshots\n"],
+    [["snapshot", "snapshot-files"], "# Snapshots\n"],
     [["apply", "roll-back"], "## Roll back\n"],
     [[], "] pointsman docs tutorial\n"],
   ])("prints %j", async (words, text) => {

@@ -15,17 +15,9 @@ export interface ManualExcerpt {
 /** A fenced block, which may contain blank lines, or the lines up to the next blank one. */
 const BLOCK = /^(`{3,}).*\n(?:.*\n)*?\1$|^.+(?:\n.+)*/gm;
 
-/** The names of pages that a release had, and the pages into which they were merged. */
-const MERGED: ReadonlyMap<string, string> = new Map([
-  ["iproute2", "snapshot"],
-  ["formats/iproute2", "snapshot"],
-]);
-
 /** Reads an entry on troubleshooting, or a page. The directory of a page may be left out. */
 export function readManual(topic = "README", section?: string): Result<ManualExcerpt, Failure> {
   if (TOPICS.some((each) => each === topic)) return readManual("troubleshooting", topic);
-  const merged = MERGED.get(topic);
-  if (merged !== undefined) return readManual(merged);
   const pages = listPages();
   const page =
     pages.find((each) => each === topic || each === `${topic}/README`) ??

@@ -20,7 +20,7 @@ clusters: { k: { distribution: kubeadm, servers: [cp], agents: [w], podCidr: 10.
     "change.yaml": "version: 1\nchanges:\n  - { hosts: cp, gateway: 10.0.0.2 }\n",
   });
   if (typeof planned === "string") throw new Error(planned);
-  return fleetNetworkOf(planned.before);
+  return fleetNetworkOf(planned.change.before);
 }
 
 describe("A kubeadm cluster in a lab", () => {

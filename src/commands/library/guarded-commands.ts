@@ -101,16 +101,7 @@ export const edit = guard(
 /** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
 export const plan = guard(
   planEnds,
-  withKeys<PlanRequest>(
-    {
-      from: source,
-      to: source,
-      inputs: object.optional(),
-      nix: z.enum(["auto", "never"]).optional(),
-      ...choices,
-    },
-    OPTIONS.plan,
-  ),
+  withKeys<PlanRequest>({ from: source, to: source, ...choices }, OPTIONS.plan),
 );
 
 /** Finds the edits for a change file and plans them, starting from the files or from live state. Writes nothing. */

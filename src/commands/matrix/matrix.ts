@@ -12,7 +12,7 @@ import {
 } from "#model/index.js";
 import { contains, formatIp, IPV4, type Ip, type Prefix, parseIp } from "#model/ip/index.js";
 import type { FlowDestination, MatrixHosts } from "#output/results/index.js";
-import type { LibraryNetwork, Network } from "#simulate/boot/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
   evaluateFlow,
@@ -27,7 +27,7 @@ import { say } from "../trace/messages.js";
 
 /** The flows from every host to every address, evaluated lazily because a large fleet's matrix does not fit in memory. */
 export interface Matrix extends MatrixHosts {
-  readonly network: LibraryNetwork;
+  readonly network: Network;
   /** The destinations, with their kinds and owning hosts. */
   readonly targets: readonly FlowDestination[];
   /** Host by host, each to all targets in order, with their hops. */

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { PlanResult } from "#verdict/index.js";
+import type { PlanResult } from "#commands/index.js";
 import { eth0, planSite, type Site, writeSite } from "../../../test/builders/loss-site.js";
 import { runHere } from "../../../test/cli/in-process.js";
 

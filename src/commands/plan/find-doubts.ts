@@ -3,7 +3,7 @@ import { covers, parseIpCidr } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { isClusterEvaluated } from "#output/results/index.js";
 import { type Caveat, describePin, type LostUse, type PlanFile } from "#plan/file/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 
 const MAX_DOUBTS = 10;
 
@@ -11,8 +11,9 @@ const MAX_DOUBTS = 10;
 const DISCOURAGED: readonly string[] = ["netplan/gateway4-deprecated", "nixos/dhcp-everywhere"];
 
 /** Why `--strict` refuses a plan, one sentence per reason. Empty if it passes or there is no plan. */
-export function findDoubts(result: PlanResult, allowsGuarded = false): readonly string[] {
-  const { file, before, target: after = result.after } = result;
+export function findDoubts(result: DecidedChange, allowsGuarded = false): readonly string[] {
+  const { file, change, whole: { after } = change } = result;
+  const { before } = change;
   if (file === null) return [];
   const caveats = (file.caveats ?? []).filter(({ isAccepted }) => !isAccepted);
   const doubts = [
@@ -83,7 +84,7 @@ function describeStale({ what, replacement, name, ...place }: LostUse): string {
 /** A plan file has the new findings in their order, with paths in the repository but without fixes. */
 function nameWarnings(
   { findings = [] }: PlanFile,
-  { newFindings }: PlanResult["checked"],
+  { newFindings }: DecidedChange["checked"],
 ): readonly string[] {
   return newFindings
     .map((finding, index) => ({ ...finding, ...findings[index] }))

@@ -1,12 +1,12 @@
 import type { CommandContext } from "#output/terminal/index.js";
 import { listAccepted } from "#plan/file/index.js";
 import { invariantOfName } from "#plan/uses/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
 
 /** Warns of each name after `--accept` that waives nothing. That stops nothing, so that a command can be repeated. */
 export function warnOfIdleNames(
-  result: PlanResult,
+  result: DecidedChange,
   { accept = [] }: ChangeOptions,
   context: CommandContext,
 ): void {
@@ -16,7 +16,7 @@ export function warnOfIdleNames(
   }
 }
 
-function explainIdle(name: string, { file, objections }: PlanResult): string | null {
+function explainIdle(name: string, { file, objections }: DecidedChange): string | null {
   if (file !== null) return listAccepted(file).includes(name) ? null : "nothing in this plan has that name";
   const objection = objections.find((each) => each.name === name);
   if (objection === undefined) {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { renderNoPlanText } from "#output/results/index.js";
 import { listLostUses } from "#plan/file/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { eth0, planSite, writeSite } from "../../../test/builders/loss-site.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";

@@ -1,5 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { GUESSED_SEGMENTS } from "#formats/fleet/index.js";
 import { hostId, need } from "#model/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
@@ -7,7 +8,6 @@ import { comparePackets, findInterruptions } from "#plan/differential/index.js";
 import { planIntent } from "#plan/planner/index.js";
 import { listUses } from "#plan/uses/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { eth0, planSite, type Site, writeSite } from "../../../test/builders/loss-site.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { eth0, planSite, type Site } from "../../../test/builders/loss-site.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";

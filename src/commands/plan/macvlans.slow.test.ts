@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { hostId, mapHosts, type Snapshot, withAttributes } from "#model/index.js";
 import { parentOf } from "#model/stack/index.js";
 import { fillAttributes } from "#simulate/live/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { checkFiles, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";

@@ -23,14 +23,14 @@ import {
 import { type PlanFile, streamPlanFile, type Ways } from "#plan/file/index.js";
 import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
 import { buildRunbook } from "./build-runbook.js";
 import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
 import { warnOfIdleNames } from "./idle-names.js";
 import { findOutdated } from "./outdated.js";
-import { plan } from "./plan.js";
+import { planOpened } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanOptions } from "./plan-options.js";
 import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
@@ -40,7 +40,7 @@ import { viewNoPlan } from "./view-no-plan.js";
 /** A plan that was found, and written to the files that the options name. */
 export interface MadePlan {
   readonly file: PlanFile;
-  readonly result: PlanResult;
+  readonly result: DecidedChange;
   readonly ways: Ways;
   /** With the inputs that were found by default. */
   readonly options: PlanOptions;
@@ -93,7 +93,7 @@ export async function makePlan(
   if (options.runbook !== undefined) await context.printExact(buildRunbook(file, fleet), options.runbook);
   const ways = waysOf(result);
   const view = () => viewPlan(file, ways);
-  const readTexts = () => readPlannedTexts(file, fleet, result.before.snapshot);
+  const readTexts = () => readPlannedTexts(file, fleet, result.change.before.snapshot);
   const print: MadePlan["print"] = (next, to) => printPlan(view(), { ...details, readTexts }, next, to);
   return { file, result, ways, options, isAccepted, outdated, view, print };
 }
@@ -130,13 +130,15 @@ function refuseSameFile({ fleet, toFleet, change, output, runbook, witnessScript
 
 const READING = "Reading the config files";
 
-function findPlan(options: PlanOptions, edited: EditedChange | null, context: CommandContext): PlanResult {
+function findPlan(options: PlanOptions, edited: EditedChange | null, context: CommandContext): DecidedChange {
   // Notes wait until the progress line is gone.
   const notes: string[] = [];
   try {
     return withProgress(context, READING, (observe) => {
-      const request = {
-        ...readEnds(options, edited, { ...context, note: (text) => void notes.push(text) }),
+      const quiet = { ...context, note: (text: string) => void notes.push(text) };
+      const { change, inputs } = readEnds(options, edited, quiet);
+      const setup = {
+        inputs,
         strategy: options.strategy,
         ...(options.helpers === "none" ? { helpers: [] } : {}),
         nix: nixOf(options),
@@ -146,7 +148,7 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
         accepted: options.accept ?? [],
       };
       observe("Checking the current and the desired state");
-      return orFail(plan({ ...request, observe }));
+      return orFail(planOpened(change, { ...setup, observe }));
     });
   } finally {
     for (const note of new Set(notes)) context.note(note);
@@ -154,7 +156,7 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
 }
 
 function detailsOf(
-  { checked, caveats }: PlanResult,
+  { checked, caveats }: DecidedChange,
   edited: EditedChange | null,
   { verbose }: PlanOptions,
 ): PlanDetails {
@@ -171,7 +173,7 @@ function detailsOf(
 }
 
 /** The planner has every stage already, so the file need not be replayed. */
-function waysOf({ outcome: whole, before, after }: PlanResult): Ways {
+function waysOf({ outcome: whole, change: { before, after } }: DecidedChange): Ways {
   const outcome = whole.kind === "guarded" ? whole.proved : whole;
   const [changes, phases] = outcome.kind === "proved" ? [outcome.change.changes, outcome.phases] : [[], []];
   const ends = { before: before.snapshot, after: after.snapshot };
@@ -179,7 +181,7 @@ function waysOf({ outcome: whole, before, after }: PlanResult): Ways {
 }
 
 /** If `--strict` refuses the plan, says why and sets the exit code. */
-function passesStrict(result: PlanResult, options: PlanOptions, context: CommandContext): boolean {
+function passesStrict(result: DecidedChange, options: PlanOptions, context: CommandContext): boolean {
   const doubts = options.strict === true ? findDoubts(result, options.allowGuarded) : [];
   if (doubts.length > 0) {
     context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
@@ -191,17 +193,18 @@ function passesStrict(result: PlanResult, options: PlanOptions, context: Command
 /** Prints why there is no plan. Other findings for the target follow, since they may be the reason. */
 async function printNoPlan(
   options: PlanOptions,
-  result: PlanResult,
+  result: DecidedChange,
   { details, stale }: { readonly details: PlanDetails; readonly stale: Failure | null },
   context: CommandContext,
 ): Promise<void> {
-  const guide = guideToCilium(result.before, result.after);
+  const { before, after } = result.change;
+  const guide = guideToCilium(before, after);
   const none = { ...viewNoPlan(options, result), ...(guide === null ? {} : { guide }) };
   if (guide !== null && options.runbook !== undefined)
     await context.printExact(renderGuideRunbook(guide), options.runbook);
   if (options.json === true) return await context.print(renderNoPlanJson(none, result.checked));
   const { style } = context;
-  const { outcome, before, after, checked } = result;
+  const { outcome, checked } = result;
   const change = {
     ...settleEnds({ before: before.snapshot, after: after.snapshot }),
     placeOf: after.placeOf,
@@ -223,7 +226,7 @@ async function printNoPlan(
 /** Writes the counterexample script. A plan, or a refusal without a walk, has none, and a note says so. */
 async function writeCounterexampleScript(
   { witnessScript: file }: PlanOptions,
-  { badState }: PlanResult,
+  { badState }: DecidedChange,
   context: CommandContext,
 ): Promise<void> {
   if (file === undefined) return;

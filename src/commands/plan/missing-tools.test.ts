@@ -3,11 +3,12 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { need } from "#model/index.js";
-import { openNetwork } from "#workspace/index.js";
+import { changeLive, edit, openNetwork } from "#workspace/index.js";
 import { controlPlane } from "../../../test/builders/control-plane.js";
 import { withFiles } from "../../../test/builders/plan-files.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
-import { changeLive, edit, type PlanResult, plan } from "../index.js";
+import type { PlanResult } from "../index.js";
+import { planOpened } from "./plan.js";
 
 const USES_SET = `*filter
 :INPUT ACCEPT [0:0]
@@ -27,12 +28,10 @@ function planWithout(...unread: readonly string[]): PlanResult {
       "hosts/s1/ipset.txt": "create banned hash:ip family inet\n",
     });
     for (const name of unread) rmSync(join(state, "hosts/s1", name));
-    const { before, after } = need(edit({ from, change: join(folder, "change.yaml") }));
-    const ends = need(changeLive(state, { before, after: after ?? before }));
+    const { before, after, details } = need(edit({ from, change: join(folder, "change.yaml") }));
+    const ends = need(changeLive(state, { ...details, before, after: after ?? before }));
     return need(
-      plan({
-        from: { kind: "open", network: ends.before },
-        to: { kind: "open", network: ends.after },
+      planOpened(ends, {
         names: { from: ".", to: "change.yaml" },
         ...{ strategy: "auto", version: "0", overridesChecks: false },
       }),

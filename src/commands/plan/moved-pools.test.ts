@@ -3,7 +3,6 @@ import { findPinCaveats } from "#edit/pins/index.js";
 import { hostId } from "#model/index.js";
 import { guardedStepsOf, listLostUses } from "#plan/file/index.js";
 import { isSettledBySteps } from "#plan/guarded/index.js";
-import { fromLibraryEnds } from "#simulate/boot/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { withManifests } from "../../../test/kubernetes/plan-guarded.js";
 import { POOLS } from "../../../test/kubernetes/pool-manifests.js";
@@ -32,12 +31,12 @@ it.each([
   ["the cluster", 0],
   ["a host's file", 1],
 ])("A moved pool in %s gives `--strict` %i reasons", (place, count) => {
-  const { before, after, target = after, outcome, file } = move();
+  const { change: proved, whole = proved, outcome, file } = move();
   const steps = file === null ? [] : guardedStepsOf(file);
   const lines = [{ kind: "metallb" as const, addresses: [POOL] }];
   const found = [{ place, lines, ...(place === "the cluster" && { isOfCluster: true as const }) }];
   const scan = () => ({ hosts: new Map([[hostId("s1"), { found, unread: [] }]]), tree: null });
-  const change = { ...fromLibraryEnds({ before, after: target }), outcome, files: [] };
+  const change = { ...whole, before: proved.before, outcome, files: [] };
   const caveats = findPinCaveats(change, scan).filter((caveat) => !isSettledBySteps(caveat, steps));
   expect(listLostUses({ caveats })).toHaveLength(count);
 });

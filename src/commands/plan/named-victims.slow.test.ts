@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { renderNoPlanText, renderPlanVerdict } from "#output/results/index.js";
 import { listLostUses } from "#plan/file/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { eth0, planSite, type Site, writeSite } from "../../../test/builders/loss-site.js";
 import { type Files, planFiles } from "../../../test/builders/plan-files.js";
 import { viewNoPlan } from "./view-no-plan.js";
@@ -15,7 +15,7 @@ function lostOf(result: PlanResult): readonly string[] {
 }
 
 function refusalOf(result: PlanResult): string {
-  const { before, after } = result;
+  const { before, after } = result.change;
   const change = {
     before: before.snapshot,
     after: after.snapshot,

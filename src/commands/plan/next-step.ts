@@ -22,13 +22,15 @@ function findObstacle(made: MadePlan): Failure | null {
   const { file, ways, result, options } = made;
   if (file.result === "nothing-to-do" || options.runbook !== undefined || needsRunbook(file)) return null;
   return (
-    findMissingLogins(made) ?? findUnfinishedRun(options) ?? foreseeRefusal(file, ways, result.before.fleet)
+    findMissingLogins(made) ??
+    findUnfinishedRun(options) ??
+    foreseeRefusal(file, ways, result.change.before.fleet)
   );
 }
 
 /** `init` has found these hosts in files, and none of them has ever been reached. */
 function findMissingLogins({ options: { fleet: file, snapshot }, result }: MadePlan): Failure | null {
-  const { fleet } = result.before;
+  const { fleet } = result.change.before;
   if (file === undefined || snapshot !== undefined || fleet === null) return null;
   const text = readNamedFile(join(dirname(file), FLEET_FILE), "fleet file");
   if (!text.ok || !isFoundInFiles(text.value)) return null;

@@ -1,10 +1,10 @@
 import { type EditResult, toEditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
 import { editRunning, leavesHarmToPlan } from "./edit-running.js";
-import { plan } from "./plan.js";
-import { asSources, type PlanChoices } from "./plan-request.js";
+import { planOpened } from "./plan.js";
+import type { PlanChoices } from "./plan-request.js";
 
 /** A change file, and what it is to change. */
 export interface PlanChangeRequest extends PlanChoices {
@@ -21,7 +21,7 @@ export interface PlanChangeRequest extends PlanChoices {
 export interface PlannedChange {
   readonly edits: EditResult;
   /** null if an edit is refused. */
-  readonly plan: PlanResult | null;
+  readonly plan: DecidedChange | null;
 }
 
 /** Implements `plan --change`: finds the file edits and plans them, starting from the files or from live state. Writes nothing. */
@@ -47,11 +47,10 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
       ? changeLive(from.directory, files.value, state)
       : files;
   if (!ends.ok) return ends;
-  const planned = plan({
+  const planned = planOpened(ends.value, {
     inputs: { kind: "files", fleet: fleet.file, from: fleet.tree ?? null, to: change },
     ...choices,
     nix: fleet.nix,
-    ...asSources(ends.value),
   });
   return planned.ok ? ok({ edits: toEditResult(edits.value), plan: planned.value }) : planned;
 }

@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { hostId } from "#model/index.js";
+import { hostId, type Snapshot } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
   type CommandContext,
@@ -9,7 +9,7 @@ import {
   orFail,
   usageFailure,
 } from "#output/terminal/index.js";
-import { fromLibraryEnds, type LibraryNetwork, type OpenedChange } from "#simulate/boot/index.js";
+import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import {
   changeLive,
   findSource,
@@ -22,11 +22,21 @@ import {
   readAppliedFiles,
 } from "#workspace/index.js";
 import { type ChangeOptions, type EditedChange, nixOf } from "./change-option.js";
-import { asSources, type PlanRequest } from "./plan-request.js";
+import type { GivenInputs } from "./name-inputs.js";
 import { findUncommitted } from "./uncommitted.js";
 
-/** A plan's start and target, and how the operator wrote them. */
-export type PlanEnds = Pick<PlanRequest, "from" | "to" | "inputs">;
+/** A change, and how the operator named its start and target. */
+export interface PlanEnds {
+  readonly change: OpenedChange;
+  readonly inputs: GivenInputs;
+}
+
+/** The same before it is read. */
+interface NamedEnds {
+  readonly from: NetworkSource;
+  readonly to: NetworkSource;
+  readonly inputs: GivenInputs;
+}
 
 /**
  * Fills in the defaults. Without `--fleet` and `--snapshot`, uses the working directory's fleet file and its newest snapshot, like
@@ -66,26 +76,19 @@ export function readEnds(
   context: CommandContext,
 ): PlanEnds {
   const { fleet, snapshot, toSnapshot } = options;
-  const files = edited === null ? readNamedEnds(options, context) : endsOf(edited);
+  const given = edited ?? readNamedEnds(options, context);
   if (toSnapshot !== undefined && options.leaveOut !== undefined)
     throw usageFailure(
       "`--leave-out` and `--to-snapshot` cannot be used together.",
       "Plan from a change file or from config files.",
     );
-  if (fleet === undefined || toSnapshot !== undefined || (snapshot ?? options.leaveOut) === undefined)
-    return files;
+  const { inputs } = given;
+  if (fleet === undefined || toSnapshot !== undefined) return { change: openGiven(given), inputs };
   const collected =
     snapshot === undefined ? undefined : openNetwork({ kind: "snapshot", directory: snapshot });
-  const open = (end: NetworkSource): LibraryNetwork =>
-    orFail(
-      openWholeNetwork(
-        end.kind === "fleet" && collected?.ok ? { ...end, state: collected.value.snapshot } : end,
-      ),
-    );
-  const ends = orFail(
-    leaveOut(fromLibraryEnds({ before: open(files.from), after: open(files.to) }), options.leaveOut),
-  );
-  if (snapshot === undefined) return { ...files, ...asSources(ends) };
+  const state = collected?.ok ? collected.value.snapshot : undefined;
+  const ends = orFail(leaveOut(openGiven(given, state), options.leaveOut));
+  if (snapshot === undefined) return { change: ends, inputs };
   const live = orFail(
     options.load === undefined
       ? changeLive(snapshot, ends, collected)
@@ -94,7 +97,17 @@ export function readEnds(
   for (const { code, message } of live.before.issues)
     if (code.startsWith("live/")) context.note(`${message}\n`);
   noteCatchUp(snapshot, live, context);
-  return { ...files, ...asSources(live) };
+  return { change: live, inputs };
+}
+
+/** `state` is that of the live hosts, whose ports decide which link a file means. */
+function openGiven(given: EditedChange | NamedEnds, state?: Snapshot): OpenedChange {
+  const open = (end: NetworkSource): Network =>
+    orFail(openWholeNetwork(end.kind === "fleet" && state !== undefined ? { ...end, state } : end));
+  if (!("result" in given)) return changeBetween(open(given.from), open(given.to));
+  const { before, after, details } = given.result;
+  const whole = (network: Network): Network => open({ kind: "open", network });
+  return { ...details, before: whole(before), after: whole(after ?? before) };
 }
 
 /** A plan that has steps for a host which the operator has not edited needs to say why. */
@@ -105,16 +118,11 @@ function noteCatchUp(snapshot: string, { before }: OpenedChange, context: Comman
     context.note(`An earlier run left out ${fewQuoted(hosts)}. This plan includes what was missed.\n`);
 }
 
-/** The plan's start and target: the current files and the edited files. */
-function endsOf({ result: { before, after, details }, inputs }: EditedChange): PlanEnds {
-  return { ...asSources({ ...details, before, after: after ?? before }), inputs };
-}
-
 const NEXT =
   "Pass `--change FILE` (`pointsman init` writes an example). To compare two config directories, pass `--fleet FILE --from DIR --to DIR`. To compare two snapshots, pass `--snapshot DIR --to-snapshot DIR`.";
 
 /** Either a fleet with two config directories, or two snapshots. */
-function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnds {
+function readNamedEnds(options: ChangeOptions, context: CommandContext): NamedEnds {
   const { fleet, from, to, toFleet, snapshot, toSnapshot } = options;
   if (fleet !== undefined && toSnapshot === undefined) {
     if (to === undefined)
@@ -137,7 +145,7 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): PlanEnd
   return readSnapshotEnds(options, context);
 }
 
-function readSnapshotEnds(options: ChangeOptions, context: CommandContext): PlanEnds {
+function readSnapshotEnds(options: ChangeOptions, context: CommandContext): NamedEnds {
   const { fleet, from, to, toFleet, snapshot, toSnapshot } = options;
   const trees = [...(fleet === undefined ? [from] : []), to, toFleet];
   const hasTrees = trees.some((given) => given !== undefined);

@@ -1,5 +1,4 @@
 import type { PlanFile } from "#plan/file/index.js";
-import { type OpenedChange, toLibraryEnds } from "#simulate/boot/index.js";
 import type { VerdictOptions } from "#verdict/index.js";
 import type { NetworkSource, NixUse } from "#workspace/index.js";
 import type { GivenInputs } from "./name-inputs.js";
@@ -8,9 +7,13 @@ import type { GivenInputs } from "./name-inputs.js";
 export interface PlanRequest extends PlanChoices {
   readonly from: NetworkSource;
   readonly to: NetworkSource;
-  /** The inputs from which two open networks were read. */
-  readonly inputs?: GivenInputs;
-  /** How two open networks were read. */
+}
+
+/** The choices for a change that is open already, and where it was read from. */
+export interface PlanSetup extends PlanChoices {
+  /** Missing if the networks exist only in memory. */
+  readonly inputs?: GivenInputs | undefined;
+  /** How the files were read, and must be read again. Defaults to `auto`. */
   readonly nix?: NixUse | undefined;
 }
 
@@ -22,16 +25,4 @@ export interface PlanChoices extends VerdictOptions {
   readonly commits?: PlanFile["commits"];
   /** The program version recorded in the plan file. Defaults to this package's version. */
   readonly version?: string;
-}
-
-/** Wraps an open change as the start and target of a request. */
-export function asSources(change: OpenedChange): Pick<PlanRequest, "from" | "to"> {
-  const { before, after } = toLibraryEnds(change);
-  return { from: { kind: "open", network: before }, to: { kind: "open", network: after } };
-}
-
-/** How the files of a request were read, and must be read again. */
-export function nixUseOf({ nix, from }: PlanRequest): NixUse {
-  const files = from.kind === "live" ? from.fleet : from;
-  return (files.kind === "fleet" ? files.nix : nix) ?? "auto";
 }

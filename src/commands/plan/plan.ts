@@ -6,56 +6,69 @@ import { foreseeObjects } from "#plan/guarded/index.js";
 import {
   alignIpv6,
   cableSpareNics,
-  fromLibraryEnds,
+  changeBetween,
   type Network,
   type OpenedChange,
-  toLibraryEnds,
   wholeNetwork,
 } from "#simulate/boot/index.js";
-import { type DecidedChange, decide, type PlanResult, type VerdictPorts } from "#verdict/index.js";
+import { type DecidedChange, decide, type VerdictPorts } from "#verdict/index.js";
 import {
   holdHosts,
+  type NetworkSource,
   openScans,
   openWholeNetwork,
   withOtherInputs,
   withPodNetworksAtEnds,
   withQuorums,
 } from "#workspace/index.js";
-import { nixUseOf, type PlanRequest } from "./plan-request.js";
-import { fileOf, namingOf } from "./store-plan.js";
+import { inputsOf } from "./name-inputs.js";
+import type { PlanRequest, PlanSetup } from "./plan-request.js";
+import { fileOf, IN_MEMORY, namingOf } from "./store-plan.js";
 
-/** Reads both networks, checks the target, finds and proves a plan, and builds the plan file. */
-export function plan(request: PlanRequest, mask = maskForReview): Result<PlanResult, Failure> {
-  const from = openWholeNetwork(request.from);
-  if (!from.ok) return from;
-  const to = openWholeNetwork(request.to);
-  if (!to.ok) return to;
-  const given = alignIpv6(cableSpareNics(fromLibraryEnds({ before: from.value, after: to.value })));
+/** Reads both networks, and plans the change from one to the other. */
+export function plan({ from, to, ...choices }: PlanRequest): Result<DecidedChange, Failure> {
+  const before = openWholeNetwork(from);
+  if (!before.ok) return before;
+  const after = openWholeNetwork(to);
+  if (!after.ok) return after;
+  const inputs = inputsOf(from, to);
+  const files = from.kind === "live" ? from.fleet : from;
+  return planOpened(changeBetween(before.value, after.value), {
+    ...(inputs === null ? { names: { from: nameOf(from), to: nameOf(to) } } : { inputs }),
+    ...(files.kind === "fleet" && { nix: files.nix }),
+    ...choices,
+  });
+}
+
+/** Checks the target of a change, finds and proves a plan, and builds the plan file. */
+export function planOpened(change: OpenedChange, setup: PlanSetup = {}): Result<DecidedChange, Failure> {
+  const given = alignIpv6(cableSpareNics(change));
   return attempt(() => {
     const open = (network: Network): Network => need(wholeNetwork(ok(withOtherInputs(network))));
     const read = { ...given, before: open(given.before), after: open(given.after) };
     const opened = foreseeObjects(withPodNetworksAtEnds(read));
-    return ok(toPlanResult(decide({ ...request, ports: buildPorts(request, opened, mask) }, opened)));
+    return ok(decide({ ...setup, ports: buildPorts(setup, opened) }, opened));
   });
 }
 
-function toPlanResult({ change, whole, ...result }: DecidedChange): PlanResult {
-  return { ...result, ...toLibraryEnds(change), ...(whole && { target: toLibraryEnds(whole).after }) };
+function nameOf(source: NetworkSource): string {
+  if (source.kind === "open") return IN_MEMORY;
+  return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
 }
 
-function buildPorts(request: PlanRequest, change: OpenedChange, mask: typeof maskForReview): VerdictPorts {
-  const { place, reword } = namingOf(request, change);
+function buildPorts(setup: PlanSetup, change: OpenedChange): VerdictPorts {
+  const { place, reword } = namingOf(setup, change);
   return {
     openScans,
     withQuorums,
-    display: { diffLines, mask },
+    display: { diffLines, mask: maskForReview },
     findRunbookOnly,
     holdHosts: (ends, hosts) => {
-      const held = holdHosts(ends, hosts, nixUseOf(request));
+      const held = holdHosts(ends, hosts, setup.nix ?? "auto");
       return held.ok ? ok(withPodNetworksAtEnds(held.value)) : held;
     },
     place,
     reword,
-    store: (result, parts) => fileOf(request, result, parts),
+    store: (result, parts) => fileOf(setup, result, parts),
   };
 }

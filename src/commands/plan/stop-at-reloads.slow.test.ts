@@ -1,13 +1,13 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { hostId, type Result } from "#model/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { changeLive, loadLive, openWholeNetwork } from "#workspace/index.js";
 import { type Files, withFiles } from "../../../test/builders/plan-files.js";
 import { snapshotFiles } from "../../../test/cli/snapshot-files.js";
-import { plan } from "./plan.js";
-import { asSources, type PlanChoices } from "./plan-request.js";
+import { planOpened } from "./plan.js";
+import type { PlanChoices } from "./plan-request.js";
 
 /** The files of `h1`, which has 10.0.0.1/24 and a default route via 10.0.0.3, with room for more lines. */
 const FORMATS = {
@@ -88,7 +88,7 @@ function planLive(files: Files, choices: PlanChoices & { readonly load?: string 
       choices.load === undefined
         ? changeLive(state, changeBetween(open("before"), open("after")))
         : loadLive(state, { before: open("before"), down: null }, [hostId(choices.load)]);
-    return orThrow(plan({ ...asSources(orThrow(ends)), ...choices }));
+    return orThrow(planOpened(orThrow(ends), choices));
   });
 }
 
@@ -330,7 +330,10 @@ describe("`plan --load`", () => {
   ethernets: { e0: {} }
   bridges: { br0: { interfaces: [e0], addresses: [10.0.0.1/24], routes: [{ to: default, via: 10.0.0.3 }] } }
 `;
-    const { outcome, after } = planLive(siteOf({ ...FORMATS.netplan, text }, "", ""), { load: "h1" });
+    const {
+      outcome,
+      change: { after },
+    } = planLive(siteOf({ ...FORMATS.netplan, text }, "", ""), { load: "h1" });
     expect(outcome.kind).toBe("proved");
     expect(after.snapshot.hosts.get(hostId("h1"))?.addresses.map(({ link }) => link)).toEqual(["lo", "br0"]);
   });

@@ -10,14 +10,16 @@ import { listUses } from "#plan/uses/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import { findMissedFiles, hasFile, type StoredParts } from "#verdict/index.js";
-import { type NetworkSource, readPackageVersion } from "#workspace/index.js";
-import { buildNaming, type InputNaming, inputsOf } from "./name-inputs.js";
-import type { PlanRequest } from "./plan-request.js";
-import { nixUseOf } from "./plan-request.js";
+import { readPackageVersion } from "#workspace/index.js";
+import { buildNaming, type InputNaming } from "./name-inputs.js";
+import type { PlanSetup } from "./plan-request.js";
+
+/** The name of a start or target that was not read from a file. */
+export const IN_MEMORY = "a network in memory";
 
 /** The plan file of a result; null if there is no plan. */
 export function fileOf(
-  request: PlanRequest,
+  request: PlanSetup,
   { outcome, change, assumptions, caveats, checked }: Omit<DecidedChange, "file">,
   { files, whole = change, guarded = [], guardedGaps = [] }: StoredParts,
 ): PlanFile | null {
@@ -39,7 +41,7 @@ export function fileOf(
     fleet: ends.fleet && { ...ends.fleet, assumptions: ends.fleet.assumptions.map(naming.reword) },
     version: request.version ?? readPackageVersion(),
     ...naming.names,
-    ...(nixUseOf(request) === "never" && { readWith: { ...naming.names.readWith, noNix: true } }),
+    ...(request.nix === "never" && { readWith: { ...naming.names.readWith, noNix: true } }),
     ...request.names,
     ...(request.commits === undefined ? {} : { commits: request.commits }),
     assumptions: assumptions.map(naming.reword),
@@ -106,16 +108,10 @@ export function describeEnds(
 }
 
 /** How the plan file of a request names its inputs. */
-export function namingOf({ from, to, inputs }: PlanRequest, { liveStart }: OpenedChange): InputNaming {
-  const given = inputs ?? inputsOf(from, to);
-  if (given !== null) return buildNaming(given, liveStart ?? undefined);
-  const names = { from: nameOf(from), to: nameOf(to), ...(liveStart && { snapshot: liveStart }) };
+export function namingOf({ inputs }: PlanSetup, { liveStart }: OpenedChange): InputNaming {
+  if (inputs !== undefined) return buildNaming(inputs, liveStart ?? undefined);
+  const names = { from: IN_MEMORY, to: IN_MEMORY, ...(liveStart && { snapshot: liveStart }) };
   return { names, place: (same) => same, reword: (same) => same };
-}
-
-function nameOf(source: NetworkSource): string {
-  if (source.kind === "open") return "a network in memory";
-  return source.kind === "fleet" ? (source.tree ?? ".") : source.directory;
 }
 
 /** A finding for the target as stored in a plan file. Its location is part of the digest, so it omits the checkout's path. */

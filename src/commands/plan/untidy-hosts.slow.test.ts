@@ -1,9 +1,9 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import type { PlanResult } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { hostId, mapHosts } from "#model/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
-import type { PlanResult } from "#verdict/index.js";
 import { changeLive, openNetwork } from "#workspace/index.js";
 import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";

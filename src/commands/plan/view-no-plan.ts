@@ -1,12 +1,12 @@
 import type { NoPlanView } from "#output/results/index.js";
-import type { PlanResult } from "#verdict/index.js";
+import type { DecidedChange } from "#verdict/index.js";
 import { hasFile } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
 
 /** Why there is no plan, as the text and JSON show it. */
 export function viewNoPlan(
   options: ChangeOptions,
-  { outcome, objections, caveats, wayOut, unmodelledLines, isGuardable, missingTools }: PlanResult,
+  { outcome, objections, caveats, wayOut, unmodelledLines, isGuardable, missingTools }: DecidedChange,
 ): NoPlanView {
   if (hasFile(outcome) || outcome.kind === "guarded")
     throw new RangeError("expected an outcome without a plan");

@@ -1,9 +1,7 @@
-import { maskAsConfig, maskForReview } from "#formats/secrets/index.js";
 import type { Fleet, Snapshot } from "#model/index.js";
 import {
   buildPlanFile,
   findChangedFiles,
-  guessOverrides,
   listAccepted,
   type PlanFile,
   type ReadPlan,
@@ -12,20 +10,24 @@ import { prepareChange } from "#plan/planner/index.js";
 import { changeBetween, findOtherHosts, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows } from "#verdict/index.js";
 import { openNetwork, type PlannedTree, withOtherInputs } from "#workspace/index.js";
-import { plan as planAgain } from "../plan/plan.js";
-import { asSources } from "../plan/plan-request.js";
+import { planOpened } from "../plan/plan.js";
 import { describeEnds } from "../plan/store-plan.js";
 
 const STATED_ROUTER = /^router-\d+(?:\.\d+){3}/;
 
-/** What a plan would store of this change. Older plans have no place for the files of a k3s directory. */
+/** What a plan would store of this change. Only the search can tell which part of a change is proved, so a guarded plan is made again. */
 export function storeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
-  const again = makeAgain(plan, ends);
-  const unplaced = plan.files.flatMap(({ dialect, at, path }) =>
-    dialect === "k3s" && at === null ? path : [],
-  );
-  const files = again.files.map((file) => (unplaced.includes(file.path) ? { ...file, at: null } : file));
-  return { ...again, files };
+  const accepted = listAccepted(plan);
+  const again =
+    plan.guarded &&
+    planOpened(ends, {
+      nix: plan.readWith?.noNix && "never",
+      guarded: true,
+      strategy: plan.strategy ?? "auto",
+      overridesChecks: plan.waived?.some((each) => each.isOverridden) === true,
+      accepted,
+    });
+  return again?.ok && again.value.file !== null ? again.value.file : storeEnds(acceptFlows(ends, accepted));
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */
@@ -49,31 +51,6 @@ export function storeFleet(
       device === true && STATED_ROUTER.test(name) && !fleet.hosts.some(({ id }) => id === name),
   );
   return { ...stored, hosts: [...stored.hosts, ...stated] };
-}
-
-/** Only the search can tell which part of a change is proved, so a guarded plan is made again. */
-function makeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
-  const { guarded, strategy, readWith, tool } = plan;
-  const accepted = listAccepted(plan);
-  if (guarded === undefined) return storeEnds(acceptFlows(ends, accepted));
-  // The diffs are compared too, and these releases masked every file like a config file.
-  const mask = ["0.1.0", "0.2.0"].includes(tool.version) ? maskAsConfig : maskForReview;
-  const isOverridden = plan.waived?.some((each) => each.isOverridden) === true;
-  for (const overridesChecks of guessOverrides(plan) ?? [isOverridden]) {
-    const again = planAgain(
-      {
-        ...asSources(ends),
-        nix: readWith?.noNix && "never",
-        guarded: true,
-        strategy: strategy ?? "auto",
-        overridesChecks,
-        accepted,
-      },
-      mask,
-    );
-    if (again.ok && again.value.file !== null) return again.value.file;
-  }
-  return storeEnds(acceptFlows(ends, accepted));
 }
 
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */

@@ -8,7 +8,7 @@ import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-set
 
 const planned = planChangeFile(withChange("backend: host-gw", { servers: 1 }));
 if (typeof planned === "string") throw new Error(planned);
-const { fleet, network } = fleetNetworkOf(planned.before);
+const { fleet, network } = fleetNetworkOf(planned.change.before);
 
 function stateWith(sysctls: Readonly<Record<string, number>>): Snapshot {
   return mapHosts(network.snapshot, (host) => ({ ...host, sysctls: new Map(Object.entries(sysctls)) }));

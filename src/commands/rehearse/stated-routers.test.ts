@@ -17,7 +17,7 @@ describe("The replica of a fleet file", () => {
   it("gets the routers that only the change file states, each once and on its segment", () => {
     const planned = planChangeFile(FILES);
     if (typeof planned === "string") throw new Error(planned);
-    const start = planned.before.snapshot;
+    const start = planned.change.before.snapshot;
     const whole = specifyNamespaces(start, { name: "twin", operator: null });
     if (!whole.ok) throw new Error(whole.error);
     const { hosts, segments } = whole.value;

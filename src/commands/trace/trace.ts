@@ -13,7 +13,7 @@ import {
   snapshotIn,
 } from "#model/index.js";
 import { type Family, formatIp, IPV4, IPV6, type Ip, parseIp } from "#model/ip/index.js";
-import type { LibraryNetwork, Network } from "#simulate/boot/index.js";
+import type { Network } from "#simulate/boot/index.js";
 import {
   buildSnapshotWorld,
   compileHost,
@@ -43,7 +43,7 @@ export interface TraceRequest extends AskedPackets {
 
 /** One flow with all its hops. */
 export interface Trace {
-  readonly network: LibraryNetwork;
+  readonly network: Network;
   readonly flow: FlowResult;
   /** The host that was named, and its addresses that were not used; null if an address was given. */
   readonly target: { readonly host: HostId; readonly others: readonly string[] } | null;

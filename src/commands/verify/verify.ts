@@ -29,7 +29,7 @@ import {
   type VerifyScope,
   withDuplicatesLost,
 } from "#monitor/verify/index.js";
-import { type LibraryNetwork, type Network, nodeAddressesIn } from "#simulate/boot/index.js";
+import { type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import { type NetworkSource, openWholeNetwork } from "#workspace/index.js";
 import { findHost } from "../trace/find-host.js";
 
@@ -52,7 +52,7 @@ export interface VerifyRequest extends VerifyPart {
 
 /** The measured and expected result of every pair. */
 export interface VerifyResult extends Verification {
-  readonly network: LibraryNetwork;
+  readonly network: Network;
   /** The hosts that were meant to send probes. */
   readonly senders: readonly HostId[];
   readonly measurement: Measurement;
@@ -151,7 +151,7 @@ async function queryDns(sessionOf: SessionOf, result: VerifyResult): Promise<Pic
  * failure.
  */
 export async function verifyNetwork(
-  network: LibraryNetwork,
+  network: Network,
   { sessionOf, ...part }: VerifyPart & { readonly sessionOf: SessionOf },
 ): Promise<Result<VerifyResult, Failure>> {
   const scope = scopeOf(network, part);

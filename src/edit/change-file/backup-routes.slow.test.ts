@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { edit } from "#commands/index.js";
 import { configurationFacts } from "#formats/editing/index.js";
 import { bareOperation, hostId, routeText, ruleText } from "#model/index.js";
+import { edit } from "#workspace/index.js";
 import { planLiveChange } from "../../../test/builders/plan-change-file.js";
 import type { Files } from "../../../test/builders/plan-files.js";
 import { need, saveFiles } from "../../../test/builders/saved-fleet.js";

@@ -1,10 +1,5 @@
 import type { FleetHost, HostId } from "#model/index.js";
-import {
-  type ChangeDetails,
-  type LibraryNetwork,
-  type Network,
-  toLibraryEnds,
-} from "#simulate/boot/index.js";
+import type { ChangeDetails, Network } from "#simulate/boot/index.js";
 import type { HostRefusal } from "./edit-hosts.js";
 import type { ConfigurationEdit } from "./listed-edits.js";
 
@@ -45,15 +40,10 @@ export interface EditedFleet {
   readonly tree: ReadonlyMap<string, string>;
 }
 
-/** The same for users of the library. */
-export interface EditResult extends Omit<EditedFleet, "before" | "after" | "details"> {
-  readonly before: LibraryNetwork;
-  /** The network of the edited files; null where an edit is refused. */
-  readonly after: LibraryNetwork | null;
-}
+/** The edits alone. The two networks are left out, because a plan between them would miss the details of the change. */
+export type EditResult = Omit<EditedFleet, "before" | "after" | "details">;
 
-/** Puts the details of the change on its networks. */
-export function toEditResult({ details, ...edits }: EditedFleet): EditResult {
-  const { before, after } = edits;
-  return after === null ? edits : { ...edits, ...toLibraryEnds({ ...details, before, after }) };
+/** What the library returns of an edited fleet. */
+export function toEditResult({ before: _, after: __, details: ___, ...edits }: EditedFleet): EditResult {
+  return edits;
 }

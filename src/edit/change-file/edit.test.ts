@@ -2,8 +2,10 @@ import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { type EditResult, edit, openNetwork } from "#commands/index.js";
+import { openNetwork } from "#commands/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { type Snapshot, writeOutSnapshot } from "#model/index.js";
+import { edit } from "#workspace/index.js";
 
 const INCIDENT = "examples/inc-0004";
 const KEPT_GATEWAYS = ["a", "b"].map(
@@ -31,7 +33,7 @@ function run(entries: string, tree: string | null = null): ReturnType<typeof edi
   return edit({ from: { kind: "fleet", file, tree, nix: "never" }, change: join(folder, "change.yaml") });
 }
 
-function edited(entries: string, tree: string | null = null): EditResult {
+function edited(entries: string, tree: string | null = null): EditedFleet {
   const result = run(entries, tree);
   if (!result.ok) throw new Error([result.error.message, ...result.error.more].join("\n"));
   return result.value;
@@ -45,7 +47,7 @@ function mistake(entries: string): string {
 }
 
 /** Lines that the edits add, by file. */
-function added({ files }: EditResult): Readonly<Record<string, readonly string[]>> {
+function added({ files }: EditedFleet): Readonly<Record<string, readonly string[]>> {
   return Object.fromEntries(
     files.map(({ path, before, after }) => {
       const old = before.split("\n");

@@ -24,11 +24,9 @@ it.each([
   ["proxmox", "ifupdown", "interfaces", BRIDGE],
   ["ubuntu", "netplan", "50.yaml", NETPLAN],
 ])("A larger MTU for a bridge reaches its port on %s", (os, format, path, text) => {
-  const { after } = planOn(
-    `os: ${os}, configuration: [{ ${format}: ${path} }]`,
-    { [path]: text },
-    "hosts: n1, mtu: 9000",
-  );
+  const {
+    change: { after },
+  } = planOn(`os: ${os}, configuration: [{ ${format}: ${path} }]`, { [path]: text }, "hosts: n1, mtu: 9000");
   const links = [...after.snapshot.hosts.values()].flatMap((host) => host.links);
   expect(Object.fromEntries(links.map(({ name, mtu }) => [name, mtu]))).toMatchObject({
     br0: 9000,
@@ -59,7 +57,9 @@ iface vmbr0.30 inet static
   address 10.0.30.2/24
 `;
     const stack = ["eno1", "eno2", "bond0", "vmbr0", "vmbr0.30"];
-    const { after } = planOn(HOST, { interfaces }, `hosts: n1, link: [${stack.join(", ")}], mtu: 9000`);
+    const {
+      change: { after },
+    } = planOn(HOST, { interfaces }, `hosts: n1, link: [${stack.join(", ")}], mtu: 9000`);
     const stanzas = after.tree
       ?.read("interfaces")
       ?.split(/^auto /m)
@@ -69,11 +69,10 @@ iface vmbr0.30 inet static
 
   it("a spare NIC whose stanza lacks `auto` comes up at boot once it has an address", () => {
     const files = { interfaces: `iface eno2 inet manual\n\n${BRIDGE}` };
-    const { after, outcome } = planOn(
-      HOST,
-      files,
-      "hosts: n1, link: eno2, addresses: { add: [10.5.0.2/24] }",
-    );
+    const {
+      change: { after },
+      outcome,
+    } = planOn(HOST, files, "hosts: n1, link: eno2, addresses: { add: [10.5.0.2/24] }");
     expect(outcome.kind).toBe("proved");
     expect(after.tree?.read("interfaces")).toMatch(
       /^auto eno2\niface eno2 inet static\n\s+address 10\.5\.0\.2\/24\n/m,
@@ -93,7 +92,9 @@ describe("A flag of k3s", () => {
     };
     const host =
       "os: debian, configuration: [{ ifupdown: interfaces }, { k3s: k3s.service }, { k3s: config.yaml }]";
-    const { after } = planOn(host, files, "cluster: home, flannelBackend: host-gw");
+    const {
+      change: { after },
+    } = planOn(host, files, "cluster: home, flannelBackend: host-gw");
     expect(Object.keys(files).filter((path) => after.tree?.read(path)?.includes("host-gw"))).toEqual([
       edited,
     ]);

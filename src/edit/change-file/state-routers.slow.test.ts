@@ -205,7 +205,7 @@ describe("a declared router", () => {
     for (const facts of ["", ", routes: { default: wan }"]) {
       const result = planned(planChangeFile(home(STATED, second(facts))));
       expect([result.outcome.kind, result.caveats]).toEqual(["proved", [OLD_UPLINK]]);
-      expect([...result.before.snapshot.hosts.keys()]).toEqual(["n1", "n2", "gw", "gw2"]);
+      expect([...result.change.before.snapshot.hosts.keys()]).toEqual(["n1", "n2", "gw", "gw2"]);
     }
     const route = "[{ hosts: role=node, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
     const given = second(", routes: { default: wan }", route);

@@ -1,6 +1,6 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { EditResult } from "#edit/change-file/index.js";
+import type { EditedFleet } from "#edit/change-file/index.js";
 import { findChangedFiles } from "#plan/file/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
 import { edit } from "#workspace/index.js";
@@ -22,7 +22,7 @@ const ONE = "renumber: { a: 10.0.0.7 }";
 const ALL = "{ hosts: all, renumber: { from: 10.0.0.0/24, to: 10.1.0.0/24 } }";
 const TUNNEL = "{ cluster: c, flannelBackend: vxlan }";
 
-function editOf(files: Files, entry: string, isRulesOnly = true): EditResult {
+function editOf(files: Files, entry: string, isRulesOnly = true): EditedFleet {
   const folder = folderOf({ ...files, "change.yaml": `version: 1\nchanges:\n  - ${entry}\n` });
   const from = { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: null, nix: "never" } as const;
   const result = edit({ from, change: join(folder, "change.yaml"), isRulesOnly });
@@ -31,7 +31,7 @@ function editOf(files: Files, entry: string, isRulesOnly = true): EditResult {
   return result.value;
 }
 
-function newLines({ files }: EditResult): readonly string[] {
+function newLines({ files }: EditedFleet): readonly string[] {
   return files
     .flatMap(({ before, after }) => after.split("\n").filter((line) => !before.split("\n").includes(line)))
     .map((line) => line.trimStart());

@@ -123,7 +123,7 @@ function convertConfiguration(
 }
 
 /** k3s is the default, so its files have no mark. */
-const MARKS = { k3s: {}, rke2: { program: "rke2", isOfRke2: true } } as const;
+const MARKS = { k3s: {}, rke2: { program: "rke2" } } as const;
 
 /** The `k3s` config format covers RKE2 files too; only the cluster shows which they are. */
 function withNodeProgram(host: FleetHost, clusters: readonly Cluster[]): FleetHost {

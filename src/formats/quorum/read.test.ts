@@ -6,7 +6,7 @@ import { saveFiles } from "../../../test/builders/saved-fleet.js";
 import { corosyncConf, planSite } from "../../../test/quorum/files.js";
 import { QUORUM_SCRIPT, readQuorums } from "./index.js";
 
-const { snapshot } = planSite({}, {}).before;
+const { snapshot } = planSite({}, {}).change.before;
 const CONF = corosyncConf({ 0: 8 });
 const PAIR = CONF.replace(/node \{\nname: n3[^}]*\}/, "");
 const HOSTS = "127.0.0.1 localhost\n10.8.0.11 one.lan one # first\n";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { PlanResult } from "#verdict/index.js";
+import type { PlanResult } from "#commands/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { uci } from "../../../test/rule-files/fleets.js";
 

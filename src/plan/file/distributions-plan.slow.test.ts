@@ -1,14 +1,16 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { changeLive, edit, type PlanResult, plan } from "#commands/index.js";
+import type { PlanResult } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { ok, writeOutSnapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { nodeAddressOf } from "#model/nodes/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
+import { changeLive, edit } from "#workspace/index.js";
 import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { renumberedCluster } from "../../../test/builders/renumbered-cluster.js";
+import { planOpened } from "../../commands/plan/plan.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 
@@ -34,12 +36,10 @@ function planChange(files: Files): PlanResult {
     const fleet = { kind: "fleet", file: at("pointsman.yaml"), tree: at("before"), nix: "never" } as const;
     const edited = edit({ from: fleet, change: at("change.yaml") });
     if (!edited.ok || edited.value.after === null) throw new Error("expected edits");
-    const booted = { before: edited.value.before, after: edited.value.after };
+    const booted = { ...edited.value.details, before: edited.value.before, after: edited.value.after };
     const ends = existsSync(at("state")) ? changeLive(at("state"), booted) : ok(booted);
     if (!ends.ok) throw new Error(ends.error.message);
-    const planned = plan({
-      from: { kind: "open", network: ends.value.before },
-      to: { kind: "open", network: ends.value.after },
+    const planned = planOpened(ends.value, {
       ...{ names: { from: "before", to: "after" }, strategy: "auto", version: "0", overridesChecks: false },
     });
     if (!planned.ok) throw new Error(planned.error.message);
@@ -105,7 +105,7 @@ clusters: { c: { servers: [s1] } }
   it("leave out the pod network that live hosts of RKE2 have", () => {
     const cluster = { servers: 3, agents: 1, backend: "vxlan" } as const;
     // Canal is flannel: its links and entries are those that k3s has.
-    const canal = writeOutSnapshot(planFiles(renumberedCluster(cluster)).before.snapshot);
+    const canal = writeOutSnapshot(planFiles(renumberedCluster(cluster)).change.before.snapshot);
     const state = [...renderSnapshot(canal)].filter(([path]) => !path.endsWith("owners.json"));
     const result = planChange({
       ...renumberedCluster({ ...cluster, distribution: "rke2" }),
@@ -151,7 +151,7 @@ clusters: { c: { distribution: ${distribution}, servers: [${hosts}] } }
     expect(result.file?.files?.filter(({ dialect }) => dialect === "k3s").map(({ at }) => at)).toEqual(
       hosts.map(() => "/etc/rancher/rke2/config.yaml"),
     );
-    expect(result.after.tree?.read("r2/config.yaml")).toBe(
+    expect(result.change.after.tree?.read("r2/config.yaml")).toBe(
       "server: https://172.16.5.11:9345\nadvertise-address: 172.16.5.12\ntls-san: [rke2.example.org, 172.16.5.11]\ncni: canal\n",
     );
   });

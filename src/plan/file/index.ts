@@ -58,7 +58,6 @@ export {
 } from "./read.js";
 export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
-export { guessOverrides } from "./released-plans.js";
 export { renderPlanFile, streamPlanFile } from "./render.js";
 export { type Replay, replayPlan, simulatedIn, type Ways } from "./replay.js";
 export {

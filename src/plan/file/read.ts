@@ -31,18 +31,15 @@ import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
-import { findNewerRelease, upgradePlan } from "./upgrade.js";
+import { findNewerRelease, type UpgradedPlan, upgradePlan } from "./upgrade.js";
 
 /** A plan file with its networks, and whether its digest matches. */
-export interface ReadPlan {
-  readonly plan: PlanFile;
+export interface ReadPlan extends UpgradedPlan {
   readonly before: Snapshot;
   readonly after: Snapshot;
   readonly isIntact: boolean;
   /** Hosts that are wired but have no state in one of the networks; they are dropped from the wiring. */
   readonly missing: readonly HostId[];
-  /** The release that wrote the plan, if it is older than this program. */
-  readonly olderRelease?: string;
 }
 
 /** Reads a plan file. A malformed file is `altered`: nothing can be concluded from it. `release` is this program's version. */
@@ -52,7 +49,7 @@ export function parsePlanFile(text: string, path: string, release?: string): Res
   if (json === undefined) return err(say.damagedPlan(path, "the JSON is incomplete or invalid"));
   const read = readPlan(json, path);
   if (release === undefined) return read;
-  if (read.ok) return ok(upgradePlan(read.value, release));
+  if (read.ok) return ok({ ...read.value, ...upgradePlan(read.value.plan, release) });
   const writer = findNewerRelease(json, release);
   return writer === null ? read : err(say.newerPlan(path, writer, release));
 }

@@ -27,11 +27,6 @@ export function withoutNewDnsServers(plan: PlanFile): PlanFile {
   return { ...plan, guarded: { ...plan.guarded, batches } };
 }
 
-/** The values of `overridesChecks` with which a plan may have been made, if its version did not record `waived`; otherwise null. */
-export function guessOverrides({ tool }: PlanFile): readonly boolean[] | null {
-  return /^0\.[1-3]\./.test(tool.version) ? [false, true] : null;
-}
-
 /** Whether a plan comes from a version whose guarded steps did not state their gateways, or the effects of their activations. */
 export function lacksVariants({ tool }: PlanFile): boolean {
   return /^0\.[1-3]\./.test(tool.version);

@@ -215,7 +215,7 @@ describe("A renumbering", () => {
       to: "10.1.0.10",
       beside: "10.1.0.12",
     });
-    const tree = typeof result === "string" ? null : result.after.tree;
+    const tree = typeof result === "string" ? null : result.change.after.tree;
     expect(tree?.readOriginal("lb.yaml")).toBe(POOLS.legacy("10.1.0.240-10.1.0.250"));
     expect(tree?.read("s2.yaml")).toBe("server: https://10.1.0.10:6443\ntls-san: [10.1.0.10]\n");
   });

@@ -1,5 +1,4 @@
 import { expect, it } from "vitest";
-import { fromLibraryEnds } from "#simulate/boot/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { onBothSides } from "../../../test/builders/small-site.js";
 import { findLooseFiles } from "./places.js";
@@ -44,8 +43,6 @@ it.each<[string, string[], string, string[]]>([
     ...onBothSides(Object.fromEntries(units)),
     [`after/${path}`]: "network: {}\n",
   });
-  expect([...findLooseFiles(fromLibraryEnds(planned), "all").values()].flat().map(({ at }) => at)).toEqual(
-    places,
-  );
+  expect([...findLooseFiles(planned.change, "all").values()].flat().map(({ at }) => at)).toEqual(places);
   expect(planned.outcome.kind).toBe(places.length > 0 ? "unknown" : "nothing-to-do");
 });

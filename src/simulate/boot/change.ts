@@ -27,8 +27,6 @@ export interface ChangeDetails {
   readonly down: DownHosts | null;
   /** The corosync and Ceph clusters of the start. */
   readonly quorums: readonly Quorum[];
-  /** Only for users of the library. The networks' `issues` say the same. */
-  readonly unreadQuorums: readonly { readonly path: string; readonly why: string }[];
   /** The hosts that load more firewall rules first. The start's snapshot has those rules already. */
   readonly opening: ReadonlyMap<HostId, FirewallOpening>;
   /** The old configurations plus the rule edits that can be active before the change; empty if there are no such edits. */
@@ -80,7 +78,6 @@ export const NO_DETAILS: ChangeDetails = {
   liveStart: null,
   down: null,
   quorums: [],
-  unreadQuorums: [],
   opening: new Map(),
   rulesFirst: new Map(),
   editsRules: false,

@@ -2,14 +2,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { check, edit, type PlanResult, plan } from "#commands/index.js";
+import { check, type PlanResult } from "#commands/index.js";
 import { renderPlanText } from "#output/results/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import type { FleetSource } from "#workspace/index.js";
+import { edit } from "#workspace/index.js";
 import { runbookOf } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { wrapped } from "../../../test/builders/wrapped.js";
+import { planOpened } from "../../commands/plan/plan.js";
 
 /** A cluster on a home network. Its two routers and its NAS allow no login, and only the address of the first router is known. */
 const FLEET = `version: 1
@@ -51,16 +53,17 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 function planFor(change: string): PlanResult & { readonly notes: readonly string[] } {
   const edited = edit({ from, change: write("change.yaml", `version: 1\nchanges:\n${change}`) });
   if (!edited.ok) throw new Error(JSON.stringify(edited.error));
-  const { before, after, notes, refusals } = edited.value;
+  const { before, after, details, notes, refusals } = edited.value;
   expect(refusals).toEqual([]);
-  const made = plan({
-    from: { kind: "open", network: before },
-    to: { kind: "open", network: after ?? before },
-    names: { from: ".", to: "change.yaml" },
-    strategy: "auto",
-    version: "0.0.0",
-    overridesChecks: false,
-  });
+  const made = planOpened(
+    { ...details, before, after: after ?? before },
+    {
+      names: { from: ".", to: "change.yaml" },
+      strategy: "auto",
+      version: "0.0.0",
+      overridesChecks: false,
+    },
+  );
   if (!made.ok) throw new Error(JSON.stringify(made.error));
   return { ...made.value, notes };
 }

@@ -27,7 +27,6 @@ export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
-export { type ChangeEnds, fromLibraryEnds, type LibraryNetwork, toLibraryEnds } from "./library-networks.js";
 export { findEndedNames, findNameChange, type NameChange } from "./name-changes.js";
 export {
   type LoadedFleet,

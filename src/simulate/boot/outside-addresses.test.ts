@@ -20,7 +20,7 @@ segments:
     "pointsman.yaml": fleet,
     "before/h": interfaces,
     "after/h": interfaces,
-  }).before;
+  }).change.before;
   return [...findFarAddresses([...snapshot.hosts.values()], snapshot.segments)].map(formatIp);
 }
 

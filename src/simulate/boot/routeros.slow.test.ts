@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { check, edit, type FleetSource, type PlanResult, plan, trace } from "#commands/index.js";
+import { check, edit, type PlanResult, plan, trace } from "#commands/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
+import type { FleetSource } from "#workspace/index.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { runbookOf, withFiles } from "../../../test/builders/plan-files.js";
 

@@ -1,10 +1,12 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { changeLive, check, edit, openNetwork, plan } from "#commands/index.js";
+import { check, openNetwork } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type Result, writeOutSnapshot } from "#model/index.js";
+import { changeLive, edit } from "#workspace/index.js";
 import { withFiles } from "../../../test/builders/plan-files.js";
 import { writeFiles } from "../../../test/cli/snapshot-files.js";
+import { planOpened } from "../../commands/plan/plan.js";
 
 const node = (number: number): string =>
   `[Match]\nName=eth0\n[Network]\nAddress=10.1.0.${number}/24\nGateway=10.1.0.254\n`;
@@ -105,11 +107,10 @@ function evaluate(backend: string, more: More): object {
     }
     const directory = join(folder, "state");
     writeFiles(directory, Object.fromEntries(files));
-    const { before, after } = orThrow(edit({ from, change: join(folder, "change.yaml") }));
-    const ends = orThrow(changeLive(directory, { before, after: after ?? before }));
+    const { before, after, details } = orThrow(edit({ from, change: join(folder, "change.yaml") }));
+    const ends = orThrow(changeLive(directory, { ...details, before, after: after ?? before }));
     const { outcome, file } = orThrow(
-      plan({
-        ...{ from: { kind: "open", network: ends.before }, to: { kind: "open", network: ends.after } },
+      planOpened(ends, {
         ...{ names: { from: ".", to: "." }, strategy: "auto", version: "0", overridesChecks: false },
       }),
     );

@@ -19,11 +19,13 @@ function programOf(entry: string): RunProgram {
 
 function programFor(files: Readonly<Record<string, string>>, policy: Partial<RunPolicy> = {}): RunProgram {
   const planned = planChangeFile(files);
-  if (typeof planned === "string" || planned.file === null || planned.after.tree === null)
+  if (typeof planned === "string" || planned.file === null || planned.change.after.tree === null)
     throw new Error("expected a plan");
   const {
     file,
-    after: { tree, fleet },
+    change: {
+      after: { tree, fleet },
+    },
   } = planned;
   const ready = withFiles({ "plan.json": renderPlanFile(file) }, (folder) =>
     readReadyPlan(join(folder, "plan.json")),

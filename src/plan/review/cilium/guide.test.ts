@@ -8,7 +8,7 @@ import { guideToCilium } from "./guide.js";
 function guideFor(entry: string, given: ControlPlane = {}) {
   const result = planChangeFile(withChange(entry, given));
   if (typeof result === "string") throw new Error(result);
-  return { outcome: result.outcome.kind, guide: guideToCilium(result.before, result.after) };
+  return { outcome: result.outcome.kind, guide: guideToCilium(result.change.before, result.change.after) };
 }
 
 const { outcome, guide } = guideFor("flannelBackend: none");

@@ -134,7 +134,7 @@ describe("settings that are in the files", () => {
     const result = planChange(files);
     expect(verdict(result)).toBe("proved: ");
     expect(written(result)).toEqual(places);
-    expect([...result.after.configurations.values()][1]?.k3s?.server).toBe("https://10.2.0.1:6443");
+    expect([...result.change.after.configurations.values()][1]?.k3s?.server).toBe("https://10.2.0.1:6443");
   });
 
   it("put the drop-in beside the file that `--config` names, in a plan that is proved again", () => {
@@ -212,7 +212,9 @@ describe("an old address in a setting that is not modelled", () => {
   ])("follows its node in %s", (line) => {
     const result = planWith(line);
     expect(verdict(result)).toBe("proved: ");
-    expect(result.after.tree?.read("s1/config.yaml")).toContain(line.replaceAll("10.1.0.1", "10.2.0.1"));
+    expect(result.change.after.tree?.read("s1/config.yaml")).toContain(
+      line.replaceAll("10.1.0.1", "10.2.0.1"),
+    );
   });
 
   it("follows a binding that a NixOS module shares with the interface", () => {
