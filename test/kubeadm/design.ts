@@ -91,7 +91,8 @@ function inFamily(text: string, family: 4 | 6): string {
 
 /** The last byte of a host's address, and the third of its pods'. */
 function numberOf(host: string): number {
-  return { gw: 1, gw2: 2, desk: 10, w1: 21, w2: 22 }[host] ?? 10 + Number(host.slice(2));
+  const first = host.startsWith("w") ? 20 : 10;
+  return { gw: 1, gw2: 2, desk: 10 }[host] ?? first + Number(host.replace(/\D/g, ""));
 }
 
 function netplan(host: string, routed: readonly string[], families: Families, networks: Networks): string {

@@ -97,7 +97,7 @@ interface Made {
 }
 
 /** Repeatedly applies the first operation that the kernel accepts, until it accepts none of the rest. */
-function applyInAnyOrder(start: Host, desired: readonly Operation[]): Made {
+export function applyInAnyOrder(start: Host, desired: readonly Operation[]): Made {
   const operations: Operation[] = [];
   const stages: Host[] = [];
   const waiting = [...desired];

@@ -8,7 +8,7 @@
 
 export { awaitedBy, withLifetimes } from "./address-lifetimes.js";
 export { type CutoverSpan, cutoverOf, findCutLinks, findUnannouncedMac, withCutover } from "./cutover.js";
-export { type Difference, findDifference } from "./difference.js";
+export { applyInAnyOrder, type Difference, findDifference } from "./difference.js";
 export { findDisturbedLinks, isLinkLeft } from "./disturbed-links.js";
 export { findWay, findWayBetween } from "./etcd-operations.js";
 export { isOtherType } from "./link-operations.js";

@@ -34,7 +34,7 @@ export const proposeBothPrefixes: Propose = (ask) =>
             host,
             make: [addAddress(leg.link.name, ip, length)],
             why: `\`${formatIp(ip)}/${length}\` in addition to \`${othersOf(leg, ip)}\``,
-            shape: `${leg.link.name} address ${place} /${length}`,
+            shape: `${ask.around.placeOf(host, leg.link.name)} address ${place} /${length}`,
           }),
         ),
       ),
@@ -78,7 +78,7 @@ export const proposeSecondAddress: Propose = (ask) =>
             host,
             make: [addAddress(leg.link.name, ip, subnet.length)],
             why: `the unused address \`${formatIp(ip)}\`, to reach \`${formatPrefix(subnet)}\` directly`,
-            shape: `${leg.link.name} ${formatPrefix(subnet)}`,
+            shape: `${ask.around.placeOf(host, leg.link.name)} ${formatPrefix(subnet)}`,
           },
         ];
       }),
@@ -141,7 +141,7 @@ function holdersOf({ around }: Ask, asking: HostLeg, gateway: Ip): readonly Temp
       host,
       make: [addAddress(link.name, gateway, length)],
       why: `a copy of the gateway address \`${formatIp(gateway)}\`${held.length === 0 ? "" : ` of ${quoted(held)}`}`,
-      shape: `${formatIp(gateway)} on ${link.name}`,
+      shape: `${formatIp(gateway)} on ${around.placeOf(host, link.name)}`,
     }));
 }
 
@@ -165,7 +165,7 @@ export const proposeKeptSecondaries: Propose = (ask) =>
           host,
           make: [{ kind: "sysctl", key: linkSysctlKey(name, "promote_secondaries"), value: 1 }],
           why: `\`${name}\` keeps its secondary addresses when the primary is removed`,
-          shape: name,
+          shape: ask.around.placeOf(host, name),
         }),
       ),
   );

@@ -10,18 +10,17 @@ export interface TemporaryDraft {
   readonly orders: ReadonlyMap<HostId, readonly string[]>;
 }
 
-/** One addition to a draft: a group of related temporary settings, or one host's operation order. */
+/** One addition to a draft: a group of related temporary settings, or a new order for some hosts. */
 export type Addition =
   | { readonly kind: "helpers"; readonly helpers: readonly TemporaryProposal[] }
-  | { readonly kind: "order"; readonly host: HostId; readonly order: readonly string[] };
+  | { readonly kind: "order"; readonly orders: TemporaryDraft["orders"] };
 
 /** The plain change, as computed by the difference. */
 export const PLAIN_DRAFT: TemporaryDraft = { helpers: [], orders: new Map() };
 
 /** Extends the draft, without adding duplicates. */
 export function extend(draft: TemporaryDraft, addition: Addition): TemporaryDraft {
-  if (addition.kind === "order")
-    return { ...draft, orders: new Map(draft.orders).set(addition.host, addition.order) };
+  if (addition.kind === "order") return { ...draft, orders: new Map([...draft.orders, ...addition.orders]) };
   const known = new Set(draft.helpers.map(proposalName));
   const fresh = addition.helpers.filter((temporarySetting) => !known.has(proposalName(temporarySetting)));
   return fresh.length === 0 ? draft : { ...draft, helpers: [...draft.helpers, ...fresh] };

@@ -4,7 +4,7 @@ import type { HostChange } from "../phases/plan.js";
 import type { TemporaryKind } from "../phases/temporary-setting.js";
 import { type Addition, type BuildChanges, draftName, extend, type TemporaryDraft } from "./draft.js";
 import { proposeLikewise, proposeTemporarySettings } from "./propose.js";
-import { proposeOrders } from "./reorder.js";
+import { type CommandMove, makeMove, proposeMoves } from "./reorder.js";
 import { operationName } from "./scaffold.js";
 import type { TemporarySurroundings } from "./surroundings.js";
 import type { AskFlow, FlowWalk, WalkedCounterexample } from "./temporary-setting-search.js";
@@ -17,9 +17,19 @@ export interface Repair {
   readonly around: (family: Family) => TemporarySurroundings;
   /** null: only reorder the hosts' operations. */
   readonly kinds: readonly TemporaryKind[] | null;
-  readonly alike: (host: HostId) => readonly HostId[];
+  /** The hosts that share what is learnt about one of them, in a given scope. */
+  readonly likeHosts: (host: HostId, scope: LessonScope) => readonly HostId[];
   readonly budget: { left: number };
 }
+
+/**
+ * How widely a fix for one host is tried, widest first: on all hosts that run the same kinds of command, on those that the proof cannot
+ * tell from it, or on that host alone. So the number of drafts depends on the kinds of host, and not on how many there are.
+ */
+const SCOPES = ["commands", "class", "host"] as const;
+
+/** One of those scopes. */
+export type LessonScope = (typeof SCOPES)[number];
 
 /** A counterexample to a draft, with that draft's stages. */
 export interface Broken {
@@ -30,8 +40,8 @@ export interface Broken {
 
 interface Attempt {
   readonly draft: TemporaryDraft;
-  /** The same, with the temporary settings of all equivalent hosts. */
-  readonly whole: () => TemporaryDraft;
+  /** The same, with its additions made on all hosts in a scope. */
+  readonly whole: (scope: LessonScope) => TemporaryDraft;
   readonly walk: FlowWalk;
 }
 
@@ -56,7 +66,7 @@ export function fix(repair: Repair, broken: Broken, depth: number): readonly Tem
   const fixed = frontier.flatMap((attempt) =>
     tryAll(repair, broken, attempt, seen).filter(({ walk }) => walk === null),
   );
-  return fixed.map(({ whole }) => whole());
+  return SCOPES.flatMap((scope) => fixed.map(({ whole }) => whole(scope)));
 }
 
 interface TriedAddition extends Omit<Attempt, "walk"> {
@@ -69,44 +79,71 @@ function tryAll(
   attempt: Attempt,
   seen: Set<string>,
 ): readonly TriedAddition[] {
-  return additionsOf(repair, broken, attempt).flatMap(({ addition, whole }): readonly TriedAddition[] => {
+  return additionsOf(repair, broken, attempt).flatMap(({ own, whole }): readonly TriedAddition[] => {
+    const addition = repair.budget.left > 0 ? own() : null;
+    if (addition === null) return [];
     const draft = extend(attempt.draft, addition);
     const name = draftName(draft);
-    if (seen.has(name) || draft === attempt.draft || repair.budget.left <= 0) return [];
+    if (seen.has(name) || draft === attempt.draft) return [];
     seen.add(name);
     repair.budget.left -= 1;
     const changes = repair.build(draft);
     if (changes === null) return [];
     const isPrevented = preventsLearning(addition, broken.witness);
     const walk = isPrevented ? null : walkUnder(repair, broken, changes);
-    return [{ draft, whole: () => extend(attempt.whole(), whole()), walk }];
+    return [{ draft, whole: (scope) => extend(attempt.whole(scope), whole(scope)), walk }];
   });
 }
 
 interface Possible {
-  readonly addition: Addition;
-  /** Includes what equivalent hosts need. */
-  readonly whole: () => Addition;
+  /** For the counterexample's own host; null if it cannot be made there. */
+  readonly own: () => Addition | null;
+  readonly whole: (scope: LessonScope) => Addition;
 }
 
 function additionsOf(repair: Repair, { changes, witness }: Broken, { walk }: Attempt): readonly Possible[] {
-  const { around, kinds, alike } = repair;
-  const orders = [...stagesOf(changes, witness)].flatMap(([change, stage]) => proposeOrders(change, stage));
+  const { around, kinds, likeHosts } = repair;
+  const known = new Map(changes.map((change) => [change.host, change]));
+  const orders = [...stagesOf(changes, witness)].flatMap(([change, stage]) =>
+    proposeMoves(change, stage).map(
+      (move): Possible => ({
+        own: () => moveOn([change], move),
+        whole: (scope) => {
+          const others = likeHosts(change.host, scope).flatMap((host) => known.get(host) ?? []);
+          return moveOn(others, move) ?? { kind: "order", orders: new Map() };
+        },
+      }),
+    ),
+  );
   const others = witness.memories.flatMap(({ host, of }) => [host, of]);
   const ask = { walk, around: around(familyOf(walk.flow.to)), others };
   const temporarySettings = kinds === null ? [] : proposeTemporarySettings(ask, kinds);
   return [
-    ...orders.map((addition): Possible => ({ addition, whole: () => addition })),
+    ...orders,
     ...temporarySettings.map(
       (temporarySetting): Possible => ({
-        addition: { kind: "helpers", helpers: [temporarySetting] },
-        whole: () => ({
+        own: () => ({ kind: "helpers", helpers: [temporarySetting] }),
+        whole: (scope) => ({
           kind: "helpers",
-          helpers: proposeLikewise(ask, temporarySetting, alike(temporarySetting.host)),
+          // A setting harms no host that does not need it, and is dropped there later.
+          helpers: proposeLikewise(
+            ask,
+            temporarySetting,
+            likeHosts(temporarySetting.host, scope === "host" ? "class" : scope),
+          ),
         }),
       }),
     ),
   ];
+}
+
+/** null if the move changes the order of none of these hosts. */
+function moveOn(changes: readonly HostChange[], move: CommandMove): Addition | null {
+  const orders = changes.flatMap((change) => {
+    const order = makeMove(change, move);
+    return order === null ? [] : [[change.host, order] as const];
+  });
+  return orders.length === 0 ? null : { kind: "order", orders: new Map(orders) };
 }
 
 /** A redirect accepted earlier says nothing about a run in which it is never sent or accepted; only the full proof can tell. */
@@ -122,7 +159,7 @@ function preventsLearning(addition: Addition, { memories }: WalkedCounterexample
 }
 
 /** Each change, with its host's stage in the counterexample. */
-function stagesOf(
+export function stagesOf(
   changes: readonly HostChange[],
   counterexample: WalkedCounterexample,
 ): ReadonlyMap<HostChange, number> {

@@ -18,7 +18,7 @@ export const proposePinnedNeighbour: Propose = (ask) =>
             host,
             make: [{ kind: "neighbour-replace", neighbour }],
             why: `a static ARP entry for \`${formatIp(target)}\` that points to \`${other.host}\` (${isPlaceholder(mac) ? `look up the MAC address of its \`${other.link.name}\`` : `\`${mac}\``})`,
-            shape: `${formatIp(target)} on ${leg.link.name} is ${other.host} ${other.link.name}`,
+            shape: `${formatIp(target)} on ${ask.around.placeOf(host, leg.link.name)} is ${other.host} ${other.link.name}`,
           },
         ];
       }),

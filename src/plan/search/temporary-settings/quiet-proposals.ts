@@ -43,7 +43,7 @@ export const proposeLooseFilter: Propose = (ask) =>
         host,
         make: [{ kind: "sysctl", key: linkSysctlKey(link, "rp_filter"), value: 2 }],
         why: `\`${link}\` accepts packets whose return route uses a different interface`,
-        shape: link,
+        shape: ask.around.placeOf(host, link),
       }),
     );
   });

@@ -32,7 +32,7 @@ export const proposeRoutes: Propose = (ask) =>
   decisionsOf(ask).flatMap((decision) => {
     const ends = ask.around.endsOf(decision.host);
     return networksOf(ask, decision, ends).flatMap((network) =>
-      waysOf(ask, decision, ends).flatMap((way) => buildRoutes(decision, ends, network, way)),
+      waysOf(ask, decision, ends).flatMap((way) => buildRoutes(ask, decision, network, way)),
     );
   });
 
@@ -92,11 +92,12 @@ function gatewaysOf({ link }: HostLeg, { host, addresses }: HostLeg): readonly W
 
 /** Uses two halves if a route with exactly this prefix exists. */
 function buildRoutes(
+  { around }: Ask,
   decision: Decision,
-  ends: readonly Host[],
   network: Prefix,
   way: Way,
 ): readonly TemporaryProposal[] {
+  const ends = around.endsOf(decision.host);
   const parts = isTaken(ends, network) ? halve(network) : [network];
   if (parts.length === 0 || parts.some((part) => isTaken(ends, part))) return [];
   const { link, gateway, label } = way;
@@ -112,7 +113,7 @@ function buildRoutes(
         route: operation.route({ destination, gateway, link, isOnlink }),
       })),
       why: `a route to \`${names}\` ${goal} (${label})`,
-      shape: `${shapeOfNetwork(network, decision)} ${label} ${link}`,
+      shape: `${shapeOfNetwork(network, decision)} ${label} ${around.placeOf(decision.host, link)}`,
     },
   ];
 }

@@ -26,6 +26,8 @@ export interface TemporarySurroundings {
   readonly addressesOf: (host: HostId) => readonly Ip[];
   /** Its links that frames can reach at either end, with their broadcast domains. */
   readonly legsOf: (host: HostId) => readonly HostLeg[];
+  /** Says where a link is plugged in, so that the links of two hosts can be matched whatever their names. */
+  readonly placeOf: (host: HostId, link: LinkName) => string;
   /** Other hosts' legs in the same broadcast domain; only the first few of many equivalent hosts. */
   readonly near: (leg: HostLeg) => readonly HostLeg[];
   /** The legs of an address's owners in the same broadcast domain. */
@@ -74,6 +76,12 @@ export function survey(
     ownersOf,
     addressesOf: (host) => ownAddresses(ends(host)),
     legsOf,
+    placeOf: (host, link) => {
+      const own = legsOf(host).find((leg) => leg.link.name === link);
+      if (own === undefined) return link;
+      const beside = legsOf(host).filter(({ domain }) => domain === own.domain);
+      return `${own.domain} ${beside.indexOf(own)}`;
+    },
     near: (leg) => (byDomain.get(leg.domain) ?? []).filter(({ host }) => host !== leg.host),
     ownersNear: (leg, address) =>
       ownersOf(address)
