@@ -1,7 +1,7 @@
 import { cpSync, readFileSync } from "node:fs";
 import { cpus } from "node:os";
 import { join } from "node:path";
-import { CHANGE_KINDS, writeCluster } from "./fleets/cluster.js";
+import { CHANGE_KINDS, targetOptions, writeCluster } from "./fleets/cluster.js";
 import { addIpv6 } from "./fleets/dual-stack.js";
 import { LINK_KINDS, writeLinkChange } from "./fleets/link-changes.js";
 import { inScratchFolder, medianRun, timeCommand, timeMedian } from "./parts/command.js";
@@ -61,7 +61,7 @@ function measureOne(cluster, change) {
  * @param {number} runs
  */
 function timeChange(folder, change, runs) {
-  const command = `plan --fleet pointsman.yaml --from before --to ${change} -o ${change}.json`;
+  const command = `plan --fleet pointsman.yaml --from before ${targetOptions(change)} -o ${change}.json`;
   const program = process.env["BASELINE"];
   if (program === undefined) return timeMedian(command, folder, runs);
   const rounds = inScratchFolder((copy) => {

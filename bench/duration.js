@@ -31,9 +31,9 @@ async function measure(size, kind) {
     mkdirSync(desk);
     writeFiles(join(folder, "site"), largeTutorial(size));
     await boot(desk, size);
-    process.stderr.write(
-      await run(desk, [PROGRAM, "plan", "--change", `../site/${kind}.yaml`, "-o", "plan.json"]),
-    );
+    const strategy = kind === "smaller-mtu" ? "full-stop" : "auto";
+    const options = ["--change", `../site/${kind}.yaml`, "--strategy", strategy, "-o", "plan.json"];
+    process.stderr.write(await run(desk, [PROGRAM, "plan", ...options]));
     const begun = Date.now();
     const answer = await atDesk(desk, ["apply", "plan.json", "--yes", "--json", "--state", "../state"]);
     const seconds = Math.round((Date.now() - begun) / 1000);

@@ -26,6 +26,15 @@ const CHANGES = {
 /** @type {readonly ChangeKind[]} */
 export const CHANGE_KINDS = ["gateway", "prefix", "mtu", "subnet", "backend", "bridge"];
 
+/**
+ * The options of `plan` for one of them. A smaller MTU has no plan that keeps k3s running.
+ *
+ * @param {string} kind
+ */
+export function targetOptions(kind) {
+  return kind === "mtu" ? "--to mtu --strategy full-stop" : `--to ${kind}`;
+}
+
 const SERVERS = 3;
 
 /**

@@ -1,6 +1,6 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { addressOf, BEFORE, writeCluster } from "./cluster.js";
+import { addressOf, BEFORE, targetOptions, writeCluster } from "./cluster.js";
 import { writeLinkChange } from "./link-changes.js";
 
 /** @typedef {import("../growth.js").GrowthCase} GrowthCase */
@@ -19,7 +19,7 @@ export const HOST_CASES = /** @type {const} */ (["gateway", "mtu", "subnet", "vl
     kind === "vlan"
       ? writeLinkChange(folder, { nodes, backend: "vxlan", kind })
       : writeCluster(folder, { nodes, backend: "vxlan", kinds: [kind] }),
-  command: `${PLAN} --to ${kind}`,
+  command: `${PLAN} ${targetOptions(kind)}`,
 }));
 
 /** The next hop of each node's static routes, in the config directories before and after. */

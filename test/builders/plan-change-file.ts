@@ -2,6 +2,7 @@ import { join } from "node:path";
 import { openNetwork, type PlanResult } from "#commands/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { type HostId, mapHosts, type Snapshot } from "#model/index.js";
+import type { Strategy } from "#plan/search/index.js";
 import { changeLive, edit, type FleetSource, loadSnapshot } from "#workspace/index.js";
 import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
@@ -9,8 +10,8 @@ import { type Files, withFiles } from "./plan-files.js";
 import { runIpLines } from "./run-ip-lines.js";
 
 /** The plan for `change.yaml` in these files, or its error as the operator sees it, with the location. */
-export function planChangeFile(files: Files): PlanResult | string {
-  return withFiles(files, (folder) => planIn(folder, null));
+export function planChangeFile(files: Files, strategy: Strategy | "auto" = "auto"): PlanResult | string {
+  return withFiles(files, (folder) => planIn(folder, null, strategy));
 }
 
 /** The same from live hosts, with all their files except `unread`. `since` has the arguments of each `ip` that ran on a host after its boot. */
@@ -34,7 +35,7 @@ export function planLiveChange(
     const directory = join(folder, "state");
     const rendered = [...renderSnapshot({ hosts: live, segments: segments.map(ports) })];
     writeFiles(directory, Object.fromEntries(rendered.filter(([path]) => !(`state/${path}` in files))));
-    return planIn(folder, directory);
+    return planIn(folder, directory, "auto");
   });
 }
 
@@ -42,7 +43,7 @@ function sourceIn(folder: string): FleetSource {
   return { kind: "fleet", file: join(folder, "pointsman.yaml"), tree: folder, nix: "never" };
 }
 
-function planIn(folder: string, directory: string | null): PlanResult | string {
+function planIn(folder: string, directory: string | null, strategy: Strategy | "auto"): PlanResult | string {
   const live = directory === null ? null : loadSnapshot(directory);
   if (live?.ok === false) throw new Error(live.error.message);
   const edited = edit({
@@ -61,7 +62,7 @@ function planIn(folder: string, directory: string | null): PlanResult | string {
   return orThrow(
     planOpened(ends, {
       names: { from: ".", to: "change.yaml" },
-      ...{ strategy: "auto", version: "0", overridesChecks: false },
+      ...{ strategy, version: "0", overridesChecks: false },
     }),
   );
 }

@@ -91,7 +91,10 @@ export const CHANGE_JOBS: readonly Job[] = [
     isLasting: true,
     run: async (ops) => {
       for (const mtu of [9000, 1400]) {
-        await ops.change([`hosts: all, within: 10.7.0.0/24, mtu: ${mtu}`]);
+        await ops.change(
+          [`hosts: all, within: 10.7.0.0/24, mtu: ${mtu}`],
+          mtu < 1500 ? "--strategy full-stop" : "",
+        );
         await ops.sees(`ping -c 1 -M do -s ${mtu - 28} 10.7.0.1 && ip link show eth0`, `mtu ${mtu} `);
         await ops.sees("ip link show flannel.1", `mtu ${mtu - 50} `);
       }

@@ -82,6 +82,9 @@ it("Two etcd members change backend and MTU in one full stop, and back", async (
     const { path } = await planEntry(
       lab,
       "flannelBackend: host-gw }\n  - { hosts: all, segment: main, mtu: 1400",
+      "cluster: home",
+      "--strategy",
+      "full-stop",
     );
     expectSuccess(await lab.apply(hurry(path, { timeoutSeconds: 30 }), "--log-watch", "0").ended);
     expect([await podLinks(lab), await silentPods(lab)]).toEqual([["eth0"], []]);

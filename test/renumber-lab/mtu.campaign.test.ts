@@ -21,7 +21,8 @@ afterAll(async () => {
 });
 
 async function planMtu(mtu: number): Promise<string> {
-  return hurry((await planEntry(lab, `mtu: ${mtu}`, "hosts: all, segment: main")).path);
+  const strategy = ["--strategy", mtu < 1500 ? "full-stop" : "live"];
+  return hurry((await planEntry(lab, `mtu: ${mtu}`, "hosts: all, segment: main", ...strategy)).path);
 }
 
 /** Every link of the pod network fits the nodes' MTU, and each pod's largest packet reaches all others. */

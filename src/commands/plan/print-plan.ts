@@ -98,6 +98,10 @@ export function adviseOnNoPlan(
   const advice = (text: string): string => `${text}${hasMore ? more : ""}`;
   if (tried.length > 0 && options.strategy !== "auto")
     return advice("Only one strategy was tried. Omit `--strategy` to try all of them.");
+  if (result === "refused" && tried.length > 0)
+    return advice(
+      "Plan the change in smaller steps, or pass `--strategy full-stop` in a maintenance window.",
+    );
   if (none.missingTools !== undefined)
     return advice(
       `Install ${quoted(none.missingTools)} there, run \`pointsman collect\` as root, and plan again.`,

@@ -27,8 +27,10 @@ export function viewNoPlan(
     ...(wayOut === null ? {} : { wayOut }),
   };
   switch (outcome.kind) {
-    case "refused":
-      return { ...base, result, why: outcome.why, findings: outcome.findings, flows: outcome.broken };
+    case "refused": {
+      const { why, findings, broken, tried = [] } = outcome;
+      return { ...base, result, why, findings, flows: broken, tried };
+    }
     case "impossible":
       return {
         ...base,

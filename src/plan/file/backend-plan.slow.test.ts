@@ -106,23 +106,31 @@ describe("The plan for a new flannel backend", () => {
     expect(planBetween(snapshot, snapshot)?.result).toBe("nothing-to-do");
   });
 
-  it("stops the cluster under a strict reverse-path filter: the two nodes of a pair do not change their routes at once", () => {
+  it("needs a full stop under a strict reverse-path filter: the two nodes of a pair do not change their routes at once", () => {
     const strict = { agents: 0, ofHosts: "sysctls: { net.ipv4.conf.all.rp_filter: 1 }" };
-    const { plan } = storedPlan(planChangeFile(withChange("flannelBackend: host-gw", strict)));
-    expect(plan.strategy).toBe("full-stop");
+    const files = withChange("flannelBackend: host-gw", strict);
+    expect(planChangeFile(files)).toMatchObject({
+      outcome: { name: "needs-full-stop", tried: [{ strategy: "live", outcome: "impossible" }, {}] },
+      objections: [{ name: "needs-full-stop", isWaivable: false }],
+      file: null,
+    });
+    expect(storedPlan(planChangeFile(files, "full-stop")).plan.strategy).toBe("full-stop");
   });
 
-  it("stops the cluster if the MTU changes too, or etcd cannot spare a member", () => {
+  it("needs a full stop if the MTU shrinks too, or etcd cannot spare a member", () => {
     const after = Object.entries(controlPlane(HOST_GW, "after")).map(([path, text]) => [
       path,
       path.endsWith(".network") ? `${text}[Link]\nMTUBytes=1400\n` : text,
     ]);
-    expect(planFiles({ ...controlPlane({}, "before"), ...Object.fromEntries(after) }).file?.strategy).toBe(
-      "full-stop",
-    );
-    expect(
-      storedPlan(planChangeFile(withChange("flannelBackend: host-gw", { servers: 2 }))).plan.strategy,
-    ).toBe("full-stop");
+    const smaller = { ...controlPlane({}, "before"), ...Object.fromEntries(after) };
+    const two = withChange("flannelBackend: host-gw", { servers: 2 });
+    const refusal = { outcome: { kind: "refused", why: expect.stringContaining("--strategy full-stop") } };
+    expect([planFiles(smaller), planChangeFile(two)]).toMatchObject([refusal, refusal]);
+    const stopped = { file: { strategy: "full-stop" } };
+    expect([planFiles(smaller, "full-stop"), planChangeFile(two, "full-stop")]).toMatchObject([
+      stopped,
+      stopped,
+    ]);
   });
 
   it("is refuted if an agent restarts before the last server", () => {

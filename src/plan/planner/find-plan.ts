@@ -46,12 +46,7 @@ import {
 } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
 import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
-import {
-  describeClusterLosses,
-  findUnmovableNode,
-  isOfCluster,
-  needsFullStop,
-} from "./refuse-for-cluster.js";
+import { describeClusterLosses, findUnmovableNode, isOfCluster } from "./refuse-for-cluster.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
 import { findTouchedLease } from "./settle-leases.js";
@@ -133,8 +128,7 @@ function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
   const asked = { ...task, before, after, target: task.after, changes: change.changes, pods };
   const rated = rateMeasured(asked);
   const atEnds = refuseEnds(asked, rated);
-  if (atEnds !== null)
-    return needsFullStop(atEnds, asked) ? findToldPlan({ ...task, strategies: ["full-stop"] }) : atEnds;
+  if (atEnds !== null) return atEnds;
   const { budget = newWorkBudget() } = task;
   let proofs = 0;
   const observed =

@@ -121,6 +121,8 @@ export type PlanOutcome =
       readonly labels?: ReadonlyMap<HostId, string>;
       /** The target with its new firewall rules loaded, if `broken` fails only then. */
       readonly reloaded?: Snapshot;
+      /** The strategies that found no order, if that is the reason. */
+      readonly tried?: readonly TriedStrategy[];
     })
   | {
       readonly kind: "impossible";

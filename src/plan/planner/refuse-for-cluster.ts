@@ -1,9 +1,9 @@
 import { componentOf, factsOfService, findPodBridgeMtu, type Host, type HostId } from "#model/index.js";
 import { isIPv6, parseIp } from "#model/ip/index.js";
 import { QUORUM_NAMES } from "#model/quorum/index.js";
-import type { HostChange, Strategy } from "#plan/search/index.js";
+import type { HostChange } from "#plan/search/index.js";
 import { findBrokenFlows } from "./broken-flows.js";
-import type { BrokenFlow, PlanOutcome } from "./plan-outcome.js";
+import type { BrokenFlow } from "./plan-outcome.js";
 import { findQuorumFlows } from "./quorum-flows.js";
 import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
 import { describeLostServices } from "./service-routes.js";
@@ -53,20 +53,6 @@ function describeCutQuorums(
   return [...new Set(kinds)].map(
     (kind) => `It cuts a link of ${QUORUM_NAMES[kind]}, which no invariant can exempt.`,
   );
-}
-
-/**
- * Whether a full stop is worth trying after a refusal: all nodes get a smaller MTU, and their pods lose only packets from hosts with a
- * larger one, until they are recreated. A target in which pods cannot reach each other stays refused, unless only a full stop is
- * requested.
- */
-export function needsFullStop(
-  outcome: PlanOutcome,
-  change: MeasuredChange & { readonly strategies: readonly Strategy[] },
-): boolean {
-  if (outcome.kind !== "refused" || change.pods === "recreated" || !change.strategies.includes("full-stop"))
-    return false;
-  return outcome.broken.every(({ keptMtus }) => keptMtus?.to === null) && worksWithNewPods(change);
 }
 
 /** Whether the target breaks nothing once k3s has restarted and the pods are recreated. */

@@ -163,8 +163,13 @@ describe.each(["host-gw", "vxlan"])("A smaller MTU under k3s with %s", (backend)
     expect(outcome).toMatchObject({ kind: "refused", why: expect.stringContaining("pods") });
   });
 
-  it("stops the cluster for all nodes, and declares that the pods have to be recreated", () => {
-    const read = storedPlan(planFiles(lowered(/./)));
+  it("is refused on all nodes until a full stop is asked for", () => {
+    const { outcome } = planFiles(lowered(/./));
+    expect(outcome).toMatchObject({ kind: "refused", why: expect.stringContaining("--strategy full-stop") });
+  });
+
+  it("then stops the cluster, and declares that the pods have to be recreated", () => {
+    const read = storedPlan(planFiles(lowered(/./), "full-stop"));
     expect(read.plan.strategy).toBe("full-stop");
     expect(read.plan.gaps).toContainEqual(
       expect.objectContaining({ cause: "pods-keep-mtu", hosts: ["s1", "a1", "a2"] }),

@@ -14,10 +14,12 @@ import {
   findUnforwarded,
   keepFilters,
   type NetworkEnds,
+  named,
   newWorkBudget,
   type PhaseGuard,
   type PlanIntent,
   type PlanOutcome,
+  refused,
   type WorkBudget,
 } from "#plan/planner/index.js";
 import type { Strategy, TemporaryKind } from "#plan/search/index.js";
@@ -26,7 +28,7 @@ import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** What a search may do, and what is known of the running network. */
 interface OrderOptions {
-  /** `auto`, the default, picks the least disruptive strategy that can be proved. */
+  /** `auto`, the default, picks the least disruptive strategy that can be proved, but never `full-stop`. */
   readonly strategy?: Strategy | "auto";
   /** The kinds of temporary settings allowed if no order is safe. Defaults to all. */
   readonly helpers?: readonly TemporaryKind[];
@@ -131,9 +133,18 @@ function planFlows(
       observe: (proofs, walks) =>
         observe?.(`Searching for a safe order: ${proofs} phases tried, ${walks} packets simulated`),
     });
-  const strategies = strategy === "auto" ? STRATEGIES : [strategy];
-  return avoidFailedStarts(planBy, strategies, {
-    before: before.configurations,
-    after: after.configurations,
-  });
+  const files = { before: before.configurations, after: after.configurations };
+  if (strategy !== "auto") return avoidFailedStarts(planBy, [strategy], files);
+  const outcome = avoidFailedStarts(planBy, STRATEGIES, files);
+  return outcome.kind === "proved" && outcome.strategy === "full-stop" ? refuseFullStop(outcome) : outcome;
+}
+
+/** Nobody gets an outage without asking for it. The plan with the cluster stopped was searched only so that the advice is tested. */
+function refuseFullStop({ tried }: Extract<PlanOutcome, { kind: "proved" }>): PlanOutcome {
+  const why =
+    "No plan was found that keeps the cluster running. There is one that stops it on all nodes while the network changes: to get it, pass `--strategy full-stop`.";
+  return {
+    ...named("needs-full-stop", refused(why)),
+    tried: tried.filter(({ outcome }) => outcome !== "proved"),
+  };
 }

@@ -53,7 +53,7 @@ describe("A runbook has the commands of `apply`, and reverts each record", () =>
     ],
     ["new addresses for kubeadm", withKubeadm(SUBNET), "live", "kubeadm-cluster 10.10.0.1 10.20.0.1"],
     ["an agent that stops", filesWithChange(ONE, AGENT), "rolling-stop", "node-files old"],
-    ["a lower MTU", filesWithChange(ONE, MTU), "auto", "node-pods k3s 1350 cni0 flannel.1"],
+    ["a lower MTU", filesWithChange(ONE, MTU), "full-stop", "node-pods k3s 1350 cni0 flannel.1"],
     [
       "a lower MTU with downtime",
       filesWithChange(ONE, MTU),
