@@ -438,29 +438,15 @@ describe("Proving a guarded plan", () => {
     expect(JSON.parse((await run("prove plan.json --json")).stdout).result).toBe("refuted");
   });
 
-  it("says why it refutes an older one that writes a manifest of the cluster", async () => {
+  it("says why it refutes one that writes a manifest of the cluster", async () => {
     const { plan, run, folder } = changing(
       "hosts: s1, files: [{ from: x, to: /opt/x.yaml }], activate: true",
     );
     const manifest = "/var/lib/rancher/k3s/server/manifests/x.yaml";
-    const older = JSON.parse(JSON.stringify(await plan()).replaceAll("/opt/x.yaml", manifest));
-    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
+    const altered = JSON.parse(JSON.stringify(await plan()).replaceAll("/opt/x.yaml", manifest));
+    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...altered, digest: digestOf(altered) }));
     expect((await run("prove plan.json --json")).stdout).toMatch(/"refuted".*deploys its manifests to all/s);
     expect(await run("show plan.json")).toMatchObject({ code: 0 });
-  });
-
-  it("accepts an older one that has no place for a k3s file", async () => {
-    const { plan, run, folder } = site({
-      ...edited("a1", OFFLOAD),
-      ...edited("a2", ROUTE),
-      [k3sOf("a2")]: `# An agent.\n${k3s("a2")}`,
-    });
-    const made = await plan("--guarded");
-    const files = made.files.map((file) => (file.dialect === "k3s" ? { ...file, at: null } : file));
-    expect(files).not.toEqual(made.files);
-    const older = { ...made, files };
-    writeFileSync(join(folder, "plan.json"), JSON.stringify({ ...older, digest: digestOf(older) }));
-    expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({ code: 0 });
   });
 
   it.each([

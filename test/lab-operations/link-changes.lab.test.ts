@@ -10,11 +10,13 @@ import {
   describeHostDifference,
   diffHosts,
   emptyConfiguration,
+  fixedIpv6,
   type Host,
   hostId,
   ok,
   startIpv6,
 } from "#model/index.js";
+import { formatIp } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { CARDS, LINK_CHANGES, planLinkChange } from "../builders/link-changes.js";
@@ -51,15 +53,13 @@ it.each(NAMES.map((name, place) => [name, place] as const))(
   "The kernel ends where the plan does, and its rollback restores all, when %s.",
   (name, place) => {
     expect(readFileSync(join(scratch.path, `${place}.log`), "utf8")).toBe("");
-    const { ends, plan } = plans.get(name) ?? expect.unreachable();
+    const { ends } = plans.get(name) ?? expect.unreachable();
     const [start, end, back] = [recorded(place, "start"), recorded(place, "end"), recorded(place, "back")];
     expect(differences(start, ends.before.hosts.get(NODE))).toEqual([]);
     expect(differences(end, ends.after.hosts.get(NODE))).toEqual([]);
     expect(differences(back, start, [])).toEqual([]);
-    const wanted = plan.ipv6?.[0]?.after.flatMap((each) =>
-      each.kind === "address" ? `${each.link} ${each.address}` : [],
-    );
-    expect(ipv6Of(place, "end")).toEqual((wanted ?? []).sort());
+    const wanted = fixedIpv6(ends.after.hosts.get(NODE)).map(({ link, ip }) => `${link} ${formatIp(ip)}`);
+    expect(ipv6Of(place, "end")).toEqual(wanted.sort());
     expect(ipv6Of(place, "back")).toEqual(ipv6Of(place, "start"));
   },
 );

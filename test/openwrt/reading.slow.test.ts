@@ -113,7 +113,12 @@ describe("A plan for a router with OpenWrt", () => {
       "change.yaml": `version: 1\nchanges: [{ hosts: gw, ${kind}: { name: up0, ports: [wan] } }]\n`,
     });
     if (typeof planned === "string") throw new Error(planned);
-    expect(planned.file?.ipv6?.[0]?.revert[0]).toBe("sysctl -w net.ipv6.conf.wan.disable_ipv6=0");
+    const revert = planned.file?.phases
+      .toReversed()
+      .flatMap(({ steps }) => steps.flatMap((step) => step.revert));
+    expect(revert?.find((line) => /^ip -6|net\.ipv6/.test(line))).toBe(
+      "sysctl -w net.ipv6.conf.wan.disable_ipv6=0",
+    );
   });
 
   it("declares the restart of an interface that gets an IPv6 address beside a route", () => {

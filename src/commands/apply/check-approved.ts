@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { resolve } from "node:path";
 import type { ApplyRequest } from "#apply/prepare/index.js";
 import { err, type Failure, type Fleet, ok, type Result } from "#model/index.js";
-import { findSnapshotName, type PlanFile, type ReadPlan } from "#plan/file/index.js";
+import type { PlanFile, ReadPlan } from "#plan/file/index.js";
 import { loadFleet, loadPlan, locateEnds, placeBeside, placeOfTree, realPlace } from "#workspace/index.js";
 import { type Comparison, compareCheckout, type FleetFit } from "../prove/compare-checkout.js";
 import { explainMisfit } from "../prove/explain-misfit.js";
@@ -59,7 +59,7 @@ function compare(read: ReadPlan, fleetFile: string): Result<Comparison, string> 
 
 /** A snapshot may have been collected again under the same name. The run gets that state from the hosts directly. */
 function withoutLiveHosts(plan: PlanFile, fit: FleetFit): FleetFit {
-  if (findSnapshotName(plan) === null) return fit;
+  if (plan.snapshot === undefined) return fit;
   const asked = new Set(plan.hosts.flatMap(({ name, device }) => (device === true ? [] : [name])));
   const differences = fit.differences.flatMap(({ part, names }) => {
     const left = part === "start" || part === "target" ? names.filter((name) => !asked.has(name)) : names;

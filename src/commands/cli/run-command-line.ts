@@ -1,13 +1,13 @@
 import { CommanderError } from "commander";
-import { InputError } from "#model/index.js";
 import { breakLines, capitalize } from "#model/text/index.js";
 import {
   type CommandContext,
-  CommandFailure,
   EXIT,
   EXIT_OF_FAILURE,
   type ExitCode,
+  failureIn,
   printTo,
+  readPackageVersion,
   renderEntriesOfFailure,
   renderFailure,
   streamSink,
@@ -16,7 +16,6 @@ import {
   terminalText,
   writeOutputFile,
 } from "#output/terminal/index.js";
-import { readPackageVersion } from "#workspace/index.js";
 import { guessIntent } from "./guess-intent.js";
 import { buildProgram } from "./program.js";
 
@@ -97,9 +96,10 @@ function dropBrokenPipe(error: NodeJS.ErrnoException): void {
 }
 
 function explain(error: unknown, stderr: NodeJS.WriteStream): ExitCode {
-  if (error instanceof CommandFailure || error instanceof InputError) {
-    writeNote(stderr, renderFailure(error.failure) + renderEntriesOfFailure(error.failure), LABEL_WIDTH);
-    return EXIT_OF_FAILURE[error.failure.kind];
+  const failure = failureIn(error);
+  if (failure !== null) {
+    writeNote(stderr, renderFailure(failure) + renderEntriesOfFailure(failure), LABEL_WIDTH);
+    return EXIT_OF_FAILURE[failure.kind];
   }
   const text = error instanceof Error ? error.message : String(error);
   stderr.write(

@@ -24,7 +24,6 @@ describe("`pointsman docs`", () => {
   it.each([
     [["the-run-was-left"], "### The run was interrupted\n"],
     [["loop"], "# loop\n"],
-    [["snapshot", "snapshot-files"], "# Snapshots\n"],
     [["apply", "roll-back"], "## Roll back\n"],
     [[], "] pointsman docs tutorial\n"],
   ])("prints %j", async (words, text) => {

@@ -7,7 +7,6 @@ import {
   alignIpv6,
   cableSpareNics,
   changeBetween,
-  type Network,
   type OpenedChange,
   wholeNetwork,
 } from "#simulate/boot/index.js";
@@ -42,13 +41,18 @@ export function plan({ from, to, ...choices }: PlanRequest): Result<DecidedChang
 
 /** Checks the target of a change, finds and proves a plan, and builds the plan file. */
 export function planOpened(change: OpenedChange, setup: PlanSetup = {}): Result<DecidedChange, Failure> {
-  const given = alignIpv6(cableSpareNics(change));
   return attempt(() => {
-    const open = (network: Network): Network => need(wholeNetwork(ok(withOtherInputs(network))));
-    const read = { ...given, before: open(given.before), after: open(given.after) };
-    const opened = foreseeObjects(withPodNetworksAtEnds(read));
+    const opened = completeChange(change);
+    for (const network of [opened.before, opened.after]) need(wholeNetwork(ok(network)));
     return ok(decide({ ...setup, ports: buildPorts(setup, opened) }, opened));
   });
+}
+
+/** Adds to both networks what their other inputs say, such as the settings of a pod network. */
+export function completeChange(change: OpenedChange): OpenedChange {
+  const given = alignIpv6(cableSpareNics(change));
+  const read = { ...given, before: withOtherInputs(given.before), after: withOtherInputs(given.after) };
+  return foreseeObjects(withPodNetworksAtEnds(read));
 }
 
 function nameOf(source: NetworkSource): string {

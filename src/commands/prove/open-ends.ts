@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { err, type Failure, ok, type Result, type Snapshot } from "#model/index.js";
-import { findSnapshotName, listLoadingHosts, type PlanFile } from "#plan/file/index.js";
+import { listLoadingHosts, type PlanFile } from "#plan/file/index.js";
 import { alignIpv6, changeBetween, type OpenedChange } from "#simulate/boot/index.js";
 import {
   changeLive,
@@ -17,8 +17,8 @@ import {
 /** Reads both networks of a plan from a checkout, as `plan` did; the error says in words why they cannot be read. */
 export function openEnds(plan: PlanFile, planned: PlannedTree): Result<OpenedChange, string> {
   if (plan.readWith?.snapshots === true) return err("the plan was made from two snapshots");
-  const name = findSnapshotName(plan);
-  if (name === null) {
+  const name = plan.snapshot;
+  if (name === undefined) {
     const whole = openFiles(plan, planned, undefined);
     const ends = inWords(whole.ok ? leaveOut(whole.value, planned.leaveOut) : whole);
     return ends.ok ? ok(alignIpv6(ends.value)) : ends;

@@ -9,8 +9,8 @@ import {
 import { prepareChange } from "#plan/planner/index.js";
 import { changeBetween, findOtherHosts, type Network, type OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows } from "#verdict/index.js";
-import { openNetwork, type PlannedTree, withOtherInputs } from "#workspace/index.js";
-import { planOpened } from "../plan/plan.js";
+import { openNetwork, type PlannedTree } from "#workspace/index.js";
+import { completeChange, planOpened } from "../plan/plan.js";
 import { describeEnds } from "../plan/store-plan.js";
 
 const STATED_ROUTER = /^router-\d+(?:\.\d+){3}/;
@@ -27,7 +27,9 @@ export function storeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
       overridesChecks: plan.waived?.some((each) => each.isOverridden) === true,
       accepted,
     });
-  return again?.ok && again.value.file !== null ? again.value.file : storeEnds(acceptFlows(ends, accepted));
+  return again?.ok && again.value.file !== null
+    ? again.value.file
+    : storeEnds(acceptFlows(completeChange(ends), accepted));
 }
 
 /** The fleet file with the plan's own networks, from which the implicit invariants are derived. */
@@ -56,12 +58,7 @@ export function storeFleet(
 /** If hosts are added or removed, a plan has the target on both sides, and the files of the remaining hosts. */
 function storeEnds(ends: OpenedChange): PlanFile {
   const others = findOtherHosts(ends);
-  const staying = others?.staying ?? ends;
-  const change = prepareChange({
-    ...staying,
-    before: withOtherInputs(staying.before),
-    after: withOtherInputs(staying.after),
-  });
+  const change = prepareChange(others?.staying ?? ends);
   const described = describeEnds(others === null ? change : { ...ends, before: ends.after });
   return store({ ...described, files: findChangedFiles(change) });
 }

@@ -44,7 +44,7 @@ export async function observeReplica(
           snapshot,
           asBuilt(withComparedIpv6(ready, state), absent),
           NONE,
-          changesIpv6(plan) ? states : [],
+          changesIpv6(ready) ? states : [],
         );
       const fromOld = [...inKernel(before), ...findFileMisfits(plan, files, oldFiles)];
       const fromNew = [

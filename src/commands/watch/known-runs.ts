@@ -10,7 +10,7 @@ import {
 } from "#apply/prepare/index.js";
 import { cached, type Fleet, tryRead, writeOutSnapshot } from "#model/index.js";
 import { type AnnouncedParts, findAnnounced, type RunIntent } from "#monitor/watch/index.js";
-import { parsePlanFile, replayPlan } from "#plan/file/index.js";
+import { listIpv6Hosts, parsePlanFile, replayPlan } from "#plan/file/index.js";
 import type { KnownRun, RunsSince } from "./ports.js";
 
 /** The cached data for a journal of this size. */
@@ -112,5 +112,5 @@ function readChanges(path: string): Pick<RunIntent, "stages" | "ipv6"> {
     ...[...writeOutSnapshot(before).hosts].map(([id, host]) => [host, ends.get(id) ?? host]),
     ...(stuck === null ? [...changes.values()].map((change) => change.stages) : []),
   ];
-  return { stages, ipv6: (plan.ipv6 ?? []).flatMap((each) => (each.commands.length > 0 ? each.host : [])) };
+  return { stages, ipv6: listIpv6Hosts(plan, read.value) };
 }

@@ -7,7 +7,7 @@
  */
 
 export { parsePlainBridge } from "./cni.js";
-export { hasNoOptions, withoutBondState, withoutOptions } from "./link-attributes.js";
+export { withoutBondState } from "./link-attributes.js";
 export { withoutRoutesOf } from "./messages.js";
 export type { SnapshotReading } from "./read-snapshot.js";
 export { readSnapshot } from "./read-snapshot.js";

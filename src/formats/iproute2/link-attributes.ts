@@ -148,22 +148,6 @@ function fieldsOf(attributes: Readonly<Record<string, string>>): Fields {
   );
 }
 
-/** Whether an element of `addr.json` is a bridge or bond whose options were not printed. */
-export function hasNoOptions(element: unknown): boolean {
-  const { info_kind: kind = "", info_data: own = {} } = linkSchema.safeParse(element).data?.linkinfo ?? {};
-  return isUnread(kind, own);
-}
-
-/** An element of `addr.json` without its attributes, for comparison with one from an older version. */
-export function withoutOptions(element: unknown): unknown {
-  const raw = linkSchema.safeParse(element).data;
-  if (raw === undefined) return element;
-  const kept = (scope: string, fields: Fields = {}): Fields =>
-    Object.fromEntries(Object.entries(fields).filter(([key]) => NO_ATTRIBUTES[scope]?.has(key) ?? true));
-  const { info_kind: kind = "", info_data: own } = raw.linkinfo ?? {};
-  return { ...kept("link", raw), link: kind === "vlan" ? raw.link : null, linkinfo: [kind, kept(kind, own)] };
-}
-
 /** An element of `addr.json` as it is rendered if the state of a bond's port is not known. */
 export function withoutBondState(element: unknown): unknown {
   const linkinfo = linkSchema.safeParse(element).data?.linkinfo;

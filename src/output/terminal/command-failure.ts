@@ -1,4 +1,4 @@
-import type { Failure, Result } from "#model/index.js";
+import { type Failure, InputError, type Result } from "#model/index.js";
 
 /** Ends a command with a message for the operator; thrown by commands, caught once in `runCommandLine`. */
 export class CommandFailure extends Error {
@@ -9,6 +9,11 @@ export class CommandFailure extends Error {
     this.name = "CommandFailure";
     this.failure = failure;
   }
+}
+
+/** The failure that a thrown error carries; null for a bug. */
+export function failureIn(error: unknown): Failure | null {
+  return error instanceof CommandFailure || error instanceof InputError ? error.failure : null;
 }
 
 /** Unwraps a command's result. A failure ends the command. */

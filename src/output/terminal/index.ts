@@ -9,7 +9,8 @@
  * - `run`: the parts shared by commands that operate on a run.
  */
 
-export { CommandFailure, orFail, renderFailure, usageFailure } from "./command-failure.js";
+export { readPackageVersion } from "#workspace/index.js";
+export { CommandFailure, failureIn, orFail, renderFailure, usageFailure } from "./command-failure.js";
 export type { CommandContext } from "./context.js";
 export { readDigest } from "./digest-option.js";
 export { EXIT, EXIT_OF_FAILURE, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";

@@ -34,7 +34,6 @@ export function checkGuarded(read: ReadPlan): string | null {
     : (checkOpenings(read) ?? checkBetween(read) ?? findWrongOrder([...first, ...batches], read));
 }
 
-/** Plans of 0.3.0 may write a server's manifests. */
 function checkPaths(host: string, paths: readonly string[]): string | null {
   for (const [index, at] of paths.entries()) {
     const effect = effectOfPath(at);

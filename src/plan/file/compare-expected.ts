@@ -1,9 +1,6 @@
-import { isSameValue } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import type { ExpectedFlow, PlannedPhase, RatedChange } from "#plan/planner/index.js";
-import { type HostIpv6, summarizeIpv6 } from "./ipv6-summary.js";
-import { findUntrueReleasedHost } from "./released-ipv6.js";
-import type { PlanFile, PlanFilePhase } from "./schema.js";
+import type { PlanFilePhase } from "./schema.js";
 import { isSameLine, nameFlow } from "./stored-matrices.js";
 
 type Claimed = PlanFilePhase["expected"];
@@ -24,19 +21,6 @@ export function buildCompareExpected({ outside, ipv6 }: RatedChange): CompareExp
       six(claimed?.expectedIpv6 ?? [], found.expectedIpv6 ?? [])
     );
   };
-}
-
-/** Returns what is wrong with the commands under a plan's key `ipv6`, or null. */
-export function findUntrueIpv6(plan: PlanFile, ends: Parameters<typeof summarizeIpv6>[0]): string | null {
-  const linesOf = ({ commands, revert }: HostIpv6): unknown => [commands, revert];
-  const derived = new Map(summarizeIpv6(ends, plan.phases).ipv6?.map((each) => [each.host, linesOf(each)]));
-  // Commands beside the operations would run unproved.
-  const isSimulated = [...ends.before.hosts.values()].some(({ ipv6 }) => ipv6 !== undefined);
-  const wrong = plan.ipv6?.find((each) =>
-    each.isSummary ? !isSameValue(linesOf(each), derived.get(each.host)) : isSimulated,
-  );
-  const host = wrong?.host ?? findUntrueReleasedHost(plan, ends);
-  return host === undefined ? null : `Host \`${host}\`: its IPv6 commands do not match its settings.`;
 }
 
 function buildCompare(
@@ -78,15 +62,13 @@ function compareByName(
   found: readonly ExpectedFlow[],
   outside: readonly Ip[],
 ): string | null {
-  // No gate probes these, and older plans list pods as lost.
+  // No gate probes these.
   const unasked = new Set(outside.map(formatIp));
   const claimed = new Map(lines.map((flow) => [nameFlow(flow), flow]));
   for (const flow of found) {
     const claim = claimed.get(nameFlow(flow));
-    const isSame = [flow, flow.modelled ?? flow].some(
-      ({ during, after }) =>
-        String(claim?.during) === String(during) && String(claim?.after) === String(after),
-    );
+    const isSame =
+      String(claim?.during) === String(flow.during) && String(claim?.after) === String(flow.after);
     if (!isSame && !unasked.has(flow.to)) {
       const said =
         claim === undefined ? "nothing" : `${claim.during.join("/")}, then ${claim.after.join("/")}`;

@@ -6,14 +6,13 @@ import {
   revertCommands,
 } from "#plan/planner/index.js";
 import { findSecondRestart, renderAction, renderSteps } from "#plan/steps/index.js";
-import type { StepLines } from "./ipv6-summary.js";
 import type { PlanFilePhase } from "./schema.js";
 import { markDifferences, shortenMatrices } from "./stored-matrices.js";
 import type { OverlayWriter } from "./stored-overlays.js";
 import { storeSwitchSteps, TRIAL_GATE } from "./switch-steps.js";
 import { markOf } from "./temporary-setting-marks.js";
 
-type EncodedPhase = Readonly<Record<string, unknown>> & { readonly steps: readonly StepLines[] };
+type EncodedPhase = Readonly<Record<string, unknown>>;
 type ProvedOutcome = Extract<PlanOutcome, { readonly kind: "proved" }>;
 
 /** The phases of a proved plan as its file stores them, with their temporary settings and steps at switches. */

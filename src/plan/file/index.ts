@@ -16,7 +16,7 @@ export {
 export { checkGuarded } from "./check-guarded.js";
 export { type ClientInUse, clientInUseSchema } from "./clients-in-use.js";
 export { comparePlanParts, type PartDifference, type PlanPart } from "./compare-ends.js";
-export { buildCompareExpected, findUntrueIpv6 } from "./compare-expected.js";
+export { buildCompareExpected } from "./compare-expected.js";
 export type { DownHost } from "./down-hosts.js";
 export { isFixedBy, type PlanFix } from "./fix-schema.js";
 export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
@@ -31,7 +31,7 @@ export {
   provedFilesOf,
   switchesSystem,
 } from "./guarded-steps.js";
-export { changesIpv6 } from "./ipv6-summary.js";
+export { changesIpv6, listIpv6Hosts } from "./ipv6-hosts.js";
 export {
   describePlace,
   type LostUse,
@@ -56,7 +56,6 @@ export {
   type ReadPlan,
   wholeClustersOf,
 } from "./read.js";
-export { findSnapshotName } from "./released-assumptions.js";
 export { withReleasedIpv6 } from "./released-ipv6.js";
 export { renderPlanFile, streamPlanFile } from "./render.js";
 export { type Replay, replayPlan, simulatedIn, type Ways } from "./replay.js";

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { need } from "#model/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
+import { listIpv6Hosts } from "./ipv6-hosts.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import type { PlanFile } from "./schema.js";
@@ -42,23 +43,18 @@ describe("Files that differ in IPv6 alone", () => {
     expect(reproved(file).kind).toBe("proved");
   });
 
-  it("still list their settings and commands under the key `ipv6`", () => {
-    expect(file.ipv6).toMatchObject([
-      {
-        before: [{ address: "fd00::1" }, { destination: "default", gateway: "fd00::9" }],
-        after: [{ address: "fd01::1" }, { destination: "default", gateway: "fd01::9" }],
-        commands: expect.arrayContaining(["ip -6 addr del fd00::1/64 dev eth0"]),
-        revert: expect.arrayContaining(["ip -6 addr del fd01::1/64 dev eth0"]),
-      },
-    ]);
+  it("count as a change of IPv6, unlike files that differ in IPv4 alone", () => {
+    const hostsOf = (plan: PlanFile | null): readonly string[] => {
+      const read = need(parsePlanFile(renderPlanFile(plan ?? expect.unreachable("no plan")), "plan.json"));
+      return listIpv6Hosts(read.plan, read);
+    };
+    expect(hostsOf(file)).toEqual(["n1"]);
+    expect(hostsOf(planned(OLD, OLD.replace("/24", "/23")).file)).toEqual([]);
   });
 
-  it.each<[string, Partial<PlanFile>]>([
-    ["their IPv6 flows are left out", { phases: file.phases.map(({ expectedIpv6: _, ...phase }) => phase) }],
-    ["that list has other commands", { ipv6: (file.ipv6 ?? []).map((each) => ({ ...each, revert: [] })) }],
-    ["that list poses as an older one", { ipv6: (file.ipv6 ?? []).map(({ isSummary: _, ...each }) => each) }],
-  ])("are refuted if %s", (_, edit) => {
-    expect(reproved({ ...file, ...edit }).kind).toBe("refuted");
+  it("are refuted if their IPv6 flows are left out", () => {
+    const phases = file.phases.map(({ expectedIpv6: _, ...phase }) => phase);
+    expect(reproved({ ...file, phases }).kind).toBe("refuted");
   });
 
   it("keep their IPv6 flows if only differences are stored", () => {

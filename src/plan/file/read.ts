@@ -24,19 +24,16 @@ import { IPV6, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { findSshPorts, type SshPorts } from "#model/nodes/index.js";
 import type { MeasuredFlow, PlanIntent } from "#plan/planner/index.js";
 import { say } from "./messages.js";
-import { isOfEarlierVersion, withManualMoves } from "./released-plans.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
 import { digestOf } from "./seal.js";
 import { restoreCluster } from "./stored-clusters.js";
 import { completeMatrices } from "./stored-matrices.js";
 import { restoreOverlays } from "./stored-overlays.js";
 import { restoreRules } from "./stored-rules.js";
-import { findNewerRelease, type UpgradedPlan, upgradePlan } from "./upgrade.js";
+import { refuseNewer, type UpgradedPlan, upgradePlan } from "./upgrade.js";
 
 /** A plan file with its networks, and whether its digest matches. */
 export interface ReadPlan extends UpgradedPlan {
-  readonly before: Snapshot;
-  readonly after: Snapshot;
   readonly isIntact: boolean;
   /** Hosts that are wired but have no state in one of the networks; they are dropped from the wiring. */
   readonly missing: readonly HostId[];
@@ -48,10 +45,8 @@ export function parsePlanFile(text: string, path: string, release?: string): Res
   if (json === undefined && /^\s*[^\s{]/.test(text)) return err(say.noPlan(path));
   if (json === undefined) return err(say.damagedPlan(path, "the JSON is incomplete or invalid"));
   const read = readPlan(json, path);
-  if (release === undefined) return read;
-  if (read.ok) return ok({ ...read.value, ...upgradePlan(read.value.plan, release) });
-  const writer = findNewerRelease(json, release);
-  return writer === null ? read : err(say.newerPlan(path, writer, release));
+  if (read.ok) return ok(upgradePlan(read.value, release));
+  return err((release === undefined ? null : refuseNewer(json, path, release)) ?? read.error);
 }
 
 function readPlan(json: unknown, path: string): Result<ReadPlan, Failure> {
@@ -202,7 +197,7 @@ function readNetwork(plan: PlanFile, end: "before" | "after"): Result<Snapshot, 
   const { hosts, segments } = reading.value.snapshot;
   const marked = [...hosts.values()].map((host) => markFamilies(host, notedOf(unmodelled, host.id)));
   return restoreOverlays(plan, end, {
-    hosts: new Map(marked.map((host) => [host.id, isOfEarlierVersion(plan) ? withManualMoves(host) : host])),
+    hosts: new Map(marked.map((host) => [host.id, host])),
     segments,
   });
 }

@@ -4,8 +4,7 @@ import { describe, expect, it } from "vitest";
 import { fixedIpv6, hostId, need } from "#model/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { renderAction } from "#plan/steps/index.js";
-import { planFiles } from "../../../test/builders/plan-files.js";
-import { comparePlanParts } from "./compare-ends.js";
+import { listIpv6Hosts } from "./ipv6-hosts.js";
 import { parsePlanFile, type ReadPlan } from "./read.js";
 import { replayPlan } from "./replay.js";
 import { listRunSteps, stopsFor } from "./run-steps.js";
@@ -23,12 +22,13 @@ describe("An older plan with IPv6 beside its operations", () => {
   const read = open("prefix");
   const { ipv6 = [] } = read.plan;
 
-  it.each(["prefix", "vlan"])("is proved again: %s", (name) => {
-    expect(reprovePlan(open(name)).kind).toBe("proved");
+  it("is never proved, whichever release it names, since those commands would run unproved", () => {
+    expect(reprovePlan(read)).toMatchObject({ kind: "refuted", problem: expect.stringContaining("`ipv6`") });
   });
 
-  it("runs the commands that it lists, and has their addresses at its ends", () => {
+  it("shows the commands that it lists, and has their addresses at its ends", () => {
     const replay = replayPlan(read);
+    expect(listIpv6Hosts(read.plan, read)).toEqual(["gw", "n1"]);
     const steps = listRunSteps(read.plan, replay).flat();
     expect(
       steps.map(({ forward, rollback }) => [forward.map(renderAction), rollback.map(renderAction)]),
@@ -37,14 +37,6 @@ describe("An older plan with IPv6 beside its operations", () => {
       [{ ip: "fd00::2" }],
       [{ ip: "fd01::2" }],
     ]);
-  });
-
-  it.each([
-    ["a foreign command", (lines: string[]) => [...lines, "ip -6 addr flush dev e0"]],
-    ["a missing command", (lines: string[]) => lines.slice(1)],
-  ])("is refuted with %s", (_, edit) => {
-    const plan = { ...read.plan, ipv6: ipv6.map((each) => ({ ...each, revert: edit(each.revert) })) };
-    expect(reprovePlan({ ...read, plan }).kind).toBe("refuted");
   });
 
   it("moves a waiting host to a VLAN with the others, and does not stop it for that", () => {
@@ -60,26 +52,5 @@ describe("An older plan with IPv6 beside its operations", () => {
         waiting.map((step) => ({ ...step, keepsRunning: false })),
       )(hostId("n2")),
     ).toBe(false);
-  });
-
-  it.each([
-    ["fd01", []],
-    ["fd02", ["target"]],
-  ])("is compared with files that lead to %s", (target, parts) => {
-    const textOf = (network: string, number: number): string =>
-      `auto e0\niface e0 inet static\n address 10.0.0.${number}/24\n${number > 1 ? " gateway 10.0.0.1\n" : ""}iface e0 inet6 static\n address ${network}::${number}/64\n${number > 1 ? ` gateway ${network}::1\n` : ""}`;
-    const { file } = planFiles({
-      "pointsman.yaml": `version: 1
-name: t
-hosts:
-  gw: { os: debian, sysctls: { net.ipv6.conf.all.forwarding: 1 }, configuration: [{ ifupdown: gw }] }
-  n1: { os: debian, configuration: [{ ifupdown: n1 }] }
-segments: { lan: { ports: [{ host: gw, link: e0 }, { host: n1, link: e0 }] } }`,
-      ...{ "before/gw": textOf("fd00", 1), "before/n1": textOf("fd00", 2) },
-      ...{ "after/gw": textOf(target, 1), "after/n1": textOf(target, 2) },
-    });
-    expect(file && comparePlanParts(read.plan, file, ["start", "target"]).map(({ part }) => part)).toEqual(
-      parts,
-    );
   });
 });

@@ -16,7 +16,7 @@ import {
 import { IPV6, parseIp, parseIpPrefix } from "#model/ip/index.js";
 import { shellCommand } from "#model/text/index.js";
 import { lastPhaseOf } from "#plan/search/index.js";
-import type { HostIpv6, StoredSetting } from "./ipv6-summary.js";
+import type { HostIpv6, StoredSetting } from "./released-ipv6-schema.js";
 import type { PlanFile } from "./schema.js";
 
 type Plan = Pick<PlanFile, "ipv6"> & {
@@ -103,42 +103,6 @@ function keyOf(setting: StoredSetting): readonly string[] {
     String(metric),
     ...(table === null ? [] : ["table", String(table)]),
   ];
-}
-
-/** A host with a command that none of its settings explains, or whose commands do not lead from one end to the other and back. */
-export function findUntrueReleasedHost(
-  plan: Plan,
-  ends: Readonly<Record<"before" | "after", Snapshot>>,
-): string | undefined {
-  return releasedHosts(plan).find((each) => {
-    const [known, steps] = [indexCommands(each), stepsOf(each, plan)];
-    const lines = [each, ...(each.steps ?? [])].flatMap(({ commands, revert }) => [...commands, ...revert]);
-    const reaches = (end: "before" | "after", held: readonly StoredSetting[]): boolean => {
-      const links = new Set(ends[end].hosts.get(hostId(each.host))?.links.map(({ name }) => name));
-      const list = (all: readonly StoredSetting[]): string =>
-        [
-          ...new Set(
-            all
-              .filter(({ kind, link }) => kind !== "sysctl" && links.has(link))
-              .map((one) => keyOf(one).join()),
-          ),
-        ]
-          .sort()
-          .join();
-      return list(held) === list(each[end]);
-    };
-    return !(
-      lines.every((line) => known.has(line)) &&
-      reaches("after", steps.flatMap(({ forward }) => forward).reduce(run, each.before)) &&
-      reaches(
-        "before",
-        steps
-          .toReversed()
-          .flatMap(({ revert }) => revert)
-          .reduce(run, each.after),
-      )
-    );
-  })?.host;
 }
 
 function run(held: readonly StoredSetting[], { words, setting }: Command): StoredSetting[] {

@@ -7,11 +7,11 @@ import { downHostSchema } from "./down-hosts.js";
 import { fixSchema } from "./fix-schema.js";
 import { gapSchema } from "./gaps.js";
 import { guardedSchema } from "./guarded-schema.js";
-import { hostIpv6Schema } from "./ipv6-summary.js";
 import { lostUseSchema } from "./lost-uses.js";
 import { leaseSchema, operationSchema } from "./operation-schema.js";
 import { peerInUseSchema } from "./peers-in-use.js";
 import { quorumSchema } from "./quorum-schema.js";
+import { hostIpv6Schema } from "./released-ipv6-schema.js";
 import { storedClusterSchema } from "./stored-clusters.js";
 import { storedOverlaysSchema, storedPartSchema } from "./stored-overlays.js";
 import { storedRulesSchema } from "./stored-rules.js";
@@ -216,7 +216,7 @@ export const planFileSchema = z.strictObject({
    * none.
    */
   unreadFiles: z.strictObject({ count, paths: z.array(z.string()) }).exactOptional(),
-  /** Hosts with static IPv6; missing if there are none. */
+  /** Only in older plans: the hosts with static IPv6. */
   ipv6: z.array(hostIpv6Schema).exactOptional(),
   network: z.strictObject({ before: snapshot, after: snapshot }),
   /** Missing if no host has a flannel table, as in older plans, which list the entries in full. */

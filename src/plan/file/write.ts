@@ -20,7 +20,6 @@ import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { isOpening } from "./guarded-steps.js";
-import { summarizeIpv6 } from "./ipv6-summary.js";
 import { batchOpenings, findVipHolders } from "./opening-batches.js";
 import type { PeerInUse } from "./peers-in-use.js";
 import type { Caveat, ChangedFile, PlanFile } from "./schema.js";
@@ -96,7 +95,6 @@ export function buildPlanFile(
     })),
     ...work,
     files: context.files ?? [],
-    ...summarizeIpv6({ before, after }, work.phases),
     network: { before: encodeSnapshot(before), after: encodeSnapshot(after) },
     ...overlays.stored,
     ...storeRules(before, after),

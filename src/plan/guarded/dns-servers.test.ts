@@ -144,14 +144,11 @@ describe("A new DNS server", () => {
     expect(caveatsOf(file)).toContain(`\`${label}\``);
   });
 
-  it.each([
-    ["0.2.0", []],
-    ["0.3.0", ["files"]],
-  ])("that a stored plan of %s lacks is a difference in %j", (version, parts) => {
+  it("that a stored plan lacks is a difference", () => {
     const again = plan("networkd", "DNS=10.0.0.53:53");
     const steps = guardedStepsOf(again).map(({ newDnsServers: _, ...step }) => step);
-    const stored = { ...again, tool: { ...again.tool, version }, guarded: { batches: [steps] } };
-    expect(comparePlanParts(stored, again, ["files"]).map(({ part }) => part)).toEqual(parts);
+    const stored = { ...again, guarded: { batches: [steps] } };
+    expect(comparePlanParts(stored, again, ["files"]).map(({ part }) => part)).toEqual(["files"]);
   });
 });
 

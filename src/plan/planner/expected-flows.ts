@@ -72,7 +72,6 @@ const mayArrive = memoized(
     ...flow,
     during: sortVerdicts([...flow.during, "delivered"]),
     after: sortVerdicts([...flow.after, "delivered"]),
-    modelled: flow,
   }),
 );
 

@@ -42,8 +42,6 @@ export interface ExpectedFlow {
   readonly count: number;
   readonly during: readonly Verdict[];
   readonly after: readonly Verdict[];
-  /** The line without what outside networks may do, if that differs. Older plan files have this one. */
-  readonly modelled?: ExpectedFlow;
 }
 
 /** A proved phase with what its gate expects. */

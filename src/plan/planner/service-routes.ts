@@ -18,7 +18,7 @@ import {
   type Prefix,
 } from "#model/ip/index.js";
 
-/** The Service network of each member. Older plan files store a single address instead. */
+/** The Service network of each member. */
 export function serviceNetworks(clusters: readonly Cluster[]): ReadonlyMap<HostId, Prefix> {
   const known = clusters.filter(({ serviceCidr }) => serviceCidr.length < familyOf(serviceCidr.address).bits);
   return new Map(

@@ -13,7 +13,6 @@ import {
   linkOf,
   memoized,
   type Operation,
-  type Snapshot,
   VXLAN_BYTES,
 } from "#model/index.js";
 import { IPV4, IPV6 } from "#model/ip/index.js";
@@ -27,55 +26,9 @@ export function revertCommands(stages: readonly Host[]): readonly string[] {
   return last === undefined ? [] : renderSteps(last, revertOperations(stages));
 }
 
-/**
- * Whether these commands are the rollback of a step, ignoring comments. `ends`: the plan's networks.
- *
- * Older versions wrote none if a host could not roll back stage by stage, which is not a false claim. They also assumed that a restart
- * restores an MTU under `host-gw`, treated bond ports like bridge ports, gave an empty bridge the zero address, and restarted a node
- * before its default route was back. In these cases `apply` uses the current rollback.
- */
-export function isRollback(
-  commands: readonly string[],
-  stages: readonly Host[],
-  ends: readonly Snapshot[] = [],
-): boolean {
-  if (commands.length === 0 && wasUnknown(findStageByStage(stages))) return true;
-  const last = stages.at(-1);
-  if (last === undefined) return false;
-  const stated = commands.map((command) =>
-    withoutComment(command).replace(/^(ip link add .*) address 00:00:00:00:00:00/, "$1"),
-  );
-  const older = olderBonds(last, ends);
-  const counts = (command: string): boolean =>
-    !older.has(/^ip link set dev (\S+) (?:up|down|mtu \d+|address \S+)$/.exec(command)?.[1] ?? "");
-  return [null, WAYS, PLAIN_WAYS].some((ways) => {
-    const desired = renderSteps(last, ways ? revertBy(ways, stages) : revertOperations(stages)).map(
-      withoutComment,
-    );
-    return isSameValue(stated.filter(counts), desired.filter(counts));
-  });
-}
-
-/** A host's bonds and their ports, in a plan file that predates bond options. */
-function olderBonds({ id }: Host, ends: readonly Snapshot[]): ReadonlySet<string> {
-  const links = ends.flatMap(({ hosts }) => hosts.get(id)?.links ?? []);
-  const bonds = new Set(
-    links.flatMap((link) => (link.type.kind === "bond" && link.hasUnreadAttributes ? link.name : [])),
-  );
-  return new Set([
-    ...bonds,
-    ...links.flatMap(({ name, master }) => (master && bonds.has(master) ? name : [])),
-  ]);
-}
-
-/** Older versions could not reorder several addresses of one network to follow another. */
-function wasUnknown(way: readonly Operation[] | null): boolean {
-  return way === null || way.filter(({ kind }) => kind === "address-last").length > 1;
-}
-
-function findStageByStage(stages: readonly Host[]): readonly Operation[] | null {
-  const steps = stages.slice(1).map((stage, index) => findStep(stage, stages[index] ?? stage));
-  return steps.some((step) => step === null) ? null : steps.flatMap((step) => step ?? []);
+/** Whether these commands are the rollback of a step, ignoring comments. */
+export function isRollback(commands: readonly string[], stages: readonly Host[]): boolean {
+  return isSameValue(commands.map(withoutComment), revertCommands(stages).map(withoutComment));
 }
 
 /**
@@ -84,7 +37,7 @@ function findStageByStage(stages: readonly Host[]): readonly Operation[] | null 
  */
 export function revertOperations(stages: readonly Host[]): readonly Operation[] {
   const span = stages.some(({ isInCutover }) => isInCutover) ? null : rebindingOf(stages);
-  return revertBy(WAYS, span === null ? stages : stages.toSpliced(span.from + 1, span.to - span.from - 1));
+  return revertThrough(span === null ? stages : stages.toSpliced(span.from + 1, span.to - span.from - 1));
 }
 
 type Way = (from: Host, to: Host) => readonly Operation[] | null;
@@ -100,23 +53,25 @@ const findStep = remembered((from, to) => {
   return found.kind === "found" ? found.operations : null;
 });
 
-const PLAIN_WAYS: readonly Way[] = [findStep, findStepByPrimaries];
-
 /** The first that leads to an earlier stage is taken. */
-const WAYS: readonly Way[] = [...PLAIN_WAYS.map(unlessForMtu), remembered(findStepByLinkBelow)];
+const WAYS: readonly Way[] = [
+  unlessForMtu(findStep),
+  unlessForMtu(findStepByPrimaries),
+  remembered(findStepByLinkBelow),
+];
 
 function unlessForMtu(way: Way): Way {
   return (from, to) => (findStartMtu(from, to) !== null ? null : way(from, to));
 }
 
-function revertBy(ways: readonly Way[], stages: readonly Host[]): readonly Operation[] {
+function revertThrough(stages: readonly Host[]): readonly Operation[] {
   const [first, last] = [stages[0], stages.at(-1)];
   // The operator restores a device's old settings regardless of which address was first on its link: that order exists only in the
   // kernel.
   if (first !== undefined && last !== undefined && isDevice(first)) return findStep(last, first) ?? [];
   const operations: Operation[] = [];
   for (let place = stages.length - 1; place > 0; ) {
-    const step = leave(ways, stages, place);
+    const step = leave(stages, place);
     if (step === null) return [];
     operations.push(...step.operations);
     place = step.to;
@@ -133,9 +88,9 @@ interface Leaving {
  * Goes to the nearest reachable earlier stage. Some are unreachable: flannel takes its MTU from the underlying link, so that link
  * changes first in both directions; and the first address added in a network is the primary, so a restored address is not.
  */
-function leave(ways: readonly Way[], stages: readonly Host[], place: number): Leaving | null {
+function leave(stages: readonly Host[], place: number): Leaving | null {
   const from = stages[place];
-  for (const find of ways)
+  for (const find of WAYS)
     for (let to = place - 1; to >= 0; to -= 1) {
       const earlier = stages[to];
       const operations = from && earlier && !earlier.isInCutover && find(from, earlier);

@@ -3,7 +3,6 @@ import { formatIp } from "#model/ip/index.js";
 import {
   buildCompareExpected,
   checkGuarded,
-  findUntrueIpv6,
   findUntrueMark,
   findUntrueSwitchStep,
   intentOf,
@@ -56,6 +55,9 @@ export type Reproof =
 export function reprovePlan(file: ReadPlan): Reproof {
   const wrong = checkGuarded(file);
   if (wrong !== null) return refuted(wrong);
+  // Its commands are no operations, so they would run unproved.
+  if (file.plan.ipv6 !== undefined)
+    return refuted("The plan has the key `ipv6`, which only older releases wrote.");
   const given = inWrittenOrder(file);
   const replay = replayPlan(given);
   if (replay.stuck !== null) return refuted(`Host \`${replay.stuck.host}\`: ${replay.stuck.problem}.`);
@@ -147,7 +149,7 @@ function describeCounterexample(counterexample: Counterexample, phase: number): 
   return `Phase ${phase + 1}: ${state}, the flow from \`${counterexample.flow.from}\` to \`${formatIp(counterexample.flow.to)}\`${describePackets(counterexample.flow)} is ${counterexample.verdict}.`;
 }
 
-/** An older plan may have been proved for fewer flows than are now protected. */
+/** A plan may not claim more than its proof covers. */
 function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effort): string | null {
   const said = phase?.proof;
   if (said?.states === states && said.flows <= flows) return null;
@@ -155,11 +157,9 @@ function compareEffort(phase: PlanFilePhase | undefined, { states, flows }: Effo
 }
 
 /** Operators and machines run the commands, so these must match the operations. A comment only has to remain a comment. */
-function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Replay): Reproof | null {
+function findUntrueClaim({ plan, before }: ReadPlan, { changes, phases }: Replay): Reproof | null {
   const mark =
-    findUntrueMark(plan) ??
-    findUntrueIpv6(plan, ends) ??
-    findUntrueSwitchStep(plan.switchSteps ?? [], ends.before, { changes, phases });
+    findUntrueMark(plan) ?? findUntrueSwitchStep(plan.switchSteps ?? [], before, { changes, phases });
   if (mark !== null) return refuted(mark);
   for (const [index, phase] of plan.phases.entries()) {
     for (const [position, step] of phase.steps.entries()) {
@@ -168,7 +168,7 @@ function findUntrueClaim({ plan, ...ends }: ReadPlan, { changes, phases }: Repla
         changes.get(hostId(step.host))?.stages.slice(at?.fromStage ?? 0, (at?.toStage ?? 0) + 1) ?? [];
       const wrong = findUntrueCommand(step, own[0]);
       if (wrong !== null) return refuted(`Host \`${step.host}\`: ${wrong}`, index);
-      if (!isRollback(step.revert, own, [ends.before, ends.after]))
+      if (!isRollback(step.revert, own))
         return refuted(
           `Host \`${step.host}\`: the rollback of phase ${index + 1} does not restore the previous state.`,
           index,

@@ -32,7 +32,9 @@ export function buildScene(
     });
   const now = new Map([...states[0].hosts].map(([id, host]) => [id, { ...host, ...survey.get(id)?.state }]));
   const removed = [...steps.values()].flatMap(({ addresses }) => addresses?.removed ?? []);
-  const movesIpv6 = changesIpv6(plan) || removed.some((cidr) => cidr.includes(":"));
+  const movesIpv6 =
+    changesIpv6({ plan, ends: { before: states[0], after: state } }) ||
+    removed.some((cidr) => cidr.includes(":"));
   const invariants = invariantsOf(plan);
   const nodes = findNodes(now, clustersOf(plan));
   const pairs = pairNodes([...nodes.values()], policy.allPairs);

@@ -4,6 +4,7 @@ import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, need, ok, type Snapshot } from "#model/index.js";
 import { type Cell, nameTarget } from "#model/probes/index.js";
 import type { PlanFile } from "#plan/file/index.js";
+import { loadPlan } from "#workspace/index.js";
 import { buildSnapshot, type HostSketch } from "../../../../test/builders/fleet-builder.js";
 import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { planFiles } from "../../../../test/builders/plan-files.js";
@@ -23,7 +24,7 @@ import { readyBetween } from "../../../../test/run/sketched-run.js";
 import { findOtherAddresses } from "../open-hosts.js";
 import { buildRunProgram } from "../program/build-run-program.js";
 import type { CellEnds, GateProbe } from "../program/gates.js";
-import { type ReadyPlan, readReadyPlan } from "../program/ready-plan.js";
+import { type ReadyPlan, readReadyPlan, replayWhole } from "../program/ready-plan.js";
 import { expectProbed, findGateProbes } from "./gate-probes.js";
 import { probeIpv6 } from "./ipv6-cells.js";
 
@@ -117,8 +118,9 @@ describe("A proved change of IPv6", () => {
 });
 
 describe("A change of IPv6 without a proof", () => {
-  const ready = need(
-    readReadyPlan(join(import.meta.dirname, "../../../plan/file/fixtures/unproved-ipv6-prefix.json")),
+  const ready = replayWhole(
+    need(loadPlan(join(import.meta.dirname, "../../../plan/file/fixtures/unproved-ipv6-prefix.json"))),
+    "",
   );
   const cellsOf = (network: string, expected: string): object =>
     Object.fromEntries(

@@ -141,8 +141,8 @@ interface Rerouted extends CellEnds {
 }
 
 /** Once IPv6 has changed, each static default route leads to a gateway that exists, unless the host's gateway was dead before. */
-function findRerouted({ plan, states }: ReadyPlan, { hosts }: RunProgram): readonly Rerouted[] {
-  if (!changesIpv6(plan)) return [];
+function findRerouted({ plan, ends, states }: ReadyPlan, { hosts }: RunProgram): readonly Rerouted[] {
+  if (!changesIpv6({ plan, ends })) return [];
   const owned = new Set(
     [...(states.at(-1)?.hosts.values() ?? [])].flatMap(
       ({ ipv6 }) => ipv6?.addresses.map(({ ip }) => ip) ?? [],

@@ -82,7 +82,7 @@ it.each<[string, Partial<Quorum>, string[], string[]]>([
 describe("After a proved step that reloads its daemon", () => {
   const persist = [{ kind: "file", path: "/etc/netplan/a.yaml", before: null, text: "" }] as const;
   const planned = {
-    phases: [1, 2, 3].map(() => ({ ...plannedPhase(), steps: [{ host: "a" }] })),
+    phases: [1, 2, 3].map(() => ({ ...plannedPhase(), steps: [{ host: "a", operations: [] }] })),
     files: [{ host: "a", dialect: "netplan", at: persist[0].path }],
   } as unknown as PlanFile;
 

@@ -60,7 +60,7 @@ function cellsAt(
   const clusters = [{ name: "k", servers: ["n1"], agents: hosts.slice(1) }];
   const plan = {
     guarded: { batches },
-    phases: states.slice(1),
+    phases: states.slice(1).map(() => ({ steps: [] })),
     clusters,
     invariants,
     gaps: given.gaps,

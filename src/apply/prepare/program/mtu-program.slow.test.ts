@@ -62,23 +62,24 @@ function verdictWith(plan: PlanFile, keeps: (line: string) => boolean): string {
 }
 
 describe("The rollback of a restart that gave flannel a new MTU", () => {
-  it("lowers the link below a tunnel for the restart alone, where older plans name none", () => {
+  it("lowers the link below a tunnel for the restart alone", () => {
     const plan = planMtu("vxlan", 9000);
     expect(lastRollback(plan)).toEqual([
       "node-restart k3s-agent eth0 1500 eth0 9000",
       "node-pods k3s-agent 1450 cni0 flannel.1",
     ]);
-    expect(verdictWith(plan, () => false)).toBe("proved");
+    expect(verdictWith(plan, () => true)).toBe("proved");
+    expect(verdictWith(plan, () => false)).toBe("refuted");
     expect(verdictWith(plan, (line) => !line.endsWith("9000"))).toBe("refuted");
   });
 
-  it("gives the link its old MTU under `host-gw` too, where older plans name the restart alone", () => {
+  it("gives the link its old MTU under `host-gw` too", () => {
     const plan = planMtu("host-gw", 9000);
     expect(lastRollback(plan)).toEqual([
       "node-restart k3s-agent eth0 1500 eth0 9000",
       "node-pods k3s-agent 1500 cni0",
     ]);
-    expect(verdictWith(plan, (line) => line.startsWith("#"))).toBe("proved");
+    expect(verdictWith(plan, (line) => line.startsWith("#"))).toBe("refuted");
   });
 });
 
