@@ -11,6 +11,9 @@ import { lanStanzas, smallSite } from "./builders/small-site.js";
 const OWN = "address 10.0.1.@/24";
 const BOND = "bond0: bond-slaves e0 e1; bond-miimon 100; bond-mode";
 const NIC = [`e0: ${OWN}`];
+const OTHER_NIC = [`e1: ${OWN}`];
+const OWN_IPV6 = "address fd00:1::@/64";
+const ROUTES = "gateway 10.0.1.200; up ip route add 10.88.0.0/16 via 10.0.1.200";
 const BRIDGE = [`br0: ${OWN}; bridge-ports e0; bridge-stp off`];
 const BONDED = [`${BOND} active-backup; ${OWN}`];
 const STACKED = [`${BOND} active-backup`, `br0: ${OWN}; bridge-ports bond0; bridge-stp off`];
@@ -59,6 +62,12 @@ it.each<readonly [string, Stanzas, Stanzas]>([
   ["the NIC leaves a bond", BONDED, NIC],
   ["a bond goes below a bridge", BRIDGE, STACKED],
   ["a bridge gets another uplink", BRIDGE, [`br0: ${OWN}; bridge-ports e1; bridge-stp off`]],
+  ["the address moves to another NIC", NIC, OTHER_NIC],
+  ["the address moves to another NIC with its routes", [`${NIC}; ${ROUTES}`], [`${OTHER_NIC}; ${ROUTES}`]],
+  ["both families move to another NIC", [`${NIC}; ${OWN_IPV6}`], [`${OTHER_NIC}; ${OWN_IPV6}`]],
+  ["the address moves to a bridge on another NIC", NIC, [`br0: ${OWN}; bridge-ports e1; bridge-stp off`]],
+  ["another NIC takes over with another address", NIC, ["e1: address 10.0.1.1@/24"]],
+  ["a second NIC in the subnet goes down", [...NIC, "e1: address 10.0.1.1@/24"], NIC],
   ["the NIC joins a bond with another address", NIC, [`${BOND} active-backup; address 10.0.1.1@/24`]],
   ["the address moves to the native VLAN", [`${AWARE}; ${OWN}`], [AWARE, `br0.1: ${OWN}`]],
   ["the address leaves the native VLAN", [AWARE, `br0.1: ${OWN}`], [`${AWARE}; ${OWN}`]],
@@ -127,8 +136,50 @@ it.each<readonly [string, Stanzas, Stanzas]>([
     BONDED,
   ],
   ["an unused NIC joins a bridge", NIC, [...NIC, "br1: bridge-ports e1; bridge-stp off"]],
+  ["the address moves to another NIC, and the old one stays up", NIC, [...OTHER_NIC, "e0: mtu 1500"]],
 ])("There is no gap if %s.", (_, before, after) => {
   expect(turnsOf(planFiles(site(before, after)))).toEqual([]);
+});
+
+describe("An address that moves to another NIC", () => {
+  const announced = (commands: readonly string[] = []): readonly string[] => [
+    ...new Set(commands.flatMap((command) => /ip link set dev (\S+) broadcast/.exec(command)?.[1] ?? [])),
+  ];
+
+  it("is announced on the new NIC, and on the old one in the rollback of the trial and of the cutover.", () => {
+    const steps = planFiles(site(NIC, OTHER_NIC, { count: 1 })).file?.phases.map(({ steps }) => steps[0]);
+    const forward = steps?.map((step) => announced(step?.operations.map(({ command }) => command)));
+    expect(forward).toEqual([[], ["e1"]]);
+    expect(steps?.map((step) => announced(step?.revert))).toEqual([["e0"], ["e0"]]);
+  });
+
+  it("needs a cutover if the old NIC stays up, but `rp_filter` drops what arrives there.", () => {
+    const strict = "up sysctl -w net.ipv4.conf.all.rp_filter=1";
+    const files = site([`${NIC}; ${strict}`], [`${OTHER_NIC}; ${strict}`, "e0: mtu 1500"]);
+    expect(turnsOf(planFiles(files))).toEqual([["h1"], ["h2"]]);
+  });
+
+  it("needs none if its whole subnet moves to another segment.", () => {
+    const files = site([...NIC, "e2: address 10.0.9.@/24"], [...NIC, "e3: address 10.0.9.@/24"]);
+    const wire = (link: string): string =>
+      `${link}: { ports: [{ host: h1, link: ${link} }, { host: h2, link: ${link} }] }`;
+    const fleet = files["pointsman.yaml"]?.replace(
+      "segments: {",
+      `segments: { ${wire("e2")}, ${wire("e3")},`,
+    );
+    expect(turnsOf(planFiles({ ...files, "pointsman.yaml": fleet ?? "" }))).toEqual([]);
+  });
+
+  it("takes the servers of a cluster one at a time.", () => {
+    const more = "clusters: { c: { servers: [h1, h2, h3], agents: [] } }";
+    const planned = planFiles(site([`${NIC}; ${ROUTES}`], [`${OTHER_NIC}; ${ROUTES}`], { count: 3, more }));
+    expect([planned.file?.strategy, turnsOf(planned)]).toEqual(["live", [["h1"], ["h2"], ["h3"]]]);
+  });
+
+  it("is refused by name if an invariant forbids the gap.", () => {
+    const more = "invariants: [{ flow: { from: desk, to: h2 }, expect: delivered, why: monitoring }]";
+    expect(planFiles(site(NIC, OTHER_NIC, { more })).outcome).toMatchObject({ name: "forbidden-gap" });
+  });
 });
 
 it("A large fleet starts with one host, and goes on in growing groups of at most a fifth.", () => {

@@ -9,7 +9,7 @@ import {
   type GuardedChange,
   onlyResolvesNames,
 } from "#plan/guarded/index.js";
-import { named, type UnknownOutcome, unproved } from "#plan/planner/index.js";
+import { named, type PlanOutcome, type UnknownOutcome, unproved } from "#plan/planner/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
@@ -39,12 +39,13 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "
   const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
   const mayGuard = request.guarded === true || isAskedFor(whole, plain);
   const verdict = choose({ rest, guarding: guarding.kind, mayGuard });
-  if (verdict === "unknown") {
-    const caveats = distinctBy(
-      [...plain.caveats, ...listKnownHarms(whole, guarding)],
-      ({ message }) => message,
-    );
-    return withoutPlan({ ...plain, caveats }, cause, guarding, mayGuard || rest !== "unknown");
+  // What is certain of the target does not wait for `--guarded`.
+  const isTargetRefused = guarding.kind === "refused" && guarding.part.after === whole.after;
+  if (verdict === "unknown" && !isTargetRefused) {
+    const { harms, refused } = tryGuarding(whole, guarding);
+    const caveats = distinctBy([...plain.caveats, ...harms], ({ message }) => message);
+    const isAllowed = mayGuard || rest !== "unknown" || refused !== null;
+    return withoutPlan({ ...plain, caveats }, cause, refused ?? guarding, isAllowed);
   }
   if (guarding.kind === "guarded") return planGuarded(whole, guarding);
   if (guarding.kind === "refused") return { ...reviewChange(guarding.part), file: null };
@@ -103,13 +104,27 @@ function nameUnmodelled(loose: GuardedChange["loose"], ends: OpenedChange): Unkn
     : null;
 }
 
-/** What is known to be lost, however much else is unknown. Guarded steps may mend some of it, so their plan decides if there is one. */
-function listKnownHarms(whole: SearchedChange, guarding: Guarding): readonly Caveat[] {
-  const caveats =
-    guarding.kind === "guarded"
-      ? planGuarded(whole, guarding).caveats
-      : [...listWholeCaveats(whole), ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) })];
-  return caveats.filter(namesLoss);
+/**
+ * `harms`: what is known to be lost, however much else is unknown. Guarded steps may mend some of it, so their plan decides if there is
+ * one. `refused`: why `--guarded` would be refused, so that it is not advised.
+ */
+function tryGuarding(
+  whole: SearchedChange,
+  guarding: Guarding,
+): { readonly harms: readonly Caveat[]; readonly refused: Guarding | null } {
+  const guarded = guarding.kind === "guarded" ? planGuarded(whole, guarding) : null;
+  const caveats = guarded?.caveats ?? [
+    ...listWholeCaveats(whole),
+    ...listLosses({ ...whole, packets: withoutDoubts(whole.packets) }),
+  ];
+  const outcome = guarding.kind === "refused" ? guarding.part.outcome : guarded?.outcome;
+  return {
+    harms: caveats.filter(namesLoss),
+    refused:
+      outcome?.kind === "refused"
+        ? { kind: "unguardable", obstacle: { message: outcome.why, hint: "" } }
+        : null,
+  };
 }
 
 /** An unknown result that says whether guarding would help. */
@@ -129,11 +144,20 @@ function withoutPlan(
   return {
     ...plain,
     caveats: plain.caveats.filter(({ kind, notCovered }) => kind !== "request" || notCovered === undefined),
-    outcome: outcome.kind === "gave-up" ? outcome : { ...unknown, why: `${unknown.why}${advice}` },
+    outcome:
+      outcome.kind === "gave-up"
+        ? addObstacle(outcome, guarding)
+        : { ...unknown, why: `${unknown.why}${advice}` },
     isGuardable: guarding.kind === "guarded",
     ...(missingTools.length > 0 && { missingTools: missingTools.map(({ tool }) => tool) }),
     file: null,
   };
+}
+
+/** The last line of the verdict offers `--guarded` if that helps. */
+function addObstacle(outcome: Extract<PlanOutcome, { kind: "gave-up" }>, guarding: Guarding): PlanOutcome {
+  if (guarding.kind !== "unguardable") return outcome;
+  return { ...outcome, advice: `${outcome.advice ?? ""}${adviseOnGuarding(guarding, true)}`.trim() };
 }
 
 function adviseOnGuarding(guarding: Guarding, isWanted: boolean): string {

@@ -14,6 +14,7 @@ import {
 import {
   describeShrunkTunnel,
   describeSplitNodes,
+  explainQuorumGap,
   findBootRace,
   findClosedNodePorts,
   findEndedForwarding,
@@ -22,6 +23,7 @@ import {
   findK3sDoubts,
   findLostPodNetwork,
   findNewWireguard,
+  findQuorumObstacle,
   findRewiredSwitch,
   findStaleAddresses,
   findUnknownMac,
@@ -75,6 +77,12 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,
   ...TO_PODS,
+  {
+    name: "lost-quorum",
+    leadsTo: "refused",
+    find: ({ quorums, before, after }) =>
+      refuseIf(findQuorumObstacle(quorums, { before: before.snapshot, after: after.snapshot })),
+  },
   { name: "k3s-fixed-network", leadsTo: "refused", isCheck: true, find: findFixedNetworks },
   { name: "k3s-stale-address", leadsTo: "refused", isCheck: true, find: findStaleAddresses },
   { name: "k3s-node-ports", leadsTo: "refused", isCheck: true, find: findClosedNodePorts },
@@ -116,6 +124,7 @@ export const TO_ORDER: readonly ObjectionRow<OrderedChange>[] = [
     leadsTo: "refused",
     find: ({ outcome, checked }) => refuseUnownedHops(outcome, checked),
   },
+  { name: "lost-quorum", leadsTo: "refused", find: blameQuorum },
   {
     name: "owned-routes",
     leadsTo: "refused",
@@ -201,6 +210,11 @@ function findNewErrors({ checked: { newErrors }, before, after }: CheckedEnds): 
   if (newErrors.length === 0) return null;
   const why = `The change would introduce errors.${describeShrunkTunnel(newErrors, before, after)}${describeSplitNodes(newErrors, after)}`;
   return { ...refused(why), findings: causesFirst(newErrors) };
+}
+
+function blameQuorum({ outcome, quorums, before, after }: OrderedChange): RefusedOutcome | null {
+  if (outcome.kind !== "gave-up" && outcome.kind !== "impossible") return null;
+  return refuseIf(explainQuorumGap(quorums, { before: before.snapshot, after: after.snapshot }));
 }
 
 function findWireguardBackend({ before, after }: CheckedEnds): UnknownOutcome | null {

@@ -1,14 +1,18 @@
+import { isSymptom } from "#checks/index.js";
 import { isAdmittedBeforeUfw, loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
 import { withoutReplaced } from "#edit/pins/index.js";
 import { familyOf } from "#model/ip/index.js";
 import { comparePackets, type PacketComparison, withoutDoubts } from "#plan/differential/index.js";
 import {
   canLeadIn,
+  describeUnlistedNics,
   findMeasuredFlows,
   type NetworkEnds,
+  named,
   type PlanIntent,
   planIntent,
   prepareChange,
+  refused,
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
 import { findSafeOrder, type SafeOrder, weighPackets, withTriedAdvice } from "#plan/safety/index.js";
@@ -39,10 +43,23 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
     outcome: isSearched ? nameDownMembers(found.outcome, change) : found.outcome,
     objections: target.objections,
   };
-  const { outcome, objections } = raise(TO_ORDER, ordered, request);
+  const { outcome, objections } = blameUnlistedNics(raise(TO_ORDER, ordered, request), change);
   const underNewRules = outcome.kind === "refused" ? null : compareUnderNewRules(change, intent, uses);
   const lines = accountForLines(before, change.after, outcome);
   return { ...ordered, opened, outcome, objections, underNewRules, lines };
+}
+
+/** A NIC that no segment lists counts as unplugged. The errors and losses that follow from that are no fault of the config. */
+function blameUnlistedNics(raised: Objected, { before, after }: NetworkEnds): Objected {
+  const { outcome, objections } = raised;
+  const isLoss =
+    outcome.kind === "refused" && (outcome.broken.length > 0 || outcome.findings.some(isSymptom));
+  const why = isLoss ? describeUnlistedNics(before.snapshot, after.snapshot) : null;
+  if (why === null) return raised;
+  return {
+    outcome: named("unlisted-nic", refused(why)),
+    objections: objections.filter(({ row }) => row !== NEW_ERRORS.name),
+  };
 }
 
 /** The search from a start at which firewalld allows the new traffic too; null if there is none, or if the plan cannot begin with it. */

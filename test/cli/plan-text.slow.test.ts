@@ -97,7 +97,16 @@ describe("A refusal", () => {
     expect(verdict).toMatch(/^Refused/);
     expect(oneLine(first)).toMatch(cause);
     expect(text.match(/^Cause:/gm)).toHaveLength(1);
-    expect(text).not.toContain("invariants:");
+  });
+
+  it("prints the invariants that allow a loss, unless names for `--accept` do", async () => {
+    const lost = await plan([/gw/, "mtu 1500", "up ip route add blackhole 10.7.1.9/32"]);
+    expect(lost).toMatch(/\ninvariants:\n {2}- \{ flow: \{ from: n1, to: 10.7.1.9\/32 \}, expect: free/);
+    const closed =
+      "up ip route add 10.9.0.0/16 via 10.7.0.1\n  up iptables -A INPUT -p tcp --dport 22 -j DROP";
+    const waivable = await plan([/^n/, "mtu 1500", closed]);
+    expect(waivable).toContain("--accept lost-ssh:10.7.0.10");
+    expect(waivable).not.toContain("invariants:");
   });
 
   it.each([
@@ -119,7 +128,7 @@ describe("A refusal", () => {
     ]);
   });
 
-  it("lists the flows and the invariants to paste with --verbose", async () => {
+  it("lists the flows above the invariants with --verbose", async () => {
     const text = await plan([/gw/, "mtu 1500", "up ip route add blackhole 10.7.1.9/32"], "--verbose");
     expect(text).toMatch(/- n1 to 10.7.1.9: delivered now.*\ninvariants:\n/s);
   });

@@ -2,7 +2,7 @@ import { type Host, type Link, linkOn, newLink, vlansOn } from "./case.js";
 import { type ChangeKind, type Draft, freeing, type Made, numberOf } from "./change-kind.js";
 import { BRIDGE_OPTIONS, bondOptions, stack } from "./random-site.js";
 
-/** Changes of bridges, as edited files. */
+/** Changes of bridges and NICs, as edited files. */
 export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   // No flow uses the new links.
   "new-bridge": ({ some }) => {
@@ -45,6 +45,16 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
     port.name = "eth1";
     lan.lower = ["eth1"];
     return awayForAMoment(draft);
+  },
+  // The old NIC goes down, so the neighbours must learn the MAC address of the other one.
+  "other-nic": ({ some, site }) => {
+    const movers = some.flatMap((host) => {
+      const lan = linkOn(host, "lan");
+      const isStuck = host.role === "node" && site.cluster?.distribution !== "k3s";
+      return lan?.name === "eth0" && vlansOn(host, lan).length === 0 && !isStuck ? lan : [];
+    });
+    for (const lan of movers) lan.name = "eth1";
+    return movers.length === 0 ? null : { safety: "cutover" };
   },
   // The guests have to move, and no file knows them.
   "rename-bridge": (draft) => {

@@ -109,6 +109,62 @@ describe("The links of a quorum", () => {
   });
 });
 
+describe("An obstacle is named at once", () => {
+  const ROUTED = `version: 1
+name: routed
+hosts:
+${NODES.map((host) => `  ${host}: { role: hypervisor, os: proxmox, configuration: [{ ifupdown: ${host}/interfaces }] }`).join("\n")}
+  gw: { role: router, device: { links: { lan: [10.8.0.1/24], admin: [10.9.0.1/24] } } }
+segments:
+  lan: { ports: [${NODES.map((host) => `{ host: ${host}, link: eth1 }`)}, { host: gw, link: lan }, { host: gw, link: admin, vlan: 9 }] }
+`;
+  const onBridge = (subnet: number, port: string, hosts: readonly string[] = NODES): Files => {
+    const text = stanza("br1", subnet, `gateway 10.${subnet}.0.1`, `bridge-ports ${port}`);
+    return Object.fromEntries(
+      hosts.map((host, at) => [`${host}/interfaces`, text.replace("@", `${11 + at}`)]),
+    );
+  };
+  const [PLAIN, TAGGED] = [onBridge(8, "eth1"), onBridge(9, "eth1.9", ["n1"])];
+
+  it.each<[string, Files]>([
+    ["corosync", ONE_LINK],
+    ["Ceph", { "ceph.conf": CEPH.replace("/24", "/15") }],
+  ])("if the bridge of one member of %s moves to another VLAN", (_, files) => {
+    expect(planSite({ ...files, ...PLAIN }, TAGGED, ROUTED).outcome).toMatchObject({
+      ...refusal("cannot be in both VLANs"),
+      name: "lost-quorum",
+    });
+  });
+
+  it("if the bridges of all members do", () => {
+    expect(planSite({ ...ONE_LINK, ...PLAIN }, onBridge(9, "eth1.9"), ROUTED).outcome).toMatchObject({
+      ...refusal("old and new addresses both work"),
+      name: "lost-quorum",
+    });
+  });
+
+  it("but not without a quorum, or if the new address gets a VLAN interface of its own first", () => {
+    expect(planSite(PLAIN, TAGGED, ROUTED).outcome.kind).toBe("proved");
+    const both = `${PLAIN["n1/interfaces"]}${stanza("br1.9", 9).replace("@", "11")}`;
+    expect(planSite({ ...ONE_LINK, ...PLAIN }, { "n1/interfaces": both }, ROUTED).outcome.kind).toBe(
+      "proved",
+    );
+  });
+
+  it("instead of advising `--guarded`, if that would be refused", () => {
+    const far = {
+      ...HA,
+      "corosync.conf": ONE_LINK["corosync.conf"].replace("n3", "far").replace(".13", ".14"),
+    };
+    const script = networkFiles(stanza("eth1", 8, "up /usr/local/bin/tune"));
+    expect(planSite(ONE_LINK, script).isGuardable).toBe(true);
+    expect(planSite(far, script)).toMatchObject({
+      outcome: { kind: "unknown", why: expect.stringMatching(/cannot be guarded.*`far`/) },
+      isGuardable: false,
+    });
+  });
+});
+
 describe("Members", () => {
   it.each<[string, Files, Files, number[]]>([
     ["of corosync raise an MTU in turn", ONE_LINK, JUMBO, [1, 1, 1]],

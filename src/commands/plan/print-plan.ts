@@ -3,6 +3,7 @@ import { quoted, shellQuote } from "#model/text/index.js";
 import {
   listManualSteps,
   type NoPlanView,
+  needsInvariants,
   type PlanDetails,
   type PlanView,
   renderPlanText,
@@ -89,13 +90,9 @@ export function adviseOnNoPlan(
   none: NoPlanView,
   options: { readonly strategy: string; readonly verbose?: true; readonly snapshot?: string },
 ): string {
-  const { result, flows, findings, tried, wayOut } = none;
+  const { result, flows, findings, tried } = none;
   const hasMore = options.verbose !== true && flows.length + findings.length + tried.length > 0;
-  const more =
-    wayOut === undefined
-      ? " `--verbose` shows the details."
-      : " If this traffic is meant to stop, `--verbose` lists the flows and the invariants that exempt them.";
-  const advice = (text: string): string => `${text}${hasMore ? more : ""}`;
+  const advice = (text: string): string => `${text}${hasMore ? " `--verbose` shows the details." : ""}`;
   if (tried.length > 0 && options.strategy !== "auto")
     return advice("Only one strategy was tried. Omit `--strategy` to try all of them.");
   if (result === "refused" && tried.length > 0)
@@ -108,6 +105,8 @@ export function adviseOnNoPlan(
     );
   if (none.isGuardable)
     return advice("Run the same command with `--guarded`, or leave that part out of the change.");
+  if (result === "refused" && needsInvariants(none))
+    return advice("Fix the cause or add those invariants, and run the same command again.");
   if (result === "refused") return advice("Fix the cause and run the same command again.");
   if (result !== "unknown")
     return advice(

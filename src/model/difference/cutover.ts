@@ -45,7 +45,7 @@ export function cutoverOf({ stages }: Pick<Way, "stages">): CutoverSpan | null {
  * If the way cuts the host off, makes a cutover of the operations on the links concerned. Software that builds on these links acts
  * right after the batch. Returns the input if there is no gap, or if the operations cannot run as one batch.
  *
- * @param alsoCut links that the switch cuts off meanwhile.
+ * @param alsoCut links that the switch cuts off meanwhile, or whose neighbours must learn of another NIC.
  */
 export function withCutover<T extends Way>(way: T, alsoCut: readonly LinkName[] = []): T {
   const { operations, stages } = way;
@@ -132,7 +132,8 @@ export function findCutLinks(stages: readonly Host[]): readonly LinkName[] {
 
 const indexByIp = memoized((addresses: readonly Address[]) => groupBy(addresses, ({ ip }) => ip));
 
-function ownAddresses({ addresses, ipv6 }: Host): readonly Address[] {
+/** The addresses of both families, without those that routers or the kernel have given the host. */
+export function ownAddresses({ addresses, ipv6 }: Host): readonly Address[] {
   return ipv6 === undefined ? addresses : [...addresses, ...ipv6.addresses.filter(({ origin }) => !origin)];
 }
 
@@ -169,8 +170,8 @@ function hasVlanToWire(host: Host, name: LinkName): boolean {
   return walkStack(host, linkOf(host, name), isTwoWay).some(isNic);
 }
 
-/** A bridge or bond takes all frames of its ports. */
-function receives(host: Host, name: LinkName): boolean {
+/** Whether frames from the wire reach an interface. A bridge or bond takes all frames of its ports. */
+export function receives(host: Host, name: LinkName): boolean {
   const link = linkOf(host, name);
   const above = link?.master ? linkOf(host, link.master)?.type.kind : undefined;
   return (

@@ -1,6 +1,14 @@
 import { sourceOfMtu } from "#checks/index.js";
-import { type HostId, linkOf, type Route, routeText, type Snapshot } from "#model/index.js";
-import { formatIp, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
+import {
+  type Host,
+  type HostId,
+  linkOf,
+  networkOf,
+  type Route,
+  routeText,
+  type Snapshot,
+} from "#model/index.js";
+import { formatIp, formatPrefix, type Ip, isIPv6, parseIp } from "#model/ip/index.js";
 import { routeTo } from "#plan/planner/index.js";
 import { compileHost, HOP_RULE, type Hop, topologyOf } from "#simulate/dataplane/index.js";
 import type { Drop, DropCause } from "./dropped-flow.js";
@@ -136,21 +144,41 @@ function explainSilence(found: Drop, asked: Ip): DropCause {
           fix: "Keep the address, or update its users in the same change.",
         };
   }
+  const ofOwner = owner && (explainLayer2(found, owner) ?? explainNewSubnet(found, owner, asked));
+  return explainOtherRoute(found, asked) ?? ofOwner ?? explainOffLink(found, asked, isGateway);
+}
+
+function explainOffLink(found: Drop, asked: Ip, isGateway: boolean): DropCause {
+  const { drop, after } = found;
+  const { host } = drop;
+  const [owner] = topologyOf(after).ownersOf(asked);
   const route = isGateway ? null : routeOn(after, host, asked);
   const reason =
     route === null
       ? "as its gateway"
       : `because of the route \`${routeText({ ...route, preferredSource: null })}\``;
-  return (
-    explainOtherRoute(found, asked) ??
-    (owner && explainLayer2(found, owner)) ?? {
-      key: `off link ${isGateway && asked}`,
-      host,
-      source: route?.source,
-      text: `${nameFailure(found)}: ${placeOf(drop)} looks for ${address}${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ${isIPv6(asked) ? "neighbour advertisement" : "ARP reply"}.`,
-      fix: `Check the ${isGateway ? "gateway" : "prefix length, the routes"} and the VLAN of \`${host}\`.`,
-    }
-  );
+  return {
+    key: `off link ${isGateway && asked}`,
+    host,
+    source: route?.source,
+    text: `${nameFailure(found)}: ${placeOf(drop)} looks for \`${drop.unanswered}\`${owner === undefined ? "" : ` (\`${owner.id}\`)`} on its own segment ${reason}, and gets no ${isIPv6(asked) ? "neighbour advertisement" : "ARP reply"}.`,
+    fix: `Check the ${isGateway ? "gateway" : "prefix length, the routes"} and the VLAN of \`${host}\`.`,
+  };
+}
+
+/** A router that sends a host's new address along its default route has not changed, and its own settings are not at fault. */
+function explainNewSubnet({ drop, before, after }: Drop, owner: Host, asked: Ip): DropCause | null {
+  const address = owner.addresses.find(({ ip }) => ip === asked);
+  if (address === undefined || topologyOf(before).ownersOf(asked).length > 0) return null;
+  if (routeOn(after, drop.host, asked)?.destination.length !== 0) return null;
+  const subnet = formatPrefix(networkOf(address));
+  return {
+    key: `new subnet ${subnet} ${drop.host}`,
+    host: owner.id,
+    source: address.source,
+    text: `\`${owner.id}\` moves to \`${subnet}\`, but \`${drop.host}\` has no address in that subnet and no route to it.`,
+    fix: `Correct the new address, or give \`${drop.host}\` an address in that subnet or a route to it.`,
+  };
 }
 
 /** The place of such a drop may be far from both ends. */

@@ -56,7 +56,7 @@ export {
 export { renderGuideRunbook } from "./render-guide.js";
 export { renderJson } from "./render-json.js";
 export { renderMatrixText } from "./render-matrix-text.js";
-export { renderNoPlanText } from "./render-no-plan-text.js";
+export { needsInvariants, renderNoPlanText } from "./render-no-plan-text.js";
 export { counterexampleJson, renderNoPlanJson } from "./render-plan-json.js";
 export { type PlanDetails, renderPlanText } from "./render-plan-text.js";
 export { renderTraceText, type TraceResult } from "./render-trace-text.js";

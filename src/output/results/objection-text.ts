@@ -8,7 +8,6 @@ type Listed = NoPlanView["objections"][number];
 
 /** Without `--verbose`, of each kind of objection. */
 const MAX_OF_KIND = 3;
-const MAX_OPTIONS = 8;
 
 /** The objections with their names, and how to waive them. A reason that the verdict has given is not repeated. */
 export function listObjections(none: NoPlanView, style: TextStyle, isVerbose: boolean): readonly string[] {
@@ -35,7 +34,7 @@ export function listObjections(none: NoPlanView, style: TextStyle, isVerbose: bo
   const isNews = objections.some((each) => !each.isWaivable || !isTold(each, none));
   return [
     ...(isNews ? bulletList(style.bold(`Objections (${objections.length}):`), entries, style) : []),
-    ...adviseOnWaiving(objections, style, isVerbose),
+    ...adviseOnWaiving(objections, style),
   ];
 }
 
@@ -62,14 +61,8 @@ function describe(same: readonly [Listed, ...Listed[]], reason: string, isVerbos
 }
 
 /** The options are not wrapped, so that they can be copied. */
-function adviseOnWaiving(
-  objections: readonly Listed[],
-  style: TextStyle,
-  isVerbose: boolean,
-): readonly string[] {
+function adviseOnWaiving(objections: readonly Listed[], style: TextStyle): readonly string[] {
   const options = objections.filter(({ isWaivable }) => isWaivable).map(optionOf);
   if (options.length === 0) return [];
-  const shown = isVerbose ? options : options.slice(0, MAX_OPTIONS);
-  const rest = shown.length === options.length ? "" : ` (\`--verbose\` lists all ${options.length})`;
-  return [`${wrap(`To waive objections for one plan, name each${rest}:`, style)}\n  \`${shown.join(" ")}\``];
+  return [`${wrap("To waive objections for one plan, name each:", style)}\n  \`${options.join(" ")}\``];
 }

@@ -53,7 +53,15 @@ function describeExits({ demand, flow, path, hops }: CounterexampleView): readon
   ];
 }
 
-function describeStages({ stages }: CounterexampleView, whole: "phase" | "change"): readonly string[] {
+function describeStages(
+  { stages, memories }: CounterexampleView,
+  whole: "phase" | "change",
+): readonly string[] {
+  const [stale] = memories;
+  if (stages.length === 0 && stale !== undefined)
+    return [
+      `  When: ${nameMover(stale.of)} has changed, and ${nameMover(stale.host)} still has a cache entry from before`,
+    ];
   if (stages.length === 0) return [`  When: in every state of the ${whole}`];
   return stages.map(({ host: mover, stage, last }) => {
     const host = nameMover(mover);

@@ -37,7 +37,7 @@ export function renderNoPlanText(
   const caveats = (topic: ReturnType<typeof topicOf>): readonly string[] =>
     (none.caveats ?? []).flatMap((each) => (topicOf(each) === topic ? each.message : []));
   const shown = new Set(none.findings.map(({ message }) => message));
-  const hasCause = none.findings.length + none.flows.length > 0;
+  const hasCause = none.result === "refused" || none.findings.length + none.flows.length > 0;
   const isDetail = (each: Finding): boolean => each.severity === "note" || (hasCause && isSymptom(each));
   const warnings = added.filter((each) => !shown.has(each.message) && (isVerbose || !isDetail(each)));
   const losses = countedList("Known losses", caveats("losses"), style);
@@ -59,10 +59,18 @@ export function renderNoPlanText(
     ...listNewFindings(warnings, style, isVerbose),
     ...listDetails(details, style),
     ...countedList(ALL_FLOWS, isVerbose ? none.flows.map(describeFlow) : [], style),
-    ...(isVerbose && none.wayOut !== undefined ? [wrap(EXEMPT, style, 0), none.wayOut] : []),
+    ...(none.wayOut !== undefined && (isVerbose || needsInvariants(none))
+      ? [wrap(EXEMPT, style, 0), none.wayOut]
+      : []),
     ...(none.guide === undefined ? [] : [renderGuideText(none.guide, style)]),
   ];
   return `${blocks.join("\n\n")}\n`;
+}
+
+/** Whether invariants are the way to allow what a change loses. Names for `--accept` are shorter, if they cover it. */
+export function needsInvariants({ wayOut, objections }: NoPlanView): boolean {
+  const refusing = objections.filter(({ leadsTo }) => leadsTo === "refused");
+  return wayOut !== undefined && (refusing.length === 0 || refusing.some(({ isWaivable }) => !isWaivable));
 }
 
 function topicOf(caveat: Caveat): "rules" | "losses" | "other" {

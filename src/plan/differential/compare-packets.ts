@@ -126,12 +126,13 @@ function compareGroups(
   return { losses: markClosedListeners(sides, losses, { ...space, hosts }), watched, isComplete: true };
 }
 
-/** A lost ping between hosts is refused or named by the planner, which also knows what was measured. */
+/** A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not. */
 function isLeftToPlanner(
   { before: { world } }: ComparedSides,
   { from, to, use }: PacketClass,
-  { losesPing }: ClassResult,
+  { losesPing, harms }: ClassResult,
 ): boolean {
+  if (harms.some(({ harm }) => harm.kind === "retired-router")) return false;
   const answers = world.owners.get(to.sample)?.every((owner) => !stateIn(world, owner).ignoresEcho) === true;
   return use === undefined && from === null && losesPing && answers;
 }

@@ -135,7 +135,12 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
     return { kind: "freed", message, packets: [...packets], ...(waiver !== null && { waiver, ...named }) };
   }
   const caveat = { kind, message, notCovered: nameTraffic(shown), packets: [...packets] };
-  return { ...caveat, ...named, ...(isLost && ranges.length > 0 && { unreachable: nameEnds(shown) }) };
+  const owner = harm.kind === "retired-router" ? `the old router \`${harm.router}\` at ` : "";
+  return {
+    ...caveat,
+    ...named,
+    ...(isLost && ranges.length > 0 && { unreachable: owner + nameEnds(shown) }),
+  };
 }
 
 function describeAllowance(invariant: Invariant): string {

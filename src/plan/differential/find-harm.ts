@@ -1,5 +1,6 @@
-import { networkOf, roleOf } from "#model/index.js";
+import { memoized, networkOf, roleOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
+import { findRetiredFlows } from "#plan/planner/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
 import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
@@ -65,6 +66,7 @@ function isSeen({ use, to }: PacketClass): boolean {
 function judge(compared: Compared): Trial["result"] {
   if (!mayWork(compared.packets, compared.before)) return findOtherWay(compared) ?? "kept";
   const harm =
+    findRetirement(compared) ??
     findFailure(compared) ??
     findDetour(compared) ??
     findLostWire(compared) ??
@@ -93,6 +95,17 @@ function findOtherWay(compared: Compared): Harm | null {
     gateway: was?.nextHop ?? null,
   };
 }
+
+function findRetirement({ sides, packets, after }: Compared): Harm | null {
+  if (after.verdict === "delivered" || packets.from?.kind === "others") return null;
+  const router = retiredFlowsOf(sides)({ from: packets.host, to: packets.to.sample });
+  return router === null || router === packets.host ? null : { kind: "retired-router", router };
+}
+
+const retiredFlowsOf = memoized(({ hosts, intent }: ComparedSides) => {
+  const endOf = (end: "before" | "after") => ({ hosts: new Map(hosts.map((host) => [host.id, host[end]])) });
+  return findRetiredFlows({ ...intent, before: endOf("before"), after: endOf("after") });
+});
 
 function findFailure({ sides, exchange, before, after }: Compared): Harm | null {
   if (after.verdict === "delivered") return null;

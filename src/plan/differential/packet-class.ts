@@ -49,6 +49,8 @@ export type Harm =
   | { readonly kind: "no-nic" | "other-segment" | "other-nic"; readonly host: HostId }
   /** The host's interface to them joins several segments now, and fewer afterwards. */
   | { readonly kind: "fewer-segments"; readonly host: HostId }
+  /** They go to a router that their host leaves for another one. */
+  | { readonly kind: "retired-router"; readonly router: HostId }
   /** They go to a router that is not known to forward them. */
   | { readonly kind: "other-router"; readonly router: string }
   /** The router through which they enter the fleet gives up its address on their wire. */

@@ -19,6 +19,7 @@ interface HarmFacts {
 export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   dropped: { effect: "lost", words: "will be lost" },
   taken: { effect: "lost", words: "will be lost" },
+  "retired-router": { effect: "lost", words: "will be lost" },
   "on-link": { effect: "lost", words: "will be lost", kind: "outside" },
   "no-nic": { effect: "lost", words: "will be lost", kind: "cut-off" },
   "other-segment": { effect: "unsure", words: "may be lost", kind: "outside" },
@@ -53,6 +54,8 @@ export function explainHarm(harm: Harm): string {
       return `\`${harm.host}\` will no longer reach one of the segments that the machine may be on`;
     case "other-router":
       return `it will go to \`${harm.router}\`, which is not known to forward it`;
+    case "retired-router":
+      return `the old router \`${harm.router}\` stays in the subnet that the hosts leave`;
     case "no-gateway":
       return `machines that use \`${formatIp(harm.gateway)}\` as their gateway need another one`;
     case "new-source":
@@ -68,6 +71,7 @@ export function explainHarm(harm: Harm): string {
 const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
   "other-segment":
     "Machines and guests in it that are not in the fleet must move too, unless a bridge joins the two.",
+  "retired-router": "Move what it still serves, such as DNS, DHCP or NTP, to the new router.",
   "other-nic": "Check the switch yourself.",
   "other-router":
     "If it does, list the network under the device's `routes` in the fleet file. A change file can also list it under `routers`.",

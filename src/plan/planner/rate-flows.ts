@@ -29,6 +29,7 @@ import { findNeededConnections } from "./needed-connections.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { OutsideEnds } from "./outside-ends.js";
 import { findQuorumFlows } from "./quorum-flows.js";
+import { exemptRetired, findRetiredFlows } from "./retired-routers.js";
 
 /** The start and target of a change, with a rating for every flow. */
 export interface RatedChange {
@@ -92,6 +93,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const classes = clusterFlows.tellApart(classifyChange(change, staged, reaches, { nodes, quorums }));
   const outside = findOutsideAddresses(staged, prefixesOf(invariants));
   const invariantOf = buildInvariantOf(change, staged, quorums);
+  const retiredOf = findRetiredFlows(change);
   const isUnstated = findUnstatedFlows(staged, before.segments);
   const isLeftOut = (flow: Flow): boolean => isUnstated(flow) && invariantOf(flow) === null;
   const small = foldFlows({
@@ -127,8 +129,14 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     clusterFlows,
     ruleOf: (flow) => findRule(ends.after, flow),
     doubtOf: (flow) => findDoubt([...ends.after, ends.before], flow),
-    rate: (flow) =>
-      rateEnds(verdicts(flow), statedOf(flow, invariantOf(flow)), quorums.neededBy(flow) !== null),
+    rate: (flow) => {
+      const own = rateEnds(
+        verdicts(flow),
+        statedOf(flow, invariantOf(flow)),
+        quorums.neededBy(flow) !== null,
+      );
+      return retiredOf(flow) === null ? own : exemptRetired(own);
+    },
   };
 }
 

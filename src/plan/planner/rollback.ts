@@ -1,4 +1,4 @@
-import { holdsTarget } from "#model/difference/index.js";
+import { cutoverOf, holdsTarget } from "#model/difference/index.js";
 import {
   type Address,
   applyOperation,
@@ -196,10 +196,11 @@ function stageBack(
   const ends = new Map(lead.map(({ host, stages }) => [host, stages.at(-1)]));
   const known = new Map(changes.map((change) => [change.host, change]));
   const steps = phases[index]?.steps ?? [];
-  const back = steps.flatMap(
-    ({ host, fromStage, toStage }) =>
-      goBack(host, known.get(host)?.stages.slice(fromStage, toStage + 1) ?? [], starts.get(host)) ?? [],
-  );
+  const back = steps.flatMap(({ host, fromStage, toStage }) => {
+    const stages = known.get(host)?.stages ?? [];
+    const hasGap = cutoverOf({ stages }) !== null;
+    return goBack(host, stages.slice(fromStage, toStage + 1), starts.get(host), hasGap) ?? [];
+  });
   if (back.length < steps.length) return null;
   return {
     hosts: [...before.hosts.values()].map((host) => ends.get(host.id) ?? host),
@@ -208,9 +209,17 @@ function stageBack(
   };
 }
 
-/** The rollback of one step, from `start` or else from its last stage; null if it has none. */
-export function goBack(host: HostId, forward: readonly Host[], start: Host | undefined): HostChange | null {
-  const operations = revertOperations(forward);
+/**
+ * The rollback of one step, from `start` or else from its last stage; null if it has none. A batch in it excuses no loss unless the plan
+ * declares a gap for the host.
+ */
+export function goBack(
+  host: HostId,
+  forward: readonly Host[],
+  start: Host | undefined,
+  hasGap = true,
+): HostChange | null {
+  const operations = revertOperations(forward).filter(({ kind }) => hasGap || kind !== "cutover-begin");
   const stages = start === undefined ? forward.slice(-1) : [start];
   for (const operation of operations) {
     const last = stages.at(-1);

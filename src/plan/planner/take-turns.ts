@@ -6,6 +6,7 @@ import { isWiringHost, type Strategy } from "#plan/search/index.js";
 import { stageHosts } from "./change-to-rate.js";
 import { findInvariant, indexOwners } from "./invariants.js";
 import { type NetworkChange, named, type PlanOutcome, refused } from "./plan-outcome.js";
+import { findMovesToAnnounce } from "./switch/moved-addresses.js";
 
 interface Wishes {
   readonly strategies: readonly Strategy[];
@@ -24,8 +25,9 @@ export function takeTurns(
   const retagged = change.changes.map(({ stages }) =>
     findNativeUsers(stages, findRetaggedPorts(stages, change.before.segments)),
   );
+  const moved = findMovesToAnnounce(change);
   const changes = change.changes.map((each, at) =>
-    isWiringHost(each.host) ? each : withCutover(each, retagged[at]),
+    isWiringHost(each.host) ? each : withCutover(each, [retagged[at] ?? [], moved[at] ?? []].flat()),
   );
   const atSwitch = changes.filter((_, at) => retagged[at]?.length);
   const unfit = atSwitch.find((each) => cutoverOf(each) === null);
@@ -56,13 +58,15 @@ function findForbiddenGap(
   invariants: readonly Invariant[],
 ): string | null {
   const witnesses = "tried" in outcome ? (outcome.tried[0]?.witnesses ?? []) : [];
-  for (const { flow, stages } of witnesses) {
-    const cut = stages.find(
-      ({ host, stage }) => changes.find((each) => each.host === host)?.stages[stage]?.isInCutover,
-    );
+  const stagesOf = new Map(changes.map(({ host, stages }) => [host, stages]));
+  for (const { flow, stages, memories } of witnesses) {
+    // A MAC address that is stale only until the cutover announces the new one is part of the gap.
+    const cut =
+      stages.find(({ host, stage }) => stagesOf.get(host)?.[stage]?.isInCutover)?.host ??
+      memories.find(({ of }) => stagesOf.get(of)?.some(({ isInCutover }) => isInCutover))?.of;
     const invariant = cut && findInvariant(invariants, flow, indexOwners(stageHosts(before, changes)));
     if (cut && invariant?.expect === "delivered")
-      return `\`${cut.host}\` would be cut off for a moment, but an invariant requires the flow from \`${flow.from}\` to \`${formatIp(flow.to)}\` at all times (${invariant.why}). Remove the invariant to accept the gap, or pass \`--strategy live\` to search for a temporary second path.`;
+      return `\`${cut}\` would be cut off for a moment, but an invariant requires the flow from \`${flow.from}\` to \`${formatIp(flow.to)}\` at all times (${invariant.why}). Remove the invariant to accept the gap, or pass \`--strategy live\` to search for a temporary second path.`;
   }
   return null;
 }

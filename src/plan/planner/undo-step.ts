@@ -1,10 +1,18 @@
-import { findWayBetween, keepSecondaries, rebindingOf, withCutover } from "#model/difference/index.js";
+import {
+  findWayBetween,
+  keepSecondaries,
+  listLinksMovingBack,
+  rebindingOf,
+  withCutover,
+  withRetreat,
+} from "#model/difference/index.js";
 import {
   applyOperation,
   factsOfService,
   flannelTunnelOf,
   type Host,
   isDevice,
+  isOfCutover,
   isRestart,
   isSameAddress,
   isSameValue,
@@ -37,7 +45,11 @@ export function isRollback(commands: readonly string[], stages: readonly Host[])
  */
 export function revertOperations(stages: readonly Host[]): readonly Operation[] {
   const span = stages.some(({ isInCutover }) => isInCutover) ? null : rebindingOf(stages);
-  return revertThrough(span === null ? stages : stages.toSpliced(span.from + 1, span.to - span.from - 1));
+  const way = revertThrough(
+    span === null ? stages : stages.toSpliced(span.from + 1, span.to - span.from - 1),
+  );
+  const isPlain = way.every((each) => !isOfCutover(each) && each.kind !== "owner-acts");
+  return isPlain ? withRetreat(stages.toReversed(), way, (from) => asCutover(from)(way)) : way;
 }
 
 type Way = (from: Host, to: Host) => readonly Operation[] | null;
@@ -110,7 +122,7 @@ const asCutover = memoized((from: Host) =>
       if (!next.ok) return operations;
       stages.push(next.value);
     }
-    const own = withCutover({ operations, stages });
+    const own = withCutover({ operations, stages }, listLinksMovingBack(stages));
     if (own.operations !== operations) return own.operations;
     // A switch port may change together with a tag, which the host's own stages do not show.
     return withCutover(own, findRetaggedLinks(stages)).operations;

@@ -79,6 +79,7 @@ export { findFixedNetworks } from "./k3s/cluster-networks.js";
 export { findClosedNodePorts, findK3sDoubts, findStaleAddresses, findUnreadK3s } from "./k3s/evaluate-k3s.js";
 export { aimQuorum } from "./quorums/aim-quorum.js";
 export { findSpareRings, findTouchedLinks, type QuorumWork } from "./quorums/exposure.js";
+export { explainQuorumGap, findQuorumObstacle } from "./quorums/find-obstacles.js";
 export { reviewQuorums } from "./quorums/review-quorums.js";
 export { findBootRace } from "./reloads/boot-races.js";
 export { listReloadedHosts, reviewReloads } from "./reloads/unloaded-lines.js";

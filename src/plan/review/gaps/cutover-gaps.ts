@@ -1,5 +1,7 @@
 import { findPodNetworkMove } from "#checks/index.js";
+import { findNicMoves } from "#model/difference/index.js";
 import { attributeOf, linkOf } from "#model/index.js";
+import { isNic, walkStack } from "#model/stack/index.js";
 import { fewHosts } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
 import { isDuringTurn } from "#plan/steps/index.js";
@@ -66,6 +68,11 @@ export function cutoverSecondsOf({ stages, first, last }: PhaseMove): number {
       (type.kind === "ethernet" || type.kind === "bond") &&
       stages.some((stage) => linkOf(stage, name)?.isUp === false),
   );
+  const comesUp = findNicMoves(stages).some(({ to }) =>
+    walkStack(last, linkOf(last, to), () => true).some(
+      ({ link }) => isNic(link) && linkOf(first, link.name)?.isUp === false,
+    ),
+  );
   const delays = [...first.links, ...last.links].map((link) => Number(attributeOf(link, "bond.updelay")));
-  return goesDown ? CARRIER_SECONDS + Math.ceil(Math.max(...delays) / 1000) : BATCH_SECONDS;
+  return goesDown || comesUp ? CARRIER_SECONDS + Math.ceil(Math.max(...delays) / 1000) : BATCH_SECONDS;
 }

@@ -48,6 +48,9 @@ export function findSpareRings(quorum: Quorum, work: QuorumWork): readonly Quoru
 }
 
 /** The addresses of its links that a plan takes away from their hosts. */
-export function findRemovedEnds(quorum: Quorum, { before, after }: QuorumWork): readonly QuorumMove[] {
+export function findRemovedEnds(
+  quorum: Quorum,
+  { before, after }: Pick<QuorumWork, "before" | "after">,
+): readonly QuorumMove[] {
   return movesOfQuorum(quorum).filter((move) => holdsEnd(before, move) && !holdsEnd(after, move));
 }

@@ -17,6 +17,8 @@ export const refusal = {
     `${subject(quorum)} would use ${at(end)}, but the other members could not reach it there. Compare \`${quorum.kind}.conf\` with the host's addresses and cables.`,
   neverBoth: (quorum: Quorum, end: QuorumEnd): string =>
     `${subject(quorum)} uses ${at(end)}, and can move only while its old and new addresses both work. No phase of this change has both. Add the new addresses in one plan, and remove the old ones in another.`,
+  otherVlan: (quorum: Quorum, end: QuorumEnd): string =>
+    `${subject(quorum)} uses ${at(end)}, and can move only while its old and new addresses both work. Their interface cannot be in both VLANs at once. Add the new address on a VLAN interface of its own in one plan, and remove the old one in another.`,
   emptyNetwork: (key: string): string =>
     `No host has an address in Ceph's new \`${key}\`. Add the addresses, or correct \`ceph.conf\`.`,
   fixedLink:

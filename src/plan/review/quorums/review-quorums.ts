@@ -1,5 +1,5 @@
 import { err, isDevice, ok, type Result, type Snapshot } from "#model/index.js";
-import { hostsOfQuorum, movesOfQuorum, type Quorum, type QuorumLink } from "#model/quorum/index.js";
+import { hostsOfQuorum, type Quorum, type QuorumLink } from "#model/quorum/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
 import { findMemberTurn } from "#plan/search/index.js";
@@ -7,6 +7,7 @@ import { renderQuorumSteps } from "#plan/steps/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
 import { holdsEnd } from "./aim-quorum.js";
 import { findRemovedEnds, findSpareRings, findTouchedLinks, type QuorumWork } from "./exposure.js";
+import { findObstacle } from "./find-obstacles.js";
 import { caveat, refusal } from "./messages.js";
 
 interface PhasedWork extends QuorumWork {
@@ -32,18 +33,9 @@ export function reviewQuorums(
 /** A move that no phase depends on is left for afterwards, so that `apply` need not wait for it. */
 function placeMove(quorum: Quorum, work: PhasedWork): Result<Quorum, string> {
   const { links, target } = quorum;
-  const lost = links
-    .flatMap(({ ends }) => ends)
-    .find((end) => holdsIpv6(work.before, end) && !holdsIpv6(work.after, end));
-  if (lost !== undefined) return err(refusal.losesIpv6(quorum, lost));
+  const obstacle = findObstacle(quorum, work);
+  if (obstacle !== null) return err(obstacle);
   if (target === undefined) return ok(quorum);
-  const stranded = movesOfQuorum(quorum).find(
-    ({ link, to }) => to === null && target.some(({ id }) => id === link),
-  );
-  if (stranded !== undefined) return err(refusal.stranded(quorum, stranded));
-  const empty = target.find(({ id, ends }) => ends.length === 0 && links.every((link) => link.id !== id));
-  if (empty !== undefined) return err(refusal.emptyNetwork(empty.id));
-  if (quorum.hasFixedLink) return err(refusal.fixedLink);
   const old = new Set(links.flatMap(({ ends }) => ends.map(({ ip }) => ip)));
   const added = target.map((link) => ({ ...link, ends: link.ends.filter(({ ip }) => !old.has(ip)) }));
   const [missed] = findUnreached(quorum, added, work.after);
@@ -55,10 +47,6 @@ function placeMove(quorum: Quorum, work: PhasedWork): Result<Quorum, string> {
     (state) => findUnreached(quorum, [...links, ...added], state).length <= broken,
   );
   return index < 0 ? err(refusal.neverBoth(quorum, removed)) : ok({ ...quorum, movesIn: index + 1 });
-}
-
-function holdsIpv6({ hosts }: Snapshot, { host, ipv6 }: QuorumLink["ends"][number]): boolean {
-  return host !== null && hosts.get(host)?.ipv6?.addresses.some(({ ip }) => ip === ipv6) === true;
 }
 
 /** Each member is tried from two others, which finds a split without trying all pairs. */

@@ -1,4 +1,4 @@
-import { type CutoverSpan, cutoverOf, findCutLinks } from "#model/difference/index.js";
+import { type CutoverSpan, cutoverOf, findCutLinks, findNicMoves } from "#model/difference/index.js";
 import { groupBy, type HostId, isOfCutover, isOfEtcd, linkOf, type Snapshot } from "#model/index.js";
 import { hostsOfQuorum } from "#model/quorum/index.js";
 import { findRetaggedPorts } from "#model/stack/index.js";
@@ -128,5 +128,6 @@ function isTrueCutover(change: HostChange, { segments }: Snapshot): boolean {
   });
   const isBatch = /^cutover-begin cutover-end( owner-acts)?$/.test(marks.join(" "));
   const own = stages.slice(from, to + 1);
-  return from >= 0 && isBatch && findCutLinks(own).length + findRetaggedPorts(own, segments).length > 0;
+  const causes = [findCutLinks(own), findRetaggedPorts(own, segments), findNicMoves(own)];
+  return from >= 0 && isBatch && causes.some(({ length }) => length > 0);
 }
