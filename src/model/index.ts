@@ -335,6 +335,7 @@ export {
   wordOf,
 } from "./link-attributes.js";
 export { addressesOfLink, isSpareNic, linkOf, portsOfLink, topLinkOf, vlansOfLink } from "./link-lookup.js";
+export { listLinkNames, matchLink } from "./link-places.js";
 export {
   detectPodNetworks,
   hasRole,

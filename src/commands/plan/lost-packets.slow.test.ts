@@ -271,8 +271,9 @@ describe("Among hosts that change alike,", () => {
   });
 
   it("the states between are tried in both directions between the first and the last, and not for every pair", () => {
-    const { watched } = compareSite(writeSite(SITE, BRIDGED, { more: 10 }));
-    const pairs = watched.map(({ host, owner }) => `${host} ${owner}`);
+    const { watched, watchedApart } = compareSite(writeSite(SITE, BRIDGED, { more: 10 }));
+    const pairs = [...watched, ...watchedApart(String)].map(({ host, owner }) => `${host} ${owner}`);
+    expect(watchedApart(() => "all at once")).toEqual([]);
     expect(pairs).toEqual(expect.arrayContaining(["n0 n1", "n0 n9", "n9 n0"]));
     expect(pairs).not.toContain("n4 n5");
   });

@@ -31,6 +31,8 @@ export interface AddressSpace {
   readonly isTouched: (address: Ip) => boolean;
   /** The same for the addresses of one class. */
   readonly keyOf: (address: Ip) => string;
+  /** The same for addresses that would be of one class without some routes, which are given by host index and destination. */
+  readonly keyWithout: (address: Ip, isLeftOut: (host: number, network: Prefix) => boolean) => string;
   /** A network and the smaller ones in it that either side names, each with the address of a machine that is in no smaller one. */
   readonly split: (network: Prefix) => readonly SampledPrefix[];
   /** Joins the targets that only rules for other senders tell apart. The sender is one of `outside`. */
@@ -72,6 +74,16 @@ export function splitAddresses(sides: ComparedSides, hosts: readonly HostPair[])
   return {
     outside,
     keyOf,
+    keyWithout: (address, isLeftOut) =>
+      listAround(table, address)
+        .filter(
+          ({ prefix, hosts, lists, pairs }) =>
+            lists.length + pairs.length > 0 ||
+            hosts.size === 0 ||
+            ![...hosts].every((host) => isLeftOut(host, prefix)),
+        )
+        .map((each) => numbers.get(each))
+        .join(),
     split: (network) =>
       cached(parts, prefixKey(network), () =>
         pickSamples([

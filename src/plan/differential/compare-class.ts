@@ -4,7 +4,7 @@ import { isClusterLink, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { TOO_MANY_PATHS, type Trial, tryClass } from "./find-harm.js";
 import type { Harm, PacketClass, PortClass } from "./packet-class.js";
 import { buildSplitPorts, type SplitPorts } from "./port-classes.js";
-import { readRules } from "./rule-terms.js";
+import { asSender, readRules } from "./rule-terms.js";
 import { listOutcomes, type Walked } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
@@ -88,7 +88,11 @@ function tryOnPath(
     exchanges.before.incoming === exchanges.after.incoming && describePaths(before) === describePaths(after);
   const isSameForAll = isSamePath && !isForwarded && !ruled.some(mayDiffer) && !ruled.some(hasOtherPorts);
   if (isSameForAll || ruled.length === 0) return [tryPorts(sides, packets, ANY_PORT)];
-  const terms = ruled.flatMap((host) => [readRules(host.before), readRules(host.after)]);
+  const isSender = ({ index }: HostPair): boolean =>
+    index === exchanges.before.host && !mayAccept(sides, index, [...before, ...after]);
+  const terms = ruled.flatMap((host) =>
+    [readRules(host.before), readRules(host.after)].map((each) => (isSender(host) ? asSender(each) : each)),
+  );
   // A host on the path may masquerade the packet.
   const addresses = [
     ...[exchanges.before, exchanges.after].flatMap(({ source, pod, to: destination }) =>
@@ -98,6 +102,20 @@ function tryOnPath(
   ];
   return trySplit(sides, packets, (known) => splitPorts(terms, known), new Set(addresses));
 }
+
+/** Whether a request may end on this host: the routes lead there or to no known end, or some rule may divert it. */
+function mayAccept(sides: ComparedSides, host: number, outcomes: readonly Walked[]): boolean {
+  const endsThere = ({ request }: Walked): boolean =>
+    request === null || (request.host === host && request.nextHop === null);
+  return outcomes.some(endsThere) || mayDivert(sides);
+}
+
+const mayDivert = memoized(({ hosts }: ComparedSides): boolean =>
+  hosts
+    .flatMap(({ before, after }) => [before, after])
+    .map(readRules)
+    .some(({ redirects, marks }) => redirects || marks),
+);
 
 /**
  * A rule for other addresses tells no ports apart. But NAT may give the packets such an address, so the ports are split again until no

@@ -4,14 +4,16 @@ import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/
 import type { Use } from "#plan/uses/index.js";
 import { isNameOfLogin, nameOfInvariant } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
-import { splitAddresses } from "./address-classes.js";
+import { type AddressSpace, splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
 import { buildCompare, type ClassResult } from "./compare-class.js";
+import { findHostKinds } from "./host-kinds.js";
 import { listClasses } from "./list-classes.js";
 import type { PacketClass, PacketLoss } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
 import { listBorders, stateIn } from "./send.js";
-import { type ComparedSides, groupAlike, type HostPair, openSides } from "./sides.js";
+import { type ComparedSides, type HostPair, openSides } from "./sides.js";
+import { EVERY_CLASS, openTwins, type Selection } from "./twin-packets.js";
 import { isClusterPort, listNamedPackets, listNeededPackets } from "./use-packets.js";
 import { loginOf } from "./word-harms.js";
 
@@ -20,6 +22,8 @@ export interface PacketComparison {
   readonly losses: readonly PacketLoss[];
   /** What must also work in between. */
   readonly watched: readonly WatchedClass[];
+  /** What else must, if hosts with different labels move in different phases. */
+  readonly watchedApart: (labelOf: (host: HostId) => string) => readonly WatchedClass[];
   /** false if there are too many classes to try them all. */
   readonly isComplete: boolean;
 }
@@ -59,71 +63,100 @@ export function compareConnections(
 ): PacketComparison {
   const seen = uses.filter(({ evidence }) => evidence.kind === "connection");
   const families = seen.length === 0 ? [] : openSides(networks, intent, seen);
-  return joinFamilies(families.map((sides) => compareGroups(sides, [], () => false)));
+  return joinFamilies(families.map((sides) => compareGroups(sides, [], () => EVERY_CLASS)));
 }
 
 function joinFamilies(found: readonly PacketComparison[]): PacketComparison {
   return {
     losses: found.flatMap(({ losses }) => losses),
     watched: found.flatMap(({ watched }) => watched),
+    watchedApart: (labelOf) => found.flatMap(({ watchedApart }) => watchedApart(labelOf)),
     isComplete: found.every(({ isComplete }) => isComplete),
   };
 }
 
+/** The comparison that tries each class of packets between all hosts. It is what the shorter one must agree with. */
+export function compareEachHost(sides: ComparedSides): PacketComparison {
+  return compareGroups(
+    sides,
+    sides.hosts.map((host) => [host]),
+    () => EVERY_CLASS,
+  );
+}
+
 function compareFamily(sides: ComparedSides): PacketComparison {
-  const singles = sides.hosts.map((host) => [host]);
-  if (singles.length <= FEW_HOSTS) return compareGroups(sides, singles);
-  const folded = compareGroups(sides, groupAlike(sides));
-  if (folded.losses.length === 0 || singles.length > LISTED_HOSTS) return folded;
+  if (sides.hosts.length <= FEW_HOSTS) return compareEachHost(sides);
+  const kinds = findHostKinds(sides);
+  const twins = openTwins(sides, kinds);
+  const compared = compareGroups(sides, kinds.groups, twins.skipHarmless);
+  const folded: PacketComparison = {
+    ...compared,
+    watchedApart: (labelOf) => {
+      const select = compared.watched.length === 0 ? null : twins.selectApart(labelOf);
+      return select === null ? [] : compareGroups(sides, kinds.groups, select).watched;
+    },
+  };
+  if (folded.losses.length === 0 || sides.hosts.length > LISTED_HOSTS) return folded;
   // This pass only adds each host's own addresses to the losses, so it leaves out the kinds of traffic that lose nothing.
-  const kindOf = ({ from, to }: PacketClass): string => `${from?.kind} ${to.kind}`;
-  const kinds = new Set(folded.losses.map(kindOf));
-  const listed = compareGroups(sides, singles, (packets) => kinds.has(kindOf(packets)));
+  const kindOf = ({ from, to }: Pick<PacketClass, "from" | "to">): string => `${from?.kind} ${to.kind}`;
+  const lost = new Set(folded.losses.map(kindOf));
+  const listed = compareGroups(
+    sides,
+    sides.hosts.map((host) => [host]),
+    (space) => {
+      const { isOpen, settle } = openTwins(sides, kinds).skipHarmless(space);
+      return { isOpen: (ends) => lost.has(kindOf(ends)) && isOpen(ends), settle };
+    },
+  );
   return listed.isComplete ? { ...folded, losses: listed.losses } : folded;
 }
 
 /**
  * The first host of each group sends for all of it. Hosts that are alike at both ends may still move in different phases, so the last
- * one sends too, for the states between: packets then go to hosts that move earlier, later and at the same time.
+ * one may send too, for the states between: packets then go to hosts that move earlier, later and at the same time.
  */
 function compareGroups(
   sides: ComparedSides,
   groups: readonly (readonly HostPair[])[],
-  isAsked: (packets: PacketClass) => boolean = () => true,
+  select: (space: AddressSpace) => Selection,
 ): PacketComparison {
   const senders = groups.flatMap((group) => group.filter((_, at) => at === 0 || at === group.length - 1));
   const hosts = groups.flatMap((group) => group.filter((_, at) => at <= 1 || at === group.length - 1));
   const members = new Map(groups.map((group) => [group[0]?.id, group.map(({ id }) => id)]));
   const compare = buildCompare(sides);
+  const space = splitAddresses(sides, hosts);
+  const { isOpen, settle } = select(space);
   const losses: PacketLoss[] = [];
   const watched: WatchedClass[] = [];
   const add = (packets: PacketClass): number => {
     const result = compare(packets);
-    if (result.harms.length + result.watched.length === 0) return result.hops;
     const owner = sides.hosts[sides.before.world.owners.get(packets.to.sample)?.[0] ?? -1]?.id;
+    const harms = isLeftToPlanner(sides, packets, result)
+      ? []
+      : result.harms.filter((each) => matters(sides, packets, each));
+    if (packets.use === undefined)
+      settle({ isHarmed: harms.length > 0, isWatched: result.watched.length > 0 });
+    if (harms.length + result.watched.length === 0) return result.hops;
     // A use is its own host's, unless any host may have it.
     const alike = (packets.use?.host ? undefined : members.get(packets.host)) ?? [packets.host];
     const known = { ...packets, hosts: alike, owner, allowedBy: findAllowance(sides.intent, packets, owner) };
-    const isRepeated = packets.use === undefined && !members.has(packets.host);
-    const harms = isRepeated || isLeftToPlanner(sides, packets, result) ? [] : result.harms;
-    losses.push(
-      ...harms.filter((each) => matters(sides, packets, each)).map((each) => ({ ...known, ...each })),
-    );
+    if (packets.use !== undefined || members.has(packets.host))
+      losses.push(...harms.map((each) => ({ ...known, ...each })));
     watched.push(...listWatched(sides, known, result));
     return result.hops;
   };
+  const found = { watched, watchedApart: () => [] };
   for (const packets of listNeededPackets(sides, senders)) add(packets);
-  const space = splitAddresses(sides, hosts);
   let hops = 0;
   for (const some of [
     listNamedPackets(sides, groups, space, () => losses.length),
-    listClasses(sides, space, { senders, hosts }),
+    listClasses(sides, space, { senders, hosts }, isOpen),
   ])
     for (const packets of some) {
-      if (hops > MAX_HOPS) return { losses, watched, isComplete: false };
-      if (packets.use !== undefined || isAsked(packets)) hops += add(packets);
+      if (hops > MAX_HOPS) return { ...found, losses, isComplete: false };
+      hops += add(packets);
     }
-  return { losses: markClosedListeners(sides, losses, { ...space, hosts }), watched, isComplete: true };
+  return { ...found, losses: markClosedListeners(sides, losses, { ...space, hosts }), isComplete: true };
 }
 
 /** A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not. */

@@ -104,7 +104,10 @@ const TOO_MANY: Caveat = {
 };
 
 /** One caveat for each way in which a change affects packets. */
-export function describeLosses({ losses, isComplete }: Omit<PacketComparison, "watched">): readonly Caveat[] {
+export function describeLosses({
+  losses,
+  isComplete,
+}: Pick<PacketComparison, "losses" | "isComplete">): readonly Caveat[] {
   const keyOf = ({ harm, allowedBy }: PacketLoss): string =>
     `${harm.kind} ${"router" in harm && harm.router} ${allowedBy?.why}`;
   return [...grouped(losses, keyOf).map(describeGroup), ...(isComplete ? [] : [TOO_MANY])];

@@ -18,6 +18,6 @@ export {
 } from "./describe-losses.js";
 export { type FollowedConnection, followConnections } from "./follow-connections.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
-export { findInterruptions, guardPhase } from "./interruptions.js";
+export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";

@@ -17,7 +17,7 @@ import {
   type Strategy,
 } from "#plan/search/index.js";
 import { buildWorld, type World } from "#simulate/dataplane/index.js";
-import type { WatchedClass } from "./compare-packets.js";
+import type { PacketComparison, WatchedClass } from "./compare-packets.js";
 import type { PacketLoss } from "./packet-class.js";
 import { countHops, listBorders, sendAll, type Walked } from "./send.js";
 
@@ -38,6 +38,21 @@ const MAX_HOPS = 10_000_000;
 /** The work that is left for traffic which is neither in use nor needed. */
 interface Budget {
   hops: number;
+}
+
+/** The classes that must work in all states of these phases; with null, in those of any order. */
+export function listWatchedIn(
+  { watched, watchedApart }: PacketComparison,
+  phases: readonly Phase[] | null,
+): readonly WatchedClass[] {
+  const steps = phases?.flatMap((phase, at) =>
+    phase.steps.map(({ host, toStage }) => ({ host, text: `${at} ${toStage}` })),
+  );
+  const byHost = steps && groupBy(steps, ({ host }) => host);
+  return [
+    ...watched,
+    ...watchedApart((host) => (byHost ? `${byHost.get(host)?.map(({ text }) => text)}` : host)),
+  ];
 }
 
 /** The classes that work before and after a plan, and are not shown to work in all states between. A stopped node is owed nothing. */

@@ -5,6 +5,7 @@ import { ownAddresses, routeTo } from "#plan/planner/index.js";
 import { type Exchange, isFlowTarget, type PacketEnd, podAt, somePodOf } from "#simulate/dataplane/index.js";
 import type { AddressSpace } from "./address-classes.js";
 import { isSameBorder, isSameWire } from "./borders.js";
+import type { PacketEnds } from "./host-kinds.js";
 import type { AddressClass, BothSides, PacketClass } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 import { longestRoute, sendAll, stateIn, type Walked } from "./send.js";
@@ -15,25 +16,22 @@ export interface Origin extends BothSides<Omit<Exchange, "to">> {
   readonly from: AddressClass | null;
 }
 
-/** Every class of packets that the change may matter to: from `senders`, their pods and whatever enters through them, to `hosts` and the rest. */
+/**
+ * Every class of packets that the change may matter to: from `senders`, their pods and whatever enters through them, to `hosts` and the
+ * rest. `isOpen` is asked just before each class, so it can use what the earlier ones showed.
+ */
 export function* listClasses(
   sides: ComparedSides,
   space: AddressSpace,
   { senders, hosts }: Readonly<Record<"senders" | "hosts", readonly HostPair[]>>,
+  isOpen: (ends: PacketEnds) => boolean,
 ): Generator<PacketClass, void> {
   const owned = hosts.flatMap(listAddresses);
   const all = [...owned, ...hosts.flatMap((host) => findPods(sides, host) ?? []), ...space.outside];
   const touched = all.filter(({ sample }) => space.isTouched(sample));
   const targetsOf = (sources: readonly AddressClass[]): readonly AddressClass[] =>
     sources.some(({ sample }) => space.isTouched(sample)) ? all : touched;
-  for (const host of senders) {
-    const pods = findPods(sides, host);
-    const own = listAddresses(host);
-    const isAsked = ({ kind }: AddressClass): boolean =>
-      kind === "host" || (kind === "pods" ? pods !== null : !isDevice(host.before));
-    yield* sendTo(sides, fromHost(host), targetsOf(own).filter(isAsked));
-    if (pods !== null) yield* sendTo(sides, fromPod(host, pods), targetsOf([pods, ...own]));
-  }
+  for (const host of senders) yield* listLeaving(sides, host, targetsOf, isOpen);
   for (const host of senders.filter(
     ({ change, before }) => change !== "none" || readRules(before).redirects,
   )) {
@@ -41,11 +39,29 @@ export function* listClasses(
     for (const others of space.outside)
       yield* listEntering(
         sides,
-        host,
-        others,
+        { host, from: others },
         cached(sorted, targetsOf([others]), (targets) => sortTargets(sides, space, host, targets)),
+        isOpen,
       );
   }
+}
+
+/** The packets of a host and of its pods. */
+function* listLeaving(
+  sides: ComparedSides,
+  host: HostPair,
+  targetsOf: (sources: readonly AddressClass[]) => readonly AddressClass[],
+  isOpen: (ends: PacketEnds) => boolean,
+): Generator<PacketClass, void> {
+  const pods = findPods(sides, host);
+  const own = listAddresses(host);
+  const isAsked = ({ kind }: AddressClass): boolean =>
+    kind === "host" || (kind === "pods" ? pods !== null : !isDevice(host.before));
+  for (const to of targetsOf(own))
+    if (isAsked(to) && isOpen({ host, from: null, to })) yield* sendTo(sides, fromHost(host), [to]);
+  if (pods === null) return;
+  for (const to of targetsOf([pods, ...own]))
+    if (isOpen({ host, from: pods, to })) yield* sendTo(sides, fromPod(host, pods), [to]);
 }
 
 /** The classes from one origin. An address that its host gives up is followed to the new one. If there is none, it is left out, unless `isNeeded`. */
@@ -208,17 +224,18 @@ function sortTargets(
 /** The packets of others to a changed host, and those that it routes for them. */
 function* listEntering(
   sides: ComparedSides,
-  host: HostPair,
-  others: AddressClass,
+  { host, from }: { readonly host: HostPair; readonly from: AddressClass },
   { own, routedFor }: HostTargets,
+  isOpen: (ends: PacketEnds) => boolean,
 ): Generator<PacketClass, void> {
-  for (const target of own) {
-    const origin = fromOutside(sides, host, others, target.sample);
-    if (origin !== null) yield* sendTo(sides, origin, [target]);
+  for (const to of own) {
+    const origin = isOpen({ host, from, to }) ? fromOutside(sides, host, from, to.sample) : null;
+    if (origin !== null) yield* sendTo(sides, origin, [to]);
   }
-  const beyond = routedFor(others);
-  const origin = beyond.length === 0 ? null : fromOutside(sides, host, others);
-  if (origin !== null) yield* sendTo(sides, origin, beyond);
+  const beyond = routedFor(from);
+  const origin = beyond.length === 0 ? null : fromOutside(sides, host, from);
+  if (origin === null) return;
+  for (const to of beyond) if (isOpen({ host, from, to })) yield* sendTo(sides, origin, [to]);
 }
 
 /**

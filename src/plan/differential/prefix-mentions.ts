@@ -18,6 +18,8 @@ export interface PrefixMention {
   readonly prefix: Prefix;
   /** Its routes, by host and table. */
   readonly routes: Map<string, Record<"before" | "after", string>>;
+  /** The hosts with those routes, by index. */
+  readonly hosts: Set<number>;
   /** The lists of other settings that hold it, by index. */
   readonly lists: number[];
   /** The rules that hold it and need both ends of a packet, by index. */
@@ -28,12 +30,20 @@ export interface PrefixMention {
 export function collectMentions(sides: ComparedSides, hosts: readonly HostPair[]): readonly PrefixMention[] {
   const mentions = new Map<number | string, PrefixMention>();
   const mentionOf = (prefix: Prefix): PrefixMention =>
-    cached(mentions, prefixKey(prefix), () => ({ prefix, routes: new Map(), lists: [], pairs: [] }));
+    cached(mentions, prefixKey(prefix), () => ({
+      prefix,
+      routes: new Map(),
+      hosts: new Set<number>(),
+      lists: [],
+      pairs: [],
+    }));
   mentionOf(defaultPrefix(sides.family));
   for (const host of hosts)
     for (const side of ["before", "after"] as const)
       for (const route of host[side].routes) {
-        const slot = cached(mentionOf(route.destination).routes, `${host.index} ${route.table}`, () => ({
+        const mention = mentionOf(route.destination);
+        mention.hosts.add(host.index);
+        const slot = cached(mention.routes, `${host.index} ${route.table}`, () => ({
           before: "",
           after: "",
         }));

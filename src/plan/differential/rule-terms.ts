@@ -1,7 +1,14 @@
-import type { Element, FilterExpression, FilterRange, Statement, Test } from "#model/filter/index.js";
+import type {
+  Element,
+  FilterExpression,
+  FilterPattern,
+  FilterRange,
+  Statement,
+  Test,
+} from "#model/filter/index.js";
 import { type Firewall, grouped, type Host, type IpSet, memoized } from "#model/index.js";
-import { firewallPattern } from "#model/software/index.js";
 import { isListOf, joinPortRules } from "./join-port-rules.js";
+import { listOwnChains } from "./own-chains.js";
 
 /** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
 export interface RuleTerms {
@@ -14,6 +21,8 @@ export interface RuleTerms {
   /** The addresses that NAT rules state; null for one that is not a constant. */
   readonly translations: readonly (FilterRange["from"] | null)[];
   readonly ports: readonly PortTerm[];
+  /** The names that rules test, such as those of links. */
+  readonly links: readonly FilterPattern[];
   /** A rule marks packets, so their route may depend on their port. */
   readonly marks: boolean;
   /** A rule forwards a port. */
@@ -29,6 +38,8 @@ export type AddressPair = readonly [sources: readonly FilterRange[], destination
 interface PortTerm {
   readonly ranges: readonly FilterRange[];
   readonly needs: readonly (readonly FilterRange[])[];
+  /** They are tested only as the destination of packets for the host itself. */
+  readonly isInbound: boolean;
 }
 
 const NO_TERMS: RuleTerms = {
@@ -37,6 +48,7 @@ const NO_TERMS: RuleTerms = {
   pairs: [],
   translations: [],
   ports: [],
+  links: [],
   marks: false,
   redirects: false,
   masquerades: false,
@@ -47,19 +59,15 @@ export function readRules({ firewall }: Pick<Host, "firewall">): RuleTerms {
   return firewall === undefined ? NO_TERMS : findTerms(firewall);
 }
 
-const FOREIGN_CHAIN = new RegExp(`^(?!${firewallPattern("operatorChains")})${firewallPattern("chains")}`);
-const FOREIGN_TABLE = new RegExp(`^${firewallPattern("tables")}$`);
-
 interface Term {
-  readonly of: "address" | "port" | "other";
+  readonly of: "address" | "port" | "destination-port" | "other";
   readonly ranges: readonly FilterRange[];
+  readonly names: readonly FilterPattern[];
 }
 
-const findTerms = memoized(({ tables, ipsets }: Firewall): RuleTerms => {
-  const own = tables.filter(({ name }) => !FOREIGN_TABLE.test(name));
-  const chains = own.flatMap((table) =>
-    table.chainNames().flatMap((name) => (FOREIGN_CHAIN.test(name) ? [] : (table.chain(name) ?? []))),
-  );
+const findTerms = memoized((firewall: Firewall): RuleTerms => {
+  const { ipsets } = firewall;
+  const { tables: own, chains } = listOwnChains(firewall);
   const all = chains.flatMap(({ rules }) => rules);
   const statements = all.flatMap((rule) => rule.statements);
   const terms = statements.flatMap((statement) => termsOf(statement, ipsets));
@@ -85,7 +93,15 @@ const findTerms = memoized(({ tables, ipsets }: Firewall): RuleTerms => {
       return sources && destinations ? [[sources, destinations] as const] : [];
     }),
     translations: statements.flatMap(translationsOf),
-    ports: chains.flatMap(({ rules }) => joinPortRules(rules)).flatMap((rule) => portsOf(rule, ipsets)),
+    ports: chains.flatMap(({ rules, isInbound }) =>
+      joinPortRules(rules).flatMap((rule) => portsOf(rule, ipsets, isInbound)),
+    ),
+    links: [
+      ...terms.flatMap(({ names }) => names),
+      ...own
+        .flatMap(({ bases }) => bases.flatMap(({ links }) => links ?? []))
+        .map((name) => ({ name, isPrefix: false })),
+    ],
     marks: statements.some((each) => each.kind === "set" && each.field === "mark"),
     redirects: statements.some((each) => each.kind === "translate" && each.side === "destination"),
     masquerades: statements.some((each) => each.kind === "translate" && each.side === "source"),
@@ -104,6 +120,11 @@ function splitEnds(
   return { ends, rest: statements.filter((each) => !ends.includes(each)) };
 }
 
+/** The terms that matter to the host's own requests, whose replies all come to the same port. */
+export const asSender = memoized(
+  (terms: RuleTerms): RuleTerms => ({ ...terms, ports: terms.ports.filter(({ isInbound }) => !isInbound) }),
+);
+
 function translationsOf(statement: Statement): RuleTerms["translations"] {
   if (statement.kind !== "translate") return [];
   const { address } = statement;
@@ -111,7 +132,11 @@ function translationsOf(statement: Statement): RuleTerms["translations"] {
   return [address.kind === "constant" && typeof address.value !== "string" ? address.value : null];
 }
 
-function portsOf(statements: readonly Statement[], ipsets: Firewall["ipsets"]): readonly PortTerm[] {
+function portsOf(
+  statements: readonly Statement[],
+  ipsets: Firewall["ipsets"],
+  isInbound: boolean,
+): readonly PortTerm[] {
   const needs = statements.flatMap((statement) => {
     if (statement.kind !== "test" || statement.test.kind !== "in" || statement.test.isNegated) return [];
     const terms = termsOf(statement, ipsets).filter(({ of }) => of === "address");
@@ -119,7 +144,8 @@ function portsOf(statements: readonly Statement[], ipsets: Firewall["ipsets"]): 
   });
   return statements
     .flatMap((statement) => termsOf(statement, ipsets))
-    .flatMap(({ of, ranges }) => (of === "port" ? { ranges, needs } : []));
+    .filter(({ of }) => of === "port" || of === "destination-port")
+    .map(({ of, ranges }) => ({ ranges, needs, isInbound: isInbound && of === "destination-port" }));
 }
 
 function termsOf(statement: Statement, ipsets: Firewall["ipsets"]): readonly Term[] {
@@ -166,6 +192,7 @@ const termsOfSet = memoized((set: IpSet): readonly Term[] => {
 function partsOf(key: FilterExpression): readonly Term["of"][] {
   if (key.kind === "concat") return key.parts.flatMap(partsOf);
   if (key.kind !== "field") return ["other"];
+  if (key.field === "destination-port") return [key.field];
   if (/(?:source|destination)-port$/.test(key.field)) return ["port"];
   return [/(?:source|destination)$/.test(key.field) ? "address" : "other"];
 }
@@ -179,6 +206,7 @@ function termsOfElements(
     parts.map((of, at) => ({
       of,
       ranges: alike.map(({ key }) => key[at]).filter((pattern) => pattern !== undefined && "from" in pattern),
+      names: alike.map(({ key }) => key[at]).filter((pattern) => pattern !== undefined && "name" in pattern),
     })),
   );
 }

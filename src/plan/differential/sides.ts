@@ -1,6 +1,5 @@
 import {
   areHostsSame,
-  type Cluster,
   foldOverlays,
   groupBy,
   type Host,
@@ -11,7 +10,6 @@ import {
   linkOf,
   linkOfSysctl,
   mapHosts,
-  roleOf,
   type Snapshot,
   type Sockets,
   tellOwners,
@@ -22,13 +20,12 @@ import {
   buildWorldIn,
   findAddressMoves,
   type NetworkEnds,
-  namedBy,
   type PlanIntent,
   settleEnds,
   stageIn,
 } from "#plan/planner/index.js";
 import type { FlowUse, ListenerUse, Use } from "#plan/uses/index.js";
-import { classifyHosts, type World } from "#simulate/dataplane/index.js";
+import type { World } from "#simulate/dataplane/index.js";
 import type { BothSides } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 
@@ -89,37 +86,13 @@ export function openSides(
   });
 }
 
-/** Groups the hosts that can be exchanged on both sides. */
-export function groupAlike({
-  hosts,
-  networks,
-  intent,
-  uses,
-}: ComparedSides): readonly (readonly HostPair[])[] {
-  const { names } = classifyHosts(hosts.map(asStaged), networks.before.snapshot.segments);
-  const dnsServers = groupBy(
-    uses.filter(({ evidence }) => evidence.kind === "dns"),
-    ({ host }) => host,
-  );
-  const labelOf = (host: HostPair): string =>
-    [
-      names[host.index],
-      host.change,
-      intent.clusters.map((cluster: Cluster) => roleOf(cluster, host.id)),
-      namedBy(intent.invariants, asStaged(host)),
-      readRules(host.before).text,
-      readRules(host.after).text,
-      JSON.stringify(dnsServers.get(host.id)?.map(({ to, port }) => [to, port])),
-    ].join(" ");
-  return [...groupBy(hosts, labelOf).values()];
-}
-
 /** Whether a network is the state of running hosts, and not derived from config files. */
 export function isCollected({ directory }: NetworkEnds["before"]): boolean {
   return directory !== undefined;
 }
 
-function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {
+/** A host with its two sides as stages. */
+export function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {
   return { id, stages: [before, after] };
 }
 

@@ -46,9 +46,9 @@ export function alikeInPhase(
   for (const [index, host] of hosts.entries()) {
     const part = partOf(staged[index], host);
     if (part === null) return {};
-    const way = joined?.has(host.id) ? host.way : undefined;
-    names.push(`${classes.names[index]} ${part} ${way ? describeWay(way) : ""}`);
-    roles.push(`${classes.twins[index]} ${part} ${way ? describeSteps(way) : ""}`);
+    const isJoined = joined?.has(host.id) === true;
+    names.push(`${classes.names[index]} ${part} ${isJoined ? describeWay(host) : ""}`);
+    roles.push(`${classes.twins[index]} ${part} ${isJoined ? describeSteps(host) : ""}`);
   }
   const isShared = crowd !== null && segments === whole.segments;
   return { classes: { ...classes, names }, ...(isShared && { crowd: { ...crowd, roles } }) };

@@ -156,9 +156,12 @@ function answer(
   const question = questionIn(asked, family);
   const joined = joinStages(question, () => listFollowed(rated));
   const { hosts, segments, demandOf, moving, whole } = { ...question, ...joined };
-  const { labels, outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
+  const { outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
   const moved = new Map(
-    [...labels].map(([host, label]) => [host, `${label} ${moving.has(host) ? "moves" : "stays"}`]),
+    alike.staged.map(({ id }, at) => [
+      id,
+      `${alike.classes.names[at]} ${moving.has(id) ? "moves" : "stays"}`,
+    ]),
   );
   if (budget.left <= 0) return { kind: "gave-up", why: OUT_OF_WORK };
   const allowed = Math.min(budget.perPhase, budget.left);

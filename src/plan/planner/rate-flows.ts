@@ -1,4 +1,11 @@
-import type { Flow, HostId, Invariant } from "#model/index.js";
+import {
+  distinctRoutes,
+  type Flow,
+  type HostId,
+  type Invariant,
+  isSysctlOn,
+  type StagedHost,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { findNodes } from "#model/nodes/index.js";
 import { type FlowRating, isWiringHost, peerInvariants, type RateFlow } from "#plan/search/index.js";
@@ -46,7 +53,7 @@ export interface RatedChange {
   readonly outside: readonly Ip[];
   /** The addresses that hosts give up. `followHost` determines what is required of flows to them. */
   readonly moves: AddressMoves;
-  /** Hosts with different labels differ at some point during the change. */
+  /** Hosts with the same label can be exchanged throughout the change. Their links may have other names, and their far routes may differ. */
   readonly labels: ReadonlyMap<HostId, string>;
   /** The same classes, with their hosts. */
   readonly alike: AlikeHosts;
@@ -124,7 +131,7 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     isSized,
     moves: findAddressMoves(staged),
     alike: buildAlikeHosts(staged, before.segments, classes),
-    labels: new Map(staged.map(({ id }, index) => [id, classes.names[index] ?? ""])),
+    labels: new Map(staged.map((host, index) => [host.id, `${classes.names[index]}${markCommands(host)}`])),
     connectionsOf,
     clusterFlows,
     ruleOf: (flow) => findRule(ends.after, flow),
@@ -138,6 +145,15 @@ export function rateFlows(given: ChangeToRate): RatedChange {
       return retiredOf(flow) === null ? own : exemptRetired(own);
     },
   };
+}
+
+/** No packet reads these settings, but they decide what a host's commands do in another order. */
+function markCommands({ stages }: StagedHost): string {
+  const [first, second] = stages;
+  if (first === undefined || second === undefined) return "";
+  const onlink = [...distinctRoutes(stages)].some(({ isOnlink }) => isOnlink) ? " onlink" : "";
+  if (stages.every(({ addresses }) => addresses === first.addresses)) return onlink;
+  return `${onlink} ${first.links.map(({ name }) => Number(isSysctlOn(first.sysctls, name, "promote_secondaries"))).join("")}`;
 }
 
 function completeChange(given: ChangeToRate): ChangeToRate {

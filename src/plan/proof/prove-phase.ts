@@ -1,6 +1,7 @@
 import type { Flow, HostId, Requirement, StagedHost } from "#model/index.js";
 import {
   buildWorld,
+  classesFor,
   classifyHosts,
   describeWay,
   type FleetClasses,
@@ -55,7 +56,8 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
   const sample = isSampled && { sample: new Set(hosts.map(({ id }) => id)) };
   const bad = evaluated.hazard ?? evaluated.unknown;
   if (bad !== null) {
-    const witness = reduceCounterexample({ ...problem, hosts }, bad, alikeBy(problem.hosts, classes.names));
+    const alike = alikeBy(problem.hosts, classesFor(classes, bad.key.to));
+    const witness = reduceCounterexample({ ...problem, hosts }, bad, alike);
     return { kind: evaluated.hazard === null ? "unknown" : "hazard", witness, ...sample, effort: effort() };
   }
   if (evaluated.unfinished !== null)
@@ -76,9 +78,7 @@ function withPast(host: StagedHost): StagedHost {
  * cached.
  */
 function labelWays({ hosts, labels }: PhaseProblem): PhaseProblem["labels"] {
-  return new Map(
-    hosts.map(({ id, way }) => [id, `${labels.get(id) ?? ""} ${way === undefined ? "" : describeWay(way)}`]),
-  );
+  return new Map(hosts.map((host) => [host.id, `${labels.get(host.id) ?? ""} ${describeWay(host)}`]));
 }
 
 const FEW_HOSTS = 8;

@@ -37,7 +37,8 @@ export function buildSituations(phase: CrowdedPhase): (kind: FlowKind<Requiremen
       followsFilters,
     };
     const required = typeof demand === "string" ? demand : `exits ${demand.exits.map(hostText)}`;
-    return `${historyOf(ends)};${Object.values(parts).join(";")};${required};${hasGaps && mayPause?.(flow)}`;
+    const far = ends.map((host) => classes.farRoutesTo(to).get(host));
+    return `${historyOf(ends)};${far};${Object.values(parts).join(";")};${required};${hasGaps && mayPause?.(flow)}`;
   };
 }
 
@@ -68,9 +69,10 @@ interface Past {
 function buildHistories({ hosts, crowd }: CrowdedPhase): (ends: readonly number[]) => number {
   const numberOf = (text: string): number => cached(crowd.histories, text, () => crowd.histories.size);
   const readPast = (host: number): Past => {
-    const way = hosts[host]?.way;
+    const staged = hosts[host];
+    const way = staged?.way;
     const starts = way?.starts ?? [];
-    const own = way && `${describeSteps(way)} ${way.isHeardAtOnce}`;
+    const own = way && `${describeSteps(staged)} ${way.isHeardAtOnce}`;
     const phases = [...starts.keys()].filter((phase) => phase > 0 && starts[phase] !== starts[phase - 1]);
     return { steps: numberOf(`${crowd.roles[host]};${own}`), phases };
   };

@@ -4,6 +4,7 @@ import {
   describeLosses,
   findInterruptions,
   isCertainLoss,
+  listWatchedIn,
   refuseLosses,
 } from "#plan/differential/index.js";
 import { intentOf, listAccepted, type PlanFile, type Ways } from "#plan/file/index.js";
@@ -33,9 +34,10 @@ export function checkConnections(replayed: ReplayedPlan, uses: readonly Use[]): 
   const change = { before: states[0], changes: [...changes.values()] };
   const order = { change, phases, strategy: plan.strategy ?? "live" };
   // The gates test Pointsman's own logins under the timer, which settles whatever the model only doubts.
-  const losses = [...compared.losses, ...findInterruptions(order, compared.watched, intent)].filter(
-    (loss) => loss.use?.wayIn !== "login" || isCertainLoss(loss),
-  );
+  const losses = [
+    ...compared.losses,
+    ...findInterruptions(order, listWatchedIn(compared, order.phases), intent),
+  ].filter((loss) => loss.use?.wayIn !== "login" || isCertainLoss(loss));
   const unsure = losses.filter((loss) => loss.allowedBy === null && refuseLosses([loss]) === null);
   return {
     cut: refuseLosses(losses)?.broken ?? [],

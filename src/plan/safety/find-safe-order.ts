@@ -3,6 +3,7 @@ import {
   findInterruptions,
   guardPhase,
   isCertainLoss,
+  listWatchedIn,
   type PacketComparison,
   refuseLosses,
 } from "#plan/differential/index.js";
@@ -47,7 +48,7 @@ export interface SafeOrder {
 
 const STRATEGIES: readonly Strategy[] = ["live", "rolling-stop", "full-stop"];
 
-const NO_PACKETS: PacketComparison = { losses: [], watched: [], isComplete: true };
+const NO_PACKETS: PacketComparison = { losses: [], watched: [], watchedApart: () => [], isComplete: true };
 
 const UNFORWARDED = {
   kind: "refused",
@@ -63,15 +64,12 @@ const UNFORWARDED = {
 export function findSafeOrder(ends: OpenedChange, stated: PlanIntent, options: OrderOptions = {}): SafeOrder {
   const intent = { ...stated, budget: newWorkBudget() };
   const { outcome, packets } = weighPackets(planFlows(ends, intent, options), ends, intent, options.uses);
-  const interrupted = outcome.kind === "proved" ? findInterruptions(outcome, packets.watched, intent) : [];
-  if (outcome.kind !== "proved" || interrupted.length === 0) return { outcome, packets };
-  const again = planFlows(
-    ends,
-    intent,
-    { ...options, strategy: outcome.strategy },
-    guardPhase(packets.watched),
-  );
-  if (again.kind === "proved" && findInterruptions(again, packets.watched, intent).length === 0)
+  if (outcome.kind !== "proved") return { outcome, packets };
+  const interrupted = findInterruptions(outcome, listWatchedIn(packets, outcome.phases), intent);
+  if (interrupted.length === 0) return { outcome, packets };
+  const watched = listWatchedIn(packets, null);
+  const again = planFlows(ends, intent, { ...options, strategy: outcome.strategy }, guardPhase(watched));
+  if (again.kind === "proved" && findInterruptions(again, watched, intent).length === 0)
     return { outcome: again, packets };
   return {
     outcome: refuseLosses(interrupted) ?? outcome,

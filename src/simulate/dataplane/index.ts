@@ -19,7 +19,7 @@
  */
 
 export { findBystanders } from "./classes/bystanders.js";
-export { classifyHosts, type FleetClasses } from "./classes/classes.js";
+export { classesFor, classifyHosts, type FleetClasses } from "./classes/classes.js";
 export { addClusterFlows, type ClusterFlows } from "./classes/cluster-flows.js";
 export {
   addConnections,
@@ -64,6 +64,7 @@ export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
 export { findStrayCables } from "./layer2/stray-cables.js";
 export { describeSteps, describeWay, narrow } from "./memory/ages.js";
+export { fits } from "./netfilter/elements.js";
 export { type ProbedSide, probeDiscovery, probeTooBig } from "./netfilter/icmpv6-probes.js";
 export { indexConditions } from "./netfilter/range-index.js";
 export { probeVrrp } from "./netfilter/vrrp-probe.js";

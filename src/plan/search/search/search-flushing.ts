@@ -1,4 +1,4 @@
-import type { Recollection } from "#model/index.js";
+import { type Host, type HostId, matchLink, type Recollection } from "#model/index.js";
 import type { HostChange, PhaseCounterexample, Search } from "../phases/plan.js";
 import { offsetsOf } from "../phases/staging.js";
 import { type Flush, flushName, flushOperation, withFlushes } from "./flush.js";
@@ -64,7 +64,7 @@ function askedBy<P, W extends PhaseCounterexample>(
   for (const counterexample of search.core) {
     for (const memory of counterexample.memories) {
       for (const host of counterexample.alike.get(memory.host) ?? [memory.host]) {
-        const next = placesFor(problem, changes, { ...memory, host }).find(
+        const next = placesFor(problem, changes, recallOn(problem, memory, host)).find(
           (each) => !known.has(flushName(each)),
         );
         if (next !== undefined) asked.set(flushName(next), next);
@@ -72,6 +72,18 @@ function askedBy<P, W extends PhaseCounterexample>(
     }
   }
   return [...asked.values()];
+}
+
+/** The same memory on an equivalent host, whose link may have another name. */
+function recallOn<P, W extends PhaseCounterexample>(
+  { hosts, changes }: FlushingProblem<P, W>,
+  memory: Recollection,
+  host: HostId,
+): Recollection {
+  const stagesOf = (id: HostId): readonly Host[] =>
+    changes.find((change) => change.host === id)?.stages ?? hosts.filter((each) => each.id === id);
+  const link = matchLink(memory.entry.link, stagesOf(memory.host), stagesOf(host));
+  return { ...memory, host, entry: { ...memory.entry, link } };
 }
 
 /** Positions among the host's own operations: after all of them, before all of them, and where the memory ends. */

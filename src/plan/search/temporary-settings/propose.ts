@@ -1,4 +1,4 @@
-import { type HostId, inFamily } from "#model/index.js";
+import { type HostId, inFamily, matchLink } from "#model/index.js";
 import { familyOf, isIPv6 } from "#model/ip/index.js";
 import { TEMPORARY_KINDS, type TemporaryKind, type TemporaryProposal } from "../phases/temporary-setting.js";
 import {
@@ -87,6 +87,13 @@ function exchange({ walk, around }: Ask, one: HostId, other: HostId): FlowWalk {
     flow: { ...walk.flow, from: name(walk.flow.from), to: to ?? walk.flow.to },
     path: walk.path.map(name),
     back: walk.back.map(name),
-    hops: walk.hops.map((hop) => ({ ...hop, host: name(hop.host) })),
+    hops: walk.hops.map((hop) => {
+      const host = name(hop.host);
+      return {
+        ...hop,
+        host,
+        link: hop.link && matchLink(hop.link, around.endsOf(hop.host), around.endsOf(host)),
+      };
+    }),
   };
 }

@@ -2,6 +2,7 @@ import { cached, type Firewall, type HostId, type OverlayTable } from "#model/in
 import { type Family, IPV6 } from "#model/ip/index.js";
 import type { FixedNetworks } from "./fixed-networks.js";
 import type { Homes } from "./homes.js";
+import type { LinkWords } from "./link-words.js";
 import { isMacName, type Name } from "./names.js";
 import type { RuleFacts } from "./rule-facts.js";
 
@@ -47,11 +48,18 @@ export const SEVERAL = -2;
 export class FactWords {
   readonly context: FactsContext;
   readonly #self: number;
+  readonly #links: LinkWords;
   #other = NOBODY;
 
-  constructor(context: FactsContext, self: number) {
+  constructor(context: FactsContext, self: number, links: LinkWords = new Map()) {
     this.context = context;
     this.#self = self;
+    this.#links = links;
+  }
+
+  /** One of the host's links; null for none. */
+  link(name: string | null): string {
+    return name === null ? "//" : (this.#links.get(name) ?? word(name));
   }
 
   /** A name in a list whose order matters. Other hosts' names are taken literally. */

@@ -1,9 +1,9 @@
-import { cached, distinctBy, type Flow, groupBy, type HostId } from "#model/index.js";
+import { cached, distinctBy, type Flow, groupBy, grouped, type HostId } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import { isFlowTarget } from "../routing/owners.js";
 import type { HostIndex } from "../walk/world.js";
-import type { FleetClasses } from "./classes.js";
+import { classesFor, type FleetClasses } from "./classes.js";
 import { buildNumbers } from "./fact-words.js";
 import { limitSize } from "./limit-size.js";
 
@@ -45,19 +45,20 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
   limitSize(groups.size * targets.length, "flows", groups.size);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
-  const add = (name: string, target: Target, { from, count }: Sender): void => {
+  const add = (target: Target, { from, count }: Sender): void => {
     const host = world.hosts[from];
     const flow = host && { from: host.id, to: target.to };
     const demand = flow === undefined ? null : demandOf(flow);
     if (flow === undefined || demand === null) return;
     const kind = { flow, key: { host: from, to: target.to }, demand, count };
     kinds.push(kind);
-    byGroup.get(target.group)?.set(senderName(name, target, from), kind);
+    byGroup.get(target.group)?.set(senderName(target, from), kind);
   };
   for (const [name, members] of groups) {
     for (const target of targets) {
       const size = target.class === null ? 1 : (groups.get(target.class)?.length ?? 1);
-      for (const sender of senders({ name, members }, target, size)) add(name, target, sender);
+      for (const group of splitByRoutes({ name, members }, target))
+        for (const sender of senders(group, target, size)) add(target, sender);
     }
   }
   return {
@@ -66,7 +67,7 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
       const host = world.indexOf.get(from);
       const target = targetOf(to);
       if (host === undefined || target === null) return null;
-      return byGroup.get(target.group)?.get(senderName(classes.names[host] ?? "", target, host)) ?? null;
+      return byGroup.get(target.group)?.get(senderName(target, host)) ?? null;
     },
   };
 }
@@ -78,20 +79,26 @@ interface Target {
   /** The host that the address moves with in an exchange, and its class; null if exchanges do not affect the address. */
   readonly owner: number | null;
   readonly class: string | null;
+  /** The class of each host as a sender to this address. */
+  readonly senders: readonly string[];
+  readonly hasFarRoutes: boolean;
 }
 
 /** A group is a class and the place of the address among the names of its home; an address without a home is a group of its own. */
 function nameTargets(
   world: HostIndex,
-  { names, homes }: FleetClasses,
+  classes: FleetClasses,
   outside: ReadonlySet<Ip>,
 ): (to: Ip) => Target | null {
+  const { names, homes } = classes;
   const name = (to: Ip): Target | null => {
     if ((!world.owners.has(to) && !outside.has(to)) || !isTarget(world, to)) return null;
     const home = homes.homeOf(to);
-    if (home === null) return { to, group: `address ${to}`, owner: null, class: null };
+    const senders = classesFor(classes, to);
+    const seen = { to, senders, hasFarRoutes: senders !== names };
+    if (home === null) return { ...seen, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
-    return { to, group: `${home.place} of ${own}`, owner: home.host, class: own };
+    return { ...seen, group: `${home.place} of ${own}`, owner: home.host, class: own };
   };
   const known = new Map<Ip, Target | null>();
   return (to) => cached(known, to, name);
@@ -108,17 +115,24 @@ function isTarget({ hosts, owners }: HostIndex, ip: Ip): boolean {
   return isHeldAs(true) || !isHeldAs(false);
 }
 
+interface Group {
+  readonly name: string;
+  readonly members: readonly number[];
+}
+
+/** An address with far routes belongs to no host, so the parts of a class keep its name. */
+function splitByRoutes(group: Group, { senders, hasFarRoutes }: Target): readonly Group[] {
+  if (!hasFarRoutes) return [group];
+  return grouped(group.members, (host) => senders[host]).map((members) => ({ name: group.name, members }));
+}
+
 interface Sender {
   readonly from: number;
   readonly count: number;
 }
 
 /** The representative senders of one class: the owner itself, and one other host. */
-function senders(
-  { name, members }: { readonly name: string; readonly members: readonly number[] },
-  target: Target,
-  size: number,
-): readonly Sender[] {
+function senders({ name, members }: Group, target: Target, size: number): readonly Sender[] {
   const [first, second] = members;
   if (first === undefined) return [];
   if (target.class !== name) return [{ from: first, count: members.length * size }];
@@ -127,8 +141,8 @@ function senders(
   return other === undefined ? [self] : [self, { from: other, count: members.length * (members.length - 1) }];
 }
 
-function senderName(from: string, target: Target, host: number): string {
-  return host === target.owner ? "self" : from;
+function senderName({ owner, senders }: Target, host: number): string {
+  return host === owner ? "self" : (senders[host] ?? "");
 }
 
 /** Marks hosts as different wherever their labels differ. */

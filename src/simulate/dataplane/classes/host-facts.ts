@@ -7,22 +7,28 @@ import {
   type Issue,
   type Link,
   type LinkType,
+  linkOfSysctl,
   type Neighbour,
   type Operation,
   type OwnedPart,
   type Rule,
+  type Segment,
   type StagedHost,
+  type Sysctls,
   vlansKey,
   type WireguardLink,
 } from "#model/index.js";
 import { isPublicIp } from "#model/ip/index.js";
 import { type FactsContext, FactWords, type Mention, word } from "./fact-words.js";
+import type { FarFact, RoutesByNetwork } from "./far-routes.js";
 import { narrowestAround } from "./fixed-networks.js";
 import { eachClaim } from "./homes.js";
+import { findLinkWords } from "./link-words.js";
 import {
   buildFdbReader,
   buildNeighbourReader,
   buildRouteReader,
+  describeFarRoute,
   type FieldKinds,
   type ListFacts,
   restFields,
@@ -40,10 +46,19 @@ export interface ClassFacts {
   /** Its part in etcd, which no packet depends on. Empty if it has none. */
   readonly membership: string;
   readonly mentions: readonly Mention[];
+  /** Its far routes, which the key leaves out. */
+  readonly far: readonly FarFact[];
+}
+
+/** A host with what the fleet says about it. */
+export interface PlacedHost {
+  readonly host: StagedHost;
+  readonly ports: readonly (Segment["ports"][number] & { readonly segment: string })[];
+  readonly far: RoutesByNetwork;
 }
 
 /** Reads a fleet's hosts with all their stages. Data shared between a host's stages is read once. */
-export function buildFactsReader(context: FactsContext): (host: StagedHost, self: number) => ClassFacts {
+export function buildFactsReader(context: FactsContext): (host: PlacedHost, self: number) => ClassFacts {
   const readers = {
     routes: buildRouteReader(),
     neighbours: buildNeighbourReader(),
@@ -51,17 +66,41 @@ export function buildFactsReader(context: FactsContext): (host: StagedHost, self
     rules: buildRulesWriter(),
     address: buildAddressWriter(),
   };
-  return (host, self) => {
-    const words = new FactWords(context, self);
-    const lists = new HostLists(words, readers);
+  return ({ host, ports, far }, self) => {
+    const words = new FactWords(context, self, findLinkWords(host, context.rules));
+    const lists = new HostLists(words, readers, far);
     const stages = everyStage(host).map((stage) => lists.read(stage));
     const [claims, way] = [readClaims(context, host, self), wayText(words, host)];
-    const key = [claims, way, rowsText(words, host.id), stages.join(";"), ...lists.texts].join("\n");
+    const key = [
+      wiringText(words, ports),
+      claims,
+      way,
+      rowsText(words, host.id),
+      stages.join(";"),
+      ...lists.texts,
+    ].join("\n");
     const members = everyStage(host).map(({ etcdPeer, etcdMove }, stage) =>
       etcdPeer === undefined ? "" : `${stage} ${words.ordered(etcdPeer)} ${etcdMove?.isListed};`,
     );
-    return { key, membership: members.join(""), mentions: lists.mentions };
+    return { key, membership: members.join(""), mentions: lists.mentions, far: readFar(words, far, self) };
   };
+}
+
+function wiringText(words: FactWords, ports: PlacedHost["ports"]): string {
+  return ports
+    .map(
+      ({ link, segment, followsHost, vlan }) =>
+        `${words.link(link)}@${segment}${followsHost ? "~" : "#"}${vlan ?? 0}`,
+    )
+    .join(" ");
+}
+
+function readFar(words: FactWords, far: RoutesByNetwork, host: number): readonly FarFact[] {
+  return [...far.values()].map((routes) => ({
+    host,
+    network: routes[0].destination,
+    text: routes.map((route) => describeFarRoute(words, route)).join(";"),
+  }));
 }
 
 /** How the host reached its stages. The stages show an operation's result, but not what it makes the host forget. */
@@ -80,13 +119,13 @@ function operationText(words: FactWords, operation: Operation): string {
       return `${kind} ${entryText(words, operation)} ${operation.isProxy}`;
     default: {
       const link = "link" in operation ? operation.link : null;
-      return `${kind} ${typeof link === "string" ? word(link) : "-"}`;
+      return `${kind} ${typeof link === "string" ? words.link(link) : "-"}`;
     }
   }
 }
 
 function entryText(words: FactWords, entry: Pick<Neighbour, "link" | "ip">): string {
-  return `${word(entry.link)} ${words.ordered(entry.ip)}`;
+  return `${words.link(entry.link)} ${words.ordered(entry.ip)}`;
 }
 
 /** The host's own names: shared ones literally, the others by the network that contains them. */
@@ -106,13 +145,14 @@ function readClaims({ homes, fixed }: FactsContext, host: StagedHost, self: numb
   return text;
 }
 
-/** Serialises rules. Those that name no host have the same text on every host, and hosts of one fleet often share the list. */
+/** Serialises rules. Those that name no host or link have the same text on every host, and hosts of one fleet often share the list. */
 function buildRulesWriter(): (words: FactWords, rules: readonly Rule[]) => string {
   let last: { readonly rules: readonly Rule[]; readonly text: string } | null = null;
   return (words, rules) => {
     if (last?.rules === rules) return last.text;
     const text = rules.map((rule) => ruleText(words, rule)).join("\n");
-    if (rules.every(({ from, to }) => from === null && to === null)) last = { rules, text };
+    if (rules.every(({ from, to, incoming, outgoing }) => (from ?? to ?? incoming ?? outgoing) === null))
+      last = { rules, text };
     return text;
   };
 }
@@ -133,8 +173,10 @@ class HostLists {
   readonly #items = new Map<Link | Address, number>();
   readonly #words: FactWords;
   readonly #readers: Readers;
+  readonly #far: RoutesByNetwork;
 
-  constructor(words: FactWords, readers: Readers) {
+  constructor(words: FactWords, readers: Readers, far: RoutesByNetwork) {
+    this.#far = far;
     this.#words = words;
     this.#readers = readers;
   }
@@ -164,16 +206,18 @@ class HostLists {
     return [
       this.#once(links, () => links.map(readLink).join()),
       this.#once(addresses, () => addresses.map(readAddress).join()),
-      this.#once(routes, (list) => this.#take(list, this.#readers.routes(words, routes))),
+      this.#once(routes, (list) => this.#take(list, this.#readers.routes(words, routes, this.#far))),
       this.#once(rules, () => this.#readers.rules(words, rules)),
       this.#once(neighbours, (list) => this.#take(list, this.#readers.neighbours(words, neighbours))),
       this.#once(fdb, (list) => this.#take(list, this.#readers.fdb(words, fdb))),
-      this.#once(sysctls, () => numberOf(`sysctls ${[...sysctls].join()}`)),
+      this.#once(sysctls, () => numberOf(`sysctls ${sysctlsText(words, sysctls)}`)),
       this.#once(unmodelled, () => unmodelled.map((issue) => issueText(words, issue)).join(";")),
       firewall && this.#once(firewall, () => firewallText(words, firewall)),
       wireguard && this.#once(wireguard, () => wireguardText(words, wireguard)),
       overlay &&
-        this.#once(overlay, (list) => this.#take(list, readOverlay(words.context.overlays, overlay))),
+        this.#once(overlay, (list) =>
+          this.#take(list, readOverlay(words.context.overlays, overlay, words.link(overlay.link))),
+        ),
       restText(words, rest),
       sourceNetworksOf(host).map((network) => words.ordered(networkName(network))),
     ].join();
@@ -195,6 +239,17 @@ class HostLists {
     }
     return own;
   }
+}
+
+/** Only a command that deletes an address reads `promote_secondaries`, and the stages show what it did. */
+function sysctlsText(words: FactWords, sysctls: Sysctls): string {
+  const texts = [...sysctls]
+    .filter(([key]) => !key.endsWith(".promote_secondaries"))
+    .map(([key, value]) => {
+      const link = linkOfSysctl(key);
+      return `${link === null ? key : `${words.link(link)}${key.slice(key.lastIndexOf("."))}`}=${value}`;
+    });
+  return texts.sort().join();
 }
 
 /** Everything about a host besides its lists. Only the owner is omitted, because packets see only what it announces. */
@@ -229,20 +284,25 @@ type ReadApart = keyof OwnedPart | "id" | "sysctls" | "unmodelled" | "firewall" 
 /** No frame carries `permanentMac`, except in a stage in which it is the link's `mac`. */
 function linkText(
   words: FactWords,
-  { type, mac, bridgeVlans, permanentMac: _own, source: _, ...rest }: Link,
+  { name, master, type, mac, bridgeVlans, permanentMac: _own, source: _, ...rest }: Link,
 ): string {
   const ends = `${typeText(words, type)} ${mac === null ? "-" : words.ordered(mac)}`;
-  return `${ends} ${vlansKey(bridgeVlans)} ${JSON.stringify(rest)}`;
+  return `${words.link(name)} ${words.link(master)} ${ends} ${vlansKey(bridgeVlans)} ${JSON.stringify(rest)}`;
 }
 
 function typeText(words: FactWords, type: LinkType): string {
   if (type.kind === "ethernet" || type.kind === "loopback") return type.kind;
-  if (type.kind !== "vxlan" || type.local === null) return JSON.stringify(type);
-  return `${JSON.stringify({ ...type, local: null })} ${words.ordered(type.local)}`;
+  if (type.kind === "vlan") return JSON.stringify({ ...type, lower: words.link(type.lower) });
+  if (type.kind !== "vxlan") return JSON.stringify(type);
+  return JSON.stringify({
+    ...type,
+    lower: words.link(type.lower),
+    local: type.local && words.ordered(type.local),
+  });
 }
 
 const ADDRESS_FIELDS: FieldKinds<Address> = {
-  link: "rest",
+  link: "worded",
   ip: "name",
   length: "rest",
   peer: "name",
@@ -270,13 +330,13 @@ function buildAddressWriter(): Readers["address"] {
   return (words, address, place) => {
     const ends = [address.ip, address.peer, address.broadcast];
     const names = ends.map((end) => (end === null ? "-" : words.ordered(end)));
-    return `${names.join(" ")} ${restOf(address, place)}`;
+    return `${names.join(" ")} ${words.link(address.link)} ${restOf(address, place)}`;
   };
 }
 
-function ruleText(words: FactWords, { from, to, ...rest }: Rule): string {
+function ruleText(words: FactWords, { from, to, incoming, outgoing, ...rest }: Rule): string {
   const ends = [from, to].map((end) => (end === null ? "-" : words.ordered(networkName(end))));
-  return `${ends.join(" ")} ${JSON.stringify(rest)}`;
+  return `${ends.join(" ")} ${words.link(incoming)} ${words.link(outgoing)} ${JSON.stringify(rest)}`;
 }
 
 function issueText(words: FactWords, { code, lease }: Issue): string {
@@ -284,7 +344,7 @@ function issueText(words: FactWords, { code, lease }: Issue): string {
   const routes = lease.routes.map(
     ({ table, destination, metric }) => `${table} ${words.ordered(networkName(destination))} ${metric}`,
   );
-  return `${lease.kind} ${lease.isTried} ${word(lease.link)} ${JSON.stringify(lease.networkRule)} ${routes.join(" ")}`;
+  return `${lease.kind} ${lease.isTried} ${words.link(lease.link)} ${JSON.stringify(lease.networkRule)} ${routes.join(" ")}`;
 }
 
 function firewallText(words: FactWords, firewall: Firewall): string {

@@ -9,12 +9,13 @@ import {
   soleRouteChange,
 } from "#model/index.js";
 import { type FactWords, NOBODY, SEVERAL } from "./fact-words.js";
+import type { RoutesByNetwork } from "./far-routes.js";
 import { type Name, networkName } from "./names.js";
 
-/** How each field is read: as a name, as plain data, or not at all because no packet depends on it. */
-export type FieldKinds<T> = Readonly<Record<keyof Required<T>, "name" | "rest" | "origin">>;
+/** How each field is read: as a name, in other words, as plain data, or not at all because no packet depends on it. */
+export type FieldKinds<T> = Readonly<Record<keyof Required<T>, "name" | "worded" | "rest" | "origin">>;
 
-/** The fields that are not names. */
+/** The fields that are plain data. */
 export function restFields<T>(fields: FieldKinds<T>): readonly (keyof T)[] {
   const keys: (keyof T)[] = [];
   for (const key in fields) if (fields[key] === "rest") keys.push(key);
@@ -25,6 +26,7 @@ export function restFields<T>(fields: FieldKinds<T>): readonly (keyof T)[] {
 interface ListKind<T> {
   readonly fields: FieldKinds<T>;
   readonly names: (item: T) => readonly (Name | null)[];
+  readonly worded: (words: FactWords, item: T) => string;
   readonly areOneSlot: (a: T, b: T) => boolean;
   /** The sort order that makes items of one slot adjacent, if such lists have one. */
   readonly compare: ((a: T, b: T) => number) | null;
@@ -43,15 +45,20 @@ export type ListReader<T> = (words: FactWords, items: readonly T[]) => ListFacts
 /** Shorter lists are read in full. */
 const MANY_ROUTES = 16;
 
-/** Reads routes. If one command changed the host's last list, only the routes to its destination are read, before and after. */
-export function buildRouteReader(): ListReader<Route> {
+/** Reads routes, but for the `far` ones. If one command changed the host's last list, only the routes to its destination are read. */
+export function buildRouteReader(): (
+  words: FactWords,
+  routes: readonly Route[],
+  far?: RoutesByNetwork,
+) => ListFacts {
   const read = buildTableReader();
   let last: { readonly words: FactWords; readonly routes: readonly Route[] } | null = null;
-  return (words, routes) => {
+  return (words, routes, far) => {
     const before = last?.words === words && routes.length >= MANY_ROUTES ? last.routes : routes;
     const change = soleRouteChange(before, routes);
     last = { words, routes };
-    if (change === null) return read(words, routes);
+    const isNear = ({ destination }: Route): boolean => far?.has(networkName(destination)) !== true;
+    if (change === null) return read(words, far?.size ? routes.filter(isNear) : routes);
     const old = read(words, routesBeside(before, change.route));
     const now = read(words, routesBeside(routes, change.route));
     const gone = [...old.mentions].map(([fact, hosts]) => [-1 - fact, hosts] as const);
@@ -68,15 +75,15 @@ function buildTableReader(): ListReader<Route> {
       destination: "name",
       from: "name",
       gateway: "name",
-      link: "rest",
+      link: "worded",
       metric: "rest",
       scope: "rest",
       preferredSource: "name",
-      isOnlink: "rest",
+      isOnlink: "origin",
       nextHops: "rest",
       isDead: "rest",
       options: "rest",
-      protocol: "rest",
+      protocol: "worded",
       source: "origin",
     },
     names: ({ destination, from, gateway, preferredSource, nextHops }) => [
@@ -85,17 +92,32 @@ function buildTableReader(): ListReader<Route> {
       preferredSource,
       ...(nextHops?.map((hop) => hop.gateway) ?? (from === undefined ? [] : [networkName(from)])),
     ],
+    worded: routeWords,
     compare: compareRoutes,
     areOneSlot: isSameDestination,
     slot: ({ table, destination }) => `${table} ${networkName(destination)}`,
   });
 }
 
+/** Config formats differ in which of the two protocols for manual routes they use. */
+function routeWords(words: FactWords, { link, protocol, nextHops }: Route): string {
+  const others = nextHops?.map((hop) => words.link(hop.link)) ?? "";
+  return `${words.link(link)} ${others} ${protocol === "boot" ? "static" : protocol}`;
+}
+
+/** Describes a route via one gateway, without its destination. */
+export function describeFarRoute(words: FactWords, route: Route): string {
+  const { table, metric, scope, isDead, options, gateway, preferredSource } = route;
+  const names = [gateway, preferredSource].map((name) => (name === null ? "-" : words.ordered(name)));
+  return `${names} ${routeWords(words, route)} ${JSON.stringify([table, metric, scope, isDead, options])}`;
+}
+
 /** Reads neighbour entries. */
 export function buildNeighbourReader(): ListReader<Neighbour> {
   return buildListReader<Neighbour>({
-    fields: { link: "rest", ip: "name", mac: "name", state: "rest", isProxy: "rest" },
+    fields: { link: "worded", ip: "name", mac: "name", state: "rest", isProxy: "rest" },
     names: ({ ip, mac }) => [ip, mac],
+    worded: (words, { link }) => words.link(link),
     compare: null,
     areOneSlot: (a, b) => a.ip === b.ip,
     slot: ({ ip }) => ip,
@@ -107,8 +129,8 @@ export function buildFdbReader(): ListReader<FdbEntry> {
   return buildListReader<FdbEntry>({
     fields: {
       mac: "name",
-      link: "rest",
-      master: "rest",
+      link: "worded",
+      master: "worded",
       vlan: "rest",
       remote: "name",
       isPermanent: "rest",
@@ -116,6 +138,7 @@ export function buildFdbReader(): ListReader<FdbEntry> {
       isSticky: "rest",
     },
     names: ({ mac, remote }) => [mac, remote],
+    worded: (words, { link, master }) => `${words.link(link)} ${words.link(master)}`,
     compare: null,
     areOneSlot: (a, b) => a.mac === b.mac,
     slot: ({ mac }) => mac,
@@ -135,7 +158,11 @@ function buildListReader<T>(kind: ListKind<T>): ListReader<T> {
       const rank = ranks?.[place] ?? 0;
       const fact =
         (rank === 0 && known.get(item)) ||
-        readFact(words, `${restOf(words, item, place)}.${rank}`, kind.names(item));
+        readFact(
+          words,
+          `${restOf(words, item, place)}.${rank} ${kind.worded(words, item)}`,
+          kind.names(item),
+        );
       if (rank === 0) known.set(item, fact);
       return fact;
     });

@@ -478,6 +478,6 @@ it("Each overlay table gets one number, and a node that is apart from none menti
   const [one, other] = [overlaid({}), overlaid({ mac: null })];
   const tables = findOverlayTables(stagesOf(one, other, fleet(FOUR)));
   expect([...tables.tables.values()]).toEqual([0, 1]);
-  expect(readOverlay(tables, sure(statesOf(one)[0]?.host.overlay)).mentions.size).toBe(0);
+  expect(readOverlay(tables, sure(statesOf(one)[0]?.host.overlay), "e0").mentions.size).toBe(0);
   expect(classesOf(one, stagesOf(one, fleet(FOUR)))).toBe("abcd");
 });

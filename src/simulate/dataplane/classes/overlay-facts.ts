@@ -33,11 +33,15 @@ export function rowsText(words: FactWords, host: HostId): string {
 }
 
 /** A host's part in a table, which is identified by number and never by content, and the hosts for which it differs from the table. */
-export function readOverlay({ tables, indexOf }: OverlayTables, { table, link, apart }: Overlay): ListFacts {
+export function readOverlay(
+  { tables, indexOf }: OverlayTables,
+  { table, apart }: Overlay,
+  link: string,
+): ListFacts {
   const strangers = apart.filter((host) => !indexOf.has(host));
   const others = apart.flatMap((host) => indexOf.get(host) ?? []);
   return {
-    own: `overlay ${tables.get(table)} ${word(link)} ${strangers.map(word).join()}`,
+    own: `overlay ${tables.get(table)} ${link} ${strangers.map(word).join()}`,
     mentions: new Map(others.length === 0 ? [] : [[0, others]]),
   };
 }

@@ -1,5 +1,6 @@
 import { distinctRoutes, everyStage, LOCAL_TABLE, type StagedHost } from "#model/index.js";
 import { comparePrefixes, overlaps, type Prefix } from "#model/ip/index.js";
+import { findKeptRoutes } from "./far-routes.js";
 import { type Name, networkName } from "./names.js";
 
 /** A network outside the fleet, and the only host that has a route to it. */
@@ -13,7 +14,8 @@ const MIN_HOSTS = 3;
 
 /**
  * Finds the networks that only one host has a route to, in the order of its stages and routes. Two such hosts can be exchanged together
- * with their networks. None of the result overlaps another, or one of the `taken` networks and addresses.
+ * with their networks. Routes that a host keeps claim nothing, because most flows can ignore them altogether.
+ * None of the result overlaps another, or one of the `taken` networks and addresses.
  */
 export function findRoutedNetworks(
   hosts: readonly StagedHost[],
@@ -21,11 +23,12 @@ export function findRoutedNetworks(
 ): readonly RoutedNetwork[] {
   const routed = new Map<Name, RoutedNetwork | null>();
   hosts.forEach((staged, host) => {
+    const kept = findKeptRoutes(staged);
     for (const { table, destination: network, protocol } of distinctRoutes(everyStage(staged))) {
       if (table === LOCAL_TABLE || protocol === "kernel") continue;
       const name = networkName(network);
       const isOwn = !routed.has(name) || routed.get(name)?.host === host;
-      routed.set(name, isOwn && network.length > 0 ? { host, network } : null);
+      routed.set(name, isOwn && network.length > 0 && !kept.has(name) ? { host, network } : null);
     }
   });
   const candidates = [...routed.values()].filter((each) => each !== null);

@@ -27,6 +27,8 @@ import {
 export interface RuleFacts {
   readonly shape: string;
   readonly names: readonly Name[];
+  /** The addresses that NAT may give to a packet. */
+  readonly translated: readonly Name[];
 }
 
 /**
@@ -67,6 +69,7 @@ interface Writing {
   readonly firewall: Firewall;
   readonly reach: RuleReach;
   readonly names: Name[];
+  readonly translated: Name[];
   /** Chains by the order in which they are met: their names are digests that differ from host to host. */
   readonly chains: Map<string, number>;
 }
@@ -74,11 +77,12 @@ interface Writing {
 function describeFirewall(firewall: Firewall, reach: RuleReach, lists: Lists): RuleFacts {
   const { tables, ipsets: _, connections: __, files: ___, virtualServers, ...settings } = firewall;
   const names: Name[] = [];
+  const translated: Name[] = [];
   const described = tables.map((table) =>
-    describeTable(table, { firewall, reach, lists, names, chains: new Map() }),
+    describeTable(table, { firewall, reach, lists, names, translated, chains: new Map() }),
   );
   if (virtualServers?.some(({ port }) => reach.ports.has(port.number))) reach.isPlain = false;
-  return { shape: JSON.stringify([settings, virtualServers === null, described]), names };
+  return { shape: JSON.stringify([settings, virtualServers === null, described]), names, translated };
 }
 
 function describeTable(table: FilterTable, writing: Writing): unknown {
@@ -205,14 +209,16 @@ function describeElements<T>(
     .map(({ key, value }) => [key.map(describe), value]);
 }
 
-function describeTranslation(statement: Translate, { reach, names }: Writing): unknown {
+function describeTranslation(statement: Translate, { reach, names, translated }: Writing): unknown {
   const { address, ports, side } = statement;
   if (ports !== null) reach.ports.add(ports.from);
   if (ports !== null && side === "destination" && ports.from !== ports.to) reach.isPlain = false;
   if (address === null || address === "own") return statement;
   if (address.kind === "constant") {
     reach.addresses.add(address.value);
-    names.push(networkName(hostPrefix(ipOfValue(address.value))));
+    const name = networkName(hostPrefix(ipOfValue(address.value)));
+    names.push(name);
+    translated.push(name);
   } else reach.isPlain = false;
   return [side, ports];
 }

@@ -1,6 +1,9 @@
 import {
   cached,
+  everyStage,
   type HostId,
+  type LinkName,
+  listLinkNames,
   memoized,
   type Operation,
   type StagedHost,
@@ -10,16 +13,24 @@ import { type CompiledHost, compileHost } from "../routing/compiled-host.js";
 import { type Cache, forgets } from "./forget.js";
 
 /**
- * Describes a host's history apart from its stages: when each phase began, and when the host forgets. Contains link names but no
- * addresses.
+ * Describes a host's history apart from its stages: when each phase began, and when the host forgets. Links are given by their
+ * positions, so equivalent hosts have the same text.
  */
-export function describeWay(way: StagedWay): string {
-  return way.starts.join() + describeFlushes(roundsOf(way));
+export function describeWay(host: StagedHost): string {
+  const { way } = host;
+  if (way === undefined) return "";
+  const flushes = listFlushes(roundsOf(way));
+  const names = flushes.length === 0 ? [] : listLinkNames(everyStage(host));
+  const placeOf = (link: LinkName): number => names.indexOf(link);
+  return (
+    way.starts.join() + flushes.map(({ at, kind, links }) => ` ${at} ${kind} ${links.map(placeOf)}`).join("")
+  );
 }
 
 /** The same without the phases in which the host waited. */
-export function describeSteps(way: StagedWay): string {
-  return describeWay({ ...way, starts: [...new Set(way.starts)] });
+export function describeSteps(host: StagedHost): string {
+  const { way } = host;
+  return way === undefined ? "" : describeWay({ ...host, way: { ...way, starts: [...new Set(way.starts)] } });
 }
 
 /** The commands that lead to each stage but the first. */
@@ -31,23 +42,27 @@ function roundsOf({ rounds, operations }: StagedWay): Rounds {
 
 const oneByOne = memoized((operations: readonly Operation[]): Rounds => operations.map((each) => [each]));
 
-const describeFlushes = memoized((rounds: Rounds): string =>
-  rounds
-    .flatMap((round, index) => round.flatMap(describeFlush).map((flush) => ` ${index} ${flush}`))
-    .join(""),
+const listFlushes = memoized((rounds: Rounds) =>
+  rounds.flatMap((round, at) =>
+    round.flatMap((operation) => {
+      const links = listFlushed(operation);
+      return links === null ? [] : { at, kind: operation.kind, links };
+    }),
+  ),
 );
 
-function describeFlush(operation: Operation): readonly string[] {
+/** The links that a flush names; null if the operation is none. */
+function listFlushed(operation: Operation): readonly LinkName[] | null {
   switch (operation.kind) {
     case "neighbour-flush":
     case "fdb-flush":
-      return [`${operation.kind} ${operation.link}`];
+      return operation.link === null ? [] : [operation.link];
     case "cutover-end":
-      return [`${operation.kind} ${operation.links.join()}`];
+      return operation.links;
     case "route-cache-flush":
-      return [operation.kind];
-    default:
       return [];
+    default:
+      return null;
   }
 }
 

@@ -424,7 +424,9 @@ describe("A host's way", () => {
   });
 
   it("is described by its phases and flushes", () => {
-    expect(describeSteps(way)).toBe("0,1,3 0 neighbour-flush null 2 cutover-end e0");
+    expect(describeSteps({ id: hostId("a"), stages: stagesOf(fleet("e0"))[0]?.stages ?? [], way })).toBe(
+      "0,1,3 0 neighbour-flush  2 cutover-end 1",
+    );
   });
 
   it("fills its own cache from the flush on, and that of others from the start of the phase", () => {

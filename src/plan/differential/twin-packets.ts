@@ -1,0 +1,75 @@
+import { grouped, type HostId } from "#model/index.js";
+import type { AddressSpace } from "./address-classes.js";
+import { buildNamePackets, type HostKinds, type PacketEnds } from "./host-kinds.js";
+import type { ComparedSides } from "./sides.js";
+
+/** Chooses the classes of packets that a pass tries. */
+export interface Selection {
+  readonly isOpen: (ends: PacketEnds) => boolean;
+  /** Tells what became of the class that was last found open. */
+  readonly settle: (result: { readonly isHarmed: boolean; readonly isWatched: boolean }) => void;
+}
+
+/** Leaves nothing out. */
+export const EVERY_CLASS: Selection = { isOpen: () => true, settle: () => undefined };
+
+/** Selections by twins: classes of packets that an exchange of hosts of one kind turns into each other. */
+interface Twins {
+  /** Tries one of all twins. The others follow only if it is harmed, so that each loss is listed with its own hosts and ports. */
+  readonly skipHarmless: (space: AddressSpace) => Selection;
+  /**
+   * After that pass, tries the twins of watched classes from or to the last host of a kind, if its label is not that of the first. null if
+   * there is no such host.
+   */
+  readonly selectApart: (labelOf: (host: HostId) => string) => (() => Selection) | null;
+}
+
+/** Opens the selections for one pass over the groups of these hosts. */
+export function openTwins(sides: ComparedSides, kinds: HostKinds): Twins {
+  const [tried, harmed, watched] = [new Set<string>(), new Set<string>(), new Set<string>()];
+  let nameOf: ReturnType<typeof buildNamePackets> = () => null;
+  return {
+    skipHarmless: (space) => {
+      nameOf = buildNamePackets(sides, kinds, space);
+      let last: string | null = null;
+      return {
+        isOpen: (ends) => {
+          last = nameOf(ends);
+          return last !== null && (isFirst(tried, last) || harmed.has(last));
+        },
+        settle: ({ isHarmed, isWatched }) => {
+          if (last !== null && isHarmed) harmed.add(last);
+          if (last !== null && isWatched) watched.add(last);
+        },
+      };
+    },
+    selectApart: (labelOf) => {
+      const late = findLate(sides, kinds, labelOf);
+      const seen = new Set<string>();
+      const isOpen = (ends: PacketEnds): boolean => {
+        const marks = [ends.host.index, kinds.classes.homes.homeOf(ends.to.sample)?.host ?? -1].map((host) =>
+          late.has(host),
+        );
+        const name = marks.includes(true) ? nameOf(ends) : null;
+        return name !== null && watched.has(name) && isFirst(seen, `${name} ${marks}`);
+      };
+      return late.size === 0 ? null : () => ({ ...EVERY_CLASS, isOpen });
+    },
+  };
+}
+
+function isFirst(seen: Set<string>, name: string): boolean {
+  return seen.size < seen.add(name).size;
+}
+
+function findLate(
+  { hosts }: ComparedSides,
+  { kinds }: HostKinds,
+  labelOf: (host: HostId) => string,
+): ReadonlySet<number> {
+  const late = grouped(hosts, ({ index }) => kinds[index]).flatMap((alike) => {
+    const last = alike.at(-1) ?? alike[0];
+    return labelOf(last.id) === labelOf(alike[0].id) ? [] : last.index;
+  });
+  return new Set(late);
+}
