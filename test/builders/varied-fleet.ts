@@ -2,9 +2,10 @@ import fc from "fast-check";
 import type { Snapshot } from "#model/index.js";
 import { fleet } from "./fleet-text.js";
 
-/** The two ends of a change. */
+/** The two ends of a change, and a state between them with any firewalls. */
 export interface VariedChange {
   readonly before: Snapshot;
+  readonly between: Snapshot;
   readonly after: Snapshot;
 }
 
@@ -40,6 +41,7 @@ const TRAITS = [
     `-A INPUT -p tcp --dport ${port} -j DROP`,
     `-A INPUT -p tcp --dport ${port} -j ACCEPT; -A INPUT -p tcp --syn -j DROP`,
   ]),
+  "-A INPUT -s 10.1.0.96/27 -p tcp --dport 80 -j DROP",
   "-A OUTPUT -p tcp --dport 81 -j DROP",
   "-A INPUT -p tcp --sport 81 -j DROP",
   "-t nat -A OUTPUT -p icmp -j DNAT --to-destination 10.200.1.7",
@@ -54,14 +56,19 @@ const TARGETS = [
   "NIC on=lan 10.1.0.N/24; route default via 10.1.0.254",
   "NIC on=lan 10.1.0.N/24",
   "NIC on=lan 10.1.0.N/16; route default via 10.1.0.1",
-  "NIC on=lan 10.1.0.N/24 10.1.0.1N/24; route default via 10.1.0.1",
+  "NIC on=lan 10.1.0.1N/24 10.1.0.N/24; route default via 10.1.0.1",
   `${MAIN}; route 10.200.0.0/15 via 10.1.0.9`,
   `${MAIN}; route 172.20.0.0/16 via 10.1.0.9`,
   `${MAIN}; -A INPUT -i e1 -p tcp -j DROP`,
   `${MAIN}; -A INPUT -p tcp --dport 80 -j DROP`,
 ];
 
-const OF_ROUTER = ["", "", "-A FORWARD -p tcp --dport 81 -j DROP", "route 10.200.2.0/24 via 192.168.9.77"];
+const OF_ROUTER = [
+  "",
+  "-A FORWARD -s 10.1.0.96/27 -p tcp --dport 80 -j DROP",
+  "-A FORWARD -p tcp --dport 81 -j DROP",
+  "route 10.200.2.0/24 via 192.168.9.77",
+];
 
 /** Hosts behind two routers, which differ in their NICs, routes, sysctls and firewalls. Some of them change, all in the same way. */
 export function variedChange(count: number): fc.Arbitrary<VariedChange> {
@@ -72,10 +79,11 @@ export function variedChange(count: number): fc.Arbitrary<VariedChange> {
       // A fleet has few traits, so that most hosts have a near twin.
       traits: fc.array(fc.constantFrom(...TRAITS), { minLength: 3, maxLength: 3 }),
       target: fc.constantFrom(...TARGETS),
+      detour: fc.constantFrom(...TARGETS),
       share: fc.constantFrom(0, 3),
       routers: fc.tuple(fc.constantFrom(...OF_ROUTER), fc.constantFrom(...OF_ROUTER)),
     })
-    .map(({ hosts, traits, target, share, routers }) => {
+    .map(({ hosts, traits, target, detour, share, routers }) => {
       const describe = (end: string): readonly string[] =>
         hosts.map(({ nics: [nic, side], trait, changes }, at) =>
           `h${at}: ${changes <= share ? end : MAIN}; ${traits[trait] ?? ""}`
@@ -85,6 +93,7 @@ export function variedChange(count: number): fc.Arbitrary<VariedChange> {
         );
       return {
         before: buildSite(routers[0], describe(MAIN)),
+        between: buildSite(routers[0], describe(detour)),
         after: buildSite(routers[1], describe(target)),
       };
     });

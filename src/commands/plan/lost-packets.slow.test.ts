@@ -274,7 +274,7 @@ describe("Among hosts that change alike,", () => {
     const { watched, watchedApart } = compareSite(writeSite(SITE, BRIDGED, { more: 10 }));
     const pairs = [...watched, ...watchedApart(String)].map(({ host, owner }) => `${host} ${owner}`);
     expect(watchedApart(() => "all at once")).toEqual([]);
-    expect(pairs).toEqual(expect.arrayContaining(["n0 n1", "n0 n9", "n9 n0"]));
+    expect(pairs).toEqual(expect.arrayContaining(["a n0", "n0 a", "n0 n9", "n9 n0"]));
     expect(pairs).not.toContain("n4 n5");
   });
 });

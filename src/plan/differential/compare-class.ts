@@ -3,10 +3,11 @@ import type { Ip } from "#model/ip/index.js";
 import { isClusterLink, WORKLOAD_PORT } from "#model/nodes/index.js";
 import { TOO_MANY_PATHS, type Trial, tryClass } from "./find-harm.js";
 import type { Harm, PacketClass, PortClass } from "./packet-class.js";
+import { describeSights, withoutPlainFilters } from "./plain-filters.js";
 import { buildSplitPorts, type SplitPorts } from "./port-classes.js";
 import { asSender, readRules } from "./rule-terms.js";
 import { listOutcomes, type Walked } from "./send.js";
-import type { ComparedSides, HostPair } from "./sides.js";
+import type { ComparedSides, HostPair, Side } from "./sides.js";
 
 /** What a change does to one class of packets, over all ports. */
 export interface ClassResult {
@@ -16,6 +17,8 @@ export interface ClassResult {
   readonly losesPing: boolean;
   /** The ports that work on both sides, if they are in use or their path changes. */
   readonly watched: readonly TriedPorts[];
+  /** If the class was tried without plain filters: its result with them, port by port. */
+  readonly byPorts?: () => ClassResult;
   /** How many hops were simulated. */
   readonly hops: number;
 }
@@ -43,6 +46,59 @@ export function buildCompare(sides: ComparedSides): (packets: PacketClass) => Cl
   return (packets) => summarise(packets, tryAll(packets));
 }
 
+/** The same, but the ports of a class are not tried if no filter can treat them differently than before. */
+export function buildShortCompare(sides: ComparedSides): (packets: PacketClass) => ClassResult {
+  const compare = buildCompare(sides);
+  if (sides.hosts.every(({ before }) => withoutPlainFilters(before) === before)) return compare;
+  const tryUnfiltered = buildTryUnfiltered(sides);
+  return (packets) => {
+    const trial = packets.use === undefined ? tryUnfiltered(packets) : null;
+    if (trial === null) return compare(packets);
+    return { ...summarise(packets, [{ ports: ANY_PORT, trial }]), byPorts: () => compare(packets) };
+  };
+}
+
+/**
+ * Tries a class without plain filters. If that shows no harm, and they do not change and see the same packets on both sides,
+ * they drop the same ports, so no port needs a trial. Otherwise null.
+ */
+function buildTryUnfiltered(sides: ComparedSides): (packets: PacketClass) => Trial | null {
+  const isSteady = memoized((host: HostPair): boolean => {
+    const { before, after } = host;
+    const tellsPorts = before.filter !== undefined || readRules(withoutPlainFilters(before)).ports.length > 0;
+    return !tellsPorts && readRules(before).text === readRules(after).text && !hasOtherPorts(host);
+  });
+  const unfiltered = (side: Side): Side => ({ ...side, world: side.unfiltered });
+  const bare = { ...sides, before: unfiltered(sides.before), after: unfiltered(sides.after) };
+  const areBridgesSteady = sides.hosts.filter(hasOwnBridge).every(isSteady);
+  return (packets) => {
+    const { before, after } = packets.exchanges;
+    const ends = [before.host, ...(sides.before.world.owners.get(before.to) ?? [])].flatMap(
+      (host) => sides.hosts[host] ?? [],
+    );
+    if (!areBridgesSteady || before.incoming !== after.incoming || !ends.every(isSteady)) return null;
+    const trial = tryClass(bare, packets, ANY_PORT.sample);
+    const isSeenAlike = `${trial.before.map(describeSights)}` === `${trial.after.map(describeSights)}`;
+    // Packets that fail without filters fail with them too, and are not sent again.
+    const isHarmless =
+      trial.result === "idle" ? trial.after.length === 0 : trial.result === "kept" && isSeenAlike;
+    return isHarmless && listPassed(sides, packets, [...trial.before, ...trial.after]).every(isSteady)
+      ? trial
+      : null;
+  };
+}
+
+function listPassed(
+  { hosts }: ComparedSides,
+  { exchanges }: PacketClass,
+  outcomes: readonly Walked[],
+): readonly HostPair[] {
+  const met = outcomes.flatMap(({ transfers }) => transfers.flatMap(({ receiver }) => receiver?.host ?? []));
+  return [...new Set([exchanges.before.host, exchanges.after.host, ...met])].flatMap(
+    (index) => hosts[index] ?? [],
+  );
+}
+
 function tryPorts(sides: ComparedSides, packets: PacketClass, ports: PortClass): TriedPorts {
   return { ports, trial: tryClass(sides, packets, ports.sample) };
 }
@@ -68,12 +124,7 @@ function tryOnPath(
   const before = listOutcomes(sides.before.routing, { ...exchanges.before, isMasqueraded });
   const after = listOutcomes(sides.after.routing, { ...exchanges.after, isMasqueraded });
   if (before === null || after === null) return [{ ports: ANY_PORT, trial: TOO_MANY_PATHS }];
-  const met = [...before, ...after].flatMap(({ transfers }) =>
-    transfers.flatMap(({ receiver }) => receiver?.host ?? []),
-  );
-  const onPath = [...new Set([exchanges.before.host, exchanges.after.host, ...met])].flatMap(
-    (index) => sides.hosts[index] ?? [],
-  );
+  const onPath = listPassed(sides, packets, [...before, ...after]);
   const isForwarded = onPath.some(
     ({ index, before: host }) =>
       readRules(host).redirects && before[0]?.request?.nextHop === null && before[0].request.host === index,

@@ -6,10 +6,11 @@ import { isNameOfLogin, nameOfInvariant } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { type AddressSpace, splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
-import { buildCompare, type ClassResult } from "./compare-class.js";
+import { buildCompare, buildShortCompare, type ClassResult } from "./compare-class.js";
 import { findHostKinds } from "./host-kinds.js";
 import { listClasses } from "./list-classes.js";
 import type { PacketClass, PacketLoss } from "./packet-class.js";
+import { describeSights } from "./plain-filters.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, type HostPair, openSides } from "./sides.js";
@@ -37,6 +38,11 @@ export interface WatchedClass extends Omit<PacketLoss, "harm"> {
   /** The hosts that they pass, and the addresses that they have, on either side. */
   readonly path: readonly HostId[];
   readonly addresses: readonly Ip[];
+  /** Set if the packets stand for all ports, as sent without plain filters. In a state in which those see anything else, each port counts. */
+  readonly unfiltered?: {
+    readonly sights: ReadonlySet<string>;
+    readonly byPorts: () => readonly WatchedClass[];
+  };
 }
 
 /** Up to this many hosts, grouping them costs more than it saves. */
@@ -63,7 +69,7 @@ export function compareConnections(
 ): PacketComparison {
   const seen = uses.filter(({ evidence }) => evidence.kind === "connection");
   const families = seen.length === 0 ? [] : openSides(networks, intent, seen);
-  return joinFamilies(families.map((sides) => compareGroups(sides, [], () => EVERY_CLASS)));
+  return joinFamilies(families.map((sides) => compareGroups(sides, [])));
 }
 
 function joinFamilies(found: readonly PacketComparison[]): PacketComparison {
@@ -75,12 +81,11 @@ function joinFamilies(found: readonly PacketComparison[]): PacketComparison {
   };
 }
 
-/** The comparison that tries each class of packets between all hosts. It is what the shorter one must agree with. */
+/** Tries each class of packets between all hosts. A shorter comparison must agree with it. */
 export function compareEachHost(sides: ComparedSides): PacketComparison {
   return compareGroups(
     sides,
     sides.hosts.map((host) => [host]),
-    () => EVERY_CLASS,
   );
 }
 
@@ -113,19 +118,20 @@ function compareFamily(sides: ComparedSides): PacketComparison {
 
 /**
  * The first host of each group sends for all of it. Hosts that are alike at both ends may still move in different phases, so the last
- * one may send too, for the states between: packets then go to hosts that move earlier, later and at the same time.
+ * one may send too, for the states between: packets then go to hosts that move earlier, later and at the same time. Without
+ * `select`, every class and port is tried.
  */
 function compareGroups(
   sides: ComparedSides,
   groups: readonly (readonly HostPair[])[],
-  select: (space: AddressSpace) => Selection,
+  select?: (space: AddressSpace) => Selection,
 ): PacketComparison {
   const senders = groups.flatMap((group) => group.filter((_, at) => at === 0 || at === group.length - 1));
   const hosts = groups.flatMap((group) => group.filter((_, at) => at <= 1 || at === group.length - 1));
   const members = new Map(groups.map((group) => [group[0]?.id, group.map(({ id }) => id)]));
-  const compare = buildCompare(sides);
+  const compare = (select ? buildShortCompare : buildCompare)(sides);
   const space = splitAddresses(sides, hosts);
-  const { isOpen, settle } = select(space);
+  const { isOpen, settle } = select?.(space) ?? EVERY_CLASS;
   const losses: PacketLoss[] = [];
   const watched: WatchedClass[] = [];
   const add = (packets: PacketClass): number => {
@@ -226,10 +232,11 @@ export function findAllowance(
 
 /** Only packets that are sent in the same way on both sides have one way to be sent in between. */
 function listWatched(
-  { family, hosts }: ComparedSides,
+  sides: ComparedSides,
   packets: Omit<PacketLoss, "harm" | "ports">,
-  { watched }: ClassResult,
+  { watched, byPorts }: ClassResult,
 ): readonly WatchedClass[] {
+  const { family, hosts } = sides;
   const { before, after } = packets.exchanges;
   const isSentAlike =
     before.to === after.to && before.host === after.host && before.incoming === after.incoming;
@@ -254,6 +261,12 @@ function listWatched(
       addresses,
       ports: isAny ? null : [ports],
       exchange: { ...before, port: ports.sample },
+      ...(byPorts && {
+        unfiltered: {
+          sights: new Set(outcomes.map(describeSights)),
+          byPorts: () => listWatched(sides, packets, byPorts()),
+        },
+      }),
     };
   });
 }

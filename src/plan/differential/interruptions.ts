@@ -3,6 +3,7 @@ import {
   type Host,
   type HostId,
   roleOf,
+  type Segment,
   type Snapshot,
   type StagedHost,
   soleRouteChange,
@@ -19,6 +20,7 @@ import {
 import { buildWorld, type World } from "#simulate/dataplane/index.js";
 import type { PacketComparison, WatchedClass } from "./compare-packets.js";
 import type { PacketLoss } from "./packet-class.js";
+import { describeSights, withoutPlainFilters } from "./plain-filters.js";
 import { countHops, listBorders, sendAll, type Walked } from "./send.js";
 
 type PhaseStates = Pick<PhaseQuestion, "hosts" | "segments">;
@@ -133,12 +135,34 @@ function* findFailures(
       ({ id, stages }): StagedHost => ({ id, stages: stages.map((stage) => stageIn(stage, family)) }),
     );
     const world = buildWorld(staged, segments);
-    for (const packets of classes) {
-      const isTried = packets.use !== undefined || budget.hops > 0;
-      const failed = isTried ? findFailure(narrowTo(world, packets), packets, budget) : null;
-      if (failed !== undefined) yield { packets, failed };
-    }
+    const isUnseen = buildIsUnseen(staged, segments, budget);
+    const listOpen = (packets: WatchedClass): readonly WatchedClass[] => {
+      if (packets.unfiltered === undefined || budget.hops <= 0) return [packets];
+      return isUnseen(packets) ? [] : packets.unfiltered.byPorts();
+    };
+    for (const each of classes)
+      for (const packets of listOpen(each)) {
+        const isTried = packets.use !== undefined || budget.hops > 0;
+        const failed = isTried ? findFailure(narrowTo(world, packets), packets, budget) : null;
+        if (failed !== undefined) yield { packets, failed };
+      }
   }
+}
+
+/** Tells whether packets arrive in all states without plain filters, and look the same to those as before and after the change. */
+function buildIsUnseen(
+  staged: readonly StagedHost[],
+  segments: readonly Segment[],
+  budget: Budget,
+): (packets: WatchedClass) => boolean {
+  let bare: World | undefined;
+  return (packets) => {
+    bare ??= buildWorld(
+      staged.map(({ id, stages }) => ({ id, stages: stages.map(withoutPlainFilters) })),
+      segments,
+    );
+    return findFailure(narrowTo(bare, packets), packets, budget) === undefined;
+  };
 }
 
 /**
@@ -172,7 +196,7 @@ function narrowTo(world: World, { path, addresses }: WatchedClass): World {
 
 function findFailure(
   world: World,
-  { exchange, borders }: WatchedClass,
+  { exchange, borders, unfiltered }: WatchedClass,
   budget: Budget,
 ): Walked | null | undefined {
   let states = 0;
@@ -180,6 +204,7 @@ function findFailure(
     budget.hops -= countHops([outcome]);
     const { verdict } = outcome;
     const isAstray = listBorders(outcome).some((border) => !borders.has(border));
+    if (unfiltered?.sights.has(describeSights(outcome)) === false) return outcome;
     if (isAstray || (verdict !== "delivered" && verdict !== "unknown")) return outcome;
     states += 1;
     if (states > MAX_STATES) return null;

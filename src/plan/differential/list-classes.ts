@@ -5,7 +5,7 @@ import { ownAddresses, routeTo } from "#plan/planner/index.js";
 import { type Exchange, isFlowTarget, type PacketEnd, podAt, somePodOf } from "#simulate/dataplane/index.js";
 import type { AddressSpace } from "./address-classes.js";
 import { isSameBorder, isSameWire } from "./borders.js";
-import type { PacketEnds } from "./host-kinds.js";
+import type { PacketEnds } from "./name-packets.js";
 import type { AddressClass, BothSides, PacketClass } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 import { longestRoute, sendAll, stateIn, type Walked } from "./send.js";

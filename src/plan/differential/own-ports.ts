@@ -1,7 +1,7 @@
 import type { FilterRange, FilterRule, Statement } from "#model/filter/index.js";
 import { cached, type Firewall, memoized } from "#model/index.js";
 import { listOwnChains } from "./own-chains.js";
-import { readRules } from "./rule-terms.js";
+import { listForeignPorts, readRules } from "./rule-terms.js";
 import type { HostPair } from "./sides.js";
 
 /** Rules with placeholders for the single ports that they test on input. */
@@ -23,7 +23,11 @@ export function describeWithoutPorts(hosts: readonly HostPair[]): readonly strin
   // A forwarded port reaches the input chain under another number.
   if (all.some((host) => readRules(host).redirects))
     return hosts.map(({ before, after }) => `${readRules(before).text}\n\n${readRules(after).text}`);
-  const lists = all.flatMap(({ firewall }) => (firewall === undefined ? [] : findShape(firewall).shared));
+  const firewalls = [...new Set(all.flatMap(({ firewall }) => firewall ?? []))];
+  const hasOwnPorts = firewalls.some((firewall) => findShape(firewall).own.length > 0);
+  const lists = hasOwnPorts
+    ? firewalls.flatMap((firewall) => [...findShape(firewall).shared, ...listForeignPorts(firewall)])
+    : [];
   const shared = [
     ...new Map(lists.map((list) => [list.map(({ from, to }) => `${from}-${to}`).join(), list])).values(),
   ];
@@ -41,10 +45,10 @@ export function describeWithoutPorts(hosts: readonly HostPair[]): readonly strin
 }
 
 const findShape = memoized((firewall: Firewall): RuleShape => {
-  const { chains, hasForeign } = listOwnChains(firewall);
+  const { tables, chains } = listOwnChains(firewall);
   const terms = readRules({ firewall });
-  // Other programs may forward any port, and the elements of an IP set are only in the text.
-  if (hasForeign || (firewall.ipsets?.size ?? 0) > 0)
+  // The elements of an IP set are only in the text.
+  if ((firewall.ipsets?.size ?? 0) > 0)
     return { text: terms.text, own: [], shared: terms.ports.map(({ ranges }) => ranges) };
   const own: number[] = [];
   const shared = terms.ports.flatMap(({ ranges, isInbound }) =>
@@ -56,7 +60,7 @@ const findShape = memoized((firewall: Firewall): RuleShape => {
     name,
     isInbound ? rules.map(describeRule) : rules.map(({ statements }) => statements),
   ]);
-  const bases = firewall.tables.map((table) => table.bases.map(({ source: _, ...base }) => base));
+  const bases = tables.map((table) => table.bases.map(({ source: _, ...base }) => base));
   const text = JSON.stringify([bases, described], (_, value) =>
     typeof value === "bigint" ? `${value}` : value,
   );

@@ -3,12 +3,13 @@ import type {
   FilterExpression,
   FilterPattern,
   FilterRange,
+  FilterRule,
   Statement,
   Test,
 } from "#model/filter/index.js";
 import { type Firewall, grouped, type Host, type IpSet, memoized } from "#model/index.js";
 import { isListOf, joinPortRules } from "./join-port-rules.js";
-import { listOwnChains } from "./own-chains.js";
+import { listForeignChains, listOwnChains } from "./own-chains.js";
 
 /** What a host's own firewall rules tell apart. Those of kube-proxy, a CNI or Docker follow the network by themselves. */
 export interface RuleTerms {
@@ -124,6 +125,15 @@ function splitEnds(
 export const asSender = memoized(
   (terms: RuleTerms): RuleTerms => ({ ...terms, ports: terms.ports.filter(({ isInbound }) => !isInbound) }),
 );
+
+/** The lists of ports that other programs' rules test first. */
+export function listForeignPorts(firewall: Firewall): readonly (readonly FilterRange[])[] {
+  const testsPort = ({ statements }: FilterRule): boolean =>
+    statements.some((each) => each.kind === "test" && isListOf("destination-port", each.test));
+  return listForeignChains(firewall, testsPort)
+    .flatMap(({ rules }) => rules.flatMap(({ statements }) => portsOf(statements, firewall.ipsets, false)))
+    .map(({ ranges }) => ranges);
+}
 
 function translationsOf(statement: Statement): RuleTerms["translations"] {
   if (statement.kind !== "translate") return [];

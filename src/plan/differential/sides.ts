@@ -27,6 +27,7 @@ import {
 import type { FlowUse, ListenerUse, Use } from "#plan/uses/index.js";
 import type { World } from "#simulate/dataplane/index.js";
 import type { BothSides } from "./packet-class.js";
+import { withoutPlainFilters } from "./plain-filters.js";
 import { readRules } from "./rule-terms.js";
 
 /** The start or the target of a change, in one family. */
@@ -34,6 +35,8 @@ export interface Side {
   readonly world: World;
   /** The same without firewalls. */
   readonly routing: World;
+  /** The same without plain filters only. */
+  readonly unfiltered: World;
   readonly sockets: Sockets;
 }
 
@@ -139,12 +142,18 @@ function rateChange({ overlay: _, ...before }: Host, { overlay: __, ...after }: 
 
 function openSide(snapshot: Snapshot, family: Family): Side {
   const world = buildWorldIn({ ...snapshot, bondPorts: undefined }, family);
-  const unfiltered = (host: Host): Host => {
-    const { firewall: _, filter: __, ...bare } = stageIn(host, family);
-    return bare;
+  const openWith = (change: (host: Host) => Host): World =>
+    world.hasRules
+      ? buildWorldIn(
+          { ...mapHosts(snapshot, (host) => change(stageIn(host, family))), bondPorts: undefined },
+          family,
+        )
+      : world;
+  const routing = openWith(({ firewall: _, filter: __, ...bare }) => bare);
+  return {
+    world,
+    routing,
+    unfiltered: openWith(withoutPlainFilters),
+    sockets: indexSockets(snapshot.segments),
   };
-  const routing = world.hasRules
-    ? buildWorldIn({ ...mapHosts(snapshot, unfiltered), bondPorts: undefined }, family)
-    : world;
-  return { world, routing, sockets: indexSockets(snapshot.segments) };
 }

@@ -2,11 +2,13 @@ import fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { planIntent } from "#plan/planner/index.js";
+import { keepFilters, planIntent } from "#plan/planner/index.js";
 import { changeBetween, type Network } from "#simulate/boot/index.js";
+import { fleet } from "../../../test/builders/fleet-text.js";
 import { runs } from "../../../test/builders/property-runs.js";
-import { variedChange } from "../../../test/builders/varied-fleet.js";
+import { type VariedChange, variedChange } from "../../../test/builders/varied-fleet.js";
 import { compareEachHost, comparePackets, type PacketComparison } from "./compare-packets.js";
+import { findInterruptions, listWatchedIn } from "./interruptions.js";
 import { openSides } from "./sides.js";
 
 function asNetwork(snapshot: Snapshot): Network {
@@ -36,4 +38,54 @@ it("Skipping twins and what a change cannot reach finds the same losses as tryin
     { numRuns: runs(25) },
   );
   expect(Math.min(seen.losing, seen.shorter)).toBeGreaterThan(0);
+});
+
+/** All hosts pass through the state between in one phase. */
+function orderOf({ before, between, after }: VariedChange): Parameters<typeof findInterruptions>[0] {
+  const states = [before, keepFilters(before, between), keepFilters(before, after)];
+  const changes = [...before.hosts.keys()].map((host) => ({
+    host,
+    operations: [],
+    stages: states.flatMap(({ hosts }) => hosts.get(host) ?? []),
+  }));
+  const steps = changes.map(({ host }) => ({ host, fromStage: 0, toStage: 2 }));
+  return { change: { before, changes }, phases: [{ steps }], strategy: "live" };
+}
+
+it("The short comparison finds an interruption exactly if trying every host and port does", () => {
+  const seen = new Set<boolean>();
+  fc.assert(
+    fc.property(variedChange(7), (change) => {
+      const { before, after } = change;
+      const ends = changeBetween(asNetwork(before), asNetwork(keepFilters(before, after)));
+      const [intent, order] = [planIntent(ends), orderOf(change)];
+      const isInterrupted = (compared: PacketComparison): boolean =>
+        findInterruptions(order, listWatchedIn(compared, null), intent).length > 0;
+      const full = openSides(ends, intent, []).map(compareEachHost).some(isInterrupted);
+      expect(isInterrupted(comparePackets(ends, intent, []))).toBe(full);
+      seen.add(full);
+    }),
+    { numRuns: runs(100) },
+  );
+  expect(seen.size).toBe(2);
+});
+
+it("A port that a filter drops only in between is found, although the packets arrive without it", () => {
+  const site = (addresses: string, gateway: string): Snapshot =>
+    fleet(
+      "gw: lan on=lan 10.1.0.1/24 10.1.0.2/24; up on=far 10.2.0.1/24; sysctl ip_forward=1",
+      "db: e0 on=far 10.2.0.9/24; route default via 10.2.0.1; -A INPUT ! -s 10.1.0.0/25 -p tcp --dport 80 -j DROP",
+      `a: e0 on=lan ${addresses}; route default via ${gateway}`,
+      ...[1, 2, 3, 4, 5, 6].map((n) => `h${n}: e0 on=lan 10.1.0.2${n}/24`),
+    );
+  const [before, after] = [site("10.1.0.10/24", "10.1.0.1"), site("10.1.0.10/24", "10.1.0.2")];
+  const ends = changeBetween(asNetwork(before), asNetwork(after));
+  const intent = planIntent(ends);
+  const { watched } = comparePackets(ends, intent, []);
+  const portsLostWith = (other: string): readonly (number | undefined)[] => {
+    const between = site(`${other} 10.1.0.10/24`, "10.1.0.1");
+    const lost = findInterruptions(orderOf({ before, between, after }), watched, intent);
+    return lost.map(({ ports }) => ports?.[0]?.sample?.number);
+  };
+  expect([portsLostWith("10.1.0.200/24"), portsLostWith("10.1.0.100/24")]).toEqual([[80], []]);
 });

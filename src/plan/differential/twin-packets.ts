@@ -1,6 +1,7 @@
-import { grouped, type HostId } from "#model/index.js";
+import { groupBy, grouped, type HostId } from "#model/index.js";
 import type { AddressSpace } from "./address-classes.js";
-import { buildNamePackets, type HostKinds, type PacketEnds } from "./host-kinds.js";
+import type { HostKinds } from "./host-kinds.js";
+import { buildNamePackets, type NamePackets, type PacketEnds } from "./name-packets.js";
 import type { ComparedSides } from "./sides.js";
 
 /** Chooses the classes of packets that a pass tries. */
@@ -18,7 +19,7 @@ interface Twins {
   /** Tries one of all twins. The others follow only if it is harmed, so that each loss is listed with its own hosts and ports. */
   readonly skipHarmless: (space: AddressSpace) => Selection;
   /**
-   * After that pass, tries the twins of watched classes from or to the last host of a kind, if its label is not that of the first. null if
+   * After that pass, tries the twins of watched classes from or to the first and last host of a kind, if its label is not that of the host that stood for it. null if
    * there is no such host.
    */
   readonly selectApart: (labelOf: (host: HostId) => string) => (() => Selection) | null;
@@ -27,7 +28,7 @@ interface Twins {
 /** Opens the selections for one pass over the groups of these hosts. */
 export function openTwins(sides: ComparedSides, kinds: HostKinds): Twins {
   const [tried, harmed, watched] = [new Set<string>(), new Set<string>(), new Set<string>()];
-  let nameOf: ReturnType<typeof buildNamePackets> = () => null;
+  let nameOf: NamePackets = () => null;
   return {
     skipHarmless: (space) => {
       nameOf = buildNamePackets(sides, kinds, space);
@@ -47,11 +48,11 @@ export function openTwins(sides: ComparedSides, kinds: HostKinds): Twins {
       const late = findLate(sides, kinds, labelOf);
       const seen = new Set<string>();
       const isOpen = (ends: PacketEnds): boolean => {
-        const marks = [ends.host.index, kinds.classes.homes.homeOf(ends.to.sample)?.host ?? -1].map((host) =>
-          late.has(host),
+        const marks = [ends.host.index, kinds.classes.homes.homeOf(ends.to.sample)?.host ?? -1].map(
+          (host) => late.get(host) ?? null,
         );
-        const name = marks.includes(true) ? nameOf(ends) : null;
-        return name !== null && watched.has(name) && isFirst(seen, `${name} ${marks}`);
+        const name = marks.some((mark) => mark !== null) ? nameOf(ends) : null;
+        return name !== null && watched.has(name) && isFirst(seen, `${name} ${JSON.stringify(marks)}`);
       };
       return late.size === 0 ? null : () => ({ ...EVERY_CLASS, isOpen });
     },
@@ -62,14 +63,19 @@ function isFirst(seen: Set<string>, name: string): boolean {
   return seen.size < seen.add(name).size;
 }
 
+/** Those hosts, with their labels. */
 function findLate(
   { hosts }: ComparedSides,
-  { kinds }: HostKinds,
+  { kinds, main }: HostKinds,
   labelOf: (host: HostId) => string,
-): ReadonlySet<number> {
+): ReadonlyMap<number, string> {
+  const wider = groupBy(hosts, ({ index }) => (main?.kinds ?? kinds)[index]);
   const late = grouped(hosts, ({ index }) => kinds[index]).flatMap((alike) => {
-    const last = alike.at(-1) ?? alike[0];
-    return labelOf(last.id) === labelOf(alike[0].id) ? [] : last.index;
+    const [first] = alike;
+    const tried = [first, wider.get((main?.kinds ?? kinds)[first.index])?.[0] ?? first];
+    return [first, alike.at(-1) ?? first].filter(({ id }) =>
+      tried.some((each) => labelOf(each.id) !== labelOf(id)),
+    );
   });
-  return new Set(late);
+  return new Map(late.map(({ index, id }) => [index, labelOf(id)]));
 }

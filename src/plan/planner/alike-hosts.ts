@@ -1,6 +1,13 @@
 import { everyStage, type HostId, type Segment, type StagedHost } from "#model/index.js";
-import type { Crowd, PhaseProblem } from "#plan/proof/index.js";
-import { describeSteps, describeWay, type FleetClasses, findBystanders } from "#simulate/dataplane/index.js";
+import { type Crowd, endsOf, type PhaseProblem } from "#plan/proof/index.js";
+import {
+  describeSteps,
+  describeWay,
+  type FleetClasses,
+  type FlowKey,
+  findBystanders,
+  splitClasses,
+} from "#simulate/dataplane/index.js";
 
 /** Every host with all stages of the change, and which hosts are equivalent. */
 export interface AlikeHosts {
@@ -30,6 +37,13 @@ export function buildAlikeHosts(
   return { staged, segments, classes, crowd };
 }
 
+/** Tells whether a flow has an end that changes. If other hosts than bystanders change, any flow may meet them. */
+export function buildIsReached({ staged, classes, crowd }: AlikeHosts): (key: FlowKey) => boolean {
+  const changes = staged.map(({ stages }) => stages.length > 1);
+  if (crowd === null || changes.some((does, host) => does && !crowd.bystanders.has(host))) return () => true;
+  return (key) => endsOf(classes, key).some((host) => changes[host]);
+}
+
 /**
  * Derives a phase's host classes from those of the whole change: hosts that are equivalent in all stages are equivalent in any common
  * range of them. Gives nothing if a host in the phase has stages that the change lacks. The proof numbers the stages of `joined` hosts
@@ -41,17 +55,17 @@ export function alikeInPhase(
   joined?: ReadonlyMap<HostId, unknown>,
 ): Pick<PhaseProblem, "classes" | "crowd"> {
   if (hosts.length !== staged.length) return {};
-  const names: string[] = [];
+  const parts: string[] = [];
   const roles: string[] = [];
   for (const [index, host] of hosts.entries()) {
     const part = partOf(staged[index], host);
     if (part === null) return {};
     const isJoined = joined?.has(host.id) === true;
-    names.push(`${classes.names[index]} ${part} ${isJoined ? describeWay(host) : ""}`);
+    parts.push(`${part} ${isJoined ? describeWay(host) : ""}`);
     roles.push(`${classes.twins[index]} ${part} ${isJoined ? describeSteps(host) : ""}`);
   }
   const isShared = crowd !== null && segments === whole.segments;
-  return { classes: { ...classes, names }, ...(isShared && { crowd: { ...crowd, roles } }) };
+  return { classes: splitClasses(classes, parts), ...(isShared && { crowd: { ...crowd, roles } }) };
 }
 
 /** A host's range of stages; null if these, or those that it has left, are not its stages. */

@@ -1,6 +1,6 @@
 import { type HostId, networksOf, roleOf, type StagedHost } from "#model/index.js";
 import { type ClusterNode, podNetworkPortsOn } from "#model/nodes/index.js";
-import { classifyHosts, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
+import { classifyWithMain, type FleetClasses, labelClasses } from "#simulate/dataplane/index.js";
 import type { ChangeToRate } from "./change-to-rate.js";
 import { namedBy, prefixesOf } from "./invariants.js";
 import type { QuorumFlows } from "./quorum-flows.js";
@@ -36,7 +36,7 @@ export function classifyChange(
     ...networksOf(cluster, "serviceCidr"),
   ]);
   const special = [...prefixesOf(invariants), ...ofClusters];
-  const classes = classifyHosts(
+  const classes = classifyWithMain(
     withTarget,
     before.segments,
     [...sshPorts.values(), ...quorums.ports],

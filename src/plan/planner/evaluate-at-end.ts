@@ -34,16 +34,23 @@ interface Outcomes {
   readonly before: readonly Verdict[];
   readonly after: readonly Verdict[];
   readonly unread: readonly HostId[];
+  /** Before the change, a packet goes to all hosts of a segment. */
+  readonly isBroadcast: boolean;
 }
 
 interface Asked {
   readonly kinds: readonly FlowKind<true>[];
   readonly isOutside: ReadonlySet<Ip>;
   readonly segments: readonly Segment[];
+  /** Whether the change can affect a flow other than by a broadcast. */
+  readonly isReached: (key: FlowKey) => boolean;
 }
 
 /** Queries the graphs for all kinds at once, one end of the change at a time. Flows that they do not settle are walked on first use. */
-export function evaluateEnds(ends: BothEnds, { kinds, isOutside, segments }: Asked): EvaluatedEnds {
+export function evaluateEnds(
+  ends: BothEnds,
+  { kinds, isOutside, segments, isReached }: Asked,
+): EvaluatedEnds {
   const worlds = [ends.before, ...ends.after];
   const bounded = worlds.map((world) => {
     const bounds = openEnd(world, segments, kinds.length);
@@ -51,14 +58,21 @@ export function evaluateEnds(ends: BothEnds, { kinds, isOutside, segments }: Ask
   });
   const places = new Map(kinds.map((kind, place) => [kind, place]));
   const known: (Outcomes | undefined)[] = kinds.map(() => undefined);
+  let broadcasts = 0;
+  const observed = { ...ends.before, onBroadcast: () => broadcasts++ };
   const evaluate = ({ key }: FlowKind<true>, place: number): Outcomes => {
-    const [before = [], ...others] = worlds.map((world, end) =>
-      evaluateBounded({ world, relation: ends.relation }, key, bounded[end]?.[place]),
-    );
+    const evaluateIn = (world: World, end: number): readonly Verdict[] =>
+      evaluateBounded({ world, relation: ends.relation }, key, bounded[end]?.[place]);
+    const counted = broadcasts;
+    const before = evaluateIn(observed, 0);
+    const isBroadcast = broadcasts > counted;
+    const others =
+      isBroadcast || isReached(key) ? ends.after.map((world, at) => evaluateIn(world, at + 1)) : [before];
     const after = others.length === 1 ? (others[0] ?? []) : sortVerdicts(others.flat());
     return {
       before,
       after,
+      isBroadcast,
       unread: after.includes("unknown") ? findUnread(ends.relation, ends.after, key) : [],
     };
   };

@@ -84,7 +84,7 @@ describe("Hosts that renumber together", () => {
       Object.fromEntries(
         Array.from({ length: 12 }, (_, n) => [
           `h${n}`,
-          { links: { [`e${n}`]: { on: "lan", addresses: [`10.${network}.0.${n + 1}/24`] } } },
+          { ...host(`10.${network}.0.${n + 1}/24`), sysctls: { ip_default_ttl: 64 + n } },
         ]),
       );
     expect(planOf(fleet(1), fleet(2))).toMatchObject({ kind: "proved", attempts: 1, phases: [{}, {}] });

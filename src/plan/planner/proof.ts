@@ -157,11 +157,11 @@ function answer(
   const joined = joinStages(question, () => listFollowed(rated));
   const { hosts, segments, demandOf, moving, whole } = { ...question, ...joined };
   const { outside, isSized, connectionsOf, clusterFlows, alike, mayOverstate = false } = rated;
+  const inPhase = alikeInPhase(alike, question, joined.joinings);
+  // Classes that the proof finds itself do not know what the requirements tell apart.
+  const classOf = (host: number): string => (inPhase.classes ? "" : (alike.classes.names[host] ?? ""));
   const moved = new Map(
-    alike.staged.map(({ id }, at) => [
-      id,
-      `${alike.classes.names[at]} ${moving.has(id) ? "moves" : "stays"}`,
-    ]),
+    alike.staged.map(({ id }, at) => [id, `${classOf(at)} ${moving.has(id) ? "moves" : "stays"}`]),
   );
   if (budget.left <= 0) return { kind: "gave-up", why: OUT_OF_WORK };
   const allowed = Math.min(budget.perPhase, budget.left);
@@ -180,7 +180,8 @@ function answer(
     // A large crowd has too few flows to repay the search for them.
     ...(alike.crowd?.isLarge !== true && { idleFor: findIdleHosts(question, () => listFollowed(rated)) }),
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
-    ...alikeInPhase(alike, question, joined.joinings),
+    ...inPhase,
+    start: rated.start,
     maxWalks: allowed,
     work,
   });

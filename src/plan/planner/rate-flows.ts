@@ -8,6 +8,7 @@ import {
 } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { findNodes } from "#model/nodes/index.js";
+import type { StartResults } from "#plan/proof/index.js";
 import { type FlowRating, isWiringHost, peerInvariants, type RateFlow } from "#plan/search/index.js";
 import { findUnstatedFlows } from "#simulate/boot/index.js";
 import {
@@ -23,7 +24,7 @@ import {
   indexHosts,
   type Verdict,
 } from "#simulate/dataplane/index.js";
-import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
+import { type AlikeHosts, buildAlikeHosts, buildIsReached } from "./alike-hosts.js";
 import { buildEnds, findReached } from "./build-ends.js";
 import { type ChangeToRate, stageHosts } from "./change-to-rate.js";
 import { classifyChange } from "./classify-change.js";
@@ -57,6 +58,8 @@ export interface RatedChange {
   readonly labels: ReadonlyMap<HostId, string>;
   /** The same classes, with their hosts. */
   readonly alike: AlikeHosts;
+  /** What the model says of flows before the change, whatever was measured. */
+  readonly start: StartResults;
   /** MTUs differ at some point during the change, so flows are also checked with full-size packets. */
   readonly isSized: boolean;
   /** The ports to check in addition to ping; null if no rule could distinguish them from a ping. */
@@ -115,13 +118,27 @@ export function rateFlows(given: ChangeToRate): RatedChange {
   const ofHosts = connectionsOf === null ? pings : addConnections<true>(pings, connectionsOf, () => true);
   const { kinds, kindOf } = addClusterFlows<true>(ofHosts, { ...clusterFlows, world, classes }, () => true);
   const ends = buildEnds(staged, change, reaches);
-  const { verdictsOf, exitsOf } = evaluateEnds(ends, { kinds, isOutside, segments: before.segments });
+  const alike = buildAlikeHosts(staged, before.segments, classes);
+  const isRewired = change.target !== undefined && change.target.segments !== change.after.segments;
+  // The bystanders are known to be such only in their stages.
+  const isReached = isRewired || reaches.size < staged.length ? (): boolean => true : buildIsReached(alike);
+  const { verdictsOf, exitsOf } = evaluateEnds(ends, {
+    kinds,
+    isOutside,
+    isReached,
+    segments: before.segments,
+  });
   const verdicts = (flow: Flow): EndVerdicts | null => {
     const kind = kindOf(flow);
     if (kind === null) return null;
     const { before: now, after, unread } = verdictsOf(kind);
     const exits = isOutside.has(flow.to) && (flow.pod ?? flow.isService) === undefined ? exitsOf(flow) : null;
     return { before: now, after, unread, exits };
+  };
+  const resultOf: StartResults["resultOf"] = (flow) => {
+    const kind = flow.follows === undefined ? kindOf(flow) : null;
+    if (kind === null || verdictsOf(kind).isBroadcast) return null;
+    return { verdicts: verdictsOf(kind).before, exits: verdicts(flow)?.exits?.before ?? null };
   };
   return {
     kinds,
@@ -130,7 +147,8 @@ export function rateFlows(given: ChangeToRate): RatedChange {
     outside,
     isSized,
     moves: findAddressMoves(staged),
-    alike: buildAlikeHosts(staged, before.segments, classes),
+    alike,
+    start: { hosts: staged.map(({ stages }) => stages[0]), resultOf },
     labels: new Map(staged.map((host, index) => [host.id, `${classes.names[index]}${markCommands(host)}`])),
     connectionsOf,
     clusterFlows,

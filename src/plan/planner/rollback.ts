@@ -20,7 +20,7 @@ import {
   stageChange,
   withPeers,
 } from "#plan/search/index.js";
-import { classifyHosts, describePackets } from "#simulate/dataplane/index.js";
+import { classifyWithMain, describePackets, meetClasses, splitClasses } from "#simulate/dataplane/index.js";
 import { type AlikeHosts, buildAlikeHosts } from "./alike-hosts.js";
 import { changesIn, numberStages, stagedIn } from "./one-family.js";
 import { buildProve, buildProveIpv6, newWorkBudget, type PlanCounterexample } from "./proof.js";
@@ -158,11 +158,8 @@ function alikeBack({ staged, segments, classes }: AlikeHosts, steps: readonly Ho
     isSameWay &&= all.every((stage) => stage.isInCutover || stages.includes(stage));
     return { id, stages: all };
   });
-  const again = isSameWay ? classes : classifyHosts(hosts, segments);
-  const named = new Set([...classes.named, ...again.named]);
-  const split = (by: "names" | "twins"): readonly string[] =>
-    hosts.map((_, host) => `${classes[by][host]} ${again[by][host]}`);
-  return buildAlikeHosts(hosts, segments, { ...again, named, names: split("names"), twins: split("twins") });
+  const again = isSameWay ? classes : meetClasses(classifyWithMain(hosts, segments), classes);
+  return buildAlikeHosts(hosts, segments, again);
 }
 
 /** In the rollback of one phase, equivalent hosts must also pass the same stages in the same order. */
@@ -170,9 +167,7 @@ function alongPaths(whole: AlikeHosts, staged: AlikeHosts["staged"]): AlikeHosts
   const paths = staged.map(({ stages }, host) =>
     stages.map((stage) => whole.staged[host]?.stages.indexOf(stage)),
   );
-  const split = (by: "names" | "twins"): readonly string[] =>
-    paths.map((path, host) => `${whole.classes[by][host]} ${path}`);
-  return { ...whole, staged, classes: { ...whole.classes, names: split("names"), twins: split("twins") } };
+  return { ...whole, staged, classes: splitClasses(whole.classes, paths.map(String)) };
 }
 
 /** The stages from the end of a phase back to its start, with all earlier work as history; null if a host has no rollback. */

@@ -17,7 +17,16 @@ export { type Bounds, openBounds } from "./graph/bounds.js";
 export type { OverApproximation } from "./graph/over-approximation.js";
 export { buildStraightEvaluator } from "./graph/straight-flows.js";
 export { Watch } from "./graph/watch.js";
-export type { Counterexample, Crowd, Effort, PhaseProblem, PhaseProof, ProvedFlow } from "./phase.js";
+export type {
+  Counterexample,
+  Crowd,
+  Effort,
+  PhaseProblem,
+  PhaseProof,
+  ProvedFlow,
+  StartResults,
+} from "./phase.js";
 export { countStates, provePhase } from "./prove-phase.js";
 export type { Relation } from "./relation.js";
 export { buildRelation } from "./relation.js";
+export { endsOf } from "./situation.js";

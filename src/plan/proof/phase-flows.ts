@@ -37,6 +37,7 @@ export function foldPhase(problem: PhaseProblem, world: HostIndex, classes: Flee
   const made = [
     ...[outside, isSized, connectionsOf, clusterFlows, problem.mayOverstate, classes.homes],
     ...classes.names,
+    ...(classes.main?.classes.names ?? []),
     ...world.hosts.map(({ id }) => id),
     ...world.owners.keys(),
   ];

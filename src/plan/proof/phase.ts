@@ -1,5 +1,7 @@
 import type {
+  Exits,
   Flow,
+  Host,
   HostId,
   Recollection,
   Requirement,
@@ -46,12 +48,23 @@ export interface PhaseProblem {
   readonly classes?: FleetClasses;
   /** Needs `classes`. */
   readonly crowd?: Crowd;
+  /** With a `crowd`, flows that the change has not reached are not walked again. */
+  readonly start?: StartResults;
   /** Only checks whether the requirements hold, so a proved flow may list good verdicts that occur in no state. */
   readonly mayOverstate?: boolean;
   /** How many walks may be made before the answer is `gave-up`. */
   readonly maxWalks: number;
   /** The answer is also `gave-up` when this runs out. */
   readonly work?: WorkMeter;
+}
+
+/** The hosts before the change, in the order of a phase's, and what becomes of flows there. */
+export interface StartResults {
+  readonly hosts: readonly (Host | undefined)[];
+  /** null if that is not known, or if it may depend on bystanders. Only a flow that leaves the fleet has exits. */
+  readonly resultOf: (
+    flow: Flow,
+  ) => { readonly verdicts: readonly Verdict[]; readonly exits: Exits["exits"] | null } | null;
 }
 
 /** The bystanders of a change, and the results that its phases share. All of them must have the same segments and `mayOverstate`. */

@@ -27,6 +27,7 @@ import { foldPhase, type PhaseFlows } from "./phase-flows.js";
 import { buildRelation } from "./relation.js";
 import { openSample } from "./sample.js";
 import { shareResults } from "./share-results.js";
+import { buildUnreached } from "./unreached.js";
 
 /**
  * Proves that every requirement holds in every state of the phase, or returns the smallest counterexample. A hazard takes precedence
@@ -52,7 +53,7 @@ export function provePhase(problem: PhaseProblem): PhaseProof {
     ? openSample({ ...problem, crowd, classes }, folded)
     : openFleet(problem, classes, isGraphed);
   settle(folded, { world, bounds }, problem.mayOverstate === true);
-  const evaluated = evaluateAll(evaluate, folded, budget);
+  const evaluated = evaluateAll(skipUnreached(evaluate, buildUnreached(problem, classes)), folded, budget);
   const sample = isSampled && { sample: new Set(hosts.map(({ id }) => id)) };
   const bad = evaluated.hazard ?? evaluated.unknown;
   if (bad !== null) {
@@ -102,6 +103,18 @@ function openFleet(problem: PhaseProblem, classes: FleetClasses, isGraphed: bool
     evaluate: isShared
       ? shareResults({ ...problem, crowd, classes }, () => given)
       : (kind, budget) => evaluateFlowOverStates(given, kind, budget),
+  };
+}
+
+function skipUnreached(
+  evaluate: PhaseEvaluator["evaluate"],
+  verdictsOf: ReturnType<typeof buildUnreached>,
+): PhaseEvaluator["evaluate"] {
+  return (kind, budget) => {
+    const verdicts = verdictsOf(kind);
+    return verdicts === null
+      ? evaluate(kind, budget)
+      : { verdicts: new Set(verdicts), hazard: null, unknown: null, isComplete: true };
   };
 }
 

@@ -29,9 +29,11 @@ export {
   formatFlow,
   packetsOf,
 } from "./classes/flow-ports.js";
-export { type FlowKind, type FoldedFlows, foldFlows, labelClasses } from "./classes/fold.js";
+export { type FlowKind, type FoldedFlows, foldFlows } from "./classes/fold.js";
 export { addFullSize, hasMixedMtus } from "./classes/full-size.js";
 export { limitSize } from "./classes/limit-size.js";
+export { classifyWithMain } from "./classes/main-classes.js";
+export { labelClasses, meetClasses, splitClasses } from "./classes/split-classes.js";
 export { type Exchange, type ExchangeOutcome, type PacketEnd, walkExchange } from "./flows/exchange.js";
 export {
   evaluateExits,

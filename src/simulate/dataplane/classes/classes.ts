@@ -23,6 +23,15 @@ export interface FleetClasses {
   readonly farRoutesTo: FarRoutesTo;
   /** The hosts that a fact of another host may name, apart from flannel's table. */
   readonly named: ReadonlySet<number>;
+  /** Missing if they were not sought, or if no host has a side link. */
+  readonly main?: MainClasses;
+}
+
+/** The wider classes that a fleet has without its side links. They hold for all flows to the addresses that they cover. */
+interface MainClasses {
+  readonly hosts: readonly StagedHost[];
+  readonly classes: FleetClasses;
+  readonly covers: (to: Ip) => boolean;
 }
 
 /**

@@ -81,7 +81,7 @@ export function findFarRoutes(
 }
 
 /** The addresses that a host may route by, although no host has them. */
-function listLookedUp(host: StagedHost): readonly Name[] {
+export function listLookedUp(host: StagedHost): readonly Name[] {
   const stages = everyStage(host);
   const each = <T>(listOf: (stage: Host) => readonly T[] | undefined): readonly T[] =>
     [...new Set(stages.map(listOf))].flatMap((list) => list ?? []);

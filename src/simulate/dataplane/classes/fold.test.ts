@@ -3,7 +3,8 @@ import { hostId, type Snapshot } from "#model/index.js";
 import { buildSnapshot, ip, type SnapshotSketch } from "../../../../test/builders/fleet-builder.js";
 import { buildSnapshotWorld } from "../walk/world.js";
 import { classifyHosts, type FleetClasses } from "./classes.js";
-import { type FoldedFlows, foldFlows, labelClasses } from "./fold.js";
+import { type FoldedFlows, foldFlows } from "./fold.js";
+import { labelClasses } from "./split-classes.js";
 
 /** A router and this many nodes that are alike. */
 function flat(nodes: number): SnapshotSketch {

@@ -1,10 +1,9 @@
-import { cached, distinctBy, type Flow, groupBy, grouped, type HostId } from "#model/index.js";
+import { cached, distinctBy, type Flow, type Group, groupBy, grouped } from "#model/index.js";
 import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { FlowKey } from "../flows/flow.js";
 import { isFlowTarget } from "../routing/owners.js";
 import type { HostIndex } from "../walk/world.js";
 import { classesFor, type FleetClasses } from "./classes.js";
-import { buildNumbers } from "./fact-words.js";
 import { limitSize } from "./limit-size.js";
 
 /** One flow that represents all that differ from it by an exchange of interchangeable hosts. */
@@ -38,11 +37,11 @@ export interface FoldInput<D> {
  * depend on their size.
  */
 export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInput<D>): FoldedFlows<D> {
-  const groups = groupBy(classes.names.keys(), (host) => classes.names[host] ?? "");
   const targetOf = nameTargets(world, classes, new Set(outside));
   const all = [...world.owners.keys(), ...outside].map(targetOf).filter((target) => target !== null);
   const targets = distinctBy(all, ({ group }) => group);
-  limitSize(groups.size * targets.length, "flows", groups.size);
+  const flows = targets.reduce((sum, { members }) => sum + members.size, 0);
+  limitSize(flows, "flows", new Set(classes.names).size);
   const kinds: FlowKind<D>[] = [];
   const byGroup = new Map(targets.map(({ group }) => [group, new Map<string, FlowKind<D>>()]));
   const add = (target: Target, { from, count }: Sender): void => {
@@ -54,13 +53,8 @@ export function foldFlows<D>({ world, classes, outside = [], demandOf }: FoldInp
     kinds.push(kind);
     byGroup.get(target.group)?.set(senderName(target, from), kind);
   };
-  for (const [name, members] of groups) {
-    for (const target of targets) {
-      const size = target.class === null ? 1 : (groups.get(target.class)?.length ?? 1);
-      for (const group of splitByRoutes({ name, members }, target))
-        for (const sender of senders(group, target, size)) add(target, sender);
-    }
-  }
+  for (const first of listFirsts(classes))
+    for (const target of targets) for (const sender of listSenders(first, target)) add(target, sender);
   return {
     kinds,
     kindOf: ({ from, to }) => {
@@ -79,26 +73,38 @@ interface Target {
   /** The host that the address moves with in an exchange, and its class; null if exchanges do not affect the address. */
   readonly owner: number | null;
   readonly class: string | null;
-  /** The class of each host as a sender to this address. */
+  /** The class of each host for flows to this address, and the hosts of each class. */
+  readonly names: readonly string[];
+  readonly members: ReadonlyMap<string, readonly number[]>;
+  /** The same names, split by far routes to it. */
   readonly senders: readonly string[];
-  readonly hasFarRoutes: boolean;
+}
+
+function groupClasses({ names }: FleetClasses): ReadonlyMap<string, Group<number>> {
+  return groupBy(names.keys(), (host) => names[host] ?? "");
 }
 
 /** A group is a class and the place of the address among the names of its home; an address without a home is a group of its own. */
 function nameTargets(
   world: HostIndex,
-  classes: FleetClasses,
+  all: FleetClasses,
   outside: ReadonlySet<Ip>,
 ): (to: Ip) => Target | null {
-  const { names, homes } = classes;
+  const grouping = new Map<FleetClasses, Target["members"]>();
   const name = (to: Ip): Target | null => {
     if ((!world.owners.has(to) && !outside.has(to)) || !isTarget(world, to)) return null;
+    const classes = all.main?.covers(to) ? all.main.classes : all;
+    const { names, homes } = classes;
+    const seen = {
+      to,
+      names,
+      members: cached(grouping, classes, groupClasses),
+      senders: classesFor(classes, to),
+    };
     const home = homes.homeOf(to);
-    const senders = classesFor(classes, to);
-    const seen = { to, senders, hasFarRoutes: senders !== names };
     if (home === null) return { ...seen, group: `address ${to}`, owner: null, class: null };
     const own = names[home.host] ?? "";
-    return { ...seen, group: `${home.place} of ${own}`, owner: home.host, class: own };
+    return { ...seen, group: `${home.place} of ${own} ${classes === all}`, owner: home.host, class: own };
   };
   const known = new Map<Ip, Target | null>();
   return (to) => cached(known, to, name);
@@ -115,14 +121,29 @@ function isTarget({ hosts, owners }: HostIndex, ip: Ip): boolean {
   return isHeldAs(true) || !isHeldAs(false);
 }
 
-interface Group {
+/** The first host of each class, and so of each wider one. */
+function listFirsts(classes: FleetClasses): ReadonlySet<number> {
+  const all = [classes, classes.main?.classes ?? []].flat();
+  return new Set(all.flatMap((each) => [...groupClasses(each).values()].map(([first]) => first)));
+}
+
+/** The senders for a host's class; none unless it is the first of the class that it has for this target. */
+function listSenders(first: number, target: Target): readonly Sender[] {
+  const name = target.names[first] ?? "";
+  const members = target.members.get(name);
+  if (members?.[0] !== first) return [];
+  const size = target.class === null ? 1 : (target.members.get(target.class)?.length ?? 1);
+  return splitByRoutes({ name, members }, target).flatMap((group) => senders(group, target, size));
+}
+
+interface Senders {
   readonly name: string;
   readonly members: readonly number[];
 }
 
 /** An address with far routes belongs to no host, so the parts of a class keep its name. */
-function splitByRoutes(group: Group, { senders, hasFarRoutes }: Target): readonly Group[] {
-  if (!hasFarRoutes) return [group];
+function splitByRoutes(group: Senders, { names, senders }: Target): readonly Senders[] {
+  if (senders === names) return [group];
   return grouped(group.members, (host) => senders[host]).map((members) => ({ name: group.name, members }));
 }
 
@@ -132,7 +153,7 @@ interface Sender {
 }
 
 /** The representative senders of one class: the owner itself, and one other host. */
-function senders({ name, members }: Group, target: Target, size: number): readonly Sender[] {
+function senders({ name, members }: Senders, target: Target, size: number): readonly Sender[] {
   const [first, second] = members;
   if (first === undefined) return [];
   if (target.class !== name) return [{ from: first, count: members.length * size }];
@@ -143,15 +164,4 @@ function senders({ name, members }: Group, target: Target, size: number): readon
 
 function senderName({ owner, senders }: Target, host: number): string {
   return host === owner ? "self" : (senders[host] ?? "");
-}
-
-/** Marks hosts as different wherever their labels differ. */
-export function labelClasses(
-  { names, ...rest }: FleetClasses,
-  hosts: readonly { readonly id: HostId }[],
-  labels: ReadonlyMap<HostId, string>,
-): FleetClasses {
-  const numberOf = buildNumbers();
-  const labelled = hosts.map(({ id }, index) => numberOf(`${labels.get(id) ?? ""} ${names[index]}`));
-  return { names: labelled.map((number) => `c${number}`), ...rest };
 }
