@@ -42,6 +42,7 @@ describe("The benches", () => {
       "connections-gateway",
       "services-gateway",
       "entries-routes",
+      "racks-gateway",
     ];
     expect(runBench("growth.js", { CASES: names.join() }).results).toMatchObject(
       names.map((name) => ({ name, verdict: "Proved", isComplete: true })),
