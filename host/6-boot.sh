@@ -58,9 +58,12 @@ booted() {
     [ -n "$waited" ] || [ -z "$touched" ] || { patiently 60 has_addresses_of_before; waited=yes; }
     spare_from_networkd
     each_line "$R/forward" repeat_line
+    if is_guarded; then each_command activate repeat_resolver; fi
   done
   say booted
 }
+# The boot has given the resolver the old servers of the network files.
+repeat_resolver() { case $escaped_script in *'/resolver.sh" replace '*) run_command || say "note $trouble" ;; esac; }
 has_addresses_of_before() { [ -z "$(missing "$before" "$(view)" | grep "^2$TAB")" ]; }
 repeat_line() { case $1 in ip | ip-batch | cutover-end | bridge | sysctl | node-unit) try_line "$@" || say "note $out" ;; esac; }
 # networkd also gets the new configuration only in the last step. Until then, it would drop the steps' additions whenever the carrier

@@ -129,8 +129,15 @@ stated_by_run() {
     $2 == "link" && /\t(add|del|delete|master|nomaster|address)(\t|$)/ {
       for (i = 3; i < NF; i++) if ($i ~ /^(dev|name|master)$/) print $(i + 1) "\t*"
     }'
+  if has_swapped_servers; then printf '*\t%s\n' DNS dns-server ipv4.dns ipv4.dns-data ipv6.dns ipv6.dns-data; fi
   if [ "$daemon" = netifd ]; then each_item stated_in_uci; elif has_profiles; then each_item stated_in_profile; fi
 } 2>/dev/null
+# Whether a guarded step of the run has given the resolver other servers. The daemon gets them with the files of a proved step.
+has_swapped_servers() {
+  list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/guarded"
+  # shellcheck disable=SC2086 # the paths have no spaces
+  [ -n "$paths" ] && grep -qsF '/resolver.sh" replace ' $paths
+}
 describe_held() { # the first of differences $1
   first "$1" | awk -F "$TAB" '
     function shown(value) { if ($2 == "profile") sub(/^[^ ]* /, "", value); return value == "-" ? "none" : "`" value "`" }

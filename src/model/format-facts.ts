@@ -124,7 +124,7 @@ const FORMATS = {
   // These are found beside a host's other files.
   sysctl: { ...READ_ONLY, isListed: false, isWritten: true },
   netfilter: { ...READ_ONLY, isWritten: true },
-  // To restart these two, one must know how they are run.
+  // To restart these two, one must know how they are run. Only a renumbering writes the files of dnsmasq, in steps of its own.
   dnsmasq: READ_ONLY,
   routing: READ_ONLY,
 } as const satisfies Readonly<Record<string, FormatFacts>>;

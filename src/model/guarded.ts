@@ -14,6 +14,7 @@ export const ACTIVATION_TOOLS = [
   "k3s",
   "kubectl",
   "flannel",
+  "dnsmasq",
   "command",
 ] as const;
 
@@ -29,6 +30,9 @@ export const ACTIVATION_VARIANTS = [
   "uci-network",
   "uci-dhcp",
   "resolver-files",
+  "hosts-file",
+  "resolver-swap",
+  "resolver-release",
   "resolved-restart",
   "wg-reload",
   "wg-restart",
@@ -42,6 +46,8 @@ export const ACTIVATION_VARIANTS = [
   "send-by-wireguard",
   "remove-vxlan",
   "change-objects",
+  "coredns-restart",
+  "coredns-restart-on-rollback",
   "kube-vip-copy",
   "kube-vip-retire",
 ] as const;

@@ -47,9 +47,9 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
       : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
   awakenedDns: (change) => (change.outcome.kind === "proved" ? findAwakenedServers(change) : []),
-  pins: ({ request, placed, outcome, ...change }) =>
+  pins: ({ request, placed, outcome, guardedSteps = [], ...change }) =>
     findPinCaveats(
-      { ...placed, outcome, files: hasFile(outcome) ? findChangedFiles(change) : [] },
+      { ...placed, outcome, guardedSteps, files: hasFile(outcome) ? findChangedFiles(change) : [] },
       request.ports.openScans,
     ),
   measured: ({ outcome, measured, before, intent }) =>

@@ -1,16 +1,27 @@
 import { evaluateRules, findRuleDifferences, keepOpen } from "#edit/firewall/index.js";
 import { findRewritingHosts } from "#edit/pins/index.js";
-import { err, fixedIpv6, type HostId, hostId, linkOf, ok, type Result } from "#model/index.js";
+import {
+  err,
+  fixedIpv6,
+  type HostId,
+  hostId,
+  isWrittenFormat,
+  linkOf,
+  ok,
+  type Result,
+} from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { batchOpenings, findChangedFiles, provesIpv6 } from "#plan/file/index.js";
+import { findInterruptions } from "#plan/differential/index.js";
+import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
 import {
   buildGuardedSteps,
+  buildNameSteps,
   type GuardedChange,
   type Obstacle,
   type PlannedWork,
   placeWork,
 } from "#plan/guarded/index.js";
-import { leadIn, type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
+import { type RefusedOutcome, surveyUnknown } from "#plan/planner/index.js";
 import {
   findBusyboxHosts,
   findNewWireguard,
@@ -37,12 +48,12 @@ export type Guarding =
 
 /** Splits a change into a part that is proved, and guarded steps for the rest. */
 export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]): Guarding {
-  const { before, after, intent, quorums } = whole;
+  const { before, after, intent } = whole;
   if (before.tree === null || after.tree === null) return { kind: "idle" };
   const part = findProvedPart(whole);
   if (!part.ok) return part.error;
-  const { outcome } = part.value;
-  const work = buildGuardedSteps({
+  const { outcome, packets, lines } = part.value;
+  const change = {
     ...whole,
     loose,
     display: whole.request.ports.display,
@@ -50,15 +61,27 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
     isLive: outcome.kind === "proved" && outcome.strategy === "live",
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),
     rules: findChangedRules(whole),
+  };
+  const names = buildNameSteps(change, outcome, {
+    intent,
+    keepsUses: (order) => findInterruptions(order, packets.watched, intent).length === 0,
   });
+  const work = buildGuardedSteps({ ...change, names });
   if (!work.ok) return { kind: "unguardable", obstacle: work.error };
   if (work.value.steps.length === 0) return { kind: "idle" };
-  const fleet = after.fleet && { ...after.fleet, ...intent };
-  const first = batchOpenings(work.value.steps, { fleet, before: before.snapshot, quorums });
-  const led = leadIn(outcome, first.length, intent);
-  if (led === null) return { kind: "unguardable", obstacle: NOT_FIRST };
-  const placed = placeWork({ outcome: led, work: work.value }, whole);
-  return { kind: "guarded", part: { ...part.value, outcome: placed.outcome }, work: placed.work };
+  const placed = placeWork({ outcome: names.outcome, work: work.value, namesAt: names.index }, whole);
+  if (placed === null) return { kind: "unguardable", obstacle: NOT_FIRST };
+  // The operator need not deploy a file of dnsmasq that one of these steps writes.
+  const dns = lines.dns.filter(
+    ({ dialect, hosts, file }) => isWrittenFormat(dialect) || !names.settled.has(`${hosts[0]} ${file}`),
+  );
+  const proved = {
+    ...part.value,
+    outcome: placed.outcome,
+    lines: { ...lines, dns },
+    guardedSteps: placed.work.steps,
+  };
+  return { kind: "guarded", part: proved, work: placed.work };
 }
 
 const NOT_FIRST: Obstacle = {

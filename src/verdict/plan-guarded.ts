@@ -1,6 +1,6 @@
 import { findPinCaveats } from "#edit/pins/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
-import { type Caveat, findChangedFiles } from "#plan/file/index.js";
+import { type Caveat, findChangedFiles, isOfNames } from "#plan/file/index.js";
 import {
   findBootEffects,
   findGuardedCaveats,
@@ -27,12 +27,14 @@ export function planGuarded(
 ): DecidedChange {
   const { request, before, after, intent, checked } = whole;
   const { steps } = work;
-  const proved = settleQuorums(reviewChange(part, true), steps, after);
+  // The steps for names restart no node, and reload no network.
+  const risky = steps.filter((step) => !isOfNames(step));
+  const proved = settleQuorums(reviewChange(part, true), risky, after);
   if (!hasFile(proved.outcome)) return { ...proved, file: null };
   const outcome = { kind: "guarded", proved: proved.outcome } as const;
   const { openScans } = request.ports;
   const files = findChangedFiles(whole);
-  const placed = { ...placeEnds(request, whole), outcome, files };
+  const placed = { ...placeEnds(request, whole), outcome, files, guardedSteps: steps };
   const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
   const caveats = [
     ...explainMissingProof(whole),
@@ -48,7 +50,7 @@ export function planGuarded(
     ...findRemovedSysctls(steps),
     ...findIpv6Pauses(steps, before.snapshot),
     ...findKeptGuests(steps, before.snapshot),
-    ...findGuardedCaveats(steps, intent.clusters, before.snapshot),
+    ...findGuardedCaveats(risky, intent.clusters, before.snapshot),
   ];
   const result = {
     ...proved,
@@ -57,7 +59,7 @@ export function planGuarded(
     unmodelledLines: whole.lines.unmodelled,
   };
   const stored = { ...whole, before: proved.change.before };
-  const gaps = findGuardedGaps(steps, {
+  const gaps = findGuardedGaps(risky, {
     clusters: intent.clusters,
     before: before.snapshot,
     proved: proved.change.after.snapshot,

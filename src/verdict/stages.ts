@@ -1,6 +1,6 @@
 import type { EvaluatedRules } from "#edit/firewall/index.js";
 import type { PacketComparison } from "#plan/differential/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import type { Caveat, GuardedStep } from "#plan/file/index.js";
 import type { Change, DifferingFlow } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
 import type { Use } from "#plan/uses/index.js";
@@ -28,6 +28,8 @@ export interface SearchedChange extends OrderedChange {
   readonly lines: AccountedLines;
   /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. */
   readonly underNewRules: PacketComparison | null;
+  /** Only in the proved part of a guarded plan: the guarded steps. */
+  readonly guardedSteps?: readonly GuardedStep[];
 }
 
 /** The same with what no proved step covers. */

@@ -1,6 +1,6 @@
 import { maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import { attempt, ok, type Snapshot, sha256Of } from "#model/index.js";
-import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { openPlannedTree } from "./planned-tree.js";
 
@@ -17,7 +17,7 @@ export function readGuardedTexts(plan: PlanFile, fleetFile: string, start: Snaps
   const [texts, stale] = [new Map<string, string>(), new Set<string>()];
   if (plan.guarded === undefined) return { texts, stale: [] };
   const tree = openPlannedTree({ ...locateEnds(plan, fleetFile), start });
-  for (const { at, source } of guardedStepsOf(plan).flatMap(({ files }) => files)) {
+  for (const { at, source } of lastingStepsOf(plan).flatMap(({ files }) => files)) {
     if (source === null) continue;
     const read = attempt(() => (tree.ok ? ok(tree.value.read(source.path)) : tree));
     const text = read.ok ? read.value : null;

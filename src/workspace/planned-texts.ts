@@ -8,7 +8,7 @@ import {
   type Snapshot,
   sha256Of,
 } from "#model/index.js";
-import { type ChangedFile, guardedStepsOf, type PlanFile, type PlannedText } from "#plan/file/index.js";
+import { type ChangedFile, lastingStepsOf, type PlanFile, type PlannedText } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 import { openTree } from "./tree-reference.js";
@@ -39,7 +39,7 @@ export function readPlannedTexts(
 /** The old texts of a plan's files, by digest: `apply` matches them against the files on the hosts. */
 export function readOldTexts(plan: PlanFile, planned: PlannedTree): ReadonlyMap<string, string> {
   const starts = openStarts(plan, planned);
-  const guarded = guardedStepsOf(plan)
+  const guarded = lastingStepsOf(plan)
     .flatMap(({ files }) => files)
     .flatMap(({ source, before }) => (source === null ? [] : [{ path: source.path, before }]));
   const copies = [...plan.files, ...guarded].flatMap(({ path, before }) => {

@@ -61,8 +61,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "18bec88ed5e4",
   },
   "0.5.0": {
-    plan: "4c1e533672bf",
-    run: "2e779e99dd93",
+    plan: "c599d74719de",
+    run: "e18576cc495d",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
     snapshot: "9bd81c63c2bc",

@@ -111,7 +111,7 @@ export type {
   RunProgram,
   SwitchTest,
 } from "./terms/run-program.js";
-export { listElectedOn, rulesOfRun } from "./terms/run-rules.js";
+export { hasGuardedSteps, listElectedOn, rulesOfRun } from "./terms/run-rules.js";
 export {
   type ManualTurn,
   NEW_SYSTEM,

@@ -1,4 +1,5 @@
 import {
+  hasGuardedSteps,
   type Journal,
   type PreflightCheck,
   type RunEvent,
@@ -120,7 +121,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
     baseline: run.baseline,
   });
   const quorums = program.quorums && watchQuorums(program.quorums, sessionOf);
-  const read = program.phases.some(({ isGuarded }) => isGuarded) ? readPlanOfRun(folder) : null;
+  const read = program.phases.some(hasGuardedSteps) ? readPlanOfRun(folder) : null;
   const { skippedChecks: skipped = [], accepted = [] } = readStartNote(folder) ?? {};
   return {
     ...(read &&

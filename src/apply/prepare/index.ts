@@ -21,7 +21,6 @@
  * - `systems`: builds and copies NixOS systems.
  */
 
-export { guardedStepsOf } from "#plan/file/index.js";
 export { attemptRun } from "./attempt-run.js";
 export { carryOut, type ReadyRun } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";

@@ -14,7 +14,7 @@ import {
   viewPlan,
 } from "#output/results/index.js";
 import {
-  guardedStepsOf,
+  lastingStepsOf,
   type PlanFile,
   type PlannedText,
   parsePlanFile,
@@ -70,7 +70,7 @@ function listFiles(
     const mayBeMasked = found?.before?.includes(SECRET_MARK) ?? content.kind === "hidden";
     files.set(`${file.host} ${file.at}`, { content, mayBeMasked });
   }
-  for (const { host, files: written } of guardedStepsOf(plan))
+  for (const { host, files: written } of lastingStepsOf(plan))
     for (const { at, source } of written) {
       if (source === null) continue;
       const key = `${host} ${at}`;

@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
 import { attempt, type Failure, ok } from "#model/index.js";
 import { findLaterRun } from "#output/terminal/index.js";
-import { fileDigest, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { fileDigest, lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import {
   findUnsynced,
   maskedDigest,
@@ -48,7 +48,7 @@ export function isHome(fleet: string, tree: string | undefined): boolean {
 
 /** The digests of the new files. A host may have its new file already, after a run that left out another. */
 function listWritten(plan: PlanFile): ReadonlyMap<string, string | null> {
-  const sources = guardedStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
+  const sources = lastingStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
   return new Map([
     ...sources.map(({ path, sha256 }) => [path, sha256] as const),
     ...plan.files.map(({ path, after }) => [path, after] as const),

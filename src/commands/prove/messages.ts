@@ -1,7 +1,7 @@
 import { fails } from "#model/index.js";
 import { fewQuoted, plural, quotedWith } from "#model/text/index.js";
 import {
-  guardedStepsOf,
+  lastingStepsOf,
   type PartDifference,
   type PlanFile,
   type PlanPart,
@@ -60,7 +60,7 @@ export const say = {
     const { readWith = {} } = plan;
     const files = [
       ...provedFilesOf(plan),
-      ...guardedStepsOf(plan).flatMap((step) => [...step.files, ...(step.modules ?? [])]),
+      ...lastingStepsOf(plan).flatMap((step) => [...step.files, ...(step.modules ?? [])]),
     ];
     const texts = `${plural(files.length, "file")} to write`;
     const other = readWith.ownFleets

@@ -1,15 +1,9 @@
-import {
-  findMisfits,
-  guardedStepsOf,
-  type Misfit,
-  type ReadyPlan,
-  withComparedIpv6,
-} from "#apply/prepare/index.js";
+import { findMisfits, type Misfit, type ReadyPlan, withComparedIpv6 } from "#apply/prepare/index.js";
 import { collectSnapshot, readCollected } from "#hosts/collect/index.js";
 import { type LabPlaces, labList, labReach } from "#hosts/lab/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
 import { need, type Snapshot } from "#model/index.js";
-import { changesIpv6 } from "#plan/file/index.js";
+import { changesIpv6, guardedStepsOf } from "#plan/file/index.js";
 import { withoutUnstatedWay } from "#simulate/boot/index.js";
 import { findFileMisfits, readGuardedFiles } from "./guarded-files.js";
 import type { ReplicaState } from "./rehearsal.js";

@@ -1,7 +1,7 @@
-import { guardedStepsOf, type Misfit } from "#apply/prepare/index.js";
+import type { Misfit } from "#apply/prepare/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
 import { hostId } from "#model/index.js";
-import type { PlanFile } from "#plan/file/index.js";
+import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 
 /** The digest of each guarded file on a replica, in the plan's order: empty if there is no file, null if its host did not answer. */
 export type GuardedDigests = readonly (string | null)[];
@@ -30,7 +30,7 @@ export function findFileMisfits(
 }
 
 function listFiles(plan: PlanFile): readonly Readonly<Record<"host" | "at" | "sha256", string>>[] {
-  return guardedStepsOf(plan).flatMap(({ host, files }) =>
+  return lastingStepsOf(plan).flatMap(({ host, files }) =>
     files.map(({ at, source }) => ({ host, at, sha256: source?.sha256 ?? "" })),
   );
 }

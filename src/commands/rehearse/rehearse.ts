@@ -7,7 +7,6 @@ import {
   expectCells,
   findRunbookOnly,
   GUARDED_GATE,
-  guardedStepsOf,
   isOfPerson,
   type ReadyPlan,
   reachableAddresses,
@@ -28,7 +27,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
-import { clustersOf } from "#plan/file/index.js";
+import { allGuardedStepsOf, clustersOf, guardedStepsOf } from "#plan/file/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { findDrivers } from "../lab/find-drivers.js";
 import { asResult } from "../lab/lab.js";
@@ -107,10 +106,7 @@ function findRefusal(
   const way = { changes: [...changes.values()], phases };
   const [refused] = findRunbookOnly({ ...way, strategy: plan.strategy ?? "live" });
   if (refused !== undefined) return say.notApplied(refused.message);
-  if (
-    plan.guarded?.between ||
-    guardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip")
-  )
+  if (allGuardedStepsOf(plan).some(({ pass }) => pass === "pools" || pass === "old-vip"))
     return say.noBalancer();
   if (!touchesNodes(ready)) return null;
   if (fleetFile === null) return say.noNodes(planPath);

@@ -15,10 +15,11 @@ import {
 } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
 import { listLoadingHosts, listLostUses, type PlanFile } from "#plan/file/index.js";
-import { type FleetSource, loadFleet, locateEnds } from "#workspace/index.js";
+import { type FleetSource, loadFleet, locateEnds, openTree } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
 import { specifyNamespaces } from "../lab/specify.js";
+import { withDnsServers } from "./dns-servers.js";
 import { findUncopiedAddresses, proxyModeOf, withLiveSettings } from "./live-settings.js";
 import { say } from "./messages.js";
 import { withStatedRouters } from "./stated-routers.js";
@@ -102,7 +103,9 @@ export async function replicaOfBootedHosts(
     warn,
   });
   if (!specification.ok) return specification;
-  const whole = withStatedRouters(specification.value, ends.before);
+  const start = openTree(fleetFile, trees.from);
+  if (!start.ok) return start;
+  const whole = withStatedRouters(withDnsServers(specification.value, plan, fleet, start.value), ends.before);
   if (!whole.ok) return err(say.noTwin(whole.error));
   const uncopied = findUncopiedAddresses(fleet, whole.value, ends.before);
   if (uncopied.length > 0)

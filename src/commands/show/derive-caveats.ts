@@ -1,6 +1,7 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
 import { describeLostLogins } from "#edit/firewall/index.js";
 import {
+  allGuardedStepsOf,
   type Caveat,
   clustersOf,
   type Gap,
@@ -43,7 +44,7 @@ export function deriveGaps(read: ReadPlan): readonly Gap[] {
     read.plan,
     steps === null
       ? []
-      : findGaps({ ...steps, guarded: guardedStepsOf(read.plan), switchSteps: read.plan.switchSteps }),
+      : findGaps({ ...steps, guarded: allGuardedStepsOf(read.plan), switchSteps: read.plan.switchSteps }),
   );
 }
 

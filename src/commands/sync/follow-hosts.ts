@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { maskSecrets } from "#formats/secrets/index.js";
 import { copyOf, describeState, type HostSurvey, withPorts } from "#hosts/discover/index.js";
 import { type HostId, type Snapshot, sha256Of, tryRead } from "#model/index.js";
-import { guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
 import { findKnownFindings, type InitFindings } from "../init/findings.js";
 import type { DifferingFile, RunEnd } from "./sync-files.js";
@@ -24,7 +24,7 @@ const EDITED_ON_HOST = ["/etc/keepalived/keepalived.conf", "/etc/hosts"];
 export function findStaleCopies({ directory, plan, surveys }: SurveyedRun): readonly DifferingFile[] {
   const digests = findKnownFindings(directory)?.digests;
   if (digests === undefined) return [];
-  const steps = guardedStepsOf(plan);
+  const steps = lastingStepsOf(plan);
   const sources = steps.flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
   const planned = new Set([...plan.files, ...sources].map(({ path }) => path));
   return [...surveys].flatMap(([host, { files, unread }]) => {

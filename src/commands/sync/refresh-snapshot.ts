@@ -13,7 +13,7 @@ import { copyOf, type HostSurvey } from "#hosts/discover/index.js";
 import { inParallel, type SessionOf } from "#hosts/probe/index.js";
 import { type Fleet, type HostId, hostId, loginsOf, ok, sha256Of } from "#model/index.js";
 import { writeOutputTree } from "#output/terminal/index.js";
-import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
 import { type AppliedFiles, newSnapshotFolder, renderAppliedFiles } from "#workspace/index.js";
 import { collectFrom, isComplete } from "../collect/collect.js";
 import { askMachine } from "../init/machine.js";
@@ -84,7 +84,7 @@ function followSurveys(
 }
 
 function findChangedHosts(plan: ReadPlan["plan"]): readonly HostId[] {
-  const parts = [...plan.phases.flatMap(({ steps }) => steps), ...guardedStepsOf(plan), ...plan.files];
+  const parts = [...plan.phases.flatMap(({ steps }) => steps), ...lastingStepsOf(plan), ...plan.files];
   return [...new Set(parts.map(({ host }) => hostId(host)))];
 }
 

@@ -24,6 +24,7 @@ import type { ConfigurationEdit } from "./listed-edits.js";
 import { movePolicyRouting } from "./move-policy-routing.js";
 import { proveEdits } from "./prove-edits.js";
 import { givenUp } from "./renumber.js";
+import { renumberDnsmasqFiles, renumberHostsFile } from "./renumber-names.js";
 import { requestWork } from "./request-work.js";
 import { say } from "./setting-messages.js";
 
@@ -70,8 +71,37 @@ export function editSettings(
     if (settings.linked.size > 0) edits.push({ kind: "policy-renumber" });
     listed.set(settings.host, edits);
   }
+  for (const host of moves.size === 0 ? [] : editNames(granted, result, edited, moves))
+    listed.set(host, [...(listed.get(host) ?? []), { kind: "names-renumber" }]);
   return listed;
 }
+
+/**
+ * Edits /etc/hosts and the files of dnsmasq, and returns the hosts of those that change. A plan finds them by comparing the two sides,
+ * like files that were edited by hand. Only a change file that asks for guarded work must name all its files.
+ */
+function editNames(
+  granted: GrantedChange,
+  tree: ConfigurationTree,
+  { texts }: EditedTexts,
+  moves: ReadonlyMap<Ip, Ip>,
+): readonly FleetHost[] {
+  const namesItsFiles = granted.work.size > 0;
+  const renumbering = { ...granted, moves };
+  return granted.aims.flatMap((aim) => {
+    const { host } = aim;
+    const copied = (granted.work.get(host.id) ?? []).flatMap(({ files = [] }) => files.map(({ at }) => at));
+    const ofHosts = copied.includes(HOSTS) ? null : renumberHostsFile(aim, tree, renumbering);
+    const ofDnsmasq = renumberDnsmasqFiles(aim, tree, renumbering).filter(({ at }) => !copied.includes(at));
+    for (const { path, text } of ofDnsmasq) texts.set(path, text);
+    if (ofHosts !== null && namesItsFiles)
+      requestWork(granted, host, { source: host.source, files: [{ at: HOSTS, text: ofHosts.text }] });
+    else if (ofHosts !== null) texts.set(ofHosts.path, ofHosts.text);
+    return ofHosts === null && ofDnsmasq.length === 0 ? [] : host;
+  });
+}
+
+const HOSTS = "/etc/hosts";
 
 /** An address that another host takes over is left alone: the service may be meant to stay at it. */
 function findMoves(aims: readonly HostAim[]): ReadonlyMap<Ip, Ip> {

@@ -45,6 +45,8 @@ export type ConfigurationEdit =
     }
   /** A DNS server that the host uses gets a new address. */
   | { readonly kind: "dns-renumber" }
+  /** Its /etc/hosts or the files of its dnsmasq follow addresses that move. */
+  | { readonly kind: "names-renumber" }
   /** Policy rules, routes of other tables than `main`, and preferred sources follow addresses that move. */
   | { readonly kind: "policy-renumber" }
   | { readonly kind: "sysctl"; readonly key: string; readonly value: string }

@@ -143,10 +143,10 @@ describe("dns", () => {
     });
   });
 
-  it("declares the gap until the clients of a renumbered server are updated", () => {
-    const gap = { cause: "dns-server-moves", hosts: ["a", "r"], addresses: ["10.0.0.1"] };
+  it("updates the clients of a renumbered server before its old address goes", () => {
+    const between = ["a", "r"].map((host) => ({ host, pass: "dns-clients", newDnsServers: ["10.0.0.2"] }));
     expect(planChangeFile({ ...SITE, ...changeOf("renumber: { r: 10.0.0.2 }") })).toMatchObject({
-      file: { result: "guarded", gaps: expect.arrayContaining([expect.objectContaining(gap)]) },
+      file: { guarded: { between }, gaps: [{ cause: "address-removed" }] },
     });
   });
 

@@ -4,6 +4,7 @@ import { originalTree } from "#formats/secrets/index.js";
 import {
   bareOperation,
   DISTRIBUTIONS,
+  fixedAddresses,
   type Host,
   hasNoLogin,
   holdsIp,
@@ -12,8 +13,14 @@ import {
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import { factsOfSetup } from "#model/nodes/index.js";
 import { listMovedSessions } from "#model/pools/index.js";
-import type { Caveat, ChangedFile, Pin } from "#plan/file/index.js";
-import { findFirewalldChanges, findMovedVips } from "#plan/guarded/index.js";
+import {
+  type Caveat,
+  type ChangedFile,
+  type GuardedStep,
+  type Pin,
+  restartsDnsmasq,
+} from "#plan/file/index.js";
+import { findFirewalldChanges, findMovedVips, onlyResolvesNames } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
@@ -31,6 +38,7 @@ import { withoutReplacedOptions } from "./written-by-nixos.js";
 export interface PinnedChange extends OpenedChange {
   readonly outcome: PlanOutcome;
   readonly files: readonly ChangedFile[];
+  readonly guardedSteps?: readonly GuardedStep[];
 }
 
 /**
@@ -54,7 +62,7 @@ export function findPinCaveats(
   const named = [...searched, ofTarget];
   const changed = {
     losses,
-    files: [...files, ...listZones(change)],
+    files: [...files, ...listZones(change), ...listNameFiles(change)],
     tree: after.tree && originalTree(after.tree),
   };
   const pins = findPins(named, changed);
@@ -69,7 +77,8 @@ export function findPinCaveats(
           !hasSteps(pin, change) &&
           !isDetected(pin, before) &&
           !stillDetects(pin, kind, change) &&
-          !isReplaced(pin, kind, change),
+          !isReplaced(pin, kind, change) &&
+          !isRestarted(pin, kind, change),
       ),
     );
     const places = now?.length
@@ -138,10 +147,20 @@ function listZones(change: PinnedChange): Changed["files"] {
   return (change.after.fleet?.hosts ?? []).flatMap((host) =>
     findFirewalldChanges(host, change).map(({ at, path }) => ({
       host: host.id,
-      dialect: "netfilter",
       at,
       path,
     })),
+  );
+}
+
+/** The files with names that guarded steps write. */
+function listNameFiles({ guardedSteps = [] }: PinnedChange): Changed["files"] {
+  return guardedSteps.flatMap(({ host, pass, files }) =>
+    files.flatMap(({ at, source }) =>
+      source !== null && (pass === "dns-servers" || onlyResolvesNames({ at }))
+        ? { host, at, path: source.path }
+        : [],
+    ),
   );
 }
 
@@ -183,6 +202,17 @@ function isReplaced({ hosts, key }: Pin, kind: PinKind, { outcome }: PinnedChang
   if (kind !== "socket" || key !== "speaker" || outcome.kind !== "proved") return false;
   const { changes } = outcome.change;
   return hosts.every((host) => changes.some((change) => change.host === host && movesNode(change)));
+}
+
+/** dnsmasq opens its sockets again when a guarded step restarts it. */
+function isRestarted({ hosts, key = "" }: Pin, kind: PinKind, { guardedSteps = [] }: PinnedChange): boolean {
+  const restarted = guardedSteps.filter(restartsDnsmasq).map(({ host }) => host);
+  return (
+    kind === "socket" &&
+    /^(?:dnsmasq|pihole-FTL)$/.test(key) &&
+    hosts.length > 0 &&
+    hosts.every((host) => restarted.includes(host))
+  );
 }
 
 /** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */
@@ -229,8 +259,13 @@ function tellWhen(
   const added = done.findLastIndex((all) =>
     all.some((one) => one.kind === "address-add" && young.has(one.address.ip)),
   );
-  const deleted = done.findIndex((all) =>
-    all.some((one) => one.kind === "address-delete" && moves.has(one.ip)),
+  // A temporary setting may keep an address, with another prefix length.
+  const stagesOf = new Map(change.changes.map(({ host, stages }) => [host, stages]));
+  const deleted = phases.findIndex(({ steps }) =>
+    steps.some(({ host, fromStage, toStage }) => {
+      const [start, end] = [fromStage, toStage].map((stage) => stagesOf.get(host)?.[stage]);
+      return end && fixedAddresses(start).some(({ ip }) => moves.has(ip) && !holdsIp(end, ip));
+    }),
   );
   if (added === -1) return say.nothingAdded;
   return added < deleted ? say.bothHeld(added + 1, deleted + 1) : say.neverBoth;

@@ -14,7 +14,8 @@ export interface Searched {
 /** What the plan does to addresses and files. */
 export interface Changed {
   readonly losses: Losses;
-  readonly files: readonly Pick<ChangedFile, "host" | "dialect" | "path" | "at">[];
+  readonly files: readonly (Pick<ChangedFile, "host" | "path" | "at"> &
+    Partial<Pick<ChangedFile, "dialect">>)[];
   /** Has the new texts of the files. */
   readonly tree: ConfigurationTree | null;
 }

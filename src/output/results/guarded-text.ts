@@ -2,7 +2,7 @@ import { type Activation, effectOfPath, grouped, inUndoOrder } from "#model/inde
 import { hostList, list, plural } from "#model/text/index.js";
 import { explainActivation } from "#plan/activation/index.js";
 import type { GuardedStep, PlanFile } from "#plan/file/index.js";
-import { allGuardedStepsOf, newFileMode } from "#plan/file/index.js";
+import { allGuardedStepsOf, batchesBetween, newFileMode } from "#plan/file/index.js";
 import { wrap } from "./layout.js";
 import { PLAIN, type TextStyle } from "./style-text.js";
 
@@ -29,16 +29,24 @@ export function renderGuardedText(plan: GuardedPlan, style: TextStyle = PLAIN, i
 }
 
 /** "Phases 2 to 4 of 4, guarded: a1; then a2, a3; then s1". */
-export function describeGuardedOrder({ guarded, phases }: GuardedPlan): string {
+export function describeGuardedOrder(plan: GuardedPlan): string {
+  const { guarded, phases } = plan;
   const batches = (guarded?.batches ?? []).map(namesOf);
   const first = (guarded?.first ?? []).map(namesOf);
   const last = phases.length + batches.length;
   const describe = (own: readonly string[], end: number): string =>
     `${own.length === 1 ? "Phase" : `Phases ${end - own.length + 1} to`} ${end} of ${last}, guarded: ${own.join("; then ")}`;
-  const between = guarded?.between ?? [];
+  // The batches of one stretch have consecutive phases.
+  const stretches = grouped(
+    [...batchesBetween(plan).entries()],
+    ([index, [step]]) => `${(step?.inPhase ?? 0) - index}`,
+  );
   const parts = [
     { own: first, end: first.length },
-    { own: between.map(({ host }) => host), end: between.at(-1)?.inPhase ?? 0 },
+    ...stretches.map((each) => ({
+      own: each.map(([, batch]) => namesOf(batch)),
+      end: each.at(-1)?.[1][0]?.inPhase ?? 0,
+    })),
     { own: batches, end: last },
   ];
   return parts.flatMap(({ own, end }) => (own.length === 0 ? [] : describe(own, end))).join(". ");
@@ -96,12 +104,16 @@ function warnOfMissingFiles({ files, activations }: GuardedStep): readonly strin
 
 /** These passes write the same file. */
 function describeTurn(pass: GuardedStep["pass"]): string {
+  if (pass === "dns-rest") return ", after its clients have changed";
   if (pass === "new-rules") return ", before the change";
   return pass === "old-rules" ? ", after the change" : "";
 }
 
 const PASS_TITLES: Readonly<Record<NonNullable<GuardedStep["pass"]>, string>> = {
   "new-rules": "let the new traffic through the firewall",
+  "dns-servers": "before the clients of DNS change",
+  "dns-clients": "change DNS settings and names",
+  "dns-rest": "after the clients of DNS have changed",
   prepare: "prepare the rollback",
   servers: "restart with the new backend",
   agents: "restart after the servers",
@@ -116,7 +128,7 @@ const PASS_TITLES: Readonly<Record<NonNullable<GuardedStep["pass"]>, string>> = 
 export function describeGuardedSize(plan: GuardedPlan): string {
   const { guarded, phases } = plan;
   const batches = guarded?.batches ?? [];
-  const early = (guarded?.first?.length ?? 0) + (guarded?.between?.length ?? 0);
+  const early = (guarded?.first?.length ?? 0) + batchesBetween(plan).length;
   const hosts = new Set(allGuardedStepsOf(plan).map(({ host }) => host));
   const proved =
     phases.length === 0

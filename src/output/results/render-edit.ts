@@ -134,6 +134,8 @@ function describe(edit: ConfigurationEdit): string {
       return `DNS ${(["servers", "search"] as const).flatMap((key) => (edit[key] ? `${key} [${edit[key].join(", ")}]` : [])).join(", ")}`;
     case "dns-renumber":
       return "new addresses of DNS servers";
+    case "names-renumber":
+      return "new addresses for names";
     case "policy-renumber":
       return "new addresses in policy routing";
     case "sysctl":

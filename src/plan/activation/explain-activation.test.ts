@@ -1,5 +1,6 @@
 import { expect, it } from "vitest";
 import { ACTIVATION_VARIANTS, type Activation, type OperatingSystem } from "#model/index.js";
+import { ip } from "../../../test/builders/fleet-builder.js";
 import {
   AGENT_RESTART,
   changeObjects,
@@ -9,9 +10,12 @@ import {
   explainActivation,
   findActivations,
   REMOVE_VXLAN,
+  releaseServers,
   removeVrrpInstance,
+  restartCoreDns,
   retireKubeVip,
   SEND_BY_WIREGUARD,
+  swapServers,
 } from "./index.js";
 
 function edited(name: string, before: string, after: string | null, os: OperatingSystem = "debian") {
@@ -53,7 +57,15 @@ const BY_PASS: Readonly<Record<string, readonly Activation[]>> = {
 const SAMPLES = Object.entries(BY_PASS).flatMap(([pass, all]) => all.map((each) => ({ pass, each })));
 
 it("Each variant has a builder", () => {
-  expect(new Set(SAMPLES.map(({ each }) => each.variant))).toEqual(new Set(ACTIVATION_VARIANTS));
+  const swaps = [{ old: ip("10.0.0.1"), next: ip("10.1.0.1") }];
+  const ofNames = [
+    ...edited("hosts", "", ""),
+    swapServers(swaps),
+    releaseServers(swaps),
+    ...Object.values(restartCoreDns("kubectl", "coredns")),
+  ];
+  const all = [...SAMPLES.map(({ each }) => each), ...ofNames];
+  expect(new Set(all.map(({ variant }) => variant))).toEqual(new Set(ACTIVATION_VARIANTS));
 });
 
 it("An activation is explained by its fields, however its command is worded, and that of an older plan by its command", () => {

@@ -32,6 +32,7 @@ const OF_TOOLS: Readonly<Partial<Record<Tool, Explanation>>> = {
     does: "activate the new system with `switch-to-configuration test`, and make it the boot default once confirmed",
     restarts: "changed units",
   },
+  dnsmasq: { does: "restart dnsmasq", restarts: "dnsmasq" },
   sysctl: { does: "set the changed keys with `sysctl -w`" },
   nftables: {
     does: "replace the nftables rules of the old files with those of the new ones, in one transaction",
@@ -61,6 +62,15 @@ const OF_VARIANTS: Readonly<Record<NonNullable<Activation["variant"]>, readonly 
   "uci-network": ["uci", { does: "reload netifd, which sets the changed interfaces up again" }],
   "uci-dhcp": ["uci", { does: "restart dnsmasq, and reload odhcpd", restarts: "dnsmasq" }],
   "resolver-files": ["resolved", { does: "reload nothing, because each lookup reads the file" }],
+  "hosts-file": ["resolved", { does: "have dnsmasq read /etc/hosts again, if it runs" }],
+  "resolver-swap": [
+    "resolved",
+    { does: "give the running resolver the new DNS servers, without a reload of the network" },
+  ],
+  "resolver-release": [
+    "resolved",
+    { does: "let the resolver take its DNS servers from the network files again" },
+  ],
   "resolved-restart": ["resolved", { does: "restart systemd-resolved", restarts: "resolved" }],
   "wg-reload": ["wg-quick", { does: "reload the WireGuard interface" }],
   "wg-restart": [
@@ -89,6 +99,17 @@ const OF_VARIANTS: Readonly<Record<NonNullable<Activation["variant"]>, readonly 
   ],
   "remove-vxlan": ["flannel", { does: "delete flannel.1" }],
   "change-objects": ["kubectl", { does: "change the load balancer's objects with kubectl" }],
+  "coredns-restart": [
+    "kubectl",
+    {
+      does: "restart CoreDNS, if kubectl is installed, so that it forwards to the nodes' new DNS servers",
+      restarts: "CoreDNS",
+    },
+  ],
+  "coredns-restart-on-rollback": [
+    "kubectl",
+    { does: "note that a rollback must restart CoreDNS, after the nodes" },
+  ],
   "kube-vip-copy": ["kubectl", { does: "start a copy of kube-vip for the new virtual IP" }],
   "kube-vip-retire": [
     "kubectl",

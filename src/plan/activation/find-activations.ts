@@ -2,6 +2,7 @@ import { type Activation, NODE_PROGRAM_PATTERN, type OperatingSystem } from "#mo
 import type { ActivatedFile } from "./activated-file.js";
 import { firewalld, nftables, ufw } from "./firewalls.js";
 import { ifupdown } from "./ifupdown.js";
+import { HOSTS_FILE } from "./names.js";
 import { NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
 import { keepalived, kubernetes, RESOLVER_FILES, resolved, wgQuick } from "./services.js";
@@ -59,7 +60,8 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
   [/^\/etc\/NetworkManager\/system-connections\/[^/]+$/, profiles],
   [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, ifupdown],
   [/^\/etc\/systemd\/resolved\.conf(\.d\/[^/]+\.conf)?$/, resolved],
-  [/^\/etc\/(resolv\.conf|hosts)$/, () => RESOLVER_FILES],
+  [/^\/etc\/resolv\.conf$/, () => RESOLVER_FILES],
+  [/^\/etc\/hosts$/, () => HOSTS_FILE],
   [/^\/etc\/wireguard\/\w[\w.-]{0,14}\.conf$/, (files) => files.map(wgQuick)],
   [SYSCTL_FILES, systemdSysctl, findBadLines],
   [/^\/etc\/((sysconfig\/)?nftables\.conf|nftables(\.d)?\/.+)$/, nftables],

@@ -29,7 +29,7 @@ export function resolved(files: readonly ActivatedFile[]): Activation {
   return withoutNewWarnings(activation, { unit, files, text: "Failed to add" });
 }
 
-/** /etc/resolv.conf and /etc/hosts. */
+/** /etc/resolv.conf. */
 export const RESOLVER_FILES: Activation = {
   tool: "resolved",
   variant: "resolver-files",

@@ -37,9 +37,13 @@ const activation = z.strictObject({
   confirm: line.exactOptional(),
 });
 
-/** Work on a cluster that all its hosts finish before the next begins, in this order. Steps without a pass come after `new-rules`. */
+/** While the old and the new addresses both exist: the DNS servers change, then their clients, and then what had to wait for those. */
+export const NAME_PASSES = ["dns-servers", "dns-clients", "dns-rest"] as const;
+
+/** Work that all its hosts finish before the next begins, in this order. Steps without a pass come right before `prepare`. */
 export const GUARDED_PASSES = [
   "new-rules",
+  ...NAME_PASSES,
   "prepare",
   "servers",
   "agents",
@@ -92,7 +96,7 @@ export const guardedSchema = z.strictObject({
   batches,
   /** The batches of the pass `new-rules`, if there are proved phases. They run in the first of those, which have no steps. */
   first: batches.min(1).exactOptional(),
-  /** The steps of the pass `pools`, if a proved phase takes the old subnet from a router. They run before it, one in a phase. */
+  /** The steps that must run before a proved phase removes an address: those for names, and those of the pass `pools`. */
   between: z.array(guardedStep).min(1).exactOptional(),
   /** The VRRP instances of the target. A gate fails if a host's rules come to block them. Missing if none is known. */
   vrrp: z.array(vrrpSchema).readonly().exactOptional(),

@@ -23,12 +23,16 @@ export { type Gap, listGivenUp, NO_HOLDER } from "./gaps.js";
 export type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 export {
   allGuardedStepsOf,
+  batchesBetween,
   guardedStepsAt,
   guardedStepsOf,
+  isOfNames,
   isOpening,
+  lastingStepsOf,
   listRenames,
   openingStepsOf,
   provedFilesOf,
+  restartsDnsmasq,
   switchesSystem,
 } from "./guarded-steps.js";
 export { changesIpv6, listIpv6Hosts } from "./ipv6-hosts.js";
@@ -42,7 +46,7 @@ export {
 } from "./lost-uses.js";
 export { newFileMode } from "./new-file-mode.js";
 export { listNotCovered } from "./not-covered.js";
-export { batchOpenings } from "./opening-batches.js";
+export { batchEarlySteps } from "./opening-batches.js";
 export { MAX_PEERS_IN_USE, type PeerInUse } from "./peers-in-use.js";
 export { describePin, PIN_TIMES, type Pin, type PinGroup } from "./pins.js";
 export {

@@ -2,7 +2,6 @@ import type { Fleet, HostId, Snapshot } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { orderGuarded } from "./guarded-order.js";
 import type { GuardedStep } from "./guarded-schema.js";
-import { isOpening } from "./guarded-steps.js";
 import { storeCluster } from "./stored-clusters.js";
 
 /** The start of a change, as far as it orders the hosts. */
@@ -12,8 +11,8 @@ interface OrderedStart {
   readonly quorums?: readonly Quorum[] | undefined;
 }
 
-/** The batches of the steps that open firewalls. The planner gives each a phase before the proved steps. */
-export function batchOpenings(
+/** The batches of steps that run before the last proved phase. The planner gives each a phase of its own. */
+export function batchEarlySteps(
   steps: readonly GuardedStep[],
   { fleet, before, quorums = [] }: OrderedStart,
 ): GuardedStep[][] {
@@ -23,7 +22,7 @@ export function batchOpenings(
     hosts: (fleet?.hosts ?? []).map(({ id, role, os }) => ({ name: id, role, os })),
     clusters: (fleet?.clusters ?? []).map(storeCluster),
   };
-  return orderGuarded(steps.filter(isOpening), { plan, before }, findVipHolders(fleet, before));
+  return orderGuarded(steps, { plan, before }, findVipHolders(fleet, before));
 }
 
 /** The hosts that hold a cluster's virtual IP. */

@@ -20,7 +20,7 @@ import type { Gap } from "./gaps.js";
 import { type OrderFacts, orderGuarded } from "./guarded-order.js";
 import type { GuardedGap, GuardedStep } from "./guarded-schema.js";
 import { isOpening } from "./guarded-steps.js";
-import { batchOpenings, findVipHolders } from "./opening-batches.js";
+import { batchEarlySteps, findVipHolders } from "./opening-batches.js";
 import type { PeerInUse } from "./peers-in-use.js";
 import type { Caveat, ChangedFile, PlanFile } from "./schema.js";
 import { seal } from "./seal.js";
@@ -118,8 +118,10 @@ function encodePeers(context: PlanContext, isProved: boolean): object {
 function encodeGuarded(context: PlanContext, facts: OrderFacts, proved: number): object {
   const { guarded = [], guardedGaps = [], gaps = [], fleet, vrrp } = context;
   if (guarded.length === 0) return {};
-  const first = proved === 0 ? [] : batchOpenings(guarded, context);
-  const between = guarded.filter(({ inPhase }) => inPhase !== undefined);
+  const first = proved === 0 ? [] : batchEarlySteps(guarded.filter(isOpening), context);
+  const between = guarded
+    .filter(({ inPhase }) => inPhase !== undefined)
+    .sort((a, b) => (a.inPhase ?? 0) - (b.inPhase ?? 0));
   const rest = guarded.filter((step) => !between.includes(step) && (first.length === 0 || !isOpening(step)));
   const batches = orderGuarded(rest, facts, findVipHolders(fleet, facts.before));
   const more = guardedGaps.map(({ pass, phase, ...gap }) => {

@@ -1,22 +1,23 @@
-import { originalTree } from "#formats/secrets/index.js";
 import {
+  type Activation,
   err,
   type FleetHost,
   groupBy,
-  type HostId,
+  isNetworkTool,
   ok,
-  type RequestedFile,
   type Result,
 } from "#model/index.js";
+import { releaseServers, type ServerSwap } from "#plan/activation/index.js";
 import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
-import { type AccountedLines, findNewWireguard, findUncovered } from "#plan/review/index.js";
-import { findNameChange, type Network, type OpenedChange, type RenamedNic } from "#simulate/boot/index.js";
+import { findNewWireguard } from "#plan/review/index.js";
+import { findNameChange, type RenamedNic } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
 import { chooseActivations, hasTool } from "./choose-activations.js";
 import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
-import { buildFirewalldSteps, findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
+import { buildFirewalldSteps, isOfFirewalld } from "./firewalld-steps.js";
+import type { NameSteps } from "./name-steps.js";
 import { findNodeRestart, findRemovedTunnels, findStaleFlannels, refuseClusterChange } from "./nodes.js";
+import { findPendingFiles, type GuardedChange, listOwnFiles, readFile } from "./pending-files.js";
 import { buildPoolWork } from "./pool-steps.js";
 import {
   type Obstacle,
@@ -27,29 +28,18 @@ import {
   refuseUnwritten,
 } from "./refusals.js";
 import { activateByBoot, findFollowedRenames } from "./renames.js";
-import { type FileDisplay, maskDiff, storeFile } from "./store-file.js";
+import { maskDiff, storeFile } from "./store-file.js";
 import { buildVipWork } from "./vip-steps.js";
 import { buildWireguardWork } from "./wireguard-steps.js";
 import { type FoundWork, joinWork } from "./work.js";
 
-/** A change, and what its proved phases leave undone. */
-export interface GuardedChange extends OpenedChange {
-  /** The target of the proved phases, in which some hosts may keep their old files. */
-  readonly proved: Network;
-  /** The nodes that the proved phases restart. */
-  readonly restarted: ReadonlySet<HostId>;
-  /** There are proved phases, and they stop no node. */
-  readonly isLive: boolean;
-  readonly lines: AccountedLines;
-  /** The hosts whose firewall rules change, each with the file of the first such rule. */
-  readonly rules: ReadonlyMap<HostId, string>;
-  /** Changed files that no reader reads. */
-  readonly loose: ReadonlyMap<HostId, readonly RequestedFile[]>;
-  readonly display: FileDisplay;
+/** A change whose steps for names are known. */
+interface NamedChange extends GuardedChange {
+  readonly names: NameSteps;
 }
 
 /** The steps of hosts, then those of clusters; or the first thing that no step can do. */
-export function buildGuardedSteps(change: GuardedChange): FoundWork {
+export function buildGuardedSteps(change: NamedChange): FoundWork {
   const encrypted = findNewWireguard(change.before, change.after);
   const obstacle =
     refuseBootRace(change) ??
@@ -58,7 +48,7 @@ export function buildGuardedSteps(change: GuardedChange): FoundWork {
   const steps = obstacle === null ? buildHostSteps(change) : err(obstacle);
   if (!steps.ok) return steps;
   const caveats = [
-    ...findSkippedServers(steps.value, change),
+    ...findSkippedServers([...change.names.steps, ...steps.value], change),
     ...findStaleFlannels(change.proved, change.after),
     ...findRemovedTunnels(steps.value, change.before),
   ];
@@ -66,7 +56,7 @@ export function buildGuardedSteps(change: GuardedChange): FoundWork {
     encrypted === null
       ? ok({ steps: steps.value, caveats: [], gaps: [] })
       : buildWireguardWork(encrypted, steps.value, change),
-    ok({ steps: [], caveats, gaps: [] }),
+    ok({ steps: change.names.steps, caveats, gaps: [] }),
     buildOpeningWork(change),
     buildPoolWork(change),
     buildVipWork(change, change.isLive),
@@ -74,8 +64,11 @@ export function buildGuardedSteps(change: GuardedChange): FoundWork {
 }
 
 /** One step for each host that has something left to write, activate or check. */
-function buildHostSteps(change: GuardedChange): Result<readonly GuardedStep[], Obstacle> {
-  const pending = groupBy(findPendingFiles(change), ({ host }) => host);
+function buildHostSteps(change: NamedChange): Result<readonly GuardedStep[], Obstacle> {
+  const open = findPendingFiles(change).filter(
+    ({ host, path }) => !change.names.settled.has(`${host} ${path}`),
+  );
+  const pending = groupBy(open, ({ host }) => host);
   const steps: GuardedStep[] = [];
   for (const host of change.after.fleet?.hosts ?? []) {
     const renamed = findFollowedRenames(findNameChange(change, host));
@@ -106,40 +99,22 @@ function buildOpeningWork(change: GuardedChange): FoundWork {
   );
 }
 
-/** The changed config files that the proved phases do not put into effect. A tool reads all of its files, so they go together. */
-function findPendingFiles(change: GuardedChange): readonly ChangedFile[] {
-  const { before, proved, after, lines, rules, restarted } = change;
-  const pending = new Set([
-    ...(proved === after ? [] : findChangedFiles({ ...change, before: proved })).map(
-      ({ host, dialect }) => `${host} ${dialect}`,
-    ),
-    ...[...lines.unmodelled, ...lines.dns].flatMap(({ hosts, dialect }) =>
-      hosts.map((host) => `${host} ${dialect}`),
-    ),
-    ...findUncovered({ before, after }, restarted)
-      .filter(({ host, followsHosts }) => !(followsHosts && restarted.has(host)))
-      .flatMap(({ host }) => [`${host} k3s`, `${host} nixos`]),
-  ]);
-  const ruled = new Set<string>(rules.keys());
-  return findChangedFiles(change).filter(
-    ({ host, dialect }) => pending.has(`${host} ${dialect}`) || (ruled.has(host) && dialect !== "k3s"),
-  );
-}
-
 const OWN_COMMANDS =
   "Correct the file, or list it under `files` in a change file, with `activate` and `undo`.";
 
 function buildStep(
   host: FleetHost,
   pending: readonly ChangedFile[],
-  change: GuardedChange,
+  change: NamedChange,
   isForBoot = false,
 ): Result<GuardedStep, Obstacle> {
   const { before, proved, after, display } = change;
   const asked = change.requested.get(host.id);
   const modules = pending.filter(({ dialect }) => dialect === "nixos").map((file) => readFile(file, change));
   const isOpened = (change.opening.get(host.id)?.files.length ?? 0) > 0;
-  const own = listOwnFiles(host, change).filter((file) => !isOpened || !isOfFirewalld(file));
+  const own = listOwnFiles(host, change).filter(
+    (file) => !(isOpened && isOfFirewalld(file)) && !change.names.settled.has(`${host.id} ${file.path}`),
+  );
   const read = pending.filter(
     ({ dialect, at }) => dialect !== "nixos" && !own.some((file) => file.at === at),
   );
@@ -172,18 +147,29 @@ function buildStep(
     ...(modules.length > 0 && {
       modules: modules.map((file) => ({ path: file.path, diff: maskDiff(file, display) })),
     }),
-    activations: activations.value,
+    activations: withRelease(activations.value, change.names.swaps.get(host.id)),
     checks: [...(modules.length > 0 ? listResolverChecks(host.id, change) : []), ...(asked?.checks ?? [])],
     ...(newDnsServers.length > 0 && { newDnsServers }),
     ...findIntendedChanges(host.id, proved, after),
   });
 }
 
+/**
+ * A reload of the network files takes over from the servers that an earlier step has set. networkd needs to be told so afterwards. Other
+ * tools overwrite them, also in a rollback, so there the activation comes first and its undo last.
+ */
+function withRelease(activations: Activation[], swaps: readonly ServerSwap[] | undefined): Activation[] {
+  const index = activations.findIndex(({ tool }) => isNetworkTool(tool));
+  if (swaps === undefined || index === -1) return activations;
+  const isOfNetworkd = ["netplan", "networkd"].includes(activations[index]?.tool ?? "");
+  return activations.toSpliced(isOfNetworkd ? index + 1 : index, 0, releaseServers(swaps));
+}
+
 /** The model sees no difference, since the NICs keep their old names in it. So the step has all changed files of the host. */
 function buildRenamingStep(
   host: FleetHost,
   renamed: readonly RenamedNic[],
-  change: GuardedChange,
+  change: NamedChange,
 ): Result<GuardedStep, Obstacle> {
   const pending = findChangedFiles(change).filter((file) => file.host === host.id);
   const step = buildStep(host, pending, change, true);
@@ -195,26 +181,10 @@ function buildRenamingStep(
   });
 }
 
-/** The files that a change file or the host's directory adds to its config files. */
-function listOwnFiles(host: FleetHost, change: GuardedChange): readonly RequestedFile[] {
-  const named = [...(change.requested.get(host.id)?.files ?? []), ...(change.loose.get(host.id) ?? [])];
-  const edited = findFirewalldChanges(host, change);
-  return [...named, ...edited.filter(({ at }) => !named.some((file) => file.at === at))];
-}
-
 function findSkippedServers(steps: readonly GuardedStep[], change: GuardedChange): readonly Caveat[] {
   const changed = new Set(steps.map(({ host }) => host));
   const hosts = change.after.fleet?.hosts.filter(({ id }) => changed.has(id)) ?? [];
   return describeSkippedServers(
     hosts.flatMap((host) => findNewDnsServers(host, change, listOwnFiles(host, change)).skipped),
   );
-}
-
-/** A file without a known place on its host keeps its relative path, which `refuseFile` rejects. */
-function readFile(file: ChangedFile, ends: NetworkEnds): RequestedFile {
-  const [old = null, text = null] = (["before", "after"] as const).map((end) => {
-    const { tree } = ends[end];
-    return tree === null || file[end] === null ? null : originalTree(tree).read(file.path);
-  });
-  return { at: file.at ?? file.path, path: file.path, text, ...(old !== null && { old }) };
 }

@@ -49,7 +49,11 @@ export function offerCoreDnsRestart(
     ...dns.flatMap(({ hosts }) => hosts),
     ...steps.flatMap(({ host, files }) => (files.some(isResolverFile) ? hostId(host) : [])),
   ];
+  const restarts = steps.filter(({ activations }) =>
+    activations.some(({ variant }) => variant === "coredns-restart"),
+  );
   return clusters
+    .filter((cluster) => !restarts.some(({ host }) => roleOf(cluster, hostId(host)) !== null))
     .filter((cluster) => changed.some((host) => roleOf(cluster, host) !== null))
     .map(({ name, distribution }) => ({
       kind: "dns",
@@ -64,9 +68,10 @@ export function findIgnoredDns(
   before: Snapshot,
 ): readonly Caveat[] {
   const edited = new Set(dns.flatMap(({ dialect, hosts }) => (dialect === "ifupdown" ? hosts : [])));
-  const hosts = steps
-    .flatMap(({ host, files }) => (files.some(isResolverFile) ? [] : hostId(host)))
-    .filter((host) => edited.has(host) && before.hosts.get(host)?.resolver?.isGenerated !== true);
+  for (const { host, files } of steps) if (files.some(isResolverFile)) edited.delete(hostId(host));
+  const hosts = [...new Set(steps.map(({ host }) => hostId(host)))].filter(
+    (host) => edited.has(host) && before.hosts.get(host)?.resolver?.isGenerated !== true,
+  );
   const message = `On ${fewQuoted(hosts)}, the \`dns-\` options have an effect only with resolvconf. Without it, change /etc/resolv.conf: \`dns\` in a change file does that, if planned from live state.`;
   return hosts.length === 0 ? [] : [{ kind: "dns", message }];
 }

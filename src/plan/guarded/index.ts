@@ -6,7 +6,7 @@
  * Law: each difference that the proved phases leave gets a step or an obstacle. No step holds a secret.
  */
 export { findSilencedPools } from "./announcements.js";
-export { buildGuardedSteps, type GuardedChange } from "./build-steps.js";
+export { buildGuardedSteps } from "./build-steps.js";
 export {
   findBootEffects,
   findGuardedCaveats,
@@ -25,9 +25,12 @@ export {
   listLaterDnsServers,
   onlyResolvesNames,
 } from "./dns-servers.js";
+export { listDnsmasqFiles } from "./dnsmasq-files.js";
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 export { foreseeObjects } from "./foresee-objects.js";
+export { buildNameSteps } from "./name-steps.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
+export type { GuardedChange } from "./pending-files.js";
 export { placeWork } from "./place-work.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";
 export { MAX_GUARDED_BYTES, type Obstacle, refuseFile, refuseHost } from "./refusals.js";

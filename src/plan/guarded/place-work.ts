@@ -1,17 +1,9 @@
-import {
-  type Host,
-  type HostId,
-  holdsIp,
-  isDefaultRoute,
-  networkOf,
-  roleOf,
-  type Snapshot,
-  viewOf,
-} from "#model/index.js";
-import { contains, familyOf, type Ip } from "#model/ip/index.js";
+import { type HostId, holdsIp, isDefaultRoute, roleOf, type Snapshot } from "#model/index.js";
+import type { Ip } from "#model/ip/index.js";
+import { batchEarlySteps, type GuardedStep, isOfNames, isOpening } from "#plan/file/index.js";
 import { leadIn, type PlanIntent, type PlanOutcome } from "#plan/planner/index.js";
-import { statesOf } from "#plan/search/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
+import { isOnLink, listStates } from "./name-window.js";
 import { findObjectChanges } from "./object-changes.js";
 import { findServiceMoves } from "./service-moves.js";
 import type { PlannedWork } from "./work.js";
@@ -24,27 +16,57 @@ interface PlacedWork {
 
 type Ends = OpenedChange & { readonly intent: PlanIntent };
 
+/** A proved plan with its guarded work, and how many of its phases come before the steps for names. */
+interface UnplacedWork extends PlacedWork {
+  readonly namesAt: number;
+}
+
 /**
- * A router must reach an address for as long as clients depend on it. So the pools get phases of their own, before the one in which it
- * leaves their subnet. The gap of any work that comes later begins in that phase.
+ * Gives phases of their own to the steps that cannot wait until the proved ones have ended. Firewalls open before everything else, and
+ * names change while both addresses exist. A router must reach an address for as long as clients depend on it, so the pools move before
+ * the phase in which it leaves their subnet. The gap of any work that comes later begins in that phase.
+ *
+ * @returns null if the firewalls cannot open first.
  */
-export function placeWork(given: PlacedWork, ends: Ends): PlacedWork {
-  const placed = placePools(given, ends);
+export function placeWork({ namesAt, ...given }: UnplacedWork, ends: Ends): PlacedWork | null {
+  const { before, after, intent, quorums } = ends;
+  const start = { fleet: after.fleet && { ...after.fleet, ...intent }, before: before.snapshot, quorums };
+  const { steps } = given.work;
+  const first = batchEarlySteps(steps.filter(isOpening), start).length;
+  const led = leadIn(given.outcome, first, intent);
+  const names = batchEarlySteps(steps.filter(isOfNames), start);
+  const named = led && insertBatches({ ...given, outcome: led }, names, first + namesAt, intent);
+  if (named === null) return null;
+  const placed = placePools(named, ends);
   const { outcome, work } = placed;
-  const vips = (ends.after.fleet?.clusters ?? []).flatMap(({ oldVip }) => oldVip ?? []);
+  const vips = (after.fleet?.clusters ?? []).flatMap(({ oldVip }) => oldVip ?? []);
   const phase = findLeavingPhase(outcome, vips, ends);
   return phase === null ? placed : { outcome, work: beginGaps(work, "old-vip", phase) };
 }
 
-function placePools({ outcome, work }: PlacedWork, ends: Ends): PlacedWork {
-  const phase = findLeavingPhase(outcome, listLeavingServices(ends), ends);
-  if (phase === null) return { outcome, work };
-  const early = work.steps.filter(({ pass }) => pass === "pools");
-  const widened = leadIn(outcome, early.length, ends.intent, phase - 1);
-  const steps = work.steps.map((step) =>
-    widened !== null && early.includes(step) ? { ...step, inPhase: phase + early.indexOf(step) } : step,
-  );
-  return { outcome: widened ?? outcome, work: beginGaps({ ...work, steps }, "pools", phase) };
+function placePools(given: PlacedWork, ends: Ends): PlacedWork {
+  const phase = findLeavingPhase(given.outcome, listLeavingServices(ends), ends);
+  if (phase === null) return given;
+  const batches = given.work.steps.flatMap((step) => (step.pass === "pools" ? [[step]] : []));
+  const { outcome, work } = insertBatches(given, batches, phase - 1, ends.intent) ?? given;
+  return { outcome, work: beginGaps(work, "pools", phase) };
+}
+
+/** Runs batches of the work before the phase at this index; null if the plan can have no phases without proved steps. */
+function insertBatches(
+  { outcome, work }: PlacedWork,
+  batches: readonly (readonly GuardedStep[])[],
+  index: number,
+  intent: PlanIntent,
+): PlacedWork | null {
+  const widened = leadIn(outcome, batches.length, intent, index);
+  const phaseOf = new Map(batches.flatMap((batch, at) => batch.map((step) => [step, index + at + 1])));
+  const steps = work.steps.map((step) => {
+    const { inPhase: placed = 0 } = step;
+    const inPhase = placed > index ? placed + batches.length : phaseOf.get(step);
+    return inPhase === undefined ? step : { ...step, inPhase };
+  });
+  return widened && { outcome: widened, work: { ...work, steps } };
 }
 
 /** The old addresses of edited Services, and the ends of the ranges that pools lose. */
@@ -60,13 +82,8 @@ function listLeavingServices(ends: Ends): readonly Ip[] {
 /** The number of the first phase that takes the subnet of one of these addresses from a router, or null. */
 function findLeavingPhase(outcome: PlanOutcome, addresses: readonly Ip[], ends: Ends): number | null {
   if (outcome.kind !== "proved" || addresses.length === 0) return null;
-  const { before, changes } = outcome.change;
-  const routers = changes.map(({ host }) => host).filter((host) => isRouter(host, ends));
-  const [start, ...later] = statesOf(
-    before,
-    outcome.phases,
-    new Map(changes.map((each) => [each.host, each])),
-  );
+  const routers = outcome.change.changes.map(({ host }) => host).filter((host) => isRouter(host, ends));
+  const [start, ...later] = listStates(outcome, outcome.phases);
   const hasLeft = ({ hosts }: Snapshot, router: HostId): boolean =>
     addresses.some((ip) => isOnLink(start.hosts.get(router), ip) && !isOnLink(hosts.get(router), ip));
   const index = later.findIndex((state) => routers.some((router) => hasLeft(state, router)));
@@ -81,12 +98,6 @@ function isRouter(id: HostId, { before: { snapshot, fleet }, intent }: Ends): bo
     [...snapshot.hosts.values()]
       .flatMap(({ routes, ipv6 }) => [...routes, ...(ipv6?.routes ?? [])])
       .some((route) => isDefaultRoute(route) && route.gateway !== null && holdsIp(host, route.gateway))
-  );
-}
-
-function isOnLink(host: Host | undefined, ip: Ip): boolean {
-  return (
-    host !== undefined && viewOf(host, familyOf(ip)).addresses.some((own) => contains(networkOf(own), ip))
   );
 }
 

@@ -34,7 +34,7 @@ export { buildWire, type FindLosses, type GuestLoss, watchGuests } from "./guest
 export { findBridgeExits, type WiredHost } from "./guests/guest-reach.js";
 export { findInvariant, indexOwners, namedBy } from "./invariants.js";
 export { keepFilters } from "./keep-filters.js";
-export { canLeadIn, leadIn } from "./lead-in.js";
+export { canLeadIn, leadIn, withPhases } from "./lead-in.js";
 export { findTriedHosts } from "./lease-trials.js";
 export { routeTo } from "./moved-ways.js";
 export { type AddressMoves, findAddressMoves, ownAddresses } from "./moving-hosts.js";

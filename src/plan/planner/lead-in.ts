@@ -1,3 +1,4 @@
+import type { Phase } from "#plan/search/index.js";
 import { buildProved } from "./build-proved.js";
 import { provePhases } from "./involve-switches.js";
 import type { PlanIntent } from "./plan-intent.js";
@@ -18,17 +19,26 @@ export function leadIn(
 ): PlanOutcome | null {
   if (outcome.kind !== "proved" || count === 0) return outcome;
   if (!canLeadIn(outcome)) return null;
-  const { change, strategy, attempts, tried } = outcome;
+  const empty = Array.from({ length: count }, () => ({ steps: [] }));
+  return withPhases(
+    outcome,
+    [...outcome.phases.slice(0, index), ...empty, ...outcome.phases.slice(index)],
+    intent,
+  );
+}
+
+/** The same commands in other phases, without steps at a switch; null unless those phases are proved. */
+export function withPhases(
+  { change, strategy, attempts, tried }: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  wanted: readonly Phase[],
+  intent: PlanIntent,
+): PlanOutcome | null {
   const phases = provePhases({
     ...change,
     ...intent,
     strategy,
     pods: podLifeUnder([strategy]),
-    phases: [
-      ...outcome.phases.slice(0, index),
-      ...Array.from({ length: count }, () => ({ steps: [] })),
-      ...outcome.phases.slice(index),
-    ],
+    phases: wanted,
   });
   return (
     phases &&

@@ -7,6 +7,9 @@ import type { PhaseEffects } from "./phase-effects.js";
 /** What a phase can be for, with the name of its stage. A phase that does several of these is named after the first. */
 export const PURPOSES = {
   "new-rules": "open the firewalls",
+  "dns-servers": "prepare the DNS servers",
+  "dns-clients": "change DNS settings and names",
+  "dns-rest": "finish the DNS servers",
   guarded: "make the guarded changes",
   prepare: "prepare the rollback",
   "new-tunnel": "use the new tunnel",

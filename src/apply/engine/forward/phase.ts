@@ -17,7 +17,7 @@ import { RunLeft } from "../rounds/stopped.js";
 import { isReadyAtSwitch } from "../rounds/switch-turn.js";
 import type { RoundTrial } from "../rounds/trial.js";
 import type { ManualSteps, RunPhase } from "../terms/run-program.js";
-import { rulesOfPhase, rulesOfRun } from "../terms/run-rules.js";
+import { hasGuardedSteps, rulesOfPhase, rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
 import { applyAll, armAll, nextTrial } from "./arming.js";
 import { carryConfirm } from "./confirming.js";
@@ -73,7 +73,7 @@ async function prepare(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   if (waiting !== null) return pause(run, waiting);
   const hook = await run.ports.hooks.before(phase);
   if (!hook.ok) return halt(messages.hookRefused(phase.number, hook.why));
-  const obstacles = (rules.gate === "guarded" && (await run.ports.beforeGuarded?.(phase))) || [];
+  const obstacles = (hasGuardedSteps(phase) && (await run.ports.beforeGuarded?.(phase))) || [];
   if (obstacles.length > 0) return halt(obstacles.join("; "));
   const running = await holdServices(run, stoppedIn(run, phase));
   if (running !== null) return halt(running);

@@ -76,6 +76,11 @@ export function rulesOfPhase(program: RunProgram, phase: RunPhase): PhaseRules {
   };
 }
 
+/** Whether a phase activates something without a proof. Among the proved phases, that is a firewall's opening, pools or names. */
+export function hasGuardedSteps({ isGuarded, steps }: RunPhase): boolean {
+  return isGuarded === true || steps.some(({ guarded }) => guarded !== undefined);
+}
+
 /** The addresses that a program may give a host or take away during the run. */
 export function listElectedOn(
   { elected = [] }: Pick<RunProgram, "elected">,

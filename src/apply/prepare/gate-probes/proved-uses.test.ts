@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { hostId, mapHosts, type Snapshot } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
-import type { PlanFile } from "#plan/file/index.js";
+import type { GuardedStep, PlanFile } from "#plan/file/index.js";
 import { withRules } from "../../../../test/builders/firewall-builder.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
 import { programWith, TEST_POLICY } from "../../../../test/builders/run-examples.js";
@@ -107,6 +107,19 @@ describe("After a proved step that reloads its daemon", () => {
   it("a host queries DNS at that gate, at the last and after a rollback, unless nodes are stopped then", () => {
     expect(querying()).toEqual(["a in 0", "a in 1", "a in 3"]);
     expect(querying({ strategy: "full-stop" }, { strategy: "full-stop" })).toEqual(["a in 3"]);
+  });
+
+  it("a host whose servers have changed between the proved phases queries at every later gate", () => {
+    const withStep = (more: Partial<GuardedStep>): readonly string[] => {
+      const between = [guardedStep("a", { inPhase: 2, ...more })];
+      const moved = lanOf({ ...SKETCH, b: "10.0.0.9/24" });
+      return querying({ guarded: { batches: [], between } }, {}, moved).filter(
+        (gate) => !gate.endsWith("in 0"),
+      );
+    };
+    expect(withStep({ pass: "dns-clients", newDnsServers: ["10.0.0.9"] })).toEqual(["a in 2", "a in 3"]);
+    expect(withStep({ pass: "dns-servers" })).toEqual(["a in 2", "b in 2"]);
+    expect(withStep({ pass: "pools" })).toEqual([]);
   });
 
   it.each<[string, Parameters<typeof querying>]>([

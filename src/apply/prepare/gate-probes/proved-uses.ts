@@ -4,7 +4,7 @@ import { type HostId, holdsIp, isDefaultRoute, type Snapshot } from "#model/inde
 import { formatIp, type Ip, parseIp } from "#model/ip/index.js";
 import { nodeAddressesOf } from "#model/nodes/index.js";
 import { isUnforgivingPort, nameTarget, readCellTarget } from "#model/probes/index.js";
-import { guardedStepsOf, listGivenUp } from "#plan/file/index.js";
+import { guardedStepsOf, isOfNames, listGivenUp } from "#plan/file/index.js";
 import { isLost } from "#plan/planner/index.js";
 import { evaluateFlow, type World } from "#simulate/dataplane/index.js";
 import { buildWorlds } from "../program/expected-cells.js";
@@ -27,6 +27,7 @@ export function selectForProved(
   const worldAtStart = buildWorlds(start);
   const reloads = findReloads(plan, program);
   const keepsDns = buildKeepsDns(ready, survey);
+  const followsNames = buildFollowsNames(plan);
   return later.map((state, index) => {
     const phase = index + 1;
     const worldOf = buildWorlds(state);
@@ -52,6 +53,7 @@ export function selectForProved(
           return to === nameTarget("gateway", "IPv4") && hasNewOutsideGateway(from, start, state);
         // The last gate is also the run's final test, and tells a late rollback what worked.
         case "dns":
+          if (followsNames(test, phase)) return !isInOutage(plan, phase);
           return (
             (reloads.get(from) === phase || (reloads.has(from) && phase === later.length)) &&
             !isInOutage(plan, phase) &&
@@ -95,6 +97,26 @@ function hasNewOutsideGateway(id: HostId, start: Snapshot, state: Snapshot): boo
     ({ hosts }) => hosts.get(id)?.routes.find(isDefaultRoute)?.gateway ?? null,
   );
   return next != null && next !== old && !isHeld(state, next);
+}
+
+/**
+ * A step on a DNS server may affect any host. One that has got other servers must keep its answers when the old ones go, although one of
+ * its list may stay dead until its later guarded step.
+ */
+function buildFollowsNames(plan: Planned["plan"]): (test: UseTest, phase: number) => boolean {
+  const steps = plan.guarded?.between?.filter(isOfNames) ?? [];
+  const ofServers = new Set(steps.flatMap(({ pass, inPhase }) => (pass === "dns-clients" ? [] : [inPhase])));
+  const clients = new Map(steps.flatMap((step) => (step.pass === "dns-clients" ? [[step.host, step]] : [])));
+  const unfinished = new Set(guardedStepsOf(plan).map(({ host }) => host));
+  return ({ from, to }, phase) => {
+    const { inPhase = Number.POSITIVE_INFINITY, newDnsServers } = clients.get(from) ?? {};
+    if (ofServers.has(phase) || phase === inPhase) return true;
+    return (
+      phase > inPhase &&
+      newDnsServers !== undefined &&
+      !(unfinished.has(from) && to === nameTarget("own-dns", "all"))
+    );
+  };
 }
 
 /** If a guarded step is to give a host other DNS servers, or the plan ends the address of one, a proved gate cannot expect answers. */

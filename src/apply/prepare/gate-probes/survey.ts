@@ -11,7 +11,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import type { PlanFile } from "#plan/file/index.js";
+import { isOfNames, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 
 /** What a host has before a run, of which its plan may know only a part. */
@@ -36,7 +36,8 @@ export async function surveyFleet(
   plan: PlanFile,
   program: RunProgram,
 ): Promise<Result<FleetSurvey, Failure>> {
-  const isGuarded = program.phases.some((phase) => phase.isGuarded);
+  const isGuarded =
+    program.phases.some((phase) => phase.isGuarded) || plan.guarded?.between?.some(isOfNames) === true;
   const reloads = findReloads(plan, program);
   const states = program.hosts
     .flatMap((id) => live.hosts.get(id) ?? [])

@@ -177,6 +177,17 @@ describe("After a proved phase", () => {
     ]).toEqual([...expected, []]);
   });
 
+  it("a silent new DNS server also stops a step between the proved phases", async () => {
+    const between = [guardedStep(A, { pass: "dns-clients", inPhase: 1, newDnsServers: ["10.0.0.53"] })];
+    const ask = (observed: "lost" | "delivered") =>
+      portsOf(
+        { guarded: { batches: [], between } },
+        { measure: measuring({ "a DNS server 10.0.0.53": observed }) },
+      ).beforeGuarded?.(FIRST);
+    expect(await ask("lost")).toEqual(["The new DNS server `10.0.0.53` does not answer `a`"]);
+    expect(await ask("delivered")).toEqual([]);
+  });
+
   it.each<[string, Record<string, string | number | null>, boolean, RegExp]>([
     [
       "are carried to a host with the same stored rules",

@@ -1,7 +1,7 @@
 import type { Learnt, RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from "#model/index.js";
-import { type GuardedStep, invariantsOf, type PlanFile } from "#plan/file/index.js";
+import { type GuardedStep, guardedStepsAt, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import { readInvariants } from "#plan/review/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
@@ -33,6 +33,7 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
     skipped.includes(NEW_DNS) ? [] : describeSilent(await queryNewServers(hosts.measure, steps));
   return {
     beforeGuarded: async (phase) => {
+      if (phase.number <= plan.phases.length) return query(guardedStepsAt(plan, phase.number - 1));
       const silent = await query(splitSteps(plan, phase).own.filter((step) => !bringsOwnPath(step)));
       if (silent.length > 0 || run.program.fix !== undefined) return silent;
       const asked = listRead(run, phase);

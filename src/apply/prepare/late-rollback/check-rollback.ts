@@ -90,7 +90,11 @@ async function findCut(
   { plan, live, states }: PredictedRollback,
 ): Promise<readonly PreflightFinding[]> {
   // The prediction does not know that Services get their old addresses back.
-  if (plan.guarded?.between !== undefined || !states.hosts.every(({ isExact }) => isExact)) return [];
+  if (
+    plan.guarded?.between?.some(({ pass }) => pass === "pools") ||
+    !states.hosts.every(({ isExact }) => isExact)
+  )
+    return [];
   const { today: before, rolledBack: after } = comparable(states);
   const traffic = await readConnections(hosts.sessionOf, live, { recentRuns });
   const ends = { plan, ends: { before, after } };

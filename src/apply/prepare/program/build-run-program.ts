@@ -60,7 +60,8 @@ export function buildRunProgram(ready: ReadyPlan, request: BuildRequest): Result
   if (request.policy.onFailure === "keep-confirmed" && needsAllNodes) return err(say.noHalfWay());
   const peers = choosePeers(ready, request.policy);
   const pairs = choosePairs(plan, states, peers);
-  const phases = buildPhases(ready, request, pairs);
+  let tree: ReturnType<BuildRequest["openTree"]> | undefined;
+  const phases = buildPhases(ready, { ...request, openTree: () => (tree ??= request.openTree()) }, pairs);
   if (!phases.ok) return phases;
   const activates = phases.value.some(({ steps }) => steps.some((step) => step.guarded !== undefined));
   if (activates && request.policy.persist === "never") return err(say.noGuardedTrial());
@@ -216,9 +217,11 @@ function buildSteps(
   ready: ReadyPlan,
   index: number,
   persist: Persist,
-  { systems, policy, skipsSnapshot = false }: BuildRequest,
+  { systems, policy, openTree, skipsSnapshot = false }: BuildRequest,
 ): Result<readonly HostStep[], Failure> {
-  const steps: HostStep[] = [];
+  const early = buildEarlySteps(ready, index, openTree);
+  if (!early.ok) return early;
+  const steps = [...early.value];
   const outlivesBoot = touchesNodes(ready);
   for (const step of (ready.steps[index] ?? []).filter(({ place }) => place === "host")) {
     const built = buildHostStep(ready, {
@@ -234,7 +237,7 @@ function buildSteps(
     if (!step.isManual || built.value.forward.length + built.value.persist.length > 0)
       steps.push(built.value);
   }
-  return ok([...buildEarlySteps(ready, index), ...steps, ...buildFileSteps(ready, index, persist)]);
+  return ok([...steps, ...buildFileSteps(ready, index, persist)]);
 }
 
 /** A host of which only files change gets them in the last phase. */

@@ -5,7 +5,6 @@ import {
   err,
   type Failure,
   hostId,
-  need,
   ok,
   type Result,
 } from "#model/index.js";
@@ -15,6 +14,7 @@ import {
   type GuardedStep,
   guardedStepsAt,
   guardedStepsOf,
+  isOfNames,
   isOpening,
   type PlanFile,
   switchesSystem,
@@ -31,8 +31,8 @@ import type { ReadyPlan } from "./ready-plan.js";
 /** Shorter than the timeout of a proved phase, because a harmful change stays in effect until its gate gives up. */
 export const GUARDED_GATE = { consecutive: 3, settleSeconds: SETTLE_SECONDS, timeoutSeconds: 45 };
 
-/** The rollback of a pool waits for the API server and the controller, and makes two requests for each Service. */
-const POOL_SECONDS = 300;
+/** The rollback of a pool waits for the API server and the controller, and makes two requests for each Service. CoreDNS gets new pods. */
+const CLUSTER_SECONDS = 300;
 
 /** One phase for each guarded batch of a plan. `expected` is what the proved phases leave; the gate probes add to it. */
 export function buildGuardedPhases(
@@ -43,8 +43,8 @@ export function buildGuardedPhases(
   const { plan } = ready;
   if (plan.guarded === undefined) return ok([]);
   const refusal = request.policy.persist === "never" ? say.noGuardedTrial() : findPairOfMembers(ready);
-  if (refusal !== null && (plan.fix === undefined || hasSources(plan))) return err(refusal);
-  const tree = hasSources(plan) || plan.files.some(isOfHost) ? request.openTree() : ok(null);
+  if (refusal !== null && (plan.fix === undefined || hasSources(guardedStepsOf(plan)))) return err(refusal);
+  const tree = hasSources(guardedStepsOf(plan)) || plan.files.some(isOfHost) ? request.openTree() : ok(null);
   if (!tree.ok) return tree;
   const phases: RunPhase[] = [];
   for (const batch of plan.guarded.batches) {
@@ -65,17 +65,27 @@ export function buildGuardedPhases(
   return ok(phases);
 }
 
-/** The guarded steps of a proved phase, which then has no others. Their texts are in the plan. */
-export function buildEarlySteps(ready: ReadyPlan, index: number): readonly HostStep[] {
-  const { plan, steps } = ready;
-  return guardedStepsAt(plan, index).map((planned) => {
-    const step = need(buildGuardedStep(planned, null, new Map(), []));
+/** The guarded steps of a proved phase, which then has no others. */
+export function buildEarlySteps(
+  ready: ReadyPlan,
+  index: number,
+  openTree: WriteRequest["openTree"],
+): Result<readonly HostStep[], Failure> {
+  const { plan } = ready;
+  const own = guardedStepsAt(plan, index);
+  const tree = hasSources(own) ? openTree() : ok(null);
+  if (!tree.ok) return tree;
+  const steps: HostStep[] = [];
+  for (const planned of own) {
+    const step = buildGuardedStep(planned, tree.value, new Map(), []);
+    if (!step.ok) return step;
     // At boot, a host replays only what came after its last record without this word.
-    const later = [...steps.slice(index).flat(), ...guardedStepsOf(plan)];
+    const later = [...ready.steps.slice(index).flat(), ...guardedStepsOf(plan)];
     const isMidway =
-      !isOpening(planned) && touchesNodes(ready) && later.some(({ host }) => host === step.host);
-    return isMidway ? { ...step, forward: [["repeat-at-boot"]] } : step;
-  });
+      !isOpening(planned) && touchesNodes(ready) && later.some(({ host }) => host === planned.host);
+    steps.push(isMidway ? { ...step.value, forward: [["repeat-at-boot"]] } : step.value);
+  }
+  return ok(steps);
 }
 
 /** Of two etcd members, neither can ever be spared. Saying so now is better than stopping after the agents have changed. */
@@ -87,8 +97,8 @@ function findPairOfMembers({ plan, states }: ReadyPlan): Failure | null {
   return pair === undefined ? null : say.pairOfMembers(pair);
 }
 
-function hasSources(plan: PlanFile): boolean {
-  return guardedStepsOf(plan).some(({ files }) => files.some(({ source }) => source !== null));
+function hasSources(steps: readonly GuardedStep[]): boolean {
+  return steps.some(({ files }) => files.some(({ source }) => source !== null && source.text === undefined));
 }
 
 /** What the host program gets for a guarded step. Without a tree, the texts of its files stay empty. */
@@ -125,9 +135,14 @@ export function buildGuardedStep(
       files,
       activations: planned.activations.map((each) => withSystem(each, system)),
       checks: planned.checks,
-      timeoutSeconds: planned.pass === "pools" ? POOL_SECONDS : ACTIVATION_SECONDS,
+      timeoutSeconds:
+        planned.pass === "pools" || waitsForCoreDns(planned) ? CLUSTER_SECONDS : ACTIVATION_SECONDS,
     },
   });
+}
+
+function waitsForCoreDns(step: GuardedStep): boolean {
+  return isOfNames(step) && step.activations.some(({ tool }) => tool === "kubectl");
 }
 
 /** The system is built after the plan is made. A store path needs no quoting. */

@@ -9,7 +9,7 @@ import {
   type RunbookTask,
   START_SECONDS,
 } from "#apply/engine/index.js";
-import { type CommandWords, factsOfService, type HostId, hostId, need } from "#model/index.js";
+import { type CommandWords, factsOfService, type HostId, hostId, need, ok } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { buildRunStep, provedFilesOf, type RunStep } from "#plan/file/index.js";
 import { type Action, isOfNode, isOnlyFlannel } from "#plan/steps/index.js";
@@ -93,7 +93,7 @@ function buildPhase(building: Building, index: number): Omit<RunbookPhase, "gate
   const number = index + 1;
   const id = phaseRecord(runId, number, 0);
   const outlivesBoot = touchesNodes(ready);
-  const records = buildEarlySteps(ready, index).map(
+  const records = need(buildEarlySteps(ready, index, () => ok(null))).map(
     (step): RunbookRecord => ({ kind: "record", id, step: limitStep(step, START_SECONDS, {}) }),
   );
   const manual = new Map<HostId, ManualTurn>();

@@ -20,7 +20,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { allGuardedStepsOf, clustersOf, listRenames } from "#plan/file/index.js";
+import { allGuardedStepsOf, clustersOf, guardedStepsAt, isOfNames, listRenames } from "#plan/file/index.js";
 import { ownedAddresses } from "#simulate/dataplane/index.js";
 import { findBootBatch } from "./cluster-batches.js";
 import { expectCells, type GatePair } from "./expected-cells.js";
@@ -95,7 +95,9 @@ function findObstacle(run: BootedRun, host: HostId): string | null {
   if (os === "openwrt") return say.whyNoBoot.openwrt();
   const isOfCluster =
     own.some(({ forward }) => forward.some(([command]) => OUTLIVES_FILES.test(command))) ||
-    allGuardedStepsOf(ready.plan).some((step) => step.host === host && step.pass !== undefined);
+    allGuardedStepsOf(ready.plan).some(
+      (step) => step.host === host && step.pass !== undefined && !isOfNames(step),
+    );
   if (isOfCluster) return say.whyNoBoot.cluster();
   const unproved = findUnprovedNeighbour(run, host);
   return unproved === undefined ? findLostFlow(run, host) : say.whyNoBoot.unproved(unproved);
@@ -103,12 +105,15 @@ function findObstacle(run: BootedRun, host: HostId): string | null {
 
 /**
  * A guarded step that comes before the host's own has been tested beside its old files. One for the next boot has no effect yet,
- * and no other host sees the name of a NIC.
+ * and no other host sees the name of a NIC. Steps for names leave the network alone.
  */
 function findUnprovedNeighbour({ ready, phases }: BootedRun, host: HostId): HostId | undefined {
   const renaming = new Set(listRenames(ready.plan).map((each) => each.host));
   const first = phases.findIndex(({ steps }) => steps.some((step) => step.host === host));
-  return stepsOf(phases.slice(first)).find(({ host: other, guarded }) => {
+  const later = phases
+    .slice(first)
+    .filter(({ number }) => !guardedStepsAt(ready.plan, number - 1).some(isOfNames));
+  return stepsOf(later).find(({ host: other, guarded }) => {
     const isForBoot =
       guarded?.files.length && guarded.files.every(({ path }) => effectOfPath(path).kind === "boot");
     return other !== host && guarded !== undefined && !isForBoot && !renaming.has(other);

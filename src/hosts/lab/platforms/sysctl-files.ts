@@ -26,11 +26,16 @@ export function fleetSysctls({ host }: PlatformHost): readonly LabFile[] {
   ];
 }
 
-/** The sysctl files and the resolv.conf that the config directory has for a host. */
+/** The sysctl files, resolv.conf and /etc/hosts that the config directory has for a host. */
 export function copiedSettings({ host, tree }: PlatformHost): readonly LabFile[] {
   const etc = etcOf(host);
   if (etc === null) return [];
-  return [...tree.list(`${etc}/sysctl.d`), `${etc}/sysctl.conf`, `${etc}/resolv.conf`].flatMap((path) => {
+  return [
+    ...tree.list(`${etc}/sysctl.d`),
+    `${etc}/sysctl.conf`,
+    `${etc}/resolv.conf`,
+    `${etc}/hosts`,
+  ].flatMap((path) => {
     const text = tree.read(path);
     return text === null ? [] : plainFile(`/etc${path.slice(etc.length)}`, text);
   });

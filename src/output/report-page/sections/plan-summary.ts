@@ -10,7 +10,7 @@ import {
   rankChanges,
   renderPlanVerdict,
 } from "#output/results/index.js";
-import { guardedStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
 import type { Answer } from "../document/page.js";
 import { many, number, someOf, value } from "../document/words.js";
 import { badFlows, fails, outcomeOf, type ShownFlow } from "../flows/flow-set.js";
@@ -130,7 +130,7 @@ function tellTested(tested: number, failing: number, isDone: boolean): string {
 
 /** What the proved and the guarded steps change. */
 export function tellChanges(view: PlanView): readonly string[] {
-  const steps = guardedStepsOf(view);
+  const steps = lastingStepsOf(view);
   if (steps.length === 0) return tellProvedChanges(view);
   const files = many(steps.flatMap((step) => [...step.files, ...(step.modules ?? [])]).length, "file");
   const guarded = `Guarded steps change ${files} and run commands on ${someOf([...new Set(steps.map(({ host }) => host))])}.`;

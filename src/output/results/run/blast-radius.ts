@@ -1,6 +1,6 @@
 import { bareOperation } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
-import { allGuardedStepsOf } from "#plan/file/index.js";
+import { allGuardedStepsOf, batchesBetween } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
 import type { PlanView } from "../plan-view.js";
 
@@ -24,7 +24,7 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
     ...(restarts > 0
       ? [`restarts on ${plural(restarts, "node")}, one server at a time`]
       : describeStops(plan)),
-    ...(plan.guarded?.first ?? plan.guarded?.between?.map((step) => [step]) ?? plan.guarded?.batches ?? [])
+    ...[...(plan.guarded?.first ?? []), ...batchesBetween(plan), ...(plan.guarded?.batches ?? [])]
       .slice(0, 1)
       .map(
         (first) =>

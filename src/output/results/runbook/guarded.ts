@@ -1,5 +1,6 @@
 import type { RunbookPhase } from "#apply/engine/index.js";
 import { hostList } from "#model/text/index.js";
+import { type GuardedStep, isOfNames, isOpening } from "#plan/file/index.js";
 import { listGuardedEntries } from "../guarded-text.js";
 import { codeBlock, escapeMarkdown } from "../markdown.js";
 import { checkConnections } from "./cluster.js";
@@ -23,6 +24,29 @@ export function renderGuardedSteps(page: RunbookPage): readonly string[] {
     ...diffs.flatMap(({ title, lines }) => [escapeMarkdown(title), codeBlock(lines, "diff")]),
     ...guardedPhasesOf(page).flatMap((phase) => renderPhase(page, phase)),
   ];
+}
+
+/** What a phase among the proved ones does with its guarded steps, and what must hold before it. Empty if it has none. */
+export function introduceEarlySteps(steps: readonly GuardedStep[]): readonly string[] {
+  const [step] = steps;
+  if (step === undefined) return [];
+  const ofLater = isOfNames(step) ? "changes how names are resolved" : "changes the address pools";
+  const does = isOpening(step) ? "lets the new traffic through firewalld" : ofLater;
+  return [`This phase ${does}. It is not proved, so only your tests decide.`, ...queryNewServers(steps)];
+}
+
+/** The test of such a phase that pings do not cover. */
+export function testNames(steps: readonly GuardedStep[]): readonly string[] {
+  const hosts = steps.filter(isOfNames).map(({ host }) => host);
+  return hosts.length === 0
+    ? []
+    : [checkbox(`\`getent hosts\` still resolves names on ${escapeMarkdown(hostList(hosts))}.`)];
+}
+
+function queryNewServers(steps: readonly GuardedStep[]): readonly string[] {
+  return steps.flatMap(({ host, newDnsServers = [] }) =>
+    newDnsServers.map((server) => checkbox(`The DNS server \`${server}\` answers \`${host}\`.`)),
+  );
 }
 
 /** Their rollback, which comes before that of the proved phases. */
@@ -54,9 +78,7 @@ function renderPhase(page: RunbookPage, phase: RunbookPhase): readonly string[] 
   return [
     `### Phase ${number}: ${escapeMarkdown(hostList(planned.map(({ host }) => host)))}`,
     ...(hasServer(page, phase) ? [checkbox(CAN_SPARE)] : []),
-    ...planned.flatMap(({ host, newDnsServers = [] }) =>
-      newDnsServers.map((server) => checkbox(`The DNS server \`${server}\` answers \`${host}\`.`)),
-    ),
+    ...queryNewServers(planned),
     ...planned.flatMap(({ host, addresses }) =>
       addresses?.removed.length
         ? checkbox(

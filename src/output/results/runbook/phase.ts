@@ -1,11 +1,12 @@
 import { batchesAfterRollback, isMove, type RunbookPhase } from "#apply/engine/index.js";
-import { guardedStepsAt, isOpening, orderSteps, type RunStep } from "#plan/file/index.js";
+import { guardedStepsAt, orderSteps, type RunStep } from "#plan/file/index.js";
 import { isDuringTurn, isOfNode, renderQuorumPhase } from "#plan/steps/index.js";
 import { placedInstruction } from "../manual-steps.js";
 import { expectations } from "../plan-phases.js";
 import type { PhaseView } from "../plan-view.js";
 import { checkClusters, checkConnections, disconnectApiClients, finishMoves } from "./cluster.js";
 import { listManualFiles } from "./files.js";
+import { introduceEarlySteps, testNames } from "./guarded.js";
 import type { RunbookPage } from "./logins.js";
 import { flushCaches, measureMatrix } from "./matrix.js";
 import { applyRecords, confirmRecords, revertRecords } from "./records.js";
@@ -41,12 +42,7 @@ export function renderPhase(page: RunbookPage, proved: ProvedPhase): readonly st
   ];
   const work = [
     `### Phase ${run.number} of ${plan.phases.length}`,
-    ...guardedStepsAt(plan, index)
-      .slice(0, 1)
-      .map(
-        (step) =>
-          `This phase ${isOpening(step) ? "lets the new traffic through firewalld" : "changes the address pools"}. It is not proved, so only your tests decide.`,
-      ),
+    ...introduceEarlySteps(guardedStepsAt(plan, index)),
     ...checkConnections(page, run),
     ...renderQuorumPhase(plan, run.number, "forward").map(checkbox),
     // Step 2 has stopped the services of `full-stop`.
@@ -58,6 +54,7 @@ export function renderPhase(page: RunbookPage, proved: ProvedPhase): readonly st
     ...applyRecords(page, run.records, { phase, atSwitch }),
     // Wrong cache entries outlast an outage, and so does a MAC address whose announcement a switch port has dropped.
     ...(plan.fix !== undefined || atSwitch.length > 0 ? [flushCaches(page)] : []),
+    ...testNames(guardedStepsAt(plan, index)),
     ...(phase.isTrial ? renderTrial(page) : []),
     ...checkClusters(page, run.turns ?? [], "after"),
   ];

@@ -10,7 +10,7 @@ import {
 } from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { hostList } from "#model/text/index.js";
-import { type Caveat, clustersOf, invariantsOf, type PlanFile } from "#plan/file/index.js";
+import { type Caveat, clustersOf, type GuardedStep, invariantsOf, type PlanFile } from "#plan/file/index.js";
 import {
   describeBackProblem,
   evaluateRollback,
@@ -44,7 +44,10 @@ import { findIpv6Caveats } from "./unproved-ipv6.js";
 import { findUnusedRoutes } from "./unused-routes.js";
 
 /** Differences between two networks that no step covers: other distributions, restarts, settings, and anything unmodelled. */
-export function compareEnds(change: OpenedChange, outcome: PlanOutcome): readonly Caveat[] {
+export function compareEnds(
+  change: OpenedChange & { readonly guardedSteps?: readonly GuardedStep[] },
+  outcome: PlanOutcome,
+): readonly Caveat[] {
   const { before, after } = change;
   const restarted = findRestarted(outcome.kind === "proved" ? outcome.change.changes : []);
   return [
@@ -60,7 +63,7 @@ export function compareEnds(change: OpenedChange, outcome: PlanOutcome): readonl
     ...(outcome.kind === "proved" ? findEndedAutoconfiguration(before, after) : []),
     ...(outcome.kind === "proved" ? findMtuCaveats(before, after) : []),
     ...(outcome.kind === "proved" ? findBoundCnis(before, after, restarted) : []),
-    ...findUnmodelledCaveats(before, after),
+    ...findUnmodelledCaveats(before, after, change.guardedSteps),
   ];
 }
 

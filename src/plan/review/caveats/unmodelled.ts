@@ -1,7 +1,7 @@
 import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
 import { addTo, type DhcpRange, type DynamicLink, type HostId, type Issue } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import { type Caveat, type GuardedStep, restartsDnsmasq } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
 
@@ -15,12 +15,17 @@ interface Fact {
 
 /**
  * Differences between the two sides that no plan command covers: DHCP clients, ranges and reservations, and unmodelled host state. The
- * lines of a host's files are compared in `changed-lines`.
+ * lines of a host's files are compared in `changed-lines`. A guarded step that restarts dnsmasq loads its ranges.
  */
-export function findUnmodelledCaveats(before: Network, after: Network): readonly Caveat[] {
+export function findUnmodelledCaveats(
+  before: Network,
+  after: Network,
+  guardedSteps: readonly GuardedStep[] = [],
+): readonly Caveat[] {
+  const restarted = new Set(guardedSteps.filter(restartsDnsmasq).map(({ host }) => host));
   const hostsOf = new Map<string, HostId[]>();
   for (const host of after.snapshot.hosts.keys()) {
-    const [old, young] = [factsOf(before, host), factsOf(after, host)];
+    const [old, young] = [factsOf(before, host, restarted), factsOf(after, host, restarted)];
     const differing = [
       ...[...young].flatMap(([identity, { added }]) => (old.has(identity) ? [] : [added])),
       ...[...old].flatMap(([identity, { gone }]) => (young.has(identity) ? [] : [gone])),
@@ -34,7 +39,11 @@ export function findUnmodelledCaveats(before: Network, after: Network): readonly
   return [...hostsOf].map(([text, hosts]) => caveat.unmodelled(hosts, text));
 }
 
-function factsOf({ snapshot, configurations }: Network, id: HostId): ReadonlyMap<string, Fact> {
+function factsOf(
+  { snapshot, configurations }: Network,
+  id: HostId,
+  restarted: ReadonlySet<string>,
+): ReadonlyMap<string, Fact> {
   const { unmodelled = [], reserved = [] } = snapshot.hosts.get(id) ?? {};
   const { issues = [], dynamicLinks = [], dhcpRanges = [] } = configurations.get(id) ?? {};
   const ofFiles = new Set(issues.map(({ code }) => code));
@@ -44,7 +53,7 @@ function factsOf({ snapshot, configurations }: Network, id: HostId): ReadonlyMap
   const facts = [
     ...reserved.map(noteOf),
     ...dynamicLinks.map(clientOf),
-    ...dhcpRanges.map(rangeOf),
+    ...(restarted.has(id) ? [] : dhcpRanges.map(rangeOf)),
     ...[...ofState, ...issues.filter(isOfNoLine)]
       .filter(({ severity }) => severity === "unmodelled")
       .map(noteOf),

@@ -27,7 +27,7 @@ import {
 } from "./changed-readings.js";
 import { type ChangedStatement, compareStatements } from "./compare-statements.js";
 import { findFlippedSwitches } from "./flipped-switches.js";
-import { followsAddresses } from "./follows-addresses.js";
+import { findMovedLines, followsAddresses } from "./follows-addresses.js";
 import { isModelled } from "./is-modelled.js";
 import { findInstalledRoutes, findRouteMetrics, findStartedStanzas, mayHaveMetrics } from "./redone-lines.js";
 import { findOwnReports, type ReportedSide, statementAt } from "./reported-lines.js";
@@ -90,14 +90,17 @@ function accountForFiles(
   // A value that the kernel has already needs no phase, so only a guarded step can make it permanent.
   const isUnwritten = first.dialect === "sysctl" && outcome?.kind === "nothing-to-do";
   const isOverridden = buildOverrideTest(readers, accounting.after);
-  const open = changed.filter(
-    (each) =>
-      isUnwritten ||
-      (each.side === "after" && isOverridden(each.statement)) ||
-      each.statement.effect === "stops" ||
-      (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
-  );
-  const ofDns = changed.filter(({ statement }) => statement.effect === "dns");
+  const moved = first.dialect === "dnsmasq" ? findMovedLines(changed, first.host.id, accounting) : [];
+  const open = changed
+    .filter((each) => !moved.includes(each))
+    .filter(
+      (each) =>
+        isUnwritten ||
+        (each.side === "after" && isOverridden(each.statement)) ||
+        each.statement.effect === "stops" ||
+        (each.statement.effect === "open" && !isHeld(each, readers, accounting)),
+    );
+  const ofDns = changed.filter((each) => each.statement.effect === "dns" || moved.includes(each));
   const lines = linesOf(open, readers);
   const named = new Set(open.map(({ statement }) => statement.key));
   const reported = readers.flatMap((reader) => findReportedLines(reader, statements, accounting));

@@ -1,5 +1,6 @@
 import type { FileStatement } from "#formats/reading/index.js";
-import type { HostId } from "#model/index.js";
+import { fixedAddresses, type HostId, holdsIp, networkOf } from "#model/index.js";
+import { contains, findIps, type Ip, replaceIps } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { ChangedStatement } from "./compare-statements.js";
 
@@ -21,6 +22,27 @@ export function followsAddresses(
   const [old, now] = [linksOf(ends.before), linksOf(ends.after)];
   const isMove = old.some((link) => !now.includes(link)) && now.some((link) => !old.includes(link));
   return isMove && settingsOf("before") === settingsOf("after");
+}
+
+/** The lines of a dnsmasq that only get other addresses in the place of some that no host keeps, or in a subnet that its own host leaves. */
+export function findMovedLines<Changed extends ChangedStatement<FileStatement>>(
+  changed: readonly Changed[],
+  id: HostId,
+  { before, after }: Readonly<Record<"before" | "after", Network>>,
+): readonly Changed[] {
+  const isHeld = ({ snapshot }: Network, ip: Ip): boolean =>
+    [...snapshot.hosts.values()].some((host) => holdsIp(host, ip));
+  const isOnLink = ({ snapshot }: Network, ip: Ip): boolean =>
+    fixedAddresses(snapshot.hosts.get(id)).some((own) => contains(networkOf(own), ip));
+  const isLeft = (ip: Ip): boolean => [isHeld, isOnLink].some((has) => has(before, ip) && !has(after, ip));
+  const follows = (old: string, next: string): boolean => {
+    const [was, is] = [findIps(old), findIps(next)];
+    const [oldRest, nextRest] = [old, next].map((text) => replaceIps(text, () => was[0]?.ip));
+    return oldRest === nextRest && was.every(({ ip }, at) => ip === is[at]?.ip || isLeft(ip));
+  };
+  return changed.filter(({ side, statement: { value }, others }) =>
+    others.some((other) => (side === "before" ? follows(value, other) : follows(other, value))),
+  );
 }
 
 /** The order of one key's values matters. */
