@@ -5,7 +5,7 @@ import { buildRunbookProgram, replayWhole } from "#apply/prepare/index.js";
 import { type PlanResult, planChange } from "#commands/index.js";
 import { need } from "#model/index.js";
 import type { LiveSource } from "#workspace/index.js";
-import { show } from "../../src/commands/show/show.js";
+import { loadPlan } from "#workspace/index.js";
 import { storedPlan } from "../builders/control-plane.js";
 import { editedCopy, liveSource, withMovedWorker } from "./recorded-fleet.js";
 import { unpackRecording } from "./unpack.js";
@@ -26,7 +26,7 @@ describe("A plan that version 0.1.0 stored for kubeadm", () => {
   const folder = join(unpackRecording("kubeadm"), "plans");
 
   it.each(["renum.json", "mtu.json"])("opens with its digest intact: %s", (name) => {
-    expect(need(show(join(folder, name)))).toMatchObject({ isIntact: true, plan: { result: "proved" } });
+    expect(need(loadPlan(join(folder, name)))).toMatchObject({ isIntact: true, plan: { result: "proved" } });
   });
 });
 

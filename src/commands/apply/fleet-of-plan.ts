@@ -1,5 +1,4 @@
-import { findWorkingState, loadFleet } from "#workspace/index.js";
-import { show } from "../show/show.js";
+import { findWorkingState, loadFleet, loadPlan } from "#workspace/index.js";
 
 /**
  * Returns the directory's fleet file if the plan is for that fleet, so that a run can check the cluster by its definition and not just
@@ -7,7 +6,7 @@ import { show } from "../show/show.js";
  */
 export function findFleetOfPlan(folder: string, planPath: string): string | null {
   const { fleet: file } = findWorkingState(folder);
-  const plan = file === null ? null : show(planPath);
+  const plan = file === null ? null : loadPlan(planPath);
   if (file === null || !plan?.ok || plan.value.plan.fleet === "") return null;
   const loaded = loadFleet(file);
   return loaded.ok && loaded.value.fleet.name === plan.value.plan.fleet ? file : null;

@@ -23,14 +23,11 @@ export function encodeWork(
 ): { readonly helpers: readonly object[]; readonly phases: readonly EncodedPhase[] } {
   return {
     helpers: outcome.helpers.map(({ kind, host, why }) => ({ kind, host, why })),
-    phases: shortenMatrices(markLongPlan(outcome)).map((phase) => encodePhase(phase, outcome, overlays)),
+    phases: shortenMatrices(markDifferences(outcome.phases)).map((phase) =>
+      encodePhase(phase, outcome, overlays),
+    ),
     ...storeSwitchSteps(outcome.switchSteps ?? [], fleet),
   };
-}
-
-/** Scripts have always been given full matrices for `rolling-stop`. */
-function markLongPlan({ strategy, phases }: ProvedOutcome): ReturnType<typeof markDifferences<PlannedPhase>> {
-  return strategy === "rolling-stop" ? phases : markDifferences(phases);
 }
 
 function encodePhase(

@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { need } from "#model/index.js";
 import { findPlan } from "#plan/planner/index.js";
 import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { parsePlanFile } from "./read.js";
 import { renderPlanFile } from "./render.js";
 import { digestOf } from "./seal.js";
+import { requireCurrent } from "./upgrade.js";
 import { buildPlanFile } from "./write.js";
 
 /** A no-op plan file for one host, edited as JSON text and given a matching digest. */
@@ -105,6 +107,15 @@ describe("A plan file of another release", () => {
     expect(writtenBy(version, { later: true })).toMatchObject({
       error: { message: expect.stringContaining("damaged") },
     });
+  });
+
+  it.each([
+    ["0.1.0", "This plan was made by Pointsman 0.1.0."],
+    ["0.2.0", "current"],
+    ["0.10.0", "current"],
+  ])("is refused for a proof only if it is older: %s", (version, said) => {
+    const checked = requireCurrent(need(writtenBy(version, {})), "plan.json");
+    expect(checked.ok ? "current" : checked.error.message).toContain(said);
   });
 
   it("opens if it uses nothing new", () => {
