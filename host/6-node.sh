@@ -90,10 +90,12 @@ start_seconds() {
 # From here on the unit may run with part of the change, if only because it crashes and restarts.
 unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && { sync "$R" 2>/dev/null || sync; }; }; }
 
-# node-settings UNIT [NODE-IP[,NODE-IP] [TLS-SAN...]]: writes our only drop-in, or removes it if there are no values. `node-ip` is omitted if it is
+# node-settings UNIT [[vxlan|host-gw] NODE-IP[,NODE-IP] [TLS-SAN...]]: writes our only drop-in, or removes it if there are no values. `node-ip` is omitted if it is
 # set elsewhere, because it would be appended to a flag. It is also omitted if it could hide an IPv6 address that k3s detected; then only
 # the address order decides.
 node_settings() {
+  local backend=''
+  case ${1:-} in vxlan | host-gw) backend=$1 && shift ;; esac
   unsettle || return
   # The rollback timer of a record runs the program that armed it, and an earlier one knows only its own name for the file.
   [ ! -f "$R/program" ] || grep -q -F "${settings##*/}" "$R/program" || { named=$settings && settings=$older && older=$named; }
@@ -107,6 +109,7 @@ node_settings() {
     { say "the configuration of $unit has \`node-ip\` $own, expected $1"; return 1; }
   mkdir -p "$config.d" && {
     say '# Written by Pointsman while this node changes, and removed at the end.'
+    [ -z "$backend" ] || say "flannel-backend: $backend"
     case $1 in *:*) ;; *) [ -n "$own$(ip -6 route show default 2>/dev/null)" ] || say "node-ip: $1" ;; esac
     shift
     [ $# = 0 ] || { say 'tls-san+:' && printf '  - %s\n' "$@" | sed 's/[^ ]*:.*/"&"/'; }

@@ -180,6 +180,8 @@ export interface Invariant {
   readonly to: FlowTarget;
   /** `free`: these flows may change, the default invariant does not hold for them. */
   readonly expect: "delivered" | "lost" | "free";
+  /** Only on the planner's own invariants: a cutover may interrupt the flow, as it may any other. */
+  readonly allowsGap?: true;
   /** The operator's reason; shown where the invariant breaks. */
   readonly why: string;
   readonly source: Source;

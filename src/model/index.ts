@@ -293,7 +293,7 @@ export { isLeasedDefault, isMereDoubt } from "./kernel/boot-leases.js";
 export { sayWay } from "./kernel/boot-messages.js";
 export { areDefaultVlans, DEFAULT_PORT_VLANS, vlansUnder } from "./kernel/bridge-vlans.js";
 export { isOfCutover } from "./kernel/cutover.js";
-export { isOfEtcd, isRestart, restartsNode } from "./kernel/etcd-member.js";
+export { isOfEtcd, isRestart, restartsNode, takesFiles } from "./kernel/etcd-member.js";
 export { lookUpGateway } from "./kernel/fib-check.js";
 export { isDiscard, scopeNumber } from "./kernel/fib-lookup.js";
 export { isBalanced } from "./kernel/ipv6-routes.js";

@@ -68,6 +68,8 @@ export type Operation =
       readonly service: string | null;
       readonly isRestart: boolean;
       readonly isLease?: true;
+      /** The service restarts with the files that it has, because its new ones belong to a later part of the change. */
+      readonly keepsFiles?: true;
       /** The same restart is an `etcd-restart` at this address. */
       readonly etcdPeer?: Ip;
       /** The node address that the service starts with, where `owners.nodeIp` notes one. */

@@ -38,7 +38,7 @@ export const EVERYDAY_CHANGES = {
   "bridge removed": ["hosts: db, remove: br0, moveTo: eth0"],
   IPv6: [
     'hosts: gw, link: lan, addresses: { add: ["fd00:7::1/64"] }',
-    'hosts: role=node, within: 10.30.4.0/24, network: "fd00:7::/64"',
+    'hosts: role=node, within: 10.30.4.0/24, network: "fd00:7::/64", gateway6: "fd00:7::1"',
   ],
   "loose filter": ["hosts: role=node, sysctls: { net.ipv4.conf.all.rp_filter: 2 }"],
   "DNS servers": ["hosts: role=node, dns: { servers: [10.30.9.5] }, check: getent hosts nas.lan"],
@@ -68,7 +68,7 @@ name: site
 hosts:
 ${names.map(node).join("\n")}
   db: { os: ubuntu, configuration: [{ netplan: db/etc/netplan }], macs: { eth3: "52:54:00:00:00:03" } }
-  gw: { role: router, os: ubuntu, configuration: [{ netplan: gw/etc/netplan }], sysctls: { net.ipv4.ip_forward: 1 } }
+  gw: { role: router, os: ubuntu, configuration: [{ netplan: gw/etc/netplan }], sysctls: { net.ipv4.ip_forward: 1, net.ipv6.conf.all.forwarding: 1 } }
   nas: { device: { links: { lan: [10.30.9.5/24] }, routes: { default: 10.30.9.1 } } }
 segments:
   lan: { ports: [{ host: gw, link: lan }, ${plug("eth0", [...names, "db"])}, ${plug("eth2")}] }

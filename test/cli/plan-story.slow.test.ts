@@ -12,7 +12,8 @@ async function plan(size: number, change: string, files: Readonly<Record<string,
     expect(code, stdout + stderr).toBe(0);
     return stdout;
   };
-  return { run, text: await run(`plan --change ${change}.yaml -o plan.json`) };
+  const strategy = change === "smaller-mtu" ? "full-stop" : "auto";
+  return { run, text: await run(`plan --change ${change}.yaml --strategy ${strategy} -o plan.json`) };
 }
 
 /** The cells of the table of stages, without the times. */

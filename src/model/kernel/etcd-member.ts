@@ -18,6 +18,11 @@ export function isRestart(operation: Operation): boolean {
   return isOfEtcd(operation) && operation.kind !== "etcd-urls";
 }
 
+/** Whether an operation is a restart that may take up the new files of its node. */
+export function takesFiles(operation: Operation): boolean {
+  return isRestart(operation) && !(operation.kind === "owner-acts" && operation.keepsFiles);
+}
+
 /** Whether an operation restarts the unit of a node, and not only flannel's pod. */
 export function restartsNode(operation: Operation): boolean {
   const isOfPod =

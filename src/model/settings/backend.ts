@@ -1,5 +1,4 @@
 import { isSameValue } from "../compare/same-value.js";
-import { areOverlaysAlike } from "../flannel/alike.js";
 import type { OwnedPart } from "../host.js";
 import type { BackendSettings, SettingsStep } from "../host-setting.js";
 import type { SettingKind, SettingPass, SettingStage } from "./kind.js";
@@ -32,7 +31,8 @@ function difference(
   held: OwnedPart,
   desired: OwnedPart,
 ): readonly SettingStage<BackendSettings>[] {
-  const heard = areOverlaysAlike(held.overlay, desired.overlay) ? [] : [{ settings: to, part: desired }];
+  const heard =
+    held.overlay?.table.backend === desired.overlay?.table.backend ? [] : [{ settings: to, part: desired }];
   if (from.backend === to.backend) return heard;
   const waits = to.isAgent && from.backend !== "either" && to.backend !== "either";
   return [

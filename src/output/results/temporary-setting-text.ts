@@ -4,7 +4,7 @@ import type { TemporaryEffort } from "#plan/search/index.js";
 import type { PlanView } from "./plan-view.js";
 
 /** The explanation above the list of temporary settings. */
-export const TEMPORARY_SETTINGS_ARE = "removed at the end of the change";
+export const TEMPORARY_SETTINGS_ARE = "removed again before the run ends";
 
 /** Describes a temporary setting in one line. */
 export function describeTemporarySetting({ host, why }: PlanView["helpers"][number]): string {

@@ -273,6 +273,7 @@ const simulated = z.discriminatedUnion("kind", [
     service: z.string().min(1).nullable(),
     isRestart: z.boolean(),
     isLease: z.literal(true).exactOptional(),
+    keepsFiles: z.literal(true).exactOptional(),
     etcdPeer: ip.exactOptional(),
     nodeIp: ip.exactOptional(),
     serversAt: z.enum(["old", "new"]).exactOptional(),

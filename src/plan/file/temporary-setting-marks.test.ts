@@ -38,15 +38,14 @@ describe("findUntrueMark", () => {
     expect(problem("flush", [step("a", null, MAKE)], [step("b", null)])).toBeNull();
   });
 
-  it("reports a temporary setting that is removed too early", () => {
-    expect(problem("host-route", [step("a", MAKE, null)], [step("a", UNMAKE)], [step("b", null)])).toBe(
-      "Host `a`: `c0` removes a temporary setting in phase 2, before the change is complete.",
-    );
+  it("accepts one that lasts for a part of the change", () => {
+    const parts = [[step("a", null)], [step("a", MAKE, null)], [step("a", UNMAKE)], [step("b", null)]];
+    expect(problem("host-route", ...parts)).toBeNull();
   });
 
   it("reports a temporary setting that is added too late", () => {
-    expect(problem("host-route", [step("a", null, MAKE)], [step("a", UNMAKE)])).toBe(
-      "Host `a`: `c1` adds a temporary setting after the change has started.",
+    expect(problem("host-route", [step("a", UNMAKE, null)], [step("a", MAKE)])).toBe(
+      "Host `a`: `c0` adds a temporary setting after its removal.",
     );
   });
 

@@ -27,16 +27,13 @@ export function markOf(
 }
 
 /**
- * Returns a false claim that a plan file makes about its temporary settings, or null. Each host must add its own before the operations
- * of the change, and remove them once all hosts have finished those operations. A flush may appear anywhere and is not undone. A trial
- * comes before all of that.
+ * Returns a false claim that a plan file makes about its temporary settings, or null. Each is added and then removed on its own host.
+ * A flush is not undone. Whether it is in place for long enough is for the proof to say.
  */
 export function findUntrueMark({ helpers, phases }: Pick<PlanFile, "helpers" | "phases">): string | null {
-  const isFlush = (mark: TemporaryMark | undefined): boolean =>
-    mark !== undefined && helpers[mark.place]?.kind === "flush";
-  const marked = phases.flatMap(({ steps }, phase) =>
+  const marked = phases.flatMap(({ steps }) =>
     steps.flatMap(({ host, operations }) =>
-      operations.map(({ command, helper }) => ({ host, phase, command, helper })),
+      operations.map(({ command, helper }) => ({ host, command, helper })),
     ),
   );
   const stranger = marked.find(
@@ -44,25 +41,13 @@ export function findUntrueMark({ helpers, phases }: Pick<PlanFile, "helpers" | "
   );
   if (stranger !== undefined)
     return `Host \`${stranger.host}\`: \`${stranger.command}\` is marked as a temporary setting that the plan does not list for this host.`;
-  const lastOwn = Math.max(
-    -1,
-    ...marked.filter(({ helper }) => helper === undefined).map(({ phase }) => phase),
-  );
-  const ordered = marked.filter(({ helper, phase }) =>
-    helper === undefined ? !phases[phase]?.isTrial : helpers[helper.place]?.kind !== "trial",
-  );
-  const early = ordered.find(({ helper, phase }) => helper?.does === "unmake" && phase <= lastOwn);
-  if (early !== undefined)
-    return `Host \`${early.host}\`: \`${early.command}\` removes a temporary setting in phase ${early.phase + 1}, before the change is complete.`;
-  const started = new Set<string>();
-  const late = ordered.find(({ host, helper }) => {
-    if (isFlush(helper)) return false;
-    if (helper?.does === "make") return started.has(host);
-    started.add(host);
-    return false;
+  const removed = new Set<number>();
+  const late = marked.find(({ helper }) => {
+    if (helper?.does === "unmake") removed.add(helper.place);
+    return helper?.does === "make" && removed.has(helper.place);
   });
   if (late !== undefined)
-    return `Host \`${late.host}\`: \`${late.command}\` adds a temporary setting after the change has started.`;
+    return `Host \`${late.host}\`: \`${late.command}\` adds a temporary setting after its removal.`;
   const used = new Set(marked.flatMap(({ helper }) => (helper ? `${helper.does} ${helper.place}` : [])));
   const unused = helpers.find(
     ({ kind }, place) =>

@@ -2,7 +2,8 @@ import { describe, expect, it } from "vitest";
 import { type Cluster, hostId, type Invariant } from "#model/index.js";
 import type { Quorum } from "#model/quorum/index.js";
 import { at, buildSnapshot, type HostSketch, ip, net } from "../../../test/builders/fleet-builder.js";
-import { findPlan, type PlanTask } from "./find-plan.js";
+import { findPlan } from "./find-plan.js";
+import type { PlanTask } from "./plan-task.js";
 
 interface Edit extends Pick<HostSketch, "etcdPeer" | "routes" | "unmodelled"> {
   /** More addresses on the second NIC, and its segment. */

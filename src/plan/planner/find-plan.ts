@@ -1,22 +1,10 @@
 import { findUnannouncedMac } from "#model/difference/index.js";
-import { type Cluster, foldOverlays, type HostId, tellOwners } from "#model/index.js";
+import { type Cluster, foldOverlays, type HostId, memoized, tellOwners } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import {
-  findChanges,
-  findOtherCni,
-  joinWiring,
-  type PlanProblem,
-  planChange,
-  type Strategy,
-  TEMPORARY_KINDS,
-  type TemporaryKind,
-  type Tried,
-} from "#plan/search/index.js";
+import { findChanges, findOtherCni, joinWiring, planChange, type Tried } from "#plan/search/index.js";
 import { adviseOnMoves } from "./advise-on-moves.js";
-import { askFlow } from "./ask-flow.js";
 import { findBrokenFlows, findUnknownFlows, isCertain, UNKNOWN_FLOWS } from "./broken-flows.js";
 import { buildProved } from "./build-proved.js";
-import type { ChangeToRate } from "./change-to-rate.js";
 import { describeCutGuests, findCutGuests } from "./cut-guests.js";
 import { findLostAttribute, findLostRouteOption } from "./find-lost-attribute.js";
 import { findLostTunnelEnd } from "./find-lost-tunnel-end.js";
@@ -24,6 +12,7 @@ import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { involveSwitches } from "./involve-switches.js";
 import { noteBackends } from "./note-backends.js";
+import { planInParts } from "./parts/plan-in-parts.js";
 import {
   type BrokenFlow,
   type NetworkChange,
@@ -33,19 +22,11 @@ import {
   type TriedStrategy,
   unproved,
 } from "./plan-outcome.js";
-import {
-  buildForesee,
-  buildProve,
-  inWholeChange,
-  newWorkBudget,
-  type PhaseGuard,
-  type PlanCounterexample,
-  type ProvedPhaseProof,
-  type WorkBudget,
-  withGuard,
-} from "./proof.js";
+import { buildPlanProblem } from "./plan-problem.js";
+import type { PlanTask } from "./plan-task.js";
+import { inWholeChange, type PlanCounterexample, type ProvedPhaseProof } from "./proof.js";
 import type { RatedChange } from "./rate-flows.js";
-import { type MeasuredChange, type MeasuredFlow, rateMeasured } from "./rate-measured.js";
+import { type MeasuredChange, rateMeasured } from "./rate-measured.js";
 import { describeClusterLosses, findUnmovableNode, isOfCluster } from "./refuse-for-cluster.js";
 import { podLifeUnder } from "./running-pods.js";
 import { settleEnds } from "./settle-ends.js";
@@ -53,22 +34,6 @@ import { findTouchedLease } from "./settle-leases.js";
 import { findLeftGateway } from "./switch/left-gateway.js";
 import { takeTurns } from "./take-turns.js";
 import { tryLeases } from "./try-leases.js";
-
-/** A change between two networks that both passed their checks. */
-export interface PlanTask extends Omit<ChangeToRate, "target" | "changes" | "unlike" | "pods"> {
-  readonly strategies: readonly Strategy[];
-  /** The kinds of temporary setting allowed if no order is safe. Defaults to all. */
-  readonly helpers?: readonly TemporaryKind[];
-  /** Flows measured on the current network that do not behave as modelled. Defaults to none. */
-  readonly measured?: readonly MeasuredFlow[];
-  /** For programs that change something outside the model. It gets a phase even if nothing else changes. */
-  readonly changesBeside?: boolean;
-  readonly guard?: PhaseGuard | undefined;
-  /** Shared by all searches for this change. By default, each has its own. */
-  readonly budget?: WorkBudget;
-  /** Called before each proof with the number of proofs and walks so far. */
-  readonly observe?: (proofs: number, walks: number) => void;
-}
 
 /**
  * Finds the stages of the change, rates its flows before and after, and then finds phases that preserve all of them. First, both
@@ -115,47 +80,29 @@ export function findToldPlan(task: PlanTask): PlanOutcome {
   const others = findOtherCni(found.changes);
   if (others.length > 0) return named("other-cni", refused(describeOtherCni(others)));
   const change: NetworkChange = { before, after, changes: found.changes, measured: task.measured ?? [] };
+  const inParts = memoized((whole: NetworkChange) => planInParts(task, whole));
   return adviseOnMoves(
-    takeTurns(change, task, (each) => orderChange(task, each)),
+    takeTurns(change, task, (each) => orderChange(task, each, () => inParts(change))),
     change.changes,
   );
 }
 
-/** Rates the flows of a change, and searches for its phases. */
-function orderChange(task: PlanTask, change: NetworkChange): PlanOutcome {
+/** Rates the flows of a change, and searches for its phases. Nothing is stopped while the change can be made live, as a whole or in parts. */
+function orderChange(task: PlanTask, change: NetworkChange, inParts: () => PlanOutcome | null): PlanOutcome {
   const { before, after } = change;
   const pods = podLifeUnder(task.strategies);
   const asked = { ...task, before, after, target: task.after, changes: change.changes, pods };
   const rated = rateMeasured(asked);
   const atEnds = refuseEnds(asked, rated);
   if (atEnds !== null) return atEnds;
-  const { budget = newWorkBudget() } = task;
-  let proofs = 0;
-  const observed =
-    (prove: ReturnType<typeof buildProve>): ReturnType<typeof buildProve> =>
-    (question) => {
-      task.observe?.(proofs++, budget.walks);
-      return withGuard(prove, task.guard)(question);
-    };
-  const problem: PlanProblem<ProvedPhaseProof, PlanCounterexample> = {
-    ...task,
-    before,
-    changes: change.changes,
-    rate: rated.rate,
-    prove: observed(buildProve(rated, budget)),
-    foresee: buildForesee(rated, budget),
-    helpers: {
-      after,
-      kinds: task.helpers ?? TEMPORARY_KINDS,
-      judge: (changes) => {
-        const again = rateMeasured({ ...asked, changes });
-        return { rate: again.rate, prove: observed(buildProve(again, budget)) };
-      },
-      askFlow,
-      classOf: (host) => `${rated.labels.get(host) ?? host} ${rated.ipv6?.labels.get(host)}`,
-    },
-  };
-  const outcome = conclude(change, planChange(problem), asked);
+  const problem = buildPlanProblem(asked, rated);
+  const stops = task.strategies.filter((strategy) => strategy !== "live");
+  const live = stops.length < task.strategies.length ? planChange({ ...problem, strategies: ["live"] }) : [];
+  const outcome =
+    live[0]?.search?.kind === "proved"
+      ? conclude(change, live, asked)
+      : ((live.length > 0 ? inParts() : null) ??
+        conclude(change, [...live, ...planChange({ ...problem, strategies: stops })], asked));
   return admitRefusedPeer(admitTouchedLease(outcome, asked), task.clusters);
 }
 

@@ -8,6 +8,7 @@
  * Folders:
  * - `guests`: what a host's unlisted guests can reach, and what they lose in a change.
  * - `independent`: the interfaces and routes that no flow meets together, whose stages the proof may join.
+ * - `parts`: splits a change that has no live order as a whole, and joins the orders of its parts.
  * - `reach`: which flows a change can affect, if the model follows them only in part.
  * - `stand-ins`: the unknown flows that a change does affect, but for which proved flows stand.
  * - `switch`: what a change needs of the switches, and the trial that tests it first.

@@ -11,8 +11,9 @@ import {
   ip,
   type SnapshotSketch,
 } from "../../../test/builders/fleet-builder.js";
-import { findPlan, type PlanTask } from "./find-plan.js";
+import { findPlan } from "./find-plan.js";
 import type { PlanOutcome } from "./plan-outcome.js";
+import type { PlanTask } from "./plan-task.js";
 
 const [A, B] = [hostId("a"), hostId("b")];
 const LIVE = { clusters: [], invariants: [], strategies: ["live"], helpers: [] } as const;

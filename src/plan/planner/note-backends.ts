@@ -1,11 +1,13 @@
 import {
   type Cluster,
   familyOfHost,
+  findNodeLink,
   flannelTunnelOf,
   foldOverlays,
   type Host,
   type HostId,
-  linkOf,
+  isFlannelLink,
+  type Link,
   memoized,
   type OverlayTable,
   type OwnedPart,
@@ -19,6 +21,7 @@ import {
 import { IPV6, samePrefix } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
+import { takeLinks } from "./take-links.js";
 
 /** The two ends of a change. */
 export interface SnapshotEnds {
@@ -65,12 +68,19 @@ function noteCluster(cluster: Cluster, { before, after }: SnapshotEnds): readonl
   // pkg/cluster/bootstrap.go.
   const members = findEtcdMembers(cluster, before).length;
   const comparesBackends = cluster.flannelPods === undefined && members > 0 && members < servers.length;
-  if (comparesBackends || !pairs.flatMap(inEachFamily).every(changesBackendAlone)) return [];
+  if (comparesBackends || !pairs.flatMap(inEachFamily).every(canChangeBackend)) return [];
   const isServer = new Set<HostId>(servers.map(({ host }) => host));
   return pairs.map(([old, next]) => [
     note(old, !isServer.has(old.id)),
-    note(afterRestart(old, next), !isServer.has(old.id)),
+    note(afterRestart(takeLinks(growPods(old, next), next), next), !isServer.has(old.id)),
   ]);
+}
+
+/** A larger MTU and new interfaces come before the backend, so flannel has followed them by then. */
+function growPods(old: Host, next: Host): Host {
+  const growth = (findNodeLink(next)?.mtu ?? 0) - (findNodeLink(old)?.mtu ?? 0);
+  const grow = (link: Link): Link => (isFlannelLink(link.name) ? { ...link, mtu: link.mtu + growth } : link);
+  return growth === 0 ? old : { ...old, links: old.links.map(grow) };
 }
 
 /** IPv6 has no table if the nodes' addresses are unknown, or were not read. */
@@ -87,19 +97,14 @@ function afterRestart(old: Host, next: Host): Host {
   return old.owners?.ipv6 ? withView(kept, keep(viewOf(old, IPV6), viewOf(next, IPV6))) : kept;
 }
 
-/**
- * The old entries keep working only for nodes that are otherwise unchanged: announcements from a node with the other backend are not
- * received.
- */
-function changesBackendAlone([old, next]: Pair): boolean {
+/** A smaller MTU needs all pods stopped anyway. Anything else that changes can be a part of its own, before or after the backend. */
+function canChangeBackend([old, next]: Pair): boolean {
   const [from, to, at] = [old.overlay, next.overlay, old.owners?.announced];
   if (from === undefined || to === undefined || !at || old.owners?.settings !== undefined) return false;
   return (
     from.table.backend !== to.table.backend &&
     from.apart.length + to.apart.length === 0 &&
-    old.etcdPeer === next.etcdPeer &&
-    at.link === next.owners?.announced?.link &&
-    linkOf(old, at.link)?.mtu === linkOf(next, at.link)?.mtu &&
+    (findNodeLink(old)?.mtu ?? 0) <= (findNodeLink(next)?.mtu ?? 0) &&
     haveSameNodes(from.table)(to.table)
   );
 }
@@ -108,9 +113,9 @@ const haveSameNodes = memoized((one: OverlayTable) =>
   memoized(
     (other: OverlayTable): boolean =>
       one.nodes.length === other.nodes.length &&
-      one.nodes.every(({ host, subnet, address }, index) => {
+      one.nodes.every(({ host, subnet }, index) => {
         const twin = other.nodes[index];
-        return twin?.host === host && twin.address === address && samePrefix(twin.subnet, subnet);
+        return twin?.host === host && samePrefix(twin.subnet, subnet);
       }),
   ),
 );

@@ -175,7 +175,8 @@ function answer(
     connectionsOf,
     clusterFlows,
     mayOverstate,
-    mayPause: (flow) => rated.rate(flow).stated !== "delivered",
+    mayPause: (flow) =>
+      rated.rate(flow).stated !== "delivered" || rated.invariantOf(flow)?.allowsGap === true,
     labels: moved,
     // A large crowd has too few flows to repay the search for them.
     ...(alike.crowd?.isLarge !== true && { idleFor: findIdleHosts(question, () => listFollowed(rated)) }),

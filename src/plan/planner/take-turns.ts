@@ -1,8 +1,8 @@
 import { cutoverOf, withCutover } from "#model/difference/index.js";
-import type { Invariant } from "#model/index.js";
+import type { Invariant, LinkName } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { findNativeUsers, findRetaggedPorts } from "#model/stack/index.js";
-import { isWiringHost, type Strategy } from "#plan/search/index.js";
+import { type HostChange, isWiringHost, type Strategy } from "#plan/search/index.js";
 import { stageHosts } from "./change-to-rate.js";
 import { findInvariant, indexOwners } from "./invariants.js";
 import { type NetworkChange, named, type PlanOutcome, refused } from "./plan-outcome.js";
@@ -22,13 +22,8 @@ export function takeTurns(
   { strategies, invariants }: Wishes,
   order: (change: NetworkChange) => PlanOutcome,
 ): PlanOutcome {
-  const retagged = change.changes.map(({ stages }) =>
-    findNativeUsers(stages, findRetaggedPorts(stages, change.before.segments)),
-  );
-  const moved = findMovesToAnnounce(change);
-  const changes = change.changes.map((each, at) =>
-    isWiringHost(each.host) ? each : withCutover(each, [retagged[at] ?? [], moved[at] ?? []].flat()),
-  );
+  const retagged = findRetagged(change);
+  const changes = withCutovers(change, retagged);
   const atSwitch = changes.filter((_, at) => retagged[at]?.length);
   const unfit = atSwitch.find((each) => cutoverOf(each) === null);
   if (unfit !== undefined)
@@ -50,6 +45,19 @@ export function takeTurns(
   return inTurns.kind === "impossible" && plain.kind === "gave-up"
     ? { ...plain, tried: inTurns.tried }
     : inTurns;
+}
+
+/** The changes of all hosts, with a cutover on each one that they cut off. */
+export function withCutovers(change: NetworkChange, retagged = findRetagged(change)): readonly HostChange[] {
+  const moved = findMovesToAnnounce(change);
+  return change.changes.map((each, at) =>
+    isWiringHost(each.host) ? each : withCutover(each, [retagged[at] ?? [], moved[at] ?? []].flat()),
+  );
+}
+
+/** For each host, the links that its switch port cuts off. */
+function findRetagged({ changes, before }: NetworkChange): readonly (readonly LinkName[])[] {
+  return changes.map(({ stages }) => findNativeUsers(stages, findRetaggedPorts(stages, before.segments)));
 }
 
 function findForbiddenGap(

@@ -72,13 +72,14 @@ function summarize(operation: NodeOperation, program: NodeProgram): string {
     case "etcd-urls":
       return `set the ${describeUrls(operation)}; check the member list`;
     case "etcd-restart":
-      return summarizeRestart(formatIp(operation.ip), [SEES_ALL], null);
+      return `update the config and ${summarizeRestart(formatIp(operation.ip), [SEES_ALL], null)}`;
     case "owner-acts": {
       const { etcdPeer, settings } = operation;
       const { nodeIps, announced } = addressesOf(operation);
       if (settings !== undefined) return summarizeSettings(settings);
       const own = DISTRIBUTIONS[program].hasFlannel ? announced : null;
-      return summarizeRestart(nodeIps, etcdPeer === undefined ? [] : [SEES_ALL], own);
+      const restart = summarizeRestart(nodeIps, etcdPeer === undefined ? [] : [SEES_ALL], own);
+      return operation.keepsFiles ? restart : `update the config and ${restart}`;
     }
   }
 }
@@ -105,7 +106,7 @@ function summarizeRestart(ip: string | null, checks: readonly string[], announce
   const at = ip === null ? "" : ` with node IP ${ip}`;
   const flannel = announced === null ? [] : [`flannel announces ${announced}`];
   const checked = [...checks, "the node is Ready", ...flannel];
-  return `update the config and restart${at}; wait until ${checked.join(" and ")}`;
+  return `restart${at}; wait until ${checked.join(" and ")}`;
 }
 
 /** Null for a restart at the same node address, which is the same for every distribution. */
@@ -143,5 +144,5 @@ export function describeOwnerActs(operation: OwnerActs): string {
     service === null
       ? "restart the software that manages part of this host's network (CNI, VPN, DHCP client)"
       : `run \`${shellCommand(["systemctl", "restart", service])}\``;
-  return `install the config files for this step and ${restart}; it recreates its part of the network${told}`;
+  return `${operation.keepsFiles ? "" : "install the config files for this step and "}${restart}; it recreates its part of the network${told}`;
 }

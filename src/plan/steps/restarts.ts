@@ -8,6 +8,7 @@ import {
   needsFiles,
   type Operation,
   ownerResults,
+  takesFiles,
 } from "#model/index.js";
 import { nodeAddressOf, nodeMovesOf, nodeViewsOf } from "#model/nodes/index.js";
 import type { HostChange, Step, Strategy } from "#plan/search/index.js";
@@ -41,9 +42,9 @@ export function laysPodNetwork(operation: Operation): boolean {
   return operation.isRestart && ownerResults(operation).some(({ announced }) => announced !== null);
 }
 
-/** The stage after a host's last restart; 0 if it has none. */
+/** The stage after the last restart of a host, which takes up its new files and address; 0 if it has none that does. */
 export function lastRestartOf({ operations }: HostChange): number {
-  return operations.findLastIndex(isRestart) + 1;
+  return operations.findLastIndex(takesFiles) + 1;
 }
 
 /** The second restart after a step, or after its rollback; empty unless the step moves a node that needs one. */

@@ -3,6 +3,7 @@ import {
   type CommandWords,
   FLANNEL_POD,
   isRestart,
+  needsFiles,
   type Operation,
   restartsNode,
   settingKind,
@@ -117,12 +118,22 @@ function restartCommands(
   ];
 }
 
-/** `node-ip`, then `tls-san`; empty before the first restart, or if the node keeps its address and certificates. */
+/** Any backend, `node-ip`, then `tls-san`; empty before the first restart, or if the node's own files say all that it needs. */
 function settingsAt(change: HostChange, stage: number): readonly string[] {
   const settings = change.stages[stage]?.owners?.settings;
   const names = [...certifiedAt(change, stage), ...(settings?.kind === "endpoint" ? settings.earlySans : [])];
   const hasMoved = movesOf(change).length > 0 && stage >= lastRestartOf(change);
-  return names.length > 0 || hasMoved ? [internalIps(nodeAddressesAt(change, stage)).join(), ...names] : [];
+  const backend = earlyBackendAt(change, stage);
+  if (names.length + backend.length === 0 && !hasMoved) return [];
+  return [...backend, internalIps(nodeAddressesAt(change, stage)).join(), ...names];
+}
+
+/** The backend of a server that restarts with it before its new files are written. flannel's pod reads it from a ConfigMap. */
+function earlyBackendAt({ operations }: HostChange, stage: number): readonly string[] {
+  return operations.slice(0, stage).flatMap((each) => {
+    if (each.kind !== "owner-acts" || !each.keepsFiles || each.service === FLANNEL_POD) return [];
+    return each.settings?.to.kind === "backend" && needsFiles(each.settings) ? each.settings.to.backend : [];
+  });
 }
 
 function certifiedAt({ operations }: HostChange, stage: number): readonly string[] {

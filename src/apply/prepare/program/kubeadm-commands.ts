@@ -24,8 +24,8 @@ interface KubeadmStep {
 }
 
 /**
- * What the host program is told for a step of a renumbering. A server's certificates change in its first step, also if its etcd is
- * external, so every new address is valid before any node moves.
+ * What the host program is told for a step of a renumbering. A server's certificates change with those of its etcd, or in its
+ * first step if that is external, so every new address is valid before any node moves.
  */
 export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly CommandWords[] {
   const { moves, unit, isBack, heirs } = given;
@@ -39,7 +39,11 @@ export function kubeadmCommands(step: RunStep, given: KubeadmStep): readonly Com
   });
   if (!moves.servers.some(({ oldIp }) => oldIp === moves.own.oldIp)) return commands;
   if (step.hasLastRestart && heirs.length > 0) commands.unshift(["etcd-hand-over", unit, ...heirs]);
-  if (step.fromStage > 0 || step.toStage === 0) return commands;
+  const certified = Math.max(
+    0,
+    step.change.operations.findIndex(({ kind }) => kind === "etcd-certificates"),
+  );
+  if (certified < step.fromStage || certified >= step.toStage) return commands;
   if (isBack) return [...commands, ["kubeadm-certify"]];
   const hasMember = step.change.stages[0]?.etcdPeer !== undefined;
   return [

@@ -17,8 +17,12 @@ function programOf(entry: string): RunProgram {
   return programFor(withChange(entry));
 }
 
-function programFor(files: Readonly<Record<string, string>>, policy: Partial<RunPolicy> = {}): RunProgram {
-  const planned = planChangeFile(files);
+function programFor(
+  files: Readonly<Record<string, string>>,
+  policy: Partial<RunPolicy> = {},
+  strategy: "auto" | "full-stop" = "auto",
+): RunProgram {
+  const planned = planChangeFile(files, strategy);
   if (typeof planned === "string" || planned.file === null || planned.change.after.tree === null)
     throw new Error("expected a plan");
   const {
@@ -129,7 +133,7 @@ describe("The run for a virtual address", () => {
 
 describe("The run of a full stop", () => {
   it("lowers the MTU of pods, and leaves the restarts to the start of the cluster", () => {
-    const program = programFor(filesWithChange({}, "hosts: all, segment: main, mtu: 1400"));
+    const program = programFor(filesWithChange({}, "hosts: all, segment: main, mtu: 1400"), {}, "full-stop");
     expect(nodeLines(program, 1, "forward")).toEqual(["node-pods k3s 1350 cni0 flannel.1"]);
     expect(nodeLines(program, 1, "revert")).toEqual(["node-pods k3s 1450 cni0 flannel.1"]);
     expect(program.phases[0]?.turns).toBeUndefined();
@@ -137,7 +141,11 @@ describe("The run of a full stop", () => {
   });
 
   it("gives two etcd members their new files, and checks their backend after the start", () => {
-    const program = programFor(filesWithChange({ servers: 2 }, "cluster: home, flannelBackend: host-gw"));
+    const program = programFor(
+      filesWithChange({ servers: 2 }, "cluster: home, flannelBackend: host-gw"),
+      {},
+      "full-stop",
+    );
     expect(nodeLines(program, 1, "forward")).toEqual(["node-files new"]);
     expect(program.starts?.[0]?.restarts[0]).toMatchObject({
       before: { backend: "vxlan" },

@@ -1,4 +1,4 @@
-import { bareOperation } from "#model/index.js";
+import { bareOperation, isRestart } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
 import { allGuardedStepsOf, batchesBetween } from "#plan/file/index.js";
 import type { Action } from "#plan/steps/index.js";
@@ -12,7 +12,8 @@ export function describeBlastRadius(plan: PlanView, fleetSize: number): string {
   const gateways = new Set(
     steps.filter(({ forward }) => forward.some(changesGateway)).map(({ host }) => host),
   );
-  const restarts = plan.strategy === "full-stop" ? 0 : steps.filter((step) => step.hasLastRestart).length;
+  const restarts =
+    plan.strategy === "full-stop" ? 0 : new Set(steps.filter(restartsService).map(({ host }) => host)).size;
   return [
     `${hosts.size} of ${plural(fleetSize, "host")}`,
     ...plan.clusters.map(({ name, servers }) => {
@@ -54,4 +55,8 @@ const STILL: Readonly<Record<string, string>> = {
 /** The first characters of a digest, enough to identify the plan. */
 export function shortDigest(digest: string): string {
   return digest.replace(/^sha256:/, "").slice(0, 8);
+}
+
+function restartsService({ forward }: PlanView["phases"][number]["steps"][number]): boolean {
+  return forward.some(({ operation }) => operation !== null && isRestart(operation));
 }

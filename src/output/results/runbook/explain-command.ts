@@ -1,4 +1,5 @@
 import { type CommandWords, K3S_DROP_IN } from "#model/index.js";
+import { parseIp } from "#model/ip/index.js";
 
 const EXPLANATIONS: Readonly<Record<string, (words: readonly string[]) => string>> = {
   "ip-batch": () => "several `ip` commands in one process",
@@ -12,8 +13,10 @@ const EXPLANATIONS: Readonly<Record<string, (words: readonly string[]) => string
     "remove a virtual address that gets ahead of the node's own; its program adds it again",
   "reboot-if-stuck": () => "no commands undo this step: the host restores its saved state, or else reboots",
   "reset-connections": () => "abort the TCP connections of this address, except logins",
-  "node-settings": ([, ip]) =>
-    ip === undefined ? `remove ${K3S_DROP_IN}` : `write node-ip, and then any tls-san, to ${K3S_DROP_IN}`,
+  "node-settings": ([, first]) =>
+    first === undefined
+      ? `remove ${K3S_DROP_IN}`
+      : `write ${parseIp(first.split(",")[0] ?? "") === null ? "flannel-backend, " : ""}node-ip, and then any tls-san, to ${K3S_DROP_IN}`,
   "node-files": ([which]) => `install the ${which} config files of the node`,
   "node-restart": ([unit, link]) =>
     `systemctl restart ${unit}, and wait for it${link === undefined ? "" : "; flannel reads the first MTU, and the others follow"}`,

@@ -5,8 +5,9 @@ import { buildSnapshot, type HostSketch, ip } from "../../../../test/builders/fl
 import { withIpv6 } from "../../../../test/builders/ipv6-builder.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
 import { stageHosts } from "../change-to-rate.js";
-import { findPlan, type PlanTask } from "../find-plan.js";
+import { findPlan } from "../find-plan.js";
 import { stagedIn } from "../one-family.js";
+import type { PlanTask } from "../plan-task.js";
 import { findParts } from "./find-parts.js";
 
 /** Two hosts on a trunk, after these arguments of `ip`. `H` is the number of the host. */

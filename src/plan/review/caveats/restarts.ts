@@ -1,4 +1,11 @@
-import { factsOfService, type HostId, holdsIp, type Operation, restartsNode } from "#model/index.js";
+import {
+  factsOfService,
+  type HostId,
+  holdsIp,
+  type Operation,
+  restartsNode,
+  takesFiles,
+} from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import type { HostChange, Strategy } from "#plan/search/index.js";
@@ -46,7 +53,7 @@ function startsWithOldAddress(change: HostChange): boolean {
 /** The hosts that a step restarts with the target's files. `etcd-peer` does not count: it leaves the certificates to the operator. */
 export function findRestarted(changes: readonly HostChange[]): ReadonlySet<HostId> {
   const isBatch = (operation: Operation): boolean =>
-    restartsNode(operation) && operation.kind !== "etcd-certificates";
+    restartsNode(operation) && takesFiles(operation) && operation.kind !== "etcd-certificates";
   const restarted = changes.filter(
     ({ operations }) => operations.some(isBatch) && !operations.some(({ kind }) => kind === "etcd-peer"),
   );

@@ -1,6 +1,7 @@
 import { type Cluster, groupBy, type HostId, isRestart, type Operation, roleOf } from "#model/index.js";
 import type { HostChange, Phase } from "../phases/plan.js";
 import { agentsAtOnce } from "./batch-order.js";
+import { findMixedBackend } from "./pod-network.js";
 import { checkQuorum, type QuorumQuestion } from "./quorum.js";
 import { findRenumberings, type Milestones, type Renumbering } from "./renumbering.js";
 import { checkTakenAddresses } from "./renumbering-batches.js";
@@ -32,6 +33,7 @@ export function checkBatches(claimed: ClaimedBatches): string | null {
       findEarlyPass(cluster, changes, ({ host, stage }) => timeline.get(host)?.[stage - 1]?.phase ?? 0),
     ),
     ...clusters.map((cluster) => findCrowdedRestart(cluster, timeline)),
+    findMixedBackend(claimed),
     findMissingGate(timeline),
     ...renumberings.map((each) => findUncertifiedMove(each, timeline)),
     ...renumberings.map((each) => findEarlyAgent(each, timeline)),

@@ -157,6 +157,7 @@ export function peerInvariants(
           from: { kind: "host", host },
           to: { kind: "prefix", prefix: hostPrefix(peer) },
           expect: "delivered",
+          allowsGap: true,
           why: `the etcd members of cluster \`${name}\` connect to \`${member}\` at this address`,
           source,
         }),

@@ -1,5 +1,6 @@
-import { type Host, type HostId, isReservedBy, ownedPart } from "#model/index.js";
-import type { HostChange, Strategy } from "../phases/plan.js";
+import { findNodeLink, type Host, type HostId, isReservedBy, isSameValue, ownedPart } from "#model/index.js";
+import { nodeViewsOf } from "#model/nodes/index.js";
+import type { HostChange, Phase, Strategy } from "../phases/plan.js";
 
 /** Hosts that have the pod bridge on only one side of the change: a different CNI takes over. */
 export function findOtherCni(changes: readonly HostChange[]): readonly HostId[] {
@@ -12,18 +13,58 @@ function hasPodBridge(host: Host | undefined): boolean {
   return host?.owners !== undefined && host.links.some(({ name }) => isReservedBy(name, "CNI bridge"));
 }
 
+/** Describes a step that moves or resizes a node while the nodes have different backends; null if there is none. */
+export function findMixedBackend({
+  changes,
+  phases,
+}: {
+  readonly changes: readonly HostChange[];
+  readonly phases: readonly Phase[];
+}): string | null {
+  const known = new Map(changes.map(({ host, stages }) => [host, stages]));
+  const steps = phases.flatMap(({ steps }, index) =>
+    steps.flatMap(({ host, fromStage, toStage }) => {
+      const [first, last] = [known.get(host)?.[fromStage], known.get(host)?.[toStage]];
+      return first?.owners?.settings?.kind === "backend" ? { host, first, last, phase: index + 1 } : [];
+    }),
+  );
+  const ofBackend = steps.filter(
+    ({ first, last }) =>
+      backendOf(first) !== backendOf(last) || first.overlay?.table.backend !== last?.overlay?.table.backend,
+  );
+  const [from = 0, to = 0] = [ofBackend[0]?.phase, ofBackend.at(-1)?.phase];
+  const mixed = steps.find(
+    ({ first, last, phase }) => from <= phase && phase <= to && !keepsPlace(first, last),
+  );
+  return mixed === undefined
+    ? null
+    : `\`${mixed.host}\` gets another address, interface or MTU in phase ${mixed.phase}, while the flannel backend changes`;
+}
+
 /** Explains why nodes cannot change how they reach each other's pods one node at a time; null if they need not, or have steps for it. */
 export function checkBackend(strategy: Strategy, changes: readonly HostChange[]): string | null {
   if (strategy === "full-stop") return null;
-  const moved = changes.filter(
-    ({ stages: [first, ...rest] }) =>
-      first?.owners?.settings === undefined && tunnelsOf(first) !== tunnelsOf(rest.at(-1)),
+  const ends = changes.map(({ stages }) => [stages[0], stages.at(-1)] as const);
+  const moved = ends.filter(([first, last]) => backendOf(first) !== backendOf(last));
+  const hasSteps = moved.every(
+    ([first, last]) => first?.owners?.settings !== undefined && keepsPlace(first, last),
   );
-  if (moved.length < 2) return null;
-  return `the flannel backend changes on ${moved.length} nodes. To do that node by node, every node must already have routes to all others and must keep its address and MTU. Either all servers or none must run etcd`;
+  if (moved.length < 2 || hasSteps) return null;
+  return `the flannel backend changes on ${moved.length} nodes. To do that node by node, every node must already have routes to all others, and no MTU may shrink. Either all servers or none must run etcd`;
 }
 
-function tunnelsOf(host: Host | undefined): string {
+/** The old entries keep working only for such nodes: announcements from a node with the other backend are not received. */
+function keepsPlace(first: Host, last: Host | undefined): boolean {
+  const placeOf = (host: Host): unknown => [
+    host.etcdPeer,
+    ...nodeViewsOf(host).map((view) => [view.owners?.announced, findNodeLink(view)?.mtu]),
+  ];
+  return last !== undefined && isSameValue(placeOf(first), placeOf(last));
+}
+
+/** Without a setting, only the tunnels show the backend. */
+function backendOf(host: Host | undefined): string {
+  if (host?.owners?.settings?.kind === "backend") return host.owners.settings.backend;
   if (host?.owners === undefined || !hasPodBridge(host)) return "";
   const tunnels = ownedPart(host).links.filter(({ type }) => type.kind === "vxlan");
   return tunnels.map(({ name }) => name).join(" ");

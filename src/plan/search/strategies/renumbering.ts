@@ -7,6 +7,7 @@ import {
   isRestart,
   isSameValue,
   type Operation,
+  takesFiles,
   viewOf,
 } from "#model/index.js";
 import { contains, FAMILIES, familyOf, type Ip, prefix } from "#model/ip/index.js";
@@ -118,7 +119,8 @@ function isOldNodeAddress(change: HostChange): (deletion: Deletion) => boolean {
 function milestonesOf(change: HostChange, isUsed: (deletion: Deletion) => boolean): Milestones {
   const { host, operations } = change;
   const numbered = (index: number): number | null => (index < 0 ? null : index + 1);
-  const isBatch = (each: Operation): boolean => isRestart(each) && each.kind !== "etcd-certificates";
+  const isBatch = (each: Operation): boolean => takesFiles(each) && each.kind !== "etcd-certificates";
+  const earlier = operations.findLastIndex((each) => isRestart(each) && !takesFiles(each));
   return {
     host,
     operations: operations.length,
@@ -126,16 +128,27 @@ function milestonesOf(change: HostChange, isUsed: (deletion: Deletion) => boolea
     certified: numbered(operations.findLastIndex(({ kind }) => kind === "etcd-certificates")),
     begun: numbered(
       operations.findIndex(
-        (each) => isBatch(each) || each.kind === "etcd-urls" || each.kind === "address-last",
+        (each, at) =>
+          at > earlier && (isBatch(each) || each.kind === "etcd-urls" || each.kind === "address-last"),
       ),
     ),
     restarted: numbered(operations.findLastIndex(isBatch)),
     closed: numbered(operations.findLastIndex((each) => each.kind === "etcd-urls" && each.names === "new")),
     unrouted: numbered(findUnrouting(change)),
     released: numbered(
-      operations.map(bareOperation).findIndex((each) => each.kind === "address-delete" && isUsed(each)),
+      operations
+        .map(bareOperation)
+        .findIndex(
+          (each, at) => each.kind === "address-delete" && isUsed(each) && !isOnlyMoved(change, at, each),
+        ),
     ),
   };
+}
+
+/** A cutover may take an address from one interface only to put it on another. */
+function isOnlyMoved({ stages }: HostChange, at: number, { ip }: Deletion): boolean {
+  const end = stages[at]?.isInCutover ? stages.slice(at).find(({ isInCutover }) => !isInCutover) : undefined;
+  return end !== undefined && holdsIp(end, ip);
 }
 
 function findUnrouting(change: HostChange): number {

@@ -1,8 +1,8 @@
 import {
-  areOverlaysAlike,
   type Cluster,
   type Host,
   type HostId,
+  isSameValue,
   roleOf,
   settingKind,
   settingsBetween,
@@ -38,7 +38,9 @@ interface PassStages {
 /** Whether members of a cluster change their settings. */
 export function changesSettings(cluster: Cluster, changes: readonly HostChange[]): boolean {
   return changes.some(
-    ({ host, stages }) => stages[0]?.owners?.settings !== undefined && roleOf(cluster, host) !== null,
+    ({ host, stages }) =>
+      !isSameValue(stages[0]?.owners?.settings, stages.at(-1)?.owners?.settings) &&
+      roleOf(cluster, host) !== null,
   );
 }
 
@@ -115,5 +117,5 @@ function passesOf(old: Host, next: Host, role: "server" | "agent"): readonly Pas
   const step = settingsBetween(old, next);
   if (step === null) return [];
   const passes = settingKind(step.to).passes(step, role);
-  return areOverlaysAlike(old.overlay, next.overlay) ? passes : [...passes, "heard"];
+  return old.overlay?.table.backend === next.overlay?.table.backend ? passes : [...passes, "heard"];
 }
