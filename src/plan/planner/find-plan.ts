@@ -12,7 +12,7 @@ import { findRefusedPeer } from "./find-refused-peer.js";
 import { findUnknownCable } from "./find-unknown-cable.js";
 import { involveSwitches } from "./involve-switches.js";
 import { noteBackends } from "./note-backends.js";
-import { planInParts } from "./parts/plan-in-parts.js";
+import { planInParts } from "./plan-in-parts.js";
 import {
   type BrokenFlow,
   type NetworkChange,

@@ -21,7 +21,7 @@ import {
 import { IPV6, samePrefix } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
-import { takeLinks } from "./take-links.js";
+import { takeLinks } from "./parts/take-links.js";
 
 /** The two ends of a change. */
 export interface SnapshotEnds {

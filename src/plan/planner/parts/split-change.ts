@@ -1,10 +1,15 @@
 import { holdsTarget } from "#model/difference/index.js";
 import { type Host, mapHosts, type Snapshot } from "#model/index.js";
 import type { HostChange, Phase } from "#plan/search/index.js";
-import { type SnapshotEnds, withHosts } from "../note-backends.js";
-import { takeLayer, takeLinks } from "../take-links.js";
 import { takeBackend } from "./take-backend.js";
+import { takeLayer, takeLinks } from "./take-links.js";
 import { takeMtus } from "./take-mtus.js";
+
+/** The network at the start and at the end of a change, or of a part. */
+interface Ends {
+  readonly before: Snapshot;
+  readonly after: Snapshot;
+}
 
 /** The commands of all hosts, divided into phases. */
 export interface PartOrder {
@@ -15,13 +20,13 @@ export interface PartOrder {
 }
 
 /** One part of a change, with an order that keeps the cluster running. */
-export type OrderedPart = SnapshotEnds & PartOrder;
+export type OrderedPart = Ends & PartOrder;
 
 /** Finds the order of one part; null if there is none. `isLast`: the part ends at the target of the whole change. */
-export type FindPartOrder = (ends: SnapshotEnds, isLast: boolean) => PartOrder | null;
+export type FindPartOrder = (ends: Ends, isLast: boolean) => PartOrder | null;
 
 /** Gives the network after a first part of a change. */
-type TakePart = (ends: SnapshotEnds) => Snapshot;
+type TakePart = (ends: Ends) => Snapshot;
 
 const MTUS = onEachHost(takeMtus);
 const LINKS = onEachHost(takeLinks);
@@ -45,7 +50,7 @@ const FIRST_PARTS: readonly TakePart[] = [
  * the first whose parts can also be proved together.
  */
 export function* splitChange(
-  { before, after }: SnapshotEnds,
+  { before, after }: Ends,
   findOrder: FindPartOrder,
   firstParts = FIRST_PARTS,
 ): Generator<readonly OrderedPart[], void> {
@@ -57,8 +62,8 @@ export function* splitChange(
     known.push(first.after);
     const order = findOrder(first, false);
     if (order === null) continue;
-    const reached = order.changes.flatMap(({ stages }) => stages.at(-1) ?? []);
-    const rest = { before: withHosts(before, reached), after };
+    const reached = new Map(order.changes.map(({ host, stages }) => [host, stages.at(-1)]));
+    const rest = { before: mapHosts(before, (host) => reached.get(host.id) ?? host), after };
     const last = findOrder(rest, true);
     const others = firstParts.filter((other) => other !== take);
     for (const later of last === null ? splitChange(rest, findOrder, others) : [[{ ...rest, ...last }]])

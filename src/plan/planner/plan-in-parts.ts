@@ -1,19 +1,19 @@
 import type { Invariant } from "#model/index.js";
 import { findChanges, planChange } from "#plan/search/index.js";
-import { findBrokenFlows } from "../broken-flows.js";
-import { buildProved } from "../build-proved.js";
-import { findCutGuests } from "../cut-guests.js";
-import { findLostAttribute } from "../find-lost-attribute.js";
-import { involveSwitches, provePhases } from "../involve-switches.js";
-import type { SnapshotEnds } from "../note-backends.js";
-import type { NetworkChange, PlanOutcome } from "../plan-outcome.js";
-import { buildPlanProblem } from "../plan-problem.js";
-import type { PlanTask } from "../plan-task.js";
-import { newWorkBudget } from "../proof.js";
-import { rateMeasured } from "../rate-measured.js";
-import { withCutovers } from "../take-turns.js";
-import { joinParts } from "./join-parts.js";
-import { type PartOrder, splitChange } from "./split-change.js";
+import { findBrokenFlows } from "./broken-flows.js";
+import { buildProved } from "./build-proved.js";
+import { findCutGuests } from "./cut-guests.js";
+import { findLostAttribute } from "./find-lost-attribute.js";
+import { involveSwitches, provePhases } from "./involve-switches.js";
+import type { SnapshotEnds } from "./note-backends.js";
+import { joinParts } from "./parts/join-parts.js";
+import { type PartOrder, splitChange } from "./parts/split-change.js";
+import type { NetworkChange, PlanOutcome } from "./plan-outcome.js";
+import { buildPlanProblem } from "./plan-problem.js";
+import type { PlanTask } from "./plan-task.js";
+import { newWorkBudget } from "./proof.js";
+import { rateMeasured } from "./rate-measured.js";
+import { withCutovers } from "./take-turns.js";
 
 const PROVED_LIVE = { strategy: "live", outcome: "proved", why: null, witnesses: [], helped: null } as const;
 

@@ -3,14 +3,14 @@ import type { PlanResult } from "#commands/index.js";
 import { isRestart, type Operation } from "#model/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { checkBatches } from "#plan/search/index.js";
-import { storedPlan } from "../../../../test/builders/control-plane.js";
+import { storedPlan } from "../../../test/builders/control-plane.js";
 import {
   buildSiteFiles,
   EVERYDAY_CHANGES,
   type EverydayChange,
   planEntries,
-} from "../../../../test/builders/everyday-changes.js";
-import type { Files } from "../../../../test/builders/plan-files.js";
+} from "../../../test/builders/everyday-changes.js";
+import type { Files } from "../../../test/builders/plan-files.js";
 
 const SITE = buildSiteFiles({ distribution: "k3s", nodes: 4 });
 
