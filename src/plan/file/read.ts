@@ -276,8 +276,8 @@ function markUncertain(host: Host, noted: Unmodelled[string]): Host {
   );
   const issues = noted
     .filter((note) => note.code !== "iproute2/multipath" && !isKnown.has(note))
-    .flatMap(({ code, message, lease }): readonly Issue[] => {
-      if (lease === undefined) return [toIssue({ code, message })];
+    .flatMap(({ code, message, lease, concerns }): readonly Issue[] => {
+      if (lease === undefined) return [{ ...toIssue({ code, message }), ...(concerns && { concerns }) }];
       const { kind } = lease;
       return kind === "reserved"
         ? []

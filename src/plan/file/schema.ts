@@ -116,7 +116,9 @@ const unmodelled = z.record(
       isIpv6: z.literal(true).exactOptional(),
       /** Only for unknown firewalls. */
       seesBridged: z.boolean().exactOptional(),
-      /** Only for links that get their address at run time; without it, all of the host's behaviour is unknown. */
+      /** It concerns only the packets that take one route, or those that the host may forward. */
+      concerns: z.enum(["route", "forwarding"]).exactOptional(),
+      /** Only for links that get their address at run time; without it or `concerns`, all of the host's behaviour is unknown. */
       lease: leaseSchema.exactOptional(),
     }),
   ),

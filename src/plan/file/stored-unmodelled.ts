@@ -17,7 +17,12 @@ function encodeNotes({
   reserved = [],
 }: Pick<Host, "unmodelled" | "filter" | "reserved">): readonly object[] {
   return [
-    ...unmodelled.map(({ code, message, lease }) => ({ code, message, ...(lease && { lease }) })),
+    ...unmodelled.map(({ code, message, lease, concerns }) => ({
+      code,
+      message,
+      ...(lease && { lease }),
+      ...((concerns === "route" || concerns === "forwarding") && { concerns }),
+    })),
     ...reserved.map(encodeReserved),
     ...(filter === undefined ? [] : [encodeFilter(filter)]),
   ];
