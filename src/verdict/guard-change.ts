@@ -11,7 +11,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { findInterruptions } from "#plan/differential/index.js";
+import { findInterruptions, listWatchedIn } from "#plan/differential/index.js";
 import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
 import {
   buildGuardedSteps,
@@ -64,7 +64,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   };
   const names = buildNameSteps(change, outcome, {
     intent,
-    keepsUses: (order) => findInterruptions(order, packets.watched, intent).length === 0,
+    keepsUses: (order) => findInterruptions(order, listWatchedIn(packets, order.phases), intent).length === 0,
   });
   const work = buildGuardedSteps({ ...change, names });
   if (!work.ok) return { kind: "unguardable", obstacle: work.error };

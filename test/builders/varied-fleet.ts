@@ -67,6 +67,7 @@ const OF_ROUTER = [
   "",
   "-A FORWARD -s 10.1.0.96/27 -p tcp --dport 80 -j DROP",
   "-A FORWARD -p tcp --dport 81 -j DROP",
+  "-A FORWARD -s 10.1.0.13 -p tcp --dport 81 -j DROP",
   "route 10.200.2.0/24 via 192.168.9.77",
 ];
 

@@ -1,6 +1,7 @@
 import { cached, grouped, memoized } from "#model/index.js";
 import type { Ip } from "#model/ip/index.js";
 import { isClusterLink, WORKLOAD_PORT } from "#model/nodes/index.js";
+import { findDetours } from "./detours.js";
 import { TOO_MANY_PATHS, type Trial, tryClass } from "./find-harm.js";
 import type { Harm, PacketClass, PortClass } from "./packet-class.js";
 import { describeSights, withoutPlainFilters } from "./plain-filters.js";
@@ -138,18 +139,21 @@ function tryOnPath(
   const isSamePath =
     exchanges.before.incoming === exchanges.after.incoming && describePaths(before) === describePaths(after);
   const isSameForAll = isSamePath && !isForwarded && !ruled.some(mayDiffer) && !ruled.some(hasOtherPorts);
-  if (isSameForAll || ruled.length === 0) return [tryPorts(sides, packets, ANY_PORT)];
+  const detours = isSamePath ? { terms: [], sources: [] } : findDetours(sides);
+  if (isSameForAll || ruled.length + detours.terms.length === 0) return [tryPorts(sides, packets, ANY_PORT)];
   const isSender = ({ index }: HostPair): boolean =>
     index === exchanges.before.host && !mayAccept(sides, index, [...before, ...after]);
   const terms = ruled.flatMap((host) =>
     [readRules(host.before), readRules(host.after)].map((each) => (isSender(host) ? asSender(each) : each)),
   );
+  terms.push(...detours.terms);
   // A host on the path may masquerade the packet.
   const addresses = [
     ...[exchanges.before, exchanges.after].flatMap(({ source, pod, to: destination }) =>
       [source ?? pod ?? [], destination].flat(),
     ),
     ...onPath.flatMap((host) => [...host.before.addresses, ...host.after.addresses].map(({ ip }) => ip)),
+    ...detours.sources,
   ];
   return trySplit(sides, packets, (known) => splitPorts(terms, known), new Set(addresses));
 }

@@ -17,6 +17,7 @@ import {
   fits,
 } from "#simulate/dataplane/index.js";
 import { describeWithoutPorts } from "./own-ports.js";
+import { describeListed } from "./rule-lists.js";
 import { readRules } from "./rule-terms.js";
 import { asStaged, type ComparedSides, type HostPair } from "./sides.js";
 
@@ -48,7 +49,7 @@ export function findHostKinds(sides: ComparedSides): HostKinds {
       [before, after].every((host) => readRules(host).translations.length === 0),
     );
   const classes = (isPlain ? classifyWithMain : classifyHosts)(staged, segments);
-  const labels = labelHosts(sides);
+  const labels = labelHosts(sides, classes);
   const all = findKinds(classes, staged, labels);
   const describeOwn = ({ index, before, after }: HostPair): string =>
     [
@@ -70,18 +71,21 @@ export function findHostKinds(sides: ComparedSides): HostKinds {
 }
 
 /** What tells hosts apart besides their classes. */
-function labelHosts({ hosts, intent, uses }: ComparedSides): readonly string[] {
+function labelHosts(sides: ComparedSides, classes: FleetClasses): readonly string[] {
+  const { hosts, intent, uses } = sides;
   const dnsServers = groupBy(
     uses.filter(({ evidence }) => evidence.kind === "dns"),
     ({ host }) => host,
   );
   const shapes = describeWithoutPorts(hosts);
+  const listed = describeListed(sides, classes);
   return hosts.map((host) =>
     [
       host.change,
       intent.clusters.map((cluster) => roleOf(cluster, host.id)),
       namedBy(intent.invariants, asStaged(host)),
       shapes[host.index],
+      listed[host.index],
       JSON.stringify(dnsServers.get(host.id)?.map(({ to, port }) => [to, port])),
     ].join(" "),
   );

@@ -6,6 +6,7 @@ import type { HostKinds, PacketKinds } from "./host-kinds.js";
 import { PART_OF_INTERNET } from "./negligible.js";
 import type { AddressClass } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
+import { indexRuleLists } from "./rule-lists.js";
 import { stateIn } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
@@ -53,6 +54,7 @@ function buildEnds(
   space: AddressSpace,
 ): (end: AddressClass) => End {
   const ofCluster = listClusterNetworks(sides);
+  const { holding } = indexRuleLists(sides);
   const numbers = new Map<string, number>();
   // A bystander's far route matters only to its own packets, whose name has it anyway.
   const isOwnBusiness = (host: number, network: Prefix): boolean =>
@@ -70,7 +72,7 @@ function buildEnds(
     const home = classes.homes.homeOf(sample);
     const isOutside = kind === "others" && !ofCluster.some((each) => contains(each, sample));
     const alone = (): string => (isOutside ? describeOutside(end) : `at ${sample}`);
-    const text = `${kind} ${home === null ? alone() : `${home.place} of ${kinds[home.host]}`}`;
+    const text = `${kind} ${home === null ? alone() : `${home.place} of ${kinds[home.host]} in ${holding(sample)}`}`;
     const number = cached(numbers, text, () => numbers.size);
     return { number, owner: home?.host ?? null, far: classes.farRoutesTo(sample) };
   };

@@ -89,3 +89,49 @@ it("A port that a filter drops only in between is found, although the packets ar
   };
   expect([portsLostWith("10.1.0.200/24"), portsLostWith("10.1.0.100/24")]).toEqual([[80], []]);
 });
+
+it.each([0, 4, 9])(
+  "A loss is found although only a rule of another host tells h%i from its twins",
+  (named) => {
+    const site = (rule: string): Snapshot =>
+      fleet(
+        `db: e0 on=lan 10.1.0.2/24; ${rule}; -A INPUT -p tcp --dport 5432 -j DROP`,
+        ...Array.from({ length: 10 }, (_, n) => `h${n}: e0 on=lan 10.1.0.2${n}/24`),
+      );
+    const admit = (source: string): string => `-A INPUT -s ${source} -p tcp --dport 5432 -j ACCEPT`;
+    const losersWith = (rule: string): readonly string[] => {
+      const ends = changeBetween(asNetwork(site(admit(`10.1.0.2${named}`))), asNetwork(site(rule)));
+      return comparePackets(ends, planIntent(ends), []).losses.flatMap(({ hosts }) => hosts);
+    };
+    expect([losersWith(""), losersWith(admit("10.1.0.0/24"))]).toEqual([[`h${named}`], []]);
+  },
+);
+
+it.each([
+  [
+    "the source that it gives them",
+    "-t nat -A POSTROUTING -j MASQUERADE",
+    "-A INPUT -s 10.2.0.3 -p tcp --dport 80 -j DROP",
+  ],
+  ["its own rule", "-A FORWARD -p tcp --dport 80 -j DROP", ""],
+])("A port is found that a third router loses in between, by %s", (_, ofRouter, ofServer) => {
+  const site = (gateway: number): Snapshot =>
+    fleet(
+      ...[1, 2, 3].map(
+        (n) =>
+          `r${n}: lan on=lan 10.1.0.${n}/24; up on=far 10.2.0.${n}/24; sysctl ip_forward=1; ${n === 3 ? ofRouter : ""}`,
+      ),
+      `db: e0 on=far 10.2.0.9/24; route default via 10.2.0.1; ${ofServer}`,
+      `a: e0 on=lan 10.1.0.10/24; route default via 10.1.0.${gateway}`,
+      "b: e0 on=lan 10.1.0.11/24; route default via 10.1.0.3",
+    );
+  const [before, after] = [site(1), site(2)];
+  const ends = changeBetween(asNetwork(before), asNetwork(after));
+  const intent = planIntent(ends);
+  const { watched } = comparePackets(ends, intent, []);
+  const portsLostVia = (gateway: number): readonly (number | undefined)[] =>
+    findInterruptions(orderOf({ before, between: site(gateway), after }), watched, intent)
+      .filter(({ owner, from }) => owner === "db" && from === null)
+      .map(({ ports }) => ports?.[0]?.sample?.number);
+  expect([portsLostVia(3), portsLostVia(2)]).toEqual([[80], []]);
+});
