@@ -82,8 +82,11 @@ export function dnsOnLinks(dns: DnsConfiguration, links: readonly LinkName[]): r
  * The servers on other machines that a host itself may ask. Those of an inactive unit count: it may match a NIC that the fleet file
  * does not describe.
  */
-export function listRemoteServers(dns: readonly DnsConfiguration[] = []): readonly StatedDnsServer[] {
+export function listRemoteServers(
+  dns: readonly DnsConfiguration[] = [],
+  roles: readonly DnsConfiguration["role"][] = ["client", "inactive"],
+): readonly StatedDnsServer[] {
   return dns
-    .flatMap(({ role, servers }) => (role === "client" || role === "inactive" ? servers : []))
+    .flatMap(({ role, servers }) => (roles.includes(role) ? servers : []))
     .filter(({ ip }) => !isLoopbackIp(ip));
 }

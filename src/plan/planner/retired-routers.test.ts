@@ -16,6 +16,8 @@ interface Site {
   readonly gateway?: string;
   /** The DNS server before and after. */
   readonly dns?: readonly [string, string];
+  /** Where the dnsmasq of `a` forwards to. */
+  readonly upstream?: string;
   readonly old?: string;
   /** Another device in the old subnet. */
   readonly hasPrinter?: boolean;
@@ -44,7 +46,7 @@ function plan(site: Site = {}): PlanResult {
   const fleet = `version: 1
 name: site
 hosts:
-  a: { configuration: [{ netplan: a }] }
+  a: { configuration: [{ netplan: a }${site.upstream ? ", { dnsmasq: dnsmasq.conf }" : ""}] }
   b: { configuration: [{ netplan: b }] }
   old: ${old}
   new: ${device("10.5.0.1/24")}
@@ -54,13 +56,16 @@ ${more}
 `;
   const router = netplan("10.0.0.1/24");
   const all = { ...Object.fromEntries(files), "before/old/lan.yaml": router, "after/old/lan.yaml": router };
-  return planFiles({ ...all, "pointsman.yaml": fleet }, "auto", dns !== undefined);
+  const text = `no-resolv\nserver=${site.upstream}\n`;
+  const ofDns = site.upstream && { "before/dnsmasq.conf": text, "after/dnsmasq.conf": text };
+  return planFiles({ ...all, ...ofDns, "pointsman.yaml": fleet }, "auto", dns !== undefined);
 }
 
 it.each<readonly [string, Site]>([
   ["it is a device", {}],
   ["it has a login", { old: OLD_WITH_LOGIN }],
   ["the operator moves too", { more: "operator: a" }],
+  ["dnsmasq forwards to a server outside", { upstream: "198.51.100.53" }],
   ["the new router takes over DNS", { dns: ["10.0.0.1", "10.5.0.1"] }],
 ])("The hosts move behind a new router, and the old one is named as unreachable, if %s.", (_, site) => {
   const file = plan(site).file ?? expect.unreachable();
@@ -75,6 +80,11 @@ it("An old router that stays the DNS server is an objection for each host.", () 
     ["a-to-10.0.0.1", true],
     ["b-to-10.0.0.1", true],
   ]);
+});
+
+it("An old router to which dnsmasq still forwards is an objection.", () => {
+  const { outcome, objections } = plan({ upstream: "10.0.0.1" });
+  expect([outcome.kind, ...objections.map(({ name }) => name)]).toEqual(["refused", "a-to-10.0.0.1"]);
 });
 
 it.each<readonly [string, Site, string]>([

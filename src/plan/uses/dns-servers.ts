@@ -11,7 +11,7 @@ import {
 import type { OpenedChange } from "#simulate/boot/index.js";
 import type { ResolverUse } from "./use.js";
 
-/** The DNS servers that a host uses now, by whether it still does after the change. */
+/** The DNS servers that a host asks or forwards to now, by whether it still does after the change. */
 export type HostDnsServers = Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
 
 /** Compares a host's settings. With a new resolv.conf, no server counts as kept: its guarded step tests them. */
@@ -24,12 +24,16 @@ export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsSe
     const used =
       asked?.flatMap(({ address, answers }) => (answers ? (parseSystemdServer(address) ?? []) : [])) ??
       stated;
-    if (used.length === 0) return { kept: [], dropped: [] };
+    const [old = [], next = []] = [before, after].map(({ configurations }) =>
+      listRemoteServers(configurations.get(host)?.dns, ["upstream"]),
+    );
+    const upstream = without(old, [...without(old, next), ...used]);
+    if (used.length === 0) return { kept: upstream, dropped: [] };
     loose ??= findLooseFiles(ends, "none");
     const files = ends.requested.get(host)?.files ?? loose.get(host) ?? [];
     const later = listRemoteServers(after.configurations.get(host)?.dns);
     const dropped = files.some(isResolverFile) ? used : without(stated, later);
-    return { dropped, kept: without(used, dropped) };
+    return { dropped, kept: [...without(used, dropped), ...upstream] };
   };
 }
 
