@@ -158,7 +158,13 @@ function editTree(opened: Opened): Result<EditedFleet, Failure> {
   const after = afterOf(opened, target, edited.refusals.length > 0 ? null : edited.texts);
   if (!after.ok) return after;
   const exported = noteExports(start.value, after.value.network, wanted);
-  const details = { caveats, remarks, renumbered: granted.renumbered, requested };
+  const details = {
+    caveats,
+    remarks,
+    renumbered: granted.renumbered,
+    requested,
+    editedFiles: [...edited.texts.keys()],
+  };
   return ok({
     before: start.value,
     after: after.value.network,

@@ -20,7 +20,12 @@ import {
   type Pin,
   restartsDnsmasq,
 } from "#plan/file/index.js";
-import { findFirewalldChanges, findMovedVips, onlyResolvesNames } from "#plan/guarded/index.js";
+import {
+  findFirewalldChanges,
+  findMovedVips,
+  listDnsmasqFiles,
+  onlyResolvesNames,
+} from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
@@ -69,6 +74,7 @@ export function findPinCaveats(
   // The operator has to deploy each file of the config directory to its owner, but one that the target has fixed is no loss.
   const later = scans.tree === null ? named : [...listSearched(change, openScans(after)), ofTarget];
   const left = later === named ? pins : findPins(later, changed);
+  const undeployed = listUndeployed(change, changed.files);
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const { what, when, advice } = adviseOn(kind, change);
     const [now, stale] = [pins, left].map((found) =>
@@ -85,9 +91,13 @@ export function findPinCaveats(
       ? now.map((pin) => placePin(pin, before))
       : (stale ?? []).map((pin) => placePin(pin, after));
     if (places.length === 0) return [];
-    const uses = (stale ?? [])
-      .filter((pin) => !isKeptOnPurpose(pin, when, later))
-      .flatMap((pin) => asLostUses(placeInTarget(pin, change)));
+    const isUndeployed = ({ place }: Pin): boolean => undeployed.includes(place);
+    const uses = [
+      ...(stale ?? [])
+        .filter((pin) => !isUndeployed(pin) && !isKeptOnPurpose(pin, when, later))
+        .map((pin) => placeInTarget(pin, change)),
+      ...(now ?? []).filter(isUndeployed).map((pin) => placePin(pin, before)),
+    ].flatMap(asLostUses);
     const group = { kind, what, when, advice, places };
     return [
       {
@@ -162,6 +172,14 @@ function listNameFiles({ guardedSteps = [] }: PinnedChange): Changed["files"] {
         : [],
     ),
   );
+}
+
+/** The files of dnsmasq that a change file edits, but no step writes. Their hosts keep the old text. */
+function listUndeployed({ before, editedFiles }: PinnedChange, written: Changed["files"]): readonly string[] {
+  const { fleet, tree } = before;
+  return (tree === null ? [] : (fleet?.hosts ?? []).flatMap((host) => listDnsmasqFiles(host, tree)))
+    .map(({ path }) => path)
+    .filter((path) => editedFiles.includes(path) && !written.some((file) => file.path === path));
 }
 
 /** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */

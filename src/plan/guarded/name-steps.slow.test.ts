@@ -87,6 +87,12 @@ const workOf = ({ plan }: ReadPlan): readonly string[] =>
     ),
   );
 
+/** The old addresses that dnsmasq's files are said to keep. */
+const cutOffIn = ({ plan }: ReadPlan): readonly string[] =>
+  (plan.caveats ?? []).flatMap(({ uses = [] }) =>
+    uses.flatMap(({ place, what }) => (place?.includes("dnsmasq") ? what : [])),
+  );
+
 const addedLines = (step: GuardedStep | undefined): readonly string[] =>
   step?.files.flatMap(({ diff }) => diff.filter((line) => line.startsWith("+"))) ?? [];
 
@@ -196,7 +202,7 @@ dhcp-range=10.0.0.100,10.0.0.199,255.255.255.0,12h
 dhcp-option=option:router,10.0.0.1
 txt-record=note,10.0.0.11
 `;
-  const served = { ...site({ server: "10.0.0.53" }), "dns/etc/dnsmasq.conf": DNSMASQ };
+  const served: Files = { ...site({ server: "10.0.0.53" }), "dns/etc/dnsmasq.conf": DNSMASQ };
 
   it("edits the records and DHCP settings of dnsmasq, which listens on both addresses while its clients change", () => {
     const read = plan(served, SUBNET);
@@ -214,6 +220,25 @@ txt-record=note,10.0.0.11
     expect(steps.at(-1)?.files[0]?.diff).toContain("-listen-address=10.0.0.53");
     expect(read.plan.caveats?.filter(({ kind }) => kind === "dns")).toEqual([]);
     expect(runbookOf(read.plan)).toContain("The DNS server `10.1.0.53` answers `a`.");
+  });
+
+  it("changes names between the proved phases although the switch needs jumbo frames", () => {
+    const read = plan(served, SUBNET, "hosts: [a, b, dns], mtu: 9000");
+    expect(read.plan.switchSteps?.map(({ need }) => need)).toEqual(["jumbo"]);
+    expect(outline(read)).toBe("+ dns-servers dns-clients dns-rest -");
+    expect(dnsGapsOf(read)).toEqual([]);
+    expect(cutOffIn(read)).not.toContain("10.0.0.53");
+  });
+
+  it("names the files of dnsmasq as cut off if it edits them, but no step can write them", () => {
+    const files = {
+      ...served,
+      "pointsman.yaml": `${served["pointsman.yaml"]}clusters: { c: { servers: [a] } }\n`,
+    };
+    const change = `version: 1\nchanges: [{ ${SUBNET} }]\n`;
+    const read = storedPlan(planChangeFile({ ...files, "change.yaml": change }, "full-stop"));
+    expect(outline(read)).not.toContain("dns-servers");
+    expect(cutOffIn(read)).toContain("10.0.0.53");
   });
 
   it("leaves the DHCP range alone if only one host moves", () => {

@@ -20,7 +20,7 @@ import {
   swapServers,
 } from "#plan/activation/index.js";
 import type { ChangedFile, GuardedStep } from "#plan/file/index.js";
-import { canLeadIn, type PlanOutcome } from "#plan/planner/index.js";
+import type { PlanOutcome } from "#plan/planner/index.js";
 import { isRenewal } from "#plan/steps/index.js";
 import { findNewDnsServers } from "./dns-servers.js";
 import { findNameWindow, listStates, type OrderRules, type ProvedOutcome } from "./name-window.js";
@@ -48,7 +48,7 @@ export interface NameSteps {
  */
 export function buildNameSteps(change: GuardedChange, outcome: PlanOutcome, rules: OrderRules): NameSteps {
   const none = { outcome, index: 0, steps: [], settled: new Set<string>(), swaps: new Map() };
-  if (outcome.kind !== "proved" || !canLeadIn(outcome)) return none;
+  if (outcome.kind !== "proved" || outcome.strategy !== "live") return none;
   const ofDns = listFilesForDns(change);
   const [start, ...later] = listStates(outcome, outcome.phases);
   const all = listNameWork(change.after.fleet?.hosts.filter((host) => !hasNoLogin(host)) ?? [], {

@@ -54,6 +54,7 @@ export function findNameWindow<Work extends { readonly needs: readonly AddressNe
   const findBest = (phases: readonly Phase[]): Omit<NameWindow<Work>, "outcome"> => {
     let best = { index: 0, work: work.slice(0, 0) };
     for (const [index, state] of listStates(outcome, phases).slice(0, -1).entries()) {
+      if (phases[index]?.isTrial) continue;
       const fitting = work.filter(({ needs }) => needs.every((need) => isMet(state, need)));
       if (fitting.length > best.work.length) best = { index, work: fitting };
       if (best.work.length === work.length) break;

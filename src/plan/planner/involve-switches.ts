@@ -57,8 +57,18 @@ function proveWithTrial(plan: Asked & PhasedChange, uplinks: readonly NewUplink[
   return tried && addSwitchSteps({ ...plan, ...tried }, uplinks, null);
 }
 
+/** Proves other phases for the same commands, which begin with the same trial; null if one is not safe. A channel follows its host. */
+export function moveSwitchSteps(
+  plan: Omit<Asked, "mayTry"> & PhasedChange,
+  steps: readonly SwitchStep[],
+): SwitchedOrder | null {
+  const order = addSwitchSteps({ ...plan, probes: [] }, [], null);
+  const tags = steps.filter(({ need }) => need === "vlan" || need === "untagged");
+  return order && { ...order, switchSteps: [...tags, ...order.switchSteps] };
+}
+
 function addSwitchSteps(
-  plan: Asked & TriedChange,
+  plan: Omit<Asked, "mayTry"> & TriedChange,
   uplinks: readonly NewUplink[],
   proved: ProvedOrder["phases"] | null,
 ): SwitchedOrder | null {

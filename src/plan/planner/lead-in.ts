@@ -1,13 +1,13 @@
 import type { Phase } from "#plan/search/index.js";
 import { buildProved } from "./build-proved.js";
-import { provePhases } from "./involve-switches.js";
+import { moveSwitchSteps } from "./involve-switches.js";
 import type { PlanIntent } from "./plan-intent.js";
 import type { PlanOutcome } from "./plan-outcome.js";
 import { podLifeUnder } from "./running-pods.js";
 
-/** Whether other work can come before the phases of an outcome: the cluster keeps running, and no step is at a switch. */
-export function canLeadIn(outcome: PlanOutcome): boolean {
-  return outcome.kind !== "proved" || (outcome.strategy === "live" && !outcome.switchSteps?.length);
+/** Whether other work can come before the phase at this index: the cluster keeps running, and a trial of the switch stays first. */
+export function canLeadIn(outcome: PlanOutcome, index = 0): boolean {
+  return outcome.kind !== "proved" || (outcome.strategy === "live" && !outcome.phases[index]?.isTrial);
 }
 
 /** Puts phases without steps before the one at this index, for work that is not proved; null if that is not possible. */
@@ -18,7 +18,7 @@ export function leadIn(
   index = 0,
 ): PlanOutcome | null {
   if (outcome.kind !== "proved" || count === 0) return outcome;
-  if (!canLeadIn(outcome)) return null;
+  if (!canLeadIn(outcome, index)) return null;
   const empty = Array.from({ length: count }, () => ({ steps: [] }));
   return withPhases(
     outcome,
@@ -27,21 +27,13 @@ export function leadIn(
   );
 }
 
-/** The same commands in other phases, without steps at a switch; null unless those phases are proved. */
+/** The same commands in other phases; null unless those are proved. */
 export function withPhases(
-  { change, strategy, attempts, tried }: Extract<PlanOutcome, { readonly kind: "proved" }>,
-  wanted: readonly Phase[],
+  { change, strategy, attempts, tried, switchSteps = [] }: Extract<PlanOutcome, { readonly kind: "proved" }>,
+  phases: readonly Phase[],
   intent: PlanIntent,
 ): PlanOutcome | null {
-  const phases = provePhases({
-    ...change,
-    ...intent,
-    strategy,
-    pods: podLifeUnder([strategy]),
-    phases: wanted,
-  });
-  return (
-    phases &&
-    buildProved(change, { changes: change.changes, phases, switchSteps: [], strategy, attempts, tried })
-  );
+  const pods = podLifeUnder([strategy]);
+  const order = moveSwitchSteps({ ...change, ...intent, strategy, pods, phases }, switchSteps);
+  return order && buildProved(change, { ...order, strategy, attempts, tried });
 }

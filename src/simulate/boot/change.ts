@@ -37,6 +37,8 @@ export interface ChangeDetails {
   readonly requested: ReadonlyMap<HostId, RequestedWork>;
   /** Guarded work is asked for, even if none is left in `requested`. No other files are then looked for. */
   readonly isWorkRequested: boolean;
+  /** The files that a change file edits. Unlike those edited by hand, the operator may not think of deploying them. */
+  readonly editedFiles: readonly string[];
   /** The subnets that a change file moves. */
   readonly renumbered: readonly SubnetMove[];
   /** The pod networks whose manifests have other settings at the target than at the start. */
@@ -83,6 +85,7 @@ export const NO_DETAILS: ChangeDetails = {
   editsRules: false,
   requested: new Map(),
   isWorkRequested: false,
+  editedFiles: [],
   renumbered: [],
   editedPodNetworks: [],
   unloaded: { before: [], after: [] },
