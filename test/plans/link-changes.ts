@@ -50,7 +50,7 @@ export const BRIDGE_CHANGES: Readonly<Record<string, ChangeKind>> = {
   "other-nic": ({ some, site }) => {
     const movers = some.flatMap((host) => {
       const lan = linkOn(host, "lan");
-      const isStuck = host.role === "node" && site.cluster?.distribution !== "k3s";
+      const isStuck = host.hasBusybox || (host.role === "node" && site.cluster?.distribution !== "k3s");
       return lan?.name === "eth0" && vlansOn(host, lan).length === 0 && !isStuck ? lan : [];
     });
     for (const lan of movers) lan.name = "eth1";

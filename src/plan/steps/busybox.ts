@@ -29,7 +29,7 @@ function translate(words: CommandWords): CommandWords {
 const BEYOND_BUSYBOX: readonly RegExp[] = [
   /^ip neigh (?:replace|del proxy) /,
   /^ip addr .* preferred_lft /,
-  /^ip link set dev \S+ (?:type|txqueuelen|group|alias|promisc|allmulticast) /,
+  /^ip link set dev \S+ (?:type|txqueuelen|group|alias|promisc|allmulticast|broadcast) /,
   /^ip link add .* mtu (?!1500 )/,
   /^ip link add .* type (?!vlan id \d+$|vrf table \d+$)\S+ /,
   /^ip route .* (?:fastopen_no_cookie|hoplimit|initcwnd|initrwnd|quickack|window) \d/,
