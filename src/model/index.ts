@@ -142,7 +142,7 @@ export type {
 export { describePort, type FlowPort, iptablesOf, isServicePort } from "./firewall.js";
 export { fixedAddresses, fixedIpv6 } from "./fixed-addresses.js";
 export { flannelAddress } from "./flannel/address.js";
-export { areOverlaysAlike, areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
+export { areOverlaysSame, areTablesAlike } from "./flannel/alike.js";
 export {
   buildOverlayTable,
   findPeer,

@@ -66,8 +66,8 @@ function collect(others: (host: Host) => Host): string {
   return directory;
 }
 
-function planFile(directory: string, change: string): PlanFile {
-  const planned = planLive(directory, change);
+function planFile(directory: string, change: string, strategy?: "full-stop"): PlanFile {
+  const planned = planLive(directory, change, strategy);
   if (typeof planned === "string" || planned.file === null)
     throw new Error(JSON.stringify(planned).slice(0, 500));
   return planned.file;
@@ -83,7 +83,7 @@ function commandsLive(directory: string, change: string) {
   );
 }
 
-function planLive(directory: string, change: string) {
+function planLive(directory: string, change: string, strategy: "auto" | "full-stop" = "auto") {
   writeFiles(folder, { "change.yaml": `version: 1\nchanges:\n${change}` });
   const snapshot = loadSnapshot(directory);
   if (!snapshot.ok) throw new Error(snapshot.error.message);
@@ -99,7 +99,7 @@ function planLive(directory: string, change: string) {
   if (!ends.ok) return ends.error.message;
   const planned = planOpened(ends.value, {
     names: { from: ".", to: "change.yaml" },
-    strategy: "auto",
+    strategy,
     version: "0",
     overridesChecks: false,
   });
@@ -223,7 +223,7 @@ describe("changeLive", () => {
 
   it("lets flannel follow a lower MTU of the underlying link, during rollback too", () => {
     const mtu = 1400;
-    const file = planFile(collect(withDocker), `  - { hosts: role=node, mtu: ${mtu} }\n`);
+    const file = planFile(collect(withDocker), `  - { hosts: role=node, mtu: ${mtu} }\n`, "full-stop");
     const [{ operations = [], revert = [] } = {}] = file.phases.flatMap(({ steps }) => steps);
     expect(operations.map(({ command }) => command)).toEqual([
       `ip link set dev e0 mtu ${mtu}`,
