@@ -40,24 +40,26 @@ function admitting(address: string): Files {
 
 describe("A plan that needs different rules", () => {
   it.each([
-    ["an address", { ...admitting("10.0.0.2"), ...MOVE }],
+    ["an address", { ...admitting("10.0.0.2"), ...MOVE }, "auto"],
     [
       "a port",
       {
         ...withCluster("networking.firewall.allowedTCPPorts = [ 6443 2379 2380 10250 ];", "host-gw"),
         "change.yaml": "version: 1\nchanges:\n  - { cluster: c, flannelBackend: vxlan }\n",
       },
+      "full-stop",
     ],
-  ])("is refused until they are loaded, and then proved: %s", async (_, files) => {
+  ])("is refused until they are loaded, and then proved: %s", async (_, files, strategy) => {
     const folder = folderOf(files);
-    expect(await run(folder, `plan ${CHANGE} --from .`)).toMatchObject({
+    const plan = `plan ${CHANGE} --strategy ${strategy}`;
+    expect(await run(folder, `${plan} --from .`)).toMatchObject({
       code: 3,
       stdout: expect.stringMatching(wrapped(TRIED)),
     });
 
     await run(folder, `edit ${CHANGE} --rules-only -o first`);
 
-    expect((await run(folder, `plan ${CHANGE} --from first -o plan.json`)).code).toBe(0);
+    expect((await run(folder, `${plan} --from first -o plan.json`)).code).toBe(0);
     expect((await run(folder, "prove plan.json")).code).toBe(0);
   });
 
