@@ -13,24 +13,13 @@ import {
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
 import { factsOfSetup } from "#model/nodes/index.js";
 import { listMovedSessions } from "#model/pools/index.js";
-import {
-  type Caveat,
-  type ChangedFile,
-  type GuardedStep,
-  type Pin,
-  restartsDnsmasq,
-} from "#plan/file/index.js";
-import {
-  findFirewalldChanges,
-  findMovedVips,
-  listDnsmasqFiles,
-  onlyResolvesNames,
-} from "#plan/guarded/index.js";
+import { type Caveat, type ChangedFile, type Pin, restartsDnsmasq } from "#plan/file/index.js";
+import { findMovedVips } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { withoutKeptNeighbours } from "./bgp-neighbours.js";
-import { type Changed, findPins, type Searched } from "./find-pins.js";
+import { findPins, type Searched } from "./find-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, POD_ADVICE, say } from "./messages.js";
 import { withoutMovedServices, withoutMovedVip } from "./moved-vip.js";
@@ -38,12 +27,12 @@ import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
 import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
 import { withoutReplacedOptions } from "./written-by-nixos.js";
+import { listNameFiles, listUndeployed, listZones, type WritingChange } from "./written-files.js";
 
 /** A change, and the result of planning it. */
-export interface PinnedChange extends OpenedChange {
+export interface PinnedChange extends WritingChange {
   readonly outcome: PlanOutcome;
   readonly files: readonly ChangedFile[];
-  readonly guardedSteps?: readonly GuardedStep[];
 }
 
 /**
@@ -150,36 +139,6 @@ function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
     }),
     ...(tree === null ? [] : [{ host: null, ...tree }]),
   ];
-}
-
-/** The files of firewalld that the change writes. */
-function listZones(change: PinnedChange): Changed["files"] {
-  return (change.after.fleet?.hosts ?? []).flatMap((host) =>
-    findFirewalldChanges(host, change).map(({ at, path }) => ({
-      host: host.id,
-      at,
-      path,
-    })),
-  );
-}
-
-/** The files with names that guarded steps write. */
-function listNameFiles({ guardedSteps = [] }: PinnedChange): Changed["files"] {
-  return guardedSteps.flatMap(({ host, pass, files }) =>
-    files.flatMap(({ at, source }) =>
-      source !== null && (pass === "dns-servers" || onlyResolvesNames({ at }))
-        ? { host, at, path: source.path }
-        : [],
-    ),
-  );
-}
-
-/** The files of dnsmasq that a change file edits, but no step writes. Their hosts keep the old text. */
-function listUndeployed({ before, editedFiles }: PinnedChange, written: Changed["files"]): readonly string[] {
-  const { fleet, tree } = before;
-  return (tree === null ? [] : (fleet?.hosts ?? []).flatMap((host) => listDnsmasqFiles(host, tree)))
-    .map(({ path }) => path)
-    .filter((path) => editedFiles.includes(path) && !written.some((file) => file.path === path));
 }
 
 /** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */
