@@ -17,6 +17,7 @@ import { buildRenumber, buildUnjoin, inAllStages, questionIn } from "./family-qu
 import { foreseeMoves } from "./foresee-moves.js";
 import { findIdleHosts } from "./independent/idle-hosts.js";
 import { joinStages } from "./independent/join-stages.js";
+import { findMetStages } from "./independent/met-stages.js";
 import { findHostFlows, listFollowed } from "./moving-hosts.js";
 import type { RatedChange } from "./rate-flows.js";
 import { familiesOf } from "./rate-measured.js";
@@ -166,6 +167,8 @@ function answer(
   if (budget.left <= 0) return { kind: "gave-up", why: OUT_OF_WORK };
   const allowed = Math.min(budget.perPhase, budget.left);
   const work = { left: allowed };
+  // A large crowd has too few flows to repay the search for idle hosts.
+  const idleFor = alike.crowd?.isLarge ? undefined : findIdleHosts(question, () => listFollowed(rated));
   const proof = provePhase({
     hosts,
     segments,
@@ -178,8 +181,7 @@ function answer(
     mayPause: (flow) =>
       rated.rate(flow).stated !== "delivered" || rated.invariantOf(flow)?.allowsGap === true,
     labels: moved,
-    // A large crowd has too few flows to repay the search for them.
-    ...(alike.crowd?.isLarge !== true && { idleFor: findIdleHosts(question, () => listFollowed(rated)) }),
+    stagesFor: findMetStages(hosts, idleFor),
     ...(rated.moves.byOldIp.size === 0 ? {} : { hostFlowsOf: (flow) => findHostFlows(rated, flow) }),
     ...inPhase,
     start: rated.start,

@@ -22,7 +22,7 @@ import type { Relation } from "./relation.js";
 import { isDeliveredByUnion } from "./union-graph.js";
 
 /** A world, and what it is compared with if it contains unknown firewalls. */
-export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate" | "idleFor"> {
+export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate" | "stagesFor"> {
   readonly world: World;
   readonly relation: Relation | null;
 }
@@ -66,7 +66,7 @@ export function evaluateFlowOverStates(
   budget: ProofBudget,
 ): EvaluatedFlow {
   const { bound } = kind;
-  if (bound?.verdicts == null) return evaluateWithoutIdle(given, kind, budget);
+  if (bound?.verdicts == null) return evaluateMetStages(given, kind, budget);
   const isGood = isGoodOverApproximation(given.world, kind, bound);
   if (isGood && isShownByEnds(bound)) return { ...DELIVERED, verdicts: new Set(bound.verdicts) };
   const world = narrowWorld(given.world, bound.trail);
@@ -119,23 +119,22 @@ function widen(hazard: RawCounterexample, narrow: World, whole: World): RawCount
   return { ...hazard, stages, shown: new Map([...still.map((host) => [host, 0] as const), ...stages]) };
 }
 
-/** A host whose commands the flow cannot meet stays in its first stage. A counterexample is sought among all stages, to be the smallest. */
-function evaluateWithoutIdle(
-  given: Related,
-  kind: FlowKind<Requirement>,
-  budget: ProofBudget,
-): EvaluatedFlow {
-  const idle = given.idleFor?.(kind.key.to);
-  if (idle === undefined || idle.size === 0) return evaluateAroundGaps(given, kind, budget);
-  const short = evaluateAroundGaps({ ...given, world: holdStill(given.world)(idle) }, kind, budget);
+/** Skips the stages after commands that the flow cannot meet. A counterexample is sought among all stages, to be the smallest. */
+function evaluateMetStages(given: Related, kind: FlowKind<Requirement>, budget: ProofBudget): EvaluatedFlow {
+  const met = given.stagesFor?.(kind.key.to);
+  if (met === undefined || met.size === 0) return evaluateAroundGaps(given, kind, budget);
+  const short = evaluateAroundGaps({ ...given, world: keepStages(given.world)(met) }, kind, budget);
   return (short.hazard ?? short.unknown) === null ? short : evaluateAroundGaps(given, kind, budget);
 }
 
-const holdStill = memoized((world: World) =>
+const keepStages = memoized((world: World) =>
   memoized(
-    (idle: ReadonlySet<HostId>): World => ({
+    (met: ReadonlyMap<HostId, readonly number[]>): World => ({
       ...world,
-      hosts: world.hosts.map((host) => (idle.has(host.id) ? { ...host, only: [0] } : host)),
+      hosts: world.hosts.map((host) => {
+        const only = met.get(host.id);
+        return only === undefined ? host : { ...host, only };
+      }),
     }),
   ),
 );

@@ -27,8 +27,8 @@ export interface PhaseProblem {
   readonly demandOf: (flow: Flow) => Requirement | null;
   /** Whether a flow may be lost while a host that it depends on is in a cutover. By default none may. */
   readonly mayPause?: (flow: Flow) => boolean;
-  /** The hosts whose commands in this phase no flow to an address can meet. By default there are none. */
-  readonly idleFor?: (to: Ip) => ReadonlySet<HostId>;
+  /** The hosts that have commands which no flow to an address can meet, each with the stages that stand for all. By default none. */
+  readonly stagesFor?: (to: Ip) => ReadonlyMap<HostId, readonly number[]>;
   /** Destinations that no host owns; each represents all addresses in the same prefixes. */
   readonly outside?: readonly Ip[];
   /** Also checks flows with full-size packets; needed if MTUs differ. */

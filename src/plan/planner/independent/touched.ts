@@ -75,7 +75,7 @@ function findTags([old, next]: readonly Link[]): readonly number[] | null {
 }
 
 /** Stages share the values that a command leaves alone. */
-function inOneOf<T>(some: readonly T[], others: readonly T[]): readonly T[] {
+export function inOneOf<T>(some: readonly T[], others: readonly T[]): readonly T[] {
   if (some === others) return [];
   const left = new Set(some);
   const added = others.filter((item) => !left.delete(item));
