@@ -35,7 +35,15 @@ async function measure(size, kind) {
     const options = ["--change", `../site/${kind}.yaml`, "--strategy", strategy, "-o", "plan.json"];
     process.stderr.write(await run(desk, [PROGRAM, "plan", ...options]));
     const begun = Date.now();
-    const answer = await atDesk(desk, ["apply", "plan.json", "--yes", "--json", "--state", "../state"]);
+    const answer = await atDesk(desk, [
+      "apply",
+      "plan.json",
+      "--yes",
+      "--guarded",
+      "--json",
+      "--state",
+      "../state",
+    ]);
     const seconds = Math.round((Date.now() - begun) / 1000);
     return { nodes: size, kind, seconds, ...compare(join(desk, "plan.json"), readJournal(desk, answer)) };
   } finally {

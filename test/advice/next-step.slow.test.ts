@@ -107,11 +107,28 @@ describe("The last line of a plan", () => {
   });
 });
 
+it.each([
+  ["sysctls: { net.core.somaxconn: 5000 }", "--yes", true],
+  ["sysctls: { net.core.somaxconn: 5000 }", "--yes --guarded", false],
+  ["sysctls: { net.core.somaxconn: 5000 }", "--check", false],
+  ["routes: { add: [10.20.0.0/16 via 10.0.0.1] }", "--yes", false],
+  ["routes: { add: [10.20.0.0/16 via 10.0.0.1] }", "--yes --guarded", false],
+])("`apply` of a saved plan for `%s` with `%s` asks for `--guarded`: %s", async (keys, options, isAsked) => {
+  writeFiles(folder, { "change.yaml": `version: 1\nchanges: [{ hosts: n1, ${keys} }]\n` });
+  await nextOfPlan();
+  const { code, stderr } = await runHere(folder, ["apply", "plan.json", ...options.split(" "), ...NO_HOSTS]);
+  expect([code === 3, stderr.includes("add `--guarded`"), /lab.*`none`/.test(stderr)], stderr).toEqual([
+    isAsked,
+    isAsked,
+    !isAsked,
+  ]);
+});
+
 describe("`apply` without a saved plan", () => {
   it.each([
     ["--yes", 64, "There is nothing to apply"],
     ["--change change.yaml", 64, "no terminal"],
-    ["plan.json --guarded --yes", 64, "`--guarded` cannot be used with a saved plan"],
+    ["plan.json --strict --yes", 64, "`--strict` cannot be used with a saved plan"],
     ["--change change.yaml --yes --digest sha256:0", 64, "only with a saved plan"],
     ["--change change.yaml --yes --deadline soon", 64, "whole number of seconds"],
     ["--change missing.yaml --yes", 64, "does not exist"],

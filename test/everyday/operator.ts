@@ -12,7 +12,7 @@ export interface Job {
 }
 
 /** Waits for nobody, and skips the two minutes of log watching. */
-export const APPLY = "pointsman apply plan.json --yes --log-watch 0";
+export const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0";
 
 /** A user of Pointsman during one job. */
 export class Operator {
@@ -96,8 +96,7 @@ export class Operator {
 
   /** Rolls back every run of the job. */
   async rollBack(): Promise<void> {
-    for (const run of this.#runs.splice(0).reverse())
-      await this.site.sh(`pointsman rollback ${run} --yes`, 4);
+    for (const run of this.#runs.splice(0).reverse()) await this.site.sh(`pointsman rollback ${run} --yes`);
   }
 
   async #check(): Promise<readonly string[]> {

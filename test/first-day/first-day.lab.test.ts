@@ -52,7 +52,7 @@ async function leasedState(): Promise<string> {
 }
 
 async function apply(): Promise<string> {
-  return printed(await lab.run("apply", "plan.json", "--yes", "--log-watch", "0"));
+  return printed(await lab.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0"));
 }
 
 describe("the first day with a network that was not built for Pointsman", () => {

@@ -106,7 +106,7 @@ it("a change survives a new instance ID if its advice is followed, and only then
     "site/change.yaml": `version: 1\nchanges: [{ hosts: [${HOSTS.join(", ")}], prefix: 23, gateway: 10.7.0.254 }]\n`,
   });
   const planned = await run("plan", "--change", "change.yaml", "-o", "plan.json");
-  const applied = await run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh);
+  const applied = await run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh);
   const adviceFor = (host: Host): string => {
     const [advice = ""] = new RegExp(`${host}: eth0 .*?\\)`).exec(planned) ?? [];
     expect(advice, planned).not.toBe("");

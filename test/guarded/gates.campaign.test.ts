@@ -23,7 +23,7 @@ async function apply(entry: object, code: number): Promise<string> {
 }
 
 async function applyPlan(code: number): Promise<string> {
-  const line = "pointsman apply plan.json --yes --log-watch 0 --skip-check etcd-snapshot 2>&1";
+  const line = "pointsman apply plan.json --yes --guarded --log-watch 0 --skip-check etcd-snapshot 2>&1";
   return (await site.sh(line, code)).replaceAll(/\s+/g, " ");
 }
 

@@ -44,7 +44,15 @@ describe("A guarded change on booted hosts", () => {
       entry: { files: [{ from: "source", to: "/etc/nftables.conf" }] },
     });
     expect(text).toContain(`${STORAGE}, ports 2049, 5432, used by n2`);
-    const applied = await site.run("apply", "plan.json", "--gate-timeout", "10", "--json", ...options);
+    const applied = await site.run(
+      "apply",
+      "plan.json",
+      "--guarded",
+      "--gate-timeout",
+      "10",
+      "--json",
+      ...options,
+    );
     expect(applied.code, applied.stdout + applied.stderr).toBe(4);
     expect(applied.stdout).toContain(`\`n2\` cannot reach \`${STORAGE}:2049\``);
     expect(site.armedIn(JSON.parse(applied.stdout).run)).toEqual(["n2"]);
@@ -62,7 +70,7 @@ describe("A guarded change on booted hosts", () => {
         check: "nft list table inet site",
       },
     });
-    const applying = site.run("apply", "plan.json", "--log-watch", "0", "--json", ...options);
+    const applying = site.run("apply", "plan.json", "--guarded", "--log-watch", "0", "--json", ...options);
     await expect
       .poll(() => site.on("n2", "nft list tables"), { timeout: 120_000, interval: 1000 })
       .toContain("site");
@@ -85,7 +93,7 @@ describe("A guarded change on booted hosts", () => {
     ]);
     expect(users.stdout).toBe("hosts/n2/traffic.json\n");
     const back = await site.run("rollback", ...options);
-    expect(back.code, back.stdout + back.stderr).toBe(4);
+    expect(back.code, back.stdout + back.stderr).toBe(0);
     expect(await findChanges(site, before)).toEqual([]);
   });
 });

@@ -8,7 +8,7 @@ import { findChanges } from "./trials.js";
 
 const site = new GuardedSite("gplat");
 const SSH = ["--ssh-config", site.sshConfig];
-const APPLY = ["apply", "plan.json", "--yes", "--log-watch", "0", ...SSH];
+const APPLY = ["apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...SSH];
 const ROLLBACK = ["rollback", "--yes", ...SSH];
 
 const MODULE = `{
@@ -67,7 +67,7 @@ describe("A guarded plan", () => {
     const before = await site.state();
     await expectRun(0, ...APPLY);
     expect(await findChanges(site, before)).toContain("+ n2: net.core.somaxconn = 999");
-    await expectRun(4, ...ROLLBACK);
+    await expectRun(0, ...ROLLBACK);
     expect(await findChanges(site, before)).toEqual([]);
   });
 
@@ -86,7 +86,7 @@ describe("A guarded plan", () => {
     await expectRun(4, ...APPLY, "--system", `nix=${idle}`);
     await expectRun(0, ...APPLY, "--system", `nix=${system}`);
     expect(await systems()).toEqual([system, system]);
-    await expectRun(4, ...ROLLBACK);
+    await expectRun(0, ...ROLLBACK);
     expect(await systems()).toEqual(before);
   });
 

@@ -59,7 +59,7 @@ afterAll(() => home.remove(), 300_000);
 
 async function must(...words: readonly string[]): Promise<string> {
   const { code, stdout, stderr } = await home.run(...words);
-  expect(code, `${words.join(" ")}\n${stdout}${stderr}`).toBe(words[0] === "rollback" ? 4 : 0);
+  expect(code, `${words.join(" ")}\n${stdout}${stderr}`).toBe(0);
   return stdout + stderr;
 }
 
@@ -224,7 +224,14 @@ describe("Hosts with NetworkManager", () => {
     old = await ownNetworks();
     await plan();
     await home.on("n3", "nmcli connection modify --temporary br0 ipv4.dns 10.7.0.1");
-    const refused = await home.run("apply", "plan.json", "--yes", "--ssh-config", home.sshConfig);
+    const refused = await home.run(
+      "apply",
+      "plan.json",
+      "--yes",
+      "--guarded",
+      "--ssh-config",
+      home.sshConfig,
+    );
     await home.reboot(["n3"]);
     await home.on("n3", "nm-online -qs");
     expect(refused.stdout + refused.stderr).toContain("NetworkManager manages `br0`");
@@ -234,7 +241,7 @@ describe("Hosts with NetworkManager", () => {
   it("have the new network for good after `apply`", async () => {
     await addForeign();
     await plan();
-    expect(await withoutLoss("apply", "plan.json", "--log-watch", "0")).toMatch(/^Done: /m);
+    expect(await withoutLoss("apply", "plan.json", "--guarded", "--log-watch", "0")).toMatch(/^Done: /m);
     for (const network of await ownNetworks())
       expect(network).toMatch(/\/16 brd.*default via 10\.7\.0\.254/s);
     expect(
@@ -273,7 +280,17 @@ describe("Hosts with NetworkManager", () => {
     const before = await wiring();
     writeFileSync(join(home.desk, "change.yaml"), BRIDGES);
     await plan();
-    await must("apply", "plan.json", "--log-watch", "0", "--sync", "--yes", "--ssh-config", home.sshConfig);
+    await must(
+      "apply",
+      "plan.json",
+      "--guarded",
+      "--log-watch",
+      "0",
+      "--sync",
+      "--yes",
+      "--ssh-config",
+      home.sshConfig,
+    );
     const after = await wiring();
     expect(after.map((text) => /default via \S+ dev (\w+)/.exec(text)?.[1])).toEqual(["br0", "br0", "eth0"]);
     expect(await home.on("n1", `stat -c %a ${KEYFILES}/br0.nmconnection`)).toBe("600");

@@ -157,7 +157,7 @@ export class IncidentLab {
   /** Starts `apply` for a plan; systems are written if given. */
   apply(plan: string, systems: readonly string[], ...options: readonly string[]): Started {
     const written = systems.length === 0 ? ["--persist", "never"] : systems;
-    const all = [...this.#reach(), "--yes", "--log-watch", "0", ...written, ...options];
+    const all = [...this.#reach(), "--yes", "--guarded", "--log-watch", "0", ...written, ...options];
     return this.pointsman("apply", plan, "--fleet", this.fleetFile, ...all);
   }
 

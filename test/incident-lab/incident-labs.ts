@@ -129,7 +129,7 @@ async function runOnce(
     if (hasNewRoutes(old.get(node) ?? "") || !hasNewRoutes(after.get(node) ?? ""))
       throw new Error(`a clean run did not make the change: ${after.get(node)}`);
   const back = await lab.rollback().ended;
-  if (back.code !== 4) throw new Error(`rollback of a clean run ended with ${back.code}: ${back.stdout}`);
+  if (back.code !== 0) throw new Error(`rollback of a clean run ended with ${back.code}: ${back.stdout}`);
   await lab.waitForEtcd();
   return { ends: { old, new: after }, entries };
 }

@@ -105,7 +105,7 @@ describe("the incident on real hosts", () => {
 
   it("is fully rolled back, including files, even on the node that has rebooted since", async () => {
     const taken = await lab.rollback().ended;
-    expect(taken.code, taken.stdout + taken.stderr).toBe(4);
+    expect(taken.code, taken.stdout + taken.stderr).toBe(0);
     expect(await lab.networks()).toEqual(before);
     expect(await Promise.all(NODES.map(([node]) => lab.bootsNext(node)))).toEqual(booted);
   });

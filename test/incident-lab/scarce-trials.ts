@@ -97,7 +97,7 @@ export function scarce(what: Scarce, when: "before" | Moment): Work {
       ...wrongEnd(whole, isNew),
       ...(await problemsAt(lab, isNew ? ends.new : ends.old)),
     ];
-    const back = isNew ? expectCode(await lab.rollback().ended, 4) : [];
+    const back = isNew ? expectCode(await lab.rollback().ended, 0) : [];
     const left = isNew ? await problemsAt(lab, ends.old) : [];
     const isKept = (await filesOfHypervisor(lab)) === hypervisor;
     return {

@@ -32,7 +32,7 @@ export function stoppedWhole(name: string, options: readonly string[]): Work {
         ...(standsTogether(stood, ran) ? [] : [`k3s never stood still everywhere: ${JSON.stringify(stood)}`]),
         ...expectCode(applied, 0),
         ...atNew,
-        ...expectCode(await lab.rollback().ended, 4),
+        ...expectCode(await lab.rollback().ended, 0),
         ...(await problemsAt(lab, ends.old)),
       ],
       whole,
@@ -123,7 +123,7 @@ export async function attemptRolledBack(lab: IncidentLab, by: "controller" | "de
       ...(hasSwitched ? [] : ["not every node applied the change"]),
       ...(isFooled ? [] : ["no node took the stranger for the router: nothing was to be noticed"]),
       ...(seconds <= DEADLINE_SECONDS + 2 ? [] : [`taken back after ${seconds.toFixed(1)} s`]),
-      ...expectCode(back, 4),
+      ...expectCode(back, by === "controller" ? 4 : 0),
       ...(await problemsAt(lab, old)),
     ],
     whole: wholeOf(await fleetFacts(lab), { old, new: old }),
@@ -184,7 +184,7 @@ export async function virtualAddressSurvives(lab: IncidentLab, promote: 0 | 1): 
       ...promotions.flatMap((found) => (found === wanted ? [] : [`promote_secondaries was ${found}`])),
       ...expectCode(applied, 0),
       ...(wide.includes("inet 10.10.0.2/8 ") && wide.includes(`inet ${VIRTUAL}/`) ? [] : [`at /8: ${wide}`]),
-      ...expectCode(back, 4),
+      ...expectCode(back, 0),
       ...(after.includes("inet 10.10.0.2/16 ") && after.includes(`inet ${VIRTUAL}/`)
         ? []
         : [`back: ${after}`]),

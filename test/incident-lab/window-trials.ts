@@ -81,7 +81,7 @@ export function rebooted({ node, moment, how, after }: Reboot): Work {
       after === "controller alive"
         ? expectCode(ended, 4)
         : after === "rollback"
-          ? expectCode(await lab.rollback().ended, 4)
+          ? expectCode(await lab.rollback().ended, 0)
           : await resumedNew(ready);
     return {
       what: `${node} boots ${how} when ${moment}, ${after}`,
@@ -110,7 +110,7 @@ async function resumedNew(ready: ReadyLab): Promise<readonly string[]> {
   return [
     ...expectCode(resumed, 0),
     ...atNew.map((problem) => `resumed: ${problem}`),
-    ...expectCode(await ready.lab.rollback().ended, 4),
+    ...expectCode(await ready.lab.rollback().ended, 0),
   ];
 }
 
@@ -143,12 +143,12 @@ export function killedAtEntry(entry: number, afterMs: number, out: Fix): Work {
     const wanted = isResumed ? "new" : "old";
     const own = [
       // A finished run is not resumed; one that changed nothing has nothing to roll back.
-      ...(isResumed ? expectCode(said, isOver ? 3 : 0) : expectCode(said, 3, 4)),
+      ...(isResumed ? expectCode(said, isOver ? 3 : 0) : expectCode(said, 0, 3)),
       ...(whole === wanted ? [] : [`expected all ${wanted}, found ${whole}`]),
       ...(await problemsAt(lab, ends[wanted])),
     ];
     const seconds = since(struck);
-    const back = isResumed ? expectCode(await lab.rollback().ended, 4) : [];
+    const back = isResumed ? expectCode(await lab.rollback().ended, 0) : [];
     const left = isResumed ? await problemsAt(lab, ends.old) : [];
     return {
       what: `killed ${afterMs} ms after entry ${entry}, at entry ${reached.length}, ${out}`,
@@ -227,7 +227,7 @@ export function leftAlone(moment: Moment): Work {
         ...live,
         ...differencesFrom(ends.old, alone),
         ...(worst <= GRACE_SECONDS ? [] : [`expected at most ${GRACE_SECONDS} s behind the deadline`]),
-        ...expectCode(await lab.rollback().ended, 4),
+        ...expectCode(await lab.rollback().ended, 0),
         ...(await problemsAt(lab, ends.old)),
       ],
       whole: wholeOf(alone, ends),

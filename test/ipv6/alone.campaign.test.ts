@@ -71,6 +71,6 @@ it("gives hosts without IPv4 a new prefix over SSH to their old addresses, and r
   await atDesk("plan --fleet pointsman.yaml --snapshot live --from old --to new -o plan.json");
   await atDesk(`apply plan.json --fleet pointsman.yaml --yes --state state --log-watch 0 ${ssh}`);
   await expectNetwork("fd00:10");
-  await atDesk("rollback --yes --state state", 4);
+  await atDesk("rollback --yes --state state");
   await expectNetwork("fd00:9");
 });

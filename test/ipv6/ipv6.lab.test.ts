@@ -125,7 +125,7 @@ it("proves an IPv6-only change, measures it, writes it, and rolls it back", asyn
   expect([again.code, again.output]).toEqual([7, expect.stringContaining("is already applied")]);
 
   const back = pointsman("rollback", "--yes", "--state", "state");
-  expect(back.code, back.output).toBe(4);
+  expect(back.code, back.output).toBe(0);
   expect(await states()).toEqual(expectedState("fd00:9"));
 }, 300_000);
 
@@ -149,6 +149,6 @@ it("gives hosts a new address in their current network, then the old one again",
   expect(applied.code, applied.output).toBe(0);
   expect(await addresses()).toEqual(["10.9.0.21/16", "10.9.0.22/16", "10.9.0.23/16"]);
   const back = pointsman("rollback", "--yes", "--state", "state");
-  expect(back.code, back.output).toBe(4);
+  expect(back.code, back.output).toBe(0);
   expect(await addresses()).toEqual(["10.9.0.1/16", "10.9.0.2/16", "10.9.0.3/16"]);
 }, 300_000);

@@ -12,7 +12,7 @@ const ROLLED_BACK = 4;
 const HOUR = 3_600_000;
 const NETPLAN = "/etc/netplan/50-lan.yaml";
 const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
-const APPLY = `pointsman apply plan.json ${RUN} --log-watch 1`;
+const APPLY = `pointsman apply plan.json --guarded ${RUN} --log-watch 1`;
 
 interface Change {
   readonly name: string;
@@ -92,7 +92,7 @@ async function plan({ entry, resets }: Change): Promise<void> {
 }
 
 function rollBack(options = ""): Promise<string> {
-  return site.sh(`pointsman rollback ${RUN} ${options}`, ROLLED_BACK);
+  return site.sh(`pointsman rollback ${RUN} ${options}`);
 }
 
 /** Everything in which a change or its rollback must show. A member ignores `--initial-cluster` once it has joined. */

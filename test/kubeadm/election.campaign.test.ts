@@ -2,7 +2,6 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { EXIT } from "#output/terminal/index.js";
 import { KubeadmSite } from "./cluster.js";
 import { awaitHolders, failOver, useKubeVip } from "./kube-vip.js";
 import { useVip } from "./virtual-endpoint.js";
@@ -42,10 +41,10 @@ async function expectOneHolderEach(): Promise<void> {
 }
 
 async function applyAndRollBack(between: () => Promise<void>): Promise<void> {
-  await site.sh(`pointsman apply plan.json --log-watch 1 ${RUN}`);
+  await site.sh(`pointsman apply plan.json --guarded --log-watch 1 ${RUN}`);
   await expectOneHolderEach();
   await between();
-  await site.sh(`pointsman rollback ${RUN}`, EXIT.rolledBack);
+  await site.sh(`pointsman rollback ${RUN}`);
   await expectOneHolderEach();
 }
 

@@ -44,14 +44,14 @@ it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
   const started = `timeout 300 sh -c 'until grep -qs -e -p1 ../state/*/runs/*/journal*; do sleep 0.2; done'`;
   const kill = ending.startsWith("kill") ? `${started}; sleep ${killAt}; kill -9 $!;` : "";
   const [applied] = await Promise.all([
-    site.attempt("operator", `pointsman apply plan.json --log-watch 0 ${RUN} & ${kill} wait $!`),
+    site.attempt("operator", `pointsman apply plan.json --guarded --log-watch 0 ${RUN} & ${kill} wait $!`),
     ...failovers.map((seconds, index) => site.sh(started).then(() => stopHolder(index, seconds))),
   ]);
   const command = ending.split(" ").at(-1);
   const last = command === "done" ? applied : await site.attempt("operator", `pointsman ${command} ${RUN}`);
   process.stdout.write(`seed ${seed}: ${JSON.stringify(trial)} exited ${applied.code}, ${last.code}\n`);
   await site.expectOneHolderEach();
-  expect(last.code, last.stdout + last.stderr).toBe(command === "rollback" ? EXIT.rolledBack : EXIT.done);
+  expect(last.code, last.stdout + last.stderr).toBe(EXIT.done);
 });
 
 /** Each job goes back and forth between two states, so any run can follow any other. */

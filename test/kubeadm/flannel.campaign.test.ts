@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { type Backend, FlannelSite } from "./flannel-site.js";
 
-const [REFUSED, ROLLED_BACK] = [3, 4];
+const REFUSED = 3;
 const HOUR = 3_600_000;
 const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
 const OVERWRITE = "flannel.alpha.coreos.com/public-ip-overwrite";
@@ -115,10 +115,10 @@ async function readState(): Promise<string> {
 }
 
 /** Runs a command under load, and returns its figures. The time until the cluster is healthy again counts too. */
-async function measure({ lostOfApi = 0 }: Row, command: string, code: number): Promise<string> {
+async function measure({ lostOfApi = 0 }: Row, command: string): Promise<string> {
   const start = Date.now();
   expect
-    .soft(await site.sh(`pointsman ${command} ${RUN} 2>&1`, code))
+    .soft(await site.sh(`pointsman ${command} ${RUN} 2>&1`))
     .not.toMatch(/Manual steps(?! remain \(leftovers)/);
   const seconds = Math.round((Date.now() - start) / 1000);
   await site.awaitHealthy();
@@ -145,7 +145,7 @@ async function applyAndRollBack(row: Row): Promise<void> {
   expect(before).not.toMatch(row.comes);
   expect.soft(await plan(row.entry)).not.toContain("# by hand");
   expect(JSON.parse(site.read("plan.json")).result).toBe("proved");
-  const forward = await measure(row, "apply plan.json --log-watch 0", 0);
+  const forward = await measure(row, "apply plan.json --log-watch 0");
   const after = await readState();
   expect.soft(after).toMatch(row.comes);
   if (row.goes) expect.soft(after).not.toMatch(row.goes);
@@ -153,7 +153,7 @@ async function applyAndRollBack(row: Row): Promise<void> {
     await site.restartFlannel(row.restarts);
     await site.awaitHealthy();
   }
-  const back = await measure(row, "rollback", ROLLED_BACK);
+  const back = await measure(row, "rollback");
   process.stdout.write(`${expect.getState().currentTestName}: apply ${forward}; rollback ${back}\n`);
   expect(await readState()).toBe(before);
 }

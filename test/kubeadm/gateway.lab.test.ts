@@ -49,7 +49,7 @@ describe("A real kubeadm cluster", () => {
     await site.sh("pointsman apply plan.json --yes --log-watch 0");
     expect(await gateways()).toEqual(Array(4).fill("10.10.0.2"));
     expect(await site.sh("curl -fsS -m 30 http://10.10.0.21:30080/")).toMatch(/^web-/);
-    await site.sh("pointsman rollback --yes", 4);
+    await site.sh("pointsman rollback --yes");
     expect(await gateways()).toEqual(Array(4).fill("10.10.0.1"));
     for (const [kind, { sent, failures }] of Object.entries(await site.requests(since))) {
       expect(sent, kind).toBeGreaterThan(0);

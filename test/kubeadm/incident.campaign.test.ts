@@ -2,7 +2,6 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { KubeadmSite } from "./cluster.js";
 
 const HOUR = 3_600_000;
-const ROLLED_BACK = 4;
 const CHANGE = `version: 1
 changes:
   - { hosts: all, within: 10.10.0.0/24, prefix: 20 }
@@ -39,7 +38,7 @@ it("Six nodes get a wider prefix and two static routes while the cluster runs, a
   const since = Date.now();
   expect(await site.sh("pointsman apply plan.json --yes")).toContain("Done");
   expect(await readNodes()).toEqual(["/20 /20 10.10.9.0/24 10.10.9.0/24 192.168.50.0/24 192.168.50.0/24"]);
-  await site.sh("pointsman rollback --yes", ROLLED_BACK);
+  await site.sh("pointsman rollback --yes");
   expect(await readNodes()).toEqual(["/24 /24"]);
   const { api, ...others } = await site.requests(since);
   process.stdout.write(`${JSON.stringify({ api, ...others })}\n`);

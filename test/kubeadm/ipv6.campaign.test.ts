@@ -8,7 +8,6 @@ import type { KubeadmOptions } from "./design.js";
 import { startBalancer } from "./start-balancer.js";
 import { useVip } from "./virtual-endpoint.js";
 
-const ROLLED_BACK = 4;
 const RUN = '--yes --state ../state --ssh-config "$SSH_CONFIG"';
 const PREFIX = {
   entry:
@@ -54,9 +53,9 @@ describe("A kubeadm cluster gets a new IPv6 prefix, and gives it back", () => {
         await site.init();
         site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
         expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
-        await expectNoOutage(site, options, `pointsman apply plan.json ${RUN} --log-watch 0`, 0);
+        await expectNoOutage(site, options, `pointsman apply plan.json --guarded ${RUN} --log-watch 0`, 0);
         expect.soft(await readState(site)).toBe(before.replaceAll(from, to));
-        await expectNoOutage(site, options, `pointsman rollback ${RUN}`, ROLLED_BACK);
+        await expectNoOutage(site, options, `pointsman rollback ${RUN}`, 0);
         expect(await readState(site)).toBe(before);
       }
     } catch (error) {

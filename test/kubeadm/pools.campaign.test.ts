@@ -8,7 +8,7 @@ import { startBalancer } from "./start-balancer.js";
 
 const [FOUND, ROLLED_BACK] = [3, 4];
 const LIMIT_MS = 900_000;
-const APPLY = "pointsman apply plan.json --yes --log-watch 0";
+const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0";
 
 const log = join(mkdtempSync(join(tmpdir(), "pools-campaign-")), "commands.log");
 const site = new KubeadmSite({ name: "pools", servers: 1, log });
@@ -109,7 +109,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
     await site.sh(APPLY);
     await expectServices({ ...START, ...(await readMoved()) });
     expect(await readObjects()).toContain(`${range(150, 159)} 10.10.0.140`);
-    await site.sh("pointsman rollback --yes", ROLLED_BACK);
+    await site.sh("pointsman rollback --yes");
     await expectServices();
     expect(await readObjects()).toBe(before);
   });
@@ -122,7 +122,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
     expect(await readObjects()).toContain(range(200, 219));
     await expect.poll(readObjects, { timeout: 180_000, interval: 3000 }).toBe(before);
     await expectServices();
-    await site.sh("pointsman rollback --yes", ROLLED_BACK);
+    await site.sh("pointsman rollback --yes");
   });
 
   it("follow a renumbering and its rollback, and each Service keeps its host number", async () => {
@@ -134,7 +134,7 @@ describe("The address pools of a real cluster", { timeout: LIMIT_MS }, () => {
     await expectServices(START, "10.20.0");
     expect(await readObjects()).toBe(before.replaceAll("10.10.", "10.20."));
     expect.soft(site.read("pools.yaml")).toBe((OLD + L2).replaceAll("10.10.", "10.20."));
-    await site.sh("pointsman rollback --yes --sync", ROLLED_BACK);
+    await site.sh("pointsman rollback --yes --sync");
     await expectServices();
     expect([await readObjects(), site.read("pools.yaml")]).toEqual([before, OLD + L2]);
   });

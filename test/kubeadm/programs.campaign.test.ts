@@ -45,9 +45,9 @@ describe.each(Object.entries(SETUPS))("%s", (_, setup) => {
   it.each(jobs)("%s", async (_, entryFor) => {
     await plan(entryFor(await site.findHolder()));
     const before = await site.readState();
-    await measure("apply plan.json --log-watch 0", EXIT.done);
+    await measure("apply plan.json --guarded --log-watch 0", EXIT.done);
     expect.soft(await site.readState()).not.toBe(before);
-    await measure("rollback", EXIT.rolledBack);
+    await measure("rollback", EXIT.done);
     expect(await site.readState()).toBe(before);
   });
 });

@@ -63,7 +63,7 @@ function findName(): string {
 async function apply(entry: string, options = ""): Promise<void> {
   await plan(entry);
   const start = Date.now();
-  await site.sh(`pointsman apply plan.json --sync --log-watch 0 ${options} ${RUN}`, EXIT.done);
+  await site.sh(`pointsman apply plan.json --guarded --sync --log-watch 0 ${options} ${RUN}`, EXIT.done);
   const seconds = Math.round((Date.now() - start) / 1000);
   const counts = Object.entries(await site.requests(start));
   const lost = counts.map(([kind, { failed, sent }]) => `${kind} ${failed}/${sent}`);

@@ -2,7 +2,6 @@ import { appendFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
-import { EXIT } from "#output/terminal/index.js";
 import { KubeadmSite } from "./cluster.js";
 import { useKubeVip } from "./kube-vip.js";
 import { useVip } from "./virtual-endpoint.js";
@@ -65,13 +64,13 @@ async function moveAndRollBack(entry: string, to: string, lost: object): Promise
   const before = await readState();
   site.write("change.yaml", `version: 1\nchanges:\n  - { ${entry} }\n`);
   expect(await site.sh("pointsman plan --change change.yaml -o plan.json")).not.toContain("# by hand");
-  expect.soft(await run("apply plan.json --log-watch 1")).toMatchObject(lost);
+  expect.soft(await run("apply plan.json --guarded --log-watch 1")).toMatchObject(lost);
   const after = await readState();
   expect.soft(after).not.toContain(VIP);
   expect.soft(after).toContain(`controlPlaneEndpoint: ${to}:6443`);
   expect.soft(after.split("\n").filter((line) => line === `${to}/32`)).toHaveLength(1);
   await expectProxiesAt(to);
-  expect.soft(await run("rollback", EXIT.rolledBack)).toMatchObject(lost);
+  expect.soft(await run("rollback")).toMatchObject(lost);
   expect(await readState()).toBe(before);
   await expectProxiesAt(VIP);
 }

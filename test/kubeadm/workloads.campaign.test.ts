@@ -5,7 +5,7 @@ import { KubeadmSite } from "./cluster.js";
 import { consoleSessions } from "./console-sessions.js";
 
 const site = new KubeadmSite({ name: "wl", servers: 1 });
-const APPLY = "pointsman apply plan.json --yes --log-watch 0 --state ../state";
+const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0 --state ../state";
 const ALL = [
   "api",
   "cluster-dns",
@@ -140,6 +140,6 @@ describe("On a real cluster, the gates", () => {
     expect(kindsThatAre("gone", readings)).toEqual(
       expect.arrayContaining(["load-balancer", "node-port", "service"]),
     );
-    await site.sh("pointsman rollback --yes --state ../state", 4);
+    await site.sh("pointsman rollback --yes --state ../state");
   });
 });

@@ -6,7 +6,7 @@ import { CHANGES, type Change } from "./changes.js";
 import { type Loss, lossesDuring, readHosts } from "./observe.js";
 import { Site } from "./site.js";
 
-const APPLY = "pointsman apply plan.json --yes --log-watch 0 --request-timeout 300";
+const APPLY = "pointsman apply plan.json --yes --guarded --log-watch 0 --request-timeout 300";
 const ROLLED_BACK = 4;
 
 const THROUGH_THE_ROUTER = ["vm 10.9.0.1", "pve 10.9.0.1", "ubu 10.9.0.1"];
@@ -62,10 +62,7 @@ it.each(CHANGES.map((change) => [change.title, change] as const))(
     for (const target of change.reaches) await site.inGuest(`at $pve ping -c1 -W60 ${target}`);
     expect.soft(await readHosts(site), "after a cold start").toEqual(applied);
 
-    expectDeclared(
-      await lossesDuring(site, flows, () => site.sh("pointsman rollback --yes", ROLLED_BACK)),
-      plan,
-    );
+    expectDeclared(await lossesDuring(site, flows, () => site.sh("pointsman rollback --yes")), plan);
     expect(await readHosts(site), "after the rollback").toEqual(before);
   },
 );

@@ -107,7 +107,7 @@ async function plan(changes: string): Promise<string> {
   return printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json"));
 }
 
-const APPLY = ["apply", "plan.json", "--yes", "--log-watch", "0"] as const;
+const APPLY = ["apply", "plan.json", "--yes", "--guarded", "--log-watch", "0"] as const;
 
 /** A request that fails and works the second time is a fault too. */
 async function apply(): Promise<void> {
@@ -150,7 +150,7 @@ describe("A router with OpenWrt", () => {
       const after = await routerState();
       for (const fact of [has, "10.77.0.0/24 via", "192.168.1.100/32", "wlan0"])
         expect(after).toContain(fact);
-      expect(printed(await lab.run("rollback", "--yes"), ROLLED_BACK)).toMatch(/^Rolled back: /);
+      expect(printed(await lab.run("rollback", "--yes"))).toMatch(/^Rolled back: /);
       expect(await routerState()).toBe(before);
       expect(await bridgeIndex()).toBe(bridge);
     },
@@ -171,7 +171,7 @@ describe("A router with OpenWrt", () => {
     await expect.poll(status, PATIENTLY).not.toMatch(/ (switched|reverting) /);
     expect(await status()).toMatch(/ reverted .* note the rollback timer expired$/m);
     expect(await routerState()).toBe(before);
-    expect(printed(await lab.run("rollback", "--yes"), ROLLED_BACK)).toMatch(/^Rolled back: /);
+    expect(printed(await lab.run("rollback", "--yes"))).toMatch(/^Rolled back: /);
   });
 
   it("never loads a line that is in its file but not in the plan", async () => {

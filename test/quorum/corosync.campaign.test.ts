@@ -62,7 +62,7 @@ it("moves corosync's only link to a new subnet and back, and no member ever leav
   await applied;
   expect(await site.on("n2", "corosync-cfgtool -s; ip -4 addr")).not.toContain("10.8.0.");
   expect(await site.takeHaLog()).toEqual(HA_CYCLE);
-  const back = expectExit(site.control("rollback"), 4);
+  const back = expectExit(site.control("rollback"), 0);
   await follow(await awaitQuestion(3), 9);
   await back;
   expect(await site.on("n2", "corosync-cfgtool -s; ip -4 addr")).not.toContain("10.9.0.");
@@ -103,7 +103,7 @@ it("stops HA for a rollback if it has become active since the run", async () => 
   await expectExit(site.apply(), 0);
   expect(await site.takeHaLog()).toEqual([]);
   await site.onAll("echo 'vm: 100' >/etc/pve/ha/resources.cfg");
-  await expectExit(site.control("rollback"), 4);
+  await expectExit(site.control("rollback"), 0);
   expect(await site.takeHaLog()).toEqual(HA_CYCLE);
 });
 
@@ -112,7 +112,7 @@ it("leaves HA running if a second link is left alone", async () => {
   const ring = await site.ringId();
   await site.plan(JUMBO);
   await expectExit(site.apply(), 0);
-  await expectExit(site.control("rollback"), 4);
+  await expectExit(site.control("rollback"), 0);
   expect(await site.takeHaLog()).toEqual([]);
   expect(await site.ringId()).toBe(ring);
   await site.reload({ 0: 8 });
@@ -138,5 +138,5 @@ it("restores the network and then starts HA after the controller has died", asyn
   );
   const states = async () => (await site.onAll("systemctl is-active pve-ha-crm pve-ha-lrm || :")).join();
   await expect.poll(states, PATIENT).not.toMatch(/inactive|activating/);
-  await expectExit(site.control("rollback"), 4);
+  await expectExit(site.control("rollback"), 0);
 });

@@ -97,7 +97,7 @@ export class CorosyncSite extends SmallHome {
   }
 
   apply(...options: readonly string[]): Promise<Run> {
-    return this.control("apply", "plan.json", "--log-watch", "0", ...options);
+    return this.control("apply", "plan.json", "--guarded", "--log-watch", "0", ...options);
   }
 
   /** Runs a command that drives a run. Its `stdout` has all that it printed. */

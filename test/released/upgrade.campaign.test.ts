@@ -49,7 +49,7 @@ describe.each(Object.entries(RELEASES))("Of release %s, this version rolls back"
     await apply(program);
     expect(await readHosts()).not.toEqual(before);
 
-    await expectExit(4, [...programIn(ROOT), "rollback", "--yes", ...PLACES]);
+    await expectExit(0, [...programIn(ROOT), "rollback", "--yes", ...PLACES]);
     expect(await readHosts()).toEqual(before);
     await home.reboot(HOSTS);
     await expect.poll(readHosts).toEqual(before);

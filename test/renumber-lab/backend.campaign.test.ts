@@ -1,6 +1,5 @@
 import { join } from "node:path";
 import { afterAll, expect, it } from "vitest";
-import { EXIT } from "#output/terminal/index.js";
 import { MASQUERADE_PODS } from "../builders/masquerade-pods.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { podLinks, silentPods, watchPods } from "./inspection.js";
@@ -32,7 +31,7 @@ it.each([
       expectSuccess(await lab.apply(path, "--log-watch", "0").ended);
       expect(await podLinks(lab)).toEqual([links[1]]);
 
-      expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+      expectSuccess(await lab.rollback().ended);
       await expect.poll(() => podLinks(lab)).toEqual([links[0]]);
       const gaps = (await pods.stop()).map((flow) => flow.gaps);
       process.stdout.write(`${from} to ${to} and back: ${JSON.stringify(gaps)}\n`);
@@ -68,7 +67,7 @@ it("A lone server without `config.yaml` gets its new backend in a drop-in, and k
       `${unit}\n/etc/rancher/k3s/config.yaml.d/unit-k3s.yaml:flannel-backend: host-gw`,
     );
     expect([await podLinks(lab), await silentPods(lab)]).toEqual([["eth0"], []]);
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     expect(await settings()).toBe(unit);
     await expect.poll(() => podLinks(lab)).toEqual(["flannel.1"]);
   } finally {
@@ -88,7 +87,7 @@ it("Two etcd members change backend and MTU in one full stop, and back", async (
     );
     expectSuccess(await lab.apply(hurry(path, { timeoutSeconds: 30 }), "--log-watch", "0").ended);
     expect([await podLinks(lab), await silentPods(lab)]).toEqual([["eth0"], []]);
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     expect(await podLinks(lab)).toEqual(["flannel.1"]);
     await expectAt(lab, "before");
   } finally {
@@ -118,7 +117,7 @@ it("A left-over `flannel.1` cuts no pods in a renumbering, nor in its rollback",
     );
     expectSuccess(await lab.apply(await quickPlan(lab, "--snapshot", live), "--log-watch", "0").ended);
     await expectAt(lab, "after");
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
   } finally {
     await lab.remove();
@@ -137,7 +136,7 @@ it("flannel goes from VXLAN to WireGuard's link and back, and pods reach each ot
     const pods = watchPods(lab);
     expectSuccess(await lab.apply(path, "--log-watch", "0").ended);
     expect(await tunnels()).toEqual(["flannel-wg", "flannel-wg"]);
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     expect(await tunnels()).toEqual(["flannel.1", "flannel.1"]);
     const flows = await pods.stop();
     process.stdout.write(`to WireGuard and back: ${JSON.stringify(flows.map(({ gaps }) => gaps))}\n`);

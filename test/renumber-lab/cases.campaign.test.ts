@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { RenumberLab, type RenumberOptions } from "./renumber-lab.js";
-import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK, readJournal } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, quickPlan, readJournal } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const { places, remove } = testPlaces("recas");
@@ -31,7 +31,7 @@ describe("A cluster is renumbered and rolled back", () => {
       await expectAt(lab, "after");
 
       lab.pointNamesAt("after");
-      expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+      expectSuccess(await lab.rollback().ended);
       await expectAt(lab, "before");
       expect((await writers?.verdict())?.lost ?? []).toEqual([]);
     } finally {
@@ -68,7 +68,7 @@ it.each([
       await expectAt(lab, "after");
       expect(await clients()).toBe("1");
 
-      expectSuccess(await lab.rollback("--restart-timeout", "400").ended, ROLLED_BACK);
+      expectSuccess(await lab.rollback("--restart-timeout", "400").ended);
       await expectAt(lab, "before");
       expect(await lab.sh("s1", "cat /var/lib/pointsman/history/*-p3/start-timeout")).toBe("400");
     } finally {
@@ -98,7 +98,7 @@ it("Network policies return after a late cloud controller, and a slow start rais
     expectSuccess(await lab.apply(plan, "--log-watch", "0").ended);
     expect(Number(await lab.sh("s1", "cat /var/lib/pointsman/records/*/start-timeout"))).toBeGreaterThan(180);
     await expectAt(lab, "after");
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
   } finally {
     await lab.remove();
@@ -168,7 +168,7 @@ it("A node whose unit has `--node-ip` moves, and comes back also after a later r
       "cd /var/lib/pointsman; for each in $(ls records); do sh pointsman-host release $each; done";
     for (const { name } of lab.nodes) await lab.sh(name, release);
 
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
     expect(await lab.sh("a1", started)).toContain("--node-ip 10.10.0.4");
   } finally {

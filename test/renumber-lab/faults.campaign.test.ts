@@ -5,7 +5,7 @@ import { labCut, labHeal, labKill, labReboot, labStart } from "#hosts/lab/index.
 import { testPlaces } from "../lab-hosts/places.js";
 import { heldAddresses, memberList, silentPods } from "./inspection.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { controlUntil, expectAt, expectSuccess, quickPlan, ROLLED_BACK, readJournal } from "./trials.js";
+import { controlUntil, expectAt, expectSuccess, quickPlan, readJournal } from "./trials.js";
 import { startWriters, type Writers } from "./writers.js";
 
 const { places, remove } = testPlaces("refau");
@@ -88,7 +88,7 @@ describe("A renumbering", () => {
     expect((await memberList(lab))[1]).toMatchObject({ addresses: ["10.10.0.2"] });
     await lab.waitForEtcd();
 
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
     expect((await writers.verdict()).lost).toEqual([]);
   });
@@ -109,7 +109,7 @@ describe("A renumbering", () => {
     await expectAt(lab, "after");
     await labReboot(lab.name, "s2", places);
     await lab.waitForEtcd();
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
   });
 
@@ -127,7 +127,7 @@ describe("A renumbering", () => {
 
     await labStart(lab.name, "s3", places);
     await lab.waitForEtcd();
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expectAt(lab, "before");
   });
 

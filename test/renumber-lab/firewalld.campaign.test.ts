@@ -7,7 +7,7 @@ import { testPlaces } from "../lab-hosts/places.js";
 import { ROOT } from "../repository/root.js";
 import { folderOf } from "../rule-files/fleets.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { expectAt, expectSuccess, hurry, ROLLED_BACK } from "./trials.js";
+import { expectAt, expectSuccess, hurry } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const trusting = (subnet: string): string => `<?xml version="1.0" encoding="utf-8"?>
@@ -95,7 +95,7 @@ it("A cluster that trusts only its subnet is renumbered and rolled back, and los
   await expectTrusted("10.20.0.0/24");
 
   lab.pointNamesAt("after");
-  expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+  expectSuccess(await lab.rollback().ended);
   await expectAt(lab, "before");
   await expectTrusted("10.10.0.0/24");
   expect((await writers.verdict()).lost).toEqual([]);

@@ -8,7 +8,7 @@ import { announcedAddresses, memberList, watchHosts, watchPods } from "./inspect
 import { type Ipv6Case, ipv6Files, ipv6Of, NEW_PREFIX } from "./ipv6-fleet.js";
 import { planEntry } from "./plan-entry.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { expectSuccess, hurry, ROLLED_BACK } from "./trials.js";
+import { expectSuccess, hurry } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const { places, remove } = testPlaces("prefix");
@@ -47,7 +47,7 @@ describe("A cluster gets a new IPv6 prefix from a change file, and gives it back
         const writes = await writers.verdict();
         console.log(name, tree, JSON.stringify({ pings, writes }));
 
-        expectSuccess(ended, tree === "after" ? 0 : ROLLED_BACK);
+        expectSuccess(ended);
         await expectAt(lab, given, tree);
         expect.soft(writes.lost).toEqual([]);
         // flannel recreates a tunnel whose address changes, and the plan has a caveat for that moment.

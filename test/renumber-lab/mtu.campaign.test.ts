@@ -47,7 +47,7 @@ it.each([1400, 9000])("MTU %i reaches nodes and running pods, and is rolled back
   expectSuccess(applied);
   expect(applied.stderr).toContain("No etcd errors");
   await expectMtu(mtu);
-  expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+  expectSuccess(await lab.rollback().ended);
   await expectMtu(1500);
   await expectAt(lab, "before");
 });

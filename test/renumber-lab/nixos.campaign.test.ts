@@ -58,7 +58,7 @@ it("NixOS servers activate their new system for host-gw, and their old one after
   expect(options).toEqual(expect.arrayContaining([...(await systems())]));
   expect(await podLinks(lab)).toEqual(["eth0"]);
   expect(await silentPods(lab)).toEqual([]);
-  expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+  expectSuccess(await lab.rollback().ended);
   await expectOld();
 });
 
@@ -67,7 +67,7 @@ it("NixOS nodes with `--node-ip` in their modules are renumbered, and rolled bac
   expectSuccess(await lab.apply(await quickPlan(lab), ...(await install())).ended);
   expect(await announcedAddresses(lab)).toEqual({ s1: "10.20.0.1", a1: "10.20.0.2" });
   expect(await lab.sh("a1", "systemctl show -p ExecStart k3s")).toContain("--node-ip=10.20.0.2");
-  expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+  expectSuccess(await lab.rollback().ended);
   expect(await lab.sh("a1", "systemctl show -p ExecStart k3s")).toContain("--node-ip=10.10.0.2");
   expect(await silentPods(lab)).toEqual([]);
 });

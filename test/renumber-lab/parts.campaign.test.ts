@@ -4,7 +4,7 @@ import { afterAll, expect, it } from "vitest";
 import { testPlaces } from "../lab-hosts/places.js";
 import { announcedAddresses, podLinks, silentPods, watchPods } from "./inspection.js";
 import { RenumberLab } from "./renumber-lab.js";
-import { expectAt, expectSuccess, hurry, ROLLED_BACK } from "./trials.js";
+import { expectAt, expectSuccess, hurry } from "./trials.js";
 import { startWriters } from "./writers.js";
 
 const { places, remove } = testPlaces("parts");
@@ -59,7 +59,7 @@ it.each([
     await lab.waitForEtcd();
     expect(await podLinks(lab)).toEqual([expected.podLink]);
 
-    expectSuccess(await lab.rollback().ended, ROLLED_BACK);
+    expectSuccess(await lab.rollback().ended);
     await expect.poll(() => podLinks(lab)).toEqual(["flannel.1"]);
     const gaps = (await pods.stop()).map((flow) => flow.gaps?.longestGapMs ?? Number.POSITIVE_INFINITY);
     process.stdout.write(`The longest gaps between pods, in ms: ${gaps}\n`);

@@ -171,7 +171,16 @@ export class RenumberLab {
   }
 
   apply(plan: string, ...options: readonly string[]): Started {
-    return this.pointsman("apply", plan, "--fleet", this.fleetFile, ...this.#reach(), "--yes", ...options);
+    return this.pointsman(
+      "apply",
+      plan,
+      "--fleet",
+      this.fleetFile,
+      ...this.#reach(),
+      "--yes",
+      "--guarded",
+      ...options,
+    );
   }
 
   resume(...options: readonly string[]): Started {

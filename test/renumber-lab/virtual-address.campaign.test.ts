@@ -65,7 +65,7 @@ it("A cluster gets a virtual address by keepalived, not while two servers hold i
     await lab.restart(holder);
     await lab.waitForEtcd();
 
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     await expectKeepalived(lab, "inactive", "disabled");
     expect(await holders(lab)).toEqual([]);
     await expectAt(lab, "before");
@@ -113,7 +113,7 @@ it.each([
     expect(await certifiedAddresses(lab, "s1")).toContain(held[1]);
     expect(await lab.sh("a1", "cat /etc/rancher/k3s/config.yaml")).toContain(`https://${held[1]}:6443`);
 
-    expectSuccess(await lab.rollback().ended, EXIT.rolledBack);
+    expectSuccess(await lab.rollback().ended);
     expect(await lab.sh("s1", `cat ${CONFIG}`)).toBe(config);
     await expect.poll(() => heldAddresses(lab, "s1"), { timeout: 30_000 }).toEqual(["10.10.0.1", VIP]);
   } finally {

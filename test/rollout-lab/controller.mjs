@@ -49,6 +49,7 @@ const surroundings = {
   clock,
   version: "0.0.0",
   openJournal,
+  guarded: true,
 };
 
 const report =

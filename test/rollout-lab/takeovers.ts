@@ -25,13 +25,13 @@ export function sleptThrough(verb: "resume" | "rollback", moment: Moment): Work<
     if (sleeper.pid !== undefined) process.kill(sleeper.pid, "SIGCONT");
     const end = await sleeper.end;
     const after = await bench.standing(ends);
-    const wanted = verb === "resume" ? { code: 0, whole: "new" } : { code: 4, whole: "old" };
+    const wanted = verb === "resume" ? "new" : "old";
     const isTold = end.kind === "ended" && end.outcome.kind === "taken-over";
     const asLeft = [{ kind: "end", seq: 0, outcome: { kind: verb === "resume" ? "done" : "rolled-back" } }];
     const problems = [
       ...(isAsleep ? [] : ["it never fell asleep"]),
-      ...(other.code === wanted.code ? [] : [`${verb} ended with ${other.code}: ${other.text}`]),
-      ...(wholeOf(before) === wanted.whole ? [] : [`${verb} left the fleet ${wholeOf(before)}`]),
+      ...(other.code === 0 ? [] : [`${verb} ended with ${other.code}: ${other.text}`]),
+      ...(wholeOf(before) === wanted ? [] : [`${verb} left the fleet ${wholeOf(before)}`]),
       ...(isTold ? [] : [`the sleeper ended with ${JSON.stringify(end)}`]),
       ...afterEnd(end, { standing: after, entries: asLeft }),
     ];

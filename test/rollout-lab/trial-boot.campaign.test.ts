@@ -64,13 +64,13 @@ describe.each(KILLS)("A controller that is killed $when it notes that a boot has
     await applyUntil(step, when);
     await site.sh(`pointsman resume ${RUN}`);
     await expectHosts("new");
-    await site.sh(`pointsman rollback ${RUN}`, EXIT.rolledBack);
+    await site.sh(`pointsman rollback ${RUN}`);
     await expectHosts("old");
   });
 
   it("is followed by one that rolls it back", async () => {
     await applyUntil(step, when);
-    await site.sh(`pointsman rollback ${RUN}`, EXIT.rolledBack);
+    await site.sh(`pointsman rollback ${RUN}`);
     await expectHosts("old");
   });
 });
@@ -91,7 +91,7 @@ describe("A host whose boot nobody confirms", () => {
       );
       await sleep(2000);
       await vi.waitFor(async () => expect(await readHost("a")).toBe("old"), PATIENCE);
-      await site.sh(`pointsman ${command} ${RUN}`, EXIT.rolledBack);
+      await site.sh(`pointsman ${command} ${RUN}`, command === "resume" ? EXIT.rolledBack : EXIT.done);
       await expectHosts("old");
     },
   );

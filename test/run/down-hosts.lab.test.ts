@@ -64,7 +64,7 @@ const RUN = [
   "ifupdown2",
   ...REACH,
 ];
-const APPLY = ["apply", "plan.json", "--sync", ...RUN];
+const APPLY = ["apply", "plan.json", "--guarded", "--sync", ...RUN];
 const CHANGE = ["apply", "--change", "change.yaml", ...RUN];
 
 async function hasRoute(host: string, network: string): Promise<boolean> {
@@ -150,7 +150,7 @@ describe("A host that is switched off", () => {
   it("does not stop the rollback of a run that measured from it", async () => {
     await labKill(LAB, "h2");
     const rolledBack = await pointsman("rollback", "--yes", "--sync", ...REACH);
-    expect(rolledBack).toMatchObject({ code: 4, text: expect.stringContaining("Continuing without h2") });
+    expect(rolledBack).toMatchObject({ code: 0, text: expect.stringContaining("Continuing without h2") });
     expect(await hasRoute("h3", "10.52.0.0/24")).toBe(false);
   });
 

@@ -160,7 +160,7 @@ describe("A NixOS host whose system has not been built", () => {
     );
 
     const back = await pointsman("rollback", ...state, "--yes");
-    expect(back, back.stdout + back.stderr).toMatchObject({ code: 4 });
+    expect(back, back.stdout + back.stderr).toMatchObject({ code: 0 });
     expect(await onHost("readlink", "-f", "/boot/standin-default-system")).toBe(old);
   });
 });

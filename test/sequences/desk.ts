@@ -73,7 +73,7 @@ export class Desk {
     const limit = isHarmful(job) ? "--gate-timeout 10" : "";
     const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
     const boot = job.hasTrialBoot ? "--reboot all --reboot-timeout 180" : "";
-    const apply = `pointsman apply ${PLAN} --yes --log-watch 0 ${sync} ${limit} ${boot} ${systems}`;
+    const apply = `pointsman apply ${PLAN} --yes --guarded --log-watch 0 ${sync} ${limit} ${boot} ${systems}`;
     const answer = await this.type(
       job.kill === undefined ? `timeout 1200 ${apply}` : killed(apply, job.kill.after),
     );

@@ -117,7 +117,7 @@ async function tryJob(
   let result: Attempt["result"] = "failed";
   if (applied === null || UNTOUCHED.includes(applied.code)) result = "stopped";
   else if (applied.wasKilled && job.kill?.recovery === "rollback")
-    result = applied.code === 4 ? "undone" : "failed";
+    result = applied.code === 0 ? "undone" : "failed";
   else if (applied.code === 0) result = "done";
   if (result !== "done") desk.rewrite(reverts);
   else if (!job.syncsAtOnce) await desk.type("pointsman sync");

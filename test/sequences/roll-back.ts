@@ -28,7 +28,7 @@ export async function rollBack(session: Session, age: number): Promise<StepResul
   for (let next = waiting.at(-1); next !== undefined; next = waiting.at(-1)) {
     const { code, text, violations } = await tryRollback(session, next);
     const isRefused = UNTOUCHED.includes(code);
-    if (code !== 4 && !isRefused)
+    if (code !== 0 && !isRefused)
       return { ending: "failed", isSafe, remedies, violations: [...violations, failedRun({ code, text })] };
     const named = runs.slice(runs.indexOf(next) + 1).findLast(({ id }) => isRefused && text.includes(id));
     if (isRefused && (named === undefined || remedies.length === MOST_LATER_RUNS))
@@ -53,7 +53,7 @@ async function tryRollback(session: Session, run: StandingRun) {
   const before = await consoles.observe();
   if (run.what === "renumber") await session.clients.pause(run.hosts);
   const answer = await desk.rollBack(run.id);
-  const isUndone = answer.code === 4;
+  const isUndone = answer.code === 0;
   if (isUndone) {
     runs.splice(runs.indexOf(run), 1);
     desk.rewrite(run.reverts);

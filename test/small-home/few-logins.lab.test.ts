@@ -85,7 +85,9 @@ describe("a login with passwordless sudo", () => {
     const change = "version: 1\nchanges:\n  - hosts: [n2]\n    prefix: 23\n";
     writeFileSync(join(home.desk, "sudo/change.yaml"), change);
     await runIn("sudo", "plan", "--change", "change.yaml", "-o", "plan.json");
-    expect(await runIn("sudo", "apply", "plan.json", "--yes", "--log-watch", "0")).toMatch(/^Done: /m);
+    expect(await runIn("sudo", "apply", "plan.json", "--yes", "--guarded", "--log-watch", "0")).toMatch(
+      /^Done: /m,
+    );
     await runIn("sudo", "sync");
     expect(readFileSync(copy, "utf8")).toContain("10.7.0.12/23");
     expect(await runIn("sudo", "init")).not.toMatch(/On the hosts|Config files/);
@@ -112,7 +114,7 @@ describe("a late rollback that would cost the login", () => {
     );
     await runIn("late", "plan", "--change", "move.yaml", "-o", "plan.json");
     expect(await runIn("late", "apply", "plan.json", "--check")).toMatch(/^Ready: /m);
-    await runIn("late", "apply", "plan.json", "--yes", "--log-watch", "0", "--sync");
+    await runIn("late", "apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", "--sync");
     const file = "/etc/ssh/sshd_config.d/listen.conf";
     await home.on("n3", `echo ListenAddress 10.7.0.33 >${file}; systemctl restart ssh`);
     expect(await rollBack()).toEqual({
@@ -130,7 +132,7 @@ describe("a late rollback that would cost the login", () => {
     });
     expect(await home.on("n3", "ip -o addr show dev eth0")).toContain("10.7.0.33/24");
     await home.on("n3", "iptables-nft -F INPUT");
-    expect(await rollBack()).toMatchObject({ code: 4 });
+    expect(await rollBack()).toMatchObject({ code: 0 });
     expect(await home.on("n3", "ip -o addr show dev eth0; systemctl list-timers 'pointsman*'")).not.toMatch(
       /10\.7\.0\.33|pointsman/,
     );
@@ -144,7 +146,7 @@ describe("a directory that `init` wrote", () => {
     writeFileSync(join(folder, "vrrp.conf"), "global_defs {\n  router_id n2\n}\n");
     writeFileSync(join(folder, "change.yaml"), NEW_FILE);
     await runIn("sudo", "plan", "--change", "change.yaml", "--guarded", "-o", "plan.json");
-    await runIn("sudo", "apply", "plan.json", "--yes", "--log-watch", "0", "--sync");
+    await runIn("sudo", "apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", "--sync");
     expect(readFileSync(copy, "utf8")).toContain("router_id n2");
     await home.runIn("sudo", "rollback", "--yes");
     expect(existsSync(copy)).toBe(false);
@@ -198,7 +200,15 @@ describe("ufw, turned on by a guarded step", () => {
     writeFileSync(join(home.desk, "ufw.yaml"), JSON.stringify({ version: 1, changes }));
     const planned = await run("plan", "--change", "../ufw.yaml", "-o", "plan.json");
     expect(planned.code, planned.stdout + planned.stderr).toBe(0);
-    const { code, stdout, stderr } = await run("apply", "plan.json", "--yes", "--log-watch", "0", ...options);
+    const { code, stdout, stderr } = await run(
+      "apply",
+      "plan.json",
+      "--yes",
+      "--guarded",
+      "--log-watch",
+      "0",
+      ...options,
+    );
     return { code, text: `${stdout}${stderr}`.replace(/\s+/g, " ") };
   }
 
@@ -259,7 +269,7 @@ describe("ufw, turned on by a guarded step", () => {
     expect(open).toEqual({ code: 0, text: expect.not.stringContaining("no longer") });
     expect(await home.on("n1", "iptables-legacy -S INPUT")).toContain("-P INPUT DROP");
     expect(await connects("10.7.0.11", 5432)).toBe(true);
-    expect(await run("rollback", "--yes")).toMatchObject({ code: 4 });
+    expect(await run("rollback", "--yes")).toMatchObject({ code: 0 });
 
     await keepRunning("gw", dial("10.7.0.11", 5432, "console.log()"));
     const accepted = await turnOn(run, { host: "n1", rules: ["22/tcp"] }, "--accept", `n1-to-${OFFICE}`);
@@ -300,7 +310,7 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
       (await home.run("collect", ...ssh())).code,
       (await home.run("plan", "--change", "change.yaml", "-o", "plan.json")).code,
     ];
-    const applied = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
+    const applied = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     expect(applied.stdout + applied.stderr).toMatch(/^Done: /m);
     expect(await Promise.all(HOSTS.map((host) => home.on(host, REFUSED)))).toEqual(["0", "0", "0"]);
     // The new login that confirms the rollback may be the sixth, and is then tried again.
@@ -314,7 +324,7 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
       "n2",
       "mkdir -p /run/cloud-init; cd /run/cloud-init; touch enabled; echo hetzner > cloud-id",
     );
-    const refused = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
+    const refused = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     expect(refused.stdout + refused.stderr).toContain("`n2`: cloud-init rewrites");
     expect(refused.code).toBe(3);
     // This unblocks the next change.
@@ -330,7 +340,7 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
       `systemctl stop systemd-networkd.socket systemd-networkd; systemctl start NetworkManager
 nmcli connection add ${profile} && nmcli connection up own`,
     );
-    const refused = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
+    const refused = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     await home.on("n3", "rm /etc/NetworkManager/system-connections/own*");
     await home.reboot(["n3"]);
     expect(refused.stdout + refused.stderr).toContain("`n3`: NetworkManager manages `eth0`");
@@ -354,7 +364,7 @@ nmcli connection add ${profile} && nmcli connection up own`,
     ).toMatchObject({ code: 0 });
     const file = "/etc/ssh/sshd_config.d/listen.conf";
     await home.on("n1", `echo ListenAddress 10.7.0.11 >${file}; systemctl restart ssh`);
-    const refused = await home.run("apply", "move.json", "--yes", "--log-watch", "0", ...ssh());
+    const refused = await home.run("apply", "move.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     await home.on("n1", `rm ${file}; systemctl restart ssh`);
     expect(refused.stdout + refused.stderr).toContain("`n1`: sshd listens only on `10.7.0.11`");
     expect(refused.code).toBe(3);
@@ -363,7 +373,7 @@ nmcli connection add ${profile} && nmcli connection up own`,
   it("are waited for if other logins have used up the limit, and the change continues", async () => {
     await home.on("n1", USED_UP);
     // The login that verifies the new path is refused at first.
-    const applied = await home.run("apply", "plan.json", "--yes", "--log-watch", "0", ...ssh());
+    const applied = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     expect(applied.stdout + applied.stderr).toMatch(/^Done: /m);
     expect(await home.on("n1", REFUSED)).not.toBe("0");
   });

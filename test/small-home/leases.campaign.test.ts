@@ -104,7 +104,7 @@ it.each([
     "-o",
     "plan.json",
   );
-  const apply = ["apply", "plan.json", ...ssh, "--yes", "--log-watch", "0"];
+  const apply = ["apply", "plan.json", ...ssh, "--yes", "--guarded", "--log-watch", "0"];
 
   expect(await expectRun(4, ...apply)).toMatch(/DHCP\s+server\s+first/);
   for (const host of CLIENTS) await home.on(host, "systemd-run -q -u addresses ip -4 monitor address");
@@ -113,7 +113,7 @@ it.each([
     await expectRun(0, ...apply);
     expect(await gateways()).toEqual([next, next]);
     await offer(offeredAtRollback);
-    await expectRun(4, "rollback", ...ssh, "--yes");
+    await expectRun(0, "rollback", ...ssh, "--yes");
     expect(await gateways()).toEqual([old, old]);
   }
   expect(await home.on("n1", "journalctl -q -u dhcp")).not.toContain("DHCPRELEASE");

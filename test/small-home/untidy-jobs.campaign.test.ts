@@ -30,7 +30,7 @@ segments:
 });
 
 const PLAN = ["plan", "--change", "route.yaml", "-o", "plan.json"];
-const APPLY = ["apply", "plan.json", "--yes", "--sync", "--log-watch", "0"];
+const APPLY = ["apply", "plan.json", "--yes", "--guarded", "--sync", "--log-watch", "0"];
 const NETWORK = "/etc/systemd/network/10.network";
 const GIT = "git -c user.name=ops -c user.email=ops@example.com";
 
@@ -111,7 +111,7 @@ it.each([
   await home.on("n3", `mkdir ${NETWORK}.d; cat >${NETWORK}.d/later.conf`, lines);
   expect(await expectRun(folder, 3, "rollback", "--yes")).toContain(value);
   await home.on("n3", `rm -r ${NETWORK}.d`);
-  await expectRun(folder, 4, "rollback", "--yes");
+  await expectRun(folder, 0, "rollback", "--yes");
   expect(await readState()).toBe(before);
 });
 

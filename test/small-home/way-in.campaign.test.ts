@@ -32,7 +32,7 @@ clusters:
 
 const FIRST = ["10.7.0.11", "10.7.0.12", "10.7.0.13"];
 const MOVED = ["10.8.0.11", "10.8.0.12", "10.8.0.13"];
-const APPLY = ["apply", "plan.json", "--yes", "--sync", "--log-watch", "0"];
+const APPLY = ["apply", "plan.json", "--yes", "--guarded", "--sync", "--log-watch", "0"];
 const PLAN_SUBNET = "plan --refresh --change subnet.yaml -o plan.json";
 /** flannel's rule, which the stand-in for k3s lacks. Without it, pods do lose the old subnet. */
 const MASQUERADE = "iptables -t nat -A POSTROUTING -s 10.42.0.0/16 ! -d 10.42.0.0/16 -j MASQUERADE";
@@ -98,7 +98,7 @@ it("A run follows its jump host to a new address and back, and stops first if a 
   configure(moved, PROXY_COMMAND);
   expect(await expectRun(3, "rollback", "--yes")).toContain("goes through n1 at 10.7.0.31");
   configure(moved);
-  await expectRun(4, "rollback", "--yes");
+  await expectRun(0, "rollback", "--yes");
   await expectAddresses(FIRST);
 });
 
@@ -116,7 +116,7 @@ kill -KILL $run`;
   await expectRun(0, "resume", "--yes", "--sync");
   await expectAddresses(MOVED);
   configure(MOVED);
-  await expectRun(4, "rollback", "--yes");
+  await expectRun(0, "rollback", "--yes");
   await expectAddresses(FIRST);
 });
 

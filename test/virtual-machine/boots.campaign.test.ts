@@ -52,13 +52,13 @@ describe.each([
   it("a pinned name passes its trial boot, and a rollback takes it away again", async () => {
     const before = await readState();
     await plan([`{ hosts: vm, rename: { ${uplink}: lan0 } }`]);
-    expect((await vm.attempt(`pointsman apply plan.json ${RUN}`)).code).toBe(EXIT.usage);
-    await vm.sh(`pointsman apply plan.json --reboot all --sync ${RUN}`);
+    expect((await vm.attempt(`pointsman apply plan.json --guarded ${RUN}`)).code).toBe(EXIT.usage);
+    await vm.sh(`pointsman apply plan.json --guarded --reboot all --sync ${RUN}`);
     expect((await readState()).split("\n").toSorted()).toEqual(
       before.replaceAll(uplink, "lan0").split("\n").toSorted(),
     );
     expect(await check()).toContain("no findings");
-    expect((await vm.attempt(`pointsman rollback ${RUN}`)).code).toBe(EXIT.rolledBack);
+    expect((await vm.attempt(`pointsman rollback ${RUN}`)).code).toBe(EXIT.done);
     expect(await readState()).toBe(before);
     expect(await check()).toContain("no findings");
   });
@@ -74,7 +74,7 @@ describe.each([
         `--accept lost-nic-name:vm:${uplink}`,
       );
     };
-    const APPLY = `pointsman apply plan.json --reboot first --reboot-timeout ${TIMER_SECONDS} ${RUN}`;
+    const APPLY = `pointsman apply plan.json --guarded --reboot first --reboot-timeout ${TIMER_SECONDS} ${RUN}`;
 
     it("is taken back by the timer, also from the initramfs", async () => {
       const before = await readState();
@@ -102,7 +102,7 @@ describe.each([
     ]);
     // As a kubelet does to stop its pods.
     await vm.on("systemd-run -q systemd-inhibit --what=shutdown --mode=delay sleep 600");
-    await vm.sh(`pointsman apply plan.json --reboot first --sync ${RUN}`);
+    await vm.sh(`pointsman apply plan.json --guarded --reboot first --sync ${RUN}`);
     const changed = await readState();
     expect(changed.match(/SLAVE,UP,LOWER_UP/g)).toHaveLength(2);
     await vm.on(BUSY_BOOT);

@@ -168,6 +168,11 @@ export const say = {
   }),
   inspectsHosts: (hosts: number): string => `Reading the live state of ${plural(hosts, "host")}.`,
   inspectionsBefore: (): string => "Running the pre-flight checks.",
+  guardedUnasked: fails("refused", (path: string) => ({
+    message: `The plan is guarded, not proved. ${NOTHING_CHANGED}`,
+    where: path,
+    hint: "To apply a guarded plan with `--yes`, add `--guarded`.",
+  })),
   notBegun: {
     why: "The plan was not confirmed.",
     hint: "To apply it, run the command again and answer the prompt.",

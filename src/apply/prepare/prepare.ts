@@ -66,7 +66,7 @@ export interface PreparedRun {
 export async function prepareRun(request: ApplyRequest): Promise<Result<PreparedRun, Failure>> {
   const checks = checkSkipped(request.skippedChecks);
   if (!checks.ok) return checks;
-  const ready = readReadyPlan(request.planPath, request.digest);
+  const ready = readAllowedPlan(request);
   if (!ready.ok) return ready;
   const fleet = readFleet(request.fleetPath);
   if (!fleet.ok) return fleet;
@@ -102,6 +102,12 @@ export async function prepareRun(request: ApplyRequest): Promise<Result<Prepared
         ? resolve(placeOfTree(located.fleetFile, to))
         : null,
   });
+}
+
+function readAllowedPlan({ planPath, digest, guarded }: ApplyRequest): Result<ReadyPlan, Failure> {
+  const ready = readReadyPlan(planPath, digest);
+  const isUnasked = ready.ok && ready.value.plan.result === "guarded" && guarded !== true;
+  return isUnasked ? err(say.guardedUnasked(planPath)) : ready;
 }
 
 function programBuilder(

@@ -60,6 +60,8 @@ export interface ApplyRequest extends RunSurroundings {
    * hive builds them.
    */
   readonly buildWith?: readonly [string, ...string[]];
+  /** Whether the plan may be a guarded one. Missing: only a proved plan is applied. */
+  readonly guarded?: boolean;
   /** The units that a fix may stop. */
   readonly stopUnits?: readonly string[];
   /** Whether a fix may pin an ARP entry on a neighbour, to reach a lost host. */

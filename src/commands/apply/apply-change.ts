@@ -8,14 +8,14 @@ import { type MadePlan, makePlan } from "../plan/make-plan.js";
 import { describeNextStep } from "../plan/next-step.js";
 import type { PlanOptions } from "../plan/plan-options.js";
 import { needsRunbook } from "../plan/print-plan.js";
-import { type ApplyOptions, readRequest } from "./apply-options.js";
+import { type ApplyOptions, type OwnRequest, readRequest } from "./apply-options.js";
 import { runPlanFile } from "./run-plan-file.js";
 
 /** Reads the hosts, plans, shows the plan and applies it. If it does not come to a run, the output is that of `plan`. */
 export async function applyChange(given: ApplyOptions & PlanOptions, context: CommandContext): Promise<void> {
   const reached = withKeptSshConfig(given, context);
   // A wrong option is reported before any host is contacted.
-  readRequest("", reached);
+  const request = readRequest("", reached);
   checkWatchOptions(reached);
   const planning = given.events === "-" ? printingToNotes(context) : context;
   const made = await makePlan(
@@ -28,7 +28,7 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
   );
   if (made === null) return;
   const { file } = made;
-  const refusal = describeRefusal(made, given, planning);
+  const refusal = describeRefusal(made, request, planning);
   if (refusal !== null) context.exitWith(EXIT.refused);
   if (refusal !== null || file.result === "nothing-to-do") {
     // A run does this itself, for the names that neither it nor its plan has.
@@ -52,14 +52,9 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
 }
 
 /** The last line of a plan that is not applied; null if it may be. */
-function describeRefusal(
-  made: MadePlan,
-  { yes, guarded }: ApplyOptions & PlanOptions,
-  context: CommandContext,
-): string | null {
+function describeRefusal(made: MadePlan, { guarded }: OwnRequest, context: CommandContext): string | null {
   if (!made.isAccepted || needsRunbook(made.file)) return describeNextStep(made, context);
-  // A script has not seen the plan, and expects a proof unless it says otherwise.
-  if (made.file.result === "guarded" && yes === true && guarded !== true)
+  if (made.file.result === "guarded" && guarded !== true)
     return "Next:   Nothing was changed. To apply a guarded plan with `--yes`, add `--guarded`.";
   return null;
 }

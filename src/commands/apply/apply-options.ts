@@ -33,12 +33,17 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
   readonly stopUnit?: readonly string[];
   readonly pinArp?: true;
   readonly yes?: true;
+  readonly guarded?: true;
 }
 
 /** Adds these options to a command. */
 export function addApplyOptions(command: Command): Command {
   command
     .option("-y, --yes", "do not ask for confirmation")
+    .option(
+      "--guarded",
+      "allow a guarded plan with --yes: try what cannot be proved on one host first, under the rollback timer",
+    )
     .option("--check", "only run the pre-flight checks, and change nothing; exits 0 if the run could start")
     .option("--digest <sha256>", "apply only if the plan has this digest and matches the checkout")
     .option(
@@ -102,6 +107,8 @@ export function readRequest(planPath: string, options: ApplyOptions): OwnRequest
     configuration: options.configuration ?? null,
     systems: readSystems(options.system ?? []),
     ...readBuilder(options),
+    // A script has not seen the plan, and expects a proof unless it says otherwise.
+    guarded: options.guarded === true || options.yes !== true,
     stopUnits: options.stopUnit ?? [],
     mayPinArp: options.pinArp === true,
     skippedChecks: options.skipCheck ?? [],

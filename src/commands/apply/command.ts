@@ -18,7 +18,10 @@ export function registerApply(program: Command, context: CommandContext): void {
       "With --change, reads the hosts, plans the change, shows the plan and asks; afterwards it updates your config files. Starts a rollback timer on each host, applies the change and tests connectivity. Only then does it confirm the change. On failure it rolls back; a host that is cut off rolls back by itself. Exits 0 only if every host has the change.",
     );
   const { desired, current, choices, output, strict } = buildPlanOptions();
-  const planning = [...desired, ...current, ...choices, ...output, ...strict];
+  // `--guarded` is also for a saved plan.
+  const planning = [...desired, ...current, ...choices, ...output, ...strict].filter(
+    ({ long }) => long !== "--guarded",
+  );
   // It is the default here.
   planning.find(({ long }) => long === "--refresh")?.hideHelp();
   addOptions(addApplyOptions(command).optionsGroup("Without a saved plan, as for `plan`:"), planning)

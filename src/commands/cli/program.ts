@@ -92,6 +92,6 @@ Exit codes:
   1  a bug in Pointsman                   7  the plan file is stale or altered
   2  changes (with --detailed-exitcode)   8  the outcome is unknown
   3  refused, or errors found             9  the input could not be read
-  4  the run or a phase was rolled back  64  wrong usage
-  5  rollback incomplete: fix by hand   130  interrupted
+  4  the change failed and was undone    64  wrong usage
+  5  part of a failed change remains    130  interrupted
 \`pointsman docs exit-codes\` gives the state of the hosts after each.`;

@@ -54,6 +54,7 @@ export async function saveFix(
     "apply",
     file,
     ...reachOptions(source, options),
+    ...(result === "guarded" ? ["--guarded"] : []),
     ...(fix?.stops ?? []).flatMap(({ unit }) => ["--stop-unit", unit]),
   ]);
   const causes = (fix?.causes ?? []).map((cause) => cause.class);

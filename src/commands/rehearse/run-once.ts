@@ -63,7 +63,7 @@ async function play(stage: Stage, fault: Fault | null, options: readonly string[
   const begun = performance.now();
   try {
     const deadline = stage.deadlineSeconds === null ? [] : ["--deadline", String(stage.deadlineSeconds)];
-    const apply = ["apply", stage.planPath, "--yes", ...deadline, ...longerLimits(), ...options];
+    const apply = ["apply", stage.planPath, "--yes", "--guarded", ...deadline, ...longerLimits(), ...options];
     const first = await carryOut(stage, apply, state, fault);
     stage.signal.throwIfAborted();
     if (fault !== null && fault.kind !== "controller-killed") await lift(fault, name, places);

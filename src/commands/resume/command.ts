@@ -5,6 +5,7 @@ import {
   addWatchOptions,
   type CommandContext,
   EXIT,
+  EXIT_OF_ROLLBACK,
   EXIT_OF_RUN,
   orFail,
   printReport,
@@ -100,7 +101,7 @@ export async function continueRun(
   const report = orFail(result);
   const isAsAsked = verb !== resume && report.outcome.kind === "rolled-back";
   await printReport(report, options, context, isAsAsked ? [] : undefined);
-  context.exitWith(EXIT_OF_RUN[report.outcome.kind]);
+  context.exitWith((verb === resume ? EXIT_OF_RUN : EXIT_OF_ROLLBACK)[report.outcome.kind]);
   await syncAfterRun(report, options, context);
 }
 

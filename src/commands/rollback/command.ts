@@ -10,7 +10,7 @@ export function registerRollback(program: Command, context: CommandContext): voi
     .argument("[run]", "a run (default: the latest)")
     .summary("roll back a finished or interrupted run")
     .description(
-      "Rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 4 (rolled back) on success, never 0.",
+      "Rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 0 if every host is restored.",
     )
     .option(
       "--accept <name>",

@@ -29,11 +29,11 @@ export const EXIT_OF_FAILURE: Readonly<Record<FailureKind, ExitCode>> = {
   locked: EXIT.locked,
 };
 
-/** The exit code of a run. Never 0 if anything was rolled back, even on request. */
+/** The exit code of `apply` and `resume`: 0 only if every host has the change, and 4 only if every host is restored. */
 export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
   done: EXIT.done,
   "rolled-back": EXIT.rolledBack,
-  kept: EXIT.rolledBack,
+  kept: EXIT.rollbackIncomplete,
   "rollback-incomplete": EXIT.rollbackIncomplete,
   unknown: EXIT.unknown,
   refused: EXIT.refused,
@@ -41,3 +41,6 @@ export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
   "taken-over": EXIT.locked,
   left: EXIT.interrupted,
 };
+
+/** The exit code of `rollback`, for which restored hosts are the success. */
+export const EXIT_OF_ROLLBACK: typeof EXIT_OF_RUN = { ...EXIT_OF_RUN, "rolled-back": EXIT.done };
