@@ -112,13 +112,18 @@ it.each([
 it.each([
   [40, /9 more machines/],
   [31, /^(?!.*more machines)/],
-])("Of %i lost machines and a Ceph monitor, the monitor is first, and the list says %s", (count, words) => {
-  const lines = Array.from({ length: count }, (_, at) => `10.60.0.${100 + at} m${at}\n`).join("");
-  const files = [{ "a/etc/hosts": lines + lines, "a/etc/pve/ceph.conf": "mon_host = 10.60.0.10\n" }] as const;
-  const result = planSite(eth0(), eth0(route("blackhole 10.60.0.0/24")), { files });
-  expect([lostOf(result)[0], lostOf(result).length]).toEqual(["10.60.0.10", 32]);
-  expect(result.caveats.find(({ uses }) => uses)?.message).toMatch(words);
-});
+])(
+  "Of %i lost machines and a Ceph monitor, all are listed, the monitor first, and the text says %s",
+  (count, words) => {
+    const lines = Array.from({ length: count }, (_, at) => `10.60.0.${100 + at} m${at}\n`).join("");
+    const files = [
+      { "a/etc/hosts": lines + lines, "a/etc/pve/ceph.conf": "mon_host = 10.60.0.10\n" },
+    ] as const;
+    const result = planSite(eth0(), eth0(route("blackhole 10.60.0.0/24")), { files });
+    expect([lostOf(result)[0], lostOf(result).length]).toEqual(["10.60.0.10", count + 1]);
+    expect(result.caveats.find(({ uses }) => uses)?.message).toMatch(words);
+  },
+);
 
 describe("A line that the change", () => {
   const HOSTS = "10.60.0.10 nas\n";

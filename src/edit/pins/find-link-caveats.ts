@@ -1,9 +1,10 @@
 import type { Scans } from "#formats/pins/index.js";
 import { grouped, hasNoLogin } from "#model/index.js";
-import type { Caveat, Pin } from "#plan/file/index.js";
+import type { Caveat, LostUse, Pin } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findLinkUses, type LinkUse } from "./find-link-uses.js";
+import { isOpenSocket } from "./judge-pins.js";
 import { findLosses } from "./losses.js";
 import { findLostLinks, type LostLink } from "./lost-links.js";
 import { LINK_ADVICE, say } from "./messages.js";
@@ -19,13 +20,18 @@ export function findLinkCaveats(
   if (links.length === 0) return [];
   const scans = openScans(ends.before);
   const caveats = grouped(findLinkUses(ends, links, scans), adviceFor).map((uses): Caveat => {
-    const pins = { kind: "interface", ...LINK_ADVICE[adviceFor(uses[0])], places: listPins(uses, ends) };
+    const listed = listPins(uses, ends);
+    const pins = {
+      kind: "interface",
+      ...LINK_ADVICE[adviceFor(uses[0])],
+      places: listed.map(({ pin }) => pin),
+    };
     return {
       kind: "pins",
       message: say.links(pins),
       pins,
       notCovered: "hard-coded interfaces",
-      uses: pins.places.flatMap(asLostUses),
+      uses: listed.flatMap(({ pin, use }) => asLostUses(pin, () => effectOf(use, pin))),
     };
   });
   return [
@@ -40,8 +46,17 @@ function adviceFor({ named, lost }: LinkUse): keyof typeof LINK_ADVICE {
   return named.kind === "firewall" ? "rules" : "moved";
 }
 
+/** No packet meets a rule for an interface that is gone, although nft refuses to load some. A socket shows no client. */
+function effectOf({ named, lost }: LinkUse, pin: Pin): LostUse["effect"] {
+  const isIdleRule = named.kind === "firewall" && lost.to === null && lost.becomes !== "recreated";
+  return isIdleRule || isOpenSocket(pin) ? "may-cut-off" : "cuts-off";
+}
+
 /** A setting that is identical on several hosts is listed once. */
-function listPins(uses: readonly LinkUse[], { before, after }: NetworkEnds): Pin[] {
+function listPins(
+  uses: readonly LinkUse[],
+  { before, after }: NetworkEnds,
+): readonly { pin: Pin; use: LinkUse }[] {
   const same = grouped(
     uses,
     ({ place, named, lost }) => `${place} ${named.line} ${named.key} ${lost.link} ${lost.to}`,
@@ -56,7 +71,8 @@ function listPins(uses: readonly LinkUse[], { before, after }: NetworkEnds): Pin
       ...(key !== undefined && { key }),
       names: [{ old: lost.link, ...(lost.to !== null && { new: lost.to }) }],
     };
-    return where === "copy" ? placeInTarget(pin, { before, after }) : placePin(pin, before);
+    const placed = where === "copy" ? placeInTarget(pin, { before, after }) : placePin(pin, before);
+    return { pin: placed, use: all[0] };
   });
 }
 

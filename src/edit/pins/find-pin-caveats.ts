@@ -1,4 +1,3 @@
-import { detectAddress, splitDetection } from "#checks/index.js";
 import { PIN_KINDS, type PinKind, type Scan, type Scans } from "#formats/pins/index.js";
 import { originalTree } from "#formats/secrets/index.js";
 import {
@@ -11,29 +10,23 @@ import {
   listRemoteServers,
 } from "#model/index.js";
 import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
-import { factsOfSetup } from "#model/nodes/index.js";
 import { listMovedSessions } from "#model/pools/index.js";
-import { type Caveat, type ChangedFile, type Pin, restartsDnsmasq } from "#plan/file/index.js";
+import type { Caveat, Pin } from "#plan/file/index.js";
 import { findMovedVips } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
-import { movesNode } from "#plan/steps/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { withoutKeptNeighbours } from "./bgp-neighbours.js";
 import { findPins, type Searched } from "./find-pins.js";
+import { isFollowing, listMovingNodes, type PinnedChange } from "./following-pins.js";
+import { judgePin } from "./judge-pins.js";
 import { findLosses, type Losses } from "./losses.js";
 import { ADVICE, POD_ADVICE, say } from "./messages.js";
 import { withoutMovedServices, withoutMovedVip } from "./moved-vip.js";
 import { scanModules } from "./scan-modules.js";
 import { scanTunnels } from "./scan-tunnels.js";
-import { asLostUses, isKeptOnPurpose, placeInTarget, placePin } from "./stale-pins.js";
+import { asLostUses, placeInTarget, placePin } from "./stale-pins.js";
 import { withoutReplacedOptions } from "./written-by-nixos.js";
-import { listNameFiles, listUndeployed, listZones, type WritingChange } from "./written-files.js";
-
-/** A change, and the result of planning it. */
-export interface PinnedChange extends WritingChange {
-  readonly outcome: PlanOutcome;
-  readonly files: readonly ChangedFile[];
-}
+import { listNameFiles, listUndeployed, listZones } from "./written-files.js";
 
 /**
  * One caveat for each kind of hard-coded address, and for anything not scanned. `openScans` is called only for a plan that removes an
@@ -67,26 +60,21 @@ export function findPinCaveats(
   const ofKinds = PIN_KINDS.flatMap((kind): readonly Caveat[] => {
     const { what, when, advice } = adviseOn(kind, change);
     const [now, stale] = [pins, left].map((found) =>
-      (found.get(kind) ?? []).filter(
-        (pin) =>
-          !hasSteps(pin, change) &&
-          !isDetected(pin, before) &&
-          !stillDetects(pin, kind, change) &&
-          !isReplaced(pin, kind, change) &&
-          !isRestarted(pin, kind, change),
-      ),
+      (found.get(kind) ?? []).filter((pin) => !isFollowing(pin, kind, change, named)),
     );
     const places = now?.length
       ? now.map((pin) => placePin(pin, before))
       : (stale ?? []).map((pin) => placePin(pin, after));
     if (places.length === 0) return [];
     const isUndeployed = ({ place }: Pin): boolean => undeployed.includes(place);
+    const judge = (pin: Pin, placed: Pin, found: readonly Searched[]) =>
+      asLostUses(placed, (old) => judgePin({ pin, kind, old }, { ...change, losses, searched: found }));
     const uses = [
       ...(stale ?? [])
-        .filter((pin) => !isUndeployed(pin) && !isKeptOnPurpose(pin, when, later))
-        .map((pin) => placeInTarget(pin, change)),
-      ...(now ?? []).filter(isUndeployed).map((pin) => placePin(pin, before)),
-    ].flatMap(asLostUses);
+        .filter((pin) => !isUndeployed(pin))
+        .flatMap((pin) => judge(pin, placeInTarget(pin, change), later)),
+      ...(now ?? []).filter(isUndeployed).flatMap((pin) => judge(pin, placePin(pin, before), named)),
+    ];
     const group = { kind, what, when, advice, places };
     return [
       {
@@ -112,17 +100,12 @@ export function findPinCaveats(
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
 }
 
-function adviseOn(kind: PinKind, { before, outcome }: PinnedChange): (typeof ADVICE)[PinKind] {
+function adviseOn(kind: PinKind, change: PinnedChange): (typeof ADVICE)[PinKind] {
   const [own, ofPods] = [ADVICE[kind], POD_ADVICE[kind]];
   const hasPods =
     kind !== "service" ||
-    before.fleet?.clusters.some(({ distribution }) => DISTRIBUTIONS[distribution].hasServiceLb);
-  if (
-    ofPods === undefined ||
-    !hasPods ||
-    (outcome.kind === "proved" && outcome.change.changes.some(movesNode))
-  )
-    return own;
+    change.before.fleet?.clusters.some(({ distribution }) => DISTRIBUTIONS[distribution].hasServiceLb);
+  if (ofPods === undefined || !hasPods || listMovingNodes(change).length > 0) return own;
   return { ...own, advice: `${own.advice} ${ofPods}` };
 }
 
@@ -139,57 +122,6 @@ function listSearched(change: OpenedChange, { hosts, tree }: Scans) {
     }),
     ...(tree === null ? [] : [{ host: null, ...tree }]),
   ];
-}
-
-/** The files and sockets of corosync and Ceph need no general advice if the plan has steps for them, which move only IPv4. */
-function hasSteps({ place, key = "", names }: Pin, { quorums }: OpenedChange): boolean {
-  if (names.some(({ old }) => old.includes(":"))) return false;
-  return quorums.some(
-    ({ kind, target }) =>
-      target &&
-      (place.endsWith(`${kind}.conf`) ||
-        /^(corosync|ceph)(?:-(?:mon|osd|mgr|mds))?$/.exec(key)?.[1] === kind),
-  );
-}
-
-/** A pod network that detects its address also rewrites the Node's annotation that shows it. */
-function isDetected({ key }: Pin, { snapshot }: Network): boolean {
-  const setups = [...snapshot.hosts.values()].flatMap(({ podNetwork }) => podNetwork ?? []);
-  const annotation = setups[0] && factsOfSetup(setups[0]).following?.annotation;
-  return key !== undefined && key === annotation && setups.every(({ detection }) => detection !== undefined);
-}
-
-/** An old subnet among the choices of Calico's address detection does no harm if it finds each node's new address by another. */
-function stillDetects({ key, names }: Pin, kind: PinKind, { before, after }: OpenedChange): boolean {
-  if (kind !== "calico" || (key !== "IP_AUTODETECTION_METHOD" && key !== "cidrs")) return false;
-  const nodes = [...before.snapshot.hosts.values()].filter(({ podNetwork }) => podNetwork !== undefined);
-  const finds = (node: Host): boolean => {
-    const { values } = splitDetection(node.podNetwork);
-    const later = after.snapshot.hosts.get(node.id) ?? node;
-    if (!names.every(({ old }) => values.includes(old))) return false;
-    const found = detectAddress(later, node);
-    const moves = node.addresses.some(({ ip }) => !holdsIp(later, ip));
-    return found !== undefined && found !== null && !(moves && holdsIp(node, found.ip));
-  };
-  return nodes.length > 0 && nodes.every(finds);
-}
-
-/** MetalLB's speaker binds to its pod's address, which is the node's (config/controllers/speaker.yaml). `apply` replaces that pod. */
-function isReplaced({ hosts, key }: Pin, kind: PinKind, { outcome }: PinnedChange): boolean {
-  if (kind !== "socket" || key !== "speaker" || outcome.kind !== "proved") return false;
-  const { changes } = outcome.change;
-  return hosts.every((host) => changes.some((change) => change.host === host && movesNode(change)));
-}
-
-/** dnsmasq opens its sockets again when a guarded step restarts it. */
-function isRestarted({ hosts, key = "" }: Pin, kind: PinKind, { guardedSteps = [] }: PinnedChange): boolean {
-  const restarted = guardedSteps.filter(restartsDnsmasq).map(({ host }) => host);
-  return (
-    kind === "socket" &&
-    /^(?:dnsmasq|pihole-FTL)$/.test(key) &&
-    hosts.length > 0 &&
-    hosts.every((host) => restarted.includes(host))
-  );
 }
 
 /** The places that `apply` updates on a kubeadm node; see host/6-kubeadm.sh. */

@@ -140,7 +140,8 @@ function parseOnLink(word: string): AddressSpan | null {
   return span === null || first === null || first.from === span.from ? span : first;
 }
 
-function parseSpan(word: string): AddressSpan | null {
+/** The addresses of a word in a file; null if it is no address, network or range. */
+export function parseSpan(word: string): AddressSpan | null {
   return parseAddressRange(word, word.includes(":") ? IPV6 : IPV4);
 }
 

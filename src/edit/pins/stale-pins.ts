@@ -1,36 +1,18 @@
 import { tryRead } from "#model/index.js";
-import { canonicalIps } from "#model/ip/index.js";
-import type { LostUse, Pin, PinGroup } from "#plan/file/index.js";
+import type { LostUse, Pin } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { Searched } from "./find-pins.js";
 
-/** Whether the advice is to keep a reference during the change: an old address in `tls-san`, or in a list that also allows the new one. */
-export function isKeptOnPurpose(pin: Pin, when: PinGroup["when"], searched: readonly Searched[]): boolean {
-  return /tls-san|extraSANs/.test(pin.key ?? "") || (when === "before" && admitsNew(pin, searched));
-}
-
-function admitsNew({ hosts, place, names, key }: Pin, searched: readonly Searched[]): boolean {
-  const there = searched
-    .filter(({ host }) => hosts.length === 0 || (host !== null && hosts.includes(host)))
-    .flatMap(({ found }) => found.filter((each) => each.place === place));
-  return there.every(({ lines }) => {
-    // A NixOS module holds the settings of many programs.
-    const own = place.endsWith(".nix") ? lines.filter((line) => line.key === key) : lines;
-    const named = new Set(own.flatMap(({ addresses }) => addresses.map(canonicalIps)));
-    return names.every((name) => named.has(name.new ?? ""));
+/** The uses that a reference loses by staying behind. `effectOf` gives null for a name that nothing would follow. */
+export function asLostUses(
+  { names, ...place }: Pin,
+  effectOf: (old: string) => LostUse["effect"] | null,
+): readonly LostUse[] {
+  return names.flatMap(({ old, new: replacement }) => {
+    const effect = effectOf(old);
+    if (effect === null) return [];
+    return { name: old, effect, what: old, ...(replacement !== undefined && { replacement }), ...place };
   });
-}
-
-/** A reference that stays behind is cut off from what it names. */
-export function asLostUses({ names, ...place }: Pin): readonly LostUse[] {
-  return names.map(({ old, new: replacement }) => ({
-    name: old,
-    effect: "cuts-off",
-    what: old,
-    ...(replacement !== undefined && { replacement }),
-    ...place,
-  }));
 }
 
 /** A line of the target that the change does not touch is named as the start has it, like all other evidence. */

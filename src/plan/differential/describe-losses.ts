@@ -1,12 +1,14 @@
 import { distinctBy, type Group, grouped, type Invariant } from "#model/index.js";
-import { comparePrefixes, covers, formatIp, formatPrefix, hostPrefix, type Prefix } from "#model/ip/index.js";
+import { formatIp, formatPrefix, hostPrefix } from "#model/ip/index.js";
 import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
 import { withoutSpared } from "./class-extent.js";
 import type { PacketComparison } from "./compare-packets.js";
-import type { PacketLoss, PortClass } from "./packet-class.js";
+import { joinLosses, type StoredLoss } from "./join-losses.js";
+import { classOf } from "./list-classes.js";
+import type { PacketLoss } from "./packet-class.js";
 import {
   adviseOn,
   clientsOf,
@@ -19,8 +21,6 @@ import {
   peerOf,
   storeEvidence,
 } from "./word-harms.js";
-
-type StoredLoss = NonNullable<Caveat["packets"]>[number];
 
 /** Refuses a change that affects traffic which is in use or needed, unless an invariant allows it; otherwise null. */
 export function refuseLosses(losses: readonly PacketLoss[]): RefusedOutcome | null {
@@ -131,7 +131,7 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
   ];
   const message = sentences.filter((each) => each !== "").join(" ");
   const isLost = HARMS[harm.kind].effect === "lost";
-  const uses = distinctBy(losses.flatMap(storeUse), ({ name }) => name);
+  const uses = distinctBy([...losses, ...losses.flatMap(listUnlisted)].flatMap(storeUse), ({ name }) => name);
   const named = uses.length > 0 && { uses: [...uses] };
   if (allowedBy !== null) {
     const waiver = nameOfInvariant(allowedBy);
@@ -154,10 +154,26 @@ function describeAllowance(invariant: Invariant): string {
 
 /** Several hosts may report the same machines. */
 function describeUnlisted(losses: readonly PacketLoss[]): string {
-  const count = distinctBy(losses, ({ use }) => use).reduce((sum, { unlisted = 0 }) => sum + unlisted, 0);
-  return count === 0
-    ? ""
-    : `The list is cut short: the same goes for ${plural(count, "more machine")} named in files.`;
+  const count = distinctBy(losses, ({ use }) => use).reduce(
+    (sum, { unlisted = [] }) => sum + unlisted.length,
+    0,
+  );
+  return count === 0 ? "" : `The same goes for ${plural(count, "more machine")} named in files.`;
+}
+
+/** The same loss for each machine that was not tried. */
+function listUnlisted(loss: PacketLoss): readonly PacketLoss[] {
+  return (loss.unlisted ?? []).map((use) => {
+    const { from, to } = use;
+    return {
+      ...loss,
+      use,
+      host: use.host ?? loss.host,
+      owner: (from.kind === "address" && use.host) || loss.owner,
+      from: from.kind === "address" ? classOf("others", from.ip) : loss.from,
+      to: to.kind === "address" ? classOf(loss.to.kind, to.ip) : loss.to,
+    };
+  });
 }
 
 /** What is not modelled says nothing about this machine in particular. Only a certain loss may stop a run. */
@@ -173,84 +189,6 @@ function storeUse(loss: PacketLoss): readonly LostUse[] {
     return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];
   if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];
   return [{ ...named, effect: "cuts-off", test: { host, address: formatIp(peer) } }];
-}
-
-/** Joins destinations, then senders, then sources, wherever all else is equal. */
-function joinLosses(losses: readonly PacketLoss[]): readonly StoredLoss[] {
-  const rows = joinPorts(losses).map(({ harm, hosts, from, to, ports }) => ({
-    effect: HARMS[harm.kind].effect,
-    sender: from?.kind ?? "host",
-    hosts,
-    sources: from?.kind === "others" ? from.networks : [],
-    to: to.networks,
-    ports,
-  }));
-  type Row = (typeof rows)[number];
-  const join = (
-    some: readonly Row[],
-    key: keyof Row,
-    merge: (same: Group<Row>) => Partial<Row>,
-  ): readonly Row[] =>
-    grouped(some, (row) => JSON.stringify({ ...row, [key]: null })).map((same) => ({
-      ...same[0],
-      ...merge(same),
-    }));
-  const byTarget = join(rows, "to", (same) => ({ to: outermost(same.flatMap(({ to }) => to)) }));
-  const byHost = join(byTarget, "hosts", (same) => ({
-    hosts: [...new Set(same.flatMap(({ hosts }) => hosts))],
-  }));
-  const bySource = join(byHost, "sources", (same) => ({
-    sources: outermost(same.flatMap(({ sources }) => sources)),
-  }));
-  return bySource.map(({ effect, sender, hosts, sources, to, ports }) => ({
-    effect,
-    hosts: [...hosts],
-    sender,
-    ...(sender === "others" && { sources: sources.map(formatPrefix) }),
-    to: to.map(formatPrefix),
-    ...(ports && { ports }),
-  }));
-}
-
-/** Intermediate states are tried port by port. */
-function joinPorts(
-  losses: readonly PacketLoss[],
-): readonly (Omit<PacketLoss, "ports"> & { readonly ports: string[] | null })[] {
-  return grouped(
-    losses,
-    ({ host, from, to, use }) => `${host} ${from?.sample} ${to.sample} ${use?.evidence.kind}`,
-  ).map((same) => {
-    const ports = formatPorts(same.flatMap((loss) => loss.ports ?? []));
-    const isAll =
-      same.some((loss) => loss.ports === null) ||
-      ["icmp", "tcp/1-65535", "udp/1-65535"].every((each) => ports.includes(each));
-    return { ...same[0], ports: isAll ? null : ports };
-  });
-}
-
-/** A default route stands for the internet, and not for the networks that have a name of their own. */
-function outermost(networks: readonly Prefix[]): readonly Prefix[] {
-  const kept: Prefix[] = [];
-  for (const network of networks.toSorted(comparePrefixes)) {
-    const last = kept.at(-1);
-    if (last === undefined || !covers(last, network) || (last.length === 0 && network.length > 0))
-      kept.push(network);
-  }
-  return kept;
-}
-
-function formatPorts(classes: readonly PortClass[]): string[] {
-  return grouped(classes, ({ sample }) => sample?.protocol).flatMap((same) => {
-    const protocol = same[0].sample?.protocol;
-    if (protocol === undefined) return "icmp";
-    const joined: { from: number; to: number }[] = [];
-    for (const range of same.flatMap(({ ranges }) => ranges).sort((a, b) => a.from - b.from)) {
-      const last = joined.at(-1);
-      if (last !== undefined && last.to >= range.from - 1) last.to = Math.max(last.to, range.to);
-      else joined.push({ ...range });
-    }
-    return joined.map(({ from, to }) => `${protocol}/${from === to ? from : `${from}-${to}`}`);
-  });
 }
 
 /** Whoever reads that a host loses a network expects the same of its pods, and of the opposite direction. */

@@ -14,11 +14,13 @@ import { buildFateOfVip, type FlowUse, type NetworkUse, type Use } from "#plan/u
 import { nodeAddressesIn } from "#simulate/boot/index.js";
 import { isInClass } from "./class-extent.js";
 import { buildFindNarrowed, buildLosesVlan } from "./compare-frames.js";
+import { isCertainLoss } from "./describe-losses.js";
 import { findEndedAddresses } from "./ended-addresses.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
 import { judgeAddresses, judgeRanges } from "./judge-addresses.js";
 import { judgeResolvers } from "./judge-resolvers.js";
+import { isInternet } from "./negligible.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
 import { HARMS, storeEvidence } from "./word-harms.js";
 
@@ -32,7 +34,9 @@ export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): 
     const harm = judge(use);
     return harm === null ? [] : { harm, use };
   });
-  return distinctBy(harmed, ({ harm }) => harm.name).map(({ harm: { why, at, ...harm }, use }) => {
+  const isCertain = ({ harm }: (typeof harmed)[number]): number => Number(harm.effect !== "may-cut-off");
+  const worstFirst = harmed.toSorted((a, b) => isCertain(b) - isCertain(a));
+  return distinctBy(worstFirst, ({ harm }) => harm.name).map(({ harm: { why, at, ...harm }, use }) => {
     const place = at ?? placeUse(use);
     const source = use.evidence.kind === "file" ? ` It is named in ${describePlace(place, fewQuoted)}.` : "";
     return {
@@ -64,8 +68,11 @@ function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => H
         return client(use) ?? (use.evidence.kind === "connection" ? ended(listEnds(use)) : null);
       case "address":
         return address(use) ?? leased(use) ?? ended([use.ip]);
-      case "listener":
-        return listener(use) ?? ended([use.address ?? []].flat());
+      case "listener": {
+        // Its clients, if any are known, are uses of their own.
+        const harm = ended([use.address ?? []].flat());
+        return listener(use) ?? (harm && { ...harm, effect: "may-cut-off" });
+      }
       case "network":
         return judgeNetwork(change, use);
       case "vlan":
@@ -107,7 +114,7 @@ function judgeListeners({ losses }: JudgedChange): Judge<"listener"> {
     const address = `\`${formatIp(at.sample)}\``;
     const why = `A program on \`${use.host}\` listens on ${protocol}/${number}, and no other machine will reach it at ${address}.`;
     const name = `${use.host}-${protocol}-${number}`;
-    return { name, effect: "cuts-off", what: `the program that listens at ${address}`, why };
+    return { name, effect: "may-cut-off", what: `the program that listens at ${address}`, why };
   };
 }
 
@@ -160,10 +167,10 @@ function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Ha
   }
   const isIn = (end: AddressClass): boolean =>
     members === undefined ? contains(part, end.sample) : isInClass(end, part.address);
-  const effects = listOwnLosses(change, host, isIn).map(({ harm }) => HARMS[harm.kind].effect);
-  if (effects.length === 0) return null;
+  const losses = listOwnLosses(change, host, isIn);
+  if (losses.length === 0) return null;
   const subject = `The containers or guests of \`${host}\` ${members === undefined ? "in" : "at"} \`${what}\``;
-  if (!effects.includes("lost"))
+  if (!losses.some((loss) => isCertainLoss(loss) && !isOfUnusedRange(loss)))
     return { effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
   const test = evidence.kind === "bridge" && { test: { host, link: evidence.link } };
   return {
@@ -172,6 +179,11 @@ function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Ha
     why: `${subject} lose their host, or traffic that it keeps.`,
     ...test,
   };
+}
+
+/** Containers are taken to need the fleet and the internet. That they need another range takes a connection or a file. */
+function isOfUnusedRange(loss: PacketLoss): boolean {
+  return loss.from !== null && loss.to.kind === "others" && !isInternet(loss.to, loss);
 }
 
 /** Whatever their host loses itself is lost to them too, and is no harm to their network as such. */

@@ -68,7 +68,8 @@ function isRoutedThrough(world: World, address: Ip, routers: readonly number[]):
   );
 }
 
-function isInternet({ sample, networks }: AddressClass, { use }: PacketClass): boolean {
+/** Whether one end of some packets stands for the internet. */
+export function isInternet({ sample, networks }: AddressClass, { use }: PacketClass): boolean {
   return (
     isPublicIp(sample) && (use !== undefined || networks.some(({ length }) => length <= PART_OF_INTERNET))
   );

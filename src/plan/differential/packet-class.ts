@@ -33,8 +33,8 @@ export interface PacketClass {
   /** They differ if the change renumbers the destination, or moves the place where others enter. */
   readonly exchanges: BothSides<Exchange>;
   readonly use?: FlowUse;
-  /** How many more uses that files name fare like this one, and are not tried. */
-  readonly unlisted?: number;
+  /** More uses that files name, which fare like this one and are not tried. */
+  readonly unlisted?: readonly FlowUse[];
 }
 
 /** What becomes of packets that work now. */

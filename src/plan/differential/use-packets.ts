@@ -28,7 +28,7 @@ export function listNeededPackets(
   );
 }
 
-/** Of the machines that files name and that fare alike, so many are listed. */
+/** Of the machines that files name and that fare alike, so many are tried. The first one stands for the rest. */
 const LISTED_MACHINES = 32;
 /** Their loss costs data or a quorum, so they come first. */
 const VITAL: readonly (PinKind | null)[] = ["storage", "ceph", "corosync"];
@@ -72,9 +72,9 @@ function* listAlike(
   send: (use: FlowUse) => readonly PacketClass[],
   countLosses: () => number,
 ): Generator<PacketClass, void> {
-  const [known, unlisted] = [countLosses(), same.length - LISTED_MACHINES];
+  const [known, unlisted] = [countLosses(), same.slice(LISTED_MACHINES)];
   for (const [index, use] of same.slice(0, LISTED_MACHINES).entries()) {
-    yield* send(use).map((each) => (index === 0 && unlisted > 0 ? { ...each, unlisted } : each));
+    yield* send(use).map((each) => (index === 0 && unlisted.length > 0 ? { ...each, unlisted } : each));
     if (countLosses() === known) return;
   }
 }
