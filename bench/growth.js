@@ -66,7 +66,7 @@ function measure({ write, command }, count) {
   return inScratchFolder((folder) => {
     write(folder, count);
     const { exit, cpuMs, peakMiB, printed } = runCommand(command, folder);
-    const verdict = /^(?:Proved|Guarded|Refused|Unknown|Gave up|Nothing to do)/m.exec(printed)?.[0] ?? null;
+    const verdict = /^(?:Proved|Guarded|Refused|Unknown|Nothing to do)/m.exec(printed)?.[0] ?? null;
     // A plan that saves time by stopping at a budget does not count.
     const isComplete = !/too\s+many\s+(?:classes|intermediate)|that\s+is\s+not\s+in\s+use/.test(printed);
     return { count, exit, verdict, isComplete, cpuMs, peakMiB };

@@ -24,11 +24,11 @@ as_markdown() {
   '
 }
 
-# What the plan harms, waives or leaves out, the worst first, from the head of its report.
+# What the plan harms or leaves out, the worst first, from the head of its report.
 list_harms() {
   printf '%s\n' "$report" | awk '
     /^## / { exit }
-    /^- \*\*(Cuts off|Takes over|Waived|No longer reachable|Not covered)\*\*/ { if (!count++) print ""; print }
+    /^- \*\*(Accepted|No longer reachable|Not covered|Interrupts)\*\*/ { if (!count++) print ""; print }
   '
 }
 

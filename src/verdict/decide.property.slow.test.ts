@@ -8,15 +8,7 @@ import { runs } from "../../test/builders/property-runs.js";
 import { planAsChange, planAsDiff, SITE_FORMATS, type SiteChange } from "../../test/builders/two-states.js";
 
 /** From the worst to the best. */
-const VERDICTS = [
-  "Refused",
-  "Unknown",
-  "Guarded",
-  "Proved in part",
-  "Proved",
-  "Proved safe",
-  "Nothing to do",
-];
+const VERDICTS = ["Refused", "Unknown", "Guarded", "Proved", "Proved safe", "Nothing to do"];
 
 function verdictOf(result: PlanResult | null): string {
   if (result === null) return "Refused";

@@ -258,7 +258,7 @@ describe("On the command line,", () => {
     ]) {
       const { code, stdout } = await run(line);
       expect(code).toBe(0);
-      expect(stdout).toMatch(/Waived.*vip-taken:lb.*Waived.*lost-pod-network:c/s);
+      expect(stdout).toMatch(/Accepted.*vip-taken:lb.*Accepted.*lost-pod-network:c/s);
     }
   });
 
@@ -302,6 +302,6 @@ describe("On the command line,", () => {
     });
     const line = "plan --fleet pointsman.yaml --from now --change now/change.yaml";
     const option = /`(--accept [^`]+)`/.exec((await run(line)).stdout)?.[1];
-    expect((await run(`${line} ${option}`)).stdout).toMatch(/^Proved.*Waived.*harmed-programs:lb/s);
+    expect((await run(`${line} ${option}`)).stdout).toMatch(/^Proved.*Accepted.*harmed-programs:lb/s);
   });
 });

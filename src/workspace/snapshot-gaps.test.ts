@@ -60,7 +60,7 @@ it.each(["check", "diagnose"])(
 
 it("A plan from a partial snapshot does not cover the open connections", async () => {
   expect((await planAfter("10.0.0.99", FULL, {})).stdout).toMatch(
-    /^Proved in part.*open connections \(not read\)/,
+    /^Proved:.*Not covered.*open connections \(not read\)/,
   );
   expect((await planAfter("10.0.0.99", FULL)).stdout).not.toContain("(not read)");
 });

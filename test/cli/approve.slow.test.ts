@@ -385,7 +385,7 @@ describe("A plan of a branch", () => {
   const proveAt = (file: string): Promise<Answer> => run("prove", file, ...FLEET);
   const misfit = (cause: string): object => ({
     code: 7,
-    stdout: expect.stringMatching(new RegExp(`^Does not match the checkout: .*\n  ${cause}`)),
+    stdout: expect.stringMatching(new RegExp(`^Refused: .* does not match the checkout\n  ${cause}`)),
   });
   let branch: string;
   beforeAll(async () => {

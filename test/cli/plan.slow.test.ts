@@ -62,9 +62,7 @@ describe("pointsman prove", () => {
       if (phase !== undefined && step !== undefined) phases.push({ ...phase, steps: [step] });
     });
     expect(code).toBe(3);
-    expect(stdout).toMatch(
-      /^Not proved: edited\.json\n {2}The file was edited: command \d+ is .*Phase\s+1:/s,
-    );
+    expect(stdout).toMatch(/^Refused: edited\.json\n {2}The file was edited: command \d+ is .*Phase\s+1:/s);
   });
 
   it("exits 3 with the reason if a host is dropped from its phase or from the networks, or reordered", async () => {
@@ -100,7 +98,7 @@ describe("pointsman prove", () => {
       plan.from = "elsewhere";
     });
     expect(renamed.code).toBe(7);
-    expect(renamed.stdout).toContain("Altered: edited.json");
+    expect(renamed.stdout).toContain("Refused: edited.json was altered");
     const resigned = await proveEdited((plan) => {
       plan.digest = `sha256:${"0".repeat(64)}`;
     });

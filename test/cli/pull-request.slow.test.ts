@@ -110,7 +110,7 @@ describe("A plan for a pull request", () => {
   it.each([
     ["config.yaml", "flannel-backend: host-gw", "- flannel backend: vxlan\n+ flannel backend: host-gw"],
     ["10-lan.network", "Description=uplink", "writes no files. Other differences in 3 files"],
-    ["10-lan.network", "DNS=10.10.0.99", "Plan guarded, not proved"],
+    ["10-lan.network", "DNS=10.10.0.99", "Guarded: 3 hosts change without a proof"],
   ])("has a report that explains the effect of a new %s", async (file, line, words) => {
     for (const server of ["s1", "s2", "s3"]) appendFileSync(join(folder, server, file), `${line}\n`);
     await plan("-o", "plan.json");

@@ -133,7 +133,10 @@ describe("A router that is replaced", () => {
   ])("by one that closes port %i cuts off the backend that a file names: %s", async (port, isCut) => {
     const rule = section("rule", `src lan, dest wan, proto tcp, dest_port ${port}, target REJECT`);
     const { code, stdout } = await swapFor(openwrt("box", ["config forwarding", `${rule}config forwarding`]));
-    expect([code, /^Cuts off 192.168.1.50 \(haproxy.cfg:1\)/m.test(stdout)], stdout).toEqual([0, isCut]);
+    expect([code, /^No longer reachable: 192.168.1.50 \(haproxy.cfg:1\)/m.test(stdout)], stdout).toEqual([
+      0,
+      isCut,
+    ]);
   });
 
   it("is refused if the new one lacks the address that hosts use", async () => {

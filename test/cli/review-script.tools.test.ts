@@ -72,7 +72,9 @@ it("A review says first whether the plan cuts off something in use, or only a ra
       reviewEdit(edit, REVIEW_ONLY, { "a/etc/fstab": "10.60.0.10:/data /data nfs\n" }).split("\n")[2] ?? ""
     );
   };
-  expect(headOf("10.60.0.0/24")).toMatch(/^- \*\*Cuts off\*\*: `10\.60\.0\.10` \(`a\/etc\/fstab:1`/);
+  expect(headOf("10.60.0.0/24")).toMatch(
+    /^- \*\*No longer reachable\*\*: `10\.60\.0\.10` \(`a\/etc\/fstab:1`/,
+  );
   expect(headOf("93.184.0.0/16")).toMatch(/^- \*\*No longer reachable\*\*: `93\.184\.0\.0\/16`/);
 }, 120_000);
 

@@ -88,9 +88,12 @@ describe("`plan` on a home lab, as `init` found it", () => {
   it.each([
     [
       { file: "pihole/etc/systemd/network/10-eth0.network", new: "IPv6AcceptRA=no\n" },
-      /^Unknown, but the change cuts off 2001:db8:1:0:70:6dff:fe15:3509 /,
+      /^Unknown: .*\nNo longer reachable: 2001:db8:1:0:70:6dff:fe15:3509\s/s,
     ],
-    [{ file: "apps/etc/netplan/00-installer-config.yaml", new: "      accept-ra: false\n" }, /^Unknown: /],
+    [
+      { file: "apps/etc/netplan/00-installer-config.yaml", new: "      accept-ra: false\n" },
+      /^Unknown: (?!.*No longer reachable)/s,
+    ],
   ])("names an advertised address that ends only if it is in use: %j", async (edit, verdict) => {
     expect(await planEdit(edit)).toMatch(verdict);
   });

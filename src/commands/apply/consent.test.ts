@@ -76,12 +76,14 @@ async function mayBegin(
   return asked.finally(() => requests.close());
 }
 
+const VERDICT = "Nothing to do: the current and the desired state are the same.";
+
 describe("Consent to a run", () => {
   it("names what the plan affects and asks for the start of its digest", async () => {
     terminal.answers.push(digest.slice("sha256:".length, "sha256:".length + 8));
     expect(await mayBegin(false)).toBe(true);
     expect(terminal.text()).toBe(
-      `Warning: No console for n1. Note one.\nImpact: 0 of 3 hosts, no services are stopped.\nDigest: ${digest}\n`,
+      `Warning: No console for n1. Note one.\n${VERDICT}\nImpact: 0 of 3 hosts, no services are stopped.\nDigest: ${digest}\n`,
     );
     expect(terminal.questions).toEqual(["To apply, type the first 8 hex digits of the digest: "]);
   });
@@ -105,7 +107,7 @@ describe("Consent to a run", () => {
   it("is not requested if given in advance, but problems are still shown", async () => {
     expect(await mayBegin(true)).toBe(true);
     expect(terminal.questions).toEqual([]);
-    expect(terminal.text()).toBe("Warning: No console for n1. Note one.\n");
+    expect(terminal.text()).toBe(`Warning: No console for n1. Note one.\n${VERDICT}\n`);
   });
 
   it("is not requested for a plan that has changed since it was checked", async () => {

@@ -2,9 +2,8 @@ import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import {
   describeBlastRadius,
   describeChecks,
+  downLines,
   fixLines,
-  gapLines,
-  harmLines,
   listPlanChanges,
   type PlanView,
   renderGuardedText,
@@ -12,7 +11,9 @@ import {
   renderStages,
   shortDigest,
   type TextStyle,
+  verdictLines,
   viewPlan,
+  wordVerdict,
 } from "#output/results/index.js";
 import { orFail, type RunWatch, sayOfRun } from "#output/terminal/index.js";
 import { type Gap, replayPlan } from "#plan/file/index.js";
@@ -51,9 +52,10 @@ export function consent({
     const plan = viewChecked(shown, gaps, program);
     const stages = plan === null ? [] : findStages(plan);
     progress.expect(stages);
-    if (plan !== null && !isShown) sayChanges(plan, watch, style);
+    const unseen = isShown ? null : plan;
+    sayChanges(unseen, watch, style);
     for (const line of describeChecks(checks, style, program.light !== undefined)) progress.say(line);
-    sayCaveats(shown, gaps, watch);
+    sayVerdict(unseen, watch);
     sayRisks(program, watch);
     if (isGiven) return true;
     if (plan === null) {
@@ -76,7 +78,8 @@ function viewChecked(
     : null;
 }
 
-function sayChanges(plan: PlanView, { progress }: ConsentOptions["watch"], style: TextStyle): void {
+function sayChanges(plan: PlanView | null, { progress }: ConsentOptions["watch"], style: TextStyle): void {
+  if (plan === null) return;
   const changes = renderPlanChanges(listPlanChanges(plan), style);
   if (changes.length > 0) progress.print(["", ...changes, ""].join("\n"));
   if (plan.guarded !== undefined) progress.print(`${renderGuardedText(plan, style, true)}\n`);
@@ -120,16 +123,11 @@ const TOLD: readonly string[] = [
   "quorum-moves",
 ];
 
-function sayCaveats(
-  shown: ReturnType<typeof loadPlan>,
-  gaps: readonly Gap[],
-  { progress }: ConsentOptions["watch"],
-): void {
-  if (!shown.ok) return;
-  const { caveats = [] } = shown.value.plan;
-  for (const line of fixLines(shown.value.plan)) progress.say(line);
-  for (const line of harmLines(shown.value.plan)) progress.say(line);
-  for (const line of gapLines({ gaps })) progress.say(line);
+function sayVerdict(plan: PlanView | null, { progress }: ConsentOptions["watch"]): void {
+  if (plan === null) return;
+  const { caveats = [] } = plan;
+  for (const line of [...verdictLines(wordVerdict(plan)), ...downLines(plan.down), ...fixLines(plan)])
+    progress.say(line);
   for (const { kind, message } of caveats) if (TOLD.includes(kind)) progress.say(`Warning: ${message}`);
 }
 

@@ -17,7 +17,7 @@ it("keeps a host whose address is in dhcpcd.conf, as unknown and without false e
   expect(findings).toMatch(/^note unmodelled pi: `dhcpcd.conf`/m);
   expect(findings).not.toMatch(/^error/m);
   expect(JSON.parse((await run("trace pi 10.0.0.3 --json")).stdout).verdict).toBe("unknown");
-  expect((await run("plan --change c.yaml")).stdout).toMatch(/^(?:Unknown|Proved in part).*dhcpcd/s);
+  expect((await run("plan --change c.yaml")).stdout).toMatch(/^(?:Unknown|Proved:.*Not covered).*dhcpcd/s);
 });
 
 it("says nothing of a dhcpcd.conf that sets no address", async () => {

@@ -74,7 +74,7 @@ describe("`plan --accept`", () => {
     expect(await run(`${PLAN} --accept ${hint}`)).toMatchObject({ code: 0, stderr: "" });
     const { code, stdout } = await run("prove plan.json --fleet pointsman.yaml");
     expect(code).toBe(0);
-    expect(stdout).toMatch(/^Proved, but cuts off 10\.60\.0\.10 .*accepted/);
+    expect(stdout).toMatch(/^Proved: .*\nAccepted: cuts off 10\.60\.0\.10 /);
   });
 
   it.each(["a-to-10.60.0.11", "nobody-to-10.60.0.10", "loss"])(

@@ -41,7 +41,7 @@ describe("A host that is down and that the change does not touch", () => {
   it.each(["a2", "s3", "pc"])("does not stop the plan, which names it: %s", async (host) => {
     const folder = site([host]);
     const { text, plan } = await planEntry(folder, ON_A1, "--strict");
-    expect(text).toMatch(new RegExp(`^Proved in part: 1 host changes .* Not covered: ${host} \\(down\\)`));
+    expect(text).toMatch(new RegExp(`^Proved: 1 host changes .* Not covered: ${host} \\(down\\)`));
     expect(plan.down).toMatchObject([{ host, isLeftOut: false, onReturn: { result: "works" } }]);
     expect(plan.down[0].etcdOf).toBe(host === "s3" ? "home" : undefined);
     await expectProved(folder);
@@ -53,7 +53,7 @@ describe("A host that is down and that the change does not touch", () => {
       `server: https://10.10.0.11:6443\nnode-ip: 10.10.0.${host}\nflannel-backend: host-gw\n`;
     const files = { "s1/config.yaml": server, "s2/config.yaml": joining(12), "s3/config.yaml": joining(13) };
     const { text, plan } = await planEntry(site(["a2"], files), ON_A1);
-    expect(text).toMatch(/^Proved in part/);
+    expect(text).toMatch(/^Proved:/);
     expect(plan.unmended).toBeUndefined();
   });
 
@@ -155,7 +155,7 @@ describe("A change that touches a host that is down", () => {
     expect(plan.down[0].files).toMatchObject([{ path: "a2/10-lan.network" }]);
     await expectProved(folder);
     const ofFiles = ["plan", "--fleet", "pointsman.yaml", ...ends, "--leave-out", "a2", "-o", "plan.json"];
-    expect((await runHere(folder, ofFiles)).stdout).toMatch(/^Proved in part: 1 host changes/);
+    expect((await runHere(folder, ofFiles)).stdout).toMatch(/^Proved: 1 host changes/);
     await expectProved(folder);
   });
 

@@ -117,7 +117,7 @@ describe("flannel's pod", () => {
       ...cluster,
       change: "hosts: n2, routes: { add: [10.9.0.0/16 via 10.0.0.254] }",
     });
-    expect(text).toMatch(/^Proved in part.*the pod network \(flannel\)/);
+    expect(text).toMatch(/^Proved:.*the pod network \(flannel\)/);
   });
 });
 
@@ -155,7 +155,7 @@ describe("A new MTU", () => {
     "leaves the pod network out if it comes with %s",
     async (more) => {
       const { text } = await plan({ change: `${change(9000)} }\n  - { ${more}` });
-      expect(text).toMatch(/^Proved in part.*Not covered: the pod network.*Next: pointsman apply/);
+      expect(text).toMatch(/^Proved:.*Not covered: the pod network.*Next: pointsman apply/);
     },
   );
 

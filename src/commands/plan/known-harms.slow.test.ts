@@ -20,7 +20,7 @@ describe("An unknown verdict", () => {
     renderNoPlanText(viewNoPlan({ fleet: "pointsman.yaml" }, result)).replace(/\n +/g, " ");
 
   it.each([
-    ["10.0.0.62/24", /^Unknown, but the change cuts off 10.0.0.61 \(\S*before\/b\/etc\/fstab:1`?\)\. /],
+    ["10.0.0.62/24", /^Unknown: .*\nNo longer reachable: 10.0.0.61 \(\S*before\/b\/etc\/fstab:1`?\)/],
     ["10.0.0.61/24", /^Unknown: /],
   ])("starts with what is known to be lost: if only %s stays, %s", (kept, verdict) => {
     const result = planSite(

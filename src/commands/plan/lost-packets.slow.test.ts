@@ -166,7 +166,7 @@ describe("A loss of unused packets is named", () => {
   it("in the line after the verdict, and one host goes first", () => {
     const { file } = planSite(SITE, eth0(), { more: 2 });
     expect(file && renderPlanVerdict(file).split("\n")).toEqual([
-      "Proved in part: 3 hosts change in 2 phases, with caveats.",
+      "Proved: 3 hosts change in 2 phases, with caveats.",
       "Not covered: traffic to `10.50.0.0/16`.",
       "All other traffic that works now keeps working in every intermediate state.",
     ]);

@@ -152,8 +152,8 @@ describe.each(Object.entries(PAIRS))("If %s,", (_, { path, text, now = eth0(), h
   it("the verdict starts with that and names the file, and `--strict` fails", () => {
     const result = planWith(path, text, now, harmful);
     expect(result.file?.lostUses?.map(({ effect, name }) => `${effect} ${name}`)).toEqual([lost]);
-    expect(verdictOf(result)[0]).toMatch(/^Proved, but (?:cuts off|takes over) /);
-    expect(verdictOf(result)[0]).toContain(`${path}:`);
+    expect(verdictOf(result)[1]).toMatch(/^No longer reachable: /);
+    expect(verdictOf(result)[1]).toContain(`${path}:`);
     expect(findDoubts(result).join()).toContain(`--accept ${lost.split(" ")[1]}`);
   });
 
@@ -161,7 +161,7 @@ describe.each(Object.entries(PAIRS))("If %s,", (_, { path, text, now = eth0(), h
     const name = lost.split(" ")[1] ?? "";
     const result = planSite(now, harmful, { files: [{ [path]: text }], accepted: [name] });
     expect(findDoubts(result)).toEqual([]);
-    expect(verdictOf(result)[0]).toMatch(/^Proved, but .*, accepted\)/);
+    expect(verdictOf(result)[1]).toMatch(/^Accepted: (?:cuts off|takes over) /);
     expect(result.file?.waived?.map((each) => each.name)).toEqual([name]);
   });
 
@@ -210,8 +210,8 @@ describe("An address in a file is not harmed", () => {
 });
 
 it.each([
-  ["10.60.0.0/24", /^Proved, but may cut off `10.60.0.10`/],
-  ["10.61.0.0/24", /^Proved:/],
+  ["10.60.0.0/24", /^Not covered: `10.60.0.10` .*, which may be cut off/],
+  ["10.61.0.0/24", /^(?!.*cut off)/],
 ])(
   "A route to %s through an unknown router, beside a mount, gives %s, and stops no run",
   (network, verdict) => {
@@ -221,7 +221,7 @@ it.each([
       eth0(),
       eth0(route(`${network} via 10.0.0.9`)),
     );
-    expect(verdictOf(result)[0]).toMatch(verdict);
+    expect(verdictOf(result)[1]).toMatch(verdict);
     expect(result.file?.lostUses?.filter(({ test }) => test !== undefined) ?? []).toEqual([]);
   },
 );

@@ -125,13 +125,13 @@ describe("The refusal of a lost route", () => {
 
   it("first names the machine that a file names there", () => {
     expect(refusalOf(planLoss(mount("10.50.1.9")))).toMatch(
-      /^Refused: .*\nCuts off 10\.50\.1\.9 \(\S*a\/etc\/fstab:1`?\)\.\n/,
+      /^Refused: .*\nNo longer reachable: 10\.50\.1\.9 \(\S*a\/etc\/fstab:1`?\); /,
     );
   });
 
   it("first names a connection there", () => {
     expect(refusalOf(planLoss({ connections: ["10.0.0.11 10.50.1.9 2049"] }))).toMatch(
-      /^Refused: .*\nCuts off the traffic between a and 10\.50\.1\.9 /,
+      /^Refused: .*\nNo longer reachable: the traffic between a and 10\.50\.1\.9 /,
     );
   });
 
@@ -160,7 +160,7 @@ it("A verdict names a machine once, although it is lost in two ways", () => {
   expect(
     file &&
       renderPlanVerdict(file)
-        .split("\n")[0]
+        .split("\n")[1]
         ?.match(/10\.9\.0\.9/g),
   ).toHaveLength(1);
 });

@@ -47,9 +47,13 @@ const MORE: Partial<Record<PlanView["result"], string>> = {
 
 const SCREEN_LINES = 40;
 
-/** The first entry of a text again, if it has scrolled off the terminal. */
+/** The headline and the line below it again, which has the worst, if they have scrolled off the terminal. */
 export function repeatVerdict(text: string, { isWatched }: CommandContext): string {
-  return isWatched && text.split("\n").length > SCREEN_LINES ? `\n${text.split(/\n(?! )/, 1)[0]}\n` : "";
+  if (!isWatched || text.split("\n").length <= SCREEN_LINES) return "";
+  return `\n${text
+    .split(/\n(?! )/, 2)
+    .join("\n")
+    .trimEnd()}\n`;
 }
 
 /** The line that says how to apply a plan; null if there is nothing to apply. */

@@ -6,14 +6,16 @@ import {
   commitLines,
   counterexampleJson,
   describeGuardedOrder,
-  describeHarmful,
   describeProof,
   describeStaleFiles,
-  gapLines,
-  lesserHarmLines,
+  downLines,
+  isInterruption,
+  type NoPlanView,
   renderCounterexample,
   renderJson,
   type TextStyle,
+  verdictLines,
+  wordVerdict,
   wrap,
 } from "#output/results/index.js";
 import {
@@ -125,21 +127,23 @@ function proofText(
       const phases = reproof.phases.map(
         (proof, index) => `  Phase ${index + 1}: ${describeProof({ ...proof, states: `${proof.states}` })}`,
       );
-      const gaps = [...lesserHarmLines(result.plan), ...gapLines(result)].map((line) => style.yellow(line));
-      return `${headline(path, result, style, fleetFile)}\n${[...gaps, ...phases, ...backLines(result)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
+      return `${headline(path, result, style, fleetFile)}\n${[...downLines(result.plan.down), ...phases, ...backLines(result)].join("\n")}\n\n${besideProof(result, style).join("\n\n")}\n`;
     }
     case "refuted":
     case "unknown": {
       const counterexample =
         reproof.witness === null ? "" : `\n${renderCounterexample(reproof.witness, style)}\n`;
-      const word = reproof.kind === "refuted" ? style.red("Not proved") : style.yellow("Unknown");
-      return `${word}: ${path}\n  ${reproof.problem}\n${counterexample}\n  Next: Create a new plan with \`pointsman plan\`.\n`;
+      return `${withoutProof(reproof.kind === "refuted" ? "refused" : "unknown", path, style)}\n  ${reproof.problem}\n${counterexample}\n  Next: Create a new plan with \`pointsman plan\`.\n`;
     }
     case "gave-up":
-      return `${style.yellow("Gave up")}: ${path}\n  ${reproof.problem}\n`;
+      return `${withoutProof("gave-up", path, style)}\n  ${reproof.problem}\n`;
     case "altered":
-      return `${style.red("Altered")}: ${path}\n  The digest does not match the contents, so the file was modified after planning. It may not be the change that was approved.\n  Next: Do not use this file. Get the original, or create a new plan with \`pointsman plan\`.\n`;
+      return `${withoutProof("refused", `${path} was altered`, style)}\n  The digest does not match the contents, so the file was modified after planning. It may not be the change that was approved.\n  Next: Do not use this file. Get the original, or create a new plan with \`pointsman plan\`.\n`;
   }
+}
+
+function withoutProof(result: NoPlanView["result"], why: string, style: TextStyle): string {
+  return verdictLines(wordVerdict({ result, why }), style)[0];
 }
 
 /** A proof does not show that the plan is for this checkout, so a mismatch and its cause come first. */
@@ -149,25 +153,26 @@ function headline(
   style: TextStyle,
   fleetFile: string | undefined,
 ): string {
-  const { plan, fit, checkout: texts } = result;
+  const { plan, gaps, omitted, fit, checkout: texts } = result;
   const name = `${path}, ${plan.from} -> ${plan.to}, strategy ${plan.strategy ?? "none"}`;
   const warnings = warningsOf(result);
-  const [word, colour] = plan.result === "guarded" ? ["Guarded", style.yellow] : ["Proved", style.green];
-  const harmful = describeHarmful(word, plan, style);
+  const caveats = [...(plan.caveats ?? []), ...omitted];
+  const verdict = wordVerdict({ ...plan, gaps: [...gaps], caveats });
+  const [first, ...labelled] = verdictLines({ ...verdict, summary: name }, style);
   if (fit === null || fleetFile === undefined || warnings.length === 0)
-    return `${harmful ?? colour(word)}: ${name}`;
+    return [first, ...labelled].join("\n");
   return [
-    `${style.red("Does not match the checkout")}: ${name}\n  ${explainMisfit(plan, fleetFile, { texts, fit }).join("\n  Next: ")}`,
+    `${withoutProof("refused", `${path} does not match the checkout`, style)}\n  ${explainMisfit(plan, fleetFile, { texts, fit }).join("\n  Next: ")}`,
     ...warnings,
-    ...(harmful === null ? [] : [`${harmful}.`]),
-    "The proof applies only to the states stored in the plan file:",
+    ["The proof applies only to the states stored in the plan file:", ...labelled].join("\n"),
   ].join("\n\n");
 }
 
 /** What an approver needs to know besides the proof. The digest comes last. */
 function besideProof(result: ProveResult, style: TextStyle): readonly string[] {
   const { plan, caveats, omitted, fit } = result;
-  const lines = caveats.map(
+  const listed = caveats.filter((each) => !isInterruption(each) || omitted.includes(each));
+  const lines = listed.map(
     (each) => `  - ${each.message}${omitted.includes(each) ? " (Missing from the plan file.)" : ""}`,
   );
   const unchecked = say.unchecked(plan, fit);

@@ -51,7 +51,7 @@ async function runShow(path: string, options: ShowOptions, context: CommandConte
   }
   if (read.isIntact) return;
   context.note(
-    `Altered: the digest of \`${path}\` does not match its contents. Do not rely on this output.\n`,
+    `Warning: \`${path}\` was altered: its digest does not match its contents. Do not rely on this output.\n`,
   );
   seeEntries(["a-plan-file-does-not-hold"], options, context);
   context.exitWith(EXIT.altered);

@@ -17,17 +17,18 @@ const sized = (mtu: number): ReturnType<typeof buildSnapshot> =>
 const plan = planBetween(sized(9000), sized(1500));
 if (plan === null) throw new Error("expected a plan");
 
-const LINE =
-  "Gap in phase 1: Open connections to `a` hang on large packets once the MTU shrinks, because their peers keep the old size. New connections work. Restart services with long-lived connections (storage, databases).";
+const GAP =
+  "Open connections to `a` hang on large packets once the MTU shrinks, because their peers keep the old size. New connections work. Restart services with long-lived connections (storage, databases).";
+const LINE = `Interrupts: ${GAP} (Phase 1)`;
 
 describe("The gaps of a plan", () => {
   it("appear with its verdict, also in the runbook", () => {
     expect(renderPlanVerdict(plan).split("\n")).toEqual([
       "Proved: 1 host changes in 1 phase, with interruptions.",
-      expect.stringContaining("except for the gap below"),
       LINE,
+      expect.stringContaining("except for the interruptions"),
     ]);
-    expect(runbookOf(plan)).toContain(`except for the gap below.\n\n> ${LINE}\n`);
+    expect(runbookOf(plan)).toContain(`with interruptions.\n\n> ${LINE}\n`);
   });
 
   it("are derived again if the file omits them", () => {
@@ -42,11 +43,11 @@ describe("The gaps of a plan", () => {
 
   it("name a further address of the same host", () => {
     const gaps = (plan.gaps ?? []).flatMap((gap): Gap[] => [gap, { ...gap, addresses: ["fd00::1"] }]);
-    expect(gapLines({ gaps })).toEqual([`${LINE} Likewise for fd00::1.`]);
+    expect(gapLines({ gaps })).toEqual([`${GAP} Likewise for fd00::1. (Phase 1)`]);
   });
 
   it("share a line if one cause occurs in several phases", () => {
     const gaps = (plan.gaps ?? []).flatMap((gap): Gap[] => [gap, { ...gap, hosts: ["b"], phase: 2 }]);
-    expect(gapLines({ gaps })).toEqual([`${LINE.replace("phase 1", "phases 1, 2")} Likewise on \`b\`.`]);
+    expect(gapLines({ gaps })).toEqual([`${GAP} Likewise on \`b\`. (Phases 1, 2)`]);
   });
 });

@@ -1,4 +1,4 @@
-import { listHarms } from "#output/results/index.js";
+import { wordVerdict } from "#output/results/index.js";
 import { mapTexts, tidyText } from "./document/map-texts.js";
 import type { Block, Page, PageFact, PageSection } from "./document/page.js";
 import { duration, folded, headed, list, many, moment, paragraph, table, value } from "./document/words.js";
@@ -39,7 +39,7 @@ export function buildPage(subjects: Subjects, isBrief = false): Page {
   const page = {
     ...nameReport(story),
     badges: listBadges(story),
-    facts: [...(reviewed === null ? [] : listHarms(reviewed.plan)), ...listFacts(story)],
+    facts: [...(reviewed === null ? [] : wordVerdict(reviewed.plan).lines), ...listFacts(story)],
     isReview: reviewed !== null,
     sections: sections.filter(({ blocks }) => blocks.length > 0),
   };

@@ -47,8 +47,8 @@ const HARM_OF: Readonly<Record<Caveat["kind"], (typeof HARMS)[number]>> = {
 };
 
 /**
- * The caveats of a plan, the most harmful first. Manual steps and a refusal by `apply` are shown elsewhere. For a plan file that predates
- * caveats, says what was not checked at the time.
+ * The caveats of a plan, the most harmful first. Interruptions, manual steps and a refusal by `apply` are shown elsewhere.
+ * For a plan file that predates caveats, says what was not checked at the time.
  */
 export function caveatLines({ caveats }: { readonly caveats?: readonly Caveat[] }): readonly string[] {
   if (caveats === undefined)
@@ -56,9 +56,14 @@ export function caveatLines({ caveats }: { readonly caveats?: readonly Caveat[] 
       "Firewalls were not checked, because an older version made this plan. Run `pointsman plan` again.",
     ];
   return caveats
-    .filter(({ kind }) => kind !== "by-hand" && kind !== "runbook-only")
+    .filter((each) => each.kind !== "by-hand" && each.kind !== "runbook-only" && !isInterruption(each))
     .toSorted((one, other) => rankOf(one) - rankOf(other))
     .map(({ message }) => message);
+}
+
+/** Whether the verdict has a caveat on its line `Interrupts`. */
+export function isInterruption({ kind }: Caveat): boolean {
+  return kind === "api-away" || kind === "pod-gap";
 }
 
 /** A hard-coded address that was found will break, whereas one that nobody looked for only may. */

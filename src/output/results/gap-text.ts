@@ -7,7 +7,7 @@ export function gapLines({ gaps = [] }: { readonly gaps?: readonly Gap[] }): rea
   return grouped(gaps, keyOf).map((same) => {
     // One that is limited to some networks would understate the others.
     const told = same.find(({ destinations }) => destinations === undefined) ?? same[0];
-    return `Gap${describePhases(same)}: ${told.message}${describeRepeats(told, same)}`;
+    return `${told.message}${describeRepeats(told, same)}${describePhases(same)}`;
   });
 }
 
@@ -33,5 +33,5 @@ function describeRepeats(told: Gap, same: readonly Gap[]): string {
 function describePhases(gaps: readonly Gap[]): string {
   const phases = [...new Set(gaps.flatMap(({ phase }) => phase ?? []))];
   if (phases.length === 0) return "";
-  return ` in ${phases.length === 1 ? "phase" : "phases"} ${hostList(phases.map(String))}`;
+  return ` (${phases.length === 1 ? "Phase" : "Phases"} ${hostList(phases.map(String))})`;
 }

@@ -1,6 +1,6 @@
-import { distinctBy, type Group, grouped } from "#model/index.js";
+import { distinctBy, grouped } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
-import { capitalize, fewQuoted, list } from "#model/text/index.js";
+import { fewQuoted, list } from "#model/text/index.js";
 import {
   describePlace,
   type LostUse,
@@ -8,96 +8,111 @@ import {
   listNotCovered,
   listUnreachable,
   nameLostUse,
-  type Waiver,
 } from "#plan/file/index.js";
-import { downLines } from "./down-text.js";
+import { agentsAtOnce } from "#plan/search/index.js";
+import { isInterruption } from "./caveat-text.js";
+import { gapLines } from "./gap-text.js";
+import type { PlanView } from "./plan-view.js";
 
-type Harmful = Parameters<typeof listNotCovered>[0] & { readonly waived?: readonly Waiver[] };
+/** One thing that a verdict says below its headline. */
+export interface LabelledLine {
+  readonly label: "Accepted" | "No longer reachable" | "Not covered" | "Interrupts";
+  readonly text: string;
+}
 
-const EFFECTS: Readonly<Record<LostUse["effect"], string>> = {
-  "cuts-off": "cuts off",
-  "takes-over": "takes over",
-  "may-cut-off": "may cut off",
-};
+type Harmful = Pick<PlanView, "caveats" | "waived" | "down" | "gaps" | "strategy" | "clusters">;
+type WithCaveats = { readonly caveats?: Readonly<NonNullable<PlanView["caveats"]>> };
 
 /** The caveats have the others. */
 const SHOWN_USES = 2;
 
-/** What a plan harms and leaves out, the worst first: uses, then ranges that nothing is known to use, then what is not modelled. */
-export function harmLines(plan: Harmful): readonly string[] {
-  const uses = describeLostUses(plan);
-  return [...(uses === null ? [] : [`${capitalize(uses)}.`]), ...lesserHarmLines(plan)];
+/** What a plan harms and leaves out, the worst first: certain losses, then possible ones, then those that pass. */
+export function listHarms(plan: Harmful): readonly LabelledLine[] {
+  return [
+    ...listLosses(plan, listWaivers(plan)),
+    ...joined("Not covered", [...describeDoubts(plan), ...listUnmodelled(plan)]),
+    ...listInterruptions(plan).map((text) => ({ label: "Interrupts" as const, text })),
+  ];
 }
 
-/** As in "cuts off `10.0.0.9` (`/etc/fstab:3` on `n1`)"; null if no use is harmed. */
-export function describeLostUses(plan: Harmful): string | null {
-  const effects = groupByEffect(plan).map((same) => `${EFFECTS[same[0].effect]} ${describeUses(same)}`);
-  return effects.length === 0 ? null : effects.join(", and ");
+/** What is known to be lost, or in doubt, although the change has no plan. */
+export function listKnownLosses(change: WithCaveats): readonly LabelledLine[] {
+  return [...listLosses(change, []), ...joined("Not covered", describeDoubts(change))];
+}
+
+/** A loss that nobody has accepted is the worst, and a range that nothing is known to use the least. */
+function listLosses(plan: WithCaveats, waivers: readonly LabelledLine[]): readonly LabelledLine[] {
+  const uses = listUses(plan);
+  const describe = (effect: LostUse["effect"], isAccepted: boolean): readonly string[] =>
+    describeUses(uses.filter((use) => use.effect === effect && (use.isAccepted === true) === isAccepted));
+  const unaccepted = [
+    ...describe("cuts-off", false),
+    ...describe("takes-over", false).map((text) => `${text}, which the change takes over`),
+  ];
+  const accepted = [
+    ...joined("Accepted", [
+      ...describe("cuts-off", true).map((text) => `cuts off ${text}`),
+      ...describe("takes-over", true).map((text) => `takes over ${text}`),
+      ...describe("may-cut-off", true).map((text) => `may cut off ${text}`),
+    ]),
+    ...waivers,
+  ];
+  const unreachable = joined("No longer reachable", [...unaccepted, ...listUnreachable(plan)]);
+  return unaccepted.length > 0 ? [...unreachable, ...accepted] : [...accepted, ...unreachable];
+}
+
+function joined(label: LabelledLine["label"], parts: readonly string[]): readonly LabelledLine[] {
+  return parts.length === 0 ? [] : [{ label, text: `${parts.join("; ")}.` }];
 }
 
 /** One thing may be harmed in several ways, and an address named in several files. Only the worst is said, once. */
-function groupByEffect(plan: Harmful): readonly Group<LostUse>[] {
-  const uses = distinctBy(listLostUses(plan), ({ what, place, line, hosts, isAccepted }) =>
+function listUses(plan: WithCaveats): readonly LostUse[] {
+  return distinctBy(listLostUses(plan), ({ what, place, line, hosts, isAccepted }) =>
     [what, isAccepted, ...(parseIp(what) === null ? [place, line, hosts] : [])].join(" "),
   );
-  return grouped(uses, ({ effect }) => effect);
 }
 
-function describeUses(uses: readonly LostUse[]): string {
-  const describe = (use: LostUse): string =>
-    `${nameLostUse(use)} (${describePlace(use, fewQuoted)}${use.isAccepted ? ", accepted" : ""})`;
-  return list(uses.map(describe), SHOWN_USES);
+/** As in "`10.0.0.9` (`/etc/fstab:3` on `n1`)"; empty if there are none. */
+function describeUses(uses: readonly LostUse[]): readonly string[] {
+  const describe = (use: LostUse): string => `${nameLostUse(use)} (${describePlace(use, fewQuoted)})`;
+  return uses.length === 0 ? [] : [list(uses.map(describe), SHOWN_USES)];
 }
 
-/** The lines that follow a verdict, which has named the uses. */
-export function lesserHarmLines(plan: Harmful): readonly string[] {
-  return [...lossLines(plan), ...downLines(plan.down)];
+function describeDoubts(plan: WithCaveats): readonly string[] {
+  const uses = listUses(plan).filter(({ effect, isAccepted }) => effect === "may-cut-off" && !isAccepted);
+  return describeUses(uses).map((text) => `${text}, which may be cut off`);
 }
 
-/** The same without the details on hosts that are down. */
-export function lossLines(plan: Harmful): readonly string[] {
-  return listLesserHarms(plan).map(({ label, text }) => `${label}: ${text}`);
-}
-
-/** One rank of what a plan harms or leaves out. */
-interface Harm {
-  readonly label: string;
-  readonly text: string;
-}
-
-/** `harmLines` as labels and texts, for the head of a report. */
-export function listHarms(plan: Harmful): readonly Harm[] {
-  const ofUses = groupByEffect(plan).map((same) => ({
-    label: capitalize(EFFECTS[same[0].effect]),
-    text: `${describeUses(same)}.`,
-  }));
-  return [...ofUses, ...listLesserHarms(plan)];
-}
-
-function listLesserHarms(plan: Harmful): readonly Harm[] {
-  const ranks = { "No longer reachable": listUnreachable(plan), "Not covered": listUnmodelled(plan) };
-  const losses = Object.entries(ranks).flatMap(([label, parts]) =>
-    parts.length === 0 ? [] : { label, text: `${parts.join("; ")}.` },
-  );
-  return [...listWaivers(plan), ...losses];
-}
-
-/** What was waived, except for the uses, which the verdict calls accepted. */
-function listWaivers(plan: Harmful): readonly Harm[] {
+/** What was accepted besides the uses. */
+function listWaivers(plan: Harmful): readonly LabelledLine[] {
   const uses = new Set(listLostUses(plan).map(({ name }) => name));
   const waived = (plan.waived ?? []).filter(({ name }) => !uses.has(name));
   // Findings of one rule read alike, and must not push another objection out of sight.
   return grouped(waived, ({ name }) => name.split(":")[0]).map((same) => {
     const [reason] = same[0].why.split("\n");
-    return { label: "Waived", text: `${fewQuoted(same.map(({ name }) => name))}. ${reason}` };
+    return { label: "Accepted", text: `${fewQuoted(same.map(({ name }) => name))}. ${reason}` };
   });
 }
 
-/** What a plan leaves out, apart from the losses that it names. */
-export function listUnmodelled({ caveats = [], ...plan }: Harmful): readonly string[] {
-  const rest = caveats.filter(
-    ({ uses = [], unreachable }) =>
-      unreachable === undefined && uses.every(({ effect }) => effect === "may-cut-off"),
-  );
+/** What a plan leaves out, apart from the losses and doubts that it names. */
+function listUnmodelled({ caveats = [], ...plan }: Harmful): readonly string[] {
+  const rest = caveats.filter(({ uses = [], unreachable }) => unreachable === undefined && uses.length === 0);
   return listNotCovered({ ...plan, caveats: rest });
+}
+
+function listInterruptions(plan: Harmful): readonly string[] {
+  const pauses = (plan.caveats ?? []).filter(isInterruption);
+  const told = (isOfApi: boolean): readonly string[] =>
+    pauses.flatMap(({ kind, message }) => ((kind === "api-away") === isOfApi ? message : []));
+  return [...describeStops(plan), ...told(true), ...gapLines(plan), ...told(false)];
+}
+
+function describeStops({ clusters, strategy }: Harmful): readonly string[] {
+  if (clusters.length === 0) return [];
+  if (strategy === "full-stop") return ["The cluster is down while the network changes."];
+  if (strategy !== "rolling-stop") return [];
+  const most = Math.max(...clusters.map(agentsAtOnce));
+  return [
+    `Kubernetes is stopped on ${most === 1 ? "one node" : `one server or up to ${most} agents`} at a time.`,
+  ];
 }

@@ -11,14 +11,15 @@
  * - `counterexample-script`: a script that reproduces a counterexample on a real kernel.
  */
 
-export { CAVEATS_ARE, caveatLines } from "./caveat-text.js";
+export { CAVEATS_ARE, caveatLines, isInterruption } from "./caveat-text.js";
 export { type CheckResult, countFindings } from "./check-result.js";
 export { renderWitnessScript } from "./counterexample-script/render-script.js";
+export { downLines } from "./down-text.js";
 export { escapeXml } from "./escape-xml.js";
 export { fixLines } from "./fix-text.js";
 export { gapLines } from "./gap-text.js";
+export { isClusterEvaluated } from "./guarantee-text.js";
 export { describeGuardedOrder, listGuardedEntries, renderGuardedText } from "./guarded-text.js";
-export { harmLines, lesserHarmLines, listHarms, lossLines } from "./harm-text.js";
 export { listHolderCommands, listHolderFiles } from "./holder-files.js";
 export { editJsonSchema, noPlanJsonSchema, planJsonSchema, proofJsonSchema } from "./json-schemas.js";
 export { wrap } from "./layout.js";
@@ -28,11 +29,12 @@ export { type ChangeGroup, listPlanChanges, rankChanges, renderPlanChanges } fro
 export { listScripts } from "./plan-commands.js";
 export {
   commitLines,
-  describeHarmful,
   FINDINGS_ARE,
   findingLines,
-  isClusterEvaluated,
+  promiseLines,
   renderPlanVerdict,
+  verdictLines,
+  wordVerdict,
 } from "./plan-headline.js";
 export { describeProof } from "./plan-phases.js";
 export { summarizePlan } from "./plan-summary.js";

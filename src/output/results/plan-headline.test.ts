@@ -1,69 +1,60 @@
 import { describe, expect, it } from "vitest";
-import type { Caveat } from "#plan/file/index.js";
+import type { Caveat, LostUse } from "#plan/file/index.js";
 import { caveatLines } from "./caveat-text.js";
-import { describeStrategy } from "./plan-headline.js";
+import { verdictLines, wordVerdict } from "./plan-headline.js";
 import type { PlanView } from "./plan-view.js";
 
-const TRAFFIC = "All traffic that works now keeps working in every intermediate state";
-const CLUSTER = { name: "c", servers: ["a"], agents: [] };
-
-function headline(kind: Caveat["kind"] | null, strategy: PlanView["strategy"] = "live"): string {
-  const caveats = kind === null ? [] : [{ kind, message: "x" }];
-  return describeStrategy({ strategy, clusters: [CLUSTER], caveats });
+function loss(what: string, effect: LostUse["effect"], more: Partial<LostUse> = {}): Caveat {
+  const use = { name: `a-to-${what}`, effect, what, place: "/etc/fstab", line: 3, hosts: ["a"], ...more };
+  return { kind: "loss", message: "x", notCovered: what, uses: [use] };
 }
 
-describe("describeStrategy", () => {
-  it("gives a guarantee for the cluster only if nothing about it is unknown", () => {
-    expect(headline(null)).toBe(`${TRAFFIC}. The cluster keeps running.`);
-    expect(headline("by-hand")).toContain("The cluster keeps running");
+function linesOf(given: Partial<PlanView>): readonly string[] {
+  const phases = [{ steps: [{ host: "a" }] }];
+  const plan = { result: "proved", strategy: "live", clusters: [], caveats: [], files: [], phases, ...given };
+  return verdictLines(wordVerdict(plan as unknown as PlanView));
+}
+
+describe("A verdict", () => {
+  it("is `Proved safe` only if there is nothing else to read", () => {
+    expect(linesOf({})).toEqual(["Proved safe: 1 host changes in 1 phase, without downtime."]);
+    expect(linesOf({ caveats: [{ kind: "by-hand", message: "x", notCovered: "the router" }] })).toEqual([
+      "Proved: 1 host changes in 1 phase, with caveats.",
+      "Not covered: the router.",
+    ]);
+  });
+
+  it("has the rest on labelled lines, the worst first", () => {
+    const caveats: Caveat[] = [
+      { kind: "api-away", message: "The API is down." },
+      loss("10.0.0.8", "may-cut-off"),
+      { kind: "loss", message: "x", notCovered: "y", unreachable: "`10.9.0.0/24` from `a`" },
+      loss("10.0.0.9", "cuts-off", { isAccepted: true }),
+    ];
+    expect(linesOf({ caveats })).toEqual([
+      "Proved: 1 host changes in 1 phase, with losses.",
+      "Accepted: cuts off `10.0.0.9` (`/etc/fstab:3` on `a`).",
+      "No longer reachable: `10.9.0.0/24` from `a`.",
+      "Not covered: `10.0.0.8` (`/etc/fstab:3` on `a`), which may be cut off.",
+      "Interrupts: The API is down.",
+    ]);
+    expect(caveatLines({ caveats })).not.toContain("The API is down.");
+  });
+
+  it("names first a loss that an older plan has without consent", () => {
+    const caveats = [loss("10.0.0.9", "cuts-off", { isAccepted: true }), loss("10.0.0.7", "takes-over")];
+    expect(linesOf({ caveats }).slice(1)).toEqual([
+      "No longer reachable: `10.0.0.7` (`/etc/fstab:3` on `a`), which the change takes over.",
+      "Accepted: cuts off `10.0.0.9` (`/etc/fstab:3` on `a`).",
+    ]);
   });
 
   it.each([
-    ["distribution", "pod network"],
-    ["restart", "next restart"],
-    ["setting", "changed settings"],
-    ["quorum", "quorum"],
-  ] as const)("names what a caveat of %s leaves open", (kind, text) => {
-    for (const strategy of ["live", "rolling-stop", "full-stop"] as const) {
-      expect(headline(kind, strategy)).toMatch(new RegExp(`Not proved for the cluster .*${text}\\.$`));
-      expect(headline(kind, strategy).includes("etcd members")).toBe(
-        strategy === "live" && kind !== "quorum",
-      );
-    }
-  });
-
-  it("excludes the moment of a restart from the guarantee if pod traffic may stop", () => {
-    expect(headline("pod-gap")).toContain("except for a moment at each restart");
-  });
-
-  it.each([
-    ["unsupported", "One server is down at a time, and etcd keeps quorum."],
-    ["api-away", "Pods keep running, but the API is down while its server restarts."],
-  ] as const)("claims no more about the cluster than a caveat of %s allows", (kind, words) => {
-    expect(headline(kind)).toBe(`${TRAFFIC}. ${words}`);
-  });
-
-  it("excludes flows that an invariant exempts from the guarantee", () => {
-    expect(headline("freed")).toBe(
-      `${TRAFFIC}, except for flows that an invariant exempts. The nodes can always reach each other.`,
-    );
-  });
-
-  it("does not call an accepted loss an invariant", () => {
-    const caveats = [{ kind: "freed", message: "", waiver: "a-to-10.0.0.9" } as const];
-    expect(describeStrategy({ strategy: "live", clusters: [], caveats })).toBe(
-      `${TRAFFIC}, except for the accepted losses.`,
-    );
-  });
-
-  it("mentions only flows if there is no cluster", () => {
-    expect(describeStrategy({ strategy: "live", clusters: [], caveats: [] })).toBe(`${TRAFFIC}.`);
-  });
-});
-
-describe("caveatLines", () => {
-  it("says that no firewall was checked if the plan file predates caveats", () => {
-    expect(caveatLines({})).toEqual([expect.stringContaining("Firewalls were not checked")]);
-    expect(caveatLines({ caveats: [] })).toEqual([]);
+    ["refused", "Refused"],
+    ["impossible", "Refused"],
+    ["unknown", "Unknown"],
+    ["gave-up", "Unknown"],
+  ] as const)("with the result `%s` is `%s`", (result, headline) => {
+    expect(verdictLines(wordVerdict({ result, why: "Why." }))).toEqual([`${headline}: Why.`]);
   });
 });

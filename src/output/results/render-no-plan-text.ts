@@ -1,15 +1,15 @@
 import type { Finding } from "#checks/index.js";
 import { isSymptom } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
-import { capitalize, hostList, plural } from "#model/text/index.js";
-import { type Caveat, listUnreachable, namesLoss } from "#plan/file/index.js";
+import { hostList, plural } from "#model/text/index.js";
+import { type Caveat, namesLoss } from "#plan/file/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { RefusedChange } from "./dropped-flow.js";
-import { describeLostUses } from "./harm-text.js";
 import { countedList, wrap } from "./layout.js";
 import { listObjections } from "./objection-text.js";
 import { describeOthers, groupAcrossHosts, listNewFindings } from "./plan-findings.js";
+import { verdictLines, wordVerdict } from "./plan-headline.js";
 import type { NoPlanView } from "./plan-view.js";
 import { findRefusalCauses, type RefusalCause, sampleLostFlows } from "./refusal-causes.js";
 import { renderCounterexample } from "./render-counterexample-text.js";
@@ -42,7 +42,7 @@ export function renderNoPlanText(
   const warnings = added.filter((each) => !shown.has(each.message) && (isVerbose || !isDetail(each)));
   const losses = countedList("Known losses", caveats("losses"), style);
   const blocks = [
-    renderVerdict(none, style),
+    wrap(verdictLines(wordVerdict(none), style).join("\n"), style),
     ...(none.result === "refused" ? [] : losses),
     ...listUnmodelledLines(none, style),
     ...listCauses(none, style, details),
@@ -77,27 +77,6 @@ function topicOf(caveat: Caveat): "rules" | "losses" | "other" {
   if (caveat.kind === "rules") return "rules";
   return namesLoss(caveat) ? "losses" : "other";
 }
-
-/** A known harm comes before a doubt. A refusal names its victims before its causes. */
-function renderVerdict({ result, why, caveats = [] }: NoPlanView, style: TextStyle): string {
-  const known = { caveats: result === "impossible" ? [] : caveats };
-  const harm = describeLostUses(known);
-  if (result === "refused" && harm !== null)
-    return [`${style.red("Refused:")} ${why}`, style.red(`${capitalize(harm)}.`)]
-      .map((line) => wrap(line, style))
-      .join("\n");
-  const start = harm === null ? `${RESULT[result]}:` : `${RESULT[result]}, but the change ${harm}.`;
-  const ranges = listUnreachable(known);
-  const lesser = ranges.length === 0 ? [] : [style.yellow(`No longer reachable: ${ranges.join("; ")}.`)];
-  return [`${style.red(start)} ${why}`, ...lesser].map((line) => wrap(line, style)).join("\n");
-}
-
-const RESULT: Readonly<Record<NoPlanView["result"], string>> = {
-  refused: "Refused",
-  impossible: "Proved impossible",
-  unknown: "Unknown",
-  "gave-up": "Gave up",
-};
 
 const BESIDE_FLOWS = "Also changed, but not the reason for this verdict";
 const ALL_FLOWS = "Affected flows, one for each group of identical hosts";

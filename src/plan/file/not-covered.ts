@@ -2,7 +2,7 @@ import { few } from "#model/text/index.js";
 import type { DownHost } from "./down-hosts.js";
 import type { Caveat } from "./schema.js";
 
-/** What a plan leaves out, each in a few words. With any of it, a plan is proved only in part. */
+/** What a plan leaves out, each in a few words. */
 export function listNotCovered({
   down = [],
   caveats = [],

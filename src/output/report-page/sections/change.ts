@@ -5,7 +5,6 @@ import {
   describeTemporarySetting,
   FINDINGS_ARE,
   findingLines,
-  gapLines,
   listManualSteps,
   listPlanChanges,
   listScripts,
@@ -67,9 +66,7 @@ export function describePlan(story: Story): readonly Block[] {
   const { plan } = story.plan;
   const isInSummary = story.run === null && !isOutage(story);
   return [
-    ...(isInSummary
-      ? headed("Gaps", list(gapLines(plan)))
-      : [...renderPlanVerdict(plan).split("\n"), ...warnOfCheckout(story)].map(paragraph)),
+    ...(isInSummary ? [] : [...renderPlanVerdict(plan).split("\n"), ...warnOfCheckout(story)].map(paragraph)),
     ...headed(CAVEATS_ARE, list(caveatLines(plan))),
     ...headed(FINDINGS_ARE, list(findingLines(plan))),
     ...headed("At the switch", list(listSwitchSteps(view, true))),

@@ -2,13 +2,14 @@ import { formatProbe, readCellTarget, SIMULATED } from "#model/probes/index.js";
 import { list } from "#model/text/index.js";
 import {
   caveatLines,
-  gapLines,
   listManualSteps,
   listPlanChanges,
   listSwitchSteps,
   type PlanView,
+  promiseLines,
   rankChanges,
-  renderPlanVerdict,
+  verdictLines,
+  wordVerdict,
 } from "#output/results/index.js";
 import { lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
 import type { Answer } from "../document/page.js";
@@ -16,7 +17,7 @@ import { many, number, someOf, value } from "../document/words.js";
 import { badFlows, fails, outcomeOf, type ShownFlow } from "../flows/flow-set.js";
 import { warnOfCheckout } from "./files.js";
 import { ratePlan } from "./status.js";
-import type { Story } from "./story.js";
+import { isOutage, type Story } from "./story.js";
 
 /** What a plan changes, and what is proved. After a run, the proof is only background and gets one line. */
 export function ofPlan(read: ReadPlan, view: PlanView, story: Story): readonly Answer[] {
@@ -43,18 +44,15 @@ export function ofPlan(read: ReadPlan, view: PlanView, story: Story): readonly A
     ...tellFiles(read),
     ...(cure === null ? [] : [cure.text]),
   ];
-  const gaps = gapLines(plan);
-  const below = [
-    ...(gaps.length === 0 ? [] : ["the gaps"]),
-    ...(caveats.length === 0 ? [] : [many(caveats.length, "caveat")]),
-  ];
+  // The head of a review has the labelled lines.
+  const [headline, ...labelled] = verdictLines(wordVerdict(plan));
   const proof = [
-    ...renderPlanVerdict(plan)
-      .split("\n")
-      .filter((line) => !gaps.includes(line)),
+    headline,
+    ...(isOutage(story) ? labelled : []),
+    ...promiseLines(plan),
     ...warnOfCheckout(story),
     ...tellFindings(read),
-    ...(below.length === 0 ? [] : [`Read ${below.join(" and ")} under "Plan".`]),
+    ...(caveats.length === 0 ? [] : [`Read ${many(caveats.length, "caveat")} under "Plan".`]),
   ];
   return [
     { label: "What changes", tone: "plain", lines: change },
@@ -163,7 +161,7 @@ function tellProvedChanges(view: PlanView): readonly string[] {
 
 /** The verdict's first line, which mentions any downtime or caveats. */
 export function tellVerdict(view: PlanView): string {
-  return `${renderPlanVerdict(view).split("\n")[0]} See "Plan" for details.`;
+  return `${verdictLines(wordVerdict(view))[0]} See "Plan" for details.`;
 }
 
 function tellFindings({ plan: { findings = [] } }: ReadPlan): readonly string[] {

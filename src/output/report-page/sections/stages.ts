@@ -3,10 +3,10 @@ import { capitalize, hostList } from "#model/text/index.js";
 import {
   describeDuration,
   describeRecreatedPods,
-  lossLines,
-  renderPlanVerdict,
   summarizeStage,
   tellEffects,
+  verdictLines,
+  wordVerdict,
 } from "#output/results/index.js";
 import type { NamedStage, PhaseEffects } from "#plan/story/index.js";
 import type { Block, StageChart, StageMark } from "../document/page.js";
@@ -19,18 +19,18 @@ const MAX_COLUMNS = 18;
 /** With more hosts, those with the same marks share a row. */
 const MAX_ROWS = 8;
 
-/** The verdict, a chart of hosts against stages, and the same stages in words. Empty if the plan has no phases. */
+/** The headline, a chart of hosts against stages, and the same stages in words. Empty if the plan has no phases. */
 export function showStages(story: Story): readonly Block[] {
   const { view, stages } = story;
   if (view === null || stages.length === 0) return [];
-  const verdict = renderPlanVerdict(view).split("\n", 1 + lossLines(view).length);
+  const [headline] = verdictLines(wordVerdict(view));
   const refusals = (view.caveats ?? []).filter(({ kind }) => kind === "runbook-only");
   const rows = stages
     .map(summarizeStage)
     .map((stage) => [stage.phases, capitalize(stage.name), stage.time, tellEffects(stage)]);
   return [
     ...[...refusals.map(({ message }) => message), ...warnOfCheckout(story)].map(paragraph),
-    { ...buildChart(stages), text: verdict.join(" ") },
+    { ...buildChart(stages), text: headline },
     ...table(["phases", "stage", "time", "effect"], rows, rows.length),
     { kind: "aside", text: [describeDuration(view, stages), ...describeRecreatedPods(view)].join(" ") },
   ];

@@ -1,5 +1,5 @@
 import { OUTCOME_WORDS } from "#apply/engine/index.js";
-import { caveatLines } from "#output/results/index.js";
+import { caveatLines, wordVerdict } from "#output/results/index.js";
 import { listLostUses, type PlanFile } from "#plan/file/index.js";
 import type { Badge } from "../document/page.js";
 import type { ToldRun } from "../subjects/subjects.js";
@@ -17,23 +17,13 @@ export function listBadges(story: Story): readonly Badge[] {
   return change.length === 0 || network.tone === "bad" ? [...change, network] : change;
 }
 
-const RESULTS: Readonly<Record<PlanFile["result"], string>> = {
-  proved: "Plan proved",
-  guarded: "Plan guarded",
-  "nothing-to-do": "Nothing to do",
-};
-
-/** A plan is `good` only if nothing qualifies its proof. */
+/** The plan's headline. It is `good` only if nothing qualifies the proof. */
 export function ratePlan(plan: PlanFile, story: Story): Badge {
-  const { result, strategy, gaps = [], findings = [], unmended = [], waived = [] } = plan;
-  const label = RESULTS[result];
-  if (listLostUses(plan).length > 0) return { label: `${label}, but harms something in use`, tone: "bad" };
-  if (result === "guarded") return { label: `${label}, not proved`, tone: "open" };
-  if (result === "proved" && strategy !== "live") return { label: `${label}, with downtime`, tone: "open" };
-  if (gaps.length > 0) return { label: `${label}, with interruptions`, tone: "open" };
-  if (caveatLines(plan).length > 0) return { label: `${label}, with caveats`, tone: "open" };
-  const hasWarnings = findings.length + unmended.length + waived.length + warnOfCheckout(story).length > 0;
-  return hasWarnings ? { label: `${label}, with warnings`, tone: "open" } : { label, tone: "good" };
+  const { headline: label, lines } = wordVerdict(plan);
+  if (listLostUses(plan).some(({ effect }) => effect !== "may-cut-off")) return { label, tone: "bad" };
+  const { findings = [], unmended = [] } = plan;
+  const remarks = [lines, caveatLines(plan), findings, unmended, warnOfCheckout(story)].flat();
+  return { label, tone: label === "Guarded" || remarks.length > 0 ? "open" : "good" };
 }
 
 function rateRun({ outcome }: ToldRun): Badge {

@@ -1,19 +1,23 @@
 import { plural } from "#model/text/index.js";
 import { CAVEATS_ARE, caveatLines } from "../caveat-text.js";
-import { gapLines } from "../gap-text.js";
-import { describeGuardedSize } from "../guarded-text.js";
-import { harmLines } from "../harm-text.js";
+import { downLines } from "../down-text.js";
+import { describeStrategy } from "../guarantee-text.js";
 import { escapeMarkdown, markdownItem } from "../markdown.js";
-import { describeStrategy, FINDINGS_ARE, findingLines } from "../plan-headline.js";
+import { FINDINGS_ARE, findingLines, verdictLines, wordVerdict } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
 import { isRoot, renderDestination } from "./logins.js";
 
 /** What a runbook guarantees, and how to follow it. */
 export function introduction(plan: PlanView): string {
-  const guarded = plan.guarded === undefined ? [] : [`Guarded: ${describeGuardedSize(plan)}`, ""];
-  if (guarded.length > 0 && plan.phases.length === 0)
+  const [headline, ...labelled] = verdictLines(wordVerdict(plan));
+  const verdict = [
+    escapeMarkdown(headline),
+    ...[...labelled, ...downLines(plan.down)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
+    "",
+  ];
+  if (plan.guarded !== undefined && plan.phases.length === 0)
     return [
-      ...guarded,
+      ...verdict,
       ...[...caveatLines(plan), ...findingLines(plan), `Plan digest: \`${plan.digest}\``].map(markdownItem),
       "",
       ...howToFollow(plan),
@@ -21,16 +25,15 @@ export function introduction(plan: PlanView): string {
   const states = plan.phases.map((phase) => phase.proof.states).join(" + ");
   const [caveats, findings] = [caveatLines(plan), findingLines(plan)];
   return [
-    ...guarded,
+    ...verdict,
     `Strategy \`${plan.strategy ?? "none"}\`: ${describeStrategy(plan)}`,
-    ...[...harmLines(plan), ...gapLines(plan)].flatMap((line) => ["", `> ${escapeMarkdown(line)}`]),
     ...(caveats.length > 0 ? ["", `${CAVEATS_ARE}:`, ""] : []),
     ...caveats.map(markdownItem),
     ...(findings.length > 0 ? ["", `${FINDINGS_ARE}:`, ""] : []),
     ...findings.map(markdownItem),
     "",
     escapeMarkdown(
-      `${guarded.length === 0 ? "Proved" : "Steps 1 to 8 are proved"} for every intermediate state (${states} states in ${plural(plan.phases.length, "phase")}). Plan digest: \`${plan.digest}\`.`,
+      `${plan.guarded === undefined ? "Proved" : "Steps 1 to 8 are proved"} for every intermediate state (${states} states in ${plural(plan.phases.length, "phase")}). Plan digest: \`${plan.digest}\`.`,
     ),
     ...(plan.assumptions.length > 0 ? ["", "The proof assumes:", ""] : []),
     ...plan.assumptions.map(markdownItem),

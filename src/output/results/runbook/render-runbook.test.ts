@@ -293,8 +293,8 @@ describe("renderPlanText", () => {
   it("has each step with its rollback, the proof and the gate", () => {
     expect(renderPlanText(PLAN, undefined, { isVerbose: true }).split("\n")).toEqual([
       "Proved: 2 hosts change in 1 phase, with nodes stopped in turn (rolling-stop).",
-      "Kubernetes is stopped on one node at a time. All other traffic that works now keeps working in every",
-      "  intermediate state.",
+      "Interrupts: Kubernetes is stopped on one node at a time.",
+      "All other traffic that works now keeps working in every intermediate state.",
       "",
       "The run takes about 3 min, 2 min of it for checks.",
       "Stage                  Phases  Hosts  Time  Restarts              Interrupts",

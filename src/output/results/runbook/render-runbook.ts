@@ -4,9 +4,10 @@ import { hostList, quoted } from "#model/text/index.js";
 import { flowsOfPhase } from "#plan/file/index.js";
 import { needsNoFiles } from "#plan/steps/index.js";
 import { caveatLines } from "../caveat-text.js";
+import { isClusterEvaluated } from "../guarantee-text.js";
 import { codeBlock, escapeMarkdown } from "../markdown.js";
 import { listPlanChanges, renderPlanChanges } from "../plan-changes.js";
-import { hasOtherHosts, isClusterEvaluated, ONLY_OTHER_HOSTS } from "../plan-headline.js";
+import { hasOtherHosts, verdictLines, wordVerdict } from "../plan-headline.js";
 import type { PlanView } from "../plan-view.js";
 import { PLAIN } from "../style-text.js";
 import { applyChange } from "./apply-change.js";
@@ -42,7 +43,7 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts): string {
   const title = `# Runbook: ${escapeMarkdown(`${plan.fleet || "fleet"}, ${plan.from} to ${plan.to}`)}`;
   if (hasOtherHosts(plan) && plan.result === "nothing-to-do") {
     const items = caveatLines(plan).map(checkbox);
-    return `${title}\n\n${ONLY_OTHER_HOSTS}\n\n${items.join("\n")}\n`;
+    return `${title}\n\n${verdictLines(wordVerdict(plan)).map(escapeMarkdown).join("\n\n")}\n\n${items.join("\n")}\n`;
   }
   const hasProof = plan.guarded === undefined || plan.phases.length > 0;
   const sections = [

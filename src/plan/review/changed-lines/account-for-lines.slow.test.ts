@@ -147,7 +147,7 @@ describe("Files that differ and that no host reads", () => {
     const { file } = between(before, after);
     expect(
       file && renderPlanText(viewOf(file)),
-    ).toContain(`Nothing to do in the files that were read. Other files differ, and were not checked.
+    ).toContain(`Nothing to do: the files that were read change nothing. Other files differ, and were not checked.
 
 Files that differ and were not read (2):
   - sysctl.d/90.conf
