@@ -43,6 +43,7 @@ export type {
   HostNow,
   LikelyCause,
   PreflightCheck,
+  RollbackFindings,
   RunListing,
   RunReport,
   RunStatus,

@@ -173,6 +173,10 @@ export const say = {
     where: path,
     hint: "To apply a guarded plan with `--yes`, add `--guarded`.",
   })),
+  notRolledBack: fails("refused", (run: string) => ({
+    message: `The rollback was not confirmed. ${NOTHING_CHANGED}`,
+    hint: `To finish the run instead, run \`pointsman resume ${run}\`.`,
+  })),
   notBegun: {
     why: "The plan was not confirmed.",
     hint: "To apply it, run the command again and answer the prompt.",

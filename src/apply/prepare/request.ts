@@ -2,6 +2,7 @@ import type {
   Clock,
   Journal,
   PreflightCheck,
+  RollbackFindings,
   RunControl,
   RunEvent,
   RunPolicy,
@@ -102,6 +103,17 @@ export interface ContinueRequest extends RunSurroundings, RunSelection {
   readonly isForced?: boolean;
   /** The names of single findings that do not stop such a rollback. Missing: none. */
   readonly accepted?: readonly string[];
+  /** Called once by `rollback`, after its checks and before anything changes; if missing, the rollback begins. */
+  readonly mayRollBack?: (rollback: PendingRollback) => Promise<boolean>;
+}
+
+/** A rollback that waits for consent. */
+interface PendingRollback {
+  readonly program: RunProgram;
+  /** The number of the last phase that has begun; 0 if none has. */
+  readonly phase: number;
+  /** null if the run has not finished: such a rollback is urgent, and is not checked. */
+  readonly found: RollbackFindings | null;
 }
 
 /** What `status` is asked. */

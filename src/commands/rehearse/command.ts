@@ -11,7 +11,7 @@ import {
   usageFailure,
 } from "#output/terminal/index.js";
 import { findFleetOfPlan } from "../apply/fleet-of-plan.js";
-import { readStages } from "../apply/read-stages.js";
+import { readOutline } from "../apply/read-outline.js";
 import { describeFault } from "./fault.js";
 import type { RehearsedRun } from "./rehearsal.js";
 import type { RehearsedRunView } from "./rehearsal-view.js";
@@ -51,7 +51,7 @@ async function runRehearse(path: string, options: RehearseOptions, context: Comm
   const fleetFile = readReplica(path, options, context);
   const enough = new AbortController();
   const unhear = context.terminal.onSignal(() => enough.abort());
-  const stages = readStages(path);
+  const { stages } = readOutline(path);
   const progress = new Progress(context.terminal);
   const rehearsal = orFail(
     await rehearse({

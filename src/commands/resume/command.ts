@@ -1,6 +1,8 @@
 import { join } from "node:path";
 import type { Command } from "commander";
 import type { RunStatus } from "#apply/engine/index.js";
+import type { ContinueRequest } from "#apply/prepare/index.js";
+import type { PlanView } from "#output/results/index.js";
 import {
   addWatchOptions,
   type CommandContext,
@@ -12,11 +14,10 @@ import {
   RunWatch,
   readReach,
   readSelection,
-  sayOfRun,
   usageFailure,
   type WatchOptions,
 } from "#output/terminal/index.js";
-import { readStages } from "../apply/read-stages.js";
+import { readOutline } from "../apply/read-outline.js";
 import { addTimeOptions, readTimes, type TimeOptions } from "../apply/time-options.js";
 import { runStatus } from "../status/status.js";
 import { syncAfterRun } from "../sync/command.js";
@@ -41,7 +42,7 @@ export function registerResume(program: Command, context: CommandContext): void 
     )
     .option("-y, --yes", "run as in a script; `resume` needs no confirmation");
   addContinueOptions(command).action((run: string | undefined, options: ContinueOptions) =>
-    continueRun({ run, options, verb: resume, asks: false }, context),
+    continueRun({ run, options, verb: resume }, context),
   );
 }
 
@@ -56,13 +57,13 @@ export interface Continuation {
   readonly run: string | undefined;
   readonly options: ContinueOptions;
   readonly verb: typeof resume;
-  /** Whether the operator has to confirm at the terminal first. */
-  readonly asks: boolean;
+  /** Builds the question to the operator. Missing: there is none. */
+  readonly consent?: (watch: RunWatch, plan: PlanView | null) => NonNullable<ContinueRequest["mayRollBack"]>;
 }
 
 /** Continues a run and shows its progress. An unreadable journal is reported by the command itself, which may repair it. */
 export async function continueRun(
-  { run, options, verb, asks }: Continuation,
+  { run, options, verb, consent }: Continuation,
   context: CommandContext,
 ): Promise<void> {
   const selection = readSelection(run, options);
@@ -71,17 +72,12 @@ export async function continueRun(
   const found = await runStatus({ ...selection, reach: null, asksHosts: false });
   if (!found.ok && found.error.kind === "usage") orFail(found);
   const known = found.ok ? found.value : null;
-  if (verb === resume && known !== null && !context.terminal.isInteractive) refusePauses(known);
+  if (verb === resume) refusePauses(known, context);
+  const { plan = null, stages = [] } = known === null ? {} : readOutline(join(known.folder, "plan.json"));
   const watch = new RunWatch(
     options,
     context,
-    known === null
-      ? null
-      : {
-          runId: known.runId,
-          entries: known.entries,
-          stages: readStages(join(known.folder, "plan.json")),
-        },
+    known && { runId: known.runId, entries: known.entries, stages },
   );
   const request = {
     ...watch.surroundings,
@@ -92,34 +88,31 @@ export async function continueRun(
     repairsJournal: options.repairJournal === true,
     isForced: options.force === true,
     accepted: options.accept ?? [],
+    ...(consent && { mayRollBack: consent(watch, plan) }),
   };
-  const result = await watch.carryOut(async () => {
-    if (asks && !(await isMeant(watch, request.run))) return null;
-    return verb(request);
-  });
-  if (result === null) return context.exitWith(EXIT.interrupted);
+  const result = await watch.carryOut(() => verb(request));
+  // Ctrl-C at the question declines the rollback.
+  const isCalledOff = consent !== undefined && isInterruptedRefusal(result, watch);
+  if (isCalledOff && !result.ok) return context.exitWith(EXIT.interrupted);
   const report = orFail(result);
-  const isAsAsked = verb !== resume && report.outcome.kind === "rolled-back";
-  await printReport(report, options, context, isAsAsked ? [] : undefined);
-  context.exitWith((verb === resume ? EXIT_OF_RUN : EXIT_OF_ROLLBACK)[report.outcome.kind]);
+  await printReport(report, options, context);
+  const codes = verb === resume ? EXIT_OF_RUN : EXIT_OF_ROLLBACK;
+  context.exitWith(isCalledOff ? EXIT.interrupted : codes[report.outcome.kind]);
   await syncAfterRun(report, options, context);
 }
 
+function isInterruptedRefusal(result: Awaited<ReturnType<typeof resume>>, watch: RunWatch): boolean {
+  return watch.isInterrupted() && (result.ok ? result.value.outcome : result.error).kind === "refused";
+}
+
 /** An unattended prompt counts as no, which would roll back the whole run. */
-function refusePauses({ runId, program, outcome }: RunStatus): void {
+function refusePauses(known: RunStatus | null, { terminal }: CommandContext): void {
+  if (known === null || terminal.isInteractive) return;
+  const { runId, program, outcome } = known;
   const goesOn = outcome === null || outcome.kind === "left";
   if (!goesOn || !program.policy.pauses) return;
   throw usageFailure(
     `Run ${runId} was started with \`apply --pause\`, which needs a terminal to ask before each host. Nothing was changed.`,
     `Run this in a terminal, or roll back with \`pointsman rollback ${runId} --yes\`.`,
   );
-}
-
-async function isMeant(watch: RunWatch, run: string | null): Promise<boolean> {
-  for (;;) {
-    const answer = await watch.ask(sayOfRun.rollbackQuestion(run));
-    if (answer === "yes") return true;
-    if (answer === null || answer === "no") return false;
-    watch.progress.say(sayOfRun.answerWanted("`yes` or `no`"));
-  }
 }

@@ -3,9 +3,11 @@ import {
   isFinished,
   isGivenUp,
   type ReviewRollback,
+  type RollbackFindings,
   type RunReport,
   resumeRun,
   type rollbackRun,
+  statusOf,
 } from "#apply/engine/index.js";
 import {
   attemptRun,
@@ -25,6 +27,7 @@ import {
   openFileJournals,
   openHosts,
   type ReadyRun,
+  type RecordedRun,
   type RunFolder,
   type RunHosts,
   readHealthNote,
@@ -86,8 +89,10 @@ async function continueLocked(
   if (!limited.ok) return limited;
   const reached = hostsOfRun(run.value, request);
   if (!reached.ok) return reached;
+  if (continuation.mayHaveEnded && !(await mayRollBackAtOnce(request, run.value)))
+    return err(say.notRolledBack(folder.runId));
   return closeAfter(openHosts(reached.value.request), async (opened) => {
-    const hasWork = summary.canResume || summary.ended?.kind === "done" || summary.ended?.kind === "kept";
+    const hasWork = isOpen(summary);
     const { clusters, fleet } = reached.value;
     const begun = { program: limited.value, read: hasWork ? readPlanOfRun(folder) : null, clusters };
     const { hosts, down, notes, program: running } = await continueWithout(begun, opened);
@@ -116,6 +121,21 @@ async function continueLocked(
   });
 }
 
+/** Whether the run is unfinished, or has its changes in effect. */
+function isOpen({ canResume, ended }: RecordedRun["summary"]): boolean {
+  return canResume || ended?.kind === "done" || ended?.kind === "kept";
+}
+
+/** For an unfinished run, the question comes before any login: the first request to a host locks out a controller that may still work. */
+async function mayRollBackAtOnce(
+  { mayRollBack }: ContinueRequest,
+  { program, summary, entries }: RecordedRun,
+): Promise<boolean> {
+  const isIdle = summary.ended?.kind === "rolled-back" || (summary.phase === 0 && !summary.canResume);
+  if (mayRollBack === undefined || isIdle || (isFinished(entries) && isOpen(summary))) return true;
+  return mayRollBack({ program, phase: summary.phase, found: null });
+}
+
 /** The rollback of a finished run is compared with the day on which it began, also if a later attempt finishes it. */
 async function workOn(
   run: ReadyRun & Pick<RunHosts, "fleet">,
@@ -127,7 +147,7 @@ async function workOn(
   const today = begins ? await takeRollbackBaseline(run) : readRollbackBaseline(run.folder);
   if (today === null) return carryOut(run, request, (ports) => work(entries, ports, run.program));
   const ready = withRollbackBaseline(run, today);
-  const { isForced = false, accepted = [], stateFolder } = request;
+  const { isForced = false, accepted = [], stateFolder, mayRollBack } = request;
   const skipped = readStartNote(run.folder)?.skippedChecks ?? [];
   const review: ReviewRollback = (steps) => {
     const recentRuns = findRecentTraces(listRuns(stateFolder, run.program.fleet));
@@ -135,8 +155,16 @@ async function workOn(
   };
   const chain = (named: readonly string[]): readonly string[] =>
     chainRuns(run.program, named, listLaterRuns(listRuns(stateFolder, run.program.fleet), run.program.runId));
+  const phase = statusOf(entries)?.phase ?? 0;
+  const ask =
+    mayRollBack && ((found: RollbackFindings) => mayRollBack({ program: run.program, phase, found }));
   const report = await carryOut(ready, request, (ports) =>
-    work(entries, { ...ports, keepsLogins: !isForced, chainRuns: chain }, ready.program, review),
+    work(
+      entries,
+      { ...ports, keepsLogins: !isForced, chainRuns: chain, mayRollBack: ask },
+      ready.program,
+      review,
+    ),
   );
   const faults = report.outcome.kind === "rolled-back" ? await findRemainingFaults(run, today) : [];
   return faults.length === 0 ? report : { ...report, notes: [...report.notes, say.remainingFaults(faults)] };

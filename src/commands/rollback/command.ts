@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { type CommandContext, gather, usageFailure } from "#output/terminal/index.js";
 import { addContinueOptions, type ContinueOptions, continueRun } from "../resume/command.js";
+import { consentToRollback } from "./consent.js";
 import { rollback } from "./rollback.js";
 
 /** Adds the `rollback` command. */
@@ -10,7 +11,7 @@ export function registerRollback(program: Command, context: CommandContext): voi
     .argument("[run]", "a run (default: the latest)")
     .summary("roll back a finished or interrupted run")
     .description(
-      "Rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 0 if every host is restored.",
+      "Shows what it will change, and asks. Then it rolls back every phase in reverse order, restores the config files, and tests connectivity. The rollback of a finished run is first tested against the live state, and a timer undoes a step that costs a login. Exits 0 if every host is restored.",
     )
     .option(
       "--accept <name>",
@@ -35,5 +36,9 @@ async function runRollback(
       `Review the run with \`pointsman status${run === undefined ? "" : ` ${run}`}\`, then pass \`--yes\`.`,
     );
   }
-  await continueRun({ run, options, verb: rollback, asks: options.yes !== true }, context);
+  const given = { isGiven: options.yes === true, style: context.terminal.style };
+  await continueRun(
+    { run, options, verb: rollback, consent: (watch, plan) => consentToRollback({ ...given, watch, plan }) },
+    context,
+  );
 }

@@ -77,6 +77,7 @@ export {
   renderHostLines,
   renderLogLine,
 } from "./run/render-progress.js";
+export { renderRollback } from "./run/render-rollback.js";
 export { renderEventLine, renderRunJson, renderStatusJson } from "./run/render-run-json.js";
 export { renderRunList, renderRunListJson } from "./run/render-run-list.js";
 export { describeChecks, renderRunText } from "./run/render-run-text.js";

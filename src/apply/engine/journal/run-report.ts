@@ -20,6 +20,13 @@ export interface PreflightCheck {
   readonly waivers?: readonly string[];
 }
 
+/** What the checks of a rollback have found, although it may begin. */
+export interface RollbackFindings {
+  readonly warnings: readonly PreflightCheck[];
+  /** One sentence for each harm that `--force` lets pass. */
+  readonly forced: readonly string[];
+}
+
 /** Work that a plan names and no run does, by the kind of its caveat. */
 export type WorkLeft = "mtu" | "backend" | "pins" | "rules";
 

@@ -2,6 +2,7 @@ import type { HostId, HostReach } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import type { JournalEntry, NewJournalEntry } from "../journal/entry.js";
 import type { ManualStepsQuestion } from "../journal/manual-steps.js";
+import type { RollbackFindings } from "../journal/run-report.js";
 import type { LoginErrors } from "../terms/lost-logins.js";
 import type { RunPhase } from "../terms/run-program.js";
 import type { QuorumWatch } from "../terms/watched-quorum.js";
@@ -122,6 +123,8 @@ export interface RunPorts {
   readonly keepsLogins?: boolean;
   /** Adds to the later runs that block a rollback those that block them in turn. Missing: none are known. */
   readonly chainRuns?: (named: readonly string[]) => readonly string[];
+  /** Asks for consent to the rollback of a finished run, once nothing stands in its way. Missing: it is given. */
+  readonly mayRollBack?: ((found: RollbackFindings) => Promise<boolean>) | undefined;
   readonly clock: Clock;
   readonly control: RunControl;
   readonly hooks: RunHooks;

@@ -2,7 +2,7 @@ import { err, type HostId, ok, type Result } from "#model/index.js";
 import { inspectServers } from "../cluster/inspect-batches.js";
 import type { Speaking } from "../host-client/subcommands.js";
 import { recall } from "../host-client/subcommands.js";
-import type { PreflightCheck } from "../journal/run-report.js";
+import type { PreflightCheck, RollbackFindings } from "../journal/run-report.js";
 import { isKept, type Standing } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
 import { askEach } from "../rounds/round.js";
@@ -38,9 +38,12 @@ export interface RollbackReview {
 /** Tests the rollback of these steps, which come newest first for each host. Changes nothing. */
 export type ReviewRollback = (steps: readonly KeptStep[]) => Promise<RollbackReview>;
 
+/** How long the checks stay valid. The hosts may be changed from elsewhere while the operator decides. */
+const FRESH_MS = 60_000;
+
 /**
  * Finds what stands in the way of rolling back a finished run, before any host begins: a lost record, a later run, an edited file, or an
- * objection of the review. Each host recalls all its records here, so that none is missed half way.
+ * objection of the review. If nothing does, asks for consent.
  *
  * @returns the program to roll back by, or the refusal.
  */
@@ -50,6 +53,28 @@ export async function clearLateRollback(
   review?: ReviewRollback,
 ): Promise<Result<RunProgram, RunOutcome>> {
   if (!standing.isFinished) return ok(run.program);
+  const { clock, mayRollBack } = run.ports;
+  const first = await inspect(run, standing, review);
+  if (!first.ok) return first;
+  const askedMs = clock.monotonicMs();
+  if (mayRollBack !== undefined && !(await mayRollBack(first.value)))
+    return err({ kind: "refused", why: messages.rollbackDeclined(), hint: messages.rollbackDeclinedHint() });
+  const cleared = clock.monotonicMs() - askedMs < FRESH_MS ? first : await inspect(run, standing, review);
+  if (!cleared.ok) return cleared;
+  const { forced, warnings, leftOut, program } = cleared.value;
+  if (forced.length > 0) await note(run, "forced", forced.join(" "));
+  for (const { name, detail } of warnings)
+    await note(run, `check ${name}: warning`, detail, { kind: "check" });
+  if (leftOut !== null) await note(run, "probes-outdated", leftOut);
+  return ok(program);
+}
+
+/** Each host recalls all its records here, so that none is missed half way. */
+async function inspect(
+  run: RunContext,
+  standing: Standing,
+  review?: ReviewRollback,
+): Promise<Result<RollbackFindings & Pick<RollbackReview, "program" | "leftOut">, RunOutcome>> {
   const replies = await askEach(run, run.program.hosts, async (to) => ({
     kind: "done",
     value: await recallOn(to, standing),
@@ -58,20 +83,13 @@ export async function clearLateRollback(
   const obstacles = all.flatMap((each) => each.obstacles);
   const refusal = refuseFor(obstacles, run);
   if (refusal !== null) return err(refusal);
-  if (review === undefined) return ok(run.program);
+  if (review === undefined) return ok({ program: run.program, leftOut: null, warnings: [], forced: [] });
   const reviewed = await review(all.flatMap(({ steps }) => steps));
   const { isForced, program, leftOut, waivers = [], warnings = [] } = reviewed;
   const objections = [...reviewed.objections, ...(await inspectServers(run)).map(messages.wouldStopHalfWay)];
-  if (objections.length > 0) {
-    const why = messages.objections(objections);
-    if (!isForced)
-      return err({ kind: "refused", why, hint: messages.objectionsHint(program.runId, waivers) });
-    await note(run, "forced", objections.join(" "));
-  }
-  for (const { name, detail } of warnings)
-    await note(run, `check ${name}: warning`, detail, { kind: "check" });
-  if (leftOut !== null) await note(run, "probes-outdated", leftOut);
-  return ok(program);
+  if (objections.length === 0 || isForced) return ok({ program, leftOut, warnings, forced: objections });
+  const hint = messages.objectionsHint(program.runId, waivers);
+  return err({ kind: "refused", why: messages.objections(objections), hint });
 }
 
 interface Obstacle {

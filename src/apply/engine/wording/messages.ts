@@ -46,6 +46,8 @@ export const messages = {
       : `To keep the later changes, plan the old settings as a new change. Otherwise give these runs to \`pointsman rollback\`, in this order: ${[...later, run].join(", ")}. \`pointsman status --list\` shows what each has changed.`,
   objections: (objections: readonly string[]): string =>
     `The rollback would do harm. ${objections.join(" ")}`,
+  rollbackDeclined: (): string => "The rollback was not confirmed.",
+  rollbackDeclinedHint: (): string => "To roll back, run the command again and answer `yes`.",
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
   objectionsHint: (run: string, waivers: readonly string[] = []): string =>
     [

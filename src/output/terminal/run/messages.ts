@@ -53,8 +53,10 @@ export const say = {
   eventsLost: (file: string, why: string): string =>
     `Warning: cannot write events to \`${file}\`: ${why}. The run continues.`,
   planChanged: (): string => "The plan file has changed since it was checked.",
-  rollbackQuestion: (run: string | null): string =>
-    `Roll back ${run === null ? "the latest run" : `run ${run}`} and restore its config files? Type \`yes\` or \`no\`: `,
+  rollbackQuestion: (run: string): string => `Roll back run ${run}? Type \`yes\` or \`no\`: `,
+  rollbackUnchecked: (): string =>
+    "The run has not finished, so its rollback starts at once, without checks.",
+  rollbackForced: (harm: string): string => `Accepted by \`--force\`: ${harm}`,
   wishHeard: (request: "abort" | "confirm", run: string): string =>
     request === "abort"
       ? `Asked run ${run} to stop and roll back.\nNext: Follow it with \`pointsman status ${run}\`.`
