@@ -218,47 +218,20 @@ describe("Beyond 1,024 states", () => {
   const TO_ITSELF = { host: 0, to: ip("10.0.1.1") };
 
   it.each<[string, string, Options, string, number]>([
+    ["the budget ends the walks", many(1025), { key: TO_ITSELF, left: 1024 }, "delivered; unfinished", 1024],
     [
-      "a small ping costs the union graph one walk for each stage and direction",
-      many(1025),
-      { key: TO_ITSELF },
-      "delivered",
-      1024 + 2 * 1025,
-    ],
-    [
-      "nothing is left for a second pass after exactly 1,024 walks",
-      many(1025),
-      { key: TO_ITSELF, left: 1024 },
-      "unfinished",
-      1024,
-    ],
-    [
-      "a connection is walked",
-      many(1025),
-      { key: { ...TO_ITSELF, port: { protocol: "tcp", number: 22 } } },
-      "delivered",
-      1024 + 1025,
-    ],
-    [
-      "a flow that must be lost is walked",
-      many(1025),
-      { key: { host: 0, to: ip("10.0.1.9") }, demand: "lost" },
-      "lost",
-      1024 + 1025,
-    ],
-    [
-      "the second pass ends at the first hazard",
+      "the walks end at the first hazard",
       `${many(1024)} | route blackhole 10.0.1.2/32 | -`,
       { key: TO_R, demand: { exits: [hostId("r")] } },
       "delivered,lost; hazard a1024",
-      1024 + 1025,
+      1025,
     ],
     [
-      "an unknown state does not end the second pass",
+      "an unknown state does not end them",
       `${many(1024)} | unmodelled | -`,
       { key: TO_ITSELF, demand: { exits: ["self"] } },
       "delivered,unknown; unknown a1024",
-      1024 + 1026,
+      1026,
     ],
   ])("%s", (_, text, options, ...expected) => {
     const found = evaluate(text, options);
@@ -266,7 +239,7 @@ describe("Beyond 1,024 states", () => {
   });
 });
 
-it("A hazard in the first 1,024 walks needs no second pass, and leaves the other states unseen", () => {
+it("A hazard in the first 1,024 walks leaves the other states unseen", () => {
   const found = evaluate(`a: ${usualStages(1025)}`, { key: TO_R, demand: "lost" });
-  expect([summary(found), found.walks]).toEqual(["delivered; hazard a0; unfinished", 1024]);
+  expect([summary(found), found.walks]).toEqual(["delivered; hazard a0", 1024]);
 });

@@ -19,7 +19,6 @@ import { narrowWorld } from "./graph/narrow-world.js";
 import { isShownByEnds, type OverApproximation } from "./graph/over-approximation.js";
 import type { PhaseProblem, ProvedFlow } from "./phase.js";
 import type { Relation } from "./relation.js";
-import { isDeliveredByUnion } from "./union-graph.js";
 
 /** A world, and what it is compared with if it contains unknown firewalls. */
 export interface Related extends Pick<PhaseProblem, "mayPause" | "mayOverstate" | "stagesFor"> {
@@ -53,8 +52,8 @@ const DELIVERED: EvaluatedFlow = {
   isComplete: true,
 };
 
-/** Flows with few states are enumerated directly; for the others, the union graph is tried first. */
-const FEW_DEPENDENCIES_WALKS = 1024;
+/** So many walks go into the search for a flow's smallest hazard. */
+const WALKS_FOR_SMALLEST = 1024;
 
 /**
  * Evaluates a flow over all states. If the graphs have over-approximated it, hosts need only the stages that it can distinguish, and
@@ -73,9 +72,9 @@ export function evaluateFlowOverStates(
   if (isGood) return showVerdicts(world, { ...kind, most: bound.verdicts.length }, budget);
   const narrow = enumerateVerdicts({ world, relation: given.relation }, kind, budget);
   if (narrow.hazard !== null)
-    return evaluateByWalks(given, kind, budget, widen(narrow.hazard, world, given.world));
+    return withKnownHazard(given, kind, budget, widen(narrow.hazard, world, given.world));
   // Whether a long loop is detected before the TTL expires depends on everything that its hosts learn.
-  return bound.verdicts.includes("loop") ? evaluateByWalks(given, kind, budget, null) : narrow;
+  return bound.verdicts.includes("loop") ? enumerateVerdicts(given, kind, budget) : narrow;
 }
 
 /** Whether every outcome that the graphs allow meets the flow's requirement, and none is a loop. */
@@ -145,8 +144,8 @@ const keepStages = memoized((world: World) =>
  */
 function evaluateAroundGaps(given: Related, kind: FlowKind<Requirement>, budget: ProofBudget): EvaluatedFlow {
   const views = mayStop(given, kind) ? viewAroundGaps(given.world, kind) : null;
-  if (views === null) return evaluateByWalks(given, kind, budget, null);
-  const outside = evaluateByWalks({ ...given, world: views.outside }, kind, budget, null);
+  if (views === null) return enumerateVerdicts(given, kind, budget);
+  const outside = enumerateVerdicts({ ...given, world: views.outside }, kind, budget);
   if (given.mayOverstate || outside.hazard !== null || !outside.verdicts.has("delivered")) return outside;
   const verdicts = new Set(outside.verdicts);
   const key = given.relation === null ? kind.key : { ...kind.key, followsFilters: true as const };
@@ -168,33 +167,25 @@ function mayStop({ world, mayPause }: Related, { flow, demand }: FlowKind<Requir
   return mayHaveGap && demand !== "lost" && mayPause?.(flow) === true;
 }
 
-/** An already known hazard is used if the first walks find none. */
-function evaluateByWalks(
+/** Looks for a smaller hazard than a known one, but only in the first walks. */
+function withKnownHazard(
   given: Related,
   kind: FlowKind<Requirement>,
   budget: ProofBudget,
-  known: RawCounterexample | null,
+  known: RawCounterexample,
 ): EvaluatedFlow {
-  const small = Math.min(FEW_DEPENDENCIES_WALKS, budget.left);
-  const first = enumerateVerdicts(given, kind, { left: small });
-  budget.left -= small - first.left;
-  if (first.hazard === null && known !== null) return { ...first, hazard: known };
-  if (first.isComplete || first.hazard !== null || small < FEW_DEPENDENCIES_WALKS) return first;
-  const isSmall = (kind.key.size ?? kind.key.port ?? kind.key.follows) === undefined;
-  const mayArrive = typeof kind.demand === "string" && kind.demand !== "lost";
-  if (isSmall && mayArrive && isDeliveredByUnion(given.world, kind.key, budget)) return DELIVERED;
-  return enumerateVerdicts(given, kind, budget);
+  const few = { left: Math.min(WALKS_FOR_SMALLEST, budget.left) };
+  budget.left -= few.left;
+  const first = enumerateVerdicts(given, kind, few);
+  budget.left += few.left;
+  return { ...first, hazard: first.hazard ?? known };
 }
 
 /** Visits outcomes up to the budget, and keeps the hazard with the fewest stages from the first thousand walks. */
-function enumerateVerdicts(
-  given: Related,
-  kind: FlowKind<Requirement>,
-  budget: ProofBudget,
-): EvaluatedFlow & { readonly left: number } {
+function enumerateVerdicts(given: Related, kind: FlowKind<Requirement>, budget: ProofBudget): EvaluatedFlow {
   const [{ world, relation }, { key: asked, demand }] = [given, kind];
   const verdicts = new Set<Verdict>();
-  const limit = budget.left - FEW_DEPENDENCIES_WALKS;
+  const limit = budget.left - WALKS_FOR_SMALLEST;
   let hazard: RawCounterexample | null = null;
   let unknown: RawCounterexample | null = null;
   const key = relation === null ? asked : { ...asked, followsFilters: true as const };
@@ -215,9 +206,9 @@ function enumerateVerdicts(
     const raw = { key, demand, verdict, stages, memories, isBad: isLike(grade, outcome, known) };
     if (graded === "unknown") unknown = raw;
     else if (hazard === null || sizeOf(raw) < sizeOf(hazard)) hazard = raw;
-    return hazard !== null && budget.left < limit;
+    return hazard !== null && budget.left <= limit;
   });
-  return { verdicts, hazard, unknown, isComplete, left: budget.left };
+  return { verdicts, hazard, unknown, isComplete };
 }
 
 /**

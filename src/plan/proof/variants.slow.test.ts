@@ -9,7 +9,6 @@ import { narrowWorld } from "./graph/narrow-world.js";
 import { isShownByEnds, type OverApproximation } from "./graph/over-approximation.js";
 import { buildStraightEvaluator } from "./graph/straight-flows.js";
 import { Watch } from "./graph/watch.js";
-import { isDeliveredByUnion } from "./union-graph.js";
 
 const FULL: FlowKey = { ...A_TO_B, size: "full" };
 const FLOW = { from: hostId("a"), to: A_TO_B.to };
@@ -28,7 +27,7 @@ function summary(bound: OverApproximation | null | undefined): string {
 
 /** One state; what the graphs say of a small ping; which short cuts decide it. */
 const STATES = [
-  ["x: ip_forward 0", "delivered at b", "straight union"],
+  ["x: ip_forward 0", "delivered at b", "straight"],
   ["a: route blackhole B", "lost at a", "straight"],
   ["r: route blackhole B", "lost at r", "straight"],
   ["s: route throw B", "lost at s", "straight"],
@@ -41,36 +40,36 @@ const STATES = [
   ["b: addresses e3 10.0.3.9/24", "lost at s", "straight"],
   ["r: addresses e1 10.0.1.9/24", "lost at a", "straight"],
   ["s: conf.e2.arp_ignore 8", "delivered,lost at rb", ""],
-  ["s: conf.all.rp_filter 1", "delivered at b", "straight union"],
+  ["s: conf.all.rp_filter 1", "delivered at b", "straight"],
   ["s: conf.e2.rp_filter 1, route A dev e3", "lost at s", "straight"],
   ["s: conf.e3.rp_filter 1, route blackhole A", "lost-reply at b", "straight"],
   ["s: addresses e3 10.0.3.1/24 A", "lost at s", "straight"],
-  ["r: addresses e2 10.0.2.1/24 B", "delivered at r", "straight union"],
-  ["a: addresses e1 10.0.1.1/24 B", "delivered at a", "union"],
+  ["r: addresses e2 10.0.2.1/24 B", "delivered at r", "straight"],
+  ["a: addresses e1 10.0.1.1/24 B", "delivered at a", ""],
   ["a: route B via 10.0.1.3", "delivered at b", ""],
   ["a: route B via 10.0.1.3; b: -P FORWARD DROP", "odd", ""],
   ["s: route B via 10.0.2.1", "may loop", ""],
   ["r: route A via 10.0.2.2", "may loop", ""],
   ["a: route default via 10.0.1.3", "odd", ""],
-  ["a: route default via 10.0.1.3 metric 5", "delivered at b", "straight union"],
+  ["a: route default via 10.0.1.3 metric 5", "delivered at b", "straight"],
   [
     "a: route 10.9.0.0/16 via 10.0.1.3, route default dev e1 table 7, route default dev lo table 7",
     "delivered at b",
-    "straight union",
+    "straight",
   ],
-  ["r: conf.e1.accept_local 1", "odd", "union"],
-  ["r: conf.e1.route_localnet 1", "odd", "union"],
+  ["r: conf.e1.accept_local 1", "odd", ""],
+  ["r: conf.e1.route_localnet 1", "odd", ""],
   ["r: route local B dev lo table local", "odd", ""],
   ["s: route broadcast B dev e3 table local", "odd", ""],
   ["r: -P FORWARD DROP", "odd", ""],
   ["r: -A FORWARD -p udp -j DROP", "odd", ""],
   ["s: route broadcast A dev e2 table local, route blackhole B", "odd", ""],
-  ["x: -P FORWARD DROP", "delivered at b", "straight union"],
-  ["x: conf.e1.proxy_arp 1", "no graphs", "union"],
+  ["x: -P FORWARD DROP", "delivered at b", "straight"],
+  ["x: conf.e1.proxy_arp 1", "no graphs", ""],
   ["x: mac e1 02:00:00:00:01:01", "odd", ""],
   ["a: neighbour 10.0.1.2 lladdr 02:00:00:00:01:01 dev e1", "delivered at b", "straight"],
-  ["a: neighbour 10.0.1.2 lladdr 02:00:00:00:01:01 dev e1 nud permanent", "delivered at b", "straight union"],
-  ["r: mtu e2 576", "delivered at b", "straight union"],
+  ["a: neighbour 10.0.1.2 lladdr 02:00:00:00:01:01 dev e1 nud permanent", "delivered at b", "straight"],
+  ["r: mtu e2 576", "delivered at b", "straight"],
   ["a: mtu e1 575; s: route blackhole B", "odd", ""],
   ["s: mtu e2 575, route blackhole B", "odd", ""],
 ] as const;
@@ -98,7 +97,6 @@ describe.each(STATES)("The state `%s`", (text, expected, shortCuts) => {
     });
     expect(essence(read)).toEqual(essence(walked));
     expect(read.hops.every(({ decision }) => decision === "drop")).toBe(shortCuts.includes("straight"));
-    expect(isDeliveredByUnion(world, A_TO_B, { left: 1e4 })).toBe(shortCuts.includes("union"));
   });
 });
 
@@ -274,7 +272,7 @@ describe("The evaluation of a flow", () => {
     expect(evaluate(text, demand, { mayPause: () => true, ...options }).result).toBe(expected);
   });
 
-  /** 1,296 states, which is more than are walked before the union graph is tried. */
+  /** 1,296 states, which is more than are walked for the smallest hazard. */
   const MANY = ["a", "r", "s", "b"].map((host) => `${host}: - | - | - | - | - | -`).join("; ");
 
   it.each<[string, string, Requirement, Options, string, number]>([
@@ -296,17 +294,8 @@ describe("The evaluation of a flow", () => {
     ],
     ["one walk for each state without graphs", "r: - | - | -", "delivered", { left: 3 }, "delivered", 3],
     ["no more than its budget", "r: - | - | -", "delivered", { left: 2 }, "delivered unfinished", 2],
-    ["no second pass after a hazard", MANY, "lost", {}, "delivered hazard unfinished", 1024],
-    [
-      "a second pass if only some exits are allowed",
-      MANY,
-      { exits: [hostId("b")] },
-      {},
-      "delivered",
-      1024 + 1296,
-    ],
-    ["a second pass for full-size packets", MANY, "delivered", { key: FULL }, "delivered", 1024 + 1296],
-    ["its budget also in the union graph", MANY, "delivered", { left: 1030 }, " unfinished", 1030],
+    ["no more than 1,024 walks for a hazard", MANY, "lost", {}, "delivered hazard", 1024],
+    ["each of many states once", MANY, "delivered", {}, "delivered", 1296],
   ])("takes %s", (_, ...[text, demand, options, result, walks]) => {
     expect(evaluate(text, demand, options)).toEqual({ result, walks });
   });
@@ -318,11 +307,5 @@ describe("The evaluation of a flow", () => {
     ["s: route B via 10.0.2.1", "rs", "loop hazard"],
   ])("in `%s` that must end at one of `%s` is: %s", (text, exits, expected) => {
     expect(evaluate(text, { exits: [...exits].map(hostId) }, {}).result).toBe(expected);
-  });
-
-  it("proves a small ping in 4,096 states with fewer walks, by the union graph", () => {
-    expect(evaluate(MANY.replaceAll(": -", ": - | - | -"), "delivered", { left: 4000 }).result).toBe(
-      "delivered",
-    );
   });
 });

@@ -9,7 +9,6 @@ import {
   type SnapshotSketch,
 } from "../../../../test/builders/fleet-builder.js";
 import { A_TO_B, namesOf, vary } from "../../../../test/builders/routed-variants.js";
-import { isDeliveredByUnion } from "../union-graph.js";
 import { openBounds } from "./bounds.js";
 import { cross } from "./crossing.js";
 import { Graphs } from "./graphs.js";
@@ -190,10 +189,10 @@ describe("In a row that is longer than the TTL", () => {
   const world = buildSnapshotWorld(snapshot);
 
   it.each([
-    [MAX_HOPS - 1, "delivered", true],
-    [MAX_HOPS, "delivered", false],
-    [MAX_HOPS + 1, "lost", false],
-  ])("every method finds a ping over %i hops %s", (hops, verdict, isCertified) => {
+    [MAX_HOPS - 1, "delivered"],
+    [MAX_HOPS, "delivered"],
+    [MAX_HOPS + 1, "lost"],
+  ])("every method finds a ping over %i hops %s", (hops, verdict) => {
     const key = { host: 0, to: ip(`10.0.${hops}.2`) };
     const walked = evaluateFlow(world, key, true);
     expect(buildStraightEvaluator(world, snapshot.segments)(key)).toMatchObject({
@@ -202,6 +201,5 @@ describe("In a row that is longer than the TTL", () => {
       hops: walked.hops.filter(({ decision }) => decision === "drop"),
     });
     expect(openBounds({ world, hosts: [] }, snapshot.segments)?.of(key)?.verdicts).toEqual([verdict]);
-    expect(isDeliveredByUnion(world, key, { left: 1e5 })).toBe(isCertified);
   });
 });
