@@ -26,7 +26,7 @@ export interface Fleet {
   readonly assumptions: readonly string[];
   /** Its assumptions still say that `init` guessed the segments. */
   readonly hasGuessedSegments?: true;
-  /** The parts that a plan may leave out under `--strict`; missing if there are none. */
+  /** The names of the objections that are accepted for good, and the parts that `--strict` allows a plan to leave out; missing if there are none. */
   readonly accept?: readonly string[];
   /** Nix inputs and modules whose unread parts leave the network alone, as the operator states; missing if there are none. */
   readonly noNetworkSettings?: readonly string[];

@@ -1,15 +1,18 @@
 import { findOtherHosts, type OpenedChange } from "#simulate/boot/index.js";
+import { collectObjections } from "./collect-objections.js";
 import { coverRest } from "./cover-rest.js";
+import { stopAtLostUses } from "./lost-uses.js";
 import { planOtherHosts } from "./plan-other-hosts.js";
 import type { DecidedChange, VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { searchChange, searchWithOpenFirewalls } from "./search-change.js";
 import { stopAtReloads } from "./settle-plan.js";
-import { tryAcceptedFlows } from "./try-accepted-flows.js";
 
 /** The verdict on a change, with its plan if there is one. */
 export function decide(request: VerdictRequest, opened: OpenedChange): DecidedChange {
-  return tryAcceptedFlows(request, opened, (change) => runSteps(request, change));
+  return collectObjections(request, opened, (round, change) =>
+    stopAtLostUses(round, runSteps(round, change)),
+  );
 }
 
 function runSteps(request: VerdictRequest, opened: OpenedChange): DecidedChange {

@@ -4,7 +4,7 @@
  *
  * For: the order in which objections are raised, and the split into a proved part and guarded steps.
  * Not for: finding the objections (`plan`, `edit`), opening files or wording the verdict.
- * Law: a refusal is final, and `--guarded` never passes one. Only `objection.ts` waives, and the plan lists what it has waived.
+ * Law: a refusal is final, and `--guarded` never passes one. Only a name waives, and the plan lists what it has waived.
  */
 
 export { acceptFlows } from "./accept-flows.js";

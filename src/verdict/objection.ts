@@ -11,8 +11,8 @@ export interface Objection {
   readonly why: string;
   /** `--accept` takes its name. */
   readonly isWaivable: boolean;
-  /** The option that has waived it; missing if it stands. */
-  readonly waivedBy?: "accept" | "override-check";
+  /** Missing if it stands. */
+  readonly isWaived?: true;
   /** The name of the row that has raised it, or the kind of the planner's own. */
   readonly row: string;
 }
@@ -20,7 +20,7 @@ export interface Objection {
 /** One kind of objection, and how to find it. A row that needs a proved order finds nothing without one. */
 export type ObjectionRow<Change> = {
   readonly name: string;
-  /** It can be waived: `--override-check` does so for all such rows. */
+  /** `--accept` takes its names. */
   readonly isCheck?: true;
 } & (
   | { readonly leadsTo: "refused"; readonly find: (change: Change) => Found<AdverseOutcome> }
@@ -40,8 +40,6 @@ export const UNOPPOSED: Objected = { outcome: { kind: "nothing-to-do" }, objecti
 
 /** What the operator has waived. */
 export interface WaiverOptions {
-  /** Waive all objections that can be waived by name, but the loss of traffic in use only if new rules cause it. The plan lists them. */
-  readonly overridesChecks?: boolean;
   /** The names of the objections, uses and flows to waive for this plan, as `objections` or `lostUses` has them. */
   readonly accepted?: readonly string[];
 }
@@ -67,7 +65,7 @@ export function raise<Change>(
     ),
   );
   const objections = [...change.objections, ...raised.map(({ objection }) => objection)];
-  const standing = raised.filter(({ objection }) => objection.waivedBy === undefined);
+  const standing = raised.filter(({ objection }) => !objection.isWaived);
   const first = standing.find(({ outcome }) => outcome.kind === "refused") ?? standing[0];
   if (first === undefined || change.outcome.kind === "refused")
     return { outcome: change.outcome, objections };
@@ -82,10 +80,8 @@ export function raise<Change>(
 /** The name of a flow works as an invariant. If the flow is still an objection, something else requires it. */
 function waive(objection: Objection, { isCheck }: ObjectionRow<never>, options: WaiverOptions): Objection {
   const { name } = objection;
-  if (isCheck !== true) return objection;
-  if (options.accepted?.includes(name) && invariantOfName(name) === null)
-    return { ...objection, waivedBy: "accept" };
-  return options.overridesChecks === true ? { ...objection, waivedBy: "override-check" } : objection;
+  const isWaived = isCheck === true && options.accepted?.includes(name) && invariantOfName(name) === null;
+  return isWaived ? { ...objection, isWaived } : objection;
 }
 
 function findingsOf(outcome: AdverseOutcome): RefusedOutcome["findings"] {
@@ -130,7 +126,17 @@ function numberNamesakes(raised: readonly Raised[]): readonly Raised[] {
 
 /** The objections that the operator has waived. */
 export function listWaived({ objections }: Pick<Objected, "objections">): readonly Objection[] {
-  return objections.filter(({ waivedBy }) => waivedBy !== undefined);
+  return objections.filter(({ isWaived }) => isWaived);
+}
+
+/** The others. */
+export function listStanding({ objections }: Pick<Objected, "objections">): readonly Objection[] {
+  return objections.filter(({ isWaived }) => !isWaived);
+}
+
+/** Whether an objection refuses the change, instead of leaving it unknown. */
+export function isRefusal({ leadsTo }: Objection): boolean {
+  return leadsTo === "refused";
 }
 
 /** The objections that the outcome of a search stands for. None if a table has raised it. */
@@ -141,7 +147,7 @@ export function listOwnObjections({ outcome, objections }: Objected): readonly O
   }
   if (outcome.kind !== "refused" && outcome.kind !== "unknown") return [];
   const { kind: leadsTo, name = leadsTo === "refused" ? "broken-flows" : "no-proof" } = outcome;
-  if (objections.some(({ row, waivedBy }) => row === name && waivedBy === undefined)) return [];
+  if (objections.some(({ row, isWaived }) => row === name && !isWaived)) return [];
   return split({ name, leadsTo }, outcome).map(({ objection }) => objection);
 }
 

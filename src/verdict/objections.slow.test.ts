@@ -3,6 +3,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import { type PlanResult, plan } from "#commands/index.js";
 import { need } from "#model/index.js";
 import { listAccepted } from "#plan/file/index.js";
+import { listWaivable } from "../../test/builders/accept-all.js";
 import { eth0, planSite } from "../../test/builders/loss-site.js";
 import { type Files, withFiles } from "../../test/builders/plan-files.js";
 import { runHere } from "../../test/cli/in-process.js";
@@ -68,15 +69,16 @@ const vrrp = (host: string): Files => ({
 interface Case {
   readonly now?: Files;
   readonly edits: Readonly<Record<string, string | null>>;
+  readonly fleet?: string;
   readonly toFleet?: string;
   readonly guarded?: true;
 }
 
-function filesOf({ now, edits, toFleet = fleetOf(["a1"]) }: Case): Files {
+function filesOf({ now, edits, fleet = fleetOf(["a1"]), toFleet = fleet }: Case): Files {
   const below = (folder: string, files: Case["edits"]) =>
     Object.entries(files).flatMap(([path, text]) => (text === null ? [] : [[`${folder}/${path}`, text]]));
   return {
-    "pointsman.yaml": fleetOf(["a1"]),
+    "pointsman.yaml": fleet,
     "new.yaml": toFleet,
     ...Object.fromEntries([
       ...below("now", { ...SITE, ...now }),
@@ -95,7 +97,7 @@ function planCase(given: Case, options: VerdictOptions = {}): PlanResult {
 }
 
 function standingOf({ objections }: PlanResult): readonly string[] {
-  return objections.filter(({ waivedBy }) => waivedBy === undefined).map(({ name }) => name);
+  return objections.filter(({ isWaived }) => !isWaived).map(({ name }) => name);
 }
 
 const WAIVABLE: Readonly<Record<string, Case>> = {
@@ -171,33 +173,62 @@ const WAIVABLE: Readonly<Record<string, Case>> = {
 };
 
 describe.each(Object.entries(WAIVABLE))("The objection `%s`", (name, given) => {
-  it("stands until it is named, and the plan lists it as `--override-check` does", () => {
-    const overridden = planCase(given, { overridesChecks: true }).file?.waived ?? [];
-    const names = overridden.map((each) => each.name);
-    expect(overridden).toContainEqual({ name, why: expect.any(String), isOverridden: true });
-    expect(JSON.stringify(overridden)).not.toContain("pointsman-files-");
+  it("stands until it is named, and the first round has all names that a plan needs", () => {
+    const names = listWaivable(planCase(given));
+    expect(names).toContain(name);
     const { file, objections } = planCase(given, { accepted: names.filter((each) => each !== name) });
     expect(file).toBeNull();
     expect(objections.find((each) => each.name === name)).toMatchObject({ isWaivable: true });
-    const accepted = listAccepted(planCase(given, { accepted: names }).file ?? {});
-    expect(accepted.toSorted()).toEqual(names.toSorted());
+    const made = planCase(given, { accepted: names }).file ?? {};
+    expect(listAccepted(made).toSorted()).toEqual(names.toSorted());
+    expect(JSON.stringify(made)).not.toMatch(/"why":"[^"]*pointsman-files-/);
   });
 });
 
-it("New rules that cut a connection are waived by its name, and by `--override-check`", () => {
+it("New rules that cut a connection are waived by its name", () => {
   const rules = ["", "chain out {\ntype filter hook output priority 0\ntcp dport 2049 drop\n}"] as const;
   const site = { rules, connections: ["10.0.0.11 10.20.0.5 2049"] };
   const name = "a-to-10.20.0.5";
   expect(standingOf(planSite(eth0(), eth0(), site))).toContain(name);
   expect(planSite(eth0(), eth0(), { ...site, accepted: [name] }).file?.waived).toMatchObject([{ name }]);
-  const { file } = planSite(eth0(), eth0(), { ...site, overridesChecks: true });
-  expect(file).toMatchObject({ invariants: [], waived: [{ name, isOverridden: true }] });
 });
 
-it("`--override-check` does not waive a connection that the network itself cuts", () => {
-  const site = { connections: ["10.0.0.11 10.20.0.5 2049"], overridesChecks: true };
-  const result = planSite(eth0(), eth0("up ip route add blackhole 10.20.0.0/24"), site);
-  expect(standingOf(result)).toEqual(["a-to-10.20.0.5"]);
+describe("What a file names", () => {
+  const mounts = (...servers: readonly string[]): Files => ({
+    "desk/etc/fstab": servers.map((server) => `${server}:/srv /mnt/${server} nfs defaults 0 0\n`).join(""),
+  });
+  const WIDER = { [lan("desk")]: stanza(30).replace("/24", "/16") };
+  const one = { now: mounts("10.0.7.5"), edits: WIDER };
+  const two = { now: mounts("10.0.7.5", "10.0.7.6"), edits: WIDER };
+
+  it("refuses a plan that cuts it off, until its name is accepted", () => {
+    expect(planCase(one)).toMatchObject({ file: null, objections: [{ name: "desk-to-10.0.7.5" }] });
+    const { file } = planCase(one, { accepted: ["desk-to-10.0.7.5"] });
+    expect(file?.lostUses).toMatchObject([{ what: "10.0.7.5", isAccepted: true }]);
+  });
+
+  it("stops nothing if the change keeps it", () => {
+    expect(planCase({ now: mounts("10.1.7.5"), edits: WIDER }).file).not.toBeNull();
+  });
+
+  it("has one name for all lines of the file, and one for each", () => {
+    const names = standingOf(planCase(two));
+    expect(names).toEqual(["file:/etc/fstab"]);
+    const { file } = planCase(two, { accepted: names });
+    expect(file?.lostUses?.map(({ isAccepted }) => isAccepted)).toEqual([true, true]);
+    expect(standingOf(planCase(two, { accepted: ["desk-to-10.0.7.5"] }))).toEqual(["desk-to-10.0.7.6"]);
+  });
+
+  it("shows in the same round as an objection that stops the search", () => {
+    const both = { ...one, edits: { ...WIDER, ...TAKES_VIP } };
+    expect(standingOf(planCase(both))).toEqual(["vip-taken:lb", "desk-to-10.0.7.5"]);
+  });
+
+  it("is accepted for good by the fleet file of the start, and not by that of the target", () => {
+    const accepting = `${fleetOf(["a1"])}accept: [desk-to-10.0.7.5, desk-to-10.9.9.9]\n`;
+    expect(listAccepted(planCase({ ...one, fleet: accepting }).file ?? {})).toEqual(["desk-to-10.0.7.5"]);
+    expect(planCase({ ...one, toFleet: accepting }).file).toBeNull();
+  });
 });
 
 describe("Of several objections", () => {
@@ -262,14 +293,11 @@ describe("On the command line,", () => {
     }
   });
 
-  it.each(["--accept lost-ssh:10.0.0.11", "--override-check"])(
-    "`prove` makes a guarded plan again with its `%s`",
-    async (option) => {
-      const run = open({ edits: { [RULES]: table("tcp dport 22 drop") } });
-      expect((await run(`${PLAN} --guarded ${option}`)).stdout).toMatch(/^Guarded/);
-      expect((await run("prove plan.json --fleet pointsman.yaml")).code).toBe(0);
-    },
-  );
+  it("`prove` makes a guarded plan again with what it has accepted", async () => {
+    const run = open({ edits: { [RULES]: table("tcp dport 22 drop") } });
+    expect((await run(`${PLAN} --guarded --accept lost-ssh:10.0.0.11`)).stdout).toMatch(/^Guarded/);
+    expect((await run("prove plan.json --fleet pointsman.yaml")).code).toBe(0);
+  });
 
   it.each([
     ["lost-ssh:10.0.0.11", "desk-to-10.0.0.11", { [RULES]: table("tcp dport 22 drop") }],
@@ -286,7 +314,7 @@ describe("On the command line,", () => {
 
   it("an objection that cannot be waived has a name, and trying says so", async () => {
     const run = open({ edits: { [lan("lb")]: stanza(20, " up ip route add prohibit 10.0.0.30/32\n") } });
-    const { code, stdout, stderr } = await run(`${PLAN} --override-check --accept broken-flows`);
+    const { code, stdout, stderr } = await run(`${PLAN} --accept black-hole:lb --accept broken-flows`);
     expect(code).toBe(3);
     expect(stdout).toContain("broken-flows, cannot be waived");
     expect(stderr).toContain("has no effect: that objection cannot be waived");

@@ -18,11 +18,7 @@ export function recordObjections(
   if (result.file === null) return { ...result, objections };
   const { caveats = [] } = result.file;
   const all: readonly Waiver[] = [
-    ...objections.map(({ name, why, waivedBy }) => ({
-      name,
-      why: ports.reword(why),
-      ...(waivedBy === "override-check" && { isOverridden: true as const }),
-    })),
+    ...objections.map(({ name, why }) => ({ name, why: ports.reword(why) })),
     ...flows.map((name) => ({ name, why: findAllowed(caveats, name)?.message ?? UNPROTECTED })),
     ...caveats.flatMap(({ uses = [], message }) =>
       uses.filter(({ name }) => accepted.includes(name)).map(({ name }) => ({ name, why: message })),
@@ -39,6 +35,6 @@ export function recordObjections(
 const UNPROTECTED = "Neither the proof nor the gates protect this traffic.";
 
 /** The loss that the name of a flow allows, if one is known. */
-export function findAllowed(caveats: readonly Caveat[], name: string): Caveat | undefined {
+function findAllowed(caveats: readonly Caveat[], name: string): Caveat | undefined {
   return caveats.find(({ waiver }) => waiver === name);
 }

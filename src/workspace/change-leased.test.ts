@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
 import { changeLive } from "#workspace/index.js";
+import { acceptingAll } from "../../test/builders/accept-all.js";
 import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { withFiles } from "../../test/builders/plan-files.js";
 import { planOpened } from "../commands/plan/plan.js";
@@ -29,12 +30,14 @@ function change(was: string, is: string, addresses: readonly string[], routes: r
     if (!before?.ok || !after?.ok) throw new Error("the files do not open");
     const ends = changeLive(join(folder, "state"), changeBetween(before.value, after.value));
     if (!ends.ok) return ends.error.message;
-    const planned = planOpened(ends.value, {
-      names: { from: "was", to: "is" },
-      strategy: "auto",
-      version: "0",
-      overridesChecks: true,
-    });
+    const planned = acceptingAll((accepted) =>
+      planOpened(ends.value, {
+        names: { from: "was", to: "is" },
+        strategy: "auto",
+        version: "0",
+        accepted,
+      }),
+    );
     if (!planned.ok) return planned.error.message;
     const { file, outcome } = planned.value;
     const steps = file?.phases.flatMap((phase) => phase.steps) ?? [];

@@ -101,7 +101,6 @@ function planLive(directory: string, change: string, strategy: "auto" | "full-st
     names: { from: ".", to: "change.yaml" },
     strategy,
     version: "0",
-    overridesChecks: false,
   });
   if (!planned.ok) throw new Error(planned.error.message);
   return planned.value;

@@ -29,8 +29,8 @@ export interface EditRequest {
   readonly directory?: string | undefined;
   /** Only the firewall rule edits that can be loaded before the change. */
   readonly isRulesOnly?: boolean;
-  /** Also make edits that `plan` accepts only with this choice. */
-  readonly overridesChecks?: boolean | undefined;
+  /** A plan judges the edits, so harmful ones are made too. */
+  readonly isPlanned?: boolean | undefined;
   /** Hosts that keep their files, whatever the change asks of them. */
   readonly leaveOut?: readonly string[] | undefined;
 }
@@ -68,7 +68,7 @@ export function openEdits(
   const edited = attempt(() =>
     editFleet({
       isRulesOnly,
-      overridesChecks: request.overridesChecks === true,
+      isPlanned: request.isPlanned === true,
       change: parsed.value,
       sources: sources.value,
       read: buildFileReader(from.nix),

@@ -43,7 +43,7 @@ export function openPlannedTree(planned: PlannedTree): Result<ConfigurationTree,
   const change = placeOfTree(fleetFile, to);
   const live = start === undefined ? {} : { live: start };
   const edited = openEdits({
-    overridesChecks: true,
+    isPlanned: true,
     from: { kind: "fleet", file: fleetFile, tree: from, nix },
     change,
     leaveOut,

@@ -74,7 +74,7 @@ describe.each(WAYS)("Saved as %s", (_, save) => {
       planOpened(
         { ...details, before, after: after ?? before },
         {
-          ...{ names: { from: "", to: "" }, strategy: "auto", version: "1", overridesChecks: false },
+          ...{ names: { from: "", to: "" }, strategy: "auto", version: "1" },
         },
       ),
     );

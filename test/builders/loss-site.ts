@@ -6,6 +6,7 @@ import { PINS_FILE, renderScan, type Scan } from "#formats/pins/index.js";
 import { type Host, mapHosts, need } from "#model/index.js";
 import { parseIp } from "#model/ip/index.js";
 import { openNetwork } from "#workspace/index.js";
+import { acceptingLostUses } from "./accept-all.js";
 import { type Files, withFiles } from "./plan-files.js";
 
 /** What a site has besides `a`, which changes, `b`, which does not, and three routers. */
@@ -29,7 +30,6 @@ export interface Site {
   readonly scanned?: Scan["found"];
   /** The names for `--accept`. */
   readonly accepted?: readonly string[];
-  readonly overridesChecks?: boolean;
 }
 
 /** Lines of ifupdown, separated by semicolons. `N` is the number of the host. */
@@ -76,7 +76,7 @@ ${fleet}
   };
 }
 
-/** The result of `plan` for those files. */
+/** The result of `plan` for those files, with its lost uses accepted. */
 export function planSite(before: string, after: string, site: Site = {}): PlanResult {
   const connections = (site.connections ?? []).flatMap((text) => {
     const [client, server] = text.split(" ").map((word) => parseIp(word));
@@ -112,14 +112,13 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
         },
       } as const;
     };
-    return need(
+    const planWith = (accepted: readonly string[]) =>
       plan({
         from: open("before"),
         to: open("after"),
-        overridesChecks: site.overridesChecks === true,
-        accepted: site.accepted ?? [],
+        accepted,
         guarded: site.guarded ?? (site.rules ?? site.files)?.[1] !== undefined,
-      }),
-    );
+      });
+    return acceptingLostUses((more) => need(planWith([...(site.accepted ?? []), ...more])));
   });
 }

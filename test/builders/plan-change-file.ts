@@ -6,10 +6,11 @@ import type { Strategy } from "#plan/search/index.js";
 import { changeLive, edit, type FleetSource, loadSnapshot } from "#workspace/index.js";
 import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
+import { acceptingLostUses } from "./accept-all.js";
 import { type Files, withFiles } from "./plan-files.js";
 import { runIpLines } from "./run-ip-lines.js";
 
-/** The plan for `change.yaml` in these files, or its error as the operator sees it, with the location. */
+/** The plan for `change.yaml` in these files with its lost uses accepted, or its error as the operator sees it, with the location. */
 export function planChangeFile(files: Files, strategy: Strategy | "auto" = "auto"): PlanResult | string {
   return withFiles(files, (folder) => planIn(folder, null, strategy));
 }
@@ -59,11 +60,8 @@ function planIn(folder: string, directory: string | null, strategy: Strategy | "
   if (after === null) throw new Error(refusals.map(({ message }) => message).join("\n"));
   const files = { ...details, before, after };
   const ends = directory === null ? files : orThrow(changeLive(directory, files));
-  return orThrow(
-    planOpened(ends, {
-      names: { from: ".", to: "change.yaml" },
-      ...{ strategy, version: "0", overridesChecks: false },
-    }),
+  return acceptingLostUses((accepted) =>
+    orThrow(planOpened(ends, { names: { from: ".", to: "change.yaml" }, strategy, version: "0", accepted })),
   );
 }
 

@@ -6,6 +6,7 @@ import type { Result } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import type { Check } from "../../src/commands/check/check.js";
 import type { PlanRequest } from "../../src/commands/plan/plan-request.js";
+import { acceptingLostUses } from "./accept-all.js";
 
 /** Files by path. The fleet file is `pointsman.yaml`, with the config directories next to it. */
 export type Files = Readonly<Record<string, string>>;
@@ -24,7 +25,7 @@ export function withFiles<T>(files: Files, work: (folder: string) => T): T {
   }
 }
 
-/** The result of `plan` from config directory `before` to `after`. `after.yaml`, if present, is the latter's fleet file. */
+/** The result of `plan` from config directory `before` to `after`, with its lost uses accepted. `after.yaml`, if present, is the latter's fleet file. */
 export function planFiles(
   files: Files,
   strategy: PlanRequest["strategy"] = "auto",
@@ -39,8 +40,10 @@ export function planFiles(
         nix: "never",
       }) as const;
     const names = { from: "before", to: "after" };
-    const choices = { strategy, guarded, version: "0", overridesChecks: false } as const;
-    return orThrow(plan({ from: tree("before"), to: tree("after"), names, ...choices }));
+    const choices = { strategy, guarded, version: "0" } as const;
+    return acceptingLostUses((accepted) =>
+      orThrow(plan({ from: tree("before"), to: tree("after"), names, accepted, ...choices })),
+    );
   });
 }
 

@@ -4,6 +4,7 @@ import { renderSnapshot } from "#formats/iproute2/index.js";
 import type { Snapshot } from "#model/index.js";
 import { buildPlanFile, type ChangedFile, renderPlanFile } from "#plan/file/index.js";
 import { findPlan } from "#plan/planner/index.js";
+import { acceptingAll } from "./accept-all.js";
 import { withFiles } from "./plan-files.js";
 
 /** The plan file that `plan` makes for two networks without a fleet file, or null if there is no plan. */
@@ -13,14 +14,16 @@ export function planBetween(before: Snapshot, after: Snapshot): PlanFile | null 
   );
   return withFiles(Object.fromEntries(files), (folder) => {
     const names = { from: join(folder, "before"), to: join(folder, "after") };
-    const made = plan({
-      from: { kind: "snapshot", directory: names.from },
-      to: { kind: "snapshot", directory: names.to },
-      names,
-      strategy: "live",
-      version: "0.0.0",
-      overridesChecks: true,
-    });
+    const made = acceptingAll((accepted) =>
+      plan({
+        from: { kind: "snapshot", directory: names.from },
+        to: { kind: "snapshot", directory: names.to },
+        names,
+        strategy: "live",
+        version: "0.0.0",
+        accepted,
+      }),
+    );
     if (!made.ok) throw new Error(made.error.message);
     return made.value.file;
   });

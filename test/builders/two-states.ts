@@ -6,6 +6,7 @@ import { changeBetween } from "#simulate/boot/index.js";
 import { changeLive, edit, loadSnapshot } from "#workspace/index.js";
 import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
+import { acceptingLostUses } from "./accept-all.js";
 import { type Files, withFiles } from "./plan-files.js";
 
 /** One host in each format: its entry in the fleet file, the file below that, and the text. `N` stands for its number. */
@@ -58,7 +59,7 @@ export interface SiteChange {
   readonly state?: Files | undefined;
   readonly hasCluster?: boolean;
   readonly guarded?: boolean;
-  readonly overridesChecks?: boolean;
+  readonly accepted?: readonly string[];
 }
 
 /** The plan for the change file; null if an edit is refused. */
@@ -66,7 +67,9 @@ export function planAsChange(change: SiteChange): PlanResult | null {
   return inSite(change, (folder) => {
     const fleet = sourceOf(folder, "now");
     const from = change.state ? ({ kind: "live", directory: join(folder, "state"), fleet } as const) : fleet;
-    return orThrow(planChange({ from, change: join(folder, "change.yaml"), ...choicesOf(change) })).plan;
+    const planWith = (accepted: readonly string[]) =>
+      orThrow(planChange({ from, change: join(folder, "change.yaml"), ...choicesOf(change, accepted) })).plan;
+    return acceptingLostUses(planWith);
   });
 }
 
@@ -78,7 +81,7 @@ export function planAsDiff(change: SiteChange): PlanResult | null {
     const edits = edit({
       from: sourceOf(folder, "now"),
       change: join(folder, "change.yaml"),
-      overridesChecks: true,
+      isPlanned: true,
       ...live,
     });
     if (!edits.ok || edits.value.after === null) return null;
@@ -93,11 +96,8 @@ export function planAsDiff(change: SiteChange): PlanResult | null {
     );
     const ends = live ? changeLive(state, files) : ok(files);
     if (!ends.ok) return null;
-    return orThrow(
-      planOpened(ends.value, {
-        nix: "never",
-        ...choicesOf(change),
-      }),
+    return acceptingLostUses((accepted) =>
+      orThrow(planOpened(ends.value, { nix: "never", ...choicesOf(change, accepted) })),
     );
   });
 }
@@ -152,8 +152,8 @@ function sourceOf(folder: string, tree: string) {
   } as const;
 }
 
-function choicesOf({ guarded = false, overridesChecks = false }: SiteChange) {
-  return { guarded, overridesChecks, version: "0" };
+function choicesOf({ guarded = false, accepted = [] }: SiteChange, more: readonly string[]) {
+  return { guarded, accepted: [...accepted, ...more], version: "0" };
 }
 
 function orThrow<T>(result: Result<T, { readonly message: string }>): T {

@@ -479,12 +479,12 @@ describe("Next to another change", () => {
     const fewer = {
       "fewer.yaml": FLEET.replace(/ {2}pve:.*\n/, "").replace("{ host: pve, link: eth0 }, ", ""),
     };
-    expect((await site({}, fewer).plan("--to-fleet fewer.yaml --override-check")).result).toBe(
+    expect((await site({}, fewer).plan("--to-fleet fewer.yaml --accept needed-host:pve")).result).toBe(
       "nothing-to-do",
     );
-    expect((await site(edited("a1", DNS), fewer).plan("--to-fleet fewer.yaml --override-check")).result).toBe(
-      "unknown",
-    );
+    expect(
+      (await site(edited("a1", DNS), fewer).plan("--to-fleet fewer.yaml --accept needed-host:pve")).result,
+    ).toBe("unknown");
   });
 });
 

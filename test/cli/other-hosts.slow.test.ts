@@ -6,6 +6,7 @@ import { hostId } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
 import { changeBetween, findOtherHosts, keepPodSlices } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
+import { runAcceptingAll } from "../builders/accept-all.js";
 import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
 import { type Answer, runHere } from "./in-process.js";
@@ -245,7 +246,7 @@ describe("A change that removes a host", () => {
       "now",
     ]);
     remove("sw");
-    expect(await plan("--override-check", "--verbose")).toMatchObject({
+    expect(await runAcceptingAll((more) => plan(...more, "--verbose"))).toMatchObject({
       code: 3,
       stdout: expect.stringContaining("a1 to 10.10.0.11: delivered now, lost after"),
     });

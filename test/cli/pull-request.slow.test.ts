@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Finding } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
+import { readAcceptOptions } from "../builders/accept-all.js";
 import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
 import { type Answer, runHere } from "./in-process.js";
@@ -80,7 +81,7 @@ describe("A plan for a pull request", () => {
     const { code, stdout } = await plan();
     expect(code).toBe(3);
     expect(stdout).toMatch(wrapped("`home` changes from `10.42.0.0/16` to `10.52.0.0/16`"));
-    expect((await plan("--override-check")).stdout).toContain("Proved");
+    expect((await plan(...readAcceptOptions(stdout))).stdout).toContain("Proved");
   });
 
   it("refuses a backend for only one server", async () => {

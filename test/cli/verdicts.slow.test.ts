@@ -79,7 +79,9 @@ describe("Next to a proved change, a file that no known tool activates", () => {
     const change = { now, next: { ...ROUTE, ...files } };
     expect(await verdictOf(change)).toBe(verdict);
     expect(await verdictOf(change, "--guarded")).toBe("unknown");
-    expect(JSON.parse((await planSite(change, "--override-check --json")).stdout)).toMatchObject({
+    expect(
+      JSON.parse((await planSite(change, `--accept unmodelled-file:${Object.keys(files)} --json`)).stdout),
+    ).toMatchObject({
       result: "proved",
       unreadFiles: { paths: Object.keys(files) },
     });

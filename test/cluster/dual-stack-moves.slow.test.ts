@@ -18,6 +18,6 @@ it.each([
   const side = (name: string) =>
     ({ kind: "fleet", file: join(folder, "pointsman.yaml"), tree: join(folder, name) }) as const;
   const sides = { from: side("before"), to: side("vlan-subnet"), names: { from: "before", to: "after" } };
-  const planned = plan({ ...sides, strategy: "live", version: "0", overridesChecks: false });
+  const planned = plan({ ...sides, strategy: "live", version: "0" });
   expect(planned.ok && planned.value.outcome).toMatchObject(outcome);
 });

@@ -12,7 +12,7 @@ it("The search for a smaller MTU under host-gw does not extend detours to the li
   const side = (name: string) =>
     ({ kind: "fleet", file: join(scratch.path, "pointsman.yaml"), tree: join(scratch.path, name) }) as const;
   const sides = { from: side("before"), to: side("mtu"), names: { from: "before", to: "after" } };
-  const planned = plan({ ...sides, strategy: "live", version: "0", overridesChecks: false });
+  const planned = plan({ ...sides, strategy: "live", version: "0" });
   expect(planned.ok && planned.value.outcome).toMatchObject({
     kind: "impossible",
     tried: [{ helped: { isCut: false, proposals: expect.toSatisfy((count: number) => count < 300) } }],

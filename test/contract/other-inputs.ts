@@ -235,7 +235,7 @@ export function planWith(input: OtherInput, text: string, change = input.harm): 
       const ends = directory === null ? read : need(changeLive(directory, read));
       return planOpened(ends, {
         names: { from: "now", to: "new" },
-        ...{ strategy: "auto", version: "0", overridesChecks: false, guarded: true },
+        ...{ strategy: "auto", version: "0", guarded: true },
       });
     });
     if (!planned.ok)

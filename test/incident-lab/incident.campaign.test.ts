@@ -97,7 +97,7 @@ describe.concurrent("The incident's change on hosts that boot", () => {
 
   it("is rolled back within its deadline if the attempt is forced and an unknown host answers for the router", async () => {
     const workload =
-      "`--override-check`, `apply --deadline 80`, a host that nobody knows answers ARP for the router; by the controller, and by the dead-men alone. Seconds: from the switch until nothing is armed.";
+      "All objections accepted, `apply --deadline 80`, a host that nobody knows answers ARP for the router; by the controller, and by the dead-men alone. Seconds: from the switch until nothing is armed.";
     const trials = (["controller", "dead-men"] as const).map((by) =>
       labs.onOwn(by, { alter: withStray }, (lab) => attemptRolledBack(lab, by)),
     );

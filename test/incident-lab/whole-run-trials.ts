@@ -78,7 +78,7 @@ export const attemptRefused: Work = async ({ lab, ends }) => {
   const refused = await lab.plan("wide");
   const said = refused.stdout + refused.stderr;
   return {
-    what: "the /8 without --override-check",
+    what: "the /8 without --accept",
     problems: [
       ...expectCode(refused, 3),
       ...(said.includes("prefix-covers-pod-cidr") ? [] : [`it is refused by something else: ${said}`]),
@@ -89,6 +89,11 @@ export const attemptRefused: Work = async ({ lab, ends }) => {
   };
 };
 
+/** Accepts all that speaks against the /8. */
+const FORCE = NAMES.flatMap((node) =>
+  ["pod", "service"].flatMap((cidr) => ["--accept", `prefix-covers-${cidr}-cidr:${node}`]),
+);
+
 /**
  * The forced attempt, with another host answering for the router as in the report. The controller rolls it back, or the rollback timers
  * do if it was killed.
@@ -96,7 +101,7 @@ export const attemptRefused: Work = async ({ lab, ends }) => {
  */
 export async function attemptRolledBack(lab: IncidentLab, by: "controller" | "dead-men"): Promise<Trial> {
   const old = await fleetFacts(lab);
-  const { path, code } = await lab.plan("wide", "--override-check");
+  const { path, code } = await lab.plan("wide", ...FORCE);
   const applying = lab.apply(path, [], "--deadline", String(DEADLINE_SECONDS));
   await applying.says(PROGRESS.armed);
   // The change may cut a node off before it can reply, so only the nodes know.
@@ -119,7 +124,7 @@ export async function attemptRolledBack(lab: IncidentLab, by: "controller" | "de
   return {
     what: `the /8 by force, taken back by the ${by}`,
     problems: [
-      ...(code === 0 ? [] : [`plan --override-check ended with ${code}`]),
+      ...(code === 0 ? [] : [`plan with --accept ended with ${code}`]),
       ...(hasSwitched ? [] : ["not every node applied the change"]),
       ...(isFooled ? [] : ["no node took the stranger for the router: nothing was to be noticed"]),
       ...(seconds <= DEADLINE_SECONDS + 2 ? [] : [`taken back after ${seconds.toFixed(1)} s`]),
@@ -162,7 +167,7 @@ export async function virtualAddressSurvives(lab: IncidentLab, promote: 0 | 1): 
   const before = await addressesOf(lab);
   const promotions = [await promotionOf(lab)];
   const watch = lab.watchAddress("nl-k8s-02", VIRTUAL, HOLDER);
-  const { path } = await lab.plan("wide", "--override-check");
+  const { path } = await lab.plan("wide", ...FORCE);
   const begun = performance.now();
   const applied = await lab.apply(path, []).ended;
   const seconds = since(begun);

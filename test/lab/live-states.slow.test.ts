@@ -78,7 +78,6 @@ describe.skipIf(states.length === 0)("Live states of real nodes", () => {
       names: { from: name, to: "wanted" },
       strategy: "live",
       version: "",
-      overridesChecks: false,
     });
     expect(result.ok && result.value.outcome.kind).toBe(kind);
   });

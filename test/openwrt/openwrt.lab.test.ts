@@ -3,6 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CONNECT_SCRIPT } from "#hosts/probe/index.js";
+import { runAcceptingAll } from "../builders/accept-all.js";
 import { buildPointsman } from "../repository/built.js";
 import { printed, RouterLab } from "./router-lab.js";
 
@@ -186,7 +187,7 @@ describe("A router with OpenWrt", () => {
     expect(printed(await lab.run(...planning), REFUSED)).toMatch(
       /via\s+192\.168\.1\.77.*config\/network:\d+/s,
     );
-    printed(await lab.run(...planning, "--override-check"));
+    printed(await lab.run(...planning, "--accept", "configuration-not-in-force:gw"));
     expect((await lab.run(...APPLY)).stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
     const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
     expect(printed(forced, ROLLED_BACK)).toMatch(/^Rolled back: /);
@@ -202,7 +203,9 @@ describe("A router with OpenWrt", () => {
     printed(await lab.run("init", ...lab.ssh));
     const untidy = await routerState();
     lab.write("change.yaml", "version: 1\nchanges: [{ hosts: gw, link: br-lan, prefix: 23 }]\n");
-    printed(await lab.run("plan", "--change", "change.yaml", "-o", "plan.json", "--override-check"));
+    printed(
+      await runAcceptingAll((more) => lab.run("plan", "--change", "change.yaml", "-o", "plan.json", ...more)),
+    );
     const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
     expect(forced.stdout + forced.stderr).toMatch(/a\s+reload\s+would\s+stop\s+it/);
     expect(await routerState()).toBe(untidy);

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { plan, renderPlanFile } from "#commands/index.js";
+import { acceptingAll } from "../builders/accept-all.js";
 
 /** A fleet of a few hosts in files, and a plan for it. */
 export interface SmallFleet {
@@ -126,14 +127,16 @@ function fleetText(name: string, hosts: readonly string[]): string {
 function writePlan(folder: string, fleetFile: string, planPath: string): number {
   const end = (tree: string) => ({ kind: "fleet", file: fleetFile, tree, nix: "never" }) as const;
   const names = { from: join(folder, "before"), to: join(folder, "after") };
-  const made = plan({
-    from: end(names.from),
-    to: end(names.to),
-    names,
-    strategy: "live",
-    version: "0.0.0",
-    overridesChecks: true,
-  });
+  const made = acceptingAll((accepted) =>
+    plan({
+      from: end(names.from),
+      to: end(names.to),
+      names,
+      strategy: "live",
+      version: "0.0.0",
+      accepted,
+    }),
+  );
   if (!made.ok) throw new Error([made.error.message, ...made.error.more].join("\n"));
   const { file } = made.value;
   if (file === null) throw new Error("there is no plan for the small fleet");

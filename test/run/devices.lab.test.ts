@@ -65,7 +65,6 @@ beforeAll(async () => {
     names: { from: join(scratch.path, "before"), to: join(scratch.path, "after") },
     strategy: "auto",
     version: "0.0.0",
-    overridesChecks: false,
   });
   if (!made.ok || made.value.file === null)
     throw new Error(JSON.stringify(made.ok ? made.value.outcome : made.error));

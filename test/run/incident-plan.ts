@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { type PlanFile, plan, renderPlanFile } from "#commands/index.js";
+import { acceptingAll } from "../builders/accept-all.js";
 import { ROOT } from "../repository/root.js";
 
 /** The incident's fleet file and config directories. */
@@ -33,14 +34,16 @@ export function planTrees(folder: string, from: string, to: string): PlanFile {
       tree: join(folder, tree),
       nix: "never",
     }) as const;
-  const made = plan({
-    from: end(from),
-    to: end(to),
-    names: { from: join(folder, from), to: join(folder, to) },
-    strategy: "auto",
-    version: "0.0.0",
-    overridesChecks: true,
-  });
+  const made = acceptingAll((accepted) =>
+    plan({
+      from: end(from),
+      to: end(to),
+      names: { from: join(folder, from), to: join(folder, to) },
+      strategy: "auto",
+      version: "0.0.0",
+      accepted,
+    }),
+  );
   if (!made.ok) throw new Error(made.error.message);
   if (made.value.file === null) throw new Error(`no plan from ${from} to ${to}`);
   return made.value.file;
@@ -51,14 +54,16 @@ export function planSnapshots(folder: string, file: PlanFile): PlanFile {
   const directories = { from: join(folder, "before"), to: join(folder, "after") };
   writeSnapshot(directories.from, file.network.before);
   writeSnapshot(directories.to, file.network.after);
-  const made = plan({
-    from: { kind: "snapshot", directory: directories.from },
-    to: { kind: "snapshot", directory: directories.to },
-    names: directories,
-    strategy: "auto",
-    version: "0.0.0",
-    overridesChecks: true,
-  });
+  const made = acceptingAll((accepted) =>
+    plan({
+      from: { kind: "snapshot", directory: directories.from },
+      to: { kind: "snapshot", directory: directories.to },
+      names: directories,
+      strategy: "auto",
+      version: "0.0.0",
+      accepted,
+    }),
+  );
   if (!made.ok) throw new Error(made.error.message);
   if (made.value.file === null) throw new Error("no plan between the snapshots");
   return made.value.file;

@@ -3,6 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { runAcceptingAll } from "../builders/accept-all.js";
 import { wrapped } from "../builders/wrapped.js";
 import { type Answer, runHere } from "../cli/in-process.js";
 import { ROOT } from "../repository/root.js";
@@ -45,7 +46,7 @@ describe("INC-0004, the attempt", () => {
   });
 
   it("would have lost no packet on a single segment: the refusal is about pods without a route", async () => {
-    const { code, stdout } = await plan("before", "wide", " --override-check");
+    const { code, stdout } = await runAcceptingAll((more) => plan("before", "wide", ["", ...more].join(" ")));
     expect(code).toBe(0);
     expect(stdout).toMatch(wrapped("The cluster keeps running"));
   });

@@ -10,6 +10,7 @@ import { renderVerifyText } from "#output/results/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { checkNetwork } from "../../src/commands/check/check.js";
 import { type VerifyResult, verifyNetwork } from "../../src/commands/verify/verify.js";
+import { acceptingAll } from "../builders/accept-all.js";
 import { openNetwork, type TestNetwork } from "../observe/namespaces.js";
 
 const source = { file: "pointsman.yaml", line: 1, column: 1 };
@@ -164,14 +165,16 @@ function withOtherGateway({ snapshot, ...network }: Network): Network {
 
 /** The notes that accompany the verdict of a plan that starts from this network. */
 function planned(now: Network): readonly string[] {
-  const made = plan({
-    from: { kind: "open", network: now },
-    to: { kind: "open", network: withOtherGateway(now) },
-    names: { from: "now", to: "wanted" },
-    strategy: "live",
-    version: "0",
-    overridesChecks: true,
-  });
+  const made = acceptingAll((accepted) =>
+    plan({
+      from: { kind: "open", network: now },
+      to: { kind: "open", network: withOtherGateway(now) },
+      names: { from: "now", to: "wanted" },
+      strategy: "live",
+      version: "0",
+      accepted,
+    }),
+  );
   if (!made.ok) throw new Error(made.error.message);
   const { outcome, caveats } = made.value;
   return [

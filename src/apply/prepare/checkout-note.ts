@@ -38,7 +38,7 @@ export function buildCheckoutNote(planned: PlannedTree): CheckoutNote | null {
   if (!isChangeFile(planned)) return null;
   const { fleetFile, from, to, start, nix = "auto" } = planned;
   const edited = openEdits({
-    overridesChecks: true,
+    isPlanned: true,
     from: { kind: "fleet", file: fleetFile, tree: from, nix },
     change: placeOfTree(fleetFile, to),
     leaveOut: planned.leaveOut,

@@ -187,15 +187,16 @@ function keepTexts(folder: RunFolder, { program }: PreparedRun): void {
     if (text !== null) keepText(folder, sha256Of(text), text);
 }
 
-function startNoteOf(request: ApplyRequest, { hosts }: PreparedRun): string {
-  const { fleetPath, reach, skippedChecks, accepted = [] } = request;
+function startNoteOf(request: ApplyRequest, { hosts, fleet }: PreparedRun): string {
+  const { fleetPath, reach, skippedChecks } = request;
+  const accepted = [...(request.accepted ?? []), ...(fleet?.accept ?? [])];
   return renderStartNote({
     schemaVersion: 1,
     fleetPath: fleetPath === null ? null : resolve(fleetPath),
     reach: absoluteReach(reach),
     destinations: Object.fromEntries(hosts.destinations),
     thisMachine: hosts.thisMachine,
-    ...(accepted.length > 0 && { accepted: [...accepted] }),
+    ...(accepted.length > 0 && { accepted }),
     ...(skippedChecks.length > 0 && { skippedChecks: [...skippedChecks] }),
   });
 }

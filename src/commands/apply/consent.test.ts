@@ -33,7 +33,6 @@ beforeAll(() => {
     names: { from: "now", to: "then" },
     strategy: "auto",
     version: "0",
-    overridesChecks: false,
   });
   if (!made.ok || made.value.file === null) throw new Error("there is no plan to agree to");
   writeFileSync(path, renderPlanFile(made.value.file));

@@ -50,7 +50,7 @@ async function inspection(
   const { warnings = [], ...underRules } = evaluated.value;
   const [files, used] = await Promise.all([
     fitFiles(underRules.program, hosts.sessionOf, given.oldTexts),
-    surveyConnections(request, underRules, fits.value.snapshot, hosts),
+    surveyConnections(request, { ...given, ...underRules }, fits.value.snapshot, hosts),
   ]);
   if (!files.ok) return files;
   const quorums = await surveyQuorums({
@@ -86,12 +86,12 @@ async function inspection(
 /** null for a plan without steps, and for a fix: in an outage, the hosts' tables do not show what works. */
 async function surveyConnections(
   { stateFolder, accepted = [] }: ApplyRequest,
-  { ready, program }: Pick<PreparedRun, "ready" | "program">,
+  { ready, program, fleet }: Pick<PreparedRun, "ready" | "program" | "fleet">,
   live: Snapshot,
   { sessionOf }: OpenedHosts,
 ): Promise<ReturnType<typeof fitToConnections> | null> {
   if (program.fix !== undefined || program.phases.length === 0) return null;
   const recentRuns = findRecentTraces(listRuns(stateFolder, program.fleet));
   const traffic = await readConnections(sessionOf, live, { recentRuns });
-  return fitToConnections(ready, { live, traffic, accepted });
+  return fitToConnections(ready, { live, traffic, accepted: [...accepted, ...(fleet?.accept ?? [])] });
 }

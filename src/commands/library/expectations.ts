@@ -26,7 +26,7 @@ export function withKeys<T>(
   );
 }
 
-/** `nearestNames` also matches substrings, such as `id` for `overridesChecks`, and it misses two swapped letters in a three-letter key. */
+/** `nearestNames` also matches substrings, such as `to` for `directory`, and it misses two swapped letters in a three-letter key. */
 function findMeant(key: string, missing: readonly string[]): string | undefined {
   const alike = missing.filter((name) => Math.abs(name.length - key.length) <= 2);
   const letters = (name: string): string => [...name].sort().join("");

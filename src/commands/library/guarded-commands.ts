@@ -52,7 +52,6 @@ const choices = {
   strategy: z.enum(["auto", "live", "rolling-stop", "full-stop"]).optional(),
   helpers: z.array(z.enum(TEMPORARY_KINDS)).optional(),
   version: text.optional(),
-  overridesChecks: flag,
   accepted: z.array(text).optional(),
   guarded: flag,
   observe: z.function().optional(),
@@ -80,18 +79,17 @@ const hostNames = z.array(z.string()).optional();
 
 /** Reads a change file and finds the edits of the configuration that it needs; nothing is written. */
 export const edit = guard(
-  (request: EditRequest): Result<EditResult, Failure> => {
+  (request: Omit<EditRequest, "isPlanned">): Result<EditResult, Failure> => {
     const edited = editFiles(request);
     return edited.ok ? ok(toEditResult(edited.value)) : edited;
   },
-  withKeys<EditRequest>(
+  withKeys<Omit<EditRequest, "isPlanned">>(
     {
       from: fleet,
       ...change,
       live: object.optional(),
       directory: text.optional(),
       isRulesOnly: flag,
-      overridesChecks: flag,
       leaveOut: hostNames,
     },
     OPTIONS.edit,

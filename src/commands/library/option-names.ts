@@ -5,7 +5,7 @@ const REACH = ["sshConfig", "acceptNewHostKeys", "lab", "out"];
 /** `port` is not an option, but the name that results use for the value of `tcp` or `udp`. */
 const PACKETS = ["tcp", "udp", "size", "port", "ipv6"];
 const ENDS = ["fleet", "from", "to", "toFleet", "ownFleets", "change", "snapshot", "toSnapshot"];
-const CHOICES = ["strategy", "helpers", "guarded", "overrideCheck", "accept", "load", "leaveOut"];
+const CHOICES = ["strategy", "helpers", "guarded", "accept", "load", "leaveOut"];
 const REFRESH = ["refresh", "measure", "sshConfig", "lab", "state"];
 const EXIT_CODE = ["strict", "allowGuarded", "detailedExitcode"];
 

@@ -3,7 +3,7 @@ import { type EditView, renderEditJson, renderEditText } from "#output/results/i
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
 import { loadSnapshot, type NixUse } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
-import { editRunning, leavesHarmToPlan } from "./edit-running.js";
+import { editRunning } from "./edit-running.js";
 import type { GivenInputs } from "./name-inputs.js";
 
 /** The command-line options for a plan's start and target. */
@@ -20,7 +20,6 @@ export interface ChangeOptions {
   readonly leaveOut?: readonly string[];
   /** False after `--no-nix`. */
   readonly nix?: boolean;
-  readonly overrideCheck?: true;
   readonly accept?: readonly string[];
   readonly json?: true;
   readonly verbose?: true;
@@ -54,10 +53,6 @@ export function readChange(options: ChangeOptions): EditedChange | null {
       from: source,
       change,
       leaveOut: options.leaveOut,
-      overridesChecks: leavesHarmToPlan({
-        overridesChecks: options.overrideCheck === true,
-        accepted: options.accept ?? [],
-      }),
       ...live,
     }),
   );

@@ -92,7 +92,7 @@ describe("A host that is down and needed", () => {
     [["s3"], "{ renumber: { s2: 10.10.0.32 } }", /etcd has to do without s3.*lose quorum/],
     [["s3"], "{ hosts: [s1], dns: { servers: [10.10.0.1] } }", /s3 does not answer.*take s1 down too/],
   ])("refuses the plan with the reason: %j, %s", async (down, entry, reason) => {
-    const { code, text } = await planEntry(site(down), entry, "--override-check");
+    const { code, text } = await planEntry(site(down), entry);
     expect(text).toMatch(reason);
     expect(code).toBe(3);
   });

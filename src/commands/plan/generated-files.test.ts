@@ -182,8 +182,12 @@ describe("An edit to the sources of generated files", () => {
     expect(text).toMatch(verdict);
   });
 
-  it("is named as not covered with --override-check", async () => {
-    const { code, text } = await plan(edit(VARS, "ntp: 10.5.0.1", "ntp: 10.9.9.9"), "--override-check");
+  it("is named as not covered once it is accepted", async () => {
+    const { code, text } = await plan(
+      edit(VARS, "ntp: 10.5.0.1", "ntp: 10.9.9.9"),
+      "--accept",
+      `unrendered-sources:${VARS}`,
+    );
     expect(text).toContain("Not covered: changed variables or templates");
     expect(code).toBe(0);
   });

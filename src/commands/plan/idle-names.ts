@@ -25,7 +25,7 @@ function explainIdle(name: string, { file, objections }: DecidedChange): string 
     // The name of a flow removes its objection, and leaves no trace without a plan.
     return invariantOfName(name) === null ? "none of the objections so far has that name" : null;
   }
-  if (objection.waivedBy !== undefined) return null;
+  if (objection.isWaived) return null;
   return invariantOfName(name) === null
     ? "that objection cannot be waived"
     : "an invariant in the fleet file requires that traffic";

@@ -144,7 +144,6 @@ function findPlan(options: PlanOptions, edited: EditedChange | null, context: Co
         nix: nixOf(options),
         version: context.version,
         guarded: options.guarded === true,
-        overridesChecks: options.overrideCheck === true,
         accepted: options.accept ?? [],
       };
       observe("Checking the current and the desired state");

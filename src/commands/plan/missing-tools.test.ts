@@ -33,7 +33,7 @@ function planWithout(...unread: readonly string[]): PlanResult {
     return need(
       planOpened(ends, {
         names: { from: ".", to: "change.yaml" },
-        ...{ strategy: "auto", version: "0", overridesChecks: false },
+        ...{ strategy: "auto", version: "0" },
       }),
     );
   });

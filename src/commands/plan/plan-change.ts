@@ -2,7 +2,7 @@ import { type EditResult, toEditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
-import { editRunning, leavesHarmToPlan } from "./edit-running.js";
+import { editRunning } from "./edit-running.js";
 import { planOpened } from "./plan.js";
 import type { PlanChoices } from "./plan-request.js";
 
@@ -34,7 +34,6 @@ export function planChange(request: PlanChangeRequest): Result<PlannedChange, Fa
     from: fleet,
     change,
     leaveOut: leftOut,
-    overridesChecks: leavesHarmToPlan(choices),
     ...(text === undefined ? {} : { text }),
     ...(state === null ? {} : { live: state.value.snapshot, directory: state.value.directory }),
   });

@@ -66,10 +66,6 @@ export function buildPlanOptions(): Readonly<
         "--leave-out <host>",
         "change the other hosts without one that is down (repeatable)",
       ).argParser(gather),
-      new Option(
-        "--override-check",
-        "waive all errors that checks find in the desired network, and list them; --accept waives one",
-      ),
     ],
     output: [
       new Option("-o, --output <file>", "write the plan file"),

@@ -139,10 +139,10 @@ describe("A change has a plan", () => {
 });
 
 it.each([
-  ["both subnets", "10.0.0.0/24, 10.5.0.0/24", "", false],
-  ["only the old subnet", "10.0.0.0/24", " --override-check", true],
-  ["the old subnet and that of the storage", "10.0.0.0/24, 10.30.0.0/24", "", true],
-])("Whether a renumbering cuts off an address detection that has %s", async (_, cidrs, waiver, isCutOff) => {
+  ["both subnets", "10.0.0.0/24, 10.5.0.0/24", false],
+  ["only the old subnet", "10.0.0.0/24", true],
+  ["the old subnet and that of the storage", "10.0.0.0/24, 10.30.0.0/24", true],
+])("Whether a renumbering cuts off an address detection that has %s", async (_, cidrs, isCutOff) => {
   const manifest = `apiVersion: operator.tigera.io/v1
 kind: Installation
 metadata: { name: default }
@@ -159,8 +159,11 @@ spec:
     ...under("now", storage),
     ...under("next", storage),
   });
-  const { code, text } = await run(folder, PLAN + waiver);
-  expect([code, /cuts off 10\.0\.0\.0\/24 \(\S*net\.yaml/.test(text)], text).toEqual([0, isCutOff]);
+  const { code, text } = await run(folder, PLAN);
+  expect([code, /cuts off 10\.0\.0\.0\/24 \(\S*net\.yaml/i.test(text)], text).toEqual([
+    isCutOff ? 3 : 0,
+    isCutOff,
+  ]);
 });
 
 it.each([

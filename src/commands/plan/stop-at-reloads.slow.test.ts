@@ -259,8 +259,10 @@ describe("A plan that reloads config files", () => {
     expect(caveatsOf(site)).not.toContainEqual(named);
   });
 
-  it("names the setting in the plan file if the refusal is overridden", () => {
-    const { file } = planBeside(FORMATS.netplan, FORMATS.netplan.route(UNLOADED), { overridesChecks: true });
+  it("names the setting in the plan file if the refusal is accepted", () => {
+    const { file } = planBeside(FORMATS.netplan, FORMATS.netplan.route(UNLOADED), {
+      accepted: ["configuration-not-in-force:h1"],
+    });
     expect(file?.caveats).toContainEqual({ kind: "request", message: expect.stringContaining(UNLOADED) });
   });
 

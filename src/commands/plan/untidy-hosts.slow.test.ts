@@ -97,7 +97,6 @@ segments: { lan: { ports: [{ host: a, link: e0 }, { host: gw, link: lan }] } }
         names: { from: ".", to: "change.yaml" },
         strategy: "auto",
         version: "0",
-        overridesChecks: false,
       });
       return need(planned).plan?.outcome;
     });
@@ -242,7 +241,7 @@ segments: { lan: { ports: [{ host: gw, link: lan1 }] } }
         const snapshot = mapHosts(network.snapshot, (host) => ({ ...host, hasGuessedProtocols: true }));
         return { kind: "open", network: { ...network, snapshot } } as const;
       };
-      const choices = { strategy: "auto", guarded, version: "0", overridesChecks: false } as const;
+      const choices = { strategy: "auto", guarded, version: "0" } as const;
       return need(
         plan({
           from: withBusybox("was"),

@@ -15,7 +15,7 @@ export function viewNoPlan(
     from: options.from ?? options.snapshot ?? "",
     to: options.to ?? options.change ?? options.toSnapshot ?? "",
     objections: objections
-      .filter(({ waivedBy }) => waivedBy === undefined)
+      .filter(({ isWaived }) => !isWaived)
       .map(({ name, leadsTo, why, isWaivable }) => ({ name, leadsTo, why, isWaivable })),
     findings: [],
     flows: [],

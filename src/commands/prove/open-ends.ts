@@ -54,7 +54,7 @@ function openFiles(
   } as const;
   if (isChangeFile(planned)) {
     const edited = edit({
-      overridesChecks: true,
+      isPlanned: true,
       from: { ...source, file, tree: from },
       change: to,
       leaveOut: planned.leaveOut,

@@ -24,7 +24,6 @@ export function storeAgain(plan: PlanFile, ends: OpenedChange): PlanFile {
       nix: plan.readWith?.noNix && "never",
       guarded: true,
       strategy: plan.strategy ?? "auto",
-      overridesChecks: plan.waived?.some((each) => each.isOverridden) === true,
       accepted,
     });
   return again?.ok && again.value.file !== null

@@ -56,7 +56,7 @@ interface Opened extends FileTools {
   readonly tree: ConfigurationTree;
   readonly live: Snapshot | undefined;
   readonly isRulesOnly: boolean;
-  readonly overridesChecks?: boolean;
+  readonly isPlanned?: boolean;
   readonly leftOut?: readonly HostId[];
   readonly readManifests: () => ReadonlyMap<string, string>;
   readonly readBalancers: (network: Network) => Network["balancers"];

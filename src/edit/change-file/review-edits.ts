@@ -7,20 +7,19 @@ import type { EditedFleet } from "./edit-result.js";
 
 interface Reviewed {
   readonly live: Snapshot | undefined;
-  readonly overridesChecks?: boolean;
+  readonly isPlanned?: boolean;
   readonly readBalancers: (network: Network) => Network["balancers"];
 }
 
 /** Refuses the hosts that the edited files would harm, and notes the risks. A plan finds the same in the two states. */
-export function reviewEdits(
-  edits: EditedFleet,
-  { live, overridesChecks, readBalancers }: Reviewed,
-): EditedFleet {
+export function reviewEdits(edits: EditedFleet, { live, isPlanned, readBalancers }: Reviewed): EditedFleet {
   const { before, after, details } = edits;
   if (after === null) return edits;
   const balancers = readBalancers(before);
   const change = { ...details, before: { ...before, ...(balancers && { balancers }) }, after };
-  const refusals = overridesChecks ? [] : findHarm(change, { live });
+  const isAccepted = (host: string): boolean =>
+    before.fleet?.accept?.includes(`${HARMED_PROGRAMS}:${host}`) === true;
+  const refusals = isPlanned ? [] : findHarm(change, { live }).filter(({ host }) => !isAccepted(host));
   if (refusals.length === 0) {
     const risks = findRisks(change, live).map(({ message }) => message);
     return { ...edits, notes: [...risks, ...edits.notes] };

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
+import { runAcceptingAll } from "../../../test/builders/accept-all.js";
 import { wrapped } from "../../../test/builders/wrapped.js";
 import { type Answer, runHere } from "../../../test/cli/in-process.js";
 import { snapshotFiles, writeFiles } from "../../../test/cli/snapshot-files.js";
@@ -148,13 +149,17 @@ describe("Rules that differ", () => {
       code: 3,
       stdout: expect.stringMatching(wrapped("`s1` to TCP 6443 on `s2`")),
     });
-    expect((await run(folder, `${line} --override-check --guarded`)).code).toBe(0);
+    expect((await runAcceptingAll((more) => run(folder, [line, "--guarded", ...more].join(" ")))).code).toBe(
+      0,
+    );
   });
 
-  it("are refused for what they will drop, and listed under the plan if that is overridden", async () => {
+  it("are refused for what they will drop, and listed under the plan if that is accepted", async () => {
     const [before, after] = [withIfupdown([]), { ...closing, ...MOVED }];
     expect((await between(before, after, TREES)).code).toBe(3);
-    const { code, stdout } = await between(before, after, `${TREES} --override-check --guarded`);
+    const { code, stdout } = await runAcceptingAll((more) =>
+      between(before, after, [TREES, "--guarded", ...more].join(" ")),
+    );
     expect(code).toBe(0);
     expect(stdout).toMatch(/^Guarded: /);
     expect(stdout).toMatch(wrapped("drop these flows: `b` to `10.9.0.2`"));
@@ -176,10 +181,11 @@ describe("`--strict`", () => {
     "refuses a %s that refers to a removed address, until the target fixes it",
     async (kind, old, fixed, place) => {
       const line = `${TREES} --strict`;
-      expect(await between(old, { ...old, ...MOVED }, line)).toMatchObject({
-        code: 3,
-        stderr: expect.stringContaining(place),
-      });
+      const refused = await between(old, { ...old, ...MOVED }, line);
+      expect([refused.code, refused.stdout + refused.stderr]).toEqual([
+        3,
+        expect.stringMatching(wrapped(place)),
+      ]);
       const { code, stderr } = await between(
         old,
         { ...fixed, ...MOVED },

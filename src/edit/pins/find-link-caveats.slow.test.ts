@@ -114,13 +114,13 @@ describe("An interface that loses its addresses", () => {
         },
       },
     ],
-  ])("is refused because of %s, unless the checks are overridden", (file, site) => {
+  ])("is refused because of %s, unless that is accepted", (file, site) => {
     const change = { entries: BOND, ...site };
     expect(planAsDiff(change)?.outcome).toMatchObject({
       kind: "refused",
       why: expect.stringContaining(file),
     });
-    expect(placesOf(planAsChange({ ...change, overridesChecks: true })).join()).toContain(file);
+    expect(placesOf(planAsChange({ ...change, accepted: ["harmed-programs:a"] })).join()).toContain(file);
   });
 
   it("is not refused for a rule that follows it", () => {

@@ -247,7 +247,7 @@ export const fleetSchema = z
     assumptions: optional(sentences, "Facts that no config file contains. Each plan shows them."),
     accept: optional(
       sentences,
-      "What a plan may leave out under `--strict`: `pod-network`, or a CNI by its name in the verdict.",
+      "The objections to accept in every plan and run, by the names that `--accept` takes. `pod-network`, or a CNI by its name in the verdict, lets `--strict` pass although that is not covered.",
     ),
     noNetworkSettings: optional(
       sentences,

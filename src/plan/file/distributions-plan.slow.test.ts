@@ -40,7 +40,7 @@ function planChange(files: Files): PlanResult {
     const ends = existsSync(at("state")) ? changeLive(at("state"), booted) : ok(booted);
     if (!ends.ok) throw new Error(ends.error.message);
     const planned = planOpened(ends.value, {
-      ...{ names: { from: "before", to: "after" }, strategy: "auto", version: "0", overridesChecks: false },
+      ...{ names: { from: "before", to: "after" }, strategy: "auto", version: "0" },
     });
     if (!planned.ok) throw new Error(planned.error.message);
     return planned.value;

@@ -179,7 +179,7 @@ export const planFileSchema = z.strictObject({
   /** The worst that the plan does, from `caveats`: what it cuts off or takes over, and then what it loses besides. */
   lostUses: z.array(lostUseSchema).exactOptional(),
   unreachable: z.array(z.string()).exactOptional(),
-  /** What `--accept` or `--override-check` let pass; missing if nothing, and in older plans. */
+  /** What `--accept` or the fleet file's `accept` let pass; missing if nothing, and in older plans. */
   waived: z.array(waiverSchema).exactOptional(),
   /** Missing if the plan has none, and in older plans. */
   gaps: z.array(gapSchema).exactOptional(),

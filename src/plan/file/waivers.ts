@@ -5,7 +5,7 @@ export const waiverSchema = z.strictObject({
   name: z.string().min(1),
   /** What was waived, in sentences. */
   why: z.string().min(1),
-  /** `--override-check` waived it, and `--accept` did not name it. */
+  /** Only in plans of 0.4.0: it was waived together with all others, and not by its name. */
   isOverridden: z.literal(true).exactOptional(),
 });
 

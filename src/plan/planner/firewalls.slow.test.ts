@@ -159,7 +159,6 @@ it("A target whose own rules drop the rerouted traffic has no plan", () => {
       names: { from: "", to: "" },
       strategy: "live",
       version: "",
-      overridesChecks: false,
     });
   });
   expect(made.ok && made.value.outcome).toMatchObject({

@@ -20,7 +20,7 @@ it.each(["vxlan", "host-gw"])(
       const file = join(folder, "pointsman.yaml");
       const tree = (name: string) => ({ kind: "fleet", file, tree: join(folder, name) }) as const;
       const names = { from: "before", to: "vlan-subnet" };
-      const choices = { names, strategy: "auto", version: "0", overridesChecks: false } as const;
+      const choices = { names, strategy: "auto", version: "0" } as const;
       return plan({
         ...choices,
         from: tree(names.from),

@@ -28,7 +28,6 @@ beforeAll(() => {
     names: { from: "wide", to: "fixed" },
     strategy: "auto",
     version: "0.0.0",
-    overridesChecks: false,
   });
   if (!made.ok || made.value.file === null) throw new Error("the example has no plan");
   incident = renderPlanFile(made.value.file);

@@ -61,7 +61,6 @@ function planFor(change: string): PlanResult & { readonly notes: readonly string
       names: { from: ".", to: "change.yaml" },
       strategy: "auto",
       version: "0.0.0",
-      overridesChecks: false,
     },
   );
   if (!made.ok) throw new Error(JSON.stringify(made.error));

@@ -5,6 +5,7 @@ import { check, edit, type PlanResult, plan, trace } from "#commands/index.js";
 import { parsePlanFile, renderPlanFile } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import type { FleetSource } from "#workspace/index.js";
+import { acceptingAll } from "../../../test/builders/accept-all.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 import { runbookOf, withFiles } from "../../../test/builders/plan-files.js";
 
@@ -142,14 +143,16 @@ describe("A change to a RouterOS router", () => {
     ]);
     const made = withFiles({ ...FILES, ...Object.fromEntries(target) }, (folder) => {
       const [from, to] = [sourceIn(folder), sourceIn(join(folder, "to"))];
-      return plan({
-        from,
-        to,
-        names: { from: ".", to: "to" },
-        strategy: "auto",
-        version: "0",
-        overridesChecks: true,
-      });
+      return acceptingAll((accepted) =>
+        plan({
+          from,
+          to,
+          names: { from: ".", to: "to" },
+          strategy: "auto",
+          version: "0",
+          accepted,
+        }),
+      );
     });
     const steps = fileOf(made.ok ? made.value : made.error.message).phases.flatMap((phase) => phase.steps);
     const lines = steps.flatMap(({ operations, revert }) => [

@@ -111,7 +111,7 @@ function evaluate(backend: string, more: More): object {
     const ends = orThrow(changeLive(directory, { ...details, before, after: after ?? before }));
     const { outcome, file } = orThrow(
       planOpened(ends, {
-        ...{ names: { from: ".", to: "." }, strategy: "auto", version: "0", overridesChecks: false },
+        ...{ names: { from: ".", to: "." }, strategy: "auto", version: "0" },
       }),
     );
     const { findings } = orThrow(check({ kind: "live", directory, fleet: from }));

@@ -29,7 +29,7 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
   const { accepted = [], acceptedByPlan = [] } = context;
   const shared = {
     ...context,
-    accepted: [...accepted, ...acceptedByPlan],
+    accepted: [...accepted, ...acceptedByPlan, ...(context.fleet?.accept ?? [])],
     firstStatusOf: askedOnce(context.statusOf),
   };
   const isFix = context.program.fix !== undefined;

@@ -2,6 +2,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { runAcceptingAll } from "../../../../test/builders/accept-all.js";
 import { runHere } from "../../../../test/cli/in-process.js";
 
 const folder = mkdtempSync(join(tmpdir(), "pointsman-ovs-"));
@@ -31,13 +32,14 @@ describe("A plan for a host with Open vSwitch", () => {
   writeTree("now", ["e0"]);
   writeTree("port", ["e0", "e1"]);
   writeTree("route", ["e0"], " up ip route add 10.7.0.0/16 via 10.0.0.1\n");
-  const plan = (to: string) => runHere(folder, ["plan", "--from", "now", "--to", to, "--override-check"]);
+  const plan = (to: string) =>
+    runAcceptingAll((more) => runHere(folder, ["plan", "--from", "now", "--to", to, ...more]));
 
   it("changes its routes", async () => {
     expect(await plan("route")).toMatchObject({ code: 0, stdout: expect.stringContaining("ip route add") });
   });
 
-  it("does not change its ports, whatever is overridden", async () => {
+  it("does not change its ports, whatever is accepted", async () => {
     expect(await plan("port")).toMatchObject({ code: 3, stdout: expect.stringContaining("ovs-vsctl") });
   });
 });
