@@ -12,9 +12,8 @@ function flagsOfV8(): readonly string[] {
   const isProof = args[0] === "plan" || args[0] === "prove";
   // V8 lets its heap grow to four times what is in use: 400 MiB with a router's snapshot, and 160 MiB in a plan for 1,000 hosts.
   const hasSnapshot = args.some((word) => word.startsWith("--snapshot"));
-  const growth = `--heap-growing-percent=${hasSnapshot ? 70 : 100}`;
   return [
     ...(isProof || args[0] === "edit" || args[0] === "apply" ? ["--no-turbo-inlining"] : []),
-    ...(isProof || hasSnapshot ? [growth] : []),
+    ...(isProof || hasSnapshot ? ["--heap-growing-percent=50"] : []),
   ];
 }

@@ -33,7 +33,7 @@ export function buildAlikeHosts(
   const crowd =
     bystanders.size < MIN_BYSTANDERS
       ? null
-      : { bystanders, isLarge, histories: new Map(), proved: new Map() };
+      : { bystanders, isLarge, histories: new Map(), results: new Map(), proved: new Map() };
   return { staged, segments, classes, crowd };
 }
 

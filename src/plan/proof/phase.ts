@@ -76,6 +76,8 @@ export interface Crowd {
   readonly roles: readonly string[];
   readonly histories: Map<string, number>;
   readonly proved: Map<string, SharedResult>;
+  /** Each distinct result once, because there are few for very many situations. */
+  readonly results: Map<string, SharedResult>;
 }
 
 interface SharedResult extends Pick<ProvedFlow, "losesOnlyInGaps"> {

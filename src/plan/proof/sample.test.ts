@@ -29,6 +29,7 @@ function buildLan({ bystanders = [1, 1, 1, 1, 1, 1], others = [], isLarge = true
     isLarge,
     roles: counts.map(String),
     histories: new Map(),
+    results: new Map(),
     proved: new Map(),
   };
   const labels = new Map(isUnlike ? hosts.map(({ id }) => [id, id]) : []);

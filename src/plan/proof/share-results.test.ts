@@ -15,7 +15,14 @@ const KIND = {
 } as const;
 
 function buildCrowd(isLarge: boolean): Crowd {
-  return { bystanders: new Set(), isLarge, roles: [..."arsbx"], histories: new Map(), proved: new Map() };
+  return {
+    bystanders: new Set(),
+    isLarge,
+    roles: [..."arsbx"],
+    histories: new Map(),
+    results: new Map(),
+    proved: new Map(),
+  };
 }
 
 function open(text: string, crowd: Crowd) {

@@ -1,3 +1,4 @@
+import { cached } from "#model/index.js";
 import { evaluateFlowOverStates, type PhaseEvaluator, type Related } from "./evaluate-flow.js";
 import { buildSituations, type CrowdedPhase } from "./situation.js";
 
@@ -6,7 +7,7 @@ import { buildSituations, type CrowdedPhase } from "./situation.js";
  * hosts, is not walked again. In a large crowd its walks count once in each phase, and otherwise each time.
  */
 export function shareResults(phase: CrowdedPhase, open: () => Related): PhaseEvaluator["evaluate"] {
-  const { proved, isLarge } = phase.crowd;
+  const { proved, results, isLarge } = phase.crowd;
   const situationOf = buildSituations(phase);
   const counted = new Set<string>();
   let broadcasts = 0;
@@ -33,8 +34,14 @@ export function shareResults(phase: CrowdedPhase, open: () => Related): PhaseEva
     }
     const before = { broadcasts, left: budget.left };
     const found = walk(kind, budget);
-    if (found.isComplete && (found.hazard ?? found.unknown) === null && broadcasts === before.broadcasts)
-      proved.set(situation, { ...found, walks: before.left - budget.left });
+    if (found.isComplete && (found.hazard ?? found.unknown) === null && broadcasts === before.broadcasts) {
+      const walked = before.left - budget.left;
+      const name = `${[...found.verdicts]} ${found.losesOnlyInGaps} ${walked}`;
+      proved.set(
+        situation,
+        cached(results, name, () => ({ ...found, walks: walked })),
+      );
+    }
     return found;
   };
 }

@@ -33,6 +33,7 @@ function buildCrowd(isLarge = false): CrowdedPhase["crowd"] {
     isLarge,
     roles: [..."aaabcc"],
     histories: new Map(),
+    results: new Map(),
     proved: new Map(),
   };
 }
