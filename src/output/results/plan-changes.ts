@@ -2,7 +2,9 @@ import { familyOfHost, grouped, type Host, type HostSetting, isSameValue, linkOf
 import { familyOf, formatIp } from "#model/ip/index.js";
 import { nodeViewsOf } from "#model/nodes/index.js";
 import { few, hostList, table } from "#model/text/index.js";
+import { lastingStepsOf } from "#plan/file/index.js";
 import { type HostChange, PLUG, placeOfLink, wiringPartOf } from "#plan/search/index.js";
+import { listGuardedChanges } from "./guarded-changes.js";
 import { listHostChanges, listIpv6Changes } from "./host-changes.js";
 import { wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
@@ -23,7 +25,13 @@ interface OwnChange extends ValueChange {
 /** What a plan changes permanently, the largest group of hosts first. Temporary settings are left out. */
 export function listPlanChanges(plan: PlanView, mostOwn?: number): readonly ChangeGroup[] {
   const moved = new Set(plan.phases.flatMap(({ steps }) => steps.map(({ change }) => change)));
-  const all = [...[...moved].flatMap(listOwnChanges), ...listOfIpv6(plan), ...listFirewallChanges(plan)];
+  const guarded = lastingStepsOf(plan).flatMap((step) => on(step.host, listGuardedChanges(step)));
+  const all = [
+    ...[...moved].flatMap(listOwnChanges),
+    ...listOfIpv6(plan),
+    ...listFirewallChanges(plan),
+    ...guarded,
+  ];
   const groups = groupChanges(summarise(all, mostOwn ?? MAX_OWN_VALUES));
   const lines = groups.length + groups.flatMap(({ changes }) => changes).length;
   return mostOwn === undefined && lines > MAX_LINES ? groupChanges(summarise(all, 1)) : groups;

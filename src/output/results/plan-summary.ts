@@ -1,5 +1,6 @@
 import { few } from "#model/text/index.js";
 import { lastingStepsOf } from "#plan/file/index.js";
+import { listGuardedChanges } from "./guarded-changes.js";
 import { listPlanChanges, rankChanges } from "./plan-changes.js";
 import type { PlanView } from "./plan-view.js";
 import type { ValueChange } from "./value-change.js";
@@ -10,7 +11,9 @@ const LONGEST_COMMAND = 40;
 /** What a plan changes, in one line without its hosts. If it has no modelled or guarded change, those are its files. */
 export function summarizePlan(plan: PlanView): string {
   const values = rankChanges(listPlanChanges(plan, 1)).map(describeValue);
-  const guarded = lastingStepsOf(plan).flatMap(({ files, modules = [], activations }) => {
+  const guarded = lastingStepsOf(plan).flatMap((step) => {
+    if (listGuardedChanges(step).length > 0) return [];
+    const { files, modules = [], activations } = step;
     const paths = [...files.map(({ at }) => at), ...modules.map(({ path }) => path)];
     return paths.length > 0 ? paths : activations.map(({ activate }) => shorten(activate));
   });

@@ -38,7 +38,9 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
   const proved = { ...plan, files: [...provedFilesOf(plan)] };
   const stages = findStages(plan);
   const changes =
-    plan.phases.length === 0 ? [] : listPlanChanges(plan, isVerbose ? Number.POSITIVE_INFINITY : undefined);
+    plan.result === "nothing-to-do"
+      ? []
+      : listPlanChanges(plan, isVerbose ? Number.POSITIVE_INFINITY : undefined);
   const warnings = [
     ...listNewFindings(plan.findings ?? [], style, isVerbose),
     ...countedList(CAVEATS_ARE, caveatLines(plan), style),

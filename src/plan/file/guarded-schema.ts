@@ -65,6 +65,15 @@ const movedVip = z.strictObject({
   beside: ip.exactOptional(),
 });
 
+const changedValue = z.strictObject({
+  kind: z.enum(["dhcp", "mtu", "dns-servers", "dns-upstream", "dns-search", "sysctl"]),
+  /** The interface, or the key of a sysctl. */
+  of: line.exactOptional(),
+  /** null if the files do not set it. */
+  before: z.string().nullable(),
+  after: z.string().nullable(),
+});
+
 const guardedStep = z.strictObject({
   host: z.string().min(1),
   pass: z.enum(GUARDED_PASSES).exactOptional(),
@@ -87,6 +96,8 @@ const guardedStep = z.strictObject({
   renames: z.array(z.strictObject({ from: line, to: line })).exactOptional(),
   /** The smallest MTU that the new files lower an interface to. The gate sends no larger packets. */
   loweredMtu: z.number().int().positive().exactOptional(),
+  /** The other settings that the new files change, for people. */
+  values: z.array(changedValue).exactOptional(),
 });
 
 const batches = z.array(z.array(guardedStep).min(1));

@@ -12,6 +12,7 @@ import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } fro
 import { findNewWireguard } from "#plan/review/index.js";
 import { findNameChange, type RenamedNic } from "#simulate/boot/index.js";
 import { findIntendedChanges } from "./addresses.js";
+import { findChangedValues } from "./changed-values.js";
 import { chooseActivations, hasTool } from "./choose-activations.js";
 import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
 import { buildFirewalldSteps, isOfFirewalld } from "./firewalld-steps.js";
@@ -151,6 +152,7 @@ function buildStep(
     checks: [...(modules.length > 0 ? listResolverChecks(host.id, change) : []), ...(asked?.checks ?? [])],
     ...(newDnsServers.length > 0 && { newDnsServers }),
     ...findIntendedChanges(host.id, proved, after),
+    ...findChangedValues(host, change, own),
   });
 }
 

@@ -80,7 +80,8 @@ export function listLaterDnsServers(
   return { all: asked.flatMap(listEndpoints), added: listAdded(old, asked) };
 }
 
-function readBothEnds(
+/** The DNS settings that a host uses at both ends. */
+export function readBothEnds(
   host: FleetHost,
   { before, after }: NetworkEnds,
   files: readonly RequestedFile[],

@@ -22,6 +22,7 @@ import {
 import type { ChangedFile, GuardedStep } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import { isRenewal } from "#plan/steps/index.js";
+import { findChangedDns } from "./changed-values.js";
 import { findNewDnsServers } from "./dns-servers.js";
 import { findNameWindow, listStates, type OrderRules, type ProvedOutcome } from "./name-window.js";
 import { listNameWork, type NameWork, UCI_DHCP_FILE } from "./name-work.js";
@@ -188,6 +189,7 @@ function buildClientStep(
     activations: [...activationsFor(host, files), ...(swaps.length > 0 ? [swapServers(swaps)] : [])],
     checks: [],
     ...(newDnsServers.length > 0 && { newDnsServers }),
+    ...(hasResolver && findChangedDns(host, change, files)),
   };
 }
 

@@ -129,14 +129,14 @@ function tellTested(tested: number, failing: number, isDone: boolean): string {
 /** What the proved and the guarded steps change. */
 export function tellChanges(view: PlanView): readonly string[] {
   const steps = lastingStepsOf(view);
-  if (steps.length === 0) return tellProvedChanges(view);
+  if (steps.length === 0) return tellValues(view);
   const files = many(steps.flatMap((step) => [...step.files, ...(step.modules ?? [])]).length, "file");
   const guarded = `Guarded steps change ${files} and run commands on ${someOf([...new Set(steps.map(({ host }) => host))])}.`;
-  return [...(view.phases.length === 0 ? [] : tellProvedChanges(view)), guarded];
+  return [...(view.phases.length + listPlanChanges(view).length === 0 ? [] : tellValues(view)), guarded];
 }
 
 /** The plan's largest change with its values, and the subjects of the others. */
-function tellProvedChanges(view: PlanView): readonly string[] {
+function tellValues(view: PlanView): readonly string[] {
   const groups = listPlanChanges(view);
   const [first, ...rest] = rankChanges(groups);
   if (first === undefined) {

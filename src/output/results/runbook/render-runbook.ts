@@ -62,7 +62,7 @@ export function renderRunbook(plan: PlanView, facts: RunbookFacts): string {
 }
 
 function listChanges(plan: PlanView): readonly string[] {
-  if (plan.phases.length === 0) return [];
+  if (plan.result === "nothing-to-do") return [];
   const lines = renderPlanChanges(listPlanChanges(plan, Number.POSITIVE_INFINITY), PLAIN);
   return lines.length === 0 ? [] : ["What changes:", codeBlock(lines, "text")];
 }
