@@ -211,8 +211,6 @@ describe("A change file with files", () => {
       Not fixed by this plan: 1 existing error (next-hop-does-not-forward). See \`pointsman check\`.
 
       The run takes about 5 min, 2 min of it for checks.
-      Stage                                     Phases  Hosts    Time   Restarts  Interrupts
-      make the guarded changes, one host first  1-5     6 nodes  2 min  unknown   unknown
 
       Phases 1 to 5 of 5, guarded: a1; then a2, a3; then s1; then s2; then s3
         a1, a2, a3, s1, s2, s3: /etc/x (new, or replaced in full, mode 0600)

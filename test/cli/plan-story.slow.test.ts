@@ -35,7 +35,7 @@ describe("The text of a plan", () => {
       expect(head.length).toBeLessThanOrEqual(40);
       expect(findForeignAdvice(text, ["k3s", "flannel"])).toEqual([]);
       expect(head.filter((line) => line.length > 100)).toEqual([]);
-      expect(stagesIn(text).join()).toMatch(/k3s\+etcd|Kubernetes \(stopped\)/);
+      expect(head.join()).toMatch(/k3s\+etcd|Interrupts: The cluster is down/);
     },
   );
 
@@ -92,7 +92,7 @@ describe("The text of a plan", () => {
     expect(text).toContain("! run `netplan generate` and reload systemd-networkd");
     expect(text).toContain(`activate: ${own}\n`);
     expect(text).not.toMatch(/save:|does not restart/);
-    expect(stagesIn(text)).toEqual([expect.stringContaining("| unknown |")]);
+    expect(stagesIn(text)).toEqual([]);
     for (const line of ["show plan.json --verbose", "report --plan plan.json"]) {
       const full = await run(line);
       expect(full).toContain("save:     hash netplan");

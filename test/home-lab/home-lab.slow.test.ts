@@ -88,14 +88,41 @@ describe("`plan` on a home lab, as `init` found it", () => {
   it.each([
     [
       { file: "pihole/etc/systemd/network/10-eth0.network", new: "IPv6AcceptRA=no\n" },
-      /^Unknown: .*\nNo longer reachable: 2001:db8:1:0:70:6dff:fe15:3509\s/s,
+      /^Unknown: .*\nNot covered: 2001:db8:1:0:70:6dff:fe15:3509\s/s,
     ],
     [
       { file: "apps/etc/netplan/00-installer-config.yaml", new: "      accept-ra: false\n" },
-      /^Unknown: (?!.*No longer reachable)/s,
+      /^Unknown: (?!.*(?:No longer reachable|cut off))/s,
     ],
   ])("names an advertised address that ends only if it is in use: %j", async (edit, verdict) => {
     expect(await planEdit(edit)).toMatch(verdict);
+  });
+
+  it.each([
+    [
+      { file: "pve/etc/resolv.conf", new: "nameserver 9.9.9.9\n" },
+      "pve\n  ~ DNS servers  192.168.1.1 -> 192.168.1.1, 9.9.9.9\n\n",
+    ],
+    [
+      { file: "backup/etc/sysctl.d/90-bbr.conf", new: "net.core.default_qdisc=fq\n" },
+      "backup\n  + sysctl  net.core.default_qdisc fq\n\n",
+    ],
+  ])(
+    "shows the value that a guarded step changes, and nothing that does not apply: %j",
+    async (edit, values) => {
+      const text = await planEdit(edit, "--guarded");
+      expect(text).toContain(values);
+      expect(text).not.toMatch(/One host goes first|reload nothing|Planned at commit|^Stage/m);
+    },
+  );
+
+  it("names a tunnel that is not covered once, and gives the reason on request", async () => {
+    const edit = {
+      file: "backup/etc/network/interfaces",
+      new: "    up ip route add default via 192.168.1.254 metric 200\n",
+    };
+    expect((await planEdit(edit)).match(/^.*tailscale0/gm)).toEqual(["Not covered: the tunnel tailscale0"]);
+    expect(await planEdit(edit, "--verbose")).toContain("Traffic through tailscale0");
   });
 
   it("names the listener behind a port that ufw closes, and no peer that Tailscale admits itself", async () => {

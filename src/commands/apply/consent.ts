@@ -92,7 +92,9 @@ async function askOperator(
 ): Promise<boolean> {
   const outline = isShown ? "" : renderStages(plan, stages, style);
   if (outline !== "") watch.progress.print(`\n${outline}\n`);
-  watch.progress.say(sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length), plan.digest));
+  watch.progress.say(
+    sayOfRun.blastRadius(describeBlastRadius(plan, hosts.length), isShown ? null : plan.digest),
+  );
   if (!(await (isShown ? askYes(plan, watch) : askDigest(plan.digest, watch)))) return false;
   return tightClusters === undefined || (await watch.ask(sayOfRun.noSpareQuestion()))?.trim() === "yes";
 }

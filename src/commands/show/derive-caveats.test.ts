@@ -26,7 +26,7 @@ describe("The gaps of a plan", () => {
     expect(renderPlanVerdict(plan).split("\n")).toEqual([
       "Proved: 1 host changes in 1 phase, with interruptions.",
       LINE,
-      expect.stringContaining("except for the interruptions"),
+      expect.stringContaining("All other traffic"),
     ]);
     expect(runbookOf(plan)).toContain(`with interruptions.\n\n> ${LINE}\n`);
   });

@@ -61,6 +61,11 @@ export function caveatLines({ caveats }: { readonly caveats?: readonly Caveat[] 
     .map(({ message }) => message);
 }
 
+/** Whether a caveat only gives the reason for a part of the line `Not covered`, and asks nothing of the operator. */
+export function onlyExplains({ kind, notCovered }: Caveat): boolean {
+  return notCovered !== undefined && (kind === "partly-read" || kind === "ipv6");
+}
+
 /** Whether the verdict has a caveat on its line `Interrupts`. */
 export function isInterruption({ kind }: Caveat): boolean {
   return kind === "api-away" || kind === "pod-gap";

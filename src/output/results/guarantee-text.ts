@@ -1,4 +1,5 @@
 import { type Caveat, listNotCovered } from "#plan/file/index.js";
+import { isInterruption } from "./caveat-text.js";
 import type { PlanView } from "./plan-view.js";
 
 type Headed = Pick<PlanView, "strategy" | "clusters" | "caveats" | "gaps">;
@@ -20,7 +21,8 @@ export function isClusterEvaluated({ caveats }: Pick<PlanView, "caveats">): bool
 export function describeStrategy(plan: Headed): string {
   const isLive = plan.strategy === "live" || plan.clusters.length === 0;
   const isInside = has(plan, "outside") || has(plan, "cut-off");
-  const isWhole = isLive && listNotCovered({ caveats: plan.caveats ?? [] }).length === 0;
+  const isInterrupted = (plan.gaps ?? []).length > 0 || (plan.caveats ?? []).some(isInterruption);
+  const isWhole = isLive && !isInterrupted && listNotCovered({ caveats: plan.caveats ?? [] }).length === 0;
   const traffic = `${isWhole ? "" : "other "}${has(plan, "ipv6") ? "IPv4 " : ""}traffic${isInside ? " inside the fleet" : ""}`;
   const flows = `All ${traffic} that works now keeps working in every intermediate state${describeExceptions(plan)}.`;
   if (plan.clusters.length === 0) return flows;
@@ -40,8 +42,6 @@ function describeExceptions(plan: Headed): string {
   const exceptions = [
     ...(freed.some(({ waiver }) => waiver === undefined) ? ["flows that an invariant exempts"] : []),
     ...(freed.some(({ waiver }) => waiver !== undefined) ? ["the accepted losses"] : []),
-    ...(has(plan, "partly-read") ? ["traffic with unknown settings or routes"] : []),
-    ...(plan.gaps?.length || has(plan, "pod-gap") ? ["the interruptions"] : []),
   ];
   return exceptions.length === 0 ? "" : `, except for ${exceptions.join(" and ")}`;
 }

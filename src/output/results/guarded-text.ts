@@ -141,8 +141,11 @@ export function describeGuardedSize(plan: GuardedPlan): string {
 export function describeGuardedMeans(plan: GuardedPlan): string {
   const isAtBoot = ({ files, modules = [] }: GuardedStep): boolean =>
     files.length > 0 && modules.length === 0 && files.every(({ at }) => effectOfPath(at).kind === "boot");
-  return allGuardedStepsOf(plan).every(isAtBoot)
-    ? "The files act at the next boot. The rollback timer and the tests cover only what the commands do now."
+  const steps = allGuardedStepsOf(plan);
+  if (steps.every(isAtBoot))
+    return "The files act at the next boot. The rollback timer and the tests cover only what the commands do now.";
+  return new Set(steps.map(({ host }) => host)).size === 1
+    ? "Each step runs under the rollback timer, and is rolled back if a test fails."
     : "One host goes first, under the rollback timer. If a test fails, every host is rolled back.";
 }
 
@@ -183,8 +186,9 @@ export function listCommands(work: GuardedWork, isVerbose: boolean): readonly st
   return [
     ...(newDnsServers.length === 0 ? [] : [`# DNS servers that must answer first: ${list(newDnsServers)}`]),
     ...shown.flatMap(({ save }) => save ?? []).map(labelled("save")),
-    ...activations.map((activation) => {
-      const words = explain(activation)?.does;
+    ...activations.flatMap((activation) => {
+      const { does: words, isIdle } = explain(activation) ?? {};
+      if (isIdle) return [];
       return words === undefined ? labelled("activate")(activation.activate) : `! ${words}`;
     }),
     ...checks.map(labelled("check")),

@@ -1,27 +1,28 @@
 import { grouped } from "#model/index.js";
 import { hostList, list } from "#model/text/index.js";
-import { bulletList } from "./layout.js";
+import { bulletList, wrap } from "./layout.js";
 import type { PlanView } from "./plan-view.js";
 import type { TextStyle } from "./style-text.js";
 
 const MAX_LISTED = 3;
 
-/** The peers that the gates connect to, with one line for each machine; nothing if there are none. */
+/** The peers that the gates connect to, in one sentence unless `isVerbose`; nothing if there are none. */
 export function listPeersInUse(
   { peersInUse = [] }: Pick<PlanView, "peersInUse">,
   style: TextStyle,
   isVerbose: boolean,
 ): readonly string[] {
-  const most = isVerbose ? Number.POSITIVE_INFINITY : MAX_LISTED;
-  const lines = grouped(peersInUse, ({ address }) => address).map((same) => {
+  const peers = grouped(peersInUse, ({ address }) => address).map((same) => {
     const ports = [...new Set(same.map(({ port }) => String(port)))];
-    const hosts = [...new Set(same.map(({ host }) => host))];
-    return `${same[0].address}, ${ports.length === 1 ? "port" : "ports"} ${list(ports, most)}, used by ${hostList(hosts, most)}`;
+    const named = `${ports.length === 1 ? "port" : "ports"} ${list(ports, isVerbose ? undefined : MAX_LISTED)}`;
+    const hosts = hostList([...new Set(same.map(({ host }) => host))]);
+    return isVerbose ? `${same[0].address}, ${named}, used by ${hosts}` : `${same[0].address} (${named})`;
   });
-  const more = lines.length - most;
-  return bulletList(
-    `${style.bold("The gates connect to these peers")} (not with \`apply --skip-check peers\`):`,
-    more < 2 ? lines : [...lines.slice(0, most), `and ${more} more, which \`--verbose\` lists`],
-    style,
-  );
+  if (isVerbose)
+    return bulletList(
+      `${style.bold("The gates connect to these peers")} (not with \`apply --skip-check peers\`):`,
+      peers,
+      style,
+    );
+  return peers.length === 0 ? [] : [wrap(`The gates connect to ${list(peers, MAX_LISTED)}.`, style)];
 }

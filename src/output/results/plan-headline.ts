@@ -162,10 +162,14 @@ export function describeFinding({
 /** The title of that list. */
 export const FINDINGS_ARE = "New findings";
 
-/** The commits that the start and target resolved to, if they name git revisions. */
-export function commitLines(plan: Pick<PlanView, "from" | "to" | "commits">): readonly string[] {
+/** The commits that the start and target resolved to, if they name git revisions. Unless `isAll`, not one that is its own name. */
+export function commitLines(
+  plan: Pick<PlanView, "from" | "to" | "commits">,
+  isAll = true,
+): readonly string[] {
   return (["from", "to"] as const).flatMap((end) => {
     const commit = plan.commits?.[end];
-    return commit === undefined ? [] : [`Planned at commit ${commit} (--${end})`];
+    const isNamed = !isAll && commit?.startsWith(plan[end].replace(/^git:/, ""));
+    return commit === undefined || isNamed ? [] : [`Planned at commit ${commit} (--${end})`];
   });
 }

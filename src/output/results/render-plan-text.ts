@@ -2,7 +2,7 @@ import { type Failure, grouped, type Result } from "#model/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
 import { type ChangedFile, newFileMode, type PlannedText, provedFilesOf } from "#plan/file/index.js";
 import { findStages } from "#plan/story/index.js";
-import { CAVEATS_ARE, caveatLines } from "./caveat-text.js";
+import { CAVEATS_ARE, caveatLines, onlyExplains } from "./caveat-text.js";
 import { renderGuardedText } from "./guarded-text.js";
 import { listHolderCommands, listHolderFiles } from "./holder-files.js";
 import { bulletList, countedList, shortList, wrap } from "./layout.js";
@@ -43,7 +43,7 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
       : listPlanChanges(plan, isVerbose ? Number.POSITIVE_INFINITY : undefined);
   const warnings = [
     ...listNewFindings(plan.findings ?? [], style, isVerbose),
-    ...countedList(CAVEATS_ARE, caveatLines(plan), style),
+    ...countedList(CAVEATS_ARE, caveatLines(isVerbose ? plan : withoutReasons(plan)), style),
     ...shortList("Assumptions", isVerbose ? [] : (plan.fleetAssumptions ?? []), style),
     ...listDetails(details, style),
     ...shortList("At the switch", listSwitchSteps(plan, isVerbose), style),
@@ -67,6 +67,10 @@ export function renderPlanText(plan: PlanView, style: TextStyle = PLAIN, details
     renderFooter(proved, style, isVerbose),
   ];
   return `${blocks.filter(Boolean).join("\n\n")}\n`;
+}
+
+function withoutReasons({ caveats }: PlanView): Pick<PlanView, "caveats"> {
+  return caveats === undefined ? {} : { caveats: caveats.filter((caveat) => !onlyExplains(caveat)) };
 }
 
 /** The blocks that a plan and a refusal have in common. */
@@ -166,7 +170,7 @@ function renderFooter(plan: PlanView, style: TextStyle, isVerbose: boolean): str
       ? unwritten
       : files.map((file, at) => wrap(`${at === 0 ? "Files: " : "       "} ${file}`, style, 2))),
     inputs,
-    ...commitLines(plan),
+    ...commitLines(plan, isVerbose),
     `Digest: ${plan.digest}`,
     ...(isVerbose && files.length > 0
       ? [wrap("Only the network settings in these files were checked. Review the diff for the rest.", style)]

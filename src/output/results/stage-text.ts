@@ -30,14 +30,19 @@ export interface StageSummary {
 export function renderStages(plan: PlanView, stages: readonly NamedStage[], style: TextStyle): string {
   if (stages.length === 0) return "";
   const rows = stages.map(summarizeStage);
-  const total = wrap(describeDuration(plan, stages), style);
-  if (rows.length === 1 && rows.every((row) => row.restarts.length + row.interruptions.length === 0))
-    return total;
+  const recreated = describeRecreatedPods(plan).map((line) => wrap(line, style));
+  const [only, second] = rows;
+  // The verdict has named the hosts and the gaps.
+  if (only !== undefined && second === undefined && (only.interruptions.length === 0 || plan.gaps?.length)) {
+    const restarts = only.restarts.filter((program) => program !== UNKNOWN);
+    const more = restarts.length === 0 ? "" : ` Restarts: ${list(restarts)}.`;
+    return [wrap(describeDuration(plan, stages) + more, style), ...recreated].join("\n");
+  }
   const lines =
     style.columns >= NARROWEST_TABLE
       ? renderTable(plan, rows, style)
       : rows.map((row) => wrap(describeStage(row), style, 4));
-  return [total, ...lines, ...describeRecreatedPods(plan).map((line) => wrap(line, style))].join("\n");
+  return [wrap(describeDuration(plan, stages), style), ...lines, ...recreated].join("\n");
 }
 
 /** The estimate for the whole run, in sentences. */
@@ -86,6 +91,8 @@ export function summarizeStage({ name, phases, hosts, seconds }: NamedStage): St
   };
 }
 
+const UNKNOWN = "unknown";
+
 const INTERRUPTED: Readonly<Record<Interruption["of"], string>> = {
   traffic: "all traffic",
   api: "the API",
@@ -113,7 +120,7 @@ function describeEffects(phases: readonly PhaseEffects[]): Pick<StageSummary, "r
     restarts: [
       ...(phases.some(({ stopped }) => stopped.length > 0) ? ["Kubernetes (stopped)"] : []),
       ...restarts,
-      ...(phases.some(runsOwnCommands) ? ["unknown"] : []),
+      ...(phases.some(runsOwnCommands) ? [UNKNOWN] : []),
     ],
     interruptions: Object.entries(INTERRUPTED).flatMap(([of, words]) => (lost.has(of) ? words : [])),
   };
@@ -146,7 +153,7 @@ function renderTable(plan: PlanView, rows: readonly StageSummary[], style: TextS
       nameHosts(plan, row),
       row.time,
       list(row.restarts),
-      list([...row.interruptions, ...(row.isGuarded ? ["unknown"] : [])]),
+      list([...row.interruptions, ...(row.isGuarded ? [UNKNOWN] : [])]),
     ].map((cell) => cell || "-");
   const cells = [HEAD, ...rows.map(cellsOf)];
   const used = Math.max(...table(cells.map((row) => row.slice(0, -1))).map(displayWidth));

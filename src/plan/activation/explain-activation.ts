@@ -7,6 +7,8 @@ interface Explanation {
   readonly does: string;
   /** The program that it restarts, or may restart. */
   readonly restarts?: string;
+  /** It has no effect that a reader needs to know. */
+  readonly isIdle?: true;
 }
 
 type Tool = Activation["tool"];
@@ -61,7 +63,10 @@ const OF_VARIANTS: Readonly<Record<NonNullable<Activation["variant"]>, readonly 
   ],
   "uci-network": ["uci", { does: "reload netifd, which sets the changed interfaces up again" }],
   "uci-dhcp": ["uci", { does: "restart dnsmasq, and reload odhcpd", restarts: "dnsmasq" }],
-  "resolver-files": ["resolved", { does: "reload nothing, because each lookup reads the file" }],
+  "resolver-files": [
+    "resolved",
+    { does: "reload nothing, because each lookup reads the file", isIdle: true },
+  ],
   "hosts-file": ["resolved", { does: "have dnsmasq read /etc/hosts again, if it runs" }],
   "resolver-swap": [
     "resolved",

@@ -30,7 +30,7 @@ export function findGuardedCaveats(
     const members = findEtcdMembers(cluster, before);
     const needed = members.length > 0 ? members : cluster.servers.map(({ host }) => host);
     if (!needed.some((host) => changed.has(host)) || (needed.length > 1 && members.length !== 2)) return [];
-    if (members.length !== 2 && steps.every(({ pass }) => pass === "pools")) return [];
+    if (members.length !== 2 && !steps.some((step) => step.host === needed[0] && mayStopApi(step))) return [];
     const effect =
       members.length === 2
         ? "It needs both etcd members for quorum, so `pointsman apply` refuses this plan. Add a third server first."
@@ -39,16 +39,22 @@ export function findGuardedCaveats(
   });
 }
 
+/** A reload that leaves the addresses alone stops no server. The operator's own commands may. */
+function mayStopApi({ activations, addresses, renames }: GuardedStep): boolean {
+  const restarts = activations.some(({ tool }) => tool === "k3s" || tool === "nixos" || tool === "command");
+  return restarts || addresses !== undefined || renames !== undefined;
+}
+
 /** A pod's resolv.conf is copied from its node when the pod is created, and CoreDNS forwards to the servers in it. */
 export function offerCoreDnsRestart(
   steps: readonly GuardedStep[],
   clusters: readonly Cluster[],
-  { dns }: AccountedLines,
+  { dns }: Pick<AccountedLines, "dns">,
 ): readonly Caveat[] {
   const changed = [
     ...dns.flatMap(({ hosts }) => hosts),
     ...steps.flatMap(({ host, files }) => (files.some(isResolverFile) ? hostId(host) : [])),
-  ];
+  ].filter((host) => !changesOnlySearch(steps.filter((step) => step.host === host)));
   const restarts = steps.filter(({ activations }) =>
     activations.some(({ variant }) => variant === "coredns-restart"),
   );
@@ -57,8 +63,13 @@ export function offerCoreDnsRestart(
     .filter((cluster) => changed.some((host) => roleOf(cluster, host) !== null))
     .map(({ name, distribution }) => ({
       kind: "dns",
-      message: `CoreDNS in \`${name}\` keeps the old DNS servers until it restarts. If they change, run this afterwards: \`kubectl -n kube-system rollout restart deployment/${DISTRIBUTIONS[distribution].dnsDeployment}\``,
+      message: `CoreDNS in \`${name}\` keeps the old DNS servers until you run \`kubectl -n kube-system rollout restart deployment/${DISTRIBUTIONS[distribution].dnsDeployment}\`.`,
     }));
+}
+
+function changesOnlySearch(steps: readonly GuardedStep[]): boolean {
+  const kinds = new Set(steps.flatMap(({ values = [] }) => values.map(({ kind }) => kind)));
+  return kinds.has("dns-search") && !kinds.has("dns-servers");
 }
 
 /** ifupdown only hands its DNS options to resolvconf. Without that program every gate passes, with the old servers. */
@@ -116,7 +127,7 @@ export function findKeptGuests(steps: readonly GuardedStep[], before: Snapshot):
     const reloads = activations.some(({ tool }) => isNetworkTool(tool));
     return state !== undefined && reloads ? listGuestPorts(state).map((port) => `${host}:${port}`) : [];
   });
-  const message = `The reload may take guests' ports out of their bridges: ${fewQuoted(ports)}. \`pointsman apply\` puts each back at once with its VLANs, also after a rollback, and rolls back if it cannot. The guests may lose a few packets.`;
+  const message = `The guests at ${fewQuoted(ports)} may lose a few packets: a reload can take their ports out of the bridge, until \`apply\` puts them back.`;
   return ports.length === 0 ? [] : [{ kind: "setting", message }];
 }
 

@@ -55,6 +55,7 @@ type RunNote =
   | "awaited-pod"
   | "baseline-excused"
   | "workloads"
+  | "workloads-covered"
   | "workloads-gone"
   | "begins-again"
   | "boot-begun"

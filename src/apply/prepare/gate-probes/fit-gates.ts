@@ -35,7 +35,9 @@ export async function fitGates(
   const steps = await nameSwitchPorts(ready.plan.switchSteps ?? [], program.hosts, hosts.sessionOf);
   const target = ready.states.at(-1) ?? ready.states[0];
   const probed = withSwitchSteps(expectProbed(program, probes, readings), steps, target);
-  return ok({ program: probed, notes: workloads.length === 0 ? notes : [...notes, noteWorkloads(probed)] });
+  const hasBalancers = workloads.some(({ balanced = [] }) => balanced.length > 0);
+  const covered = workloads.length === 0 ? [] : [noteWorkloads(probed, hasBalancers)];
+  return ok({ program: probed, notes: [...notes, ...covered] });
 }
 
 /** A cell without a result is in no gate, so it is tried again, and the operator is told if that does not help. */

@@ -182,7 +182,17 @@ it.each<[WorkloadTest["kind"][], string]>([
   ],
 ])("The operator is told what the probes %j cover", (kinds, detail) => {
   const phases = runPhases({ expected: kinds.map((kind) => cellNamed(`a ${nameTarget(kind, "x")}`)) });
-  expect(noteWorkloads(programWith({ phases }))).toEqual({ what: "workloads", detail });
+  const what = detail.includes(MISSING) ? "workloads" : "workloads-covered";
+  expect(noteWorkloads(programWith({ phases }), true)).toEqual({ what, detail });
+});
+
+it.each([
+  [true, "workloads"],
+  [false, "workloads-covered"],
+])("Untested load balancers are news only if the cluster has some: %s", (hasBalancers, what) => {
+  const kinds = ["to-pod", "to-pod-full", "api", "cluster-dns", "service"] as const;
+  const phases = runPhases({ expected: kinds.map((kind) => cellNamed(`a ${nameTarget(kind, "x")}`)) });
+  expect(noteWorkloads(programWith({ phases }), hasBalancers).what).toBe(what);
 });
 
 it("A load balancer is tested until its own gap begins, or until the phase in which its node leaves", () => {

@@ -99,12 +99,19 @@ const TOPICS: readonly (readonly [name: string, ...kinds: WorkloadTarget["kind"]
   ["load balancers", "load-balancer"],
 ];
 
-/** Tells the operator which kinds of workload traffic a run's gates test, and which they do not. */
-export function noteWorkloads({ phases }: RunProgram): JournalNote {
+/** Not every cluster has these, so it is no news that they are not tested. */
+const OPTIONAL: readonly string[] = ["node ports", "load balancers"];
+
+/** Which kinds of workload traffic a run's gates test, and which they do not. If nothing is missing, only the journal has it. */
+export function noteWorkloads({ phases }: RunProgram, hasBalancers: boolean): JournalNote {
   const kinds = new Set(
     phases.flatMap(({ expected }) => expected.map(({ to }) => readWorkloadTarget(to)?.kind)),
   );
   const named = (isTested: boolean): readonly string[] =>
     TOPICS.flatMap(([name, ...own]) => (own.some((kind) => kinds.has(kind)) === isTested ? name : []));
-  return { what: "workloads", detail: say.measured(named(true), named(false)) };
+  const missing = named(false);
+  const isNews = missing.some(
+    (name) => !OPTIONAL.includes(name) || (hasBalancers && name === "load balancers"),
+  );
+  return { what: isNews ? "workloads" : "workloads-covered", detail: say.measured(named(true), missing) };
 }

@@ -31,6 +31,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   "awaited-pod": ["audit", describeAwaitedPod],
   "baseline-excused": ["warning", asIs],
   workloads: ["standing", asIs],
+  "workloads-covered": ["audit", asIs],
   "workloads-gone": ["warning", asIs],
   "begins-again": ["progress", (why) => `${why}. Rolling that phase back to repeat it`],
   "boot-begun": ["progress", asIs],

@@ -36,7 +36,8 @@ export const say = {
     ].join("\n");
   },
   answerWanted: (words: string): string => `Please type ${words}.`,
-  blastRadius: (radius: string, plan: string): string => `Impact: ${radius}.\nDigest: ${plan}`,
+  blastRadius: (radius: string, digest: string | null): string =>
+    `Impact: ${radius}.${digest === null ? "" : `\nDigest: ${digest}`}`,
   applyQuestion: (isGuarded: boolean): string =>
     `${isGuarded ? "This plan is guarded, not proved. Apply it?" : "Apply this plan?"} Type \`yes\` or \`no\`: `,
   digestQuestion: (length: number): string => `To apply, type the first ${length} hex digits of the digest: `,

@@ -181,7 +181,7 @@ describe("a proved plan", () => {
     const result = change({}, { "n2.network": network("10.0.0.3/24") });
     expect(messages(result)).toEqual([
       expect.stringContaining("pins: The hosts were not scanned"),
-      "pod-gap: Pod traffic on `n2` may pause when k3s restarts or the primary address changes. The proof leaves that moment out, and does not say how long it lasts.",
+      "pod-gap: Pod traffic on `n2` may pause when k3s restarts or an address moves.",
       expect.stringMatching(/^policy-gap: .*two restarts/),
     ]);
   });

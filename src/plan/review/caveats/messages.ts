@@ -184,7 +184,7 @@ export const caveat = {
   }),
   podGap: (hosts: readonly HostId[], program: string): Caveat => ({
     kind: "pod-gap",
-    message: `Pod traffic on ${fewHosts(hosts)} may pause when ${program} restarts or the primary address changes. The proof leaves that moment out, and does not say how long it lasts.`,
+    message: `Pod traffic on ${fewHosts(hosts)} may pause when ${program} restarts or an address moves.`,
   }),
   // kubernetes/kubernetes#100277
   unreadyPods: (): Caveat => ({
