@@ -26,6 +26,14 @@ export interface Failure {
   readonly entry?: KeyEntry;
   /** The failed logins that led to it. */
   readonly logins?: readonly LoginFailure[];
+  /** All that stands in the way, if `--accept` can waive every part of it. */
+  readonly waivable?: readonly WaivableStop[];
+}
+
+/** A harm that the operator may accept, with the names that `--accept` takes for it. */
+export interface WaivableStop {
+  readonly names: readonly string[];
+  readonly why: string;
 }
 
 /** Input that broke while it was read; thrown through the pure readers, which know no I/O, and caught by `attempt`. */

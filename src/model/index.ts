@@ -102,7 +102,7 @@ export {
   statesDns,
 } from "./dns-settings.js";
 export { type EtcdMove, SET_ETCD_HOST } from "./etcd-state.js";
-export type { Failure, FailureKind } from "./failure.js";
+export type { Failure, FailureKind, WaivableStop } from "./failure.js";
 export { fails, failure, failureOfIssues, firstProblems, InputError } from "./failure.js";
 export {
   bareOperation,

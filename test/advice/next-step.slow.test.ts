@@ -1,16 +1,27 @@
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { PassThrough } from "node:stream";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { runCommandLine } from "#commands/cli/index.js";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { need, sha256Of } from "#model/index.js";
-import { openNetwork, renderAppliedFiles } from "#workspace/index.js";
+import { listAccepted } from "#plan/file/index.js";
+import { loadPlan, openNetwork, renderAppliedFiles } from "#workspace/index.js";
 import { runHere } from "../cli/in-process.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 
 const SNAPSHOT = "snapshots/20260101T000000Z";
 const FILE = "etc/netplan/lan.yaml";
 const ROUTE = "version: 1\nchanges: [{ hosts: n1, routes: { add: [10.20.0.0/16 via 10.0.0.1] } }]\n";
+
+/** Neither host forwards. */
+const WAIVABLE = [1, 2]
+  .map((n) => `{ hosts: n${n}, routes: { add: [10.2${n}.0.0/16 via 10.0.0.1${3 - n}] } }`)
+  .join();
+/** It also breaks what `REQUIRED` requires. */
+const FINAL = `${WAIVABLE}, { hosts: n1, addresses: { add: [10.6.0.1/24] } }`;
+const REQUIRED = "invariants: [{ flow: { from: n2, to: 10.6.0.1/32 }, expect: delivered, why: backups }]\n";
 
 /** If a run began after all, it would find no host. */
 const NO_HOSTS = ["--lab", "none"];
@@ -158,5 +169,47 @@ describe("`apply` without a saved plan", () => {
     const applied = await runHere(folder, ["apply", ...args, "--yes", ...NO_HOSTS]);
     expect([applied.code, JSON.parse(applied.stdout).result]).toEqual([code, result]);
     expect(applied.stdout).toBe((await runHere(folder, ["plan", ...args])).stdout);
+  });
+});
+
+describe("`apply --change` in a terminal", () => {
+  async function answering(answer: string, entry: string, ...more: readonly string[]) {
+    if (entry === FINAL) writeFleet({ head: REQUIRED });
+    writeSnapshot("n1", netplan(1));
+    writeFiles(folder, { "change.yaml": `version: 1\nchanges: [${entry}]\n` });
+    const args = ["--change", "change.yaml", "--fleet", "pointsman.yaml", "--snapshot", SNAPSHOT, ...more];
+    const { code, stdout, stderr } = await runHere(
+      folder,
+      ["apply", ...args, "-o", "plan.json", ...NO_HOSTS],
+      { TERM: "dumb" },
+      (words, streams = process) => {
+        const stdin = Object.assign(new PassThrough(), { isTTY: true });
+        stdin.end(`${answer}\n`);
+        Object.assign(streams.stderr, { isTTY: true });
+        return runCommandLine(words, { ...streams, stdin: stdin as unknown as NodeJS.ReadStream });
+      },
+    );
+    const names = [...stderr.matchAll(/^Objection (\S+): /gm)].map(([, name]) => name);
+    const plan = existsSync(join(folder, "plan.json"))
+      ? need(loadPlan(join(folder, "plan.json"))).plan
+      : null;
+    return { code, stdout, names, accepted: plan && listAccepted(plan) };
+  }
+
+  it("lists the objections, and has the plan record them if they are accepted", async () => {
+    const { names, accepted } = await answering("yes", WAIVABLE);
+    expect(names).not.toEqual([]);
+    expect(accepted).toEqual(names);
+  });
+
+  it.each([
+    ["the answer is no", "no", WAIVABLE, []],
+    ["`--yes` is given", "yes", WAIVABLE, ["--yes"]],
+    ["`--check` is given", "yes", WAIVABLE, ["--check"]],
+    ["an objection cannot be waived", "yes", FINAL, []],
+  ])("is refused if %s", async (_, answer, entry, options) => {
+    const { names, ...rest } = await answering(answer, entry, ...options);
+    expect(rest).toEqual({ code: 3, stdout: expect.stringMatching(/^Refused/), accepted: null });
+    expect(names.length > 0).toBe(answer === "no");
   });
 });

@@ -131,5 +131,14 @@ export async function inspectBefore(
   });
   const failed = checks.filter(({ outcome }) => outcome === "failed");
   if (failed.length === 0) return ok(checks);
-  return err({ ...say.checksFailed(failed), logins: hosts.failedLogins?.() ?? [] });
+  const waivable = failed.map(({ waivers = [], detail, hint }) => ({
+    names: waivers,
+    why: `${detail} ${hint}`.trimEnd(),
+  }));
+  const isWaivable = waivable.every(({ names }) => names.length > 0);
+  return err({
+    ...say.checksFailed(failed),
+    logins: hosts.failedLogins?.() ?? [],
+    ...(isWaivable && { waivable }),
+  });
 }

@@ -8,6 +8,7 @@ import type {
   RunPolicy,
   RunProgram,
 } from "#apply/engine/index.js";
+import type { WaivableStop } from "#model/index.js";
 import type { HookWords } from "./hooks/command-hooks.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import type { TimeLimits } from "./program/time-limits.js";
@@ -76,6 +77,8 @@ export interface ApplyRequest extends RunSurroundings {
   readonly isCheck?: boolean;
   /** Reports what is being checked before the run can begin, which may take a while. */
   readonly tell?: (what: string) => void;
+  /** Called if only things stop the run that `accepted` could waive. With true, it does; if missing, the run is refused. */
+  readonly mayAccept?: (stops: readonly WaivableStop[]) => Promise<boolean>;
   /** Called once, after all checks pass and before anything changes; if missing, the run begins. */
   readonly mayBegin?: (program: RunProgram, checks: readonly PreflightCheck[]) => Promise<boolean>;
 }

@@ -8,7 +8,9 @@ import { type MadePlan, makePlan } from "../plan/make-plan.js";
 import { describeNextStep } from "../plan/next-step.js";
 import type { PlanOptions } from "../plan/plan-options.js";
 import { needsRunbook } from "../plan/print-plan.js";
-import { type ApplyOptions, type OwnRequest, readRequest } from "./apply-options.js";
+import type { Attendance } from "../plan/settle-with-operator.js";
+import { type ApplyOptions, isAttended, type OwnRequest, readRequest } from "./apply-options.js";
+import { askToAccept, plainPrompt } from "./ask.js";
 import { runPlanFile } from "./run-plan-file.js";
 
 /** Reads the hosts, plans, shows the plan and applies it. If it does not come to a run, the output is that of `plan`. */
@@ -22,7 +24,7 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
     {
       ...reached,
       ...((given.snapshot ?? given.toSnapshot) === undefined && { refresh: true }),
-      offersGuarded: given.yes !== true,
+      ...attendanceOf(given, context),
     },
     planning,
   );
@@ -49,6 +51,13 @@ export async function applyChange(given: ApplyOptions & PlanOptions, context: Co
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }
+}
+
+function attendanceOf(options: ApplyOptions, context: CommandContext): Attendance {
+  return {
+    offersGuarded: options.yes !== true,
+    ...(isAttended(options) && { mayAccept: (stops) => askToAccept(stops, plainPrompt(context)) }),
+  };
 }
 
 /** The last line of a plan that is not applied; null if it may be. */

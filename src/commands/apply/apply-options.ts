@@ -39,7 +39,7 @@ export interface ApplyOptions extends WatchOptions, TimeOptions {
 /** Adds these options to a command. */
 export function addApplyOptions(command: Command): Command {
   command
-    .option("-y, --yes", "do not ask for confirmation")
+    .option("-y, --yes", "do not ask for confirmation; this accepts no objection")
     .option(
       "--guarded",
       "allow a guarded plan with --yes: try what cannot be proved on one host first, under the rollback timer",
@@ -93,8 +93,13 @@ export function addApplyOptions(command: Command): Command {
   return addTimeOptions(addWatchOptions(command));
 }
 
+/** Whether the operator is there to answer questions. Without a terminal, one of these options is required. */
+export function isAttended({ yes, check }: ApplyOptions): boolean {
+  return yes !== true && check !== true;
+}
+
 /** The part of a request that comes from the options. */
-export type OwnRequest = Omit<ApplyRequest, keyof RunSurroundings | "mayBegin" | "tell">;
+export type OwnRequest = Omit<ApplyRequest, keyof RunSurroundings | "mayAccept" | "mayBegin" | "tell">;
 
 /** Builds the `apply` request, without its environment. */
 export function readRequest(planPath: string, options: ApplyOptions): OwnRequest {

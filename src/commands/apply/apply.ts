@@ -46,7 +46,7 @@ import { closeAfter } from "#hosts/collect/index.js";
 import { type Failure, ok, type Result, sha256Of } from "#model/index.js";
 import { few } from "#model/text/index.js";
 import { checkApproved } from "./check-approved.js";
-import { inspectAround, type Looked } from "./inspect-hosts.js";
+import { inspectAndAsk, type Looked } from "./inspect-hosts.js";
 
 /**
  * Applies a plan to its hosts, all or nothing: proves it again, takes the fleet lock, compares the live state with the plan, runs the
@@ -84,7 +84,7 @@ async function applyOpened(
   const program = await fitTimeLimits(placed, request.policy, hosts.sessionOf);
   const prepared = { ...given, program };
   const { clock } = request;
-  const looked = await inspectAround(request, prepared, hosts);
+  const looked = await inspectAndAsk(request, prepared, hosts);
   if (!looked.ok) return looked;
   if (request.isCheck) return endCheck(request, looked.value, hosts);
   const askedMs = clock.monotonicMs();
@@ -93,12 +93,13 @@ async function applyOpened(
   const copied = await copySystems(request, program, hosts);
   if (!copied.ok) return copied;
   const isFresh = clock.monotonicMs() - askedMs < FRESH_MS;
-  const again = isFresh ? looked : await inspectAround(request, prepared, hosts);
+  const { accepted } = looked.value;
+  const again = isFresh ? looked : await inspectAndAsk({ ...request, accepted }, prepared, hosts);
   if (!again.ok) return again;
   // The inspection and the prompt may have taken a long time.
   const window = checkWindow(request.window, program, clock.now());
   if (!window.ok) return window;
-  return begin(request, again.value, hosts);
+  return begin({ ...request, accepted: again.value.accepted }, again.value, hosts);
 }
 
 /** Preparing the gates is the last thing that can stop a run before it locks the hosts. */

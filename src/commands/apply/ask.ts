@@ -1,4 +1,6 @@
-import { type RunWatch, sayOfRun } from "#output/terminal/index.js";
+import type { WaivableStop } from "#model/index.js";
+import { wrap } from "#output/results/index.js";
+import { type CommandContext, type RunWatch, sayOfRun } from "#output/terminal/index.js";
 
 /** A way to talk to the operator. */
 export interface Prompt {
@@ -10,6 +12,20 @@ export interface Prompt {
 /** The prompt of a run, which makes room on its screen. */
 export function promptOf(watch: Pick<RunWatch, "ask" | "progress">): Prompt {
   return { ask: (question) => watch.ask(question), say: watch.progress.say };
+}
+
+/** The prompt before a run. Ctrl-C ends the process, which has nothing to put away. */
+export function plainPrompt({ terminal }: CommandContext): Prompt {
+  return {
+    ask: (question) => terminal.ask(question, new AbortController().signal),
+    say: (text) => terminal.write(`${wrap(text, terminal.style)}\n`),
+  };
+}
+
+/** Lists each stop under the names that `--accept` takes, and asks whether to accept them all. */
+export function askToAccept(stops: readonly WaivableStop[], prompt: Prompt): Promise<boolean> {
+  for (const stop of stops) prompt.say(sayOfRun.objection(stop));
+  return askYesOrNo(sayOfRun.acceptQuestion(stops.flatMap(({ names }) => names).length), prompt);
 }
 
 /** Asks until the answer is one of the two words. No answer means no. */

@@ -22,10 +22,28 @@ export interface Looked {
   readonly prepared: PreparedRun;
   readonly checks: readonly PreflightCheck[];
   readonly live: Snapshot;
+  /** The names of the request, and those that the operator has accepted since. */
+  readonly accepted: readonly string[];
+}
+
+/** Inspects the hosts, and again with each set of stops that the operator accepts. No name is asked about twice. */
+export async function inspectAndAsk(
+  request: ApplyRequest,
+  prepared: PreparedRun,
+  hosts: OpenedHosts,
+): Promise<Result<Looked, Failure>> {
+  const looked = await inspectAround(request, prepared, hosts);
+  if (looked.ok) return looked;
+  const { accepted = [], mayAccept } = request;
+  const { waivable = [] } = looked.error;
+  const names = waivable.flatMap((stop) => stop.names);
+  const isNew = names.length > 0 && !names.some((name) => accepted.includes(name));
+  if (!isNew || (await mayAccept?.(waivable)) !== true) return looked;
+  return inspectAndAsk({ ...request, accepted: [...accepted, ...names] }, prepared, hosts);
 }
 
 /** If another run holds one of the hosts, it may be the cause of any problem, so that run is reported instead. */
-export async function inspectAround(
+async function inspectAround(
   request: ApplyRequest,
   prepared: PreparedRun,
   hosts: OpenedHosts,
@@ -80,6 +98,7 @@ async function inspection(
     prepared,
     checks: [...checks.value, ...warnings, ...files.value.checks],
     live: fits.value.snapshot,
+    accepted,
   });
 }
 

@@ -1,4 +1,5 @@
 import type { RunReport } from "#apply/engine/index.js";
+import type { WaivableStop } from "#model/index.js";
 import { plural } from "#model/text/index.js";
 import { renderJson } from "#output/results/index.js";
 import {
@@ -11,7 +12,8 @@ import {
 } from "#output/terminal/index.js";
 import { syncAfterRun } from "../sync/command.js";
 import { apply } from "./apply.js";
-import { type ApplyOptions, readRequest } from "./apply-options.js";
+import { type ApplyOptions, isAttended, readRequest } from "./apply-options.js";
+import { askToAccept, promptOf } from "./ask.js";
 import { consent } from "./consent.js";
 
 /** A plan file to apply. */
@@ -33,13 +35,16 @@ export async function runPlanFile(
   const request = readRequest(path, options);
   const watch = new RunWatch(options, context);
   const { style } = context.terminal;
-  const isGiven = options.yes === true || options.check === true;
+  const isGiven = !isAttended(options);
   const mayBegin = consent({ path, isGiven, isShown: kind === "fresh", watch, style });
-  const report = orFail(
-    await watch.carryOut(() =>
-      apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayBegin }),
-    ),
+  const mayAccept = async (stops: readonly WaivableStop[]): Promise<boolean> =>
+    !isGiven && !watch.isInterrupted() && askToAccept(stops, promptOf(watch));
+  const result = await watch.carryOut(() =>
+    apply({ ...watch.surroundings, ...request, tell: watch.progress.say, mayAccept, mayBegin }),
   );
+  if (!result.ok && result.error.waivable !== undefined && watch.isInterrupted())
+    return context.exitWith(EXIT.interrupted);
+  const report = orFail(result);
   if (options.check === true) return context.print(renderChecked(report, options, context));
   const isDeclined = report.folder === "";
   await printReport(report, options, context, isDeclined ? [] : undefined);

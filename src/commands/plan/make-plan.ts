@@ -35,6 +35,7 @@ import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanOptions } from "./plan-options.js";
 import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
 import { refreshStart, replaceOldSnapshot } from "./refresh-start.js";
+import { type Attendance, settleWithOperator } from "./settle-with-operator.js";
 import { viewNoPlan } from "./view-no-plan.js";
 
 /** A plan that was found, and written to the files that the options name. */
@@ -53,12 +54,9 @@ export interface MadePlan {
   readonly print: (next: string | null, context: CommandContext) => Promise<void>;
 }
 
-/**
- * Plans as the options say. If there is no plan, prints why, sets the exit code and returns null. With `offersGuarded`, the operator
- * will see the plan and be asked, so what only `--guarded` can do is planned that way.
- */
+/** Plans as the options say. If there is no plan, prints why, sets the exit code and returns null. */
 export async function makePlan(
-  given: PlanOptions & { readonly offersGuarded?: boolean },
+  given: PlanOptions & Attendance,
   context: CommandContext,
 ): Promise<MadePlan | null> {
   refuseSameFile(given);
@@ -70,9 +68,12 @@ export async function makePlan(
     await printRefusedEdit(edited, options, context);
     return null;
   }
-  let result = blaming(stale, () => findPlan(options, edited, context));
-  if (result.file === null && result.isGuardable && given.offersGuarded === true)
-    result = findPlan({ ...options, guarded: true }, edited, { ...context, note: () => undefined });
+  const first = blaming(stale, () => findPlan(options, edited, context));
+  const again = (more: Partial<PlanOptions>): DecidedChange =>
+    findPlan({ ...options, ...more }, edited, { ...context, note: () => undefined });
+  // Objections to an outdated start may be none to the hosts.
+  const { mayAccept: _, ...unasked } = given;
+  const result = await settleWithOperator(first, stale === null ? given : unasked, again);
   const details = detailsOf(result, edited, options);
   const { file } = result;
   if (file === null) {

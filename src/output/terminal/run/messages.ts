@@ -1,5 +1,6 @@
 import type { ManualStepsQuestion } from "#apply/engine/index.js";
-import { quotedWith } from "#model/text/index.js";
+import type { WaivableStop } from "#model/index.js";
+import { quoted, quotedWith } from "#model/text/index.js";
 
 /** A run's terminal prompts and messages. */
 export const say = {
@@ -40,6 +41,9 @@ export const say = {
     `Impact: ${radius}.${digest === null ? "" : `\nDigest: ${digest}`}`,
   applyQuestion: (isGuarded: boolean): string =>
     `${isGuarded ? "This plan is guarded, not proved. Apply it?" : "Apply this plan?"} Type \`yes\` or \`no\`: `,
+  objection: ({ names, why }: WaivableStop): string => `Objection ${quoted(names)}: ${why}`,
+  acceptQuestion: (count: number): string =>
+    `Accept ${count === 1 ? "this objection" : `these ${count} objections`}? Type \`yes\` or \`no\`: `,
   digestQuestion: (length: number): string => `To apply, type the first ${length} hex digits of the digest: `,
   drainLoses: (): string =>
     "Warning: `--drain` evicts the pods of each node. Data in their `emptyDir` volumes is lost.",
