@@ -85,13 +85,13 @@ function checkAnnouncers(input: CheckInput, pool: AddressPool): readonly Found[]
   ];
 }
 
-/** Only a warning, because a `loadBalancerClass` on each Service keeps the two apart. */
+/** Only a warning, because the Services to come may have a `loadBalancerClass`, which keeps the two apart. */
 function checkServiceLb(
   input: CheckInput,
   pool: AddressPool,
   cluster: ClusterView | undefined,
 ): readonly Found[] {
-  if (cluster === undefined || !runsServiceLb(input, cluster)) return [];
+  if (cluster === undefined || pool.isOfClass || !runsServiceLb(input, cluster)) return [];
   const own = new Set(
     cluster.members.flatMap(({ host }) =>
       host.addresses.flatMap(({ ip, length }) => (length < 32 ? ip : [])),

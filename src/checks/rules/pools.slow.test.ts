@@ -118,6 +118,17 @@ describe("Two load balancers", () => {
   });
 });
 
+it.each([
+  ["loadBalancerClass: metallb", []],
+  ["loadBalancerClass: kube-vip.io/kube-vip-class", ["error pool-announced-twice"]],
+  ["sessionAffinity: None", ["error pool-announced-twice", "warning pool-announced-twice"]],
+])("MetalLB's Service with `%s`, beside kube-vip and ServiceLB, gives %j", (line, findings) => {
+  const spec = `spec: { type: LoadBalancer, loadBalancerIP: ${FREE.split(/[-/]/)[0]}, ${line} }`;
+  const objects =
+    POOLS.metallb(FREE) + L2 + kubeVip("svc_enable", "vip_arp") + manifest("v1 Service", "blog", spec);
+  expect(found(objects, controlPlane())).toEqual(findings);
+});
+
 describe("A pool that cannot be read", () => {
   it.each(["$RANGE", "10.0.0.9-10.0.0.8", "10.0.0.240", '"]]'])("is never taken as fine: %s", (range) => {
     expect(found(POOLS.metallb(range))).toEqual(["warning pool-not-read"]);

@@ -164,9 +164,9 @@ describe("traffic that the second router is not declared to forward", () => {
       `{ role: router, macs: { eth1: "52:54:00:00:00:0${n}" }, device: { links: { eth1: [10.7.0.${n}/16, "fd00:7::${n}/64"], wan: ["2001:db8:${n}::2/64"] }, routes: { "::/0": "2001:db8:${n}::1" } } }`;
     const files = home("", {
       ...{ old: router(1), hosts: `  gw2: ${router(2)}\n`, ports: ", { host: gw2, link: eth1 }" },
-      changes: `[{ hosts: n1, routes: { add: ["fd00:20::/48 via ${to}"] } }]`,
+      changes: `[{ hosts: n1, routes: { add: ["fd00:20::/56 via ${to}"] } }]`,
     });
-    const n1 = `network: { version: 2, ethernets: { eth0: { addresses: ["fd00:7::11/64"], routes: [{ to: default, via: "${from}" }] } } }\n`;
+    const n1 = `network: { version: 2, ethernets: { eth0: { addresses: ["fd00:7::11/64"], routes: [{ to: "fd00:20::/48", via: "${from}" }] } } }\n`;
     expect(kindOf({ ...files, "n1.yaml": n1 })).toBe(kind);
   });
 
@@ -176,10 +176,17 @@ describe("traffic that the second router is not declared to forward", () => {
     expect(refused.wayOut).toBeNull();
   });
 
-  it("is lost: a route of the nodes themselves that moves to it", () => {
-    const changes = "[{ hosts: n1, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
-    expect(kindOf(home(STATED, { changes }))).toBe("refused");
-    expect(kindOf(home("10.7.0.2: { forwards: 10.0.0.0/8 }", { changes }))).toBe("proved");
+  it.each([
+    ["10.9.0.0/16", "refused"],
+    ["10.20.0.0/16", "proved"],
+    ["198.51.99.0/24", "proved"],
+  ])("is lost only if the network has its own route now: a node's new route to %s is %s", (to, kind) => {
+    const given = {
+      network: ROUTER + VPN,
+      changes: `[{ hosts: n1, routes: { add: [${to} via 10.7.0.2] } }]`,
+    };
+    expect(kindOf(home(STATED, given))).toBe(kind);
+    expect(kindOf(home("10.7.0.2: { forwards: 10.0.0.0/8 }", given))).toBe("proved");
   });
 
   it("is lost: a host of the fleet behind the first one, unless its next hop is stated", () => {
@@ -208,7 +215,10 @@ describe("a declared router", () => {
       expect([...result.change.before.snapshot.hosts.keys()]).toEqual(["n1", "n2", "gw", "gw2"]);
     }
     const route = "[{ hosts: role=node, routes: { add: [10.20.0.0/16 via 10.7.0.2] } }]";
-    const given = second(", routes: { default: wan }", route);
+    const given = {
+      ...second(", routes: { default: wan }", route),
+      network: ROUTER + VPN.replace("10.9.", "10.20."),
+    };
     expect(planned(planChangeFile(home("", given))).outcome.kind).toBe("refused");
     expect(planned(planChangeFile(home("10.7.0.2: { forwards: 10.20.0.0/16 }", given))).outcome.kind).toBe(
       "proved",

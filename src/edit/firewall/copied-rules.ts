@@ -20,20 +20,26 @@ const INCLUDED = /^\/etc\/nftables(?:\.d)?\//;
 
 /**
  * A change whose ends also have the rules of the firewall files that its guarded steps write, as if the fleet file listed those. Without
- * a copy of the old file, the start has none of its rules.
+ * a copy of the old file, the start has none of its rules; see `withRunningRules`.
  */
 export function withCopiedRules<T extends OpenedChange>(change: T): T {
-  const { before, after, requested } = change;
+  const { before, after } = change;
+  const copied = listCopiedFiles(change);
+  if (copied.size === 0) return change;
+  return { ...change, before: addRules(before, copied, "old"), after: addRules(after, copied, "text") };
+}
+
+/** The firewall files that guarded steps write, and that the fleet file does not list. */
+export function listCopiedFiles(change: OpenedChange): ReadonlyMap<HostId, readonly RequestedFile[]> {
+  const { after, requested } = change;
   const loose = findLooseFiles(change, "none");
-  const copied = new Map(
+  return new Map(
     (after.fleet?.hosts ?? []).flatMap((host) => {
       const files = [...(requested.get(host.id)?.files ?? []), ...(loose.get(host.id) ?? [])];
       const own = files.filter((file) => isUnlistedRuleFile(host, file, change));
       return own.length === 0 ? [] : [[host.id, own] as const];
     }),
   );
-  if (copied.size === 0) return change;
-  return { ...change, before: addRules(before, copied, "old"), after: addRules(after, copied, "text") };
 }
 
 /** fw4 includes OpenWrt's files in its own table. */

@@ -19,6 +19,7 @@ import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
 import { findRuleHarms, type Load, type RuleHarms } from "./rule-harms.js";
+import { withRunningRules } from "./running-rules.js";
 import { findRuledHosts, shareUnread, withRulesOf } from "./with-rules.js";
 
 interface PlannedChange extends Planned {
@@ -81,7 +82,8 @@ export function loadChangedRules(change: OpenedChange): NetworkEnds | null {
   const load = buildLoad(ends, differences);
   if (differences.length === 0) return null;
   const target = load(after, after);
-  return { before: shareUnread(load(before, before), target), after: target };
+  const loaded = { before: shareUnread(load(before, before), target), after: target };
+  return differences.some(({ isOfFiles }) => isOfFiles) ? withRunningRules(loaded, change) : loaded;
 }
 
 /** Known faults in the target's rules that no evaluated flow reveals, one sentence each. */

@@ -17,7 +17,8 @@ export const POOL_ANNOTATIONS = ["metallb.io/address-pool", "metallb.universe.tf
 
 /** The variables that say what kube-vip announces, and how. */
 export const KUBE_VIP_VARIABLES = [
-  ...["address", "vip_address", "svc_enable", "lb_class_only", "vip_arp", "bgp_enable", "vip_routingtable"],
+  ...["address", "vip_address", "svc_enable", "vip_arp", "bgp_enable", "vip_routingtable"],
+  ...["lb_class_only", "lb_class_name"],
 ];
 
 /** The keys of MetalLB's BGPPeer (api/v1beta2), other than `password`: those with a text, and the rest. */
@@ -105,7 +106,7 @@ function reduceService(object: unknown): KeptPart | null {
         ...POOL_ANNOTATIONS,
       ]),
     },
-    spec: pick(valueAt(object, "spec"), ["loadBalancerIP"]),
+    spec: pick(valueAt(object, "spec"), ["loadBalancerIP", "loadBalancerClass"]),
     status: pick(valueAt(object, "status"), ["loadBalancer"]),
   };
   return { role: "service", program: null, content, ...readReport(valueAt(object, "reported")) };

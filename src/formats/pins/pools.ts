@@ -26,15 +26,23 @@ interface WrittenPool {
 /** The pools and Services of some objects, and who announces each pool. */
 export function findBalancers({ objects, unread }: BalancerManifest): Balancers {
   const written = objects.flatMap((object) => listPools(object).map((pool) => ({ ...pool, object })));
-  const pools = written.map(({ name, object, words, protocol = "" }): AddressPool => {
-    const near = objects.filter(({ server }) => object.server === null || server === object.server);
-    const ranges = words.flatMap((word) => parseUsable(word, object) ?? []);
+  const parsed = written.map(({ words, ...pool }) => ({
+    ...pool,
     // kube-vip takes 0.0.0.0 as a request for a DHCP lease.
+    ranges: words
+      .flatMap((word) => parseUsable(word, pool.object) ?? [])
+      .filter(({ last }) => !isZeroIp(last)),
+  }));
+  const pools = parsed.map(({ name, object, ranges, protocol = "" }): AddressPool => {
+    const near = objects.filter(({ server }) => object.server === null || server === object.server);
+    const ofProgram = parsed.flatMap((each) => (each.object.program === object.program ? each.ranges : []));
+    const classes = listClasses(near, ofProgram);
     return {
       name,
       object,
-      ranges: ranges.filter(({ last }) => !isZeroIp(last)),
-      ...findAnnouncers(object, protocol, near),
+      ranges,
+      ...findAnnouncers(object, { protocol, classes }, near),
+      ...(!classes.includes("") && { isOfClass: true }),
     };
   });
   const invalid = written.flatMap(({ object: { source }, words }): readonly UnreadPool[] =>
@@ -129,22 +137,42 @@ function parseRange(word: string): AddressRange | null {
   return familyOf(first) === familyOf(last) && compareIps(first, last) <= 0 ? { first, last } : null;
 }
 
+/** The `loadBalancerClass` of each Service in some ranges, empty for none. Without any, the first Service is taken to have none. */
+function listClasses(objects: readonly BalancerObject[], ranges: readonly AddressRange[]): readonly string[] {
+  const served = objects.filter((object) => {
+    if (object.role !== "service") return false;
+    const { assigned, requested } = readAddresses(object);
+    return [...assigned, ...requested].some((ip) => ranges.some((range) => isInRange(range, ip)));
+  });
+  return served.length === 0 ? [""] : served.map(classOf);
+}
+
+function classOf({ content }: BalancerObject): string {
+  return textAt(content, "spec", "loadBalancerClass");
+}
+
 const ROUTED_MODES = ["bgp_enable", "vip_routingtable"];
+const KUBE_VIP_CLASS = "kube-vip.io/kube-vip-class";
+const CILIUM_CLASS = "io.cilium/l2-announcer";
 
 /** kube-vip and Cilium announce any Service that they are not told to leave alone, whoever gave it its address. */
 function findAnnouncers(
   pool: BalancerObject,
-  protocol: string,
+  { protocol, classes }: { readonly protocol: string; readonly classes: readonly string[] },
   objects: readonly BalancerObject[],
 ): Pick<AddressPool, "announcers" | "isRouted"> {
   const ofKind = (wanted: string): readonly BalancerObject[] => objects.filter(({ kind }) => kind === wanted);
   const isAdvertised = (kind: string): boolean => ofKind(kind).some((each) => selects(each, pool));
   const hasKubeVip = (mode: string): boolean =>
-    objects.some(({ content }) => isOn(content, mode) && isServedByKubeVip(content, pool));
+    objects.some(
+      ({ content }) => isOn(content, mode) && classes.some((each) => isServedByKubeVip(content, pool, each)),
+    );
   const hasCilium = ofKind("CiliumL2AnnouncementPolicy").some(
     ({ content: { spec } }) =>
       isOn(spec, "loadBalancerIPs") &&
-      (pool.program === "Cilium" || valueAt(spec, "serviceSelector") === null),
+      (pool.program === "Cilium" ||
+        (valueAt(spec, "serviceSelector") === null &&
+          classes.some((each) => ["", CILIUM_CLASS].includes(each)))),
   );
   const hasMetalLb = protocol === "layer2" || isAdvertised("L2Advertisement");
   const answers: readonly (readonly [BalancerProgram, boolean])[] = [
@@ -163,10 +191,11 @@ function findAnnouncers(
   };
 }
 
-/** Whether these settings make kube-vip serve the Services of a pool, or those that have none. */
-function isServedByKubeVip(settings: unknown, pool: BalancerObject | undefined): boolean {
-  const isOwn = pool === undefined || pool.program === "kube-vip";
-  return isOn(settings, "svc_enable") && (isOwn || !isOn(settings, "lb_class_only"));
+/** Whether these settings make kube-vip serve the Services of a pool, or those that have none. It leaves another program's class alone. */
+function isServedByKubeVip(settings: unknown, pool: BalancerObject | undefined, lbClass: string): boolean {
+  if (!isOn(settings, "svc_enable")) return false;
+  if (lbClass !== "") return lbClass === (textAt(settings, "lb_class_name") || KUBE_VIP_CLASS);
+  return pool === undefined || pool.program === "kube-vip" || !isOn(settings, "lb_class_only");
 }
 
 function isOn(fields: unknown, key: string): boolean {
@@ -203,18 +232,12 @@ function readService(
   pools: readonly AddressPool[],
   objects: readonly BalancerObject[],
 ): BalancedService {
-  const { spec, metadata, status } = object.content;
-  const parse = (values: readonly unknown[]): readonly Ip[] => [
-    ...new Set(
-      values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIp(word.trim()) ?? []),
-    ),
-  ];
-  const assigned = parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip")));
+  const { assigned, requested } = readAddresses(object);
   const pool = pools.find(({ ranges }) =>
     ranges.some((range) => assigned.some((ip) => isInRange(range, ip))),
   );
   const near = objects.filter(({ server }) => server === object.server);
-  const ofKubeVip = near.filter(({ content }) => isServedByKubeVip(content, pool?.object));
+  const ofKubeVip = near.filter(({ content }) => isServedByKubeVip(content, pool?.object, classOf(object)));
   const hasMode = (mode: string): boolean => ofKubeVip.some(({ content }) => isOn(content, mode));
   return {
     object,
@@ -222,8 +245,24 @@ function readService(
     announcer: ofKubeVip.length > 0 ? "kube-vip" : (pool?.announcers[0] ?? pool?.object.program ?? null),
     isInLayer2: pool === undefined ? hasMode("vip_arp") : pool.announcers.length > 0,
     isRouted: pool?.isRouted ?? ROUTED_MODES.some(hasMode),
+    requested,
+    pool:
+      POOL_ANNOTATIONS.map((key) => textAt(object.content, "metadata", "annotations", key)).find(Boolean) ??
+      "",
+  };
+}
+
+function readAddresses(object: BalancerObject): Pick<BalancedService, "assigned" | "requested"> {
+  const { spec, metadata, status } = object.content;
+  const parse = (values: readonly unknown[]): readonly Ip[] => [
+    ...new Set(
+      values.flatMap((value) => textAt(value).split(",")).flatMap((word) => parseIp(word.trim()) ?? []),
+    ),
+  ];
+  const assigned = parse(listAt(status, "loadBalancer", "ingress").map((each) => valueAt(each, "ip")));
+  return {
+    assigned,
     // For kube-vip, the annotation counts if there are both.
     requested: parse([...Object.values(fieldsAt(metadata, "annotations")), valueAt(spec, "loadBalancerIP")]),
-    pool: POOL_ANNOTATIONS.map((key) => textAt(metadata, "annotations", key)).find(Boolean) ?? "",
   };
 }

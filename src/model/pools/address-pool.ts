@@ -61,6 +61,8 @@ export interface AddressPool {
   readonly announcers: readonly BalancerProgram[];
   /** BGP or a routing daemon announces it, so it needs no subnet. */
   readonly isRouted: boolean;
+  /** Each Service of its program has a `loadBalancerClass`. */
+  readonly isOfClass?: true;
 }
 
 /** A Service of type LoadBalancer. */

@@ -1,4 +1,4 @@
-import { memoized, networkOf, roleOf } from "#model/index.js";
+import { isDescribedByFacts, memoized, networkOf, roleOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { findRetiredFlows } from "#plan/planner/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
@@ -7,7 +7,7 @@ import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
-import { countHops, explainEnd, listOutcomes, stateIn, type Walked } from "./send.js";
+import { countHops, explainEnd, listOutcomes, longestRoute, stateIn, type Walked } from "./send.js";
 import type { ComparedSides, Side } from "./sides.js";
 
 /** One class of packets to one port, on both sides. */
@@ -69,6 +69,7 @@ function judge(compared: Compared): Trial["result"] {
     findRetirement(compared) ??
     findFailure(compared) ??
     findDetour(compared) ??
+    findGuessedRouter(compared) ??
     findLostWire(compared) ??
     findNewSource(compared) ??
     findLostGateway(compared) ??
@@ -121,6 +122,24 @@ function findDetour({ sides, before, after }: Compared): Harm | null {
   const compare = (was: PacketEnd | null, is: PacketEnd | null): Harm | null =>
     was && is && compareArrivals(sides, { before: was, after: is });
   return compare(before.request, after.request) ?? compare(before.reply, after.reply);
+}
+
+/** `init` gives a device the gateway that its own packets take. A VPN box has one too, and need not pass others' packets on to it. */
+function findGuessedRouter({ sides: { after: side }, before, after }: Compared): Harm | null {
+  const back = after.transfers.find(
+    ({ host, link, nextHop, packet: { destination } }) =>
+      nextHop !== destination &&
+      isDescribedByFacts(stateIn(side.world, host).host) &&
+      longestRoute(side.world, host, destination) === 0 &&
+      before.transfers.every((each) => each.host !== host) &&
+      after.transfers.some(
+        ({ receiver, packet }) =>
+          receiver?.host === host && receiver.link === link.name && packet.destination === destination,
+      ),
+  );
+  return back === undefined
+    ? null
+    : { kind: "guessed-router", router: stateIn(side.world, back.host).host.id };
 }
 
 /** The frames that a bridge loses are named anyway. A machine that a file names is worth its own word. */

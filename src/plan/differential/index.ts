@@ -20,5 +20,6 @@ export { type FollowedConnection, followConnections } from "./follow-connections
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
+export { isAllOwn } from "./own-chains.js";
 export { readRules } from "./rule-terms.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";

@@ -1,4 +1,4 @@
-import { type Host, type HostId, leasesOf, linkOf, viewOf } from "#model/index.js";
+import { configuredAddresses, type Host, type HostId, leasesOf, linkOf, viewOf } from "#model/index.js";
 import { familyOf, formatIp, type Ip, isLinkLocalIp } from "#model/ip/index.js";
 import { isInRange } from "#model/pools/index.js";
 import { isNic, listExits, walkStack } from "#model/stack/index.js";
@@ -91,5 +91,41 @@ export function judgeRanges({ before, after }: JudgedChange): Judge<"address"> {
     const what = formatIp(ip);
     const why = `The DHCP server on \`${is.host}\` may lease \`${what}\` to a client, although another machine may have it. Reserve it, or leave it out of the range.`;
     return { name: what, effect: "takes-over", what, why };
+  };
+}
+
+/**
+ * The addresses that hosts take from a DHCP range. The checks cover the ranges of the fleet's own DHCP files. A server leases neither a
+ * reserved address nor its own.
+ */
+export function judgeLeasable(
+  change: JudgedChange,
+  uses: readonly Use[],
+): (use: Extract<Use, { kind: "range" }>) => readonly Harmed[] {
+  const { before, after, intent } = change;
+  return (range) => {
+    const had = indexOwners(stageHosts(before.snapshot, []));
+    const reserved = new Set(
+      uses.flatMap((use) => (use.kind === "address" && use.evidence.purpose === "dhcp" ? use.ip : [])),
+    );
+    const checked = [...after.configurations.values()].flatMap(({ dhcpRanges }) => dhcpRanges);
+    const ofHosts = [...after.snapshot.hosts.values()].flatMap((next) => {
+      const old = before.snapshot.hosts.get(next.id) ?? next;
+      return configuredAddresses(next)
+        .filter(({ ip }) => isInRange(range, ip) && !checked.some((each) => isInRange(each, ip)))
+        .flatMap(({ ip }) =>
+          next.id === range.host || mayHaveLeased(old, next, ip) ? [] : { ip, host: next.id },
+        );
+    });
+    const vips = [...findNewVips(change)].flatMap(([ip, { host }]) =>
+      isInRange(range, ip) ? { ip, host } : [],
+    );
+    return [...ofHosts, ...vips]
+      .filter(({ ip, host }) => !had.has(ip) && !reserved.has(ip) && !isFreed(intent, host, ip))
+      .map(({ ip, host }) => {
+        const what = formatIp(ip);
+        const why = `\`${host}\` takes \`${what}\`, which a DHCP client may have or get. Reserve it, or choose an address outside the range \`${formatIp(range.first)}\` to \`${formatIp(range.last)}\`.`;
+        return { name: what, effect: "takes-over", what, why };
+      });
   };
 }

@@ -18,7 +18,7 @@ import { isCertainLoss } from "./describe-losses.js";
 import { findEndedAddresses } from "./ended-addresses.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
-import { judgeAddresses, judgeRanges } from "./judge-addresses.js";
+import { judgeAddresses, judgeLeasable, judgeRanges } from "./judge-addresses.js";
 import { judgeResolvers } from "./judge-resolvers.js";
 import { isInternet } from "./negligible.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
@@ -30,10 +30,7 @@ import { HARMS, storeEvidence } from "./word-harms.js";
  */
 export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): readonly Caveat[] {
   const judge = buildJudge(change, uses);
-  const harmed = uses.flatMap((use) => {
-    const harm = judge(use);
-    return harm === null ? [] : { harm, use };
-  });
+  const harmed = uses.flatMap((use) => [judge(use) ?? []].flat().map((harm) => ({ harm, use })));
   const isCertain = ({ harm }: (typeof harmed)[number]): number => Number(harm.effect !== "may-cut-off");
   const worstFirst = harmed.toSorted((a, b) => isCertain(b) - isCertain(a));
   return distinctBy(worstFirst, ({ harm }) => harm.name).map(({ harm: { why, at, ...harm }, use }) => {
@@ -58,10 +55,13 @@ function placeUse(use: Use): ReturnType<typeof storeEvidence> {
   return { place: `${port?.protocol} port ${port?.number}`, hosts };
 }
 
-function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => Harmed | null {
+function buildJudge(
+  change: JudgedChange,
+  uses: readonly Use[],
+): (use: Use) => Harmed | readonly Harmed[] | null {
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
   const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
-  const [mtu, resolver] = [judgeMtus(change), judgeResolvers(change)];
+  const [mtu, resolver, leasable] = [judgeMtus(change), judgeResolvers(change), judgeLeasable(change, uses)];
   return (use) => {
     switch (use.kind) {
       case "flow":
@@ -73,6 +73,8 @@ function buildJudge(change: JudgedChange, uses: readonly Use[]): (use: Use) => H
         const harm = ended([use.address ?? []].flat());
         return listener(use) ?? (harm && { ...harm, effect: "may-cut-off" });
       }
+      case "range":
+        return leasable(use);
       case "network":
         return judgeNetwork(change, use);
       case "vlan":

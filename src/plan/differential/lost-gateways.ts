@@ -6,14 +6,16 @@ import type { Harm } from "./packet-class.js";
 import { stateIn } from "./send.js";
 import type { ComparedSides, Side } from "./sides.js";
 
-/** Machines outside the fleet do not follow their router to another address. */
+/** Machines outside the fleet do not follow their router to another address, and may use any that it has in their subnet. */
 export function findLostGateway({ sides, packets: { exchanges }, before }: Compared): Harm | null {
   const { host, incoming, source } = exchanges.before;
   if (incoming === undefined || source === undefined || before.request?.nextHop == null) return null;
   const state = stateIn(sides.before.world, host);
-  const gateway = state.linkByName.get(incoming)?.addresses.find((own) => contains(networkOf(own), source));
+  const gateway = state.linkByName
+    .get(incoming)
+    ?.addresses.find((own) => contains(networkOf(own), source) && !sides.after.world.owners.has(own.ip));
   const isUplink = state.host.routes.some((route) => isDefaultRoute(route) && route.link === incoming);
-  if (gateway === undefined || isUplink || sides.after.world.owners.has(gateway.ip)) return null;
+  if (gateway === undefined || isUplink) return null;
   return judgeRemoval(sides, host, gateway);
 }
 

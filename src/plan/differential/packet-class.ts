@@ -53,6 +53,8 @@ export type Harm =
   | { readonly kind: "retired-router"; readonly router: HostId }
   /** They go to a router that is not known to forward them. */
   | { readonly kind: "other-router"; readonly router: string }
+  /** They go to a device of which only its own gateway is known, on the wire that they come from. */
+  | { readonly kind: "guessed-router"; readonly router: HostId }
   /** The router through which they enter the fleet gives up its address on their wire. */
   | { readonly kind: "no-gateway"; readonly gateway: Ip }
   /** `no-way-back`: a machine outside the fleet needs another route to answer the new source. */

@@ -135,6 +135,27 @@ export function listForeignPorts(firewall: Firewall): readonly (readonly FilterR
     .map(({ ranges }) => ranges);
 }
 
+/** The rules that forward ports, also those of Docker and its kin: the address that each states, and the first of each range of ports. */
+export function listPortForwards({
+  tables,
+  ipsets,
+}: Firewall): readonly { readonly address: FilterRange["from"] | null; readonly ports: readonly number[] }[] {
+  return tables
+    .filter(({ bases }) => bases.some(({ type }) => type === "nat"))
+    .flatMap((table) => table.chainNames().flatMap((name) => table.chain(name)?.rules ?? []))
+    .flatMap(({ statements }) =>
+      statements
+        .filter((each) => each.kind === "translate" && each.side === "destination")
+        .flatMap(translationsOf)
+        .map((address) => ({
+          address,
+          ports: portsOf(statements, ipsets, false).flatMap(({ ranges }) =>
+            ranges.map(({ from }) => Number(from)),
+          ),
+        })),
+    );
+}
+
 function translationsOf(statement: Statement): RuleTerms["translations"] {
   if (statement.kind !== "translate") return [];
   const { address } = statement;

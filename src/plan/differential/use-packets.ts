@@ -9,6 +9,7 @@ import type { AddressSpace } from "./address-classes.js";
 import { classOf, findPods, fromHost, fromOutside, fromPod, type Origin, sendTo } from "./list-classes.js";
 import type { AddressClass, PacketClass } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
+import { asDialled } from "./published-ports.js";
 import { sendAll, stateIn } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
@@ -22,7 +23,10 @@ export function listNeededPackets(
     .filter(({ host, evidence: { kind } }) => kind === "connection" || (kind !== "file" && sending.has(host)))
     // Both ends may report a connection, and only its server knows that it is a login.
     .sort((a, b) => Number(!a.wayIn) - Number(!b.wayIn))
-    .flatMap((use) => packetsOf(sides, use, pairOf(sides, use.host)));
+    .flatMap((use) => {
+      const host = pairOf(sides, use.host);
+      return packetsOf(sides, asDialled(sides, use, host), host);
+    });
   return distinctBy(packets, ({ exchanges: { before }, use }) =>
     [before.host, before.source, before.pod, before.to, use?.port?.protocol, use?.port?.number].join(),
   );

@@ -24,6 +24,7 @@ export const HARMS: Readonly<Record<Harm["kind"], HarmFacts>> = {
   "no-nic": { effect: "lost", words: "will be lost", kind: "cut-off" },
   "other-segment": { effect: "unsure", words: "may be lost", kind: "outside" },
   "other-router": { effect: "unsure", words: "may be lost" },
+  "guessed-router": { effect: "unsure", words: "may be lost", isDoubt: true },
   "no-gateway": { effect: "unsure", words: "may be lost", isDoubt: true },
   "other-nic": { effect: "unsure", words: "may be lost", kind: "outside", isDoubt: true },
   "fewer-segments": { effect: "unsure", words: "may be lost", isDoubt: true },
@@ -53,6 +54,7 @@ export function explainHarm(harm: Harm): string {
     case "fewer-segments":
       return `\`${harm.host}\` will no longer reach one of the segments that the machine may be on`;
     case "other-router":
+    case "guessed-router":
       return `it will go to \`${harm.router}\`, which is not known to forward it`;
     case "retired-router":
       return `the old router \`${harm.router}\` stays in the subnet that the hosts leave`;
@@ -75,6 +77,8 @@ const ADVICE: Readonly<Partial<Record<Harm["kind"], string>>> = {
   "other-nic": "Check the switch yourself.",
   "other-router":
     "If it does, list the network under the device's `routes` in the fleet file. A change file can also list it under `routers`.",
+  "guessed-router":
+    "Its own gateway does not show that. If it does, give it a default route out of an interface in the fleet file.",
   "new-source": "Check the servers and firewalls that admit the old one, such as NFS exports.",
   "no-way-back":
     "Check that the servers have a route to the new one, and that their firewalls and NFS exports admit it.",

@@ -24,9 +24,12 @@ import { findMovedWays, type MovedWay, routeTo } from "./moved-ways.js";
 import { findOutsideAddresses } from "./outside-addresses.js";
 import type { BrokenFlow } from "./plan-outcome.js";
 
+/** VPNs replace the default route by its two halves. */
+const HALF = 1;
+
 /**
  * Finds outbound flows that a change moves to a router whose declared networks do not include them. A default route covers only the
- * internet: a network that currently has its own route must be listed.
+ * internet: a network that currently has its own route must be listed. One that only gets its route now is not known to be in use.
  */
 export function findUnforwarded(
   before: Network,
@@ -56,11 +59,10 @@ function findInFamily(
     const id = owners.get(was.gateway)?.at(-1);
     const owner = id && before.snapshot.hosts.get(id);
     const beyond = owner === undefined ? null : routeTo(compileHost(owner), to);
-    const network = [was.destination, wanted, ...(beyond === null ? [] : [beyond.destination])].reduce(
-      longer,
-    );
+    const network = longer(was.destination, beyond?.destination ?? was.destination);
+    const isNew = network.length === 0 && wanted.length > HALF;
     const isFree = findInvariant(invariants, { from, to }, new Map())?.expect === "free";
-    if (isFree || isForwarded(network, way)) return [];
+    if (isFree || isNew || isForwarded(network, way)) return [];
     const why = sayUnforwarded(router, network, owner?.id ?? formatIp(was.gateway));
     return [{ from, to: formatPrefix(network), before: ["delivered"], after: ["lost"], why }];
   });

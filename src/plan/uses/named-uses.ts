@@ -19,6 +19,7 @@ import {
   tryRead,
 } from "#model/index.js";
 import { contains, familyOf, parseIp, parseIpCidr, prefix } from "#model/ip/index.js";
+import { rangeOfNetwork } from "#model/pools/index.js";
 import { listExits } from "#model/stack/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import type { FileEvidence, FlowEnd, NetworkUse, Use } from "./use.js";
@@ -51,9 +52,12 @@ const ROLES: Readonly<Partial<Record<PinKind, "server" | "client" | "machine" | 
 /** The kinds of settings that can name a use. */
 export const NAMING_KINDS: readonly PinKind[] = PIN_KINDS.filter((kind) => kind in ROLES);
 
-/** Settings of those kinds that name no other machine: own addresses and names, ranges to hand out, and clients to keep out. */
+/** Settings of those kinds that name no other machine: own addresses and names, whole networks, and clients to keep out. */
 const OF_NOBODY =
-  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|dhcp-range|range6?|pool|subnet6?|deny)$/;
+  /^(?:tls-san|node-(?:external-)?ip|(?:advertise|bind)-address|externalIPs|pool|subnet6?|deny)$/;
+
+/** The ranges of dnsmasq, ISC's server and Kea. */
+const LEASED = /^(?:dhcp-range|range6?|pool)$/;
 
 /** The ports that go without saying, by kind, and for storage by key. The scan knows those of mounts. */
 const USUAL_PORTS: Readonly<Partial<Record<string, ServicePort>>> = {
@@ -168,6 +172,7 @@ function listAddresses(setting: Setting): readonly Use[] {
     return host === null
       ? []
       : addresses.flatMap((word) => readNetwork(word, { host, evidence, parents: file.links }));
+  if (kind === "dhcp" && LEASED.test(key)) return listRange(setting);
   const role = ROLES[kind];
   if (role === undefined || OF_NOBODY.test(key) || evidence.place.endsWith("hosts.deny")) return [];
   return addresses.flatMap((word): readonly Use[] => {
@@ -188,6 +193,15 @@ function listAddresses(setting: Setting): readonly Use[] {
     } as const;
     return [held, flow, ...listPorts(setting, word).map((port) => ({ ...flow, port }))];
   });
+}
+
+/** A range is written as its two ends, or as a network. dnsmasq's `static` and `proxy` have one address, and lease no other. */
+function listRange({ host, named: { addresses }, evidence }: Setting): readonly Use[] {
+  const words = addresses.flatMap((word) => word.split("-"));
+  const [first, last] = words.map((word) => parseIp(word));
+  if (first && last) return [{ kind: "range", host, first, last, evidence }];
+  const cidr = words.length === 1 && words[0]?.includes("/") ? parseIpCidr(words[0]) : null;
+  return cidr ? [{ kind: "range", host, ...rangeOfNetwork(cidr.address, cidr.length), evidence }] : [];
 }
 
 /** A file seldom names the protocol, and nearly all that name a port mean TCP. */

@@ -2,9 +2,19 @@ import type { PinKind } from "#formats/pins/index.js";
 import type { DnsEndpoint } from "#model/dns/index.js";
 import type { HostId, LinkName, Listener, ServicePort, UsedConnection } from "#model/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { AddressRange } from "#model/pools/index.js";
 
 /** Something that is needed now, and how that is known. */
-export type Use = FlowUse | AddressUse | NetworkUse | VlanUse | MtuUse | NameUse | ListenerUse | ResolverUse;
+export type Use =
+  | FlowUse
+  | AddressUse
+  | RangeUse
+  | NetworkUse
+  | VlanUse
+  | MtuUse
+  | NameUse
+  | ListenerUse
+  | ResolverUse;
 
 /** Packets must get from one end to the other. */
 export interface FlowUse {
@@ -49,6 +59,13 @@ interface AddressUse {
   readonly names?: readonly string[];
   /** Those for which a DHCP server reserves it. */
   readonly macs?: readonly Mac[];
+  readonly evidence: FileEvidence;
+}
+
+/** A DHCP server leases these addresses, so a client may have any of them, even one that is switched off. */
+interface RangeUse extends AddressRange {
+  readonly kind: "range";
+  readonly host: HostId | null;
   readonly evidence: FileEvidence;
 }
 

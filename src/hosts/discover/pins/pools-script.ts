@@ -29,6 +29,7 @@ const SERVICES = manifests(
     (key) => `    ${key}: "{.metadata.annotations.${key.replaceAll(".", "\\.")}}"`,
   ),
   ...["spec:", "  type: LoadBalancer", '  loadBalancerIP: "{.spec.loadBalancerIP}"'],
+  '  loadBalancerClass: "{.spec.loadBalancerClass}"',
   ...["status:", "  loadBalancer: {.status.loadBalancer}"],
 );
 

@@ -1,0 +1,61 @@
+import { valueOfIp } from "#model/filter/index.js";
+import { type Firewall, memoized, type ServicePort } from "#model/index.js";
+import { contains, familyOf, type Ip } from "#model/ip/index.js";
+import type { FlowUse } from "#plan/uses/index.js";
+import { isFlowTarget } from "#simulate/dataplane/index.js";
+import { classOf, fromHost, fromOutside } from "./list-classes.js";
+import { listClusterNetworks } from "./prefix-mentions.js";
+import { listPortForwards } from "./rule-terms.js";
+import { listOutcomes, stateIn } from "./send.js";
+import type { ComparedSides, HostPair } from "./sides.js";
+
+const forwardsOf = memoized((firewall: Firewall) => listPortForwards(firewall));
+
+/**
+ * A connection as its client has opened it. A snapshot has its server after destination NAT, as for a container's published port, and no
+ * packet takes that address across the network. Services are left to the cluster's own needs.
+ */
+export function asDialled(sides: ComparedSides, use: FlowUse, host: HostPair | undefined): FlowUse {
+  const { from, to, port, evidence } = use;
+  const firewall = host?.before.firewall;
+  if (evidence.kind !== "connection" || evidence.direction !== "through" || !host || !firewall) return use;
+  if (from.kind !== "address" || to.kind !== "address" || !port || familyOf(to.ip) !== sides.family)
+    return use;
+  if (listClusterNetworks(sides).some((network) => contains(network, to.ip))) return use;
+  const numbers = forwardsOf(firewall)
+    .filter(({ address }) => address === null || address === valueOfIp(to.ip))
+    .flatMap(({ ports }) => [...ports, port.number]);
+  const tried = [...new Set(numbers)].flatMap((number) =>
+    listEntries(sides, host, from.ip).map((ip) => ({ ip, port: { ...port, number } })),
+  );
+  const dialled = tried.find((each) => leadsTo(sides, { host, client: from.ip, ...each }, to.ip, port));
+  return dialled === undefined
+    ? use
+    : { ...use, to: { kind: "address", ip: dialled.ip }, port: dialled.port };
+}
+
+/** The host's addresses. A client is taken to dial the one from which it would be answered, if that leads to its server. */
+function listEntries({ before }: ComparedSides, host: HostPair, client: Ip): readonly Ip[] {
+  const answering = listOutcomes(before.routing, { host: host.index, to: client })?.[0]?.source;
+  const own = stateIn(before.world, host.index).host.addresses.filter(isFlowTarget);
+  return own.map(({ ip }) => ip).sort((a, b) => Number(b === answering) - Number(a === answering));
+}
+
+interface Dialling {
+  readonly host: HostPair;
+  readonly client: Ip;
+  readonly ip: Ip;
+  readonly port: ServicePort;
+}
+
+function leadsTo(sides: ComparedSides, dialling: Dialling, server: Ip, { number }: ServicePort): boolean {
+  const { host, client, ip, port } = dialling;
+  const { world } = sides.before;
+  const owner = sides.hosts[world.owners.get(client)?.[0] ?? -1];
+  const origin = owner ? fromHost(owner, client) : fromOutside(sides, host, classOf("others", client), ip);
+  const outcomes = origin && listOutcomes(world, { ...origin.before, to: ip, port });
+  return (outcomes ?? []).some(
+    ({ request }) =>
+      request?.packet.destination === server && request.packet.header?.destinationPort === number,
+  );
+}
