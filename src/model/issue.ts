@@ -52,6 +52,8 @@ export interface NotRead {
   readonly hosts?: readonly string[];
   /** A better source for the same facts was read, so no verdict depends on it. */
   readonly isSuperseded?: true;
+  /** It is never modelled, or only a snapshot that was made by hand lacks it. So it stops nothing. */
+  readonly isNote?: true;
 }
 
 /** Writes `file:line:column`. */

@@ -12,8 +12,8 @@ export const INPUT_NAMES: Readonly<Record<NotRead["input"], string>> = {
 };
 
 /**
- * The issue for an input that was not read, or only in part. It makes no flow unknown: `check` reports it, and a verdict names it if
- * the change can depend on it. `why` is a clause, and must quote no secret.
+ * The issue for an input that was not read, or only in part. It makes no flow unknown: `check` reports it, and it stops a change
+ * that can depend on it. `why` is a clause, and must quote no secret.
  */
 export function notRead(
   what: NotRead,

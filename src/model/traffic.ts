@@ -5,7 +5,7 @@ import type { ServicePort } from "./firewall.js";
 export interface Traffic {
   readonly connections: readonly UsedConnection[];
   readonly listeners: readonly Listener[];
-  /** How many connections are not listed: those with a public peer or between other machines, and those past the limit. */
+  /** How many connections are not listed: those with a public peer or between other machines, and those past the limit, except for pods' within the fleet. */
   readonly unlisted: {
     readonly public: number;
     readonly overLimit: number;

@@ -1,7 +1,9 @@
 import { causesFirst } from "#checks/index.js";
+import { withCopiedRules } from "#edit/firewall/index.js";
 import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
 import { stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
+import { NOT_READ } from "#model/inputs/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
 import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
 import {
@@ -32,6 +34,7 @@ import {
   findUnreadK3s,
   isOpen,
   refuseForDownHosts,
+  refuseNotRead,
   refuseOwnedRoutes,
   refuseUnownedHops,
   stopAtLines,
@@ -100,6 +103,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     isCheck: true,
     find: (ends) => refuseHarm(ends, ends.request.ports.openScans),
   },
+  { name: NOT_READ, leadsTo: "refused", isCheck: true, find: (ends) => refuseNotRead(withCopiedRules(ends)) },
   { name: "wireguard-backend", leadsTo: "unknown", find: findWireguardBackend },
   {
     name: "other-backend",

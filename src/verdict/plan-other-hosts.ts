@@ -1,4 +1,5 @@
 import { withoutReplaced } from "#edit/pins/index.js";
+import { NOT_READ } from "#model/inputs/index.js";
 import {
   comparePackets,
   describeHarmedUses,
@@ -14,7 +15,13 @@ import {
   refused,
   unproved,
 } from "#plan/planner/index.js";
-import { checkHosts, type EvaluatedHosts, evaluateHosts, refuseMix } from "#plan/review/index.js";
+import {
+  checkHosts,
+  type EvaluatedHosts,
+  evaluateHosts,
+  refuseMix,
+  refuseNotRead,
+} from "#plan/review/index.js";
 import { listUses } from "#plan/uses/index.js";
 import { alignRouters, type OpenedChange, type OtherHosts } from "#simulate/boot/index.js";
 import { changesPools } from "./cover-rest.js";
@@ -31,6 +38,7 @@ const TO_HOSTS: readonly ObjectionRow<EvaluatedHosts & NetworkEnds>[] = [
   { name: "new-errors", leadsTo: "refused", isCheck: true, find: ({ errors }) => errors },
   ...TO_PODS,
   { name: "new-member", leadsTo: "refused", isCheck: true, find: ({ newMembers }) => newMembers },
+  { name: NOT_READ, leadsTo: "refused", isCheck: true, find: refuseNotRead },
   { name: "broken-flows", leadsTo: "refused", find: ({ flows }) => flows },
 ];
 

@@ -58,25 +58,25 @@ it.each(["check", "diagnose"])(
   },
 );
 
-it("A plan from a partial snapshot does not cover the open connections", async () => {
+it("A plan from a partial snapshot stops for the open connections", async () => {
   expect((await planAfter("10.0.0.99", FULL, {})).stdout).toMatch(
-    /^Proved:.*Not covered.*open connections \(not read\)/,
+    /^Refused.*--accept not-read:connections:a1/,
   );
-  expect((await planAfter("10.0.0.99", FULL)).stdout).not.toContain("(not read)");
+  expect((await planAfter("10.0.0.99", FULL)).stdout).toMatch(/^Proved/);
 });
 
 it.each<[string, Files[]]>([
   ["the only snapshot is that of `diagnose`", [{ "diagnosis.json": "{}" }]],
   ["the cluster no longer answers", [FULL, { "hosts/s1/pins.json": scan("Kubernetes") }]],
-])("The pools are not covered if %s", async (_, snapshots) => {
-  expect((await planAfter("10.0.0.207", ...snapshots)).stdout).toContain("address pools (not read)");
+])("A plan stops for the pools if %s", async (_, snapshots) => {
+  expect((await planAfter("10.0.0.207", ...snapshots)).stdout).toContain("--accept not-read:pools:snapshot");
 });
 
-it.each<[string, Files]>([
-  ["a scan could not open a file", { ...FULL, "hosts/a1/pins.json": scan("/etc/fstab") }],
-  ["only other hosts were scanned", { "hosts/s1/pins.json": scan() }],
-])("The addresses in other programs' files are not covered if %s", async (_, snapshot) => {
-  expect((await planAfter("10.0.0.99", snapshot)).stdout).toContain("hard-coded addresses (not read)");
+it("A plan stops if a scan could not open a file, but only notes a scan that was left out by hand", async () => {
+  const failed = await planAfter("10.0.0.99", { ...FULL, "hosts/a1/pins.json": scan("/etc/fstab") });
+  expect(failed.stdout).toMatch(/^Refused.*--accept not-read:scan:a1/);
+  const byHand = await planAfter("10.0.0.99", { "hosts/s1/pins.json": scan() });
+  expect(byHand.stdout).toMatch(/^Proved.*hard-coded addresses \(not read\)/);
 });
 
 it.each([

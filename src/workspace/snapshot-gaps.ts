@@ -8,6 +8,7 @@ import {
   type UnreadPlace,
 } from "#formats/pins/index.js";
 import { type Host, type Issue, type NotRead, notRead } from "#model/index.js";
+import { findUnlistedConnections } from "#model/inputs/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { findEarlierWith, findFullSnapshot, hasFile } from "./collected-inputs.js";
@@ -44,6 +45,7 @@ export function withSnapshotGaps(network: Network): Network {
     ...findMissingObjects(directory, unread),
     ...(scans.size === 0 ? [] : findMissingScans(hosts, scans)),
     ...findMissingTraffic(isPartial ? hosts : scanned),
+    ...hosts.flatMap(({ id, traffic }) => (traffic && findUnlistedConnections(id, traffic)) ?? []),
     ...(isPartial ? listLeftOut(network, full) : []).map((input) =>
       notRead({ input }, null, "the snapshot is partial", COLLECT),
     ),
@@ -73,11 +75,22 @@ function findMissingScans(expected: readonly Host[], scans: Scans["hosts"]): rea
     const what = { input: "scan", hosts: [id] } as const;
     const scan = scans.get(id);
     if (scan === undefined)
-      return notRead(what, null, `the snapshot has no \`${PINS_FILE}\` for \`${id}\``, COLLECT);
-    const files = scan.unread.flatMap(({ place }) => (place.startsWith("/") ? place : []));
+      return notRead(
+        { ...what, isNote: true },
+        null,
+        `the snapshot has no \`${PINS_FILE}\` for \`${id}\``,
+        COLLECT,
+      );
+    const files = scan.unread.filter(hidesAddresses).map(({ place }) => place);
     const why = `on \`${id}\`, ${fewQuoted(files)} could not be opened or searched to the end`;
     return files.length === 0 ? [] : notRead(what, null, why, COLLECT);
   });
+}
+
+/** The others have an issue of their own, or show no use that a plan protects. */
+function hidesAddresses({ place, why }: UnreadPlace): boolean {
+  const others: readonly string[] = ["flannel's settings", ...OF_CLUSTER.map((each) => each.place)];
+  return place.startsWith("/") || (why === "failed" && !others.includes(place));
 }
 
 function findMissingTraffic(expected: readonly Host[]): readonly Issue[] {

@@ -7,7 +7,7 @@ import { readFormat } from "#simulate/boot/index.js";
 import { runs } from "../builders/property-runs.js";
 import { treeOf } from "./files.js";
 import { SAMPLES } from "./format-samples.js";
-import { isReported, lan, OTHER_INPUTS, planWith, type Told } from "./other-inputs.js";
+import { isReported, lan, OTHER_INPUTS, passesCheck, planWith, type Told } from "./other-inputs.js";
 
 const SECRET = "hT7xq2LmW9";
 
@@ -35,6 +35,7 @@ const damages = fc.oneof(
   fc.constant((text: string) => text.replaceAll("\n", "\r")),
 );
 
+const hasPlan = ({ result }: Told): boolean => ["proved", "guarded", "nothing-to-do"].includes(result);
 const verdictOf = ({ result, lost, notCovered }: Told) => ({ result, lost, notCovered });
 
 describe.each(OTHER_INPUTS)("The reader of $name", (input) => {
@@ -42,28 +43,49 @@ describe.each(OTHER_INPUTS)("The reader of $name", (input) => {
   let known: Told | undefined;
   const intact = (): Told => (known ??= planWith(input, text));
 
-  function expectNoSilentGain(spoilt: string): void {
+  let passes: boolean | undefined;
+
+  function expectNoGain(spoilt: string): void {
+    passes ??= passesCheck(input, text);
+    if (!passes) expect(passesCheck(input, spoilt)).toBe(false);
     const told = planWith(input, spoilt);
-    const hasPlan = ["proved", "guarded", "nothing-to-do"].includes(told.result);
-    if (!hasPlan || (told.lost.length > 0 && told.lost.length === intact().lost.length)) return;
-    expect(told.notCovered.filter((part) => /not read|new firewall rules/.test(part))).not.toEqual([]);
-    expect(isReported(input, spoilt)).toBe(true);
+    if (!hasPlan(told)) return;
+    // The damage has left the harm visible, and the harm alone does not stop a plan.
+    expect(hasPlan(intact())).toBe(true);
+    expect(told.lost).toHaveLength(intact().lost.length);
   }
 
   it("shows the harm of its change", () => {
     expect(intact().result === "refused" || intact().lost.length > 0).toBe(true);
   });
 
-  it("never improves the verdict silently if the file is damaged, empty or too large", () => {
+  it("never improves the exit code of `plan` or `check` if the file is damaged, empty or too large", () => {
     fc.assert(
-      fc.property(damages, (damage) => expectNoSilentGain(damage(text))),
+      fc.property(damages, (damage) => expectNoGain(damage(text))),
       { numRuns: Math.ceil(runs(40) / 2) },
     );
-    if (!input.mayBeEmpty) expectNoSilentGain("");
+    if (!input.mayBeEmpty) expectNoGain("");
     if (input.path.endsWith("traffic.json")) return;
     const large = planWith(input, text + " ".repeat(16 * 1024 * 1024));
     expect(large).toMatchObject({ result: "failure", topic: "an-input-is-too-large" });
   });
+
+  it.each(input.incomplete ?? [])(
+    "stops by name if the file says that it is incomplete, until that is accepted: %j",
+    (own) => {
+      const { result, objections } = planWith(input, own);
+      expect({ result, objections }).toEqual({
+        result: "refused",
+        objections: [expect.stringMatching(/^not-read:\w+:n2$/)],
+      });
+      expect(planWith(input, own, input.harm, objections)).toMatchObject({
+        result: "proved",
+        notCovered: expect.arrayContaining([expect.stringContaining("(not read)")]),
+      });
+      const elsewhere = lan(1, { addresses: "10.6.0.11/24", routes: "{ to: 10.8.0.0/16, via: 10.5.0.2 }" });
+      expect(planWith(input, own, elsewhere)).toMatchObject({ result: "proved", objections: [] });
+    },
+  );
 
   if (remark === undefined) return;
 
@@ -93,8 +115,19 @@ it.each([
   if (input === undefined) throw new RangeError(name);
   const told = planWith(input, text, lan(2, { routes: "{ to: 10.8.0.0/16, via: 10.5.0.2 }" }));
   expect(told.result).toBe("proved");
-  expect(told.shown).not.toContain("(not read)");
+  expect(told.shown).not.toMatch(/\(not read\)|not-read:/);
   expect(isReported(OTHER_INPUTS.find((each) => each.name === name) ?? input, text)).toBe(true);
+});
+
+it.each([
+  ['<service name="http"/>\n<service name="ssh"/>', []],
+  ['<service name="http"/>', ["not-read:firewall:n1"]],
+])("A firewall that is not understood may gain a service, but not lose one: %j", (services, objections) => {
+  const [input] = OTHER_INPUTS;
+  if (input === undefined) throw new RangeError("no input");
+  const text = input.text.replace("<zone>", '<zone ingress-priority="1">');
+  const edited = { [input.path]: text.replace('<service name="ssh"/>', services) };
+  expect(planWith(input, text, edited)).toMatchObject({ objections });
 });
 
 describe.each(FORMAT_NAMES)("The reader of %s", (dialect: ConfigFormat) => {

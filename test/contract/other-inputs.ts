@@ -25,6 +25,8 @@ export interface OtherInput {
   readonly remark?: (text: string, words: string) => string;
   /** An empty file is a valid way to say that there is nothing to harm. */
   readonly mayBeEmpty?: true;
+  /** Valid texts that lack the fact, and say that something is missing. */
+  readonly incomplete?: readonly string[];
 }
 
 const FLEET = `version: 1
@@ -197,6 +199,9 @@ export const OTHER_INPUTS: readonly OtherInput[] = [
     name: "traffic.json",
     path: "state/hosts/n2/traffic.json",
     text: JSON.stringify({ connections: [NFS] }, null, 1),
+    incomplete: [{ overLimit: 1 }, { unread: 1 }].map((own) =>
+      JSON.stringify({ connections: [], unlisted: { public: 0, overLimit: 0, ...own } }),
+    ),
     beside: WITH_STORAGE,
     harm: { ...lan(1), ...lan(2) },
   },
@@ -204,6 +209,15 @@ export const OTHER_INPUTS: readonly OtherInput[] = [
     name: "pins.json",
     path: "state/hosts/n2/pins.json",
     text: renderScan({ found: [MOUNT], unread: [] }),
+    incomplete: (
+      [
+        { place: "/etc/fstab", why: "denied" },
+        { place: "/etc/fstab", why: "large" },
+        { place: "all files", why: "failed" },
+        { place: "mounts", why: "failed" },
+        { place: "Kubernetes", why: "failed" },
+      ] as const
+    ).map((place) => renderScan({ found: [], unread: [place] })),
     beside: WITH_STORAGE,
     harm: { ...lan(1), ...lan(2) },
   },
@@ -216,6 +230,8 @@ export interface Told {
   /** The uses that the plan would lose. */
   readonly lost: readonly string[];
   readonly notCovered: readonly string[];
+  /** The names of the objections that stand. */
+  readonly objections: readonly string[];
   /** The topic of a failure, and where it is. */
   readonly topic?: string | undefined;
   readonly where?: string | null;
@@ -224,7 +240,12 @@ export interface Told {
 }
 
 /** Plans a change, by default the harmful one, with this text as the input at both ends. */
-export function planWith(input: OtherInput, text: string, change = input.harm): Told {
+export function planWith(
+  input: OtherInput,
+  text: string,
+  change = input.harm,
+  accepted: readonly string[] = [],
+): Told {
   return inSite(input, text, change, (folder, directory) => {
     const planned = attempt(() => {
       const [before, after] = [
@@ -235,7 +256,7 @@ export function planWith(input: OtherInput, text: string, change = input.harm): 
       const ends = directory === null ? read : need(changeLive(directory, read));
       return planOpened(ends, {
         names: { from: "now", to: "new" },
-        ...{ strategy: "auto", version: "0", guarded: true },
+        ...{ strategy: "auto", version: "0", guarded: true, accepted },
       });
     });
     if (!planned.ok)
@@ -244,15 +265,28 @@ export function planWith(input: OtherInput, text: string, change = input.harm): 
         result: "failure",
         lost: [],
         notCovered: [],
+        objections: [],
         shown: JSON.stringify(planned.error),
       };
-    const { outcome, caveats, file, checked } = planned.value;
+    const { outcome, caveats, file, checked, objections } = planned.value;
     return {
       result: outcome.kind,
       lost: caveats.flatMap(({ uses = [] }) => uses.map(({ name }) => name)),
       notCovered: listNotCovered({ caveats }),
-      shown: JSON.stringify([caveats, checked.findings.map(({ message }) => message), file]),
+      objections: objections.flatMap(({ name, isWaived }) => (isWaived ? [] : name)),
+      shown: JSON.stringify([objections, caveats, checked.findings.map(({ message }) => message), file]),
     };
+  });
+}
+
+/** Whether `check` would exit 0. */
+export function passesCheck(input: OtherInput, text: string): boolean {
+  return inSite(input, text, input.harm, (folder, directory) => {
+    const fleet = endOf(folder, "new");
+    const checked = check(directory === null ? fleet : { kind: "live", directory, fleet });
+    if (!checked.ok) return false;
+    const { findings, unchecked } = checked.value;
+    return unchecked.length === 0 && findings.every(({ severity }) => severity !== "error");
   });
 }
 

@@ -155,8 +155,8 @@ export class Stage {
   }
 }
 
-/** One for each skipped check, and the warning that the connections of hosts without a shell were not read. */
-export const CHECK_NOTES = PREFLIGHT_CHECKS.length + 1;
+/** One for each skipped check. */
+export const CHECK_NOTES = PREFLIGHT_CHECKS.length;
 /** Skips every other check. */
 export const ALL_BUT = (wanted: string): readonly string[] =>
   PREFLIGHT_CHECKS.filter((name) => name !== wanted);

@@ -74,7 +74,7 @@ describe("apply", () => {
       .slice(0, CHECK_NOTES)
       .map((entry) => (entry.kind === "note" ? entry.what : entry.kind));
     const skipped = PREFLIGHT_CHECKS.map((name) => `check ${name}: skipped`);
-    expect(notes.toSorted()).toEqual([...skipped, "check in-use: warning"].toSorted());
+    expect(notes.toSorted()).toEqual(skipped.toSorted());
   });
 
   it("refuses hosts that differ from the plan's start, and shows the difference as commands per host", async () => {

@@ -11,6 +11,7 @@ import {
   withOtherInputs,
   withPodNetworks,
 } from "#workspace/index.js";
+import { findUnchecked } from "./find-unchecked.js";
 
 /** The findings for a network, with locations that can be opened from the working directory. */
 export interface Check extends CheckResult {
@@ -27,14 +28,16 @@ export function check(source: NetworkSource): Result<Check, Failure> {
 
 /** Runs every rule on an already open network. A fix that suggests a change has itself passed check and plan. */
 export function checkNetwork(network: Network): Check {
+  const whole = withOtherInputs(withPodNetworks(network));
   return {
     hosts: [...network.snapshot.hosts.keys()],
-    findings: withTriedAdvice(evaluateNetwork(withOtherInputs(withPodNetworks(network))), {
+    findings: withTriedAdvice(evaluateNetwork(whole), {
       now: network,
       target: network,
       details: NO_DETAILS,
       openScans,
     }),
+    unchecked: findUnchecked(whole),
     assumptions: network.assumptions,
     rules: RULES,
   };

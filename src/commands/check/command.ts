@@ -47,7 +47,9 @@ export function registerCheck(program: Command, context: CommandContext): void {
   const command = program
     .command("check")
     .summary("find problems in the network, and suggest fixes")
-    .description("Runs all checks on the network. Exits 3 if it finds an error.");
+    .description(
+      "Runs all checks on the network. Exits 3 if it finds an error, or else 8 if a host or an input could not be checked.",
+    );
   addFormatOptions(addSourceOptions(command), FORMATS)
     .option("--verbose", "show every finding in full, with its evidence, and all assumptions")
     .addHelpText("after", EXAMPLES)
@@ -62,9 +64,10 @@ async function runCheck(options: CheckOptions, context: CommandContext): Promise
     return { ...checkNetwork(network), network, isVerbose: options.verbose === true };
   });
   await print(result);
-  if (countFindings(result.findings).error === 0) return;
-  seeEntries(["a-check-finds-an-error"], options, context);
-  context.exitWith(EXIT.refused);
+  if (countFindings(result.findings).error > 0) {
+    seeEntries(["a-check-finds-an-error"], options, context);
+    context.exitWith(EXIT.refused);
+  } else if (result.unchecked.length > 0) context.exitWith(EXIT.unknown);
 }
 
 /** The host's entry in the fleet file, or else one of its snapshot files. Without either, that of another host. */

@@ -6,7 +6,8 @@ import { planAsChange, planAsDiff } from "../../../test/builders/two-states.js";
 const BOND = ["hosts: a, bond: { name: bond0, ports: [eth0, eth1] }"];
 const ZONE = "a/etc/shorewall/interfaces";
 const KEEPALIVED = "a/etc/keepalived/keepalived.conf";
-const vrrp = (link: string): string => `vrrp_instance a {\n  interface ${link}\n}\n`;
+const vrrp = (link: string): string =>
+  `vrrp_instance a {\n  interface ${link}\n  virtual_ipaddress { 10.0.0.50 }\n}\n`;
 
 /** The places that keep a plan from being proved in full. */
 function placesOf(result: PlanResult | null): readonly string[] {

@@ -46,12 +46,19 @@ function planned(result: PlanResult | string): PlanResult {
   return result;
 }
 
-function planLive(scans: Readonly<Record<string, Scan>>, files: Files = {}): PlanResult {
+function planLive(
+  scans: Readonly<Record<string, Scan>>,
+  files: Files = {},
+  accepted: readonly string[] = [],
+): PlanResult {
   const stored = Object.entries(scans).map(([host, scan]) => [
     `state/hosts/${host}/pins.json`,
     renderScan(scan),
   ]);
-  return planned(planLiveChange({ ...FLEET, ...Object.fromEntries(stored), ...files }));
+  const fleet = accepted.length > 0 && {
+    "pointsman.yaml": `${FLEET["pointsman.yaml"]}accept: ${JSON.stringify(accepted)}\n`,
+  };
+  return planned(planLiveChange({ ...FLEET, ...Object.fromEntries(stored), ...files, ...fleet }));
 }
 
 const messagesOf = ({ caveats }: PlanResult): readonly string[] =>
@@ -143,7 +150,10 @@ describe("A plan from a snapshot", () => {
 
   it("reports what was not read, including a damaged scan file and hosts that were not scanned", () => {
     const denied: Scan = { found: [], unread: [{ place: "/etc/pve", why: "denied" }] };
-    const result = planLive({ a: denied }, { "state/hosts/b/pins.json": "{" });
+    const result = planLive({ a: denied }, { "state/hosts/b/pins.json": "{" }, [
+      "not-read:scan:a",
+      "not-read:scan:b",
+    ]);
     expect(result.caveats).toContainEqual(
       expect.objectContaining({ notCovered: "hard-coded addresses (not read)" }),
     );
@@ -180,14 +190,13 @@ describe("A plan from files alone", () => {
     const result = planned(
       planChangeFile({
         ...FLEET,
-        "corosync/corosync.conf": "node {\n  ring0_addr: 10.0.0.1\n  # ring1_addr: 10.0.0.2\n}\n",
         "apps/lb.yaml":
-          "kind: Secret\nstringData: { url: 10.0.0.1 }\n---\nkind: IPAddressPool\nspec:\n  addresses: [10.0.0.240/29]\n",
+          "kind: Secret\nstringData: { url: 10.0.0.1 }\n---\nkind: IPAddressPool\nspec:\n  addresses: [10.0.0.240/29]\napiVersion: metallb.io/v1beta1\nmetadata: { name: lan }\n",
         "snapshots/old/etc/hosts": "10.0.0.1 a\n",
         "notes.txt": "10.0.0.1\n",
       }),
     );
-    expect(placesIn(result)).toEqual(["corosync/corosync.conf:2 ring0_addr", "apps/lb.yaml:6 addresses"]);
+    expect(placesIn(result)).toEqual(["apps/lb.yaml:6 addresses"]);
     expect(messagesOf(result).at(-1)).toBe(
       "The hosts were not scanned for hard-coded old addresses (DNS, DHCP, storage, load balancers). Run `pointsman collect` as root, and plan from that snapshot. Also `grep` this directory.",
     );

@@ -18,10 +18,10 @@ const FREE_TEXT = /[#!].*|(?<=\b(?:notify\w*|script)[ \t]+)".*"|(?<=\bauth_pass[
  */
 export function parseVrrpInstances(text: string, host: HostId, file: string): VrrpReading {
   const bare = text.replace(FREE_TEXT, "");
-  const issueAt = (index: number, why: string): Issue => {
+  const issueAt = (index: number, why: string, isNote = false): Issue => {
     const source = { file, line: bare.slice(0, index).split("\n").length, column: 1 };
     return notRead(
-      { input: "vrrp", hosts: [host] },
+      { input: "vrrp", hosts: [host], ...(isNote && { isNote }) },
       source,
       why,
       "Make sure that firewalls pass its advertisements.",
@@ -29,15 +29,18 @@ export function parseVrrpInstances(text: string, host: HostId, file: string): Vr
   };
   const group = bare.search(/\bvrrp_mcast_group[46]\b/);
   if (group !== -1)
-    return { instances: [], issues: [issueAt(group, "another multicast group is not modelled")] };
+    return { instances: [], issues: [issueAt(group, "another multicast group is not modelled", true)] };
   const [instances, issues]: [VrrpInstance[], Issue[]] = [[], []];
   let end = 0;
   for (const part of bare.split(/(?=\bvrrp_instance\s)/)) {
     const start = end;
     end += part.length;
     if (!/^vrrp_instance\s/.test(part)) continue;
-    const read = readInstance(firstBlock(part), host);
-    if (read.ok) instances.push(read.value);
+    const block = firstBlock(part);
+    const read = readInstance(block, host);
+    if (/\bauth_type\s+AH\b|\buse_vmac\b/.test(block ?? ""))
+      issues.push(issueAt(start, "this instance uses AH or `use_vmac`, which is not modelled", true));
+    else if (read.ok) instances.push(read.value);
     else issues.push(issueAt(start, `this instance ${read.error}`));
   }
   return { instances, issues };
@@ -45,8 +48,6 @@ export function parseVrrpInstances(text: string, host: HostId, file: string): Vr
 
 function readInstance(block: string | null, host: HostId): Result<VrrpInstance, string> {
   if (block === null) return err("lacks a closing brace");
-  if (/\bauth_type\s+AH\b|\buse_vmac\b/.test(block))
-    return err("uses AH or `use_vmac`, which is not modelled");
   if (/[$@]/.test(block)) return err("has a variable");
   const link = /\binterface\s+([\w.-]{1,15})(?!\S)/.exec(block)?.[1];
   const addresses = listedIn(block, /\bvirtual_ipaddress\s*\{([^{}]*)/);

@@ -6,7 +6,16 @@ export interface CheckResult {
   readonly hosts: readonly HostId[];
   /** The worst first. */
   readonly findings: readonly Finding[];
+  /** With one of these, a check without errors does not pass. */
+  readonly unchecked: readonly Unchecked[];
   readonly assumptions: readonly string[];
+}
+
+/** A host that has no result, or an input that was not read and may hide an error. */
+export interface Unchecked {
+  /** As `accept` in the fleet file takes it. */
+  readonly name: string;
+  readonly why: string;
 }
 
 /** The fields of a finding that JSON output has. */

@@ -12,7 +12,7 @@
  */
 
 export { CAVEATS_ARE, caveatLines, isInterruption } from "./caveat-text.js";
-export { type CheckResult, countFindings } from "./check-result.js";
+export { type CheckResult, countFindings, type Unchecked } from "./check-result.js";
 export { renderWitnessScript } from "./counterexample-script/render-script.js";
 export { downLines } from "./down-text.js";
 export { escapeXml } from "./escape-xml.js";

@@ -1,25 +1,33 @@
 import type { CheckRule, Finding } from "#checks/index.js";
 import { formatSource } from "#model/index.js";
-import type { CheckResult } from "./check-result.js";
+import type { CheckResult, Unchecked } from "./check-result.js";
 import { escapeXml } from "./escape-xml.js";
 
-/** A check as JUnit XML, for CI. Each finding is a test, which fails if it is an error. A rule without findings is a passing test. */
+/**
+ * A check as JUnit XML, for CI. Each finding is a test, which fails if it is an error. A rule without findings is a passing test. What
+ * could not be checked is a test with an error.
+ */
 export function renderCheckJUnit(result: CheckResult, rules: readonly CheckRule[]): string {
   const found = new Set(result.findings.map((finding) => finding.rule));
   const passed = rules.filter((rule) => !found.has(rule.name));
   const failures = result.findings.filter((finding) => finding.severity === "error").length;
-  const tests = result.findings.length + passed.length;
-  const counts = `tests="${tests}" failures="${failures}" errors="0"`;
+  const tests = result.findings.length + result.unchecked.length + passed.length;
+  const counts = `tests="${tests}" failures="${failures}" errors="${result.unchecked.length}"`;
   return [
     '<?xml version="1.0" encoding="UTF-8"?>',
     `<testsuites name="pointsman" ${counts}>`,
     `  <testsuite name="check" ${counts} skipped="0">`,
     ...result.findings.map(renderCase),
+    ...result.unchecked.map(renderUnchecked),
     ...passed.map((rule) => `    <testcase classname="check" name="${escapeXml(rule.name)}"/>`),
     "  </testsuite>",
     "</testsuites>",
     "",
   ].join("\n");
+}
+
+function renderUnchecked({ name, why }: Unchecked): string {
+  return `    <testcase classname="check" name="${escapeXml(name)}"><error type="unchecked" message="${escapeXml(why)}"/></testcase>`;
 }
 
 function renderCase(finding: Finding): string {

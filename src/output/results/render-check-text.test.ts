@@ -19,7 +19,12 @@ function finding(host: string, more: Partial<Finding> = {}): Finding {
 }
 
 function render(findings: readonly Finding[]): string {
-  return renderCheckText({ hosts: findings.flatMap(({ host }) => host ?? []), findings, assumptions: [] });
+  return renderCheckText({
+    hosts: findings.flatMap(({ host }) => host ?? []),
+    findings,
+    unchecked: [],
+    assumptions: [],
+  });
 }
 
 describe("The text of a check", () => {
@@ -92,9 +97,9 @@ describe("The text of a check", () => {
   it.each([renderCheckText, renderCheckMarkdown])(
     "keeps a multi-line assumption in one list item (%#)",
     (renderer) => {
-      expect(renderer({ hosts: [], findings: [], assumptions: ["One\n# two\n\nthree\n", "Four"] })).toMatch(
-        /- One \\?# two three\n *- Four\n/,
-      );
+      expect(
+        renderer({ hosts: [], findings: [], unchecked: [], assumptions: ["One\n# two\n\nthree\n", "Four"] }),
+      ).toMatch(/- One \\?# two three\n *- Four\n/);
     },
   );
 });

@@ -28,7 +28,7 @@ export function renderCheckText(result: CheckResult, style: TextStyle = PLAIN, i
 }
 
 /** `4 hosts: 2 errors, 1 warning.`, and a line for each kind of input that could not be checked. */
-export function summarise({ hosts, findings }: CheckResult): string {
+export function summarise({ hosts, findings, unchecked }: CheckResult): string {
   const { error, warning, note } = countFindings(findings);
   const counts = [
     plural(error, "error"),
@@ -38,7 +38,13 @@ export function summarise({ hosts, findings }: CheckResult): string {
   return [
     `${plural(hosts.length, "host")}: ${findings.length === 0 ? "no findings" : list(counts)}.`,
     ...findGaps(findings).map((gap) => `Incomplete: ${gap}.`),
+    ...(error > 0 || unchecked.length === 0 ? [] : [nameUnchecked(unchecked)]),
   ].join("\n");
+}
+
+function nameUnchecked(unchecked: CheckResult["unchecked"]): string {
+  const names = unchecked.map(({ name }) => name).join(", ");
+  return `So the check does not pass. Fix the cause, or add this to the fleet file: \`accept: [${names}]\``;
 }
 
 function findGaps(findings: readonly Finding[]): readonly string[] {

@@ -46,7 +46,7 @@ export { findChangedSettings } from "./caveats/k3s-differences.js";
 export { findUncovered } from "./caveats/k3s-settings.js";
 export { assumeMeasured, findMeasuredCaveats } from "./caveats/measured-caveats.js";
 export { findKeptPodMtus } from "./caveats/mtus.js";
-export { findNotReadCaveats } from "./caveats/not-read.js";
+export { findNeededInputs, findNotReadCaveats, refuseNotRead } from "./caveats/not-read.js";
 export { findEditedPodNetworks } from "./caveats/pod-network-needs.js";
 export { findRestarted } from "./caveats/restarts.js";
 export { type AccountedLines, accountForLines } from "./changed-lines/account-for-lines.js";

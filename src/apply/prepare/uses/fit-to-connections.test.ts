@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { hostId, type Snapshot, type UsedConnection } from "#model/index.js";
+import { type HostId, hostId, type Snapshot, type Traffic, type UsedConnection } from "#model/index.js";
 import type { PlanFile } from "#plan/file/index.js";
 import { withRules } from "../../../../test/builders/firewall-builder.js";
 import { ip } from "../../../../test/builders/fleet-builder.js";
@@ -40,21 +40,28 @@ interface Scene {
   readonly commands?: readonly string[];
   readonly plan?: Partial<PlanFile>;
   readonly live?: Snapshot;
+  readonly unlisted?: Traffic["unlisted"];
   readonly accepted?: readonly string[];
 }
 
 /** `a` runs the commands and has the connections. */
 function compare(
   connections: readonly UsedConnection[],
-  { commands = [SWALLOW], plan = {}, live = LAN, accepted = [] }: Scene = {},
+  {
+    commands = [SWALLOW],
+    plan = {},
+    live = LAN,
+    accepted = [],
+    unlisted = { public: 0, overLimit: 0 },
+  }: Scene = {},
 ): ReturnType<typeof fitToConnections> {
   const ready = readyFrom(LAN, plan, [partOf(changeBy(hostIn(LAN, "a"), ...commands))]);
   const none = { connections: [], listeners: [], unlisted: { public: 0, overLimit: 0 } };
   const listeners = [22, 2049].map(
     (number) => ({ address: null, port: { protocol: "tcp", number } }) as const,
   );
-  const traffic = new Map([
-    [hostId("a"), { ...none, connections, listeners }],
+  const traffic = new Map<HostId, Traffic>([
+    [hostId("a"), { ...none, connections, listeners, unlisted }],
     [hostId("b"), none],
   ]);
   return fitToConnections(ready, { live, traffic, accepted });
@@ -63,6 +70,15 @@ function compare(
 function outcomes({ findings }: ReturnType<typeof compare>): readonly string[] {
   return findings.map(({ outcome, waiver = "" }) => `${outcome} ${waiver}`.trim());
 }
+
+it.each([{ overLimit: 40 }, { unread: 40 }])(
+  "Connections that are not listed stop a plan that can cut them: %j",
+  (own) => {
+    const unlisted = { public: 0, overLimit: 0, ...own };
+    expect(outcomes(compare([], { unlisted }))).toEqual(["failed not-read:connections:a"]);
+    expect(outcomes(compare([], { unlisted, commands: ["link set eth0 mtu 1400"] }))).toEqual(["ok"]);
+  },
+);
 
 describe("The way in", () => {
   const ssh = connection("10.0.1.5", "10.0.0.2", 22);
@@ -191,10 +207,10 @@ describe("A connection that the plan did not know", () => {
   });
 });
 
-it("A host whose connections were not read is a warning", () => {
+it("A host whose connections were not read stops a plan that changes it", () => {
   const ready = readyFrom(LAN, {}, [partOf(changeBy(hostIn(LAN, "a"), SWALLOW))]);
   expect(fitToConnections(ready, { live: LAN, traffic: new Map(), accepted: [] }).findings).toMatchObject([
-    { outcome: "warning", detail: expect.stringContaining("`a`, `b`") },
+    { outcome: "failed", waiver: "not-read:connections:a" },
   ]);
 });
 

@@ -1,7 +1,9 @@
 import { distinctBy, grouped, holdsIp, hostId, type Snapshot } from "#model/index.js";
+import { findUnlistedConnections, NOT_READ } from "#model/inputs/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { type ClientInUse, guardedStepsOf, MAX_PEERS_IN_USE, type PeerInUse } from "#plan/file/index.js";
+import { findNeededInputs } from "#plan/review/index.js";
 import { checkConnections, choosePeersInUse, type ReplayedPlan, reopenChange } from "#plan/safety/index.js";
 import { type FlowUse, invariantOfName, isNameOfLogin, nameOfFlow, type Use } from "#plan/uses/index.js";
 import { listLiveClients } from "../guarded/list-live-clients.js";
@@ -41,7 +43,6 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
       (peers.some((peer) => nameOf(peer) === name) || namesClient(ready, clients, name)) &&
       !judged.some(({ waiver }) => waiver === name),
   );
-  const unread = [...live.hosts.keys()].filter((host) => !traffic.has(host));
   const findings = [
     ...judged,
     ...findHangingSessions(ready, uses),
@@ -49,14 +50,7 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
     })),
-    ...(unread.length > 0
-      ? [
-          warning(
-            `The connections of ${fewQuoted(unread)} could not be read, so the plan may cut some of them.`,
-            "",
-          ),
-        ]
-      : []),
+    ...findUnlisted(ready, { live, traffic }),
   ];
   return {
     ready: { ...ready, peers: peers.filter((peer) => !accepted.includes(nameOf(peer))) },
@@ -77,6 +71,18 @@ export function findCutConnections(
     ...(waiver !== undefined && { waiver }),
   }));
   return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
+}
+
+/** A failure for each host whose connections are not all known, if the proved phases can affect them. */
+function findUnlisted(
+  ready: ReadyPlan,
+  { live, traffic }: Omit<LiveReading, "accepted">,
+): readonly PreflightFinding[] {
+  const issues = [...live.hosts.keys()].flatMap((id) => findUnlistedConnections(id, traffic.get(id)) ?? []);
+  return findNeededInputs(reopenChange(ready), issues).map(({ subject, issue }) => ({
+    ...failed(`${issue.message} The plan may cut some of them.`, issue.hint),
+    waiver: `${NOT_READ}:${subject}`,
+  }));
 }
 
 /** Under sudo, the operator's session is one of those that this machine has. */

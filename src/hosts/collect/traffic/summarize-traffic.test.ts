@@ -102,12 +102,14 @@ describe("The traffic of a host", () => {
     expect(traffic).toMatchObject({ connections: [], unlisted: { public: 2, overLimit: 0 } });
   });
 
-  it("keeps outside peers at the limit, and counts the rest", () => {
+  it("keeps outside peers at the limit, and counts the rest unless it is between pods", () => {
     const pods = Array.from({ length: 600 }, (_, at) => tracked(OPEN, "10.42.0.8", "10.42.0.9", at + 1));
     const traffic = summarize(...pods, tracked(UDP, "10.0.0.5", "10.0.0.1", 5000), "more 7");
     expect(listConnections(traffic)[0]).toBe("in 10.0.0.5 10.0.0.1 udp/5000 1");
     expect(traffic.connections).toHaveLength(500);
-    expect(traffic.unlisted.overLimit).toBe(108);
+    expect(traffic.unlisted.overLimit).toBe(7);
+    const peers = Array.from({ length: 503 }, (_, at) => tracked(UDP, "10.0.0.5", "10.0.0.1", at + 5000));
+    expect(summarize(...pods, ...peers).unlisted.overLimit).toBe(3);
   });
 
   it("is not read from output that is cut off", () => {

@@ -47,13 +47,13 @@ export function summarizeTraffic(
   );
   const all = groupRows(rows, own);
   const named = all.filter((each) => mayBeNamed(each, fleet));
-  const connections = rank(named, fleet).slice(0, MAX_LISTED);
+  const ranked = rank(named, fleet);
   return {
-    connections,
+    connections: ranked.slice(0, MAX_LISTED),
     listeners: findListeners(tables).slice(0, MAX_LISTED),
     unlisted: {
       public: total(all) - total(named),
-      overLimit: total(named) - total(connections) + tables.more,
+      overLimit: total(ranked.slice(MAX_LISTED).filter((each) => !isInner(each, fleet))) + tables.more,
       ...(tables.unread > 0 && { unread: tables.unread }),
     },
   };
@@ -122,11 +122,7 @@ function mayBeNamed({ direction, client, server }: UsedConnection, fleet: FleetA
 
 /** Pods talk to each other most, and plans protect that anyway. So the limit cuts there first, and then at the host's many clients. */
 function rank(connections: readonly UsedConnection[], fleet: FleetAddresses): readonly UsedConnection[] {
-  const inner = new Set(
-    connections.filter(
-      ({ client, server }) => isWithin(fleet, client, server) && [client, server].some(fleet.isHosted),
-    ),
-  );
+  const inner = new Set(connections.filter((each) => isInner(each, fleet)));
   return connections.toSorted(
     (a, b) =>
       Number(inner.has(a)) - Number(inner.has(b)) ||
@@ -135,6 +131,10 @@ function rank(connections: readonly UsedConnection[], fleet: FleetAddresses): re
       compareIps(a.server, b.server) ||
       compareIps(a.client, b.client),
   );
+}
+
+function isInner({ client, server }: UsedConnection, fleet: FleetAddresses): boolean {
+  return isWithin(fleet, client, server) && [client, server].some(fleet.isHosted);
 }
 
 function comparePorts({ port: a }: Pick<Listener, "port">, { port: b }: Pick<Listener, "port">): number {

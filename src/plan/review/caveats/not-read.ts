@@ -1,168 +1,129 @@
 import {
-  distinctBy,
   grouped,
-  type Host,
-  type HostConfiguration,
   type HostId,
+  holdsIp,
+  hostId,
   INPUT_NAMES,
   type Issue,
-  isSameValue,
   type NotRead,
-  tryRead,
+  ownerOfRoute,
+  type Snapshot,
 } from "#model/index.js";
+import { isUnparsedFirewall, type NamedInput, nameNotRead } from "#model/inputs/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import type { NetworkEnds } from "#plan/planner/index.js";
+import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { editsFirewall, type HostEffect, isEdited, listEffects, onlyOpensFirewall } from "./host-effects.js";
 
-/** What a change may do to a host. */
-type Effect =
-  | "new-address"
-  | "lost-address"
-  | "new-route"
-  | "lost-route"
-  | "link"
-  | "firewall"
-  | "dhcp"
-  | "k3s";
+const ADDRESSES: readonly HostEffect[] = ["new-address", "lost-address"];
+const FORWARDING: readonly HostEffect[] = ["lost-address", "new-route", "lost-route", "link", "firewall"];
+const TRAFFIC: readonly HostEffect[] = ["new-address", ...FORWARDING];
 
-const ADDRESSES: readonly Effect[] = ["new-address", "lost-address"];
-const TRAFFIC: readonly Effect[] = [...ADDRESSES, "new-route", "lost-route", "link", "firewall"];
-
-/** The effects that would be checked against each input: on the hosts that it belongs to, and on any host. */
-const CHECKED: Readonly<Record<NotRead["input"], Record<"own" | "any", readonly Effect[]>>> = {
-  tunnel: { own: ["k3s"], any: [] },
-  pools: { own: [], any: [...ADDRESSES, "dhcp"] },
-  "pod-network": { own: [...ADDRESSES, "link", "lost-route"], any: ["firewall"] },
-  vrrp: { own: ["lost-address", "firewall"], any: [] },
-  quorum: { own: [], any: ["lost-address", "lost-route", "link", "firewall"] },
-  connections: { own: TRAFFIC, any: [] },
-  scan: { own: TRAFFIC, any: ADDRESSES },
+/** The effects that would be checked against each input: on the hosts that it belongs to, on their gateways, and on any host. */
+const CHECKED: Readonly<
+  Record<NotRead["input"], Partial<Record<"own" | "gateway" | "any", readonly HostEffect[]>>>
+> = {
+  tunnel: { own: ["k3s"] },
+  pools: { any: [...ADDRESSES, "dhcp"] },
+  "pod-network": { own: [...ADDRESSES, "link", "mtu", "lost-route"], any: ["firewall"] },
+  vrrp: { own: ["lost-address", "firewall"] },
+  quorum: { any: ["lost-address", "lost-route", "link", "mtu", "firewall"] },
+  connections: { own: TRAFFIC, gateway: FORWARDING },
+  scan: { own: TRAFFIC, gateway: FORWARDING, any: ADDRESSES },
 };
 
-/** One caveat for each kind of input that was not read, if the change edits it or would have been checked against it. */
-export function findNotReadCaveats(ends: NetworkEnds): readonly Caveat[] {
-  return [...findUnknownFirewalls(ends), ...findOtherInputs(ends)];
+/** One objection for each input that was not read, if the change edits it or would have been checked against it. */
+export function refuseNotRead(ends: NetworkEnds): readonly RefusedOutcome[] {
+  const issues = [...ends.after.issues, ...ends.before.issues].filter(({ notRead }) => !notRead?.isNote);
+  const firewalls = findUnknownFirewalls(ends, isUnparsedFirewall)
+    .filter(({ host }) => !onlyOpensFirewall(ends, host))
+    .map(({ host, issue }) => ({
+      subject: `firewall:${host}`,
+      why: `${describeFirewalls([host], issue)} ${issue.hint}`,
+    }));
+  const others = findNeededInputs(ends, issues).map(({ subject, issue }) => ({
+    subject,
+    why: `${describe(issue)} The change cannot be checked without that. ${issue.hint}`,
+  }));
+  const named = grouped([...firewalls, ...others], ({ subject }) => subject).map(([first]) => first);
+  return grouped(named, ({ why }) => why).map((same) =>
+    about(
+      same.map(({ subject }) => subject),
+      refused(same[0].why),
+    ),
+  );
 }
 
-function findUnknownFirewalls(ends: NetworkEnds): readonly Caveat[] {
-  const found = [...ends.after.configurations].flatMap(([host, { issues }]) => {
-    const issue = issues.find(({ concerns, isOfIpv6 }) => concerns === "packet-filter" && !isOfIpv6);
+/** What a plan does not cover once those objections are waived, or because an input is not modelled. */
+export function findNotReadCaveats(ends: NetworkEnds): readonly Caveat[] {
+  const needed = findNeededInputs(ends, [...ends.after.issues, ...ends.before.issues]);
+  const others = grouped(needed, ({ input }) => input).map(
+    ([{ input, issue, isNote }]): Caveat => ({
+      kind: input === "quorum" ? "quorum" : "partly-read",
+      message: isNote
+        ? `${describe(issue)} ${issue.hint}`
+        : `The change was not fully checked against ${INPUT_NAMES[input]}.`,
+      notCovered: `${INPUT_NAMES[input]} (not read)`,
+    }),
+  );
+  const firewalls = findUnknownFirewalls(ends, ({ concerns }) => concerns === "packet-filter");
+  const [first] = firewalls;
+  if (first === undefined) return others;
+  const hosts = firewalls.map(({ host }) => host);
+  const notCovered = `the new firewall rules of ${fewQuoted(hosts)}`;
+  return [{ kind: "packet-filter", message: describeFirewalls(hosts, first.issue), notCovered }, ...others];
+}
+
+function findUnknownFirewalls(
+  ends: NetworkEnds,
+  counts: (issue: Issue) => boolean,
+): readonly { readonly host: HostId; readonly issue: Issue }[] {
+  return [...ends.after.configurations].flatMap(([host, { issues }]) => {
+    const issue = issues.find((each) => counts(each) && !each.isOfIpv6);
     return issue !== undefined && editsFirewall(ends, host) ? { host, issue } : [];
   });
-  const [first] = found;
-  if (first === undefined) return [];
-  const hosts = fewQuoted(found.map(({ host }) => host));
-  return [
-    {
-      kind: "packet-filter",
-      message: `The new firewall rules of ${hosts} were not checked, and may close SSH or a cluster port. ${describe(first.issue)}`,
-      notCovered: `the new firewall rules of ${hosts}`,
-    },
-  ];
 }
 
-/** A file that was not understood may change although its rules do not. One that also sets interfaces is compared line by line. */
-function editsFirewall(ends: NetworkEnds, host: HostId): boolean {
-  const [old = [], young = []] = [ends.before, ends.after].map((end) => end.configurations.get(host)?.rules);
-  const { steps = [] } = ends.after.configurations.get(host) ?? {};
-  const [was = [], is = []] = [ends.before, ends.after].map((end) =>
-    (end.configurations.get(host)?.issues ?? [])
-      .filter(({ concerns }) => concerns === "packet-filter")
-      .filter(
-        ({ source }) =>
-          !steps.some((step) => step.source.file === source?.file && step.operation.kind !== "sysctl"),
-      ),
-  );
-  return (
-    was.length !== is.length ||
-    old.length !== young.length ||
-    old.some(({ name, text }, index) => name !== young[index]?.name || text !== young[index]?.text) ||
-    [...was, ...is].some((issue) => isEdited(ends, issue))
-  );
+function describeFirewalls(hosts: readonly HostId[], issue: Issue): string {
+  return `The new firewall rules of ${fewQuoted(hosts)} were not checked, and may close SSH or a cluster port. ${describe(issue)}`;
 }
 
-function isEdited({ before, after }: NetworkEnds, { source }: Issue): boolean {
-  const [old, young] = [before, after].map(
-    ({ tree }) => source && tryRead(() => tree?.readOriginal(source.file)),
-  );
-  return old !== young;
-}
-
-function findOtherInputs(ends: NetworkEnds): readonly Caveat[] {
-  const unread = [...ends.after.issues, ...ends.before.issues].flatMap((issue) =>
-    issue.notRead === undefined || issue.notRead.isSuperseded ? [] : { ...issue.notRead, issue },
-  );
+/** Of the inputs that these issues are about, those that the change edits or would have been checked against. */
+export function findNeededInputs(ends: NetworkEnds, issues: readonly Issue[]): readonly NamedInput[] {
+  const unread = issues.flatMap(nameNotRead);
   if (unread.length === 0) return [];
-  const effects = [...ends.after.snapshot.hosts.keys()].flatMap((host) =>
-    listEffects(ends, host).map((effect) => ({ host, effect })),
-  );
-  const needed = unread.filter(({ input, hosts, issue }) => {
-    const { own, any } = CHECKED[input];
-    const isChecked = ({ host, effect }: (typeof effects)[number]): boolean =>
-      any.includes(effect) || (own.includes(effect) && (hosts?.includes(host) ?? true));
-    return effects.some(isChecked) || isEdited(ends, issue);
+  const changed = [...ends.after.snapshot.hosts.keys()]
+    .map((host) => ({ host, effects: listEffects(ends, host) }))
+    .filter(({ effects }) => effects.length > 0);
+  return unread.filter(({ input, hosts, issue }) => {
+    const { own = [], gateway = [], any = [] } = CHECKED[input];
+    const isChecked = (host: HostId, effect: HostEffect): boolean =>
+      any.includes(effect) ||
+      (own.includes(effect) && (hosts?.includes(host) ?? true)) ||
+      (gateway.includes(effect) && isGatewayOf(hosts ?? [], host, ends.before.snapshot));
+    return (
+      changed.some(({ host, effects }) => effects.some((effect) => isChecked(host, effect))) ||
+      isEdited(ends, issue)
+    );
   });
-  return grouped(needed, ({ input }) => input).map((same) => {
-    const [{ input, issue }] = same;
-    const others = distinctBy(same, (each) => describe(each.issue)).length > 1;
-    return {
-      kind: input === "quorum" ? "quorum" : "partly-read",
-      message: `${describe(issue)} The change was not checked against ${others ? "this or the others that `pointsman check` lists" : "this"}. ${issue.hint}`,
-      notCovered: `${INPUT_NAMES[input]} (not read)`,
-    };
+}
+
+/** A node's routes to the pods of other nodes do not count: every plan protects that traffic. */
+function isGatewayOf(users: readonly string[], id: HostId, { hosts }: Snapshot): boolean {
+  const router = hosts.get(id);
+  if (router === undefined) return false;
+  return users.some((name) => {
+    const user = hosts.get(hostId(name));
+    return [...(user?.routes ?? []), ...(user?.ipv6?.routes ?? [])].some(
+      (route) =>
+        route.gateway !== null &&
+        holdsIp(router, route.gateway) &&
+        user !== undefined &&
+        ownerOfRoute(route, user) === null,
+    );
   });
 }
 
 function describe({ source, message }: Issue): string {
   return source === null ? message : `\`${source.file}:${source.line}\`: ${message}`;
-}
-
-function listEffects(ends: NetworkEnds, id: HostId): readonly Effect[] {
-  const [old, young] = [ends.before, ends.after].map(({ snapshot }) => snapshot.hosts.get(id));
-  const [was, is] = [ends.before, ends.after].map(({ configurations }) => configurations.get(id));
-  const differs = (part: (own: HostConfiguration) => unknown): boolean =>
-    !isSameValue(withoutSources(was && part(was)), withoutSources(is && part(is)));
-  const effects: readonly (readonly [Effect, boolean])[] = [
-    ["new-address", hasOther(young, old, listAddresses)],
-    ["lost-address", hasOther(old, young, listAddresses)],
-    ["new-route", hasOther(young, old, listRoutes)],
-    ["lost-route", hasOther(old, young, listRoutes)],
-    ["link", hasOther(old, young, listLinks)],
-    ["firewall", editsFirewall(ends, id)],
-    ["dhcp", differs(({ dhcpRanges, dhcpReservations = [] }) => [dhcpRanges, dhcpReservations])],
-    ["k3s", differs(({ k3s }) => k3s)],
-  ];
-  return effects.flatMap(([effect, happens]) => (happens ? effect : []));
-}
-
-/** Whether one host has an entry that the other lacks. */
-function hasOther(
-  one: Host | undefined,
-  other: Host | undefined,
-  list: (host: Host) => readonly unknown[],
-): boolean {
-  if (one === other || one === undefined) return false;
-  const known = new Set(other && list(other).map(withoutSources));
-  return list(one).some((entry) => !known.has(withoutSources(entry)));
-}
-
-function withoutSources(value: unknown): string {
-  return JSON.stringify(value ?? null, (key, each) => {
-    if (/sources?$/i.test(key)) return undefined;
-    return typeof each === "bigint" ? `${each}` : each;
-  });
-}
-
-function listAddresses({ addresses, ipv6 }: Host): readonly unknown[] {
-  return [...addresses, ...(ipv6?.addresses ?? [])]
-    .filter(({ scope }) => scope === "global")
-    .map(({ ip, length, link }) => [ip, length, link]);
-}
-
-function listRoutes({ routes, rules, ipv6 }: Host): readonly unknown[] {
-  return [...routes, ...rules, ...(ipv6?.routes ?? []), ...(ipv6?.rules ?? [])];
-}
-
-function listLinks({ links }: Host): readonly unknown[] {
-  return links.map(({ name, type, mtu, master, isUp }) => [name, type, mtu, master, isUp]);
 }
