@@ -38,7 +38,7 @@ export {
 } from "./facts/service-holders.js";
 export { addressesOf, isOfDelegation, type PlacedAddress } from "./facts/topology.js";
 export type { Advice, CheckInput, CheckRule, Finding, FindingSeverity } from "./findings/rule.js";
-export { HARMS } from "./findings/rule.js";
+export { HARMS, nameOfFinding } from "./findings/rule.js";
 export { causesFirst, isSymptom } from "./findings/symptoms.js";
 export { isOfMeasurement } from "./rules/measured-differs.js";
 export { isOfUnknownRule } from "./rules/rule-not-understood.js";

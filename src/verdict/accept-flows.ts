@@ -1,4 +1,4 @@
-import { type Fleet, holdsIp, type Invariant } from "#model/index.js";
+import { type Fleet, type HostId, holdsIp, type Invariant } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { invariantOfName } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
@@ -30,10 +30,14 @@ export function listFlowNames({ before }: NetworkEnds, names: readonly string[])
 }
 
 /** Whether a name stands for a flow to an address of a host. */
-export function leadsToHost({ before }: NetworkEnds, name: string): boolean {
+export function leadsToHost(
+  { before }: NetworkEnds,
+  name: string,
+  isMeant = (_host: HostId): boolean => true,
+): boolean {
   const to = invariantOfName(name)?.to;
   return (
     to?.kind === "prefix" &&
-    [...before.snapshot.hosts.values()].some((host) => holdsIp(host, to.prefix.address))
+    [...before.snapshot.hosts.values()].some((host) => isMeant(host.id) && holdsIp(host, to.prefix.address))
   );
 }

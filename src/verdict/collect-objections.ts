@@ -1,7 +1,7 @@
-import { distinctBy } from "#model/index.js";
+import { distinctBy, grouped, type HostId } from "#model/index.js";
 import { covers, parseIpCidr } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { invariantOfName } from "#plan/uses/index.js";
+import { invariantOfName, nameForAnyHost } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows, leadsToHost, listFlowNames } from "./accept-flows.js";
 import { isRefusal, listStanding, type Objection } from "./objection.js";
@@ -9,6 +9,9 @@ import { recordObjections } from "./record-objections.js";
 import type { DecidedChange, VerdictRequest } from "./request.js";
 
 type Decide = (request: VerdictRequest, change: OpenedChange) => DecidedChange;
+
+/** In a large fleet a few hosts stand for all, so there each round may turn up some more. */
+const MAX_REFUSALS = 4;
 
 /**
  * Decides a change with all its objections. One can hide others, because no order is searched while it stands. So the change is decided
@@ -21,19 +24,42 @@ export function collectObjections(
 ): DecidedChange {
   // A pull request must not accept its own losses.
   const given = [...(request.accepted ?? []), ...(change.before.fleet?.accept ?? [])];
-  const givenFlows = listFlowNames(change, given);
-  const rounds: DecidedChange[] = [];
   const assumed = new Set<string>();
+  const listOpen = (result: DecidedChange): readonly Objection[] =>
+    joinFlows(
+      listStanding(result).filter((each) => isOpen(each, given)),
+      change,
+    );
+  const rounds: DecidedChange[] = [];
+  const refusals: DecidedChange[] = [];
   for (;;) {
     const flows = listFlowNames(change, [...assumed]);
     const round = { ...request, accepted: [...given, ...assumed] };
     const result = recordObjections(decide(round, acceptFlows(change, flows)), round, flows);
     rounds.push(result);
-    const concerned = givenFlows.filter((name) => isConcerned(result, name, request));
-    const next = listNext(result, change, concerned).filter((name) => !assumed.has(name));
-    if (next.length === 0) return joinRounds(rounds, result, given);
-    for (const name of next) assumed.add(name);
+    const assume = (names: readonly string[]): boolean => {
+      const known = assumed.size;
+      for (const name of withoutUnsafe(names, result, change)) assumed.add(name);
+      return assumed.size > known;
+    };
+    if (assume(listFlowNames(change, given).filter((name) => isConcerned(result, name, request)))) continue;
+    const open = listOpen(result);
+    if (open.length > 0) refusals.push(result);
+    const mayHideMore = result.outcome.kind === "refused" && refusals.length < MAX_REFUSALS;
+    if (mayHideMore && assume(open.filter(isRefusal).map(({ name }) => name))) continue;
+    // The operator's own name may hide an objection too, which must stand all the same.
+    const shown = refusals[0] ?? rounds.find((each) => listOpen(each).length > 0) ?? result;
+    return { ...shown, objections: joinRounds(rounds, given, change), wayOut: result.wayOut };
   }
+}
+
+/** Whether the operator could accept it, and has not. */
+function isOpen(objection: Objection, given: readonly string[]): boolean {
+  return objection.isWaivable && !given.some((name) => isNamed(objection, name));
+}
+
+function isNamed({ name: own }: Pick<Objection, "name">, name: string): boolean {
+  return own === name || nameForAnyHost(own) === name;
 }
 
 /** A name becomes an invariant only if its flow is harmed, so that a mistyped one takes nothing from the gates. */
@@ -41,7 +67,8 @@ function isConcerned(result: DecidedChange, name: string, { accepted = [] }: Ver
   // What a guarded step loses is not known.
   if (result.outcome.kind === "guarded" && accepted.includes(name)) return true;
   return (
-    result.objections.some((each) => each.name === name) || result.caveats.some((each) => isAbout(each, name))
+    result.objections.some((each) => isNamed(each, name)) ||
+    result.caveats.some((each) => isAbout(each, name))
   );
 }
 
@@ -52,7 +79,7 @@ function isAbout({ uses = [], packets = [] }: Caveat, name: string): boolean {
     return network !== null && to?.kind === "prefix" && covers(network, to.prefix);
   };
   return (
-    uses.some((use) => use.name === name) ||
+    uses.some((use) => isNamed(use, name)) ||
     packets.some(
       ({ hosts, to: networks, sources = [] }) =>
         (from?.kind !== "host" || hosts.includes(from.host)) && [...networks, ...sources].some(isPeerIn),
@@ -60,28 +87,44 @@ function isAbout({ uses = [], packets = [] }: Caveat, name: string): boolean {
   );
 }
 
-/** The names to take as accepted in the next round. */
-function listNext(result: DecidedChange, change: OpenedChange, given: readonly string[]): readonly string[] {
-  const refusals = result.outcome.kind === "refused" ? listStanding(result).filter(isRefusal) : [];
-  const names = [...given, ...refusals.flatMap(({ name, isWaivable }) => (isWaivable ? name : []))];
-  if (refusals.every(({ isWaivable }) => isWaivable)) return names;
-  // The lost route to a machine goes with its name. Between hosts, the invariant would also free the way in and the cluster's flows.
-  return listFlowNames(change, names).filter((name) => !leadsToHost(change, name));
+/**
+ * If a refusal stands that cannot be waived, only the flow to another machine may remove it: a lost route goes with that name. Between
+ * hosts, the invariant would also free the way in and the cluster's flows.
+ */
+function withoutUnsafe(
+  names: readonly string[],
+  result: DecidedChange,
+  change: OpenedChange,
+): readonly string[] {
+  const isFinal = listStanding(result).some((each) => isRefusal(each) && !each.isWaivable);
+  return isFinal ? listFlowNames(change, names).filter((name) => !leadsToHost(change, name)) : names;
 }
 
-/** Shows the first round in which something stands that the operator has not accepted, with the objections of all. */
+/** What the operator may still accept, what nothing has removed, and what was accepted. */
 function joinRounds(
   rounds: readonly DecidedChange[],
-  last: DecidedChange,
   given: readonly string[],
-): DecidedChange {
-  const isOpen = ({ name, isWaivable }: Objection): boolean => isWaivable && !given.includes(name);
-  const open = [...rounds.flatMap(listStanding).filter(isOpen), ...listStanding(last)];
-  const shown = rounds.find((round) => listStanding(round).some(isOpen));
-  const waived = rounds
-    .flatMap(({ objections }) => objections)
-    .filter(({ name }) => given.includes(name))
-    .map((each) => ({ ...each, isWaived: true as const }));
-  const objections = distinctBy([...open, ...waived], ({ name }) => name);
-  return shown === undefined ? { ...last, objections } : { ...shown, objections, wayOut: last.wayOut };
+  change: OpenedChange,
+): readonly Objection[] {
+  const seen = rounds.flatMap(({ objections }) => objections);
+  const open = seen.filter((each) => !each.isWaived && isOpen(each, given));
+  const waived = seen.filter((each) => each.isWaivable && !isOpen(each, given));
+  const all = [
+    ...joinFlows([...open, ...rounds.slice(-1).flatMap(listStanding)], change),
+    ...waived.map((each) => ({ ...each, isWaived: true as const })),
+  ];
+  return distinctBy(all, ({ name }) => name);
+}
+
+/** If several hosts lose the same machine, that is one loss. The name for any host would free too much of a node's traffic. */
+function joinFlows(objections: readonly Objection[], change: OpenedChange): readonly Objection[] {
+  const nodes = change.before.fleet?.clusters.flatMap(({ servers, agents }) => [...servers, ...agents]) ?? [];
+  const isNode = (id: HostId): boolean => nodes.some(({ host }) => host === id);
+  const distinct = distinctBy(objections, ({ name }) => name);
+  return grouped(
+    distinct,
+    ({ name }) => (leadsToHost(change, name, isNode) ? null : nameForAnyHost(name)) ?? name,
+  ).map(([first, ...others]) =>
+    others.length === 0 ? first : { ...first, name: nameForAnyHost(first.name) ?? first.name },
+  );
 }

@@ -1,7 +1,8 @@
 import { distinctBy, type Group, grouped } from "#model/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
-import { describePlace, isCertainHarm, type LostUse, nameLostUse, nameOfFile } from "#plan/file/index.js";
+import { describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
 import { named, refused } from "#plan/planner/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import type { Objection, WaiverOptions } from "./objection.js";
 import type { DecidedChange } from "./request.js";
 
@@ -10,11 +11,13 @@ const WHY = "The change would cut off or take over something that is in use.";
 
 /** Objects to each use that a change certainly loses or takes over, whichever part of the review has found it. */
 export function stopAtLostUses({ accepted = [] }: WaiverOptions, result: DecidedChange): DecidedChange {
-  const lost = result.caveats.flatMap(({ uses = [] }) => uses).filter(isCertainHarm);
+  const lost = result.caveats
+    .flatMap(({ uses = [] }) => uses)
+    .filter((use) => isCertain(use) && findObjection(use, result.objections) === undefined);
   const acceptedAs = (use: LostUse): string | undefined =>
-    [use.name, nameOfFile(use)].find((name): name is string => name !== null && accepted.includes(name));
+    namesOf(use).find((name) => accepted.includes(name));
   const open = lost.filter((use) => acceptedAs(use) === undefined);
-  const waived = lost.filter((use) => !open.includes(use));
+  const waived = lost.filter((use) => acceptedAs(use) !== undefined);
   const objections = [
     ...result.objections,
     ...objectBy(waived, (use) => acceptedAs(use) ?? use.name).map((each) => ({
@@ -23,21 +26,49 @@ export function stopAtLostUses({ accepted = [] }: WaiverOptions, result: Decided
     })),
     ...objectBy(open, buildShortestName(open)),
   ];
-  return open.length === 0 || result.file === null
-    ? { ...result, objections }
-    : { ...result, objections, outcome: named(ROW, refused(WHY)), file: null, caveats: listHarmful(result) };
+  if (open.length === 0 || result.file === null) return { ...result, objections };
+  // A refusal says what stands in the way, and nothing of the steps that it does not take.
+  const caveats = result.caveats.filter(({ uses = [] }) => uses.some(isCertain));
+  return { ...result, objections, caveats, outcome: named(ROW, refused(WHY)), file: null };
 }
 
-/** A refusal says what stands in the way, and nothing of the steps that it does not take. */
-function listHarmful({ caveats }: DecidedChange): DecidedChange["caveats"] {
-  return caveats.filter(({ uses = [] }) => uses.some(isCertainHarm));
+/** Whether the operator has accepted the loss of a use, by any of its names. */
+export function isAccepted(
+  use: LostUse,
+  accepted: readonly string[],
+  objections: readonly Objection[],
+): boolean {
+  return (
+    namesOf(use).some((name) => accepted.includes(name)) || findObjection(use, objections)?.isWaived === true
+  );
 }
 
-/** A use goes by the name of its file if that has several. */
+/** A possible loss is a note. */
+function isCertain({ effect }: LostUse): boolean {
+  return effect !== "may-cut-off";
+}
+
+/** An objection that is about the same line is about the same loss. */
+function findObjection({ place, line }: LostUse, objections: readonly Objection[]): Objection | undefined {
+  // The two may name the same file in different config directories.
+  const tail = `/${place.replace(/^.*?([^/]*\/etc\/)/, "$1")}:${line}`;
+  return objections.find(({ lines = [] }) => lines.some((each) => `/${each}`.endsWith(tail)));
+}
+
+function namesOf(use: LostUse): readonly string[] {
+  return [use.name, nameForAnyHost(use.name), nameOfFile(use)].filter((name) => name !== null);
+}
+
+/** The name of all that a file names, on every host, as in `file:/etc/hosts`; null if the evidence is no file. */
+function nameOfFile({ place, line }: LostUse): string | null {
+  return line === undefined ? null : `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
+}
+
+/** A use goes by the name of its file if that loses several things. */
 function buildShortestName(uses: readonly LostUse[]): (use: LostUse) => string {
   const crowded = new Set(
     grouped(uses, nameOfFile).flatMap((same) =>
-      distinctBy(same, ({ name }) => name).length > 1 ? nameOfFile(same[0]) : [],
+      distinctBy(same, ({ what }) => what).length > 1 ? nameOfFile(same[0]) : [],
     ),
   );
   return (use) => (crowded.has(nameOfFile(use)) ? nameOfFile(use) : null) ?? use.name;

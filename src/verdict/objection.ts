@@ -1,3 +1,4 @@
+import { nameOfFinding } from "#checks/index.js";
 import { grouped } from "#model/index.js";
 import type { AdverseOutcome, PlanOutcome, RefusedOutcome, UnknownOutcome } from "#plan/planner/index.js";
 import { invariantOfName } from "#plan/uses/index.js";
@@ -15,6 +16,8 @@ export interface Objection {
   readonly isWaived?: true;
   /** The name of the row that has raised it, or the kind of the planner's own. */
   readonly row: string;
+  /** The lines, as `FILE:LINE`, whose loss it stands for. */
+  readonly lines?: readonly string[];
 }
 
 /** One kind of objection, and how to find it. A row that needs a proved order finds nothing without one. */
@@ -92,11 +95,16 @@ function findingsOf(outcome: AdverseOutcome): RefusedOutcome["findings"] {
 function split(row: Omit<ObjectionRow<never>, "find">, outcome: AdverseOutcome): readonly Raised[] {
   const isRefusal = outcome.kind === "refused";
   const leadsTo = row.leadsTo === "guardable" ? row.leadsTo : outcome.kind;
-  const whole = { leadsTo, why: outcome.why, isWaivable: row.isCheck === true, row: row.name };
+  const whole = {
+    leadsTo,
+    why: outcome.why,
+    isWaivable: row.isCheck === true,
+    row: row.name,
+    ...(outcome.lines && { lines: outcome.lines }),
+  };
   if (isRefusal && row.isCheck && outcome.findings.length > 0)
     return outcome.findings.map((finding) => {
-      const { rule, host, message } = finding;
-      const objection = { ...whole, name: host === null ? rule : `${rule}:${host}`, why: message };
+      const objection = { ...whole, name: nameOfFinding(finding), why: finding.message };
       return { objection, outcome: { ...outcome, findings: [finding] } };
     });
   const inUse = isRefusal ? outcome.broken.filter(({ waiver }) => waiver !== undefined) : [];

@@ -193,6 +193,21 @@ it("New rules that cut a connection are waived by its name", () => {
   expect(planSite(eth0(), eth0(), { ...site, accepted: [name] }).file?.waived).toMatchObject([{ name }]);
 });
 
+it("A closed port of the cluster has one name, although the checks, the rules and the pods' needs all show it", () => {
+  expect(standingOf(planCase({ edits: { [RULES]: table("tcp dport 6443 drop") }, guarded: true }))).toEqual([
+    "closed-port:s1:tcp-6443",
+  ]);
+  expect(standingOf(planCase({ edits: { [RULES]: table("tcp dport 6444 drop") }, guarded: true }))).toEqual(
+    [],
+  );
+});
+
+it("A line that an objection is about is no second objection", () => {
+  expect(standingOf(planCase(WAIVABLE["harmed-programs:lb"] ?? { edits: {} }))).toEqual([
+    "harmed-programs:lb",
+  ]);
+});
+
 describe("What a file names", () => {
   const mounts = (...servers: readonly string[]): Files => ({
     "desk/etc/fstab": servers.map((server) => `${server}:/srv /mnt/${server} nfs defaults 0 0\n`).join(""),

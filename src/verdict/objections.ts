@@ -4,6 +4,7 @@ import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
 import { stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
 import { NOT_READ } from "#model/inputs/index.js";
+import { CLOSED_PORT } from "#model/nodes/index.js";
 import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
 import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
 import {
@@ -39,6 +40,7 @@ import {
   refuseUnownedHops,
   stopAtLines,
 } from "#plan/review/index.js";
+import { DROPPED_FLOWS } from "#plan/uses/index.js";
 import { findMissedFiles } from "./loose-files.js";
 import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
@@ -159,9 +161,9 @@ export const TO_RULES: readonly ObjectionRow<Pick<ReviewedChange, "rules">>[] = 
     isCheck: true,
     find: ({ rules }) => rules.emptiedFirewalld,
   },
-  { name: "closed-port", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.closedPorts },
+  { name: CLOSED_PORT, leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.closedPorts },
   { name: "silenced-vrrp", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.silencedVrrp },
-  { name: "dropped-flows", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.droppedFlows },
+  { name: DROPPED_FLOWS, leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.droppedFlows },
   { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.lostSsh },
 ];
 

@@ -1,5 +1,6 @@
 import { distinctBy } from "#model/index.js";
 import { type Caveat, type Waiver, withWaivers } from "#plan/file/index.js";
+import { isAccepted } from "./lost-uses.js";
 import { listOwnObjections, listWaived } from "./objection.js";
 import type { DecidedChange, VerdictRequest } from "./request.js";
 
@@ -28,6 +29,7 @@ export function recordObjections(
   const file = withWaivers(
     result.file,
     distinctBy(all, ({ name }) => name),
+    (use) => isAccepted(use, accepted, objections),
   );
   return { ...result, objections, file, caveats: file.caveats ?? [] };
 }

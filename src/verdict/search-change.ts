@@ -1,7 +1,9 @@
 import { isSymptom } from "#checks/index.js";
 import { isAdmittedBeforeUfw, loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
 import { withoutReplaced } from "#edit/pins/index.js";
+import { roleOf } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
+import { clusterPortsOn, nameOfClosedPort } from "#model/nodes/index.js";
 import { comparePackets, type PacketComparison, withoutDoubts } from "#plan/differential/index.js";
 import {
   canLeadIn,
@@ -86,8 +88,20 @@ function compareUnderNewRules(
     if (harm.kind !== "dropped" || ports === null || host !== owner || link === undefined) return true;
     return !isAdmittedBeforeUfw(change.after, { host, link, family: familyOf(to.sample) });
   });
-  return { ...packets, losses };
+  return { ...packets, losses: losses.map((loss) => nameClosedPort(loss, change, intent)) };
 }
+
+/** A cluster's port that closes is one loss, whichever nodes, pods and connections show it. */
+function nameClosedPort(loss: Loss, { before }: NetworkEnds, { clusters }: PlanIntent): Loss {
+  const { host, from, owner, use, harm } = loss;
+  const node = owner && before.snapshot.hosts.get(owner);
+  if (!node || use?.port === undefined || harm.kind !== "dropped" || from?.kind === "others") return loss;
+  const isOwn = clusters.some((cluster) => [host, node.id].every((id) => roleOf(cluster, id) !== null));
+  const isNeeded = clusterPortsOn(node).some(({ number }) => number === use.port?.number);
+  return isOwn && isNeeded ? { ...loss, objection: nameOfClosedPort(node.id, use.port) } : loss;
+}
+
+type Loss = PacketComparison["losses"][number];
 
 function raiseToTarget(ends: CheckedEnds): Objected {
   const { request, before, after } = ends;

@@ -28,7 +28,7 @@ export interface Site {
   readonly files?: readonly [Files, Files?];
   /** What a scan found on `a`. The config directory is not scanned then. */
   readonly scanned?: Scan["found"];
-  /** The names for `--accept`. */
+  /** The names for `--accept`. Missing: those of all lost uses. */
   readonly accepted?: readonly string[];
 }
 
@@ -76,7 +76,7 @@ ${fleet}
   };
 }
 
-/** The result of `plan` for those files, with its lost uses accepted. */
+/** The result of `plan` for those files. */
 export function planSite(before: string, after: string, site: Site = {}): PlanResult {
   const connections = (site.connections ?? []).flatMap((text) => {
     const [client, server] = text.split(" ").map((word) => parseIp(word));
@@ -113,12 +113,14 @@ export function planSite(before: string, after: string, site: Site = {}): PlanRe
       } as const;
     };
     const planWith = (accepted: readonly string[]) =>
-      plan({
-        from: open("before"),
-        to: open("after"),
-        accepted,
-        guarded: site.guarded ?? (site.rules ?? site.files)?.[1] !== undefined,
-      });
-    return acceptingLostUses((more) => need(planWith([...(site.accepted ?? []), ...more])));
+      need(
+        plan({
+          from: open("before"),
+          to: open("after"),
+          accepted,
+          guarded: site.guarded ?? (site.rules ?? site.files)?.[1] !== undefined,
+        }),
+      );
+    return site.accepted ? planWith(site.accepted) : acceptingLostUses(planWith);
   });
 }

@@ -134,7 +134,7 @@ describe("A router that is replaced", () => {
     const rule = section("rule", `src lan, dest wan, proto tcp, dest_port ${port}, target REJECT`);
     const { code, stdout } = await swapFor(openwrt("box", ["config forwarding", `${rule}config forwarding`]));
     expect([code, /^No longer reachable: 192.168.1.50 \(haproxy.cfg:1\)/m.test(stdout)], stdout).toEqual([
-      0,
+      isCut ? 3 : 0,
       isCut,
     ]);
   });

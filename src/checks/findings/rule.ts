@@ -30,6 +30,8 @@ export interface Finding {
   readonly code?: string;
   /** Identifies the fault on its host if the message counts or lists other hosts, and so changes with the fleet. Not in JSON output. */
   readonly subject?: string;
+  /** Its name as an objection, if other parts of a plan find the same loss. Not in JSON output. */
+  readonly objection?: string;
   /** One key for each flow or host that it sums up. A finding is not new if all of them were faulty before. Not in JSON output. */
   readonly parts?: readonly string[];
   /** The finding as one row of a table, for faults that many hosts tend to share. Not in JSON output. */
@@ -143,4 +145,9 @@ function keepNew(
 export function foundOfIssue(issue: Issue, severity: FindingSeverity, host: HostId | null): Found {
   const { code, message, source, hint } = issue;
   return { severity, message, host, source, evidence: [`\`${code}\``], wayOut: hint, code };
+}
+
+/** The name by which `--accept` waives a new error. */
+export function nameOfFinding({ objection, rule, host }: Finding): string {
+  return objection ?? (host === null ? rule : `${rule}:${host}`);
 }

@@ -1,5 +1,6 @@
 import { describePort, type Group, grouped, isServicePort } from "#model/index.js";
 import { FAMILIES } from "#model/ip/index.js";
+import { nameOfClosedPort } from "#model/nodes/index.js";
 import { findUnmetPodNeeds, type UnmetNeed, unmetNeeds } from "../facts/cluster-needs.js";
 import { asFiltered, dropLines, type FilteredFlow, isOfPolicy, traceOf } from "../facts/filtered-flows.js";
 import { fewLines } from "../findings/evidence.js";
@@ -47,6 +48,7 @@ function describe(closed: Group<Closed>): Found {
     parts: closed.map(
       ({ flow }) => `${flow.from} ${flow.pod !== undefined} ${node.id} ${port.protocol}/${port.number}`,
     ),
+    objection: nameOfClosedPort(node.id, port),
     subject: `${port.protocol}/${port.number}`,
     message: `The firewall on \`${drop.host}\` blocks ${flow.pod === undefined ? "" : "pods on "}${senders} from reaching ${describePort(port)} on \`${node.id}\`. The port is needed for ${purpose}${isCertain ? "" : " if that node is a server"}.`,
     host: drop.host,

@@ -42,6 +42,13 @@ describe("The name of a connection", () => {
     expect(cut(login, client).file?.waived?.map(({ name }) => name)).toEqual([login, client]);
   });
 
+  it("is one for all hosts that lose the same machine", () => {
+    const site = { more: 1, connections: ["10.0.0.11 10.20.0.5 2049", "10.0.0.13 10.20.0.5 2049"] };
+    expect(planSite(eth0(), COVERED, site).objections).toMatchObject([{ name: "any-to-10.20.0.5" }]);
+    const { file } = planSite(eth0(), COVERED, { ...site, accepted: ["any-to-10.20.0.5"] });
+    expect(file?.waived).toMatchObject([{ name: "any-to-10.20.0.5" }]);
+  });
+
   it("does not override an invariant that requires the traffic", () => {
     const fleet = "invariants: [{ flow: { from: a, to: 10.20.0.5/32 }, expect: delivered, why: storage }]";
     expect(cutConnections(BOTH, fleet).outcome.kind).toBe("refused");
@@ -69,8 +76,8 @@ describe("`plan --accept`", () => {
 
   it("gives a plan that `prove` matches with the checkout, and shows as accepted", async () => {
     const run = open(BRIDGE, { files: [MOUNT] });
-    const { stderr } = await run(PLAN);
-    const hint = /--accept\s+([\w.-]+\d)/.exec(stderr)?.[1];
+    const refused = await run(PLAN);
+    const hint = /--accept\s+([\w.-]+\d)/.exec(refused.stdout)?.[1];
     expect(await run(`${PLAN} --accept ${hint}`)).toMatchObject({ code: 0, stderr: "" });
     const { code, stdout } = await run("prove plan.json --fleet pointsman.yaml");
     expect(code).toBe(0);

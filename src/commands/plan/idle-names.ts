@@ -1,6 +1,6 @@
 import type { CommandContext } from "#output/terminal/index.js";
 import { listAccepted } from "#plan/file/index.js";
-import { invariantOfName } from "#plan/uses/index.js";
+import { invariantOfName, nameForAnyHost } from "#plan/uses/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
 
@@ -18,12 +18,11 @@ export function warnOfIdleNames(
 
 function explainIdle(name: string, { file, objections }: DecidedChange): string | null {
   if (file !== null) return listAccepted(file).includes(name) ? null : "nothing in this plan has that name";
-  const objection = objections.find((each) => each.name === name);
+  const objection = objections.find((each) => each.name === name || nameForAnyHost(each.name) === name);
   if (objection === undefined) {
     const isKind = objections.some((each) => each.row === name || each.name.startsWith(`${name}:`));
     if (isKind) return "it takes the whole name of one objection, not a kind";
-    // The name of a flow removes its objection, and leaves no trace without a plan.
-    return invariantOfName(name) === null ? "none of the objections so far has that name" : null;
+    return "none of the objections so far has that name";
   }
   if (objection.isWaived) return null;
   return invariantOfName(name) === null

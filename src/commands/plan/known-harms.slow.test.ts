@@ -110,7 +110,7 @@ it.each([
 });
 
 it.each([
-  [40, /9 more machines/],
+  [40, /8 more machines/],
   [31, /^(?!.*more machines)/],
 ])(
   "Of %i lost machines and a Ceph monitor, all are listed, the monitor first, and the text says %s",
@@ -121,7 +121,7 @@ it.each([
     ] as const;
     const result = planSite(eth0(), eth0(route("blackhole 10.60.0.0/24")), { files });
     expect([lostOf(result)[0], lostOf(result).length]).toEqual(["10.60.0.10", count + 1]);
-    expect(result.caveats.find(({ uses }) => uses)?.message).toMatch(words);
+    expect(result.caveats.map(({ message }) => message).join()).toMatch(words);
   },
 );
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { renderPlanVerdict } from "#output/results/index.js";
+import { listLostUses } from "#plan/file/index.js";
 import { eth0, planSite, type Site } from "../../../test/builders/loss-site.js";
 import { planFiles } from "../../../test/builders/plan-files.js";
 import { findDoubts } from "./find-doubts.js";
@@ -149,12 +150,13 @@ const PAIRS: Readonly<Record<string, Pair>> = {
 };
 
 describe.each(Object.entries(PAIRS))("If %s,", (_, { path, text, now = eth0(), harmful, harmless, lost }) => {
-  it("the verdict starts with that and names the file, and `--strict` fails", () => {
-    const result = planWith(path, text, now, harmful);
-    expect(result.file?.lostUses?.map(({ effect, name }) => `${effect} ${name}`)).toEqual([lost]);
-    expect(verdictOf(result)[1]).toMatch(/^No longer reachable: /);
-    expect(verdictOf(result)[1]).toContain(`${path}:`);
-    expect(findDoubts(result).join()).toContain(`--accept ${lost.split(" ")[1]}`);
+  it("the change is refused by that name, and with the file", () => {
+    const result = planSite(now, harmful, { files: [{ [path]: text }], accepted: [] });
+    expect(listLostUses(result).map(({ effect, name }) => `${effect} ${name}`)).toEqual([lost]);
+    expect(result).toMatchObject({
+      file: null,
+      objections: [{ name: lost.split(" ")[1], why: expect.stringContaining(`${path}:`), isWaivable: true }],
+    });
   });
 
   it("`--strict` passes with the name that it printed, and the verdict says so", () => {

@@ -1,6 +1,5 @@
 import { expect, it } from "vitest";
 import { planFiles } from "../../../test/builders/plan-files.js";
-import { findDoubts } from "./find-doubts.js";
 
 const FLEET = `version: 1
 name: home
@@ -39,6 +38,7 @@ function move(options: string) {
   return result;
 }
 
+const lossesOf = ({ objections }: ReturnType<typeof move>) => objections.map(({ why }) => why);
 const pinsOf = (options: string) => move(options).caveats.flatMap(({ pins }) => pins ?? []);
 
 it.each([
@@ -74,7 +74,7 @@ it.each([
   ["10.0.0.2(rw) 10.0.0.9(rw)", 0, ""],
 ])("An export to %s has %i stale addresses beside %j", (clients, count, more) => {
   const result = move(`services.nfs.server.exports = "/srv ${clients}"; ${more}`);
-  expect(findDoubts(result, true)).toEqual(Array(count).fill(expect.stringContaining("shared.nix:2")));
+  expect(lossesOf(result)).toEqual(Array(count).fill(expect.stringContaining("shared.nix:2")));
   expect(result.caveats.flatMap(({ pins }) => pins?.kind ?? [])).toEqual(["nfs-export"]);
 });
 
@@ -82,7 +82,7 @@ it("An address that only a guarded step removes is reported too", () => {
   const result = move('networking.extraHosts = "10.0.0.2 a"; networking.localCommands = "set-up CURRENT";');
   expect(result.outcome).toMatchObject({ proved: { kind: "nothing-to-do" } });
   expect(result.caveats.flatMap(({ pins }) => pins?.kind ?? [])).toEqual(["hosts"]);
-  expect(findDoubts(result, true)).toContainEqual(expect.stringContaining("networking.extraHosts"));
+  expect(result.file?.lostUses).toMatchObject([{ key: "networking.extraHosts" }]);
 });
 
 it.each([
@@ -90,5 +90,5 @@ it.each([
   ['services.rke2.extraFlags = [ "--tls-san=10.0.0.2" ];', 0],
   ['services.rke2.extraFlags = [ "--tls-san=a --bind-address=10.0.0.2" ];', 1],
 ])("Only a certificate may keep the old address: %j", (options, count) => {
-  expect(findDoubts(move(options)).filter((doubt) => doubt.includes("10.0.0.2"))).toHaveLength(count);
+  expect(lossesOf(move(options)).filter((loss) => loss.includes("10.0.0.2"))).toHaveLength(count);
 });

@@ -160,10 +160,7 @@ spec:
     ...under("next", storage),
   });
   const { code, text } = await run(folder, PLAN);
-  expect([code, /cuts off 10\.0\.0\.0\/24 \(\S*net\.yaml/i.test(text)], text).toEqual([
-    isCutOff ? 3 : 0,
-    isCutOff,
-  ]);
+  expect([code, text.includes("--accept 10.0.0.0/24")], text).toEqual([isCutOff ? 3 : 0, isCutOff]);
 });
 
 it.each([
@@ -247,7 +244,7 @@ describe("A renumbering under Calico's IPIP", () => {
     async (origin, manifest, objects) => {
       const { code, text } = await run(
         write(manifest, RENUMBERED, collected(objects)),
-        `${PLAN} --snapshot state`,
+        `${PLAN} --snapshot state --accept 10.0.0.0/24`,
       );
       expect(code, text).toBe(0);
       expect(text).toContain(`from ${origin}`);
@@ -266,7 +263,10 @@ describe("A renumbering under Calico's IPIP", () => {
       "hosts/n1/pod-network.yaml": IPIP + node({ IP }),
       "hosts/n1/pins.json": renderScan({ found: [{ place: "Node n2", lines }], unread: [] }),
     });
-    const { text } = await run(write(IPIP, RENUMBERED, state), `${PLAN} --snapshot state`);
+    const { text } = await run(
+      write(IPIP, RENUMBERED, state),
+      `${PLAN} --snapshot state --accept 10.0.0.2/24`,
+    );
     expect(text).toContain("A move also recreates the pods");
     expect(text.includes("Calico settings use addresses")).toBe(isListed);
   });

@@ -1,10 +1,11 @@
 import { findFirewalldFiles } from "#formats/firewalld/index.js";
 import type { HostId } from "#model/index.js";
+import { nameNodePort } from "#model/nodes/index.js";
 import { isOfFirewalld } from "#plan/guarded/index.js";
 import { about, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { withoutAccepted } from "#plan/uses/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
-import { findNewlyClosed, findNewlySilenced, namePort } from "./closed-ports.js";
+import { findNewlyClosed, findNewlySilenced } from "./closed-ports.js";
 import { findLostLinks, findLostPings, MAX_COMPARED_HOSTS } from "./lost-flows.js";
 import { say } from "./messages.js";
 import { findRuledHosts, withRulesOf } from "./with-rules.js";
@@ -25,9 +26,7 @@ export function findRuleHarms(ends: OpenedChange, load: Load): RuleHarms {
   const [old, young] = [loaded(before), loaded(after)];
   const emptied = findEmptiedFirewalld(ends);
   const closed = findNewlyClosed(old, young);
-  const ports = closed.map(
-    ({ host, port }) => `${host}:${namePort(port).toLowerCase().replaceAll(" ", "-")}`,
-  );
+  const ports = closed.map(({ to, port }) => nameNodePort(to, port));
   const findings = findNewlySilenced(old, young);
   return {
     emptiedFirewalld: emptied.length === 0 ? null : about(emptied, refused(say.keepsRunning(emptied))),

@@ -48,7 +48,10 @@ export function refuseHarm(
       const place = source === null ? "" : ` (${formatSource(source)})`;
       return `On ${fewQuoted(hosts)}${place}: ${message} ${hint}`;
     });
-    return about(hosts, refused(reasons.join(" ")));
+    const lines = alike
+      .flat()
+      .flatMap(({ source }) => (source === null ? [] : `${source.file}:${source.line}`));
+    return about(hosts, { ...refused(reasons.join(" ")), lines });
   });
 }
 

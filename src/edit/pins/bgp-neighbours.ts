@@ -26,7 +26,9 @@ export function refuseUnknownNeighbours(
     const old = find(session.oldIp);
     return old === undefined || find(session.newIp) ? [] : { ...session, place: `${old.place}:${old.line}` };
   });
-  return grouped(unknown, ({ router }) => router).map((own) => about([own[0].router], refused(explain(own))));
+  return grouped(unknown, ({ router }) => router).map((own) =>
+    about([own[0].router], { ...refused(explain(own)), lines: own.map(({ place }) => place) }),
+  );
 }
 
 /** A router's scan without the old neighbours whose successors it has already. They must stay for a rollback. */

@@ -5,6 +5,8 @@
  * Not for: flannel's entries (`model/flannel`), or corosync and Ceph (`model/quorum`).
  * Law: everything here follows from a host's state or files, and nothing changes them.
  */
+
+export { CLOSED_PORT, nameNodePort, nameOfClosedPort } from "./closed-port.js";
 export {
   API_PORT,
   apiPortOf,

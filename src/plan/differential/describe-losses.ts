@@ -183,7 +183,7 @@ function storeUse(loss: PacketLoss): readonly LostUse[] {
   const [host, peer] = [nearHostOf(loss), peerOf(loss)];
   const what = nameNamed(loss);
   // A network has a name like that of guests, which waives no connection from it.
-  const name = clientsOf(loss) ? `${host}-${what}` : nameOfFlow(use.host && host, peer);
+  const name = loss.objection ?? (clientsOf(loss) ? `${host}-${what}` : nameOfFlow(use.host && host, peer));
   const named = { name, what, ...storeEvidence(use.evidence) };
   if ("was" in harm)
     return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];

@@ -73,6 +73,8 @@ export interface PacketLoss extends PacketClass {
   /** The host that has the destination address. */
   readonly owner: HostId | undefined;
   readonly allowedBy: Invariant | null;
+  /** The name of the objection that stands for it, if that is not the name of its flow. */
+  readonly objection?: string;
   /** The listeners at the destination that no other machine reaches afterwards. */
   readonly closes?: readonly ListenerUse[];
 }

@@ -136,8 +136,8 @@ export function loginOf({ use, owner }: Pick<PacketLoss, "use" | "owner">): stri
 }
 
 /** The name by which `--accept` allows the loss of traffic in use: in a plan, at pre-flight and in a gate. */
-export function nameOfLoss(loss: PacketClass & Pick<PacketLoss, "owner">): string {
-  return loginOf(loss) ?? nameOfFlow(nearHostOf(loss), peerOf(loss));
+export function nameOfLoss(loss: PacketClass & Pick<PacketLoss, "owner" | "objection">): string {
+  return loss.objection ?? loginOf(loss) ?? nameOfFlow(nearHostOf(loss), peerOf(loss));
 }
 
 /** The network of clients that the far end stands for, if any. */

@@ -38,12 +38,10 @@ export {
 export { changesIpv6, listIpv6Hosts } from "./ipv6-hosts.js";
 export {
   describePlace,
-  isCertainHarm,
   type LostUse,
   listLostUses,
   listUnreachable,
   nameLostUse,
-  nameOfFile,
   namesLoss,
 } from "./lost-uses.js";
 export { newFileMode } from "./new-file-mode.js";

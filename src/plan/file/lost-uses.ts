@@ -34,16 +34,6 @@ export const lostUseSchema = z.strictObject({
 /** A use that a plan harms. */
 export type LostUse = z.infer<typeof lostUseSchema>;
 
-/** Whether the loss is an objection. A possible one is a note. */
-export function isCertainHarm({ effect }: Pick<LostUse, "effect">): boolean {
-  return effect !== "may-cut-off";
-}
-
-/** The name that accepts all that a file names, on every host, as in `file:/etc/hosts`; null if the evidence is no file. */
-export function nameOfFile({ place, line }: Pick<LostUse, "place" | "line">): string | null {
-  return line === undefined ? null : `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
-}
-
 interface WithLosses {
   readonly caveats?: readonly {
     readonly uses?: readonly LostUse[];

@@ -2,7 +2,7 @@ import { sha256OfJson } from "#model/index.js";
 import { besideMatrices, encodePlan, UNCOMPILED, type WithMatrices } from "./encode-plan.js";
 import type { PlanFix } from "./fix-schema.js";
 import type { GuardedStep } from "./guarded-schema.js";
-import { type LostUse, listLostUses, listUnreachable, nameOfFile } from "./lost-uses.js";
+import { type LostUse, listLostUses, listUnreachable } from "./lost-uses.js";
 import { listNotCovered } from "./not-covered.js";
 import { type PlanFile, planFileSchema } from "./schema.js";
 import { completeMatrices, shortenMatrices } from "./stored-matrices.js";
@@ -36,12 +36,13 @@ export function withCaveats(plan: PlanFile, added: Readonly<NonNullable<PlanFile
   return seal({ ...plan, phases: shortenMatrices(plan.phases), caveats });
 }
 
-/** Records what was waived, and marks the uses among that as accepted. */
-export function withWaivers(plan: PlanFile, waived: readonly Waiver[]): PlanFile {
-  const mark = (use: LostUse): LostUse =>
-    waived.some(({ name }) => name === use.name || name === nameOfFile(use))
-      ? { ...use, isAccepted: true }
-      : use;
+/** Records what was waived, and marks the uses that this accepts. */
+export function withWaivers(
+  plan: PlanFile,
+  waived: readonly Waiver[],
+  isAccepted: (use: LostUse) => boolean,
+): PlanFile {
+  const mark = (use: LostUse): LostUse => (isAccepted(use) ? { ...use, isAccepted: true } : use);
   const caveats = (plan.caveats ?? []).map((each) =>
     each.uses ? { ...each, uses: each.uses.map(mark) } : each,
   );

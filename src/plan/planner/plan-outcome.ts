@@ -90,6 +90,8 @@ interface ObjectionName {
   readonly name?: string;
   /** The hosts, ports or files that it is about, if each is an objection of its own. */
   readonly subjects?: readonly string[];
+  /** The lines of other programs' files that it is about, as `FILE:LINE`. */
+  readonly lines?: readonly string[];
 }
 
 /** The answer of `plan`. Only `proved`, `guarded` and `nothing-to-do` are plans. */

@@ -9,9 +9,12 @@
 export { listUses } from "./list-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
 export {
+  DROPPED_FLOWS,
   invariantOfName,
   isNameOfLogin,
   markAccepted,
+  nameForAnyHost,
+  nameOfDroppedPings,
   nameOfFlow,
   nameOfInvariant,
   nameOfLogin,

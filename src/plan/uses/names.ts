@@ -9,6 +9,20 @@ export function nameOfFlow(host: HostId | null, peer: Ip): string {
   return `${host ?? ANY}-to-${formatIp(peer)}`;
 }
 
+/** The name of the same flow from any host; null for a name of another kind. */
+export function nameForAnyHost(name: string): string | null {
+  const peer = parseIp(/.-to-([^-]+)$/.exec(name)?.[1] ?? "");
+  return peer === null ? null : nameOfFlow(null, peer);
+}
+
+/** The name of the pings to an address that new firewall rules drop. */
+export function nameOfDroppedPings(address: string): string {
+  return `${DROPPED_FLOWS}:${address}`;
+}
+
+/** The kind of that name. */
+export const DROPPED_FLOWS = "dropped-flows";
+
 /** The name of an SSH login, such as `n1-ssh-from-10.6.1.5`. It is not that of the flow, so that accepting another port locks no one out. */
 export function nameOfLogin(host: HostId, client: Ip): string {
   return `${host}-ssh-from-${formatIp(client)}`;

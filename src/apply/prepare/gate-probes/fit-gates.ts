@@ -2,6 +2,7 @@ import { describeReadings, type JournalNote, type RunProgram } from "#apply/engi
 import { type Failure, ok, type Result, type Snapshot } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
+import { openAccepted } from "../program/accepted-cells.js";
 import { nameOfCell } from "../program/gates.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { surveyWorkloads, WORKLOADS } from "../workloads/survey-workloads.js";
@@ -34,7 +35,7 @@ export async function fitGates(
   const { readings, notes } = await measureBefore(cells, hosts.measure, program.fix === undefined ? 3 : 1);
   const steps = await nameSwitchPorts(ready.plan.switchSteps ?? [], program.hosts, hosts.sessionOf);
   const target = ready.states.at(-1) ?? ready.states[0];
-  const probed = withSwitchSteps(expectProbed(program, probes, readings), steps, target);
+  const probed = withSwitchSteps(openAccepted(expectProbed(program, probes, readings), ready), steps, target);
   const hasBalancers = workloads.some(({ balanced = [] }) => balanced.length > 0);
   const covered = workloads.length === 0 ? [] : [noteWorkloads(probed, hasBalancers)];
   return ok({ program: probed, notes: [...notes, ...covered] });

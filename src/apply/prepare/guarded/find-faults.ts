@@ -1,5 +1,5 @@
 import { describeReadings } from "#apply/engine/index.js";
-import { buildCheckInput, type Finding, runChecks } from "#checks/index.js";
+import { buildCheckInput, type Finding, nameOfFinding, runChecks } from "#checks/index.js";
 import { attempt, grouped, type HostId, ok, type Snapshot } from "#model/index.js";
 import { type Ip, parseIp } from "#model/ip/index.js";
 import type { VrrpInstance } from "#model/pools/index.js";
@@ -21,6 +21,8 @@ export interface Lesson {
   /** The cells of the gates that follow. */
   readonly ahead: readonly Cell[];
   readonly findStated: FindStated;
+  /** The names of the objections that the operator has accepted. Missing: none. */
+  readonly accepted?: readonly string[];
   /** The peers whose advertisements the hosts' rules must pass; missing if none is known. */
   readonly vrrp?: readonly VrrpInstance[] | undefined;
 }
@@ -56,12 +58,14 @@ function compareStates(lesson: Lesson): readonly string[] {
   return lost.length === 0 ? [] : [say.forecast(describeReadings(readings, MAX_LINES))];
 }
 
-function findErrors(snapshot: Snapshot, { findStated, vrrp }: Lesson): readonly Finding[] {
+function findErrors(snapshot: Snapshot, { findStated, vrrp, accepted = [] }: Lesson): readonly Finding[] {
   const isExempt = (from: HostId, to: string): boolean => mayStop(findStated(from, to));
   const given = { snapshot, fleet: null, configurations: new Map(), issues: [], booted: null, isExempt };
   const input = buildCheckInput({ ...given, vrrp }, buildStraightEvaluator);
 
-  return runChecks(input).filter(({ severity }) => severity === "error");
+  return runChecks(input).filter(
+    (finding) => finding.severity === "error" && !accepted.includes(nameOfFinding(finding)),
+  );
 }
 
 function identityOf({ rule, host, subject, message }: Finding): string {

@@ -103,6 +103,7 @@ function checkFleet(
     failed: hasPassed ? [] : phase.expected,
     ahead: [...new Map(ahead.map((cell) => [nameOfCell(cell), cell])).values()],
     findStated: readInvariants(invariantsOf(run.read.plan), now),
+    accepted: run.accepted,
     vrrp: run.read.plan.guarded?.vrrp,
   });
 }

@@ -56,7 +56,8 @@ export function findStaleAddresses(ends: NetworkEnds): RefusedOutcome | null {
     );
   });
   const subjects = stale.map(({ host, name }) => `${host}:${name.replace(/^-+/, "")}`);
-  return stale.length === 0 ? null : about(subjects, refused(refusal.stale(stale)));
+  const lines = stale.map(({ source }) => `${source.file}:${source.line}`);
+  return stale.length === 0 ? null : about(subjects, { ...refused(refusal.stale(stale)), lines });
 }
 
 /** kube-proxy opens node ports only on addresses in the networks of `nodeport-addresses`. */
