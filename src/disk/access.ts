@@ -1,5 +1,7 @@
-import { constants, fchmodSync, fchownSync, fstatSync, realpathSync, statSync } from "node:fs";
+import { chmodSync, constants, fchmodSync, fchownSync, fstatSync, realpathSync, statSync } from "node:fs";
 import { dirname, sep } from "node:path";
+import { tryRead } from "#model/index.js";
+import { resolveInside } from "./resolve-inside.js";
 
 /** Who may use a file. A `uid` of -1 leaves the owner as it is; chown(2). */
 export interface Access {
@@ -36,6 +38,22 @@ export function accessOfCopy(source: string, copy: string): Access {
 /** Whether some who can enter `home` cannot read a file. */
 export function isPrivateSource(path: string, home: string): boolean {
   return (accessOfCopy(path, realpathSync(home) + sep).mode & constants.S_IROTH) === 0;
+}
+
+/** Whether any of these files exists and is closed to other users. What is made from them must be closed too. */
+export function isAnyPrivate(paths: readonly string[]): boolean {
+  return paths.some((path) => {
+    const mode = tryRead(() => statSync(path).mode);
+    return mode !== null && (mode & constants.S_IROTH) === 0;
+  });
+}
+
+/** Leaves a file of a tree to its owner, if it exists. Someone else's file stays as it is. */
+export function closeToOthers(path: string, tree: string): void {
+  succeeds(() => {
+    const target = resolveInside(tree, path);
+    chmodSync(target, statSync(target).mode & ~(GROUP | OTHERS));
+  });
 }
 
 /** Only root can give a file away. If its group cannot be kept either, the new group gets no more than everybody had. */

@@ -5,7 +5,7 @@
  * Not for: logs that only grow, or the insides of a lab.
  * Law: a file is whole or absent, stays inside its tree, and never becomes more readable.
  */
-export { isPrivateSource } from "./access.js";
+export { closeToOthers, isAnyPrivate, isPrivateSource } from "./access.js";
 export { packagePath } from "./package-path.js";
 export { resolveExisting, resolveInside } from "./resolve-inside.js";
 export { beginFile, type FilePlace, removeFile, writeFile } from "./write-file.js";

@@ -401,6 +401,7 @@ export { parseServerUrl, type ServerUrl } from "./server-url.js";
 export { addedSans, movedEndpoint, movedHolder } from "./settings/endpoint.js";
 export { needsFiles, needsRestart, settingKind, settingProbe, settingsBetween } from "./settings/kinds.js";
 export { withDefinitions } from "./shell-definitions.js";
+export { hasDigest, isSlowDigest, slowDigestOf } from "./slow-digest.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
 export { statesAddress } from "./states-address.js";

@@ -1,5 +1,5 @@
 import { maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
-import { attempt, ok, type Snapshot, sha256Of } from "#model/index.js";
+import { attempt, hasDigest, ok, type Snapshot } from "#model/index.js";
 import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
 import { openPlannedTree } from "./planned-tree.js";
@@ -21,7 +21,7 @@ export function readGuardedTexts(plan: PlanFile, fleetFile: string, start: Snaps
     if (source === null) continue;
     const read = attempt(() => (tree.ok ? ok(tree.value.read(source.path)) : tree));
     const text = read.ok ? read.value : null;
-    if (text === null || sha256Of(text) !== source.sha256) stale.add(source.path);
+    if (text === null || !hasDigest(text, source.sha256)) stale.add(source.path);
     else if (maskForReview(at, text)?.includes(SECRET_MARK) === false) texts.set(source.path, text);
   }
   return { texts, stale: [...stale] };

@@ -1,6 +1,13 @@
 import { originalTree } from "#formats/secrets/index.js";
-import { type Failure, type FileTexts, ok, overlayTree, type Result, sha256Of } from "#model/index.js";
-import { fileDigest } from "#plan/file/index.js";
+import {
+  type Failure,
+  type FileTexts,
+  hasDigest,
+  ok,
+  overlayTree,
+  type Result,
+  sha256Of,
+} from "#model/index.js";
 import {
   deriveSnapshot,
   type Network,
@@ -36,7 +43,7 @@ function findHeldTexts({ behind = [], digests }: AppliedFiles, { before, after }
     .filter(({ path, text }) => maskedDigest(start, path) !== (text === null ? null : sha256Of(text)));
   const newer = Object.entries(digests).filter(
     ([path, digest]) =>
-      !path.endsWith(".nix") && fileDigest(start, path) !== digest && fileDigest(target, path) === digest,
+      !path.endsWith(".nix") && !hasDigest(start.read(path), digest) && hasDigest(target.read(path), digest),
   );
   return new Map([
     ...newer.map(([path]) => [path, target.read(path)] as const),

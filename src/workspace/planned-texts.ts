@@ -3,10 +3,10 @@ import {
   attempt,
   type ConfigurationTree,
   type Failure,
+  hasDigest,
   ok,
   type Result,
   type Snapshot,
-  sha256Of,
 } from "#model/index.js";
 import { type ChangedFile, lastingStepsOf, type PlanFile, type PlannedText } from "#plan/file/index.js";
 import { locateEnds } from "./locate-ends.js";
@@ -75,7 +75,7 @@ function maskTexts(texts: PlannedText): PlannedText {
 function findText(trees: readonly ConfigurationTree[], path: string, digest: string | null): string | null {
   if (digest === null) return "";
   const texts = trees.flatMap((tree) => tree.read(path) ?? []);
-  return texts.find((text) => sha256Of(text) === digest) ?? null;
+  return texts.find((text) => hasDigest(text, digest)) ?? null;
 }
 
 /** A file that already has its new text matches the plan's target. */
@@ -83,5 +83,5 @@ function isNeitherEnd(tree: ConfigurationTree, { path, before, after }: ChangedF
   const text = tree.read(path);
   // The plan has no digest for a file that the host does not read at one end, although it may be in the file tree.
   if (before === null) return false;
-  return ![before, after].includes(text === null ? null : sha256Of(text));
+  return ![before, after].some((digest) => hasDigest(text, digest));
 }

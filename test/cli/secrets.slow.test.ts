@@ -1,12 +1,12 @@
 import { execFileSync } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { chmodSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { openNetwork } from "#commands/index.js";
+import { edit, openNetwork, planChange } from "#commands/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { maskTree } from "#formats/secrets/index.js";
-import type { ConfigFormat, Issue } from "#model/index.js";
+import { type ConfigFormat, type Issue, need, sha256Of } from "#model/index.js";
 import { treeOf } from "../contract/files.js";
 import { runHere } from "./in-process.js";
 import { snapshotFiles, writeFiles } from "./snapshot-files.js";
@@ -164,6 +164,7 @@ describe("No secret of a file", () => {
     [`trace ${FLEET} a 10.0.0.2`, "delivered"],
     [`edit ${FLEET} --change change.yaml`, MASKED],
     [`edit ${FLEET} --change move.yaml`, `-t ${MASKED} --node-ip 10.0.0.22`],
+    [`edit ${FLEET} --change change.yaml --json`, "address 10.0.0.1/23"],
     [PLAN, MASKED],
     [`${PLAN} --json -o out/plan.json`, ""],
     ["prove out/plan.json --fleet fleet.yaml", "Proved"],
@@ -188,11 +189,74 @@ describe("No secret of a file", () => {
     expect(texts.join()).toContain(`token=${MASKED}`);
     expect(texts.join()).not.toContain(MARKER);
   });
+
+  it("can be guessed from a plain digest in a plan or a runbook", async () => {
+    const texts = [
+      readFileSync(join(folder, "out/plan.json"), "utf8"),
+      await printed("show out/plan.json --runbook --fleet fleet.yaml"),
+      await printed("show out/plan.json --runbook --fleet missing/fleet.yaml"),
+      await printed("show out/plan.json --verbose"),
+    ].join();
+    expect(texts).toContain("a/interfaces");
+    for (const text of Object.values(textsOf(FILES)))
+      for (const version of [text, text.replace("/24", "/23")])
+        expect(texts).not.toContain(sha256Of(version).slice(0, 12));
+  });
+
+  it("can be replaced without the plan noticing", async () => {
+    const { "b/lan.yaml": text = "" } = textsOf(FILES);
+    writeFiles(folder, { "b/lan.yaml": text.replace(MARKER, "other4711") });
+    const { code } = await runHere(folder, `prove out/plan.json ${FLEET}`.split(" "));
+    writeFiles(folder, { "b/lan.yaml": text });
+    expect(code).toBe(7);
+  });
+
+  it("is in the edits that the library returns", () => {
+    const [file, change] = [join(folder, "fleet.yaml"), join(folder, "change.yaml")];
+    const request = { from: { kind: "fleet", file }, change } as const;
+    for (const edits of [need(edit(request)), need(planChange(request)).edits]) {
+      const text = JSON.stringify([edits, [...edits.tree]]);
+      expect(text).toContain("10.0.0.1/23");
+      expect(text).not.toContain(MARKER);
+    }
+  });
+});
+
+describe("A plan, its runbook and its report", () => {
+  const write = async (name: string): Promise<readonly number[]> => {
+    await printed(`${PLAN} -o out/${name}.json --runbook out/${name}.md`);
+    await printed(`report --plan out/${name}.json -o out/${name}.html`);
+    return ["json", "md", "html"].map((type) => statSync(join(folder, `out/${name}.${type}`)).mode & 0o077);
+  };
+
+  it("are private only if one of their sources is", async () => {
+    const usual = statSync(join(folder, "fleet.yaml")).mode & 0o077;
+    expect(await write("open")).toEqual([usual, usual, usual]);
+    chmodSync(join(folder, "b/lan.yaml"), 0o600);
+    expect(await write("closed")).toEqual([0, 0, 0]);
+  });
+
+  it.each([
+    ["is refused", "changes:\n  - renumber: { a: 10.0.0.3 }\n"],
+    ["cannot be read", "changes: ["],
+  ])("do not outlast a later change that %s, but other files do", async (_, changes) => {
+    await write("old");
+    writeFiles(folder, { "out/bad.yaml": `version: 1\n${changes}`, "out/mine.json": '{"phases":[]}' });
+    const bad = `plan ${FLEET} --change out/bad.yaml`;
+    expect(await printed(`${bad} -o out/old.json --runbook out/old.md`)).toContain(
+      "Removed the earlier plan",
+    );
+    await printed(`${bad} -o out/mine.json --runbook out/old.html`);
+    const left = ["old.json", "old.md", "old.html", "mine.json"].filter((name) =>
+      existsSync(join(folder, "out", name)),
+    );
+    expect(left).toEqual(["old.html", "mine.json"]);
+  });
 });
 
 describe("A file that has to work", () => {
-  it.each(["--diff", "--json"])("keeps its secrets: `edit %s`", async (option) => {
-    const text = await printed(`edit ${FLEET} --change change.yaml ${option}`);
+  it("keeps its secrets: `edit --diff`", async () => {
+    const text = await printed(`edit ${FLEET} --change change.yaml --diff`);
     expect(text).toContain(`wpa-psk ${MARKER} ${MARKER}`);
     expect(text).not.toContain(MASKED);
   });

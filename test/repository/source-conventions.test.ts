@@ -108,7 +108,7 @@ describe("Each shipped file", () => {
     const pure = FILES.filter((path) =>
       /^src\/(?:model|formats|simulate|checks|plan|edit|verdict|monitor|hosts\/discover)\//.test(path),
     );
-    const random = /Math\.random|(?<!import \{ createHash \} from )"(?:node:)?crypto"/;
+    const random = /Math\.random|(?<!import \{ (?:createHash|scryptSync) \} from )"(?:node:)?crypto"/;
     expect(pure.filter((path) => random.test(readFileSync(join(ROOT, path), "utf8")))).toEqual([]);
   });
 });

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { GuardedFile } from "#apply/engine/index.js";
 import { maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
-import { err, hostId, ok, sha256Of } from "#model/index.js";
+import { err, hostId, ok, sha256Of, slowDigestOf } from "#model/index.js";
 import { programWith } from "../../../test/builders/run-examples.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
@@ -214,4 +214,40 @@ it.each([OPEN, CONFIG])(
 
 it("A guarded step refuses such a file, because its undo would activate the new text", async () => {
   expect(await write({ ...OPEN, own: move(OPEN.copied), isGuarded: true })).toMatch(/config\.yaml differs/);
+});
+
+describe("A file whose plan has only a slow digest", () => {
+  const OLD = "token: hush\nnode-ip: 10.0.0.1\n";
+
+  /** The digests that the host is told to expect, in two steps that write one file. */
+  async function expected(own: string, copies: readonly string[], sessionOf = HERE): Promise<unknown> {
+    const scratch = makeScratch();
+    onTestFinished(scratch.remove);
+    const path = join(scratch.path, "config.yaml");
+    writeFileSync(path, own);
+    const program = buildProgram({ hosts: 1, phases: 2 });
+    const phases = program.phases.map((phase, index) => {
+      const [old, text] = index === 0 ? [OLD, move(OLD)] : [move(OLD), `${OLD}debug: true\n`];
+      const persist = [{ kind: "file", path, before: slowDigestOf(old), text } as const];
+      return { ...phase, steps: [{ host: hostId("h1"), forward: [], revert: [], persist }] };
+    });
+    const known = new Map(copies.map((text) => [slowDigestOf(text), text]));
+    const fitted = await fitFiles({ ...program, phases }, sessionOf, known);
+    if (!fitted.ok) return fitted.error.more.join();
+    const items = fitted.value.program.phases.flatMap(({ steps }) => steps.flatMap(({ persist }) => persist));
+    return items.map((item) => "before" in item && item.before);
+  }
+
+  it("is checked on its host by the SHA-256 of the checkout's text, or of its own", async () => {
+    const plain = [sha256Of(OLD), sha256Of(move(OLD))];
+    expect(await expected(OLD, [OLD])).toEqual(plain);
+    expect(await expected(OLD, [])).toEqual(plain);
+    expect(await expected(OLD, [OLD], noShell)).toEqual(plain);
+  });
+
+  it("stops the run if its secret has changed there, or if neither text can be read", async () => {
+    for (const copies of [[OLD], []])
+      expect(await expected(OLD.replace("hush", "other"), copies)).toContain("differs from the copy");
+    expect(await expected(OLD, [], noShell)).toContain("is not readable");
+  });
 });

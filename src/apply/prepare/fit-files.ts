@@ -15,7 +15,17 @@ import {
   SECRET_MARK,
 } from "#formats/secrets/index.js";
 import { askHost, inParallel, type SessionOf, TOOL_PATH } from "#hosts/probe/index.js";
-import { err, type Failure, type HostId, ok, type Result, sha256Of } from "#model/index.js";
+import {
+  err,
+  type Failure,
+  groupBy,
+  type HostId,
+  hasDigest,
+  isSlowDigest,
+  ok,
+  type Result,
+  sha256Of,
+} from "#model/index.js";
 import { type FileVersions, keepComments } from "./keep-comments.js";
 import { type FileMisfit, say } from "./messages.js";
 
@@ -43,14 +53,16 @@ elif [ -x "$folder/" ]; then echo 'sum -'; fi`;
  * @param copies the plan's old texts by digest, as far as the checkout still has them.
  */
 export async function fitFiles(
-  program: RunProgram,
+  planned: RunProgram,
   sessionOf: SessionOf,
   copies: ReadonlyMap<string, string> = new Map(),
 ): Promise<Result<FittedFiles, Failure>> {
+  const program = withPlainDigests(planned, copies);
+  const known = new Map([...copies.values()].map((text) => [sha256Of(text), text]));
   const files = listFirstWrites(program).filter(({ item }) => needsOldFile(item));
   const found = await inParallel(files, 32, async ({ host, item }) => {
     const own = await readOwn(sessionOf, host, item);
-    return { host, item, isRead: own !== null, fitted: fitFile(item, own, copies.get(item.before ?? "")) };
+    return { host, item, isRead: own !== null, fitted: fitFile(item, own, known.get(item.before ?? "")) };
   });
   const misfits = found.flatMap(({ host, item, fitted }) =>
     fitted.ok ? [] : [{ host, path: item.path, why: fitted.error }],
@@ -61,6 +73,18 @@ export async function fitFiles(
   return ok({
     program: patchFiles(program, (file) => patches.get(file) ?? {}),
     checks: unread.length > 0 ? [say.filesUnread(unread)] : [],
+  });
+}
+
+/** A host checks a file by its SHA-256, which a plan does not tell if it has a secret. The old text does, or that of an earlier step. */
+function withPlainDigests(program: RunProgram, copies: ReadonlyMap<string, string>): RunProgram {
+  const written = program.phases.flatMap(({ steps }) => steps.flatMap(filesOf));
+  const byPath = groupBy(written, ({ path }) => path);
+  return patchFiles(program, ({ path, before }) => {
+    if (!isSlowDigest(before)) return {};
+    const texts = (byPath.get(path) ?? []).map(textOf);
+    const text = copies.get(before) ?? texts.find((each) => hasDigest(each, before));
+    return text === undefined || text === null ? {} : { before: sha256Of(text) };
   });
 }
 
@@ -108,8 +132,10 @@ function fitFile(
 ): Result<FilePatch, FileMisfit> {
   const isMarked = hasMarks(item);
   if (item.before === undefined) return err("unplaced");
-  if (own === null) return isMarked ? err("unread") : ok({});
+  if (own === null) return isMarked || isSlowDigest(item.before) ? err("unread") : ok({});
   if (own.digest === null && item.before !== null) return err("missing");
+  if (isSlowDigest(item.before) && hasDigest(own.text, item.before))
+    return ok({ before: sha256Of(own.text) });
   // A host that was booted from the copies, as in a rehearsal, has the marks itself.
   if (own.digest === item.before) return isMarked && own.digest === null ? err("unplaced") : ok({});
   return fitWritten(item, own) ?? fitCopy(item, own, known ?? maskSecrets(item.path, own.text));

@@ -70,7 +70,7 @@ function describeRefusal(made: MadePlan, { guarded }: OwnRequest, context: Comma
 
 /** Keeps standard output free for the report or the events. */
 function printingToNotes(context: CommandContext): CommandContext {
-  const print: CommandContext["print"] = async (text, file) =>
-    file === undefined ? context.terminal.write([...text].join("")) : context.print(text, file);
+  const print: CommandContext["print"] = async (text, file, place) =>
+    file === undefined ? context.terminal.write([...text].join("")) : context.print(text, file, place);
   return { ...context, print, style: context.terminal.style, isWatched: false };
 }

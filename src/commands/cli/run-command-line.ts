@@ -45,9 +45,9 @@ export async function runCommandLine(
   const sink = streamSink(stdout);
   const printer =
     (isExact: boolean): CommandContext["print"] =>
-    (text, file = STANDARD_OUTPUT) => {
+    (text, file = STANDARD_OUTPUT, place = undefined) => {
       const given = typeof text === "string" ? [text] : text;
-      if (file !== STANDARD_OUTPUT) return writeOutputFile(file, isExact ? given : madeSafe(given));
+      if (file !== STANDARD_OUTPUT) return writeOutputFile(file, isExact ? given : madeSafe(given), place);
       return printTo(isExact && stdout.isTTY !== true ? sink : (chunk) => sink(terminalText(chunk)), given);
     };
   const context: CommandContext = {

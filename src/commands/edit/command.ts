@@ -74,8 +74,7 @@ async function runEdit(options: EditOptions, context: CommandContext): Promise<v
   );
   const isRefused = result.refusals.length > 0;
   if (output !== undefined) await writeEditedCopy(output, result, { fleetFile: file, from });
-  const isPatch = options.diff === true || options.json === true;
-  const view = (isPatch ? patchView : editView)(result, { from: from ?? file, change });
+  const view = (options.diff === true ? patchView : editView)(result, { from: from ?? file, change });
   await printEdits(view, options, context);
   if (!isRefused) return;
   if (output !== undefined)

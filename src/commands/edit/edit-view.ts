@@ -1,24 +1,40 @@
-import type { EditedFleet } from "#edit/change-file/index.js";
+import type { EditedFleet, EditResult } from "#edit/change-file/index.js";
 import { maskAsConfig, maskForReview, SECRET_MARK } from "#formats/secrets/index.js";
 import type { RequestedWork } from "#model/index.js";
 import { type EditView, renderDiff } from "#output/results/index.js";
 
 type Names = Pick<EditView, "from" | "change">;
 
-/** The edits for display: secrets are masked, with a note if that makes the diff unusable as a patch. */
-export function editView(result: EditedFleet, names: Names): EditView {
-  const patch = patchView(result, names);
-  const copied = [...result.details.requested.values()].flatMap(({ files }) => files);
-  const places = new Map(copied.map(({ path, at }) => [path.normalize(), at]));
-  const mask = (path: string, text: string): string => {
-    const at = places.get(path.normalize());
-    return (at === undefined ? maskAsConfig(path, text) : maskForReview(at, text)) ?? `${SECRET_MARK}\n`;
-  };
-  const files = patch.files.map((file) => ({
+/** What the library returns of an edited fleet: the edits alone, without secrets. */
+export function toEditResult({ before: _, after: __, details, ...edits }: EditedFleet): EditResult {
+  const mask = buildMask(details);
+  const tree = new Map([...edits.tree].map(([path, text]) => [path, mask(path, text)]));
+  return { ...edits, files: maskFiles({ details, files: edits.files }), tree };
+}
+
+function maskFiles({ details, files }: Pick<EditedFleet, "details" | "files">): EditedFleet["files"] {
+  const mask = buildMask(details);
+  return files.map((file) => ({
     ...file,
     before: mask(file.path, file.before),
     after: mask(file.path, file.after),
   }));
+}
+
+function buildMask({ requested }: EditedFleet["details"]): (path: string, text: string) => string {
+  const copied = [...requested.values()].flatMap(({ files }) => files);
+  const places = new Map(copied.map(({ path, at }) => [path.normalize(), at]));
+  return (path, text) => {
+    if (text === "") return text;
+    const at = places.get(path.normalize());
+    return (at === undefined ? maskAsConfig(path, text) : maskForReview(at, text)) ?? `${SECRET_MARK}\n`;
+  };
+}
+
+/** The edits for display: secrets are masked, with a note if that makes the diff unusable as a patch. */
+export function editView(result: EditedFleet, names: Names): EditView {
+  const patch = patchView(result, names);
+  const files = maskFiles(result);
   if (renderDiff(files) === renderDiff(patch.files)) return patch;
   const hidden = files.flatMap(({ path, before, after, status }) =>
     before === after && status === undefined ? [`Only secrets change in \`${path}\`.`] : [],
@@ -26,7 +42,7 @@ export function editView(result: EditedFleet, names: Names): EditView {
   return { ...patch, files, notes: [...patch.notes, MASKED, ...hidden] };
 }
 
-/** The edits with unmasked text, only for `edit --diff` and `edit --json`, whose patch must apply. */
+/** The edits with unmasked text, only for `edit --diff`, whose patch must apply. */
 export function patchView(result: EditedFleet, names: Names): EditView {
   const { files, refusals, notes, unchecked } = result;
   const hosts = result.hosts.map((each) => ({ ...each, host: each.host.id }));

@@ -23,6 +23,7 @@ import {
 } from "#output/terminal/index.js";
 import { FLEET_FILE } from "#workspace/index.js";
 import { addMeasureOption, keepMeasurement } from "../verify/keep-measurement.js";
+import { closeCopies } from "./close-copies.js";
 import { initFleet } from "./init.js";
 import { initFromFiles, isFleetOfFiles } from "./init-from-files.js";
 import { readInventory } from "./read-inventory.js";
@@ -127,8 +128,9 @@ async function findFleet(
   const state = new Map<string, string>();
   for (const [path, text] of result.files) {
     if (path.startsWith(`${result.snapshot}/`)) state.set(relative(result.snapshot, path), text);
-    else await writeOutputFile(path, [text], { tree: "." });
+    else await writeOutputFile(path, [text], { tree: ".", isPrivate: result.privateFiles.includes(path) });
   }
+  closeCopies(".", result.privateFiles);
   await addOutputFiles(result.snapshot, state);
   for (const path of result.removed) removeCopy(path);
   context.exitWith(result.isWhole ? EXIT.done : EXIT.notMeasured);

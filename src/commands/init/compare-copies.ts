@@ -36,12 +36,10 @@ export function compareCopies(
   const written: CopiedFile[] = [];
   const notes: CopyNote[] = [];
   for (const copy of copies) {
-    const current = readHere(folder, copy.path);
-    const forms = current === null ? [] : [current, maskSecrets(copy.path, current)];
-    if (forms.includes(copy.text)) continue;
-    const isEdited = current !== null && !forms.some((text) => sha256Of(text) === digests[copy.path]);
-    notes.push({ kind: current === null ? "added" : isEdited ? "kept" : "changed", path: copy.path });
-    if (!isEdited) written.push(copy);
+    const kind = compareCopy(copy, readHere(folder, copy.path), digests[copy.path]);
+    if (kind === null) continue;
+    notes.push({ kind, path: copy.path });
+    if (kind !== "kept") written.push(copy);
   }
   const hosts = new Set([...copies.map(({ path }) => hostOf(path)), ...removedHosts]);
   const held = new Set(copies.map(({ path }) => path));
@@ -54,6 +52,20 @@ export function compareCopies(
     removed,
     notes: [...notes, ...removed.map((path): CopyNote => ({ kind: "removed", path }))],
   };
+}
+
+/** null if there is nothing to do. A copy that is still as it was written is also replaced if it has a secret that is masked now. */
+function compareCopy(
+  copy: CopiedFile,
+  current: string | null,
+  digest: string | undefined,
+): CopyNote["kind"] | null {
+  if (current === null) return "added";
+  if (current === copy.text) return null;
+  if (sha256Of(current) === digest) return "changed";
+  const masked = maskSecrets(copy.path, current);
+  if (masked === copy.text) return null;
+  return sha256Of(masked) === digest ? "changed" : "kept";
 }
 
 function hostOf(path: string): string {

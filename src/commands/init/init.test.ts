@@ -132,3 +132,14 @@ describe("A copy whose placeholder was replaced with the secret", () => {
     expect(compareCopies(folder, [moved], digests).written).toEqual([moved]);
   });
 });
+
+describe("A copy with a secret that is masked now", () => {
+  const old = "# ipmi admin:hush\nauto eth0\n";
+  const copy = { path: "interfaces", text: "# ipmi admin:secret-not-copied\nauto eth0\n" };
+
+  it("is replaced if an earlier release copied it, but not if the operator filled the secret in", () => {
+    writeFileSync(join(folder, copy.path), old);
+    expect(compareCopies(folder, [copy], { interfaces: sha256Of(old) }).written).toEqual([copy]);
+    expect(compareCopies(folder, [copy], { interfaces: sha256Of(copy.text) }).written).toEqual([]);
+  });
+});

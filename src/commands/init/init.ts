@@ -23,6 +23,7 @@ import {
   sha256Of,
 } from "#model/index.js";
 import { FLEET_FILE, newSnapshotFolder, readNamedFile } from "#workspace/index.js";
+import { listPrivateCopies } from "./close-copies.js";
 import { type ComparedCopies, compareCopies } from "./compare-copies.js";
 import { buildIsExported } from "./exported-routers.js";
 import { findFleet, type SearchResult } from "./find-fleet.js";
@@ -63,6 +64,8 @@ export interface InitRequest {
 export interface InitResult {
   /** By path relative to the working directory. */
   readonly files: ReadonlyMap<string, string>;
+  /** The copies of files that other users of their hosts cannot read, also those that need not be written. */
+  readonly privateFiles: readonly string[];
   /** Copies of files that their hosts do not have any more. */
   readonly removed: readonly string[];
   readonly summary: string;
@@ -194,7 +197,8 @@ export function write(
   const named = (request.hosts ?? []).map((name) => parseDestination(name)?.ssh);
   const isWhole = silent.every(({ name }) => updated.value.down.includes(name) && !named.includes(name));
   const silences = silent.map(({ why }) => why);
-  return ok({ files, removed: copies.removed, summary, snapshot, isWhole, silences, silent });
+  const privateFiles = listPrivateCopies(found.fleet.hosts.map(({ id, survey }) => [id, survey]));
+  return ok({ files, privateFiles, removed: copies.removed, summary, snapshot, isWhole, silences, silent });
 }
 
 /** What happens to the copies of the hosts' files, and the digests to compare them with next time. */

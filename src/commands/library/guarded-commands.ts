@@ -1,11 +1,12 @@
 import { z } from "zod";
-import { type EditResult, toEditResult } from "#edit/change-file/index.js";
+import type { EditResult } from "#edit/change-file/index.js";
 import { err, type Failure, failure, ok, type Result } from "#model/index.js";
 import { TEMPORARY_KINDS } from "#plan/search/index.js";
 import { type EditRequest, edit as editFiles, type FleetSource } from "#workspace/index.js";
 import { check as checkSource } from "../check/check.js";
 import { type CollectRequest, collect as collectHosts } from "../collect/collect.js";
 import { type DiagnoseRequest, diagnose as diagnosePastes } from "../diagnose/diagnose.js";
+import { toEditResult } from "../edit/edit-view.js";
 import { matrix as evaluateMatrix, type MatrixRequest } from "../matrix/matrix.js";
 import { plan as planEnds } from "../plan/plan.js";
 import { type PlanChangeRequest, planChange as planChangeFile } from "../plan/plan-change.js";

@@ -5,7 +5,7 @@ import {
   replayWhole,
 } from "#apply/prepare/index.js";
 import { SECRET_MARK } from "#formats/secrets/index.js";
-import { isFromUtf16, need } from "#model/index.js";
+import { isFromUtf16, isSlowDigest, need } from "#model/index.js";
 import {
   describeStaleFiles,
   type NewText,
@@ -97,7 +97,8 @@ function newTextOf(
   { path: source, after: sha256 }: PlanFile["files"][number],
   found: PlannedText | undefined,
 ): NewText {
-  if (found?.after == null && sha256 !== null) return { kind: "missing", source, sha256 };
+  if (found?.after == null && sha256 !== null && !isSlowDigest(sha256))
+    return { kind: "missing", source, sha256 };
   if (found === undefined || found.after === null || isFromUtf16(found.after))
     return { kind: "hidden", source };
   const { before, after: text, hasNewSecret } = found;

@@ -20,12 +20,11 @@ import {
   usageFailure,
   withProgress,
 } from "#output/terminal/index.js";
-import { type PlanFile, streamPlanFile, type Ways } from "#plan/file/index.js";
+import type { PlanFile, Ways } from "#plan/file/index.js";
 import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
-import { buildRunbook } from "./build-runbook.js";
 import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
 import { warnOfIdleNames } from "./idle-names.js";
@@ -33,6 +32,7 @@ import { findOutdated } from "./outdated.js";
 import { planOpened } from "./plan.js";
 import { findStart, readEnds } from "./plan-ends.js";
 import type { PlanOptions } from "./plan-options.js";
+import { noteOldOutputs, writeOutputs } from "./plan-outputs.js";
 import { adviseOnNoPlan, printPlan, repeatVerdict } from "./print-plan.js";
 import { refreshStart, replaceOldSnapshot } from "./refresh-start.js";
 import { type Attendance, settleWithOperator } from "./settle-with-operator.js";
@@ -60,6 +60,20 @@ export async function makePlan(
   context: CommandContext,
 ): Promise<MadePlan | null> {
   refuseSameFile(given);
+  const removeOldOutputs = noteOldOutputs(given, context);
+  let made: MadePlan | null = null;
+  try {
+    made = await planAndWrite(given, context);
+    return made;
+  } finally {
+    if (made === null) removeOldOutputs();
+  }
+}
+
+async function planAndWrite(
+  given: PlanOptions & { readonly offersGuarded?: boolean },
+  context: CommandContext,
+): Promise<MadePlan | null> {
   const options = await chooseStart(given, context);
   const known = { ...options, isSnapshotNamed: given.snapshot !== undefined };
   const stale = findOutdated(known);
@@ -90,8 +104,7 @@ export async function makePlan(
   const isAccepted = passesStrict(result, options, context);
   await writeCounterexampleScript(options, result, context);
   const fleet = options.fleet ?? "pointsman.yaml";
-  if (options.output !== undefined) await context.print(streamPlanFile(file), options.output);
-  if (options.runbook !== undefined) await context.printExact(buildRunbook(file, fleet), options.runbook);
+  await writeOutputs(file, options, context);
   const ways = waysOf(result);
   const view = () => viewPlan(file, ways);
   const readTexts = () => readPlannedTexts(file, fleet, result.change.before.snapshot);

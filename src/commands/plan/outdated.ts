@@ -1,7 +1,7 @@
 import { dirname } from "node:path";
-import { attempt, type Failure, ok } from "#model/index.js";
+import { attempt, type Failure, hasDigest, ok } from "#model/index.js";
 import { findLaterRun } from "#output/terminal/index.js";
-import { fileDigest, lastingStepsOf, type PlanFile } from "#plan/file/index.js";
+import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import {
   findUnsynced,
   maskedDigest,
@@ -77,7 +77,7 @@ export function findOtherFiles(
   const tree = known.size === 0 ? null : openTree(fleet, from);
   if (!tree?.ok) return [];
   const differs = ([path, digest]: HeldFile): boolean =>
-    ![fileDigest(tree.value, path), maskedDigest(tree.value, path)].includes(digest);
+    !hasDigest(tree.value.read(path), digest) && maskedDigest(tree.value, path) !== digest;
   const others = attempt(() => ok([...known].filter(differs)));
   return others.ok ? others.value : [];
 }

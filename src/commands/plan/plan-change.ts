@@ -1,7 +1,8 @@
-import { type EditResult, toEditResult } from "#edit/change-file/index.js";
+import type { EditResult } from "#edit/change-file/index.js";
 import { type Failure, ok, type Result } from "#model/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import { changeLive, type FleetSource, type LiveSource, leaveOut, openNetwork } from "#workspace/index.js";
+import { toEditResult } from "../edit/edit-view.js";
 import { editRunning } from "./edit-running.js";
 import { planOpened } from "./plan.js";
 import type { PlanChoices } from "./plan-request.js";

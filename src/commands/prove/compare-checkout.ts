@@ -1,5 +1,5 @@
 import { dirname } from "node:path";
-import { attempt, err, type Failure, type Fleet, hostId, ok, type Result, sha256Of } from "#model/index.js";
+import { attempt, err, type Failure, type Fleet, hasDigest, hostId, ok, type Result } from "#model/index.js";
 import {
   comparePlanParts,
   type PartDifference,
@@ -135,7 +135,7 @@ function hasNewTexts({ files }: PlanFile, { fleetFile, from }: PlannedTree): boo
   const tree = openTree(fleetFile, from);
   const isNew = ({ path, before, after }: PlanFile["files"][number]): boolean => {
     const text = tree.ok && before !== null && before !== after ? tree.value.read(path) : null;
-    return text !== null && sha256Of(text) === after;
+    return text !== null && hasDigest(text, after);
   };
   const found = attempt(() => ok(files.some(isNew)));
   return found.ok && found.value;

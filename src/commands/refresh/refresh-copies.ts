@@ -3,6 +3,7 @@ import { chooseConfiguration, copyOf, type HostSurvey, withoutModules } from "#h
 import { type Fleet, type HostId, sha256Of } from "#model/index.js";
 import { orFail } from "#output/terminal/index.js";
 import { maskedDigest, openFolderTree } from "#workspace/index.js";
+import { closeCopies, listPrivateCopies } from "../init/close-copies.js";
 import { compareCopies } from "../init/compare-copies.js";
 import type { InitFindings } from "../init/findings.js";
 import { writeFiles } from "../sync/sync-files.js";
@@ -75,15 +76,16 @@ export async function refreshCopies(copies: SurveyedCopies): Promise<readonly st
   const { written, removed } = compareCopies(folder, held, comparable);
   const tree = orFail(openFolderTree(folder));
   // The operator may have put the real values in the place of the marks.
-  const withSecrets = written.map(({ path, text }) => ({
-    path,
-    text: withSecretsOf(path, tree.read(path) ?? "", text) ?? text,
-  }));
+  const withSecrets = written.map(({ path, text }) => {
+    const own = tree.read(path) ?? "";
+    return { path, text: sha256Of(own) === known[path] ? text : (withSecretsOf(path, own, text) ?? text) };
+  });
   const files = [...withSecrets, ...removed.map((path) => ({ path, text: null }))];
   await writeFiles(
     folder,
     files.map((file) => ({ kind: "behind", ...file })),
   );
+  closeCopies(folder, listPrivateCopies(copies.surveys));
   const digests = Object.fromEntries(held.map(({ path, text }) => [path, sha256Of(text)]));
   await updateFindings(folder, { digests, states: {} });
   return files.map(({ path }) => path);

@@ -1,5 +1,6 @@
-import { resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { type Command, Option } from "commander";
+import { isAnyPrivate } from "#disk/index.js";
 import {
   addSourceOptions,
   type CommandContext,
@@ -10,7 +11,7 @@ import {
   stateFolder,
   usageFailure,
 } from "#output/terminal/index.js";
-import { findWorkingState } from "#workspace/index.js";
+import { findWorkingState, type NetworkSource } from "#workspace/index.js";
 import { type ReportRequest, report } from "./report.js";
 
 interface ReportOptions
@@ -80,20 +81,35 @@ async function runReport(options: ReportOptions, context: CommandContext): Promi
   const hasNetwork =
     (snapshot ?? fleet ?? tree) !== undefined ||
     (files.plan ?? run ?? files.diagnosis ?? files.watch) === undefined;
+  const network = hasNetwork ? readSource(options, context) : null;
   const made = orFail(
     report({
       ...files,
-      ...(hasNetwork && { network: readSource(options, context) }),
+      ...(network && { network }),
       ...(run !== undefined && { run: nameRun(run, options) }),
       isBrief: brief,
       redacts: redact !== undefined,
       hides: typeof redact === "string" ? redact.split(",").map((word) => word.trim()) : [],
     }),
   );
+  const isPrivate = redact === undefined && hasPrivateSource(run, inputs, network);
   if (output.length === 0) await context.print(made[format ?? "markdown"]);
-  for (const file of output)
-    await context.print(made[format ?? (/\.html?$/i.test(file) ? "html" : "markdown")], file);
+  for (const file of output) await context.print(made[format ?? formatOf(file)], file, { isPrivate });
   context.note(made.warnings.map((warning) => `Warning: ${warning}\n`).join(""));
+}
+
+function formatOf(file: string): "html" | "markdown" {
+  return /\.html?$/i.test(file) ? "html" : "markdown";
+}
+
+/** A journal is always private. */
+function hasPrivateSource(
+  run: ReportOptions["run"],
+  inputs: readonly string[],
+  network: NetworkSource | null,
+): boolean {
+  const state = network !== null && "directory" in network ? [join(network.directory, "wiring.json")] : [];
+  return run !== undefined || isAnyPrivate([...inputs, ...state]);
 }
 
 const EXAMPLES = `

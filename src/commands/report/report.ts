@@ -1,5 +1,5 @@
 import type { MaskedTree } from "#formats/secrets/index.js";
-import { attempt, type Failure, ok, type Result, sha256Of } from "#model/index.js";
+import { attempt, type Failure, hasDigest, ok, type Result } from "#model/index.js";
 import {
   buildPage,
   redactPage,
@@ -68,5 +68,5 @@ function pathsOf(files: readonly ChangedFile[]): readonly string[] {
 function hasOtherText(tree: MaskedTree, { path, before, after }: ChangedFile): boolean {
   if (before === null || after === null) return false;
   const text = attempt(() => ok(tree.readOriginal(path)));
-  return !text.ok || text.value === null || ![before, after].includes(sha256Of(text.value));
+  return !text.ok || ![before, after].some((digest) => hasDigest(text.value, digest));
 }

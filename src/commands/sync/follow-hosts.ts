@@ -5,6 +5,7 @@ import { copyOf, describeState, type HostSurvey, withPorts } from "#hosts/discov
 import { type HostId, type Snapshot, sha256Of, tryRead } from "#model/index.js";
 import { lastingStepsOf, type PlanFile } from "#plan/file/index.js";
 import { loadSnapshot } from "#workspace/index.js";
+import { closeCopies, listPrivateCopies } from "../init/close-copies.js";
 import { findKnownFindings, type InitFindings } from "../init/findings.js";
 import type { DifferingFile, RunEnd } from "./sync-files.js";
 import { updateFindings } from "./update-findings.js";
@@ -47,6 +48,7 @@ export async function recordRun(
 ): Promise<void> {
   const findings = findKnownFindings(run.directory);
   if (findings === null) return;
+  closeCopies(run.directory, listPrivateCopies(run.surveys));
   const old = loadSnapshot(snapshots.old);
   const now = loadSnapshot(snapshots.now);
   const states = old.ok && now.ok ? followStates(run, findings, old.value.snapshot, now.value.snapshot) : {};

@@ -52,7 +52,7 @@ export async function writeFiles(directory: string, files: readonly DifferingFil
   for (const { path, text } of files.filter((file) => file.kind === "behind")) {
     const stored = pathOnDisk(path, directory);
     if (text === null) removeFile(join(directory, stored), directory);
-    else await addOutputFiles(directory, new Map([[stored, text]]));
+    else await addOutputFiles(directory, new Map([[stored, text]]), { accessOf: () => ({}) });
     if (text !== null && path in known) digests[path] = sha256Of(maskSecrets(path, text));
   }
   const removed = files.flatMap((file) => (file.kind === "behind" && file.text === null ? file.path : []));

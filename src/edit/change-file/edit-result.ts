@@ -42,8 +42,3 @@ export interface EditedFleet {
 
 /** The edits alone. The two networks are left out, because a plan between them would miss the details of the change. */
 export type EditResult = Omit<EditedFleet, "before" | "after" | "details">;
-
-/** What the library returns of an edited fleet. */
-export function toEditResult({ before: _, after: __, details: ___, ...edits }: EditedFleet): EditResult {
-  return edits;
-}

@@ -8,6 +8,6 @@
 
 export { editFleet } from "./edit.js";
 export type { HostRefusal } from "./edit-hosts.js";
-export { type EditedFleet, type EditResult, type FileEdit, toEditResult } from "./edit-result.js";
+export type { EditedFleet, EditResult, FileEdit } from "./edit-result.js";
 export type { SourceFile, SourceFiles } from "./granting.js";
 export type { ConfigurationEdit } from "./listed-edits.js";

@@ -18,7 +18,19 @@ const FORMS = [
   /\bauth "([^"\n]+)"/dg,
   // HAProxy's statistics page, and OSPF in FRR.
   /\b(?:stats[ \t]{1,40}auth[ \t]{1,40}[^\s:]{1,99}:|message-digest-key \d{1,3} md5 )(\S+)/dg,
+  // A data source name of Go, a header with a key, a bot of Telegram, and a login that is piped to Redis.
+  /:([^\s:@]{1,200})@(?:tcp|unix)?\(/dg,
+  /\bX-[A-Za-z-]{0,40}(?:Token|Key|Secret|Password): ?([^\s"'\\]+)/dg,
+  /\/bot\d{1,20}:([\w-]+)/dg,
+  /\b(?:echo|printf)(?: -[en]{1,2})? \\?["']?AUTH ([^\s"'\\]+)/dg,
+  // keepalived, also within one line of braces.
+  /\bauth_pass[ \t]{1,40}["']?([^\s"'}]+)/dg,
+  // An environment variable of a pod.
+  /\bname["']?: ?["']?[\w-]{0,60}(?:pass|secret|token|key)[\w-]{0,20}["']?,?\s{1,99}["']?value["']?: ?["']?([^\r\n"'}]+)/dgi,
 ];
+
+/** kube-vip's `bgp_peers` and `--bgppeers`: `ADDRESS:AS:PASSWORD:MULTIHOP`, with commas between the peers. */
+const BGP_PEER = /(?:(?<![\w.])\d{1,3}(?:\.\d{1,3}){3}|\]):\d{1,10}:([^\s:,"']+)/dg;
 
 /** Keys of WireGuard, and long hexadecimal ones. */
 const RANDOM = /(?<![\w+/-])(?:[A-Za-z\d+/]{43}=(?![\w+/=])|(?:0x)?[\da-fA-F]{32,}(?![\w-]))/g;
@@ -34,7 +46,8 @@ export function findKnown(text: string): readonly Span[] {
 
 /** Finds the secrets that have a known form. */
 export function findByForm(text: string): readonly Span[] {
-  const formed = FORMS.flatMap((form) =>
+  const forms = /bgp_?peers/i.test(text) ? [...FORMS, BGP_PEER] : FORMS;
+  const formed = forms.flatMap((form) =>
     matchesOf(form, text).flatMap(({ 1: value = "", indices }) => {
       const span = indices?.[1];
       return span === undefined || isPlain(value) ? [] : [span];

@@ -12,12 +12,15 @@ const TECHNICAL =
 /** Finds words that nothing names as a secret, but that no person would choose as a name: `hT7xq2Lm`, `hunter2024`. */
 export function findByLook(text: string): readonly Span[] {
   const spanOf = ({ 0: word, index }: RegExpExecArray): Span => [index, index + word.length];
-  const odd = matchesOf(/[^\s"'`=:,;<>()[\]{}|\\]+/g, text).filter(({ 0: word }) => looksSecret(word));
+  const odd = matchesOf(/(?:(?!&\w{1,40}=)[^\s"'`=:,;<>()[\]{}|\\]){1,9999}/g, text).filter(({ 0: word }) =>
+    looksSecret(word),
+  );
   return odd.length === 0 ? [] : without(odd.map(spanOf), matchesOf(PUBLIC, text).map(spanOf));
 }
 
 function looksSecret(word: string): boolean {
   if (isPlain(word) || /^(?:\$|\/\/)|^[\da-f-]{36}$/.test(word)) return false;
+  if (/^(?:[A-Z][a-z]{2,20}[-_.]){2,9}\d{4,9}$/.test(word)) return true;
   // Letters of random case, and words with a number and a sign.
   if (
     (word.match(/[a-z][A-Z]/g)?.length ?? 0) * 3 >= Math.max(word.length, 9) ||

@@ -39,6 +39,8 @@ export function findByName(text: string): readonly Span[] {
 
 function findValue(text: string, name: string, start: number): Value | null {
   if (name.includes(SECRET_MARK) || (name !== "-t" && evaluateName(name) === "plain")) return null;
+  // keepalived calls a kind of authentication `PASS`.
+  if (text.endsWith("auth_type ", start)) return null;
   const end = start + name.length;
   if (name.startsWith("-")) return findValueOfFlag(text, name, end);
   const [sign, before] = [matchAt(SIGN, text, end), text[start - 1] ?? " "];

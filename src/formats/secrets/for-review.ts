@@ -4,10 +4,11 @@ import { findInSetting } from "./by-name.js";
 import { findInArguments, nameBefore } from "./in-arguments.js";
 import { findInComment } from "./in-comments.js";
 import { findByPlace, findInDirectives } from "./in-directives.js";
-import { findInLines } from "./in-lines.js";
+import { findInKeepalived } from "./in-keepalived.js";
+import { findInLines, findInRemark } from "./in-lines.js";
 import { type Certainty, findInScript } from "./in-scripts.js";
 import { findInYaml } from "./in-yaml.js";
-import { findSecrets, isSecretFile, syntaxOf } from "./mask.js";
+import { findInQuotedRemarks, findSecrets, isSecretFile, syntaxOf } from "./mask.js";
 import { onlySoundsSecret } from "./names.js";
 import { findWithin, type Span, withMarks } from "./spans.js";
 
@@ -102,5 +103,6 @@ function findInDataLine(line: string, certainty: Certainty): readonly Span[] {
   const named = findInDirectives(line);
   // The value of a setting may go on in further lines, and may start or end with any character.
   const whole = named.length > 0 && /^[^=\n]{1,99}=|\n/.test(line) ? findInSetting(line) : [];
-  return [...named, ...whole, ...findInArguments(line)];
+  const guessed = certainty === "guessed" ? [...findInRemark(line), ...findInQuotedRemarks(line)] : [];
+  return [...named, ...whole, ...findInArguments(line), ...findInKeepalived(line, certainty), ...guessed];
 }

@@ -1,6 +1,6 @@
 import { findKnown } from "./by-form.js";
 import { evaluateName, isPlain, onlySoundsSecret } from "./names.js";
-import { findGroups, findWithin, type Span } from "./spans.js";
+import { findGroups, findWithin, matchesOf, type Span } from "./spans.js";
 
 /** The options, or the places, in which programs take a secret without saying so. Both are patterns. */
 const ARGUMENTS: readonly (readonly [program: string, before: string])[] = [
@@ -9,6 +9,7 @@ const ARGUMENTS: readonly (readonly [program: string, before: string])[] = [
   ["login|mongo(?:sh|dump|restore)?|racadm|useradd|usermod", "-p"],
   ["ldap(?:search|add|modify|delete|whoami|passwd)", "-w"],
   ["snmp(?:get|set|walk|trap|bulk)[a-z]{0,4}", "-[cAX]"],
+  ["check_snmp", "-[CAX]"],
   ["openssl", "-k|-pass(?:in|out)"],
   ["smbclient|rpcclient|net ads|lftp", "-[uU](?= \\S{1,99}[%,])"],
   ["node\\.session\\.auth\\.password(?:_in)?", "-v"],
@@ -16,6 +17,7 @@ const ARGUMENTS: readonly (readonly [program: string, before: string])[] = [
   ["rabbitmqctl|wpa_passphrase", `(?:add_user|change_password|wpa_passphrase) (?:"[^"]{1,99}"|\\S{1,99})`],
   ["vault", "login|unseal"],
   ["nmcli|vtysh", "(?<!service )[\\w.-]{0,40}(?:password|psk|secret|authentication-key)(?: md5| clear)?"],
+  ["ipmi-[a-z]{1,20}|ipmipower", "-p"],
   ["identified", "by|BY"],
   ["create secret", "--from-literal[= ][\\w.-]{1,99}"],
 ];
@@ -28,18 +30,32 @@ const PLACES = ARGUMENTS.map(([program, before]) => ({
   ),
 }));
 
+const ANY_PROGRAM = new RegExp(PLACES.map(({ program }) => program.source).join("|"), "i");
+
 /** `${DB_PASSWORD:-X}`. */
 const DEFAULT_VALUE = /\$\{\w{0,60}(?:pass|secret|token|psk|_key)\w{0,20}:?[-=]([^}$]{1,500})\}/dgi;
 
 /** Finds the secrets of one command, or of a line of any file that may hold one, by their name, form or place. */
 export function findInArguments(line: string): readonly Span[] {
-  const placed = PLACES.flatMap(({ program, value }) => {
+  const named = [...findKnown(line), ...findGroups(DEFAULT_VALUE, line)];
+  return [...named, ...findAfterPrograms(line)].filter((span) => !isOtherValue(line, span));
+}
+
+/** Finds the secrets that known programs take, as in `redis-cli -a X`, wherever a text quotes such a command. */
+export function findPlaced(text: string): readonly Span[] {
+  if (!ANY_PROGRAM.test(text)) return [];
+  return matchesOf(/[^\r\n]+/g, text).flatMap(({ 0: line, index }) =>
+    findAfterPrograms(line)
+      .filter((span) => !isOtherValue(line, span))
+      .map(([start, end]): Span => [index + start, index + end]),
+  );
+}
+
+function findAfterPrograms(line: string): readonly Span[] {
+  return PLACES.flatMap(({ program, value }) => {
     const start = line.search(program);
     return start === -1 ? [] : findWithin(line, [start, line.length], (rest) => findGroups(value, rest));
   });
-  return [...findKnown(line), ...placed, ...findGroups(DEFAULT_VALUE, line)].filter(
-    (span) => !isOtherValue(line, span),
-  );
 }
 
 const FILE =

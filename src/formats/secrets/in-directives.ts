@@ -13,19 +13,16 @@ const ROUTING = /^(?:cookie|(?:large-)?community(?:-list)?)$/;
 const PLACES = [
   // SNMP, as switches and YAML write it. A BGP community starts with a digit or a bracket, or follows a verb.
   /(?:^[ \t]{0,40}|snmp[\w-]{0,9} |option )community[ \t=:]{1,9}["']?([^\s"'(]+)/dgim,
-  // upsmon.conf(5), a user of Redis, a login of Docker or Squid, and a data source name of Go.
+  // upsmon.conf(5), a user of Redis, and a login of Docker or Squid.
   /^MONITOR(?:[ \t]+\S+){3}[ \t]+(\S+)/dgm,
   /(?<=^user [^\n]{1,200} >)(\S+)/dgm,
   /\b(?:auth["']?[ \t]?[:=][ \t]?["']?|login=[^\s:]{1,99}:)([^\s"',]+)/dg,
-  /:([^\s:@]{1,200})@(?:tcp|unix)?\(/dg,
   // A login of monit, the gossip key of Consul, and HAProxy's check of Redis.
   /(?:\ballow [a-z][\w-]{0,40}:(?![\da-f]{0,4}:)"?|\bencrypt"? ?[=:] ?"|\bAUTH\\ )([^\s"\\]+)/dg,
   // The value is on the next line.
   /(?:password|secret|token|psk)s?[ \t]{0,9}=[ \t]{0,9}(?:(?:"""|\[)\s{1,99}"?|\r?\n[ \t]{1,99})([^\s"=]+)(?=["\r\n]|$)/dgi,
   // RIP and NHRP in FRR.
   /\b(?:authentication string|nhrp authentication) (\S+)/dg,
-  // An environment variable of a pod.
-  /\bname["']?: ?["']?[\w-]{0,60}(?:pass|secret|token|key)[\w-]{0,20}["']?,?\s{1,99}["']?value["']?: ?["']?([^\r\n"'}]+)/dgi,
 ];
 
 /** Words between a keyword and its secret. */

@@ -1,11 +1,15 @@
 import { findByForm } from "./by-form.js";
 import { findByName, findInSetting } from "./by-name.js";
+import { findPlaced } from "./in-arguments.js";
 import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
+import { findInKeepalived } from "./in-keepalived.js";
+import { findInProse } from "./in-prose.js";
 import { holdsSecrets } from "./names.js";
 import { type Finder, findWithin, matchAt, matchesOf, type Span } from "./spans.js";
 
-const COMMENT = /^[^\S\r\n]*[#;][^\r\n]*/gm;
+/** keepalived and FRR also start a comment with `!`. In a command that goes on, that sign negates an option. */
+const COMMENT = /^[^\S\r\n]*(?:[#;]|(?<!\\\r?\n[ \t]{0,99})!(?![ \t]{0,9}-))[^\r\n]*/gm;
 /** Where lines need no `=`: before any section, and in those of Proxmox VE's firewall. */
 const FREE_GROUP = /^(?:$|options|rules|aliases|ipset|group)/i;
 /** A line with those that a backslash joins to it. */
@@ -34,7 +38,7 @@ export function findInLines(text: string, findInOwnLine?: Finder): readonly Span
       return holdsSecrets(group) ? findInSecretGroup(line) : findInLine(line);
     }),
   );
-  return [...comments, ...found, ...findByForm(code)];
+  return [...comments, ...found, ...findByForm(code), ...findPlaced(code)];
 }
 
 /** Replaces comments with spaces. In a unit, a continued line resumes after comments; systemd.syntax(7). */
@@ -61,7 +65,8 @@ export function findInOutput(text: string): readonly Span[] {
     findWithin(text, span, (line) => (isSentence(line) ? [] : findInStatement(line))),
   );
   const keys = matchesOf(REJECTED_KEY, text).map(({ 0: key, index }): Span => [index, index + key.length]);
-  return [...settings, ...keys, ...findByName(text), ...findByForm(text), ...findQuotedCommands(text)];
+  const commands = [...findPlaced(text), ...findQuotedCommands(text)];
+  return [...settings, ...keys, ...findByName(text), ...findByForm(text), ...commands];
 }
 
 function isSentence(line: string): boolean {
@@ -102,7 +107,9 @@ function findInLine(line: string): readonly Span[] {
   if (LISTS_LINKS.test(line)) return [];
   return [
     ...findInStatement(line),
-    ...(COMMAND.test(line) ? [] : [...findByName(line), ...findInRemark(line)]),
+    ...(COMMAND.test(line)
+      ? []
+      : [...findByName(line), ...findInRemark(line), ...findInKeepalived(line, "guessed")]),
   ];
 }
 
@@ -116,10 +123,18 @@ function findInStatement(line: string): readonly Span[] {
   );
 }
 
-/** A comment after a setting. If it contains a quote or backslash it may be part of a value, and is searched as one. */
-function findInRemark(line: string): readonly Span[] {
+/** Where free text starts that is no comment: a description, an alias, or a remark of keepalived. */
+const FREE_TEXT = /(?<=(?<!\S)(?:description|alias)[ \t=])|(?<=\S[ \t]{1,200})! (?!-)/i;
+
+/** A comment after a setting. If it contains a quote or backslash it may be part of a value, so only words of it are masked. */
+export function findInRemark(line: string): readonly Span[] {
   const at = line.search(/(?<=\S[ \t]{1,200})#/);
-  return at === -1 || /["'\\]/.test(line.slice(at)) ? [] : findWithin(line, [at, line.length], findInComment);
+  const free = line.search(FREE_TEXT);
+  const findAfterSign = /["'\\]/.test(line.slice(at)) ? findInProse : findInComment;
+  return [
+    ...(at === -1 ? [] : findWithin(line, [at, line.length], findAfterSign)),
+    ...(free === -1 ? [] : findWithin(line, [free, line.length], findInProse)),
+  ];
 }
 
 /** A line in a section that is not a setting may be the rest of a command or key. It is masked like an unknown command. */

@@ -1,5 +1,6 @@
 import { findInCommands, findInExec } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
+import { findInDirectives } from "./in-directives.js";
 import { findInLines } from "./in-lines.js";
 import { evaluateName, holdsSecrets, isSecretSetting, listsInterfaces } from "./names.js";
 import { findWithin, matchAt, type Span, without } from "./spans.js";
@@ -12,6 +13,9 @@ export function findInOption(path: readonly string[], value: string): readonly S
   if (isSecretOption(path, value)) return [[0, value.length]];
   const name = path.at(-1) ?? "";
   if (/^Exec[A-Z]/.test(name)) return findInExec(value);
+  // The file of a daemon such as FRR or snmpd, in its own grammar.
+  if (path.at(-3) === "services" && /^(?:config|configText|extraConfig)$/.test(name))
+    return [...findInLines(value), ...findInDirectives(value)];
   return COMMAND_OPTION.test(name) ? findInCommands(value) : findInLines(value);
 }
 

@@ -4,6 +4,7 @@ import { findInArguments, isOtherValue } from "./in-arguments.js";
 import { findInCommands, isKnownProgram, splitProgram } from "./in-commands.js";
 import { findInComment } from "./in-comments.js";
 import { findAfterKeywords, findInDirectives } from "./in-directives.js";
+import { findInProse } from "./in-prose.js";
 import { findGroups, findWithin, type Span, without } from "./spans.js";
 import { type Command, type CommandWord, splitCommands } from "./split-commands.js";
 
@@ -107,7 +108,7 @@ function guessInCommand(text: string, command: Command): readonly Span[] {
 function guessInComment(comment: string): readonly Span[] {
   const isCommand = /\s--?[a-zA-Z]/.test(comment) && findAfterKeywords(comment).length === 0;
   if (!isCommand) return [...findInComment(comment), ...findByLook(comment)];
-  return findInScript(comment.replaceAll("#", " "), "guessed");
+  return [...findInScript(comment.replaceAll("#", " "), "guessed"), ...findInProse(comment)];
 }
 
 function spanOf({ words }: { readonly words: readonly CommandWord[] }): Span {

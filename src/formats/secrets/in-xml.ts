@@ -1,5 +1,5 @@
 import { findKnown } from "./by-form.js";
-import { findInComment } from "./in-comments.js";
+import { findInComment, findInDescription } from "./in-comments.js";
 import { isSecretSetting } from "./names.js";
 import { findWithin, matchesOf, type Span } from "./spans.js";
 
@@ -32,6 +32,7 @@ function findInTag(tag: string): readonly Span[] {
 
 function findInValue(name: string, value: string): readonly Span[] {
   if (isSecretSetting(name, value.trim())) return [[0, value.length]];
+  if (/^(?:description|short|prefix)$/.test(name)) return findInDescription(value);
   // A list of blocked networks has many thousands of these.
   return /^[\s\d./-]{0,31}$/.test(value) ? [] : findKnown(value);
 }

@@ -1,4 +1,5 @@
 import { findKnown } from "./by-form.js";
+import { findPlaced } from "./in-arguments.js";
 import { findInComment } from "./in-comments.js";
 import {
   evaluateName,
@@ -86,7 +87,7 @@ export function findInYaml(text: string): readonly Span[] {
   }
   endValue(scan);
   const ofPorts = matchesOf(BY_PORT, text).map(({ 0: map, index }): Span => [index, index + map.length]);
-  return without([...scan.found, ...findKnown(text)], ofPorts);
+  return without([...scan.found, ...findKnown(text), ...findPlaced(text)], ofPorts);
 }
 
 function evaluateKey(key: string): NameEvaluation {

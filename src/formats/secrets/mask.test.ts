@@ -192,3 +192,84 @@ describe("A Kubernetes Secret in a manifest", () => {
     expect(maskSecrets("app.yaml", text).match(/cG9z|hunter|10\.0\.0\.5/g)).toEqual(["10.0.0.5"]);
   });
 });
+
+describe("A password that nothing names", () => {
+  it.each([
+    "ipmi admin:«bluewalrus»",
+    "iDRAC 10.0.9.5 root/«calvin»",
+    "switch login: netops / «hunter22»",
+    "Bob's PDU (ADMIN:«apc-apc»)",
+    "guest wifi «Sunflower77»",
+    "was «Otter-Quilt-5521».",
+    "old «hunter2024»",
+    "rancher admin / «bluewalrus»",
+    "nas monitor:«s3cr3tpw»",
+    "«hT7xq2Lm»",
+    "console cable in the drawer, «Summer2024!»",
+    "check with redis-cli auth «bluewalrus»",
+  ])("is masked in the comment %j, in every kind of file", (comment) => {
+    for (const [path, text] of [
+      ["interfaces", `# ${comment}\niface eth0 inet dhcp\n`],
+      ["hosts", `10.0.9.5 bmc # ${comment}\n`],
+      [
+        "keepalived.conf",
+        `! ${comment}\nvrrp_instance A {\n  priority 100 ! ${comment}\n}\n`.replace(/ ! check.*/, ""),
+      ],
+      ["a.yaml", `network: # ${comment}\n  version: 2\n`],
+      ["a.nix", `{ /* ${comment} */ }\n`],
+      ["a.xml", `<zone><!-- ${comment} --></zone>\n`],
+    ] as const)
+      expectMasked((each) => maskSecrets(path, each), text);
+  });
+
+  it.each([
+    "uplink to Catalyst2960 GigabitEthernet0/1, was Ethernet48",
+    "Ansible managed: modified on 2024-03-01 by bob on Bastion01",
+    "admin network via core-sw-02, admin/mgmt only",
+    "admin: Alice <alice42@example.com>",
+    "ipmi is on switch01 port 3 (VLAN100), see INC0012345",
+    "iDRAC9 of the PowerEdge730 shares the ConnectX4",
+    "VLAN for admin/management",
+    "admin access from dc1-fw1, k3s1node and enp3s0f1np1",
+    "chown root:netdev, root/sudo only",
+    "was 10.0.0.7 until commit 3f2a9c41, was enp3s0f1",
+    "Intel X520-DA2, i40e 2.22.18, Port-Channel-10, MikroTik CRS326, RTL8125B",
+    "user:1000 runs the exporter on admin:9100",
+    "is this 10GbE? 802.3ad needs layer3+4!",
+  ])("is not seen in the harmless comment %j", (comment) => {
+    expectMasked((each) => maskSecrets("interfaces", each), `# ${comment}\n`);
+  });
+
+  it.each([
+    [
+      "keepalived.conf",
+      `vrrp_script a {\n  script "/usr/bin/redis-cli -h 10.0.0.5 -a «hush» ping"\n}\nvrrp_script b { script "/usr/bin/killall -0 haproxy" }\nvrrp_instance A {\n  authentication { auth_type PASS auth_pass «hush» }\n  notify_master "/opt/fence -p «bluewalrus» --now"\n  notify /opt/page.sh «hT7xq2Lm»\n  notify_fault "/usr/bin/ipmitool -U a -P '«hush»' power off"\n}\nMISC_CHECK { misc_path "/usr/bin/snmpget -v2c -c «hush» 10.0.0.1 up" }\n`,
+    ],
+    [
+      "keepalived.conf",
+      `$DBPW=«hush»\nscript "curl -d 'token=«hT7xq2Lm»&user=a' https://a.lan"\nscript "/etc/keepalived/check.sh 10.0.0.1 «hush»"\nnotify_master "/opt/a.sh MASTER"\nscript "curl -H 'X-Api-Key: «hush»' https://a.lan/healthz"\nscript "echo 'AUTH «hush»' | nc 10.0.0.1 6379"\n`,
+    ],
+    ["k3s.service.env", "K3S_DATASTORE_ENDPOINT='k3s:«hush»@tcp(db)/k3s'\nDBPASS=«hush»\nBYPASS=proxy\n"],
+    ["a.nix", `{ services.frr.config = ''\n ip ospf authentication-key «hush»\n''; }\n`],
+    ["a.network", "[Network]\nDescription=BMC admin:«hush»\n"],
+    ["firewall", "config rule\n\toption description 'ilo root/«hush»'\n"],
+    [
+      "rules.v4",
+      '-A X -m comment --comment "ipmi admin:«hush»" -j ACCEPT\n-A X \\\n ! -s 10.0.0.1 -j DROP\n',
+    ],
+    ["user.rules", "### tuple ### allow tcp 22 0.0.0.0/0 any 0.0.0.0/0 in comment=«726f6f743a68757368»\n"],
+    ["zone.xml", "<zone><description>ipmi admin:«hush»</description></zone>\n"],
+    ["pod.yaml", "command:\n- redis-cli -a «hush» ping\nenv:\n- name: bgp_peerpass\n  value: «hush»\n"],
+    [
+      "vip.yaml",
+      '- name: bgp_peers\n  value: "10.0.0.1:65000:«hush»:false,10.0.0.2:65000::false,[fd00::1]:65000:«hush»:true"\n',
+    ],
+    ["compose.yaml", "ports: [10.0.0.1:8080:80]\n"],
+  ])("is masked by its place in %s", (path, text) => {
+    expectMasked((each) => maskSecrets(path, each), text);
+  });
+
+  it("is masked in the alias of an interface, but the name of a Service is not", () => {
+    expectMasked(maskState, '{"ifalias":"ipmi admin:«hush»"}\n--comment "web/admin:http has no endpoints"\n');
+  });
+});

@@ -1,7 +1,8 @@
-import { findKnown } from "./by-form.js";
 import { findInCommands } from "./in-commands.js";
+import { findInDescription } from "./in-comments.js";
 import { findInLines, findInOutput } from "./in-lines.js";
 import { findInNix, findInOption, nameAfter } from "./in-nix.js";
+import { LOGIN_HINT } from "./in-prose.js";
 import { findInXml } from "./in-xml.js";
 import { findInYaml } from "./in-yaml.js";
 import { evaluateName, NAME_HINT } from "./names.js";
@@ -50,14 +51,22 @@ const QUOTED_REMARK = /\b(?:comment|prefix)[ \t=](?:"((?:[^"\\\n]|\\.){0,999})"|
 
 /** Searches remarks apart from the rest. In `--comment "key=" -j DROP`, the closing quote must not open a value. */
 function findBesideRemarks(text: string, find: Finder): readonly Span[] {
-  const remarks = findGroups(QUOTED_REMARK, text).filter((span) => NAME_HINT.test(text.slice(...span)));
+  const remarks = listRemarks(text);
   const kept = remarks.map(
     ([start, end], index) => text.slice(remarks[index - 1]?.[1] ?? 0, start) + "x".repeat(end - start),
   );
-  return [
-    ...find(kept.join("") + text.slice(remarks.at(-1)?.[1] ?? 0)),
-    ...remarks.flatMap((span) => findWithin(text, span, findKnown)),
-  ];
+  return [...find(kept.join("") + text.slice(remarks.at(-1)?.[1] ?? 0)), ...findInQuotedRemarks(text)];
+}
+
+/** Finds the secrets in those remarks alone. */
+export function findInQuotedRemarks(text: string): readonly Span[] {
+  return listRemarks(text).flatMap((span) => findWithin(text, span, findInDescription));
+}
+
+function listRemarks(text: string): readonly Span[] {
+  return findGroups(QUOTED_REMARK, text).filter((span) =>
+    [NAME_HINT, LOGIN_HINT].some((hint) => hint.test(text.slice(...span))),
+  );
 }
 
 const SCRIPT_PATH = /\.(?:sh|user)$|(?:^|\/)if-[a-z-]+\.d\/[^/]+$/;
@@ -96,7 +105,10 @@ export function maskOutput(text: string): string {
 const REMARK =
   /(?:comment|alias|prefix)(?:": ?| )(?:"([^"\\\n]*(?:\\.[^"\\\n]*){0,999})"|(?<=alias )([^\n]+)|((?!-)[^\s"{]+))/dg;
 /** Rules contain megabytes of Kubernetes comments, which match none of these. */
-const REMARK_HINT = /pass|pw|psk|secret|token|key|auth|bearer|:\/\/|K10|eyJ/i;
+const REMARK_HINT = new RegExp(
+  `pass|pw|psk|secret|token|key|auth|bearer|://|K10|eyJ|${LOGIN_HINT.source}`,
+  "i",
+);
 
 /** The same for a file of a snapshot. */
 export function maskState(text: string): string {
@@ -109,7 +121,7 @@ export function maskState(text: string): string {
 function findInRemarks(line: string): readonly Span[] {
   return [...line.matchAll(REMARK)].flatMap(({ 0: remark, indices }) =>
     REMARK_HINT.test(remark)
-      ? findWithin(line, indices?.[1] ?? indices?.[2] ?? indices?.[3] ?? [0, 0], findKnown)
+      ? findWithin(line, indices?.[1] ?? indices?.[2] ?? indices?.[3] ?? [0, 0], findInDescription)
       : [],
   );
 }

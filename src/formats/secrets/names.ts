@@ -2,7 +2,7 @@
 export const NAME_HINT = /pass|pw|pin|puk|wep|cred|cook|r[01]kh|psk|secret|token|key|cak|auth|community/i;
 
 const SECRET_WORD =
-  /^(?:pass|pwd?|pin|pincode|puk|wep|credentials?|creds|cookie|r[01]kh|pskraw|cak|authorization|community|[a-z]*(?:secrets?|passw[a-z]{1,4}|passgroup|passphrase|passcode|tokens?|psk))\d*$/;
+  /^(?:(?:db|root|admin|bind|(?:my)?sql|smtp|ldap|redis|ipmi|vpn|wifi)?(?:pass|pwd?)|pin|pincode|puk|wep|credentials?|creds|cookie|r[01]kh|pskraw|cak|authorization|community|[a-z]*(?:secrets?|passw[a-z]{1,4}|passgroup|passphrase|passcode|tokens?|psk))\d*$/;
 const KEY_WORD = /(?<!mon|don|tur)keys?\d*$/;
 /** Keys that everyone may know: public ones, and the key of a bond's aggregator. */
 const OPEN_KEY_WORD = /^(?:public|pub|publickeys?|pubkeys?|authorized|known|port)$/;

@@ -1,4 +1,4 @@
-import { type Failure, grouped, type Result } from "#model/index.js";
+import { type Failure, grouped, isSlowDigest, type Result } from "#model/index.js";
 import { hostList, list, plural } from "#model/text/index.js";
 import { type ChangedFile, newFileMode, type PlannedText, provedFilesOf } from "#plan/file/index.js";
 import { findStages } from "#plan/story/index.js";
@@ -188,7 +188,7 @@ function listFiles(files: readonly ChangedFile[], isVerbose: boolean): readonly 
   if (isVerbose)
     return files.map(
       (file) =>
-        `${file.at ?? file.path}${status(file)} on ${file.host}${file.after === null ? "" : `, sha256:${file.after.slice(0, 12)}`}`,
+        `${file.at ?? file.path}${status(file)} on ${file.host}${file.after === null || isSlowDigest(file.after) ? "" : `, sha256:${file.after.slice(0, 12)}`}`,
     );
   const pattern = ({ at, path, host }: ChangedFile): string =>
     (at ?? path)

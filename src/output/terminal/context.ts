@@ -8,7 +8,11 @@ export interface CommandContext {
   /** The standard input. */
   readonly input: AsyncIterable<Uint8Array>;
   /** Writes the result, at once or in chunks, to standard output or atomically to a file. */
-  readonly print: (text: string | Iterable<string>, file?: string) => Promise<void>;
+  readonly print: (
+    text: string | Iterable<string>,
+    file?: string,
+    place?: { readonly isPrivate: boolean },
+  ) => Promise<void>;
   /** Like `print`, but keeps control characters unless a terminal shows them: for patches and scripts. */
   readonly printExact: CommandContext["print"];
   /** Prints a note to standard error. */

@@ -9,6 +9,7 @@ import { writeOutputFile } from "./output-file.js";
 interface TreeOptions {
   /** The directory that the operator chose, if that is one above the files' own. */
   readonly tree?: string;
+  /** By default, new files are private: a snapshot has firewall rules and connections, which only root can read on a host. */
   readonly accessOf?: (path: string, text: string) => Pick<FilePlace, "copyOf" | "isPrivate">;
 }
 
@@ -42,13 +43,13 @@ export async function writeOutputTree(
 export async function addOutputFiles(
   folder: string,
   files: ReadonlyMap<string, string>,
-  { tree = folder, accessOf }: TreeOptions = {},
+  { tree = folder, accessOf = () => ({ isPrivate: true }) }: TreeOptions = {},
 ): Promise<void> {
   const hosts = existsSync(join(folder, "hosts")) ? "/hosts/" : UNFINISHED;
   for (const [path, text] of files) {
     const target = join(folder, posix.join("/", path).replace(/^\/hosts\//, hosts));
     const encoding = isFromUtf16(text) ? "utf16le" : "utf8";
-    await writeOutputFile(target, [withOwnMark(text)], { tree, encoding, ...accessOf?.(path, text) });
+    await writeOutputFile(target, [withOwnMark(text)], { tree, encoding, ...accessOf(path, text) });
   }
   if (hosts === UNFINISHED && existsSync(join(folder, hosts)))
     renameSync(join(folder, hosts), join(folder, "hosts"));

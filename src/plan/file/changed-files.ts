@@ -1,4 +1,4 @@
-import { originalTree } from "#formats/secrets/index.js";
+import { maskSecrets, originalTree } from "#formats/secrets/index.js";
 import {
   type ConfigurationTree,
   type FleetHost,
@@ -9,6 +9,7 @@ import {
   isWrittenFormat,
   placeOnHost,
   sha256Of,
+  slowDigestOf,
 } from "#model/index.js";
 import { findOpenedFiles, type Network, type OpenedChange, readFormat } from "#simulate/boot/index.js";
 import type { ChangedFile, PlanFile } from "./schema.js";
@@ -49,8 +50,8 @@ export function findChangedFiles({
         dialect,
         path,
         at,
-        before: was ? sha256Of(was.text) : null,
-        after: is ? sha256Of(is.text) : null,
+        before: storedDigest(path, was?.text ?? null),
+        after: storedDigest(path, is?.text ?? null),
       },
     ];
   });
@@ -85,8 +86,9 @@ function findInputsOfNix(
     ? trees.flatMap((tree) => tree.list(".")).filter((path) => OF_NIX.test(path))
     : entries.map(({ path }) => lockAbove(trees[1], path));
   return [...new Set(paths)].sort().flatMap((path) => {
-    const [before, after] = [fileDigest(trees[0], path), fileDigest(trees[1], path)];
-    if (before === after || own.some((file) => file.path === path)) return [];
+    const [old, young] = [trees[0].read(path), trees[1].read(path)];
+    if (old === young || own.some((file) => file.path === path)) return [];
+    const [before, after] = [storedDigest(path, old), storedDigest(path, young)];
     const [at = null] = entries.flatMap(
       (entry) => placeOnHost(host, entry, { path, isFolder: trees[1].read(entry.path) === null }) ?? [],
     );
@@ -104,9 +106,9 @@ function lockAbove(tree: ConfigurationTree, entry: string): string {
 }
 
 /** The digest of a file as a plan stores it; null if the file is missing. */
-export function fileDigest(tree: ConfigurationTree, path: string): string | null {
-  const text = tree.read(path);
-  return text === null ? null : sha256Of(text);
+function storedDigest(path: string, text: string | null): string | null {
+  if (text === null) return null;
+  return maskSecrets(path, text) === text ? sha256Of(text) : slowDigestOf(text);
 }
 
 interface ReadFile extends Pick<ChangedFile, "host" | "dialect" | "path" | "at"> {

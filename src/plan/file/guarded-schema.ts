@@ -1,9 +1,9 @@
 import { z } from "zod";
 import { ACTIVATION_TOOLS, ACTIVATION_VARIANTS } from "#model/index.js";
+import { fileDigest } from "./changed-file-schema.js";
 import type { Gap } from "./gaps.js";
 import { vrrpSchema } from "./vrrp-schema.js";
 
-const sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 const cidr = z.string().regex(/^(?:[\d.]+\/(?:[12]?\d|3[0-2])|[\da-f]*:[\da-f:.]+\/\d{1,3})$/);
 const line = z.string().min(1);
 
@@ -11,9 +11,11 @@ const guardedFile = z.strictObject({
   /** The path on the host. */
   at: z.string().startsWith("/"),
   /** The new content: its path in the target's config directory, and its digest. `text` is one that lasts only during the run. null removes the file. */
-  source: z.strictObject({ path: z.string().min(1), sha256, text: z.string().exactOptional() }).nullable(),
+  source: z
+    .strictObject({ path: z.string().min(1), sha256: fileDigest, text: z.string().exactOptional() })
+    .nullable(),
   /** The digest that the file must have now, or null if it must not exist. Missing if the file was not read. */
-  before: sha256.nullable().exactOptional(),
+  before: fileDigest.nullable().exactOptional(),
   /** Octal. Mode and owner default to the old file's. */
   mode: z
     .string()

@@ -7,7 +7,6 @@
  */
 
 export {
-  fileDigest,
   findChangedFiles,
   listHostFiles,
   listLoadingHosts,

@@ -1,5 +1,5 @@
 import { holdsSecret } from "#formats/secrets/index.js";
-import { type RequestedFile, sha256Of } from "#model/index.js";
+import { type RequestedFile, sha256Of, slowDigestOf } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 
 /** How a plan shows the change to a file. */
@@ -14,10 +14,12 @@ export interface FileDisplay {
 export function storeFile(file: RequestedFile, display: FileDisplay): GuardedStep["files"][number] {
   const { at, path, text, old, mode, owner } = file;
   const needsMode = text !== null && old === undefined && mode === undefined;
+  const digestOf = (own: string): string =>
+    own === "" || display.mask(at, own) === own ? sha256Of(own) : slowDigestOf(own);
   return {
     at,
-    source: text === null ? null : { path, sha256: sha256Of(text) },
-    ...(old !== undefined && { before: sha256Of(old) }),
+    source: text === null ? null : { path, sha256: digestOf(text) },
+    ...(old !== undefined && { before: digestOf(old) }),
     ...(mode !== undefined && { mode }),
     ...(needsMode && (file.isPrivate || holdsSecret(at, text)) && { isPrivate: true }),
     ...(owner !== undefined && { owner }),

@@ -6,10 +6,10 @@ import {
   type Failure,
   FORMAT_FACTS,
   type HostId,
+  hasDigest,
   isFromUtf16,
   ok,
   type Result,
-  sha256Of,
 } from "#model/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
 import { say } from "./messages.js";
@@ -87,6 +87,6 @@ export function readPlannedText(
 ): Result<string, Failure> {
   if (tree === null) return ok("");
   const text = tree.read(file.path);
-  if (text === null || sha256Of(text) !== file.sha256) return err(say.otherText(file));
+  if (text === null || !hasDigest(text, file.sha256)) return err(say.otherText(file));
   return isFromUtf16(text) ? err(say.utf16(file)) : ok(text);
 }

@@ -9,11 +9,12 @@ import {
   type Failure,
   groupBy,
   type HostId,
+  hasDigest,
   ok,
   placeOnHost,
   type Result,
 } from "#model/index.js";
-import { type ChangedFile, fileDigest } from "#plan/file/index.js";
+import type { ChangedFile } from "#plan/file/index.js";
 import { isChangeFile, loadFleet, openPlannedTree, openTree, type PlannedTree } from "#workspace/index.js";
 import { isOfHost } from "../program/persist-items.js";
 import { buildHereOrThere } from "./build-here.js";
@@ -55,7 +56,7 @@ export async function buildSystems(request: BuildSystemsRequest): Promise<System
   if (!opened.ok) return opened;
   const tree = opened.value;
   const checked = attempt(() => {
-    const other = request.files.find(({ path, after }) => fileDigest(tree, path) !== after);
+    const other = request.files.find(({ path, after }) => !hasDigest(tree.read(path), after));
     return other === undefined ? ok(null) : err(say.otherText(other.host, other.path));
   });
   if (!checked.ok) return checked;

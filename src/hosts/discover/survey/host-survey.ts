@@ -29,6 +29,8 @@ export interface HostSurvey {
   readonly hasIfupdown2: boolean;
   /** Keyed by absolute path, with secrets masked. */
   readonly files: ReadonlyMap<string, string>;
+  /** Those of them that not every user may read; missing if there are none. */
+  readonly privateFiles?: readonly string[];
   /** Where /etc/nixos/flake.nix leads, if it is a link. `files` has that flake below /etc/nixos all the same. */
   readonly linkedFlake?: string;
   /** Files and directories that exist but could not be copied. */

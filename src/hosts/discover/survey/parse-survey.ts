@@ -29,6 +29,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
       uncopied.includes(path) ? [] : [[path, maskSecrets(path, text)] as const],
     ),
   );
+  const privateFiles = all("private").filter((path) => files.has(path));
   const linkedFlake = all("flake").find(isPlainPath);
   return {
     hostname: all("hostname")[0] ?? "",
@@ -47,6 +48,7 @@ export function parseSurvey(stdout: string): HostSurvey | null {
     ifupdown: all("ifupdown").filter((name) => name !== "lo"),
     hasIfupdown2: parts.some(({ key }) => key === "ifupdown2"),
     files,
+    ...(privateFiles.length > 0 && { privateFiles }),
     ...(linkedFlake !== undefined && { linkedFlake }),
     unread: unread.filter((path) => !uncopied.includes(path)),
     leases: all("lease").flatMap(readLease),

@@ -28,6 +28,7 @@ const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].
  * Prints what a host is and how its network is configured. Facts are `KEY VALUE` lines. Files are `file PATH` followed by their text,
  * indented by one space, with a final empty line if the file ends in a newline. Changes nothing and contacts no other host.
  *
+ * - A file is `private` unless every user can enter its directory and read it.
  * - `copy_flake` is in `host/read/flake.sh`.
  * - In a container, /sys may show the links of another namespace, so links unknown to `ip` are skipped.
  * - `/run/systemd/netif/links/INDEX` names the systemd-networkd file that configures a link (networkd-state-file.c).
@@ -47,7 +48,10 @@ copy() {
     [ -f "$file" ] || continue
     if [ ! -r "$file" ]; then fact unreadable "$file"
     elif [ "$(wc -c <"$file")" -gt 1048576 ]; then fact large "$file"
-    else fact file "$file"; sed 's/^/ /' "$file"; echo; fi
+    else
+      case $(ls -ldL "$file" "\${file%/*}/" 2>/dev/null | cut -c 1,8,10 | tr -d '\\n') in d?[xt]-r?) ;; *) fact private "$file" ;; esac
+      fact file "$file"; sed 's/^/ /' "$file"; echo
+    fi
   done
 }
 fact hostname "$(cat /proc/sys/kernel/hostname)"

@@ -6,6 +6,7 @@ import {
   type StagedRow,
 } from "#apply/engine/index.js";
 import type { CommandWords } from "#model/index.js";
+import { isSlowDigest } from "#model/index.js";
 import { oneLine } from "#model/text/index.js";
 import { newFileMode, type RunStep } from "#plan/file/index.js";
 import { renderAction } from "#plan/steps/index.js";
@@ -21,7 +22,7 @@ import { block, feedText, octal } from "./words.js";
 export function stageRecord(page: RunbookPage, record: RunbookRecord, planned?: RunStep): readonly string[] {
   const { program, fileOf } = page.facts;
   const { host, forward, revert, persist, guarded } = patchStep(record.step, ({ path, before }) =>
-    before && fileOf(record.step.host, path)?.mayBeMasked ? { before: "any" } : {},
+    isSlowDigest(before) || (before && fileOf(record.step.host, path)?.mayBeMasked) ? { before: "any" } : {},
   );
   const rows = listStagedRows(persist, guarded);
   const actions = planned?.forward ?? [];

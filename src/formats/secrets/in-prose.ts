@@ -1,0 +1,89 @@
+import { findByLook } from "./by-look.js";
+import { isPlain } from "./names.js";
+import { matchesOf, SECRET_MARK, type Span } from "./spans.js";
+
+const ACCOUNT = "admin(?:istrator)?|root|superuser|sysadmin|ubnt|cisco|userid|operator|manager|user|ops|pi";
+const DEVICE = "ipmi|i?drac|ilo|bmc|imm|kvm|pdu|ups|wi-?fi|wpa2?|pppoe|snmp|vnc|bios|luks|grub";
+
+/** Text that tells how to log in somewhere has one of these words. */
+export const LOGIN_HINT = new RegExp(
+  String.raw`(?<![\w./-])(?:${ACCOUNT}|${DEVICE}|log[io]ns?|username|account|unlock|enable|p/w|kennwort)\d?(?![\w.-])`,
+  "i",
+);
+
+const WORD = /[^\s"'`=:,;<>()[\]{}|\\/]+/g;
+
+/** What precedes a word. Each is tested on the few characters before it. */
+const AFTER_ACCOUNT = new RegExp(
+  String.raw`(?<![\w./-]|(?:chown|owner|owned by|mode) \S{0,9} ?)(?:${ACCOUNT}):$`,
+  "i",
+);
+const AFTER_SLASH = new RegExp(String.raw`(?<![\w./-])(?:${ACCOUNT})(?: ?/ ?|: )$`, "i");
+const IN_LOGIN = new RegExp(
+  String.raw`\b(?:(?:${DEVICE})\d?:? (?:\S{1,40} )?(?:admin|root)(?: ?/ ?|:)|log[io]n:? [\w.@-]{1,40}(?: / |:)|(?:p/w|kennwort):? )$`,
+  "i",
+);
+const AFTER_PAST = /\b(?:was|old|previous(?:ly)?):? ["']?$/i;
+const BEFORE_NAME =
+  /\b(?:on|via|to|at|from|in|of|for|by|see|port|ticket|commit|model|serial|sn|ssid|host):? ["']?$|:\/\/\S*$/i;
+
+/** What follows `admin/` if that is no login. */
+const ROLE =
+  /^(?:manage|storage|backup|monitor|oper|netw|cluster|service|public|private|intern|extern|group|guest|sudo)/i;
+
+/** Digits in the place of letters, as in `s3cr3t`. Names of hosts can look the same. */
+const LEET = /^(?![\da-f]+$|en|wl|nvme|.*k\ds)[a-z]+(?:[013457]{1,2}[a-z]+){2,}\d*$/i;
+
+/** Ports, products and systems, which have capitals and digits as passwords do. */
+const EQUIPMENT =
+  /^(?:[a-z]*(?:ethernet|gige|channel)|port|vlan|rack|row|room|slot|switch|node|server|host|bond|trunk|patch|debian|ubuntu|centos|fedora|rhel|windows|proxmox|openwrt|catalyst|nexus|dell|poweredge|proliant|connectx|mellanox|intel|i?drac|ilo|wi-?fi)(?![a-z])/i;
+
+/**
+ * Finds the passwords in what people write for each other, such as `ipmi admin:X` and `was Otter-Quilt-5521`. Such text is full of odd
+ * names, so the less a word looks like a password, the more its neighbours must say that it is one.
+ */
+export function findInProse(text: string): readonly Span[] {
+  const hint = text.search(LOGIN_HINT);
+  if (hint === -1 && !/\d/.test(text)) return [];
+  const end = text.trimEnd().length;
+  const odd = new Set(findByLook(text).map(([start]) => start));
+  return matchesOf(WORD, text).flatMap(({ 0: written, index }): readonly Span[] => {
+    const word = written.replace(/\.{1,3}$/, "");
+    if (word.length < 4 || word.length > 200 || isPlain(word) || word.includes(SECRET_MARK)) return [];
+    const before = text.slice(Math.max(0, index - 80), index);
+    const isHinted = hint !== -1 && hint < index;
+    const isSecret =
+      isLogin(word, before, index + written.length === end) ||
+      isPassword(word, before, isHinted, odd.has(index));
+    return isSecret ? [[index, index + word.length]] : [];
+  });
+}
+
+/** `admin:X` is a login whatever X looks like, but for a port. `admin/X` may be two alternatives, and `admin: X` a person. */
+function isLogin(word: string, before: string, isLast: boolean): boolean {
+  if (IN_LOGIN.test(before)) return true;
+  if (AFTER_ACCOUNT.test(before)) return !/^\d{1,5}$/.test(word);
+  if (!AFTER_SLASH.test(before) || !/[a-z]/i.test(word) || isName(word)) return false;
+  return (
+    /[\d!#$%&*?^]/.test(word) || (isLast && word.length > 5 && !before.endsWith(": ") && !ROLE.test(word))
+  );
+}
+
+function isPassword(word: string, before: string, isHinted: boolean, isOdd: boolean): boolean {
+  if (word.length < 6 || !/\d/.test(word) || !/[a-z]/.test(word)) return false;
+  if (isName(word) || BEFORE_NAME.test(before)) return false;
+  const hasCapital = /[A-Z]/.test(word);
+  const hasSign = /^\w.*[!#$%&*?^]/.test(word);
+  const isPhrase = /^(?:[A-Z][a-z]{2,}[-_.]){2,}\d{2,}$|^[A-Z][a-z]{3,}[-_]?(?:19|20)\d\d\W?$/.test(word);
+  const isRandom =
+    isOdd && hasCapital && /[a-z][A-Z]/.test(word) && /\d[a-zA-Z]{1,4}\d|\d[a-z][A-Z]/.test(word);
+  if (isPhrase || isRandom || (isOdd && hasSign && hasCapital)) return true;
+  if (LEET.test(word)) return isHinted || AFTER_PAST.test(before) || /[a-z]:$/.test(before);
+  if (isHinted) return isOdd || hasSign || /^[A-Z][a-z]{3}.*\d\d/.test(word);
+  return AFTER_PAST.test(before) && isOdd && /^[A-Za-z][a-z]{3}/.test(word);
+}
+
+/** Equipment, a host, a file or a mail address. */
+function isName(word: string): boolean {
+  return EQUIPMENT.test(word) || /\.[a-z]{2,8}$/.test(word);
+}
