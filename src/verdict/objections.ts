@@ -46,6 +46,7 @@ import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange } from "./stages.js";
+import { refuseUndoneCommits } from "./undone-commits.js";
 
 /** The errors that the checks find in the target, and not in the start. */
 export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {
@@ -78,6 +79,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     leadsTo: "refused",
     find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
+  { name: "undone-commit", leadsTo: "refused", isCheck: true, find: refuseUndoneCommits },
   { name: "lost-nic-name", leadsTo: "refused", isCheck: true, find: refuseLostNames },
   { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,

@@ -28,6 +28,10 @@ export interface VerdictPorts {
   readonly withQuorums: (change: OpenedChange) => OpenedChange;
   /** The same change, but these hosts keep their old files. */
   readonly holdHosts: (change: OpenedChange, hosts: readonly HostId[]) => Result<OpenedChange, Failure>;
+  /** The commits of the start that the target lacks, and whose edits of these files it would undo. Most plans need no list. */
+  readonly findUndoneCommits: (
+    listPaths: () => readonly string[],
+  ) => readonly { readonly commit: string; readonly subject: string; readonly paths: readonly string[] }[];
   readonly display: GuardedChange["display"];
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */

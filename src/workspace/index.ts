@@ -54,4 +54,5 @@ export { decodePaste, isSnapshotFolder, MAX_PASTE, readPastes } from "./read-pas
 export { readSavedFile } from "./read-saved-file.js";
 export { DIAGNOSIS_FILE } from "./snapshot-gaps.js";
 export { pathOnDisk } from "./stored-path.js";
-export { findCommit, isAheadOf, openTree, placeOfTree } from "./tree-reference.js";
+export { findCommit, openTree, placeOfTree } from "./tree-reference.js";
+export { findUndoneCommits } from "./undone-commits.js";

@@ -28,14 +28,6 @@ export function findCommit(fleetFile: string | undefined, reference: string | un
   return named.ok && named.value.isDone ? named.value.output.toString("utf8").trim() : null;
 }
 
-/** Whether the revision `from` has commits that `to` lacks; false for directories, or if a shallow clone cannot tell. */
-export function isAheadOf(fleetFile: string, from: string | undefined, to: string): boolean {
-  const [start, target] = [findCommit(fleetFile, from), findCommit(fleetFile, to)];
-  if (start === null || target === null) return false;
-  const base = attempt(() => ok(askGit(dirname(fleetFile), ["merge-base", start, target])));
-  return base.ok && base.value.isDone && base.value.output.toString("utf8").trim() !== start;
-}
-
 /** Resolves a directory name: relative to the working directory, else to the fleet file; the former if neither exists. */
 export function placeOfTree(fleetFile: string, reference: string): string {
   const [here, beside] = [pathOnDisk(reference), pathOnDisk(join(dirname(fleetFile), reference))];

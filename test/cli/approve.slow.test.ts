@@ -410,11 +410,32 @@ describe("A plan of a branch", () => {
     expect(await proveAt("pr.json")).toMatchObject(misfit("The working files match neither"));
   });
 
-  it("warns if the branch lacks a commit of the starting point", async () => {
-    const words = ["plan", ...FLEET, "--from", "git:HEAD", "--to", `git:${branch}`];
-    expect((await run(...words)).stderr).not.toContain("rebase");
-    edit("n1/50-lan.yaml", "mtu: 1500", "mtu: 1500 # later");
-    expect((await run(...words)).stderr).toContain(`\`git:HEAD\` has commits that are not in`);
+  describe("that lacks a commit of the starting point", () => {
+    const planTo = (to: string, ...more: readonly string[]): Promise<Answer> =>
+      run("plan", ...FLEET, "--from", `git:${newer}`, "--to", to, ...more);
+    let newer: string;
+
+    it("is refused if it undoes that commit, until that is accepted by name", async () => {
+      edit("n1/50-lan.yaml", "0.1 }", "0.254 }");
+      newer = git("rev-parse", "HEAD");
+      const name = `undone-commit:${newer.slice(0, 12)}`;
+      const refusal = { code: 3, stdout: expect.stringContaining(name) };
+      expect(await planTo(`git:${branch}`)).toMatchObject(refusal);
+      const { code, stdout } = await planTo(`git:${branch}`, "--accept", name, "--json");
+      expect([code, JSON.stringify(JSON.parse(stdout).waived)]).toEqual([0, expect.stringContaining(name)]);
+      git("reset", "-q", "--hard", branch);
+      expect(await planTo(".")).toMatchObject(refusal);
+    });
+
+    it("passes if it has the same edit, or if no host has the edited file", async () => {
+      edit("n1/50-lan.yaml", "0.1 }", "0.254 }");
+      edit("change.yaml", "version: 1", "version: 1 # later");
+      newer = git("rev-parse", "HEAD");
+      git("reset", "-q", "--hard", branch);
+      edit("n1/50-lan.yaml", "0.1 }", "0.254 }");
+      edit("n1/50-lan.yaml", "mtu: 1500", "mtu: 1500 # later");
+      expect((await planTo("git:HEAD")).code).toBe(0);
+    });
   });
 
   it("suggests the remote's name of a branch that was only fetched", async () => {

@@ -13,7 +13,6 @@ import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/i
 import {
   changeLive,
   findSource,
-  isAheadOf,
   leaveOut,
   loadLive,
   type NetworkSource,
@@ -129,7 +128,6 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): NamedEn
       throw usageFailure("The desired state is missing: no `--change` or `--to` was given.", NEXT);
     if ((from ?? snapshot) === undefined)
       throw usageFailure("The current state is missing: no `--from` or `--snapshot` was given.", NEXT);
-    if (isAheadOf(fleet, from, to)) context.note(describeUnrebased(`${from}`, to));
     const isInTree = options.ownFleets === true;
     return {
       from: { kind: "fleet", file: fleet, tree: from ?? null, isInTree, nix: nixOf(options) },
@@ -160,10 +158,6 @@ function readSnapshotEnds(options: ChangeOptions, context: CommandContext): Name
   };
   const inputs = { kind: "snapshots", fleet: fleet ?? null, from: snapshot, to: toSnapshot } as const;
   return { from: state(snapshot), to: state(toSnapshot), inputs };
-}
-
-function describeUnrebased(from: string, to: string): string {
-  return `Warning: \`${from}\` has commits that are not in \`${to}\`. The plan would undo their changes to the config files. If you do not want that, rebase the branch and plan again.\n`;
 }
 
 function describe(options: Readonly<Record<string, string | undefined>>): string {

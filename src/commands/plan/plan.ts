@@ -12,6 +12,7 @@ import {
 } from "#simulate/boot/index.js";
 import { type DecidedChange, decide, type VerdictPorts } from "#verdict/index.js";
 import {
+  findUndoneCommits,
   holdHosts,
   type NetworkSource,
   openScans,
@@ -67,6 +68,8 @@ function buildPorts(setup: PlanSetup, change: OpenedChange): VerdictPorts {
     withQuorums,
     display: { diffLines, mask: maskForReview },
     findRunbookOnly,
+    findUndoneCommits: (listPaths) =>
+      setup.inputs?.kind === "files" ? findUndoneCommits(setup.inputs, listPaths) : [],
     holdHosts: (ends, hosts) => {
       const held = holdHosts(ends, hosts, setup.nix ?? "auto");
       return held.ok ? ok(withPodNetworksAtEnds(held.value)) : held;
