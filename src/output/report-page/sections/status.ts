@@ -20,7 +20,8 @@ export function listBadges(story: Story): readonly Badge[] {
 /** The plan's headline. It is `good` only if nothing qualifies the proof. */
 export function ratePlan(plan: PlanFile, story: Story): Badge {
   const { headline: label, lines } = wordVerdict(plan);
-  if (listLostUses(plan).some(({ effect }) => effect !== "may-cut-off")) return { label, tone: "bad" };
+  if (listLostUses(plan).some(({ effect, isAccepted }) => effect !== "may-cut-off" && !isAccepted))
+    return { label, tone: "bad" };
   const { findings = [], unmended = [] } = plan;
   const remarks = [lines, caveatLines(plan), findings, unmended, warnOfCheckout(story)].flat();
   return { label, tone: label === "Guarded" || remarks.length > 0 ? "open" : "good" };
