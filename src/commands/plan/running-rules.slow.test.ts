@@ -100,4 +100,39 @@ describe("A firewall file without a copy", () => {
     const packets = planWith(files, load("apps")).caveats.flatMap(({ packets = [] }) => packets);
     expect([...new Set(packets.flatMap(({ ports = [] }) => ports))]).toEqual(ports);
   });
+
+  it.each([
+    ['oifname "wan" masquerade', false],
+    ['oifname "wan" ip saddr 10.86.0.0/24 masquerade', true],
+  ])(
+    "is compared with a running chain that iptables-save hides: `%s` loses the office: %s",
+    (rule, isLost) => {
+      const nat = { family: "ip", table: "nat" };
+      const out = { match: { op: "==", left: { meta: { key: "oifname" } }, right: "wan" } };
+      const running = [
+        { table: { family: "ip", name: "nat", handle: 1 } },
+        {
+          chain: {
+            ...nat,
+            name: "out",
+            handle: 1,
+            type: "nat",
+            hook: "postrouting",
+            prio: 100,
+            policy: "accept",
+          },
+        },
+        { rule: { ...nat, chain: "out", handle: 2, expr: [out, { masquerade: null }] } },
+      ];
+      const files = {
+        "state/hosts/gw/nft.json": JSON.stringify({ nftables: running }),
+        "state/hosts/gw/iptables-nft.txt": "*nat\n:POSTROUTING ACCEPT [0:0]\nCOMMIT\n",
+        "new.nft": `table ip nat {\n chain out {\n  type nat hook postrouting priority 100;\n  ${rule}\n }\n}\n`,
+      };
+      const packets = planWith(files, load("gw")).caveats.flatMap(({ packets = [] }) => packets);
+      expect([...new Set(packets.flatMap(({ sources = [] }) => sources))]).toEqual(
+        isLost ? ["10.87.0.0/24"] : [],
+      );
+    },
+  );
 });

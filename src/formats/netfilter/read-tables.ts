@@ -12,7 +12,7 @@ import { type Family, IPV4 } from "#model/ip/index.js";
 import { parseIptablesSave, type RuleCache } from "./iptables-save.js";
 import { isOfOtherFamily, type NftScope } from "./nft-expression.js";
 import { listOf, type NftFields, unwrap } from "./nft-json.js";
-import { type ListedTable, parseListing, rulesOf } from "./nft-listing.js";
+import { entriesOf, type ListedTable, parseListing, rulesOf } from "./nft-listing.js";
 import { parseNftRule, parseNftStatement } from "./nft-rule.js";
 import { buildNftTable, scopeOf } from "./nft-table.js";
 
@@ -62,13 +62,17 @@ export function readTables({ folder, texts, cache, family }: RuleFiles): FilterT
   );
   const isWanted = (kind: string, name: string, text: string): boolean =>
     !isOfOtherFamily(kind, family) &&
-    (isOlder || shared.has(name) || !own.has(`${kind} ${name}`) || OF_NFT_ALONE.test(text));
+    (isOlder ||
+      shared.has(name) ||
+      !own.has(`${kind} ${name}`) ||
+      OF_NFT_ALONE.test(text) ||
+      OWN_BASE.test(text));
   const listing = read("nft.json", (file, text) => parseListing(file, text, isWanted));
   const tablesOf = (listed: ListedTable): readonly FilterTable[] => {
     const table = own.get(`${listed.family} ${listed.name}`);
     own.delete(`${listed.family} ${listed.name}`);
     const native =
-      table === undefined || shared.has(listed.name)
+      table === undefined || shared.has(listed.name) || entriesOf(listed, "chain").some(isOwnBase)
         ? buildNftTable(listed, `${folder}/nft.json`, family)
         : null;
     if (table === undefined) return native === null ? [] : [native];
@@ -83,6 +87,15 @@ export function readTables({ folder, texts, cache, family }: RuleFiles): FilterT
     native: `${JSON.stringify({ nftables: listing.flatMap(({ entries }) => entries) })}\n`,
     broken,
   };
+}
+
+const BUILT_IN = "(?:INPUT|OUTPUT|FORWARD|(?:PRE|POST)ROUTING)";
+const BUILT_IN_NAME = new RegExp(`^${BUILT_IN}$`);
+const OWN_BASE = new RegExp(`"name": ?"(?!${BUILT_IN}")[^"]*", ?"handle": ?\\d+, ?"type": ?"\\w+", ?"hook"`);
+
+/** `iptables-nft-save` may leave out, without a word, a base chain that nft has added to one of its tables. */
+function isOwnBase(chain: NftFields): boolean {
+  return "hook" in chain && !BUILT_IN_NAME.test(String(chain["name"]));
 }
 
 /** A table that both tools wrote to: each has its own base chains. */
