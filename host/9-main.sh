@@ -8,6 +8,7 @@ esac
 case $verb in
   node | connections | holds | movable) shift && "$verb" "$@" ;;
   pod-routes) shift && pod_routes "$@" ;;
+  who-has) shift && who_has "$@" ;;
   allow) shift 2 && allow "$@" ;;
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;

@@ -16,6 +16,7 @@ import {
   topicsOfRehearsal,
   topicsOfRun,
 } from "#output/terminal/index.js";
+import { sessionsAnswering } from "../../test/run/scripted-sessions.js";
 import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { renderLivePlan } from "../../test/builders/proved-plan.js";
 import { runHere } from "../../test/cli/in-process.js";
@@ -54,10 +55,11 @@ function writePlan(path: string): void {
 async function refusal(live: Snapshot, check: string, given: Partial<OpenedHosts> = {}): Promise<string> {
   const folder = scratch();
   writePlan(join(folder, "plan.json"));
-  const { ports } = new Controller(new FakeFleet(PROGRAM));
+  const controller = new Controller(new FakeFleet(PROGRAM));
+  const { ports } = controller;
   const hosts: OpenedHosts = {
     ...{ reach: ports.reach, hostProgram: ports.hostProgram, close: async () => undefined },
-    sessionOf: async () => err({ why: "these hosts have no shell" }),
+    sessionOf: sessionsAnswering(() => ""),
     statusOf: async () => ok({ bootId: "1", uptimeSeconds: 1, claim: null, records: [] }),
     measure: async (cells) =>
       cells.map((cell) => ({
@@ -71,15 +73,17 @@ async function refusal(live: Snapshot, check: string, given: Partial<OpenedHosts
     }),
     ...given,
   };
-  const result = await apply({
-    ...{ planPath: join(folder, "plan.json"), stateFolder: folder, fleetPath: null, version: "0.0.0" },
-    ...{ hooks: { before: null, after: null }, webhook: null, control: ports.control, clock: ports.clock },
-    ...{ configuration: null, systems: new Map(), window: null, emit: () => undefined },
-    reach: { kind: "open", hosts },
-    policy: { persist: "never" },
-    skippedChecks: PREFLIGHT_CHECKS.filter((name) => name !== check),
-  });
-  if (result.ok) throw new Error("the run began");
+  const result = await controller.run(() =>
+    apply({
+      ...{ planPath: join(folder, "plan.json"), stateFolder: folder, fleetPath: null, version: "0.0.0" },
+      ...{ hooks: { before: null, after: null }, webhook: null, control: ports.control, clock: ports.clock },
+      ...{ configuration: null, systems: new Map(), window: null, emit: () => undefined },
+      reach: { kind: "open", hosts },
+      policy: { persist: "never" },
+      skippedChecks: PREFLIGHT_CHECKS.filter((name) => name !== check),
+    }),
+  );
+  if (result === null || result.ok) throw new Error("the run began");
   return renderFailure(result.error) + renderEntriesOfFailure(result.error);
 }
 

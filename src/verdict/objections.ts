@@ -37,6 +37,7 @@ import {
   refuseForDownHosts,
   refuseNotRead,
   refuseOwnedRoutes,
+  refuseTakenAddresses,
   refuseUnownedHops,
   stopAtLines,
 } from "#plan/review/index.js";
@@ -83,6 +84,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   { name: "lost-nic-name", leadsTo: "refused", isCheck: true, find: refuseLostNames },
   { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,
+  { name: "address-in-use", leadsTo: "refused", isCheck: true, find: refuseTakenAddresses },
   ...TO_PODS,
   {
     name: "lost-quorum",

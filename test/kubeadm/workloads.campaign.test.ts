@@ -67,7 +67,7 @@ describe("On a real cluster, the gates", () => {
       undo: "iptables -t raw -F PREROUTING",
     });
     const report = await site.sh(
-      `${APPLY}-guarded --gate-timeout 10 --skip-check configuration-committed 2>&1`,
+      `${APPLY}-guarded --gate-timeout 10 2>&1`,
       4,
     );
     expect(report).toMatch(/Service\s+.?default\/web.?\s+from\s+a\s+pod/);

@@ -188,8 +188,8 @@ describe("A router with OpenWrt", () => {
       /via\s+192\.168\.1\.77.*config\/network:\d+/s,
     );
     printed(await lab.run(...planning, "--accept", "configuration-not-in-force:gw"));
-    expect((await lab.run(...APPLY)).stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
-    const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
+    const forced = await lab.run(...APPLY);
+    expect(forced.stdout + forced.stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
     expect(printed(forced, ROLLED_BACK)).toMatch(/^Rolled back: /);
     expect(forced.stdout).not.toContain("previous state");
     expect(forced.stdout).toMatch(/Warning: .*gw.*not\s+active\s+before\s+the\s+run/s);
@@ -206,7 +206,7 @@ describe("A router with OpenWrt", () => {
     printed(
       await runAcceptingAll((more) => lab.run("plan", "--change", "change.yaml", "-o", "plan.json", ...more)),
     );
-    const forced = await lab.run(...APPLY, "--skip-check", "unloaded-lines");
+    const forced = await lab.run(...APPLY, "--accept", "configuration-not-in-force:gw");
     expect(forced.stdout + forced.stderr).toMatch(/a\s+reload\s+would\s+stop\s+it/);
     expect(await routerState()).toBe(untidy);
     await onRouter("cat /tmp/clean >/etc/config/network");

@@ -27,7 +27,14 @@ export type ControllerOrder = {
       readonly verb: "apply";
       readonly request: Told<
         ApplyRequest,
-        "planPath" | "fleetPath" | "stateFolder" | "policy" | "configuration" | "skippedChecks" | "window"
+        | "planPath"
+        | "fleetPath"
+        | "stateFolder"
+        | "policy"
+        | "configuration"
+        | "skippedChecks"
+        | "accepted"
+        | "window"
       > & { readonly reach: NamedReach; readonly systems: Readonly<Record<string, string>> };
     }
   | {

@@ -40,6 +40,7 @@ const PROGRAMS = [
   "cutover-end",
   "repeat-at-boot",
   "own-address-first",
+  "address-probe",
   "bridge",
   "sysctl",
   "service-stop",

@@ -1,7 +1,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { onTestFinished } from "vitest";
-import type { RunEvent, RunReport } from "#apply/engine/index.js";
+import { HostClient, type RunEvent, type RunReport } from "#apply/engine/index.js";
 import {
   type ApplyRequest,
   type ContinueRequest,
@@ -18,6 +18,7 @@ import { buildSnapshot } from "../builders/fleet-builder.js";
 import { renderLivePlan } from "../builders/proved-plan.js";
 import { buildProgram, Controller, type ControllerOptions, FakeFleet } from "../rollout/fake-fleet.js";
 import { makeScratch } from "./incident-plan.js";
+import { sessionsAnswering } from "./scripted-sessions.js";
 
 /** The sysctl that the plan changes. */
 export const KEY = "conf.e0.arp_announce";
@@ -39,6 +40,7 @@ export class Stage {
   readonly fleet = new FakeFleet(buildProgram({ hosts: 2, phases: 1 }));
   readonly events: RunEvent[] = [];
   live: Snapshot = network(0);
+  hasSessions = true;
   /** Whether a probe is lost, whatever is expected of it. */
   isLost: (cell: Cell) => boolean = () => false;
 
@@ -119,15 +121,23 @@ export class Stage {
     return {
       reach: ports.reach,
       hostProgram: ports.hostProgram,
-      sessionOf: async () => err({ why: "these hosts have no shell" }),
-      statusOf: async (host) =>
-        ok({
+      sessionOf: this.hasSessions
+        ? sessionsAnswering((_, script) =>
+            script.startsWith("date") ? String(Math.floor(Date.parse(ports.clock.now()) / 1000)) : "",
+          )
+        : async () => err({ why: "these hosts have no shell" }),
+      statusOf: async (host) => {
+        const client = new HostClient({ ...ports, host, requestTimeoutMs: 1000 });
+        await client.install();
+        await client.renew();
+        return ok({
           bootId: "1",
           uptimeSeconds: 1,
           claim: this.fleet.host(host).claim,
           holder: "ann@desk",
           records: [],
-        }),
+        });
+      },
       measure: async (cells) =>
         cells.map((cell) => ({
           cell,
@@ -155,8 +165,8 @@ export class Stage {
   }
 }
 
-/** One for each skipped check. */
-export const CHECK_NOTES = PREFLIGHT_CHECKS.length;
+/** One for each skipped check, and one for the files that are not in git. */
+export const CHECK_NOTES = PREFLIGHT_CHECKS.length + 1;
 /** Skips every other check. */
 export const ALL_BUT = (wanted: string): readonly string[] =>
   PREFLIGHT_CHECKS.filter((name) => name !== wanted);

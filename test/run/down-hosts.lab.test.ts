@@ -54,16 +54,8 @@ function planRoute(hosts: string, network: string, ...args: readonly string[]) {
   return pointsman("plan", "--change", "change.yaml", "-o", "plan.json", ...args);
 }
 
-const RUN = [
-  "--yes",
-  "--log-watch",
-  "0",
-  "--skip-check",
-  "configuration-committed",
-  "--skip-check",
-  "ifupdown2",
-  ...REACH,
-];
+const NO_IFUPDOWN = HOSTS.map((host) => `missing-tool:h${host}:ifupdown`);
+const RUN = ["--yes", "--log-watch", "0", ...NO_IFUPDOWN.flatMap((name) => ["--accept", name]), ...REACH];
 const APPLY = ["apply", "plan.json", "--guarded", "--sync", ...RUN];
 const CHANGE = ["apply", "--change", "change.yaml", ...RUN];
 
@@ -187,7 +179,8 @@ describe("A host that is switched off", () => {
       policy: { logWatchSeconds: 0 },
       configuration: null,
       systems: {},
-      skippedChecks: ["ifupdown2", "configuration-committed"],
+      skippedChecks: [],
+      accepted: NO_IFUPDOWN,
       window: null,
     } as const;
     const killed = startController({ verb: "apply", request, kill: { entry: "decision", when: "before" } });

@@ -100,7 +100,7 @@ it.each([
   writeRoute(folder, "n3", "10.30.0.0/24");
   await expectRun(folder, 0, ...PLAN);
   expect(await expectRun(folder, 3, ...APPLY)).toContain(value);
-  expect(await expectRun(folder, 4, ...APPLY, "--skip-check", "unloaded-lines")).toContain(value);
+  expect(await expectRun(folder, 4, ...APPLY, "--accept", "configuration-not-in-force:n3")).toContain(value);
   expect(await readState()).toBe(before);
 
   await home.on("n3", `cat /root/clean >${NETWORK}`);

@@ -5,7 +5,7 @@ import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { mapGates, nameOfCell } from "./program/gates.js";
 
 /**
- * What `--skip-check baseline` means for the gates: a probe that is not as expected before the change, twice in a row, says nothing
+ * What a skipped or accepted `baseline` means for the gates: a probe that is not as expected before the change, twice in a row, says nothing
  * about the change. It is left out, unless the plan is to alter its result. The notes name those probes.
  */
 export async function excuseBaseline(

@@ -21,6 +21,7 @@
  * - `systems`: builds and copies NixOS systems.
  */
 
+export { fitToAddresses } from "./addresses/probe-in-steps.js";
 export { attemptRun } from "./attempt-run.js";
 export { carryOut, type ReadyRun } from "./carry-out.js";
 export { checkWindow } from "./check-window.js";

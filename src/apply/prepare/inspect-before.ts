@@ -12,7 +12,7 @@ import {
   type Snapshot,
 } from "#model/index.js";
 import { formatIp, parseIp } from "#model/ip/index.js";
-import { guardedStepsOf, listAccepted, listLoadingHosts, listLostUses } from "#plan/file/index.js";
+import { guardedStepsOf, listAccepted, listLoadingHosts } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
 import { clusterWithout } from "#simulate/boot/index.js";
 import { findIpv6Obstacles, withComparedIpv6 } from "./compared-ipv6.js";
@@ -20,7 +20,7 @@ import { listPeersOfRun } from "./gate-probes/peer-cells.js";
 import { findMisfits, findUnplannedRouteOptions, type Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
-import type { PreflightContext, PreflightFinding } from "./preflight/checks/check.js";
+import type { PreflightContext } from "./preflight/checks/check.js";
 import { findGatewaySwaps } from "./preflight/checks/new-gateway.js";
 import { preflight } from "./preflight/preflight.js";
 import type { ReadyPlan } from "./program/ready-plan.js";
@@ -30,11 +30,19 @@ import { findClaims } from "./run-at-work.js";
 export interface InspectionRequest
   extends Pick<
     PreflightContext,
-    "program" | "fleet" | "clusters" | "configurationFolder" | "skipped" | "accepted" | "ofQuorums" | "sleep"
+    | "program"
+    | "fleet"
+    | "clusters"
+    | "configurationFolder"
+    | "skipped"
+    | "accepted"
+    | "ofConnections"
+    | "ofQuorums"
+    | "ofFirewalls"
+    | "newAddresses"
+    | "sleep"
   > {
   readonly ready: Pick<ReadyPlan, "changes" | "states" | "plan" | "peers">;
-  /** What the plan does to the hosts' connections. Missing if they were not read, as for a fix. */
-  readonly ofConnections?: readonly PreflightFinding[] | undefined;
   /** The hosts as they are. */
   readonly live?: Snapshot;
   /** ISO 8601, UTC. */
@@ -101,7 +109,7 @@ function asDiagnosed(live: Snapshot, planned: Snapshot, { hasPinned }: OpenedHos
 
 /** Runs all preflight checks; one failed check that was not skipped stops the run. */
 export async function inspectBefore(
-  { ready, now, live, ofConnections, ...known }: InspectionRequest,
+  { ready, now, live, ...known }: InspectionRequest,
   hosts: OpenedHosts,
 ): Promise<Result<readonly PreflightCheck[], Failure>> {
   const down = new Set(ready.plan.down?.map(({ host }) => hostId(host)));
@@ -116,7 +124,6 @@ export async function inspectBefore(
     ...known,
     acceptedByPlan: listAccepted(ready.plan),
     ...(live && { reloads: { ...reloaded, live } }),
-    ...(live && ofConnections && { uses: { ofConnections, lost: listLostUses(ready.plan), live } }),
     clusters: known.clusters.map((cluster) => clusterWithout(cluster, down)),
     reach: hosts.reach,
     sessionOf: hosts.sessionOf,

@@ -2,7 +2,6 @@ import { expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import type { Misfit } from "./live-fit.js";
 import { say } from "./messages.js";
-import { failed } from "./preflight/checks/finding.js";
 import { ownIdentity } from "./store/process-identity.js";
 
 const misfit = (host: string, length: number, value?: number): Misfit => ({
@@ -37,16 +36,13 @@ it.each([true, false])(
 );
 
 it.each([
-  [
-    "console",
-    "Fix it. To apply anyway, pass `--skip-check baseline --skip-check console`; the journal records this.",
-  ],
-  ["guarded", "Fix it."],
-])("Skipping is offered unless the host would refuse anyway: %s", (name, hint) => {
+  [{ waivers: ["b:h1"] }, "Fix it. To apply anyway, pass `--accept a:h1 --accept b:h1`; the journal records this."],
+  [{}, "Fix it."],
+])("Names are offered only if they would let the run begin: %j", (waivers, hint) => {
   expect(
     say.checksFailed([
-      { name: "baseline", ...failed("One.", "") },
-      { name, ...failed("Two.", "Fix it.") },
+      { name: "a", outcome: "failed", detail: "One.", hint: "", waivers: ["a:h1"] },
+      { name: "b", outcome: "failed", detail: "Two.", hint: "Fix it.", ...waivers },
     ]),
   ).toMatchObject({ more: ["Two."], hint });
 });

@@ -58,8 +58,8 @@ export const say = {
     hint: "Pass the plan's fleet file with `--fleet FILE`.",
   })),
   unknownCheck: fails("usage", (name: string, known: readonly string[]) => ({
-    message: `Unknown check \`${name}\` in \`--skip-check\`.`,
-    hint: `Use one of ${quoted(known)}.`,
+    message: `\`--skip-check\` cannot turn off \`${name}\`.`,
+    hint: `It takes the tests that send traffic or need root: ${quoted(known)}. Any other stop prints its name for \`--accept\`.`,
   })),
   locked: fails("locked", (fleet: string, { holder, isSeenRunning, file }: TakenLock) => ({
     message: `Fleet \`${fleet}\` is locked by run \`${holder.run}\`${holder.by ? ` of \`${holder.by}\`` : ""} (process ${holder.pid} on \`${holder.machine}\`${isSeenRunning ? "" : ", which cannot be checked from here"}). ${NOTHING_CHANGED}`,
@@ -153,12 +153,11 @@ export const say = {
   checksFailed: fails("refused", (checks: readonly PreflightCheck[]) => {
     const [first, ...rest] = checks;
     const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");
-    const skips = checks
-      .flatMap(({ name, waivers }) => waivers?.map((one) => `--accept ${one}`) ?? `--skip-check ${name}`)
-      .join(" ");
-    // A host checks its guarded change again when it is armed.
-    if (checks.every(({ name }) => name !== "guarded"))
-      hints.push(`To apply anyway, pass \`${skips}\`; the journal records this.`);
+    const names = [...new Set(checks.flatMap(({ waivers = [] }) => waivers))];
+    if (checks.every(({ waivers }) => waivers !== undefined))
+      hints.push(
+        `To apply anyway, pass \`${names.map((name) => `--accept ${name}`).join(" ")}\`; the journal records this.`,
+      );
     return {
       message: `Pre-flight check failed: ${first?.detail ?? ""} ${NOTHING_CHANGED}`,
       more: rest.map(({ detail }) => detail),

@@ -63,7 +63,7 @@ it("Hosts are reached as the fleet file says, or else as the plan does", async (
 });
 
 it.each<[string, Partial<PlanFile>, Partial<ApplyRequest>, string]>([
-  ["an unknown check", {}, { skippedChecks: ["baseline", "x"] }, "Unknown check `x`"],
+  ["an unknown check", {}, { skippedChecks: ["baseline", "x"] }, "cannot turn off `x`"],
   ["another digest", {}, { digest: "x" }, "Expected the plan digest"],
   ["a missing fleet file", {}, { fleetPath: "no-fleet.yaml" }, "fleet file"],
   ["another fleet", { fleet: "work" }, {}, "is for fleet `work`"],

@@ -1,5 +1,5 @@
-import { familyOfHost, type Host, isPlaceholder, isUnread, type Neighbour } from "#model/index.js";
-import { FAMILIES, formatIp } from "#model/ip/index.js";
+import { familyOfHost, type Host, isDevice, isPlaceholder, isUnread, type Neighbour } from "#model/index.js";
+import { FAMILIES, formatIp, IPV4 } from "#model/ip/index.js";
 import { type DomainMember, topologyOf } from "#simulate/dataplane/index.js";
 import { checkNeighbourMac } from "../facts/conflicts.js";
 import { listNeighboursInUse } from "../facts/neighbour-state.js";
@@ -33,9 +33,20 @@ function check(input: CheckInput): readonly Found[] {
       const verdict = checkNeighbourMac(entry.mac, macs, () =>
         members.some(({ link }) => link.mac === entry.mac),
       );
-      return verdict === "wrong" ? [describe(host, entry, legs, members)] : [];
+      const isWrong = verdict === "wrong" && !showsFormerOwner(input, entry, members);
+      return isWrong ? [describe(host, entry, legs, members)] : [];
     }),
   );
+}
+
+/** If a change gives a host the address of an unknown machine, the entry is right. The objection `address-in-use` is about that. */
+function showsFormerOwner(
+  { today, family }: CheckInput,
+  { ip, mac }: Neighbour,
+  members: readonly DomainMember[],
+): boolean {
+  if (today === undefined || family !== IPV4 || topologyOf(today).ownersOf(ip).length > 0) return false;
+  return !members.some(({ host, link }) => link.mac === mac && !isDevice(host));
 }
 
 function isUnknownMac({ host, link }: DomainMember): boolean {

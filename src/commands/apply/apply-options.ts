@@ -68,7 +68,7 @@ export function addApplyOptions(command: Command): Command {
       ).choices(["revert-all", "keep-confirmed"]),
     )
     .option("--all-pairs", "test all pairs of hosts (default: a sample above 16 hosts)")
-    .option("--skip-check <name>", "skip a pre-flight check; the journal records this", gather)
+    .option("--skip-check <name>", "turn off a test that sends traffic or needs root", gather)
     .option(
       "--accept <name>",
       "accept one thing that stopped the run, by the name that the stop printed",

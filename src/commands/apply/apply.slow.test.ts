@@ -74,7 +74,7 @@ describe("apply", () => {
       .slice(0, CHECK_NOTES)
       .map((entry) => (entry.kind === "note" ? entry.what : entry.kind));
     const skipped = PREFLIGHT_CHECKS.map((name) => `check ${name}: skipped`);
-    expect(notes.toSorted()).toEqual(skipped.toSorted());
+    expect(notes.toSorted()).toEqual([...skipped, "check configuration-committed: warning"].toSorted());
   });
 
   it("refuses hosts that differ from the plan's start, and shows the difference as commands per host", async () => {
@@ -117,10 +117,10 @@ describe("apply", () => {
     });
   });
 
-  it("rejects an unknown check name", async () => {
-    const refused = await new Stage().apply({ skippedChecks: ["leftover"] });
+  it("skips no check that only reads a host", async () => {
+    const refused = await new Stage().apply({ skippedChecks: ["leftovers"] });
     expect(refused?.ok === false && refused.error.kind).toBe("usage");
-    expect(messageOf(refused)).toBe("Unknown check `leftover` in `--skip-check`.");
+    expect(messageOf(refused)).toBe("`--skip-check` cannot turn off `leftovers`.");
   });
 
   it("rejects the fleet file of another fleet", async () => {
@@ -186,11 +186,12 @@ describe("apply", () => {
     expect(stage.now()).toEqual(ALL_OLD);
   });
 
-  it("stops if a check fails, and names the check to skip", async () => {
+  it("stops if a check fails, and offers no waiver for a host that gives no session", async () => {
     const stage = new Stage();
-    const refused = await stage.apply({ skippedChecks: ALL_BUT("sessions") });
+    stage.hasSessions = false;
+    const refused = await stage.apply();
     expect(messageOf(refused)).toMatch(/^Pre-flight check failed: On `h1`, `h2`: /);
-    expect(refused?.ok === false && refused.error.hint).toContain("`--skip-check sessions`");
+    expect(refused?.ok === false && refused.error.hint).not.toMatch(/--skip-check|--accept/);
     expect(stage.now()).toEqual(ALL_OLD);
   });
 
@@ -224,11 +225,8 @@ describe("apply", () => {
       message: "`h2` is locked by run `run-0` of `ann@desk`, which may still be active. Nothing was changed.",
       hint: "Run `pointsman status run-0` on the machine that started it. If it is active, wait. If it was interrupted, run `pointsman resume run-0`. If its journal is lost, run `pointsman unlock run-0`.",
     };
-    const byItsCheck = await stage.apply({ skippedChecks: ALL_BUT("leftovers") });
+    const byItsCheck = await stage.apply();
     expect(byItsCheck?.ok === false && byItsCheck.error).toMatchObject(locked);
-    const byWhatFails = await stage.apply({ skippedChecks: ALL_BUT("sessions") });
-    expect(byWhatFails?.ok === false && byWhatFails.error).toMatchObject(locked);
-    expect(reportOf(await stage.apply()).outcome).toEqual({ kind: "locked", by: "run-0" });
     stage.live = network(2);
     const byWhatIsDifferent = await stage.apply();
     expect(byWhatIsDifferent?.ok === false && byWhatIsDifferent.error).toMatchObject(locked);
@@ -239,7 +237,7 @@ describe("apply", () => {
     const stage = new Stage();
     await stage.apply(BROKEN(CHECK_NOTES + 8));
     const { claim } = stage.fleet.host("h1");
-    const refused = await stage.apply({ skippedChecks: ALL_BUT("leftovers") });
+    const refused = await stage.apply();
     expect(refused?.ok === false && refused.error).toMatchObject({
       kind: "refused",
       message: expect.stringContaining(`On \`h1\`, \`h2\`: run \`${claim}\``),

@@ -143,9 +143,11 @@ async function begin(
   const fitted = await fitGates(prepared, live, hosts, request.skippedChecks);
   if (!fitted.ok) return fitted;
   const { program: probed } = fitted.value;
-  const { program, notes } = request.skippedChecks.includes("baseline")
-    ? await excuseBaseline(probed, hosts.measure)
-    : { program: probed, notes: [] };
+  const isOff = checks.some(({ name, waivers }) => name === "baseline" && waivers !== undefined);
+  const { program, notes } =
+    isOff || request.skippedChecks.includes("baseline")
+      ? await excuseBaseline(probed, hosts.measure)
+      : { program: probed, notes: [] };
   const health = watchHealth({ clusters, down, sessionOf, services: program.services, baseline: null });
   const baseline = await health.takeBaseline(listNodeAddresses(prepared.ready));
   const folder = createRunFolder(

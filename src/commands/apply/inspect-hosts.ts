@@ -6,6 +6,7 @@ import {
   findRecentTraces,
   findRunAtWork,
   fitFiles,
+  fitToAddresses,
   fitToConnections,
   inspectBefore,
   listRuns,
@@ -65,7 +66,7 @@ async function inspection(
   if (!fits.ok) return fits;
   const evaluated = evaluateLiveFilters(given, fits.value.snapshot);
   if (!evaluated.ok) return evaluated;
-  const { warnings = [], ...underRules } = evaluated.value;
+  const { ofFirewalls = [], ...underRules } = evaluated.value;
   const [files, used] = await Promise.all([
     fitFiles(underRules.program, hosts.sessionOf, given.oldTexts),
     surveyConnections(request, { ...given, ...underRules }, fits.value.snapshot, hosts),
@@ -77,14 +78,20 @@ async function inspection(
     files: fits.value.files,
     sessionOf: hosts.sessionOf,
   });
-  const prepared = { ...given, ready: used?.ready ?? underRules.ready, program: quorums.program };
-  request.tell?.(say.inspectionsBefore());
   const { skippedChecks: skipped, accepted = [], clock } = request;
+  const probed = fitToAddresses({ ready, program: quorums.program }, fits.value.snapshot, {
+    skipped,
+    accepted: [...accepted, ...(given.fleet?.accept ?? [])],
+  });
+  const prepared = { ...given, ready: used?.ready ?? underRules.ready, program: probed.program };
+  request.tell?.(say.inspectionsBefore());
   const checks = await inspectBefore(
     {
       ...prepared,
       skipped,
       accepted,
+      newAddresses: probed.newAddresses,
+      ofFirewalls,
       ofQuorums: quorums.findings,
       ofConnections: used?.findings,
       live: fits.value.snapshot,
@@ -96,7 +103,7 @@ async function inspection(
   if (!checks.ok) return checks;
   return ok({
     prepared,
-    checks: [...checks.value, ...warnings, ...files.value.checks],
+    checks: [...checks.value, ...files.value.checks],
     live: fits.value.snapshot,
     accepted,
   });

@@ -14,7 +14,7 @@ import {
   type Result,
 } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
-import { listLoadingHosts, listLostUses, type PlanFile } from "#plan/file/index.js";
+import { listLoadingHosts } from "#plan/file/index.js";
 import { type FleetSource, loadFleet, locateEnds, openTree } from "#workspace/index.js";
 import { installSystems } from "../lab/install-systems.js";
 import { specifyLab } from "../lab/lab.js";
@@ -34,19 +34,17 @@ export interface Replica {
 }
 
 /**
- * The `apply` options for any lab. A lab lacks DNS servers, the peers in use, the programs that elect the holders of addresses, and routers
+ * The `apply` options for any lab. A lab lacks foreign machines, DNS servers, the peers in use, the programs that elect the holders of addresses, and routers
  * that are in neither the fleet nor the change file.
  */
 const OF_A_LAB = [
   "--log-watch",
   "0",
-  ...["new-gateway", "new-dns", "peers", "virtual-address"].flatMap((name) => ["--skip-check", name]),
+  ...["new-address", "new-gateway", "new-dns", "peers", "virtual-address"].flatMap((name) => [
+    "--skip-check",
+    name,
+  ]),
 ];
-
-/** Nothing in a copy is in use, although its addresses may answer and its bridges have a carrier. */
-function acceptLosses(plan: PlanFile): readonly string[] {
-  return listLostUses(plan).flatMap(({ name, test }) => (test ? ["--accept", name] : []));
-}
 
 const OF_A_PARTIAL_COPY = ["--skip-check", "baseline"];
 
@@ -56,13 +54,10 @@ interface ReplicaPlace {
 }
 
 /** The network that the plan starts from, and nothing else: no services, no etcd, no files. */
-export function replicaOfNamespaces(
-  { plan, states }: ReadyPlan,
-  { name }: ReplicaPlace,
-): Result<Replica, Failure> {
+export function replicaOfNamespaces({ states }: ReadyPlan, { name }: ReplicaPlace): Result<Replica, Failure> {
   const made = specifyNamespaces(states[0], { name, operator: null });
   if (!made.ok) return err(say.noTwin(made.error));
-  const options = ["--persist", "never", ...OF_A_LAB, ...acceptLosses(plan), "--skip-check", "etcd-members"];
+  const options = ["--persist", "never", ...OF_A_LAB, "--skip-check", "etcd-members"];
   return ok({ specification: made.value, makeReady: async () => options });
 }
 
@@ -122,7 +117,6 @@ export async function replicaOfBootedHosts(
         "--fleet",
         fleetFile,
         ...OF_A_LAB,
-        ...acceptLosses(plan),
         ...(uncopied.length > 0 ? OF_A_PARTIAL_COPY : []),
         ...systems,
       ];

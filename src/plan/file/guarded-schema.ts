@@ -92,6 +92,8 @@ const guardedStep = z.strictObject({
   newDnsServers: z.array(z.string()).exactOptional(),
   /** The IPv4 and IPv6 addresses that the new files remove and add, with prefix lengths. The gate tests the added ones instead. */
   addresses: z.strictObject({ removed: z.array(cidr), added: z.array(cidr) }).exactOptional(),
+  /** The virtual IPs that the new files of keepalived remove and add. Pre-flight probes the added ones by ARP. */
+  vips: z.strictObject({ removed: z.array(ip), added: z.array(ip) }).exactOptional(),
   /** The next hops that the new files replace. Pre-flight pings both. */
   gateways: z.array(z.strictObject({ old: ip, next: ip })).exactOptional(),
   /** The NICs that get another name at the next boot, which the step's other files use. A trial boot must follow. */

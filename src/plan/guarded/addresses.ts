@@ -16,7 +16,7 @@ export function findIntendedChanges(
   id: HostId,
   before: Network,
   after: Network,
-): Pick<GuardedStep, "addresses" | "gateways" | "loweredMtu"> {
+): Pick<GuardedStep, "addresses" | "vips" | "gateways" | "loweredMtu"> {
   const [old, young] = [addressesOf(id, before), addressesOf(id, after)];
   const removed = old.filter((address) => !young.includes(address));
   const added = young.filter((address) => !old.includes(address));
@@ -26,11 +26,20 @@ export function findIntendedChanges(
     .map(({ mtu }) => mtu);
   const swaps = findNewNextHops(routesOf(id, before), routesOf(id, after));
   const gateways = [...distinctBy(swaps, ({ old, next }) => `${old} ${next}`)];
+  const vips = { removed: listVipsOnlyIn(id, before, after), added: listVipsOnlyIn(id, after, before) };
   return {
+    ...(vips.removed.length + vips.added.length > 0 && { vips }),
     ...(gateways.length > 0 && { gateways }),
     ...(removed.length + added.length > 0 && { addresses: { removed, added } }),
     ...(lowered.length > 0 && { loweredMtu: Math.min(...lowered) }),
   };
+}
+
+function listVipsOnlyIn(id: HostId, { vrrp = [] }: Network, other: Network): string[] {
+  const known = new Set(other.vrrp?.flatMap(({ addresses }) => addresses));
+  return vrrp
+    .flatMap(({ host, addresses }) => (host === id ? addresses : []))
+    .flatMap((ip) => (known.has(ip) ? [] : formatIp(ip)));
 }
 
 function routesOf(id: HostId, { snapshot }: Network): readonly Route[] {

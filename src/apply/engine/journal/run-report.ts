@@ -5,9 +5,9 @@ import type { RunOutcome } from "../terms/outcome.js";
 import type { RunProgram } from "../terms/run-program.js";
 import type { JournalEntry } from "./entry.js";
 
-/** The result of one preflight check. A `warning` does not stop the run; `failed` does, unless the operator skips the check by name. */
+/** The result of one preflight check. A `warning` is a note; `failed` stops the run, unless the operator accepts each of its `waivers`. */
 export interface PreflightCheck {
-  /** Letters and `-`; what `--skip-check` takes. */
+  /** Letters and `-`. */
   readonly name: string;
   readonly outcome: "ok" | "warning" | "failed" | "skipped";
   /** What was expected and what was found, or what is well. */
@@ -16,7 +16,7 @@ export interface PreflightCheck {
   readonly hint: string;
   /** `no-host`: skipped because it does not concern this plan. */
   readonly reason?: "no-host";
-  /** What `--accept` takes: one name for each thing that was found. */
+  /** What `--accept` takes: one name for each thing that was found. Missing if a failure cannot be waived. */
   readonly waivers?: readonly string[];
 }
 

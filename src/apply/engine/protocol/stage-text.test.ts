@@ -24,7 +24,7 @@ describe("Commands for the host program", () => {
     expect(renderCommands([["ip", "link"], ["reboot"]])).toEqual({
       ok: false,
       error:
-        "Command 2: expected one of `ip`, `ip-batch`, `address-wait`, `bridge`, `sysctl`, `service-stop`, `service-start`, `repeat-at-boot`, `own-address-first`, `node-settings`, `node-files`, `node-restart`, `node-pods`, `node-cni`, `node-flannel`, `node-backend`, `node-system`, `node-unit`, `start-timeout`, `reset-connections`, `lease-renew`, `lease-gateway`, `etcd-urls`, `etcd-hand-over`, `etcd-certified`, `kubeadm-snapshot`, `kubeadm-certify`, `kubeadm-handover`, `kubeadm-move`, `kubeadm-cluster`, `cutover-begin`, `cutover-end`, found `reboot`.",
+        "Command 2: expected one of `ip`, `ip-batch`, `address-wait`, `bridge`, `sysctl`, `service-stop`, `service-start`, `repeat-at-boot`, `own-address-first`, `node-settings`, `node-files`, `node-restart`, `node-pods`, `node-cni`, `node-flannel`, `node-backend`, `node-system`, `node-unit`, `start-timeout`, `reset-connections`, `lease-renew`, `lease-gateway`, `etcd-urls`, `etcd-hand-over`, `etcd-certified`, `kubeadm-snapshot`, `kubeadm-certify`, `kubeadm-handover`, `kubeadm-move`, `kubeadm-cluster`, `cutover-begin`, `cutover-end`, `address-probe`, found `reboot`.",
     });
   });
 

@@ -42,7 +42,7 @@ const PROGRAMS: readonly string[] = [
     "etcd-certified",
   ],
   ...["kubeadm-snapshot", "kubeadm-certify", "kubeadm-handover", "kubeadm-move", "kubeadm-cluster"],
-  ...["cutover-begin", "cutover-end"],
+  ...["cutover-begin", "cutover-end", "address-probe"],
 ];
 
 /**

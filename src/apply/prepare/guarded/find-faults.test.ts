@@ -9,6 +9,7 @@ import { carryRules, carrySettings } from "./carry-effect.js";
 import { findFaults, type Lesson } from "./find-faults.js";
 import { say } from "./messages.js";
 
+const WAIVER = "forecast:n2";
 const [SERVER, AGENT] = [hostId("n1"), hostId("n2")];
 
 function cluster(rules: Parameters<typeof withRules>[1] = {}): Snapshot {
@@ -30,6 +31,7 @@ function learn(before: Snapshot, now: Snapshot, invariants: readonly Invariant[]
     before,
     now,
     later,
+    waiver: WAIVER,
     failed: [],
     ahead,
     findStated: readInvariants(invariants, now),
@@ -45,7 +47,7 @@ describe("What a run learns from its first host", () => {
       limitSize(20_000_000, "hops", 900);
       return readInvariants([], now)(from, to);
     };
-    expect(findFaults({ before: now, now, later: now, failed: [], ahead: [], findStated })).toEqual([
+    expect(findFaults({ before: now, now, later: now, failed: [], ahead: [], findStated, waiver: WAIVER })).toEqual([
       expect.stringContaining("too large to simulate"),
     ]);
   });
@@ -66,6 +68,7 @@ describe("What a run learns from its first host", () => {
       failed: [],
       ahead: [],
       findStated: readInvariants([], now),
+      waiver: WAIVER,
     };
     expect(findFaults(lesson)).toEqual([]);
     expect(findFaults({ ...lesson, vrrp })).toEqual([expect.stringContaining("vrrp-blocked")]);
@@ -144,6 +147,7 @@ describe("The model explains", () => {
   const open = lan();
   const faults = (given: Partial<Lesson>) =>
     findFaults({
+      waiver: WAIVER,
       before: open,
       now: open,
       later: given.now ?? open,
@@ -189,7 +193,7 @@ describe("The model explains", () => {
     const [before, now] = [cluster(), cluster({ n2: [closing(10250)] })];
     const fact = faults({ before, now });
     expect(fact).toEqual([expect.stringMatching(/^(?!the same).*\(cluster-port-closed: /)]);
-    expect(faults({ before, now: before, later: now })).toEqual([say.forecast(fact)]);
+    expect(faults({ before, now: before, later: now })).toEqual([say.forecast(fact, WAIVER)]);
     expect(faults({ before, now, later: lanOf({ a: "10.0.0.1/24", b: "10.0.0.1/24" }) })).toEqual([
       expect.stringMatching(/^the same/),
     ]);

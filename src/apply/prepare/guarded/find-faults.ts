@@ -20,6 +20,8 @@ export interface Lesson {
   readonly failed: readonly Cell[];
   /** The cells of the gates that follow. */
   readonly ahead: readonly Cell[];
+  /** The name that waives a forecast. */
+  readonly waiver: string;
   readonly findStated: FindStated;
   /** The names of the objections that the operator has accepted. Missing: none. */
   readonly accepted?: readonly string[];
@@ -52,10 +54,10 @@ function compareStates(lesson: Lesson): readonly string[] {
       0,
       MAX_LINES,
     );
-  if (coming.length > 0) return [say.forecast(describeErrors(coming))];
+  if (coming.length > 0) return [say.forecast(describeErrors(coming), lesson.waiver)];
   const lost = findLost(later === now ? [] : ahead, now, later);
   const readings = lost.map(({ cell, cause }) => ({ cell, observed: "lost" as const, why: cause }));
-  return lost.length === 0 ? [] : [say.forecast(describeReadings(readings, MAX_LINES))];
+  return lost.length === 0 ? [] : [say.forecast(describeReadings(readings, MAX_LINES), lesson.waiver)];
 }
 
 function findErrors(snapshot: Snapshot, { findStated, vrrp, accepted = [] }: Lesson): readonly Finding[] {

@@ -1,8 +1,16 @@
 import type { Learnt, RunPhase, RunPorts, RunProgram } from "#apply/engine/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import { groupBy, type Host, type HostId, hostId, mapHosts, type Snapshot } from "#model/index.js";
-import { type GuardedStep, guardedStepsAt, invariantsOf, type PlanFile } from "#plan/file/index.js";
+import {
+  type GuardedStep,
+  guardedStepsAt,
+  guardedStepsOf,
+  invariantsOf,
+  type PlanFile,
+} from "#plan/file/index.js";
 import { readInvariants } from "#plan/review/index.js";
+import { NEW_ADDRESS } from "../addresses/ask-owners.js";
+import { probeActivated } from "../addresses/probe-activated.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { nameOfCell } from "../program/gates.js";
 import { SMALL_FLEET } from "../program/peers.js";
@@ -10,11 +18,16 @@ import { carryRules, carrySettings } from "./carry-effect.js";
 import { type ClientRun, doubtClients, saveClients, testClients } from "./clients.js";
 import { findFaults, type Lesson } from "./find-faults.js";
 import { say } from "./messages.js";
-import { bringsOwnPath, describeSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
+import { bringsOwnPath, listSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
 import { readAround, saveState } from "./real-state.js";
 
 /** The name of the pre-flight check. Skipping it leaves the decision to the measurements and the clients. */
 export const FIRST_HOST = "first-host";
+
+/** What `--accept` takes if the first host's effect says nothing about the others. */
+export function nameOfForecast([first]: readonly GuardedStep[]): string {
+  return `forecast:${first?.host}`;
+}
 
 /** A run with guarded phases, which may have been begun by another controller. */
 export interface GuardedRun extends ClientRun {
@@ -30,7 +43,11 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
     skipped,
   } = run;
   const query = async (steps: readonly GuardedStep[]): Promise<readonly string[]> =>
-    skipped.includes(NEW_DNS) ? [] : describeSilent(await queryNewServers(hosts.measure, steps));
+    skipped.includes(NEW_DNS)
+      ? []
+      : listSilent(await queryNewServers(hosts.measure, steps)).flatMap(({ line, waiver }) =>
+          run.accepted.includes(waiver) ? [] : line,
+        );
   return {
     beforeGuarded: async (phase) => {
       if (phase.number <= plan.phases.length) return query(guardedStepsAt(plan, phase.number - 1));
@@ -41,10 +58,12 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
       return [];
     },
     learn: async (phase, hasPassed) => {
-      const silent = hasPassed ? await query(splitSteps(plan, phase).own) : [];
+      const { own } = splitSteps(plan, phase);
+      const taken = skipped.includes(NEW_ADDRESS) ? [] : await probeActivated(hosts, own, run.accepted);
+      const silent = hasPassed ? await query(own) : [];
       const isRead = run.program.fix === undefined && (hasPassed || teaches(run, phase));
       const learnt = isRead ? await learn(run, phase, hasPassed) : { faults: [] };
-      return { ...learnt, faults: [...silent, ...learnt.faults] };
+      return { ...learnt, faults: [...taken, ...silent, ...learnt.faults] };
     },
   };
 }
@@ -83,7 +102,9 @@ async function learn(run: GuardedRun, phase: RunPhase, hasPassed: boolean): Prom
   const states = await readAround(run, phase, listRead(run, phase));
   if (!states.ok)
     return isTaught ? { faults: hasPassed ? [say.notRead(states.error)] : [] } : doubtClients(run, changed);
-  const later = hasPassed && isTaught ? await carryAhead(run, phase, states.value) : states.value.now;
+  const isForeseen =
+    hasPassed && isTaught && !run.accepted.includes(nameOfForecast(guardedStepsOf(run.read.plan)));
+  const later = isForeseen ? await carryAhead(run, phase, states.value) : states.value.now;
   const read = { ...states.value, later };
   const faults = isTaught ? checkFleet(run, phase, read, hasPassed) : [];
   return hasPassed && faults.length === 0 ? testClients(run, { ...read, changed }) : { faults };
@@ -102,6 +123,7 @@ function checkFleet(
     later,
     failed: hasPassed ? [] : phase.expected,
     ahead: [...new Map(ahead.map((cell) => [nameOfCell(cell), cell])).values()],
+    waiver: nameOfForecast(guardedStepsOf(run.read.plan)),
     findStated: readInvariants(invariantsOf(run.read.plan), now),
     accepted: run.accepted,
     vrrp: run.read.plan.guarded?.vrrp,

@@ -6,8 +6,8 @@ export const say = {
   newError: ({ rule, message, evidence: [first] }: Finding, more: number): string =>
     `${message.replace(/\.$/, "")} (${rule}${more > 0 ? `, and ${more} more` : ""}${first === undefined ? "" : `: ${first}`})`,
   dropped: (host: string, rule: string): string => `\`${host}\` drops packets by ${rule}`,
-  forecast: (faults: readonly string[]): string =>
-    `the same change would break the hosts that follow: ${faults.join("; ")}. If it has a different effect there, pass \`--skip-check first-host\``,
+  forecast: (faults: readonly string[], waiver: string): string =>
+    `the same change would break the hosts that follow: ${faults.join("; ")}. If it has a different effect there, pass \`--accept ${waiver}\``,
   notRead: (hosts: readonly string[]): string => `the state of ${fewQuoted(hosts)} could not be read`,
   dnsSilent: (server: string, hosts: readonly string[]): string =>
     `The new DNS server \`${server}\` does not answer ${fewQuoted(hosts)}`,

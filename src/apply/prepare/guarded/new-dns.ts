@@ -22,15 +22,19 @@ export async function queryNewServers(
   return cells.length === 0 ? [] : measure(cells);
 }
 
-/** One line for each server that did not answer. */
-export function describeSilent(readings: readonly CellReading[]): readonly string[] {
+/** One line for each server that did not answer, with its name for `--accept`. */
+export function listSilent(
+  readings: readonly CellReading[],
+): readonly { readonly line: string; readonly waiver: string }[] {
   const silent = readings.flatMap(({ cell, observed }) => (observed === "lost" ? cell : []));
-  return grouped(silent, ({ to }) => to).map((cells) =>
-    say.dnsSilent(
-      readNamedTarget(cells[0].to)?.subject ?? "",
-      cells.map(({ from }) => from),
-    ),
-  );
+  return grouped(silent, ({ to }) => to).map((cells) => {
+    const server = readNamedTarget(cells[0].to)?.subject ?? "";
+    const hosts = cells.map(({ from }) => from);
+    return {
+      line: say.dnsSilent(server, hosts),
+      waiver: `silent-dns:${server.replaceAll(/[^\w.:%-]/g, "")}`,
+    };
+  });
 }
 
 /** Whether the step itself may be what makes its new servers reachable, so that only its gate can tell. */

@@ -3,6 +3,7 @@ import type { EndedRun } from "#hosts/collect/index.js";
 import type { Cluster, Fleet, Snapshot } from "#model/index.js";
 import { type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
+import { listNewAddresses } from "../addresses/list-new-addresses.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { findGatewaySwaps } from "../preflight/checks/new-gateway.js";
@@ -50,14 +51,16 @@ export async function checkRollback(
   const guardedSteps = guardedStepsOf(plan)
     .filter(({ host }) => back.steps.some((kept) => kept.host === host && kept.phase > plan.phases.length))
     .map(reverseStep);
+  const program = reverse(run.program, back.steps);
   return preflight({
     ...run,
     ...run.hosts,
     isRollback: true,
-    program: reverse(run.program, back.steps),
+    program,
+    newAddresses: listNewAddresses({ program, guardedSteps, live, states: [today, rolledBack] }),
     gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack], guardedSteps),
     guardedSteps,
-    uses: { ofConnections: await findCut(run, back), lost: [], live },
+    ofConnections: await findCut(run, back),
     reloads: { hosts: listReloadedHosts(plan), loading: [], live, start: today, end: rolledBack },
     configurationFolder: null,
     nowMs: Date.now,
@@ -76,10 +79,12 @@ function reverse(program: RunProgram, kept: readonly KeptStep[]): RunProgram {
   return { ...program, phases };
 }
 
-function reverseStep({ addresses, gateways, ...step }: GuardedStep): GuardedStep {
+function reverseStep({ addresses, vips, movedVip, gateways, ...step }: GuardedStep): GuardedStep {
   return {
     ...step,
     ...(addresses && { addresses: { added: addresses.removed, removed: addresses.added } }),
+    ...(vips && { vips: { added: vips.removed, removed: vips.added } }),
+    ...(movedVip && { movedVip: { ...movedVip, from: movedVip.to, to: movedVip.from } }),
     ...(gateways && { gateways: gateways.map(({ old, next }) => ({ old: next, next: old })) }),
   };
 }

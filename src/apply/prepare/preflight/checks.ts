@@ -9,10 +9,10 @@ import { consoleNoted } from "./checks/console.js";
 import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
 import { firstHost, newDns } from "./checks/guarded.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
-import { inUse } from "./checks/in-use.js";
 import { keepalived } from "./checks/keepalived.js";
 import { kernelModules } from "./checks/kernel-modules.js";
 import { leftovers } from "./checks/leftovers.js";
+import { newAddress } from "./checks/new-address.js";
 import { newGateway } from "./checks/new-gateway.js";
 import { newSystem } from "./checks/new-system.js";
 import { oldSystem } from "./checks/old-system.js";
@@ -47,16 +47,23 @@ export const CHECKS: readonly PreflightRule[] = [
   networkManager,
   sshAddress,
   keepalived,
+  // A rollback is not proved.
+  { name: "firewalls", appliesTo: ["proved", "guarded"], look: async ({ ofFirewalls = [] }) => ofFirewalls },
   // A rollback asks corosync and Ceph for its own baseline, and its gates keep their quorums.
   { name: "quorums", appliesTo: ["proved", "guarded"], look: async ({ ofQuorums = [] }) => ofQuorums },
   etcdMembers,
   etcdSnapshot,
+  newAddress,
   virtualAddress,
   reboots,
   newGateway,
   newDns,
   workloads,
-  inUse,
+  {
+    name: "in-use",
+    appliesTo: ["proved", "guarded", "rollback"],
+    look: async ({ ofConnections = [] }) => ofConnections,
+  },
   peers,
   firstHost,
   baseline,

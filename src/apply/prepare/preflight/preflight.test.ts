@@ -10,6 +10,7 @@ import { err, type Fleet, type HostReach, hostId, ok } from "#model/index.js";
 import type { Cell, CellReading } from "#model/probes/index.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { guardedStep, runPhases, runStep } from "../../../../test/run/run-parts.js";
+import { sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
 import type { PreflightContext } from "./checks/check.js";
 import { failed, fine, notApplicable, warning } from "./checks/finding.js";
 import { PREFLIGHT_CHECKS, preflight } from "./preflight.js";
@@ -102,18 +103,29 @@ describe("Before a run", () => {
     expect(asked.sort()).toEqual(context.program.hosts.flatMap((host) => [host, host]).sort());
   });
 
-  it("each check has a name of its own, and is skipped by it", async () => {
-    expect(new Set(PREFLIGHT_CHECKS).size).toBe(PREFLIGHT_CHECKS.length);
-    expect(await inspection("none of them")).toEqual([]);
-    const [first] = PREFLIGHT_CHECKS;
-    const checks = await preflight(contextWith({ skipped: PREFLIGHT_CHECKS }));
-    expect(checks.map(({ name }) => name)).toEqual(PREFLIGHT_CHECKS);
-    expect(checks[0]).toEqual({
-      name: first,
-      outcome: "skipped",
-      detail: "A pre-flight check was skipped with `--skip-check configuration-committed`.",
-      hint: "",
+  it("only the checks that send traffic or need root can be skipped", async () => {
+    const checks = await preflight(contextWith({ skipped: [...PREFLIGHT_CHECKS, "sessions"] }));
+    const skipped = checks.filter(({ detail }) => detail.includes("--skip-check"));
+    expect(skipped.map(({ name }) => name)).toEqual(PREFLIGHT_CHECKS);
+    expect(PREFLIGHT_CHECKS).toEqual([
+      ...["etcd-members", "etcd-snapshot", "new-address", "virtual-address", "new-gateway", "new-dns"],
+      ...["workloads", "peers", "first-host", "baseline"],
+    ]);
+    expect(checks.find(({ name }) => name === "sessions")?.outcome).toBe("failed");
+  });
+
+  it("a missing answer stops the run by name if it could have been an objection, and is a note otherwise", async () => {
+    const step = { host: H, forward: [["ip", "addr", "del", "10.0.0.1/24", "dev", "e0"] as const], revert: [], persist: [] };
+    const context = contextWith({
+      program: program({ phases: runPhases({ steps: [step] }) }),
+      sessionOf: sessionsAnswering(() => null),
     });
+    const outcomes = async (accepted: readonly string[]) =>
+      (await preflight({ ...context, accepted }))
+        .filter(({ name }) => name === "ssh-address" || name === "keepalived")
+        .map(({ outcome, waivers = [] }) => [outcome, ...waivers]);
+    expect(await outcomes([])).toEqual([["failed", "unanswered:ssh-address:h1"], ["warning"]]);
+    expect((await outcomes(["unanswered:ssh-address:h1"])).map(([outcome]) => outcome)).toEqual(["warning", "warning"]);
   });
 
   it("a check that crashes has failed, and the others still run", async () => {
@@ -341,7 +353,7 @@ describe("Before a run", () => {
     expect(await inspection(name, { fleet: fleetOf(host), sessionOf: printing(stdout) })).toEqual([expected]);
   });
 
-  it("warns if ifupdown lacks the package for a new bond", async () => {
+  it("stops if ifupdown lacks the package for a new bond", async () => {
     const usual = program();
     const forward = [["ip", "link", "add", "name", "bond0", "type", "bond"]] as const;
     const phases = usual.phases.map((phase) => ({
@@ -351,7 +363,7 @@ describe("Before a run", () => {
     const fleet = fleetOf("{ configuration: [{ ifupdown: i }] }");
     const sessionOf = printing("/sbin/ifup\nno-bond\nno-bridge\n");
     expect(await inspection("ifupdown2", { fleet, sessionOf, program: { ...usual, phases } })).toEqual([
-      expect.stringMatching(/^warning: .*`ifenslave`/),
+      expect.stringMatching(/^failed: .*`ifenslave`/),
     ]);
   });
 
@@ -438,10 +450,10 @@ describe("Before a run", () => {
     expect(said).toMatch(/^skipped: /);
   });
 
-  it("a host that does not answer causes a warning, not a failure of the check", async () => {
+  it("a host that does not answer fails the check", async () => {
     const sessionOf: SessionOf = async () => err({ why: "Expected a login, found none." });
     expect(await inspection("interfaces-new", { fleet: fleetOf("{ os: proxmox }"), sessionOf })).toEqual([
-      "warning: On `h1`: cannot check /etc/network: no session: Expected a login, found none.",
+      "failed: On `h1`: cannot check /etc/network: no session: Expected a login, found none. The change needs that answer, so run the command again.",
     ]);
   });
 
@@ -505,10 +517,9 @@ it.each<[string, Partial<RunPhase>, Partial<PreflightContext>, string[]]>([
       ...given,
       program: program({ phases }),
       guardedSteps: [guardedStep("h1")],
-      skipped: PREFLIGHT_CHECKS.filter((name) => !names.includes(name)),
     }),
   );
-  expect(made.flatMap(({ name, outcome }) => (outcome === "skipped" ? [] : name))).toEqual(expected);
+  expect(made.flatMap(({ name, outcome }) => (outcome === "skipped" || !names.includes(name) ? [] : name))).toEqual(expected);
 });
 
 it("The findings of a check are joined by outcome, worst first", async () => {
@@ -517,13 +528,13 @@ it("The findings of a check are joined by outcome, worst first", async () => {
     notApplicable("None."),
     warning("Odd.", ""),
     warning("Slow.", "Wait."),
-    ...["a", "b"].map((host) => ({ ...failed("down.", "Start it."), host: hostId(host) })),
+    ...["a", "b"].map((host) => ({ ...failed("down.", "Start it.", `down:${host}`), host: hostId(host) })),
   ];
   expect(
     (await preflight(contextWith({ ofQuorums }))).filter(({ name }) => name === "quorums"),
   ).toStrictEqual(
     [
-      failed("On `a`, `b`: down.", "Start it."),
+      { outcome: "failed", detail: "On `a`, `b`: down.", hint: "Start it.", waivers: ["down:a", "down:b"] },
       warning("Odd. Slow.", "Wait."),
       notApplicable("None."),
       fine("Well."),

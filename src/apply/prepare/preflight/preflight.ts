@@ -8,14 +8,14 @@ import type {
   PreflightFinding,
   PreflightRule,
 } from "./checks/check.js";
-import { failed, notApplicable } from "./checks/finding.js";
+import { failed, nameOf, notApplicable } from "./checks/finding.js";
 import { say } from "./checks/messages.js";
 import { CHECKS } from "./checks.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
 /** Names of the checks that can be skipped, in the order in which they are made. */
-export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.flatMap(({ name, isUnskippable }) =>
-  isUnskippable ? [] : name,
+export const PREFLIGHT_CHECKS: readonly string[] = CHECKS.flatMap(({ name, isSkippable }) =>
+  isSkippable ? name : [],
 );
 
 const WORST_FIRST = ["failed", "warning", "skipped", "ok"] as const;
@@ -46,7 +46,7 @@ function askedOnce(statusOf: PreflightContext["statusOf"]): PreflightContext["st
 
 async function inspect(check: PreflightRule, context: CheckContext): Promise<readonly PreflightCheck[]> {
   const { name } = check;
-  if (context.skipped.includes(name) && !check.isUnskippable)
+  if (context.skipped.includes(name) && check.isSkippable)
     return [
       {
         name,
@@ -68,7 +68,13 @@ async function inspectSafely(
   try {
     return await check.look(context);
   } catch (error) {
-    return [failed(`The check crashed: ${errorMessage(error)}.`, "Report this as a bug.")];
+    return [
+      failed(
+        `The check crashed: ${errorMessage(error)}.`,
+        "Report this as a bug.",
+        nameOf("crashed-check", check.name),
+      ),
+    ];
   }
 }
 
@@ -92,6 +98,8 @@ function told(
   });
   const hint = [...new Set(own.flatMap((finding) => finding.hint || []))].join(" ");
   const waivers = [...new Set(own.flatMap(({ waiver }) => waiver ?? []))];
-  const more = { ...(first.reason && { reason: first.reason }), ...(waivers.length > 0 && { waivers }) };
+  // Names that cannot make the check pass would mislead.
+  const isWaivable = waivers.length > 0 && own.every(({ waiver }) => waiver !== null);
+  const more = { ...(first.reason && { reason: first.reason }), ...(isWaivable && { waivers }) };
   return [{ name, outcome, detail: details.join(" "), hint, ...more }];
 }

@@ -4,9 +4,9 @@ import { say } from "../messages.js";
 import { failed } from "./checks/finding.js";
 import { listUnusedWaivers, waive } from "./waivers.js";
 
-const FINDING = { ...failed("k3s changes.", "Deploy it first."), waiver: "k3s-1.32.1" };
+const FINDING = failed("k3s changes.", "Deploy it first.", "k3s-1.32.1");
 const CHECK: PreflightCheck = {
-  ...failed("k3s changes.", ""),
+  ...FINDING,
   name: "c",
   waivers: ["k3s-1.32.1", "linux-6.12"],
 };

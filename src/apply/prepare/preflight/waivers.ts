@@ -4,9 +4,10 @@ import type { PreflightFinding } from "./checks/check.js";
 /** Turns a failure that the operator accepted by its name into a warning, which is shown before consent and kept in the journal. */
 export function waive(finding: PreflightFinding, accepted: readonly string[]): PreflightFinding {
   const { outcome, waiver, detail } = finding;
-  if (outcome !== "failed" || waiver === undefined || !accepted.includes(waiver)) return finding;
+  if (outcome !== "failed" || waiver === null || !accepted.includes(waiver)) return finding;
   return {
     ...finding,
+    waiver,
     outcome: "warning",
     detail: `${detail} Accepted with \`--accept ${waiver}\`.`,
     hint: "",

@@ -162,8 +162,8 @@ it.each([
 });
 
 it.each([
-  ["-A FORWARD -m geoip -j DROP", [{ name: "firewalls", outcome: "warning" }]],
+  ["-A FORWARD -m geoip -j DROP", [{ outcome: "failed", waiver: "unmodelled-rule:s" }]],
   ["-A FORWARD -p udp --dport 9 -j DROP", []],
-])("Only a rule that is not understood is a warning, and it refuses no plan: %s", (rule, warnings) => {
-  expect(need(evaluateLiveFilters(prepared(), network("r", { s: [rule] }))).warnings).toMatchObject(warnings);
+])("Only a rule that is not understood is an objection, named after its host: %s", (rule, found) => {
+  expect(need(evaluateLiveFilters(prepared(), network("r", { s: [rule] }))).ofFirewalls).toMatchObject(found);
 });

@@ -1,5 +1,6 @@
-import type { PreflightCheck, RunProgram } from "#apply/engine/index.js";
+import type { RunProgram } from "#apply/engine/index.js";
 import {
+  distinctBy,
   err,
   type Failure,
   type Host,
@@ -13,9 +14,12 @@ import {
 import { FAMILIES, type Family, formatIp, IPV4, parseIp } from "#model/ip/index.js";
 import type { Cell } from "#model/probes/index.js";
 import { openingStepsOf, provesIpv6 } from "#plan/file/index.js";
+import type { BrokenFlow } from "#plan/planner/index.js";
 import { checkOrder, type OrderCheck, orderOf } from "#plan/safety/index.js";
-import { describePackets } from "#simulate/dataplane/index.js";
-import { expectCells } from "./expected-cells.js";
+import { describePackets, evaluateFlow } from "#simulate/dataplane/index.js";
+import type { PreflightFinding } from "../preflight/checks/check.js";
+import { failed, nameOf, warning } from "../preflight/checks/finding.js";
+import { buildWorlds, expectCells } from "./expected-cells.js";
 import { mapGates, nameOfCell } from "./gates.js";
 import { afterManualSteps } from "./manual-steps.js";
 import { openMeasured } from "./measured-cells.js";
@@ -25,22 +29,28 @@ import type { ReadyPlan } from "./ready-plan.js";
 interface Evaluated {
   readonly ready: ReadyPlan;
   readonly program: RunProgram;
-  /** A warning if the plan is neither proved nor refuted under these rules. */
-  readonly warnings?: readonly PreflightCheck[];
+  /** Why the plan is neither proved nor refuted under these rules. */
+  readonly ofFirewalls?: readonly PreflightFinding[];
 }
 
 /** What a part of the proof has against the plan, as clauses. */
 interface Objections {
   readonly problems: readonly string[];
-  readonly doubts: readonly string[];
+  readonly doubts: readonly Doubt[];
+}
+
+interface Doubt {
+  /** The host on which the model stops, or else the sender or the phase. */
+  readonly subject: string;
+  readonly why: string;
 }
 
 const NONE: Objections = { problems: [], doubts: [] };
 
 /**
  * Re-evaluates a plan under the hosts' current rules: those it was made with may be gone, have come from files, or never have been
- * inspected. The plan is proved again with them, and its gates expect their results. Anything they leave unknown is expected as
- * planned, and so measured, with a warning. A host whose firewall the plan opens first keeps the plan's rules from then on.
+ * inspected. The plan is proved again with them, and its gates expect their results. Anything they leave unknown is an
+ * objection, as it would be to a new plan. A host whose firewall the plan opens first keeps the plan's rules from then on.
  */
 export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Evaluated, Failure> {
   const { plan } = given.ready;
@@ -58,8 +68,13 @@ export function evaluateLiveFilters(given: Evaluated, live: Snapshot): Result<Ev
     const isHalfOpen = phase < (plan.guarded?.first?.length ?? 0);
     return isHalfOpen ? keepAgreed(expected, expectAgain(cells, unopened)) : expected;
   });
-  const warnings = doubts.slice(0, 1).map(say.unprovedUnderRules);
-  return ok({ ready, program: openMeasured(program, ready), warnings });
+  const ofFirewalls = distinctBy(doubts, ({ subject }) => subject).map(({ subject, why }) =>
+    // A fix is for a network that is broken already.
+    plan.fix === undefined
+      ? failed(say.unprovedUnderRules(why), say.unprovedHint, nameOf("unmodelled-rule", subject))
+      : warning(say.unprovedUnderRules(why), ""),
+  );
+  return ok({ ready, program: openMeasured(program, ready), ofFirewalls });
 }
 
 /** Expects nothing of the cells for which the two lists expect different things. */
@@ -106,7 +121,7 @@ function proveAgain({ plan, states, phases, changes }: ReadyPlan): Objections {
   const ends = { before: states[0], after: states.at(-1) ?? states[0] };
   const found: Objections[] = [];
   for (const check of checkOrder(orderOf(plan, { ...ends, changes: [...changes.values()], phases }))) {
-    const objections = check.kind === "ends" ? judgeEnds(check) : judgePhase(check);
+    const objections = check.kind === "ends" ? judgeEnds(check, ends.after) : judgePhase(check);
     // A flow that the target loses fails in the last phase too.
     if (check.kind === "ends" && objections.problems.length > 0) return objections;
     found.push(objections);
@@ -117,7 +132,7 @@ function proveAgain({ plan, states, phases, changes }: ReadyPlan): Objections {
   };
 }
 
-function judgeEnds({ broken, unknown }: Extract<OrderCheck, { kind: "ends" }>): Objections {
+function judgeEnds({ broken, unknown }: Extract<OrderCheck, { kind: "ends" }>, end: Snapshot): Objections {
   const lost = broken.filter(
     (flow) =>
       (!flow.after.includes("unknown") && String(flow.before) !== String(flow.after)) ||
@@ -132,16 +147,31 @@ function judgeEnds({ broken, unknown }: Extract<OrderCheck, { kind: "ends" }>): 
         flow.rule,
       ),
     ),
-    doubts: unsure.map(({ from, to }) => say.meetsUnknownRule(from, to)),
+    doubts: unsure.map((flow) => ({
+      subject: findUnknownHost(flow, end),
+      why: say.meetsUnknownRule(flow.from, flow.to),
+    })),
   };
+}
+
+function findUnknownHost({ from, to, port, size }: BrokenFlow, state: Snapshot): string {
+  const ip = parseIp(to);
+  const world = ip === null ? null : buildWorlds(state)(ip);
+  const host = world?.indexOf.get(from);
+  if (ip === null || world === null || host === undefined) return from;
+  const { hops } = evaluateFlow(world, { host, to: ip, ...(port && { port }), ...(size && { size }) }, true);
+  return hops.find(({ decision }) => decision === "unknown")?.host ?? from;
 }
 
 function judgePhase({ phase, answer }: Exclude<OrderCheck, { kind: "ends" }>): Objections {
   if (answer.kind === "proved") return NONE;
-  if (answer.kind === "gave-up") return { ...NONE, doubts: [say.tooManyStates(phase + 1)] };
+  if (answer.kind === "gave-up")
+    return { ...NONE, doubts: [{ subject: `phase-${phase + 1}`, why: say.tooManyStates(phase + 1) }] };
   const { flow, hops } = answer.witness;
-  if (answer.kind === "unknown")
-    return { ...NONE, doubts: [say.meetsUnknownRule(flow.from, formatIp(flow.to))] };
+  if (answer.kind === "unknown") {
+    const subject = hops.find(({ decision }) => decision === "unknown")?.host ?? flow.from;
+    return { ...NONE, doubts: [{ subject, why: say.meetsUnknownRule(flow.from, formatIp(flow.to)) }] };
+  }
   const last = hops.at(-1);
   const problem = say.brokenByRules(
     `\`${flow.from}\` to \`${formatIp(flow.to)}\`${describePackets(flow)}`,

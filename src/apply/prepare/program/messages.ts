@@ -1,4 +1,3 @@
-import type { PreflightCheck } from "#apply/engine/index.js";
 import { fails, type HostId } from "#model/index.js";
 import { fewQuoted, quoted } from "#model/text/index.js";
 import type { ChangedFile } from "#plan/file/index.js";
@@ -100,12 +99,9 @@ export const say = {
   meetsUnknownRule: (from: string, to: string): string =>
     `traffic from \`${from}\` to \`${to}\` meets a rule that is not modelled`,
   tooManyStates: (phase: number): string => `phase ${phase} has too many states to try`,
-  unprovedUnderRules: (why: string): PreflightCheck => ({
-    name: "firewalls",
-    outcome: "warning",
-    detail: `The plan is not proved with the hosts' current firewall rules: ${why}. Only the gates will show whether the change breaks it.`,
-    hint: "To see the rule, run `pointsman collect`, then `pointsman plan`.",
-  }),
+  unprovedUnderRules: (why: string): string =>
+    `The plan is not proved with the hosts' current firewall rules: ${why}.`,
+  unprovedHint: "To see the rule, run `pointsman collect`, then `pointsman plan`.",
   otherRules: fails("altered", (problems: readonly string[]) => ({
     message: `The plan is not safe with the hosts' current firewall rules. ${NOTHING_CHANGED}`,
     more: problems.slice(0, MAX_LINES),

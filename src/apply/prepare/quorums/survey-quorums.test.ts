@@ -55,7 +55,7 @@ it.each<[string, Given, PreflightFinding[], string[]?]>([
   [
     "fails for it if the plan touches a link",
     { answers: { n1: UP }, lines: MTU },
-    [failed(SILENT, hint.faults)],
+    [failed(SILENT, hint.faults, "degraded:corosync:n1")],
   ],
   ["needs one answer of Ceph", { quorum: CEPH, answers: { n1: cephAnswer() } }, [fine(say.healthy(CEPH))]],
   [
@@ -68,13 +68,13 @@ it.each<[string, Given, PreflightFinding[], string[]?]>([
   [
     "needs a login wherever HA stops",
     { quorum: HA, lines: MTU, run: { hosts: [hostId("n1")] } },
-    [HEALTHY, failed(say.haBeyond(["n2"]), hint.haBeyond)],
+    [HEALTHY, failed(say.haBeyond(["n2"]), hint.haBeyond, "unprotected-ha:n2")],
     ["n1"],
   ],
   [
     "keeps an address that one member uses",
     { lines: MOVE, answers: USING },
-    [HEALTHY, failed(say.removes(RING, ["10.8.0.11"]), hint.planAgain)],
+    [HEALTHY, failed(say.removes(RING, ["10.8.0.11"]), hint.planAgain, null)],
   ],
   [
     "lets it go if the plan moves the cluster",
@@ -149,5 +149,5 @@ it("A silent corosync whose file the hosts have may still have HA", async () => 
     ["hosts/n1/ha.txt", "vm: 100"],
   ]);
   const { findings } = await survey({ files, lines: MTU, answers: {} });
-  expect(findings.at(-1)).toEqual(failed(say.haBeyond(["n3"]), hint.haBeyond));
+  expect(findings.at(-1)).toEqual(failed(say.haBeyond(["n3"]), hint.haBeyond, "unprotected-ha:n3"));
 });

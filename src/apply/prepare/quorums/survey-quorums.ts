@@ -7,7 +7,7 @@ import { hostsOfQuorum, type Quorum, ringsOf } from "#model/quorum/index.js";
 import { guardedStepsOf } from "#plan/file/index.js";
 import { findSpareRings, findTouchedLinks, type QuorumWork } from "#plan/review/index.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
-import { failed, fine, warning } from "../preflight/checks/finding.js";
+import { failed, fine, nameOf, warning } from "../preflight/checks/finding.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { hint, say } from "./messages.js";
 import { findStoppable, hasSpareRing } from "./review-ha.js";
@@ -131,10 +131,9 @@ function checkMembers({ quorum, hosts, answers }: Surveyed, work: QuorumWork): P
     ...answers.flatMap(({ down }) => down.map(({ message }) => message)),
   ];
   if (faults.length === 0) return fine(say.healthy(quorum));
-  return (findTouchedLinks(quorum, work).length > 0 ? failed : warning)(
-    say.faults([...new Set(faults)]),
-    hint.faults,
-  );
+  const detail = say.faults([...new Set(faults)]);
+  if (findTouchedLinks(quorum, work).length === 0) return warning(detail, hint.faults);
+  return failed(detail, hint.faults, nameOf("degraded", quorum.kind, hosts[0] ?? ""));
 }
 
 function checkAddresses(
@@ -149,7 +148,7 @@ function checkAddresses(
   const used = lost.filter((address) => answers.some(({ addresses }) => addresses.includes(address)));
   return used.length === 0 || quorum.movesIn !== undefined
     ? []
-    : [failed(say.removes(quorum, used), hint.planAgain)];
+    : [failed(say.removes(quorum, used), hint.planAgain, null)];
 }
 
 function findExposure(quorum: Quorum, hosts: readonly HostId[], work: QuorumWork): WatchedQuorum["exposure"] {
@@ -173,6 +172,15 @@ function settleHa(
     return { hosts: stoppable, finding: warning(say.haInFix(stoppable, left), "") };
   }
   if (exposure.beyond.length > 0)
-    return { hosts, finding: failed(say.haBeyond(exposure.beyond), hint.haBeyond) };
-  return quorum.stopsHa ? { hosts } : { hosts, finding: failed(say.haUnplanned, hint.planAgain) };
+    return {
+      hosts,
+      finding: failed(
+        say.haBeyond(exposure.beyond),
+        hint.haBeyond,
+        nameOf("unprotected-ha", ...exposure.beyond),
+      ),
+    };
+  return quorum.stopsHa
+    ? { hosts }
+    : { hosts, finding: failed(say.haUnplanned, hint.planAgain, nameOf("unplanned-ha", hosts[0] ?? "")) };
 }

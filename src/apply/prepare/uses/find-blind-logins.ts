@@ -25,13 +25,12 @@ export function findBlindLogins(
     ({ wayIn, client, server }) => wayIn && wayIn !== "login" && ![client, server].some(isReplaced),
   );
   return checkClients({ plan, before: live, after: live, changed, accepted: [] }, logins).map(
-    ({ host, client, why, name }) => ({
-      ...failed(
+    ({ host, client, why, name }) =>
+      failed(
         `No gate can tell whether \`${client}\` can still log in to \`${host}\` by SSH after the guarded step: ${why}.`,
         HINT,
+        name,
       ),
-      waiver: name,
-    }),
   );
 }
 

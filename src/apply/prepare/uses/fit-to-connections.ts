@@ -66,10 +66,9 @@ export function findCutConnections(
   subject: keyof typeof CUT_HINTS,
 ): readonly PreflightFinding[] {
   const { cut, doubts } = checkConnections(replayed, uses);
-  const failures = cut.map(({ waiver, why = "" }) => ({
-    ...failed(`The ${subject} would cut a connection. ${why}.`, CUT_HINTS[subject]),
-    ...(waiver !== undefined && { waiver }),
-  }));
+  const failures = cut.map(({ waiver = null, why = "" }) =>
+    failed(`The ${subject} would cut a connection. ${why}.`, CUT_HINTS[subject], waiver),
+  );
   return [...failures, ...doubts.map((doubt) => warning(doubt, ""))];
 }
 
@@ -79,10 +78,9 @@ function findUnlisted(
   { live, traffic }: Omit<LiveReading, "accepted">,
 ): readonly PreflightFinding[] {
   const issues = [...live.hosts.keys()].flatMap((id) => findUnlistedConnections(id, traffic.get(id)) ?? []);
-  return findNeededInputs(reopenChange(ready), issues).map(({ subject, issue }) => ({
-    ...failed(`${issue.message} The plan may cut some of them.`, issue.hint),
-    waiver: `${NOT_READ}:${subject}`,
-  }));
+  return findNeededInputs(reopenChange(ready), issues).map(({ subject, issue }) =>
+    failed(`${issue.message} The plan may cut some of them.`, issue.hint, `${NOT_READ}:${subject}`),
+  );
 }
 
 /** Under sudo, the operator's session is one of those that this machine has. */

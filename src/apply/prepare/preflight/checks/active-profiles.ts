@@ -1,6 +1,6 @@
 import { type HostId, isNetworkTool, TOOL_FACTS } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
-import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
+import { askAll, changedHosts, commandsOf, failed, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Prints each link that has an active profile, then a colon and its file. Links set up by other software are `connected (externally)`. */
@@ -20,6 +20,7 @@ export const networkManager: PreflightRule = {
       hosts: context.program.policy.persist === "on-confirm" ? changedHosts(context) : [],
       script: SCRIPT,
       what: "NetworkManager's active profiles",
+      neededBy: "network-manager",
       kind: "gets new config files",
       well: say.networkManagerWell,
       judge: ({ stdout }, host) => {
@@ -29,7 +30,9 @@ export const networkManager: PreflightRule = {
           const [link = "", file = ""] = line.split(":");
           return changed.has(link) && !known.some((place) => place.test(file)) ? [link] : [];
         });
-        return links.map((link) => failed(say.networkManager(link), say.networkManagerHint));
+        return links.map((link) =>
+          failed(say.networkManager(link), say.networkManagerHint, nameOf("network-manager", host, link)),
+        );
       },
     }),
 };

@@ -2,8 +2,20 @@ import { HostClient, type HostStep, tryArming } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { type CommandWords, groupBy, type HostId } from "#model/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine, notApplicable } from "./finding.js";
+import { failed, fine, nameOf, notApplicable } from "./finding.js";
 import { say } from "./messages.js";
+
+/** What goes with a host's refusal. */
+interface Refusal {
+  readonly hint: string;
+  readonly waiver: (host: HostId) => string | null;
+}
+
+/** A later phase may depend on what an earlier one does, which this check cannot show the host. */
+const OF_COMMANDS: Refusal = { hint: say.commandsHint, waiver: (host) => nameOf("refused-commands", host) };
+
+/** The host makes the same check when it is armed. */
+const OF_GUARDED: Refusal = { hint: say.notGuardableHint, waiver: () => null };
 
 /** Each host would arm the commands and files of all its proved phases. Otherwise it would refuse only after others have changed. */
 export const commands: PreflightRule = {
@@ -13,7 +25,7 @@ export const commands: PreflightRule = {
   look: async (context) => {
     const steps = stepsOf(context).filter(({ forward, persist }) => forward.length + persist.length > 0);
     if (steps.length === 0) return [notApplicable(say.onlyOthers("has a proved step"))];
-    const findings = await askEach(context, steps, say.commandsHint, (client, own) =>
+    const findings = await askEach(context, steps, OF_COMMANDS, (client, own) =>
       tryArming(client, { record: recordOf(context), step: joinProved(own, context) }),
     );
     return findings.length === 0 ? [fine(say.commands)] : findings;
@@ -28,7 +40,7 @@ export const guardable: PreflightRule = {
   look: async (context) => {
     const steps = stepsOf(context).filter(({ guarded }) => guarded !== undefined);
     if (steps.length === 0) return [notApplicable(say.onlyOthers("has a guarded step"))];
-    const findings = await askEach(context, steps, say.notGuardableHint, async (client, own) => {
+    const findings = await askEach(context, steps, OF_GUARDED, async (client, own) => {
       const paths = own.flatMap(({ guarded }) => guarded?.files ?? []).map(({ path }) => `${path}\n`);
       const allowed = await client.tell(["guardable"], paths.join(""));
       if (allowed.kind !== "done") return allowed;
@@ -43,7 +55,7 @@ type Question = (client: HostClient, own: readonly HostStep[]) => ReturnType<typ
 async function askEach(
   { program, reach, hostProgram, firstStatusOf }: CheckContext,
   steps: readonly HostStep[],
-  hint: string,
+  { hint, waiver }: Refusal,
   ask: Question,
 ): Promise<readonly PreflightFinding[]> {
   if (hostProgram === undefined) throw new TypeError("a run with steps needs `hostProgram`");
@@ -57,7 +69,7 @@ async function askEach(
     await client.renew();
     if (reply.kind === "done") return [];
     const hasAnswered = reply.kind === "refused" || reply.kind === "failed";
-    return [{ ...failed(`${reply.why}.`, hasAnswered ? hint : say.noAnswerHint), host }];
+    return [{ ...failed(`${reply.why}.`, hasAnswered ? hint : say.noAnswerHint, waiver(host)), host }];
   });
   return found.flat();
 }

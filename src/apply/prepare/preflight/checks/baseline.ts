@@ -1,13 +1,15 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { compareCells } from "#hosts/probe/index.js";
-import type { CellReading } from "#model/probes/index.js";
+import { groupBy } from "#model/index.js";
+import { type CellReading, readCellTarget } from "#model/probes/index.js";
 import type { PreflightRule } from "./check.js";
-import { failed, fine } from "./finding.js";
+import { failed, fine, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Before anything changes, the matrix is as the plan assumes. */
 export const baseline: PreflightRule = {
   name: "baseline",
+  isSkippable: true,
   // A rollback must work in a broken network, so its review has its own baseline.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
@@ -18,13 +20,32 @@ export const baseline: PreflightRule = {
     const cells = program.baseline.length;
     const describe = (readings: readonly CellReading[]): string => describeReadings(readings, 1).join(" ");
     const findings = [
-      ...(disagreements.length === 0
-        ? []
-        : [failed(say.disagrees(disagreements.length, cells, describe(disagreements)), say.disagreesHint)]),
-      ...(notMeasured.length === 0
-        ? []
-        : [failed(say.unmeasured(notMeasured.length, cells, describe(notMeasured)), say.unmeasuredHint)]),
+      ...bySubject(disagreements).map(([subject, own]) =>
+        failed(
+          say.disagrees(own.length, cells, describe(own)),
+          say.disagreesHint,
+          nameOf("baseline", subject),
+        ),
+      ),
+      ...bySubject(notMeasured).map(([subject, own]) =>
+        failed(
+          say.unmeasured(own.length, cells, describe(own)),
+          say.unmeasuredHint,
+          nameOf("unmeasured", subject),
+        ),
+      ),
     ];
     return findings.length === 0 ? [fine(say.agrees(cells))] : findings;
   },
 };
+
+/** One host or one address that is off spoils many probes, so each probe goes under the end that has more of them. */
+function bySubject(readings: readonly CellReading[]): readonly (readonly [string, readonly CellReading[]])[] {
+  const targetOf = ({ cell }: CellReading): string => readCellTarget(cell.to).address;
+  const [senders, targets] = [groupBy(readings, ({ cell }) => cell.from), groupBy(readings, targetOf)];
+  const isOfSender = (reading: CellReading): boolean =>
+    (senders.get(reading.cell.from)?.length ?? 0) > (targets.get(targetOf(reading))?.length ?? 0);
+  return [
+    ...groupBy(readings, (reading): string => (isOfSender(reading) ? reading.cell.from : targetOf(reading))),
+  ];
+}

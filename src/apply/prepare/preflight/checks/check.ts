@@ -8,7 +8,8 @@ import type {
 import type { SessionOf } from "#hosts/probe/index.js";
 import type { SshReach } from "#hosts/transport/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
-import type { GuardedStep, LostUse, PeerInUse } from "#plan/file/index.js";
+import type { GuardedStep, PeerInUse } from "#plan/file/index.js";
+import type { NewAddress } from "../../addresses/list-new-addresses.js";
 
 /** The input of the preflight checks. */
 export interface PreflightContext {
@@ -32,11 +33,15 @@ export interface PreflightContext {
   /** Missing: none. */
   readonly guardedSteps?: readonly GuardedStep[];
   /** Missing: none. */
+  readonly newAddresses?: readonly NewAddress[];
+  /** Missing: none. */
   readonly peersInUse?: readonly PeerInUse[];
-  /** Missing for a fix, and for a plan without steps. */
-  readonly uses?: RunUses;
+  /** What the run does to the connections that the hosts have now. Missing if they were not read, as for a fix. */
+  readonly ofConnections?: readonly PreflightFinding[] | undefined;
   /** Missing: no host reloads its config files. */
   readonly reloads?: RunReloads;
+  /** What the proof has found under the hosts' current rules. Missing: nothing. */
+  readonly ofFirewalls?: readonly PreflightFinding[];
   /** What was found when corosync and Ceph were asked. Missing: nothing. */
   readonly ofQuorums?: readonly PreflightFinding[];
   /** A local directory with the new configuration; null for a git revision, or if nothing is written. */
@@ -51,16 +56,6 @@ export interface PreflightContext {
   readonly accepted?: readonly string[];
   /** Names that the plan has accepted already. Missing: none. */
   readonly acceptedByPlan?: readonly string[];
-}
-
-/** What a run may harm. */
-export interface RunUses {
-  /** What the plan does to the connections that the hosts have now. */
-  readonly ofConnections: readonly PreflightFinding[];
-  /** What the plan says that it cuts off or takes over. */
-  readonly lost: readonly LostUse[];
-  /** As collected just now. */
-  readonly live: Snapshot;
 }
 
 /** The hosts whose network daemon reads its files in a run, and the states to compare those files with. */
@@ -100,15 +95,21 @@ export interface PreflightRule {
   readonly appliesTo: readonly CheckedStep[];
   /** A fix starts in an outage, so it does without this check. */
   readonly needsWorkingNetwork?: true;
-  /** Each of its failures has a waiver instead, because skipping it would waive a whole kind. */
-  readonly isUnskippable?: true;
+  /** It sends traffic or needs root, so `--skip-check` can turn it off. */
+  readonly isSkippable?: true;
   readonly look: (context: CheckContext) => Promise<readonly PreflightFinding[]>;
 }
 
 /** A check's finding, on one host or overall; a check's findings are reported together, worst first. */
-export type PreflightFinding = Omit<PreflightCheck, "name" | "waivers"> & {
-  /** The name by which `--accept` lets this failure pass. It names one thing, never a kind, and needs no quotes in a shell. */
-  readonly waiver?: string;
+export type PreflightFinding = Omit<PreflightCheck, "name" | "outcome" | "waivers"> & {
   /** Set if `detail` omits the host, so that hosts with the same finding can share it. */
   readonly host?: HostId;
-};
+} & (
+    | {
+        /** An objection. */
+        readonly outcome: "failed";
+        /** The name by which `--accept` lets it pass: of one thing, never of a kind. null: the run could not work anyway. */
+        readonly waiver: string | null;
+      }
+    | { readonly outcome: "ok" | "warning" | "skipped"; readonly waiver?: string }
+  );

@@ -109,7 +109,7 @@ describe("A check of a platform", () => {
 
   it.each<[string, PreflightRule, HostStep[], string, string]>([
     ["asks for ifupdown only where it is used", ifupdown2, [runStep("b")], "none", "skipped"],
-    ["needs the package for a new bond", ifupdown2, [bond], "no-bond\nno-bridge\n", "warning"],
+    ["needs the package for a new bond", ifupdown2, [bond], "no-bond\nno-bridge\n", "failed"],
     ["needs no other package", ifupdown2, [bond], "no-bridge\n", "ok"],
     [
       "needs none for a bond that exists",

@@ -1,7 +1,7 @@
 import { filesOf, textOf } from "#apply/engine/index.js";
 import { CLOUD_INIT_WRITES_NETWORK, type HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
-import { askAll, failed, warning } from "./finding.js";
+import { askAll, failed, nameOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /**
@@ -24,13 +24,14 @@ export const cloudInit: PreflightRule = {
       hosts: hostsWithItsFiles(context),
       script: SCRIPT,
       what: "the cloud-init settings",
+      neededBy: "cloud-init",
       kind: "gets a file that cloud-init writes",
       well: say.cloudInitWell,
-      judge: ({ stdout }) => {
+      judge: ({ stdout }, host) => {
         const source = stdout.trim();
         if (source === "") return [];
         return AT_EVERY_BOOT.test(source)
-          ? [failed(say.cloudInitAlways(source), say.cloudInitHint)]
+          ? [failed(say.cloudInitAlways(source), say.cloudInitHint, nameOf("cloud-init", host))]
           : [warning(say.cloudInit, say.cloudInitSource)];
       },
     }),

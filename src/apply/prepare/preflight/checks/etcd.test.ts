@@ -8,7 +8,7 @@ import { say } from "./messages.js";
 
 const [UP, SILENT] = ['curl\n{"health":"true"}\ncode 0\n', "curl\ncode 7\n"];
 const ABSENT = `${SILENT}k3s active\n`;
-const DOWN = failed(expect.stringContaining("etcd is not running on `s1`"), say.membersHint);
+const DOWN = failed(expect.stringContaining("etcd is not running on `s1`"), say.membersHint, null);
 
 it.each([
   ["one healthy member", [UP], fine("The etcd member of cluster `home` is healthy.")],

@@ -12,6 +12,7 @@ import { say } from "./messages.js";
  */
 export const etcdMembers: PreflightRule = {
   name: "etcd-members",
+  isSkippable: true,
   // A rollback must work in a broken cluster. Its own gates keep the quorum.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
@@ -34,7 +35,7 @@ async function inspectMembers(
   const isSilent = found.every(({ state }) => state.kind === "silent");
   if (found.length === 0 || (isSilent && states.length === 1)) return [passedOver(say.noEtcd(cluster.name))];
   const problems = states.flatMap(({ host, state }) => wordsOf(host, state));
-  if (problems.length > 0) return [failed(problems.join(" "), say.membersHint)];
+  if (problems.length > 0) return [failed(problems.join(" "), say.membersHint, null)];
   return [fine(say.members(cluster.name, found.length))];
 }
 
@@ -70,6 +71,7 @@ const OLD_SECONDS = 24 * 3600;
 /** Each cluster with etcd has a fresh snapshot on one of its servers. Never more than a warning: it may be kept elsewhere. */
 export const etcdSnapshot: PreflightRule = {
   name: "etcd-snapshot",
+  isSkippable: true,
   // A rollback must work in a broken cluster.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,

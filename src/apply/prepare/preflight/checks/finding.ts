@@ -18,14 +18,34 @@ export function passedOver(detail: string): PreflightFinding {
   return { outcome: "skipped", detail, hint: "" };
 }
 
-/** Something that does not stop a run. */
+/** A note: a possible harm, or one that the run does not cause. It never stops a run. */
 export function warning(detail: string, hint: string): PreflightFinding {
   return { outcome: "warning", detail, hint };
 }
 
-/** Something that stops it. */
-export function failed(detail: string, hint: string): PreflightFinding {
-  return { outcome: "failed", detail, hint };
+/** An objection: a known harm, or a missing answer that the change needs. It stops the run unless its name is accepted. */
+export function failed(detail: string, hint: string, waiver: string | null): PreflightFinding {
+  return { outcome: "failed", detail, hint, waiver };
+}
+
+/** A note for each of these names that is accepted. Only the run can raise them, so pre-flight must not call them unused. */
+export function acceptedForLater(
+  { accepted = [] }: PreflightContext,
+  names: readonly string[],
+): readonly PreflightFinding[] {
+  return [...new Set(names)]
+    .filter((name) => accepted.includes(name))
+    .map((waiver) => ({ outcome: "warning", detail: say.acceptedForLater(waiver), hint: "", waiver }));
+}
+
+/** The name of an objection. It needs no quotes in a shell. */
+export function nameOf(kind: string, ...subjects: readonly string[]): string {
+  return [kind, ...subjects].join(":").replaceAll(/[^\w.:/-]+/g, "-");
+}
+
+/** The objection to a host that has not answered a check's question. */
+export function unanswered(check: string, host: HostId, detail: string): PreflightFinding {
+  return { ...failed(detail, say.unansweredHint, nameOf("unanswered", check, host)), host };
 }
 
 /** The hosts that have a step in the program, once each, in its order. */
@@ -70,6 +90,8 @@ export function changedHostsThat(
 /** A query for hosts of one kind, and how to evaluate an answer. */
 export interface HostQuestion {
   readonly hosts: readonly HostId[] | null;
+  /** The check that needs the answer; null if no answer could stop the run. */
+  readonly neededBy: string | null;
   /** Fixed text of `sh`. */
   readonly script: string;
   /** What is read; follows "cannot check". */
@@ -83,12 +105,12 @@ export interface HostQuestion {
 
 const QUESTION_MS = 20_000;
 
-/** Asks all hosts of a kind one thing; a host without an answer is a warning, because it was not found to be wrong. */
+/** Asks all hosts of a kind one thing; if an answer could stop the run, so does the lack of one. */
 export async function askAll(
   context: PreflightContext,
   question: HostQuestion,
 ): Promise<readonly PreflightFinding[]> {
-  const { hosts, script, what, judge } = question;
+  const { hosts, script, what, judge, neededBy } = question;
   if (hosts === null) return [passedOver(say.noFleet)];
   if (hosts.length === 0) return [notApplicable(say.onlyOthers(question.kind))];
   const found = await inParallel(hosts, 32, async (host) => {
@@ -97,8 +119,9 @@ export async function askAll(
       words: [],
       timeoutMs: QUESTION_MS,
     });
-    const own = answer.ok ? judge(answer.value, host) : [warning(say.notRead(what, answer.error.why), "")];
-    return own.map((finding) => ({ ...finding, host }));
+    if (answer.ok) return judge(answer.value, host).map((finding) => ({ ...finding, host }));
+    const detail = say.notRead(what, answer.error.why);
+    return [neededBy === null ? { ...warning(detail, ""), host } : unanswered(neededBy, host, detail)];
   });
   const findings = found.flat();
   return findings.length === 0 ? [fine(question.well)] : findings;

@@ -22,18 +22,18 @@ const GUARDED = { isGuarded: true } as const;
 
 it.each<[string, CellReading["observed"], Partial<PreflightContext>, PreflightFinding]>([
   ["passes if it answers", "delivered", {}, fine(say.dnsAnswers)],
-  ["fails if it is silent", "lost", {}, failed(SILENT, say.dnsHint)],
+  ["fails if it is silent", "lost", {}, failed(SILENT, say.dnsHint, "silent-dns:10.0.0.53")],
   [
     "may wait for a proved phase",
     "lost",
     { program: programWith({ phases: runPhases({}, GUARDED) }) },
-    warning(SILENT, say.dnsLater),
+    { ...warning(SILENT, say.dnsLater), waiver: "silent-dns:10.0.0.53" },
   ],
   [
     "may wait for a VPN",
     "lost",
     { guardedSteps: [DNS, guardedStep("b", { activations: [activationBy("wg-quick")] })] },
-    warning(SILENT, say.dnsLater),
+    { ...warning(SILENT, say.dnsLater), waiver: "silent-dns:10.0.0.53" },
   ],
   [
     "is a warning if it cannot be asked",

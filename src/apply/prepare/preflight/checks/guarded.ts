@@ -1,14 +1,15 @@
 import { describeReadings } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
-import { FIRST_HOST } from "../../guarded/guarded-ports.js";
-import { bringsOwnPath, describeSilent, NEW_DNS, queryNewServers } from "../../guarded/new-dns.js";
+import { FIRST_HOST, nameOfForecast } from "../../guarded/guarded-ports.js";
+import { bringsOwnPath, listSilent, NEW_DNS, queryNewServers } from "../../guarded/new-dns.js";
 import type { PreflightRule } from "./check.js";
-import { askAll, failed, fine, notApplicable, warning } from "./finding.js";
+import { acceptedForLater, askAll, failed, fine, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Each new DNS server answers the hosts that will use it. If the change may create the path to it, it is queried again later. */
 export const newDns: PreflightRule = {
   name: NEW_DNS,
+  isSkippable: true,
   // Only a guarded step changes DNS servers. A plan does not have the old ones, so a rollback tests them afterwards.
   appliesTo: ["guarded"],
   look: async ({ guardedSteps = [], measure, program }) => {
@@ -18,8 +19,10 @@ export const newDns: PreflightRule = {
     const mayFollow = hasProved || guardedSteps.some(bringsOwnPath);
     const unmeasured = readings.filter(({ observed }) => observed === "not-measured");
     const findings = [
-      ...describeSilent(readings).map((line) =>
-        mayFollow ? warning(`${line}.`, say.dnsLater) : failed(`${line}.`, say.dnsHint),
+      ...listSilent(readings).map(({ line, waiver }) =>
+        mayFollow
+          ? { ...warning(`${line}.`, say.dnsLater), waiver }
+          : failed(`${line}.`, say.dnsHint, waiver),
       ),
       ...describeReadings(unmeasured, 1).map((line) => warning(`${line}.`, "")),
     ];
@@ -30,16 +33,20 @@ export const newDns: PreflightRule = {
 /** What is learnt from a changed host includes its firewall, which only root can read. */
 export const firstHost: PreflightRule = {
   name: FIRST_HOST,
+  isSkippable: true,
   // No other step learns from its first host.
   appliesTo: ["guarded"],
   needsWorkingNetwork: true,
-  look: (context) =>
-    askAll(context, {
+  look: async (context) => {
+    const findings = await askAll(context, {
       hosts: (context.guardedSteps ?? []).map(({ host }) => hostId(host)),
       script: "id -u",
       what: "which user logs in",
+      neededBy: null,
       kind: "has a guarded step",
       well: say.readsRules,
       judge: ({ stdout }) => (stdout.trim() === "0" ? [] : [warning(say.readsNoRules, "")]),
-    }),
+    });
+    return [...findings, ...acceptedForLater(context, [nameOfForecast(context.guardedSteps ?? [])])];
+  },
 };

@@ -1,6 +1,6 @@
 import { inParallel } from "#hosts/probe/index.js";
 import type { PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine } from "./finding.js";
+import { failed, fine, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
 /** The host program can be installed and answers: its directory is writable and its prerequisites are present. */
@@ -18,7 +18,7 @@ export const hostProgram: PreflightRule = {
     // The same thing is often missing everywhere, so it is reported once, with all the hosts.
     return [...new Set(silent.map(({ why }) => why))].map((why) => {
       const hosts = silent.filter((one) => one.why === why).map(({ host }) => host);
-      return failed(say.noProgram(hosts, why), say.noProgramHint);
+      return failed(say.noProgram(hosts, why), say.noProgramHint, null);
     });
   },
 };
@@ -37,7 +37,9 @@ export const bootIds: PreflightRule = {
       const isBoot = first.value.bootId !== "" && first.value.bootId === second.value.bootId;
       const isForward =
         first.value.uptimeSeconds > 0 && second.value.uptimeSeconds >= first.value.uptimeSeconds;
-      return isBoot && isForward ? [] : [failed(say.noClocks(host), say.noClocksHint)];
+      return isBoot && isForward
+        ? []
+        : [failed(say.noClocks(host), say.noClocksHint, nameOf("boot-id", host))];
     });
     const findings = found.flat();
     return findings.length === 0 ? [fine(say.clocks)] : findings;

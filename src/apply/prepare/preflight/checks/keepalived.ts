@@ -11,6 +11,7 @@ export const keepalived: PreflightRule = {
       hosts: changedHosts(context).filter((host) => addressChangesOf(context, host).removed.length > 0),
       script: "! grep -qsx keepalived /proc/[0-9]*/comm || echo runs",
       what: "whether keepalived is running",
+      neededBy: null,
       kind: "loses an address",
       well: say.keepalivedWell,
       judge: ({ stdout }) => (stdout.trim() === "runs" ? [warning(say.keepalived, say.keepalivedHint)] : []),

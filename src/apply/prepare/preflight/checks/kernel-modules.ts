@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { PreflightContext, PreflightRule } from "./check.js";
-import { askAll, changedHosts, commandsOf, failed } from "./finding.js";
+import { askAll, changedHosts, commandsOf, failed, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
 const MODULES = { bond: "bonding", bridge: "bridge", dummy: "dummy", vlan: "8021q", vrf: "vrf" };
@@ -16,12 +16,19 @@ export const kernelModules: PreflightRule = {
       hosts,
       script: driversOf(context, hosts).map(renderProbe).join("\n"),
       what: "the kernel's modules",
+      neededBy: "kernel-modules",
       kind: "gets a new interface",
       well: say.modulesWell,
       judge: ({ stdout }, host) =>
         driversOf(context, [host])
           .filter(([kind]) => stdout.split("\n").includes(kind))
-          .map(([kind, module]) => failed(say.noModule(kind, module), say.noModuleHint(module))),
+          .map(([kind, module]) =>
+            failed(
+              say.noModule(kind, module),
+              say.noModuleHint(module),
+              nameOf("missing-module", host, module),
+            ),
+          ),
     });
   },
 };

@@ -2,7 +2,7 @@ import { type HostRecord, type HostStatus, type RunProgram, stateFolderOf } from
 import { inParallel } from "#hosts/probe/index.js";
 import type { HostId } from "#model/index.js";
 import type { PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine, warning } from "./finding.js";
+import { failed, fine, nameOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** No host is claimed by another run, and none has a change that is not finished. */
@@ -33,7 +33,7 @@ function evaluateStatus(
 ): readonly PreflightFinding[] {
   const isForeign = claim !== null && claim !== program.runId;
   return [
-    ...(isForeign ? [failed(say.claimed(claim, holder), say.claimedHint(claim))] : []),
+    ...(isForeign ? [failed(say.claimed(claim, holder), say.claimedHint(claim), null)] : []),
     ...records.flatMap((record) => evaluateRecord({ host, program }, record)),
   ];
 }
@@ -49,7 +49,7 @@ function evaluateRecord(
     case "switched":
     case "reverting":
     case "failed":
-      return [failed(say.leftover(id, state), hint)];
+      return [failed(say.leftover(id, state), hint, nameOf("unfinished-change", host, id))];
     case "confirmed":
       return persisted === "failed" ? [warning(say.unpersisted(id), hint)] : [];
     case "reverted":

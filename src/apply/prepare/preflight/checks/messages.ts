@@ -44,6 +44,8 @@ export const say = {
   noFolder: "The plan is from a commit or a change file, or writes no files.",
   onlyOthers: (what: string): string => `No changed host ${what}.`,
   notRead: (what: string, why: string): string => `cannot check ${what}: ${clause(why)}.`,
+  acceptedForLater: (name: string): string => `The run will not stop for \`--accept ${name}\`.`,
+  unansweredHint: "The change needs that answer, so run the command again.",
   noOldSystem: "/nix/var/nix/profiles/system is missing.",
   noOldSystemHint: "Repair the profile first. Without it, there is no system to boot or to roll back to.",
   notBooted: (current: string, profile: string): string =>
@@ -132,11 +134,21 @@ export const say = {
   readsRules: "The state and firewall of each changed host can be read before it is confirmed.",
   readsNoRules:
     "The login is not root, so the gate cannot read new firewall rules or send from pods. Its other probes still run.",
+  addressesFree: "No other machine answers ARP for the new IPv4 addresses.",
+  addressTakenHint: "Choose an unused address, or take it from that machine first.",
+  addressProxied: (address: string, mac: string): string =>
+    `${mac} answers ARP for \`${address}\`, but as a proxy: it answers for other addresses too.`,
+  notProbed: (address: string, why: string): string =>
+    `cannot check whether another machine has \`${address}\`: ${clause(why)}.`,
+  probedLater: (addresses: readonly string[]): string =>
+    `The ARP probe for ${quotedAnd(addresses, MAX_NAMED)} waits for the interface, under the rollback timer.`,
+  neverProbed: (addresses: readonly string[]): string =>
+    `No ARP probe is sent for ${quotedAnd(addresses, MAX_NAMED)}, because only the rollback brings up the interface.`,
   noNewGateway: "No route gets a next hop outside the fleet.",
   gatewayAnswers: (gateway: string): string => `The new gateway \`${gateway}\` answers.`,
   gatewaySilent: (gateway: string, hosts: string): string =>
     `The new gateway \`${gateway}\` does not answer a ping from ${hosts}; the old one does.`,
-  gatewayHint: "Check its address. If the router ignores pings, pass `--skip-check new-gateway`.",
+  gatewayHint: "Check its address, and whether it ignores pings.",
   gatewayUnchecked: (gateway: string, hosts: string): string =>
     `The new gateway \`${gateway}\` could not be checked from ${hosts} before the change.`,
   noConsole: (hosts: string): string => `The fleet file lists no console for ${hosts}.`,

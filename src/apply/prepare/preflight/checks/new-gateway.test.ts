@@ -110,7 +110,7 @@ describe("The next hop that a command brings", () => {
     });
     expect(await runCheck(newGateway, [], { gatewaySwaps, measure })).toEqual([
       fine(say.gatewayAnswers("to-a")),
-      failed(say.gatewaySilent("to-b", "`b`"), say.gatewayHint),
+      failed(say.gatewaySilent("to-b", "`b`"), say.gatewayHint, "silent-gateway:to-b"),
       warning(say.gatewayUnchecked("to-c", "`c`"), ""),
       warning(say.gatewayUnchecked("to-d", "`d`"), ""),
     ]);

@@ -12,12 +12,13 @@ import { contains, FAMILIES, familyOf, formatIp, isIPv6, isLinkLocalIp, parseIp 
 import type { GuardedStep } from "#plan/file/index.js";
 import type { HostChange } from "#plan/search/index.js";
 import type { GatewaySwap, PreflightRule } from "./check.js";
-import { failed, fine, notApplicable, warning } from "./finding.js";
+import { failed, fine, nameOf, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** The model cannot know whether a next hop outside the fleet exists: if the old one answers a ping, the new one must too. */
 export const newGateway: PreflightRule = {
   name: "new-gateway",
+  isSkippable: true,
   appliesTo: ["proved", "guarded", "rollback"],
   needsWorkingNetwork: true,
   look: async ({ gatewaySwaps = [], measure }) => {
@@ -34,7 +35,12 @@ export const newGateway: PreflightRule = {
         ({ host, old }) =>
           seen.get(`${host} ${gateway}`) === "lost" && seen.get(`${host} ${old}`) === "delivered",
       );
-      if (cutOff.length > 0) return failed(say.gatewaySilent(gateway, hostsOf(cutOff)), say.gatewayHint);
+      if (cutOff.length > 0)
+        return failed(
+          say.gatewaySilent(gateway, hostsOf(cutOff)),
+          say.gatewayHint,
+          nameOf("silent-gateway", gateway),
+        );
       return silent.length > 0
         ? warning(say.gatewayUnchecked(gateway, hostsOf(silent)), "")
         : fine(say.gatewayAnswers(gateway));

@@ -122,7 +122,7 @@ describe("A new NixOS system", () => {
   ])("has its other differences listed (guarded: %s)", async (isGuarded, listed) => {
     const units = { ...RUNNING.units, "sshd.service": "new", "firewall.service": "new" };
     const checks = await inspect({ units, packages: `${STORE}-openssh-9.9p1\n` }, { isGuarded });
-    expect(checks).toMatchObject([{ outcome: "warning" }]);
+    expect(checks).toMatchObject([{ outcome: "failed", waivers: ["other-changes:h1"] }]);
     expect(checks[0]?.detail).toContain(`units ${listed}; packages \`openssh\` 9.8p1 -> 9.9p1.`);
   });
 

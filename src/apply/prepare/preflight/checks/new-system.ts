@@ -8,7 +8,7 @@ import {
 } from "../../systems/compare-systems.js";
 import { readSystem } from "../../systems/read-system.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine, warning } from "./finding.js";
+import { failed, fine, nameOf } from "./finding.js";
 
 /** An update of nixpkgs changes hundreds of packages. */
 const LISTED = 20;
@@ -18,7 +18,6 @@ export const newSystem: PreflightRule = {
   name: "new-system",
   // A rollback returns to the system in its record.
   appliesTo: ["proved", "guarded"],
-  isUnskippable: true,
   look: async (context) => {
     const systems = new Map(
       context.program.phases
@@ -47,26 +46,32 @@ async function compareOn(
   if (!next.ok) return [notCompared(host, next.error)];
   // The host refuses such a system when it is armed.
   if (next.value === null)
-    return [warning(`\`${system}\` is neither on the host nor on this machine.`, "Copy it to the host.")];
+    return [
+      failed(
+        `\`${system}\` is neither on the host nor on this machine.`,
+        "Copy it to the host.",
+        nameOf("missing-system", host),
+      ),
+    ];
   if (running.value === null) return [notCompared(host, "there is no `/run/current-system`")];
   if (running.value.isDefault && running.value.path === next.value.path) return [unchanged(host)];
   const isGuarded = program.phases.some(({ steps }) =>
     steps.some((step) => step.host === host && step.guarded !== undefined),
   );
   const differences = compareSystems(running.value, next.value, isGuarded);
-  return [...differences.core.map(stopAt), ...listOthers(differences, isGuarded)];
+  return [...differences.core.map(stopAt), ...listOthers(host, differences, isGuarded)];
 }
 
 function notCompared(host: HostId, why: string): PreflightFinding {
   const detail = `the new NixOS system cannot be compared with the running one: ${why}.`;
-  return { ...failed(detail, ""), waiver: waiverOf("uncompared-system", host) };
+  return failed(detail, "", waiverOf("uncompared-system", host));
 }
 
 /** The change would be gone after the next boot. */
 function unchanged(host: HostId): PreflightFinding {
   const detail = "the new NixOS system is the running one, so it lacks the change.";
   const hint = "Check that the system is built from the changed modules.";
-  return { ...failed(detail, hint), waiver: waiverOf("unchanged-system", host) };
+  return failed(detail, hint, waiverOf("unchanged-system", host));
 }
 
 function waiverOf(what: string, host: HostId): string {
@@ -75,10 +80,7 @@ function waiverOf(what: string, host: HostId): string {
 
 function stopAt({ part, from, to }: CoreDifference): PreflightFinding {
   const hint = "Deploy such an update on its own first, or undo it in `flake.lock` or the modules.";
-  return {
-    ...failed(`the new NixOS system ${describeCore(part, from, to)}.`, hint),
-    waiver: to ?? `no-${part}`,
-  };
+  return failed(`the new NixOS system ${describeCore(part, from, to)}.`, hint, to ?? `no-${part}`);
 }
 
 function describeCore(part: string, from: string | null, to: string | null): string {
@@ -88,6 +90,7 @@ function describeCore(part: string, from: string | null, to: string | null): str
 }
 
 function listOthers(
+  host: HostId,
   { packages, units, files }: SystemDifferences,
   isGuarded: boolean,
 ): readonly PreflightFinding[] {
@@ -106,5 +109,6 @@ function listOthers(
   ];
   if (lists.length === 0) return [];
   const when = isGuarded ? "The run activates all of it." : "It takes effect at the next boot or activation.";
-  return [warning(`besides the network, the new NixOS system changes ${lists.join("; ")}.`, when)];
+  const detail = `besides the network, the new NixOS system changes ${lists.join("; ")}. ${when}`;
+  return [failed(detail, "Deploy those changes on their own first.", nameOf("other-changes", host))];
 }

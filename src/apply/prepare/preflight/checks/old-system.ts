@@ -1,5 +1,5 @@
 import type { PreflightRule } from "./check.js";
-import { askAll, changedHostsThat, failed, warning } from "./finding.js";
+import { askAll, changedHostsThat, failed, nameOf, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** The last file is that of `lay_system` in host/6-nixos.sh. */
@@ -16,11 +16,13 @@ export const oldSystem: PreflightRule = {
       hosts: changedHostsThat(context, ({ os }) => os === "nixos"),
       script: SCRIPT,
       what: "the NixOS profile",
+      neededBy: "old-system",
       kind: "is a NixOS host",
       well: say.oldSystem,
-      judge: ({ stdout }) => {
+      judge: ({ stdout }, host) => {
         const [profile = "", current = "", laid] = stdout.trim().split("\n");
-        if (!profile.startsWith("/nix/store/")) return [failed(say.noOldSystem, say.noOldSystemHint)];
+        if (!profile.startsWith("/nix/store/"))
+          return [failed(say.noOldSystem, say.noOldSystemHint, nameOf("old-system", host))];
         if (!current.startsWith("/nix/store/") || profile === current) return [];
         // After an earlier run, the host already has the network of the system that it would boot.
         if (laid === `${current} ${profile}`) return [];

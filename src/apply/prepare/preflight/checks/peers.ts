@@ -6,6 +6,7 @@ import { fine, notApplicable, warning } from "./finding.js";
 /** The plan promises to test these peers, so the operator is told which of them the gates will leave out. */
 export const peers: PreflightRule = {
   name: PEERS,
+  isSkippable: true,
   // A rollback has the probes of its run.
   appliesTo: ["proved", "guarded"],
   look: async ({ peersInUse = [], measure }) => {

@@ -1,5 +1,5 @@
 import type { PreflightRule } from "./check.js";
-import { askAll, changedHostsThat, commandsOf, failed, warning } from "./finding.js";
+import { askAll, changedHostsThat, commandsOf, failed, nameOf } from "./finding.js";
 import { say } from "./messages.js";
 
 /** No Proxmox host has a network file staged: pvenetcommit.service puts it in place at the next boot. */
@@ -11,9 +11,13 @@ export const interfacesNew: PreflightRule = {
       hosts: changedHostsThat(context, ({ os }) => os === "proxmox"),
       script: "if [ -e /etc/network/interfaces.new ]; then echo staged; else echo none; fi",
       what: "/etc/network",
+      neededBy: "interfaces-new",
       kind: "is a Proxmox host",
       well: say.noStaged,
-      judge: ({ stdout }) => (stdout.trim() === "staged" ? [failed(say.staged, say.stagedHint)] : []),
+      judge: ({ stdout }, host) =>
+        stdout.trim() === "staged"
+          ? [failed(say.staged, say.stagedHint, nameOf("pending-changes", host))]
+          : [],
     }),
 };
 
@@ -26,12 +30,15 @@ export const uciChanges: PreflightRule = {
       hosts: changedHostsThat(context, ({ os }) => os === "openwrt"),
       script: "command -v uci >/dev/null 2>&1 || { echo no-uci; exit 0; }; echo uci; uci changes",
       what: "the uncommitted uci settings",
+      neededBy: "uci-changes",
       kind: "is an OpenWrt host",
       well: say.uci,
-      judge: ({ stdout }) => {
+      judge: ({ stdout }, host) => {
         const [head, ...changes] = stdout.trim().split("\n");
-        if (head !== "uci") return [failed(say.noUci, "")];
-        return changes.length === 0 ? [] : [failed(say.uciChanges(changes.length), say.uciHint)];
+        if (head !== "uci") return [failed(say.noUci, "", nameOf("missing-tool", host, "uci"))];
+        return changes.length === 0
+          ? []
+          : [failed(say.uciChanges(changes.length), say.uciHint, nameOf("pending-changes", host))];
       },
     }),
 };
@@ -56,16 +63,20 @@ export const ifupdown2: PreflightRule = {
       hosts: isAsked || hosts === null ? hosts : [],
       script: IFUP_SCRIPT,
       what: "whether ifupdown is installed",
+      neededBy: "ifupdown2",
       kind: "gets new ifupdown files",
       well: say.ifupdown,
       judge: ({ stdout }, host) => {
-        if (stdout.trim() === "none") return [failed(say.noIfupdown, say.ifupdownHint)];
+        if (stdout.trim() === "none")
+          return [failed(say.noIfupdown, say.ifupdownHint, nameOf("missing-tool", host, "ifupdown"))];
         const made = commandsOf(context, host).flatMap((words) =>
           words[2] === "add" ? words[words.indexOf("type") + 1] : [],
         );
         return Object.entries({ bond: "ifenslave", bridge: "bridge-utils" })
           .filter(([kind]) => made.includes(kind) && stdout.split("\n").includes(`no-${kind}`))
-          .map(([kind, name]) => warning(say.noHelper(kind), say.helperHint(name)));
+          .map(([kind, name]) =>
+            failed(say.noHelper(kind), say.helperHint(name), nameOf("missing-tool", host, name)),
+          );
       },
     });
   },

@@ -1,7 +1,7 @@
 import { askHost, inParallel } from "#hosts/probe/index.js";
-import type { HostId } from "#model/index.js";
+import { err, type HostId, ok, type Result } from "#model/index.js";
 import type { PreflightContext, PreflightFinding } from "./check.js";
-import { failed } from "./finding.js";
+import { failed, unanswered } from "./finding.js";
 import { say } from "./messages.js";
 
 const LOGIN_MS = 20_000;
@@ -20,18 +20,24 @@ export async function findLostProxies(
     const proxy = await proxyOf(host);
     if (proxy === null) return [];
     const isNamed = proxy.addresses.length > 0;
-    return (isNamed ? proxy.addresses : await askSource(context, host)).flatMap((address) => {
+    const needed = isNamed ? ok(proxy.addresses) : await askSource(context, host);
+    if (!needed.ok)
+      return [unanswered("ssh-address", host, say.notRead("where its login comes from", needed.error))];
+    return needed.value.flatMap((address) => {
       const via = going.get(address);
       if (via === undefined || (!isNamed && via === fleet?.operator)) return [];
       const detail = say.lostProxy(proxy.command, via, address);
-      return { ...failed(detail, say.lostProxyHint(via)), host, waiver: `proxy-${address}` };
+      return { ...failed(detail, say.lostProxyHint(via), `proxy-${address}`), host };
     });
   });
   return found.flat();
 }
 
-async function askSource({ sessionOf }: PreflightContext, host: HostId): Promise<readonly string[]> {
+async function askSource(
+  { sessionOf }: PreflightContext,
+  host: HostId,
+): Promise<Result<readonly string[], string>> {
   const script = 'echo "$SSH_CONNECTION"';
   const answer = await askHost(sessionOf, host, { script, words: [], timeoutMs: LOGIN_MS });
-  return answer.ok ? answer.value.stdout.split(" ", 1) : [];
+  return answer.ok ? ok(answer.value.stdout.split(" ", 1)) : err(answer.error.why);
 }

@@ -25,7 +25,6 @@ export const reboots: PreflightRule = {
   name: "reboots",
   // A rollback reboots nothing.
   appliesTo: ["proved", "guarded"],
-  isUnskippable: true,
   look: async (context) => {
     const { boots = [] } = context.program;
     if (boots.length === 0) return [];
@@ -39,9 +38,8 @@ export const reboots: PreflightRule = {
         ...findLostQuorums(context, boot),
       ];
       return risks.map(({ name, why, hint }) => ({
-        ...failed(why, hint),
+        ...failed(why, hint, name && `reboot-${host}-${name}`),
         host,
-        ...(name !== null && { waiver: `reboot-${host}-${name}` }),
       }));
     });
     const findings = [...found.flat(), ...noteThisMachine(context)];
@@ -87,7 +85,7 @@ async function askForRisks({ sessionOf }: CheckContext, host: HostId): Promise<r
   const script = readFileSync(SCRIPT, "utf8");
   const answer = await askHost(sessionOf, host, { script, words: [], timeoutMs: QUESTION_MS });
   if (!answer.ok)
-    return [{ name: null, why: `It cannot be checked for a reboot: ${answer.error.why}`, hint: "" }];
+    return [{ name: "unanswered", why: `It cannot be checked for a reboot: ${answer.error.why}`, hint: "" }];
   return answer.value.stdout.split("\n").flatMap((line) => {
     const [kind = "", value = ""] = line.split(" ");
     return RISKS[kind]?.(value) ?? [];

@@ -25,7 +25,7 @@ async function inspect(
   const change = await reach.open(host, "change", "kept");
   if (change.ok) await change.value.close();
   return [
-    ...(probe.ok ? [] : [failed(say.noSession("probes", probe.error.why), "")]),
-    ...(change.ok ? [] : [failed(say.noSession("changes", change.error.why), change.error.hint)]),
+    ...(probe.ok ? [] : [failed(say.noSession("probes", probe.error.why), "", null)]),
+    ...(change.ok ? [] : [failed(say.noSession("changes", change.error.why), change.error.hint, null)]),
   ].map((finding) => ({ ...finding, host }));
 }

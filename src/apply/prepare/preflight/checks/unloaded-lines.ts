@@ -8,7 +8,7 @@ import {
   type UnloadedSetting,
 } from "#simulate/live/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
-import { changedHosts, failed, fine, notApplicable, passedOver, warning } from "./finding.js";
+import { changedHosts, failed, fine, nameOf, notApplicable, passedOver, unanswered } from "./finding.js";
 import { bootFiles, readHostFiles, UNREADABLE } from "./host-files.js";
 import { say } from "./messages.js";
 import { askDaemon, type HostTexts } from "./unloaded-by-daemon.js";
@@ -50,8 +50,10 @@ async function inspectHost(id: HostId, known: Known): Promise<readonly Preflight
     !modelled.some((one) => one.source?.file === source.file && one.source.line === source.line);
   return [
     ...[...modelled, ...(held.ok ? held.value.filter(isNew) : [])].map(describeSetting),
-    ...(read.ok ? [] : [warning(say.notRead("the config files", read.error), "")]),
-    ...(held.ok ? [] : [warning(say.notRead("what the network daemon has loaded", held.error), "")]),
+    ...(read.ok ? [] : [unanswered("unloaded-lines", id, say.notRead("the config files", read.error))]),
+    ...(held.ok
+      ? []
+      : [unanswered("unloaded-lines", id, say.notRead("what the network daemon has loaded", held.error))]),
     ...(unread === undefined ? [] : [passedOver(`\`/${unread[0]}\` cannot be read without root.`)]),
     ...(known.fleet === null ? [passedOver(say.noFleet)] : []),
   ];
@@ -85,10 +87,11 @@ function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): rea
 }
 
 function describeSetting(unloaded: UnloadedSetting): PreflightFinding {
-  const { setting, source } = unloaded;
+  const { host, setting, source } = unloaded;
   const place = source === null ? "The config files set" : `\`/${source.file}:${source.line}\` sets`;
   return failed(
     `${place} ${setting}, but that is not active. The run would load it, and the plan does not state it.`,
     adviseOnUnloaded(unloaded),
+    nameOf("configuration-not-in-force", host),
   );
 }

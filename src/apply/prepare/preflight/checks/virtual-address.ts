@@ -5,12 +5,13 @@ import { countHolders } from "#model/probes/index.js";
 import { testVrrpInstance } from "#plan/activation/index.js";
 import { VIRTUAL_ADDRESS } from "../../gate-probes/holder-cells.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
-import { askAll, failed, fine, notApplicable, warning } from "./finding.js";
+import { askAll, failed, fine, nameOf, notApplicable, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /** Exactly one host answers for each cluster's virtual address, as seen from two or more hosts. */
 export const virtualAddress: PreflightRule = {
   name: VIRTUAL_ADDRESS,
+  isSkippable: true,
   // A rollback must work in a broken cluster, and its review has its own baseline.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
@@ -34,9 +35,13 @@ async function inspectMoved(context: PreflightContext): Promise<readonly Preflig
       hosts: steps.map(({ host }) => hostId(host)),
       script: testVrrpInstance(address),
       what: "keepalived's config",
+      neededBy: "virtual-address",
       kind: "moves a virtual IP",
       well: `keepalived can move \`${address}\`.`,
-      judge: ({ code }) => (code === 0 ? [] : [failed(say.notMovable(address), say.notMovableHint)]),
+      judge: ({ code }, host) =>
+        code === 0
+          ? []
+          : [failed(say.notMovable(address), say.notMovableHint, nameOf("unmovable-vip", host))],
     }),
   );
   return (await Promise.all(found)).flat();
@@ -63,9 +68,11 @@ async function inspect(context: PreflightContext, cluster: Cluster, vip: Ip): Pr
 function evaluateHolders(address: string, answers: readonly AddressAnswer[]): PreflightFinding {
   const { holders, unanswered } = countHolders(answers);
   const [holder, second] = holders;
-  if (second !== undefined) return failed(say.holders(address, `${say.named(holders)} do`), say.holdersHint);
+  const name = nameOf("vip-holders", address);
+  if (second !== undefined)
+    return failed(say.holders(address, `${say.named(holders)} do`), say.holdersHint, name);
   if (holder !== undefined) return fine(say.holder(address, `\`${holder}\``));
-  if (unanswered.length > 0) return failed(say.holders(address, "none does"), say.holdersHint);
+  if (unanswered.length > 0) return failed(say.holders(address, "none does"), say.holdersHint, name);
   const why = answers.map((answer) => `\`${answer.observer}\`: ${answer.why}`);
   return warning(say.addressUnknown(address, why.join("; ")), "");
 }

@@ -5,6 +5,7 @@ import { askAll, warning } from "./finding.js";
 /** Only root can enter the network of a pod. */
 export const workloads: PreflightRule = {
   name: WORKLOADS,
+  isSkippable: true,
   // A rollback has the probes of its run.
   appliesTo: ["proved", "guarded"],
   look: (context) =>
@@ -14,6 +15,7 @@ export const workloads: PreflightRule = {
         .filter((host) => context.program.hosts.includes(host)),
       script: "id -u",
       what: "which user logs in",
+      neededBy: null,
       kind: "is a node of a cluster",
       well: "The gates can send probes from running pods.",
       judge: ({ stdout }) =>

@@ -1,0 +1,62 @@
+# --- ARP probes
+
+# who-has LINK,ADDRESS...: asks for all at once. Prints each word, and the MAC address that answers, or `none`, or `unsent`.
+who_has() {
+  local pair
+  for pair; do checked_probe "$pair" || usage "expected LINK,ADDRESS, found \`$pair\`"; done
+  for pair; do say "$pair $(ask_arp "${pair%%,*}" "${pair#*,}" 2>/dev/null </dev/null)" & done
+  wait
+}
+checked_probe() {
+  case $1 in -* | ,* | *,*[!0-9a-f.:,]*) return 1 ;; *,?*.?*.?*.?*) ;; *) return 1 ;; esac
+}
+# A probe has no source address (RFC 5227), so it works in any subnet and changes no cache. Habets' arping has other options.
+ask_arp() { # LINK ADDRESS
+  local tool said
+  for tool in arping 'busybox arping'; do
+    case $($tool --help 2>&1) in *ThomasH* | *Habets*) continue ;; esac
+    said=$($tool -D -c 1 -w 1 -I "$@" & pause; $tool -D -c 1 -w 1 -I "$@"; wait)
+    case $said in
+      *'reply from'*) said=${said#*reply from*\[} && say "${said%%\]*}" | tr A-F a-f && return ;;
+      *'Sent '[1-9]*) say none && return ;;
+    esac
+  done
+  ask_kernel "$@"
+}
+# The kernel would ask for an address of its own in that address's name, and so draw its traffic.
+ask_kernel() { # LINK ADDRESS
+  local entry routed=''
+  case $(ip neigh show to "$2" dev "$1"; ip -o addr show to "$2") in *PERMANENT* | *inet*) say unsent && return ;; esac
+  ip neigh flush to "$2" dev "$1" nud all >/dev/null
+  if ! ip neigh replace "$2" dev "$1" use; then
+    # busybox and older versions of `ip` need a packet for that, which must not go to a gateway.
+    case $(ip route get "$2" oif "$1") in *' via '*) ip route add "$2" dev "$1" && routed=yes ;; esac
+    ping -c 1 -W 1 -t 1 -I "$1" "$2" >/dev/null &
+  fi
+  sleep 1
+  entry=$(ip neigh show to "$2" dev "$1")
+  [ -z "$routed" ] || ip route del "$2" dev "$1"
+  ip neigh flush to "$2" dev "$1" nud all >/dev/null
+  case $entry in
+    *lladdr*) entry=${entry#*lladdr } && say "${entry%% *}" ;;
+    *INCOMPLETE* | *FAILED*) say none ;;
+    *) say unsent ;;
+  esac
+}
+# The staged command `address-probe`, for links that only its own step sets up. All its words are probed at once.
+address_probe() {
+  local word taken
+  taken=$(for word; do (IFS=, && set -- $word && IFS=$SPACES && name_owner "$@") & done; wait)
+  [ -z "$taken" ] || { say "$taken"; return 1; }
+}
+# LINK ADDRESS, three unused addresses, and the MAC addresses that may answer. One that answers for two of the three is a proxy.
+name_owner() {
+  local owner
+  for _ in 1 2 3 4 5; do
+    if ip -o link show dev "$1" | grep -q NO-CARRIER; then sleep 1; fi
+  done
+  owner=$(ask_arp "$1" "$2" 2>/dev/null)
+  case " $* none unsent " in *" $owner "*) return ;; esac
+  [ "$(who_has "$1,$3" "$1,$4" "$1,$5" | grep -c " $owner")" -ge 2 ] ||
+    say "$2 is in use: $owner answers ARP for it on \`$1\`. Choose another address, or add \`--accept address-in-use:$2\`"
+}

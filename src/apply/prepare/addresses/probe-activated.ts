@@ -1,0 +1,55 @@
+import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
+import { hostId, linkName } from "#model/index.js";
+import { parseCidr } from "#model/ip/index.js";
+import type { GuardedStep } from "#plan/file/index.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
+import { askOwners, describeOwner, nameOfConflict } from "./ask-owners.js";
+import type { NewAddress } from "./list-new-addresses.js";
+
+const SCRIPT = `${TOOL_PATH}\nip -o link show; ip -o -4 addr show`;
+const QUESTION_MS = 20_000;
+
+/**
+ * A clause for each new address of these guarded steps that another machine has too. Only their activation shows which interface gets an
+ * address, and that may be a new one. A host that does not answer fails its gate anyway.
+ */
+export async function probeActivated(
+  { sessionOf, reach, hostProgram }: OpenedHosts,
+  steps: readonly GuardedStep[],
+  accepted: readonly string[],
+): Promise<readonly string[]> {
+  const adding = steps.filter(({ addresses }) => addresses?.added.some((cidr) => !cidr.includes(":")));
+  const held = await inParallel(adding, 32, async (step) => {
+    const answer = await askHost(sessionOf, hostId(step.host), {
+      script: SCRIPT,
+      words: [],
+      timeoutMs: QUESTION_MS,
+    });
+    return answer.ok ? locate(step, answer.value.stdout) : [];
+  });
+  const asked = held.flat().filter(({ ip }) => !accepted.includes(nameOfConflict(ip)));
+  const outcomes = await askOwners({ reach, hostProgram, requestTimeoutMs: QUESTION_MS }, asked);
+  return outcomes.flatMap((outcome) =>
+    outcome.kind === "taken"
+      ? `${describeOwner(outcome)}. Choose another address, or add \`--accept ${nameOfConflict(outcome.address.ip)}\``
+      : [],
+  );
+}
+
+/** The host's other NICs on the segment answer too. An address that only gets another prefix length is not new. */
+function locate({ host, addresses }: GuardedStep, stdout: string): readonly NewAddress[] {
+  const expected = [...stdout.matchAll(/link\/ether (\S+)/g)].flatMap(([, mac]) => mac ?? []);
+  const withArp = [...stdout.matchAll(/^\d+: ([^\s:@]+)\S*: <(?![^>]*(?:NOARP|LOOPBACK))/gm)].map(
+    ([, name]) => name,
+  );
+  return [...stdout.matchAll(/^\d+: (\S+)\s+inet (([\d.]+)\/\d+)/gm)].flatMap(
+    ([, name = "", text = "", bare]) => {
+      const cidr = parseCidr(text);
+      const isNew =
+        addresses?.added.includes(text) && !addresses.removed.some((old) => old.startsWith(`${bare}/`));
+      if (cidr === null || !isNew || !withArp.includes(name)) return [];
+      const link = linkName(name);
+      return { host: hostId(host), ip: cidr.address, length: cidr.length, link, askOn: [link], expected };
+    },
+  );
+}
