@@ -50,12 +50,12 @@ function findEmptiedFirewalld(ends: OpenedChange): readonly HostId[] {
 
 function findDroppedFlows(ends: OpenedChange, load: Load): RefusedOutcome | null {
   const { before, after } = ends;
-  if (before.snapshot.hosts.size > MAX_COMPARED_HOSTS) return null;
+  const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
   const reloaded = load(after, after);
   const [current, { invariants }] = [load(after, before), planIntent(ends)];
   const lost = [
     ...findLostLinks(current, reloaded, ends.quorums),
-    ...findLostPings(current, reloaded, withoutAccepted(invariants)),
+    ...(isSmall ? findLostPings(current, reloaded, withoutAccepted(invariants)) : []),
   ];
   const broken = lost.filter((flow) => !flow.after.includes("unknown"));
   if (broken.length === 0) return null;
