@@ -71,7 +71,7 @@ export async function makePlan(
 }
 
 async function planAndWrite(
-  given: PlanOptions & { readonly offersGuarded?: boolean },
+  given: PlanOptions & Attendance,
   context: CommandContext,
 ): Promise<MadePlan | null> {
   const options = await chooseStart(given, context);
