@@ -1,4 +1,4 @@
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, statSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
@@ -148,6 +148,7 @@ describe("the first day with a network that was not built for Pointsman", () => 
       expect.arrayContaining(["output", "interfaces", "addr.json"]),
     );
     expect(holding("S3cr3t")).toEqual([]);
+    expect(statSync(join(lab.desk, "last/hosts/node-1/addr.json")).mode & 0o777).toBe(0o600);
     // A record needs the text that it writes, and nothing else of it.
     const records = await lab.on(
       "node-1",

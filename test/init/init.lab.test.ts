@@ -1,13 +1,16 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { execFileSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { initFleet } from "#commands/index.js";
 import { type LabHost, labExec, labUp } from "#hosts/lab/index.js";
-import { hostId, linkName, segmentId } from "#model/index.js";
+import { hostId, linkName, segmentId, sha256Of } from "#model/index.js";
 import { loadFleet, loadSnapshot } from "#workspace/index.js";
+import { closeCopies } from "../../src/commands/init/close-copies.js";
 import type { InitResult } from "../../src/commands/init/init.js";
 import { testPlaces } from "../lab-hosts/places.js";
+import { ROOT } from "../repository/root.js";
 
 const { places, remove } = testPlaces("ini");
 const LAB = "i";
@@ -262,6 +265,32 @@ describe("pointsman init on hosts as they are", () => {
     expect(again.summary).toMatch(/~ hosts\/node-2\/etc\/network\/interfaces/);
     expect(readHere("hosts/node-2/etc/network/interfaces")).toContain("10.7.0.12/16");
     expect(readdirSync(join(folder, "snapshots"))).toEqual(["20260102T030405Z", "20260102T031405Z"]);
+  });
+
+  it("keeps a private file private, and lets the changelog find a secret that an earlier release copied", async () => {
+    const [at, copy] = ["/etc/keepalived/keepalived.conf", "hosts/node-2/etc/keepalived/keepalived.conf"];
+    const real = 'vrrp_script db {\n  script "/usr/bin/redis-cli -a S3cr3t ping"\n}\n';
+    const shell = (script: string): string =>
+      execFileSync("sh", ["-ec", script], { cwd: folder, encoding: "utf8" });
+    const commit = "git add . && git -c user.name=a -c user.email=a@example.org commit -qm copies";
+    await put("node-2", { [at]: real });
+    await labExec(LAB, "node-2", ["chmod", "640", at], { places });
+    const { snapshot } = await init([], "2026-01-02T03:24:05Z");
+    for (const found of [".pointsman-found.json", `${snapshot}/found.json`])
+      writeFileSync(join(folder, found), readHere(found).replace(sha256Of(readHere(copy)), sha256Of(real)));
+    writeFileSync(join(folder, copy), real.replace("S3cr3t", "Earlier"));
+    shell(`git init -q && ${commit}`);
+    writeFileSync(join(folder, copy), real);
+    shell(commit);
+    const changelog = readFileSync(join(ROOT, "CHANGELOG.md"), "utf8");
+    const [, now = "", earlier = ""] = /^pointsman init\n(git .*)\n(git .*)$/m.exec(changelog) ?? [];
+    const { privateFiles } = await init([], "2026-01-02T03:34:05Z");
+    expect(shell(now)).toMatch(/^-.*-a S3cr3t ping.*\n\+.*-a secret-not-copied ping/m);
+    expect(shell(earlier)).toContain("-a Earlier ping");
+    closeCopies(folder, privateFiles);
+    const mode = (path: string): number => statSync(join(folder, path)).mode & 0o777;
+    expect(mode(copy)).toBe(0o600);
+    expect(mode("hosts/node-2/etc/network/interfaces")).toBe(mode("pointsman.yaml"));
   });
 
   it("writes nothing if no host answers, and says why", async () => {
