@@ -1,5 +1,8 @@
 # --- records
 
+# A snapshot of etcd is named after its record, and goes with it, because it holds every Secret of the cluster.
+ETCD_SNAPSHOTS=/var/backups/etcd
+drop_record() { rm -rf "${1:?}" && rm -f "$ETCD_SNAPSHOTS/${1##*/}.db"; } # directory $1
 state_of() { # sets state; scans twice, because the state may change during a scan
   for state in armed switching switched confirmed reverting reverted failed armed switching switched confirmed reverting reverted failed; do
     [ ! -e "$R/state.$state" ] || return 0

@@ -112,6 +112,6 @@ to_history() {
   [ ! -e "$S/history/$ID" ] || rm -rf "$S/history/$ID"
   mv "$R" "$S/history/$ID" || refuse "the state directory \`$S\` cannot be written"
   list "$S/history/*" && set -- $paths
-  [ $# -le 20 ] || by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do rm -rf "$S/history/$other"; done
+  [ $# -le 20 ] || by_age nr "$S/history" | tail -n +21 | while IFS= read -r other; do drop_record "$S/history/$other"; done
 }
 

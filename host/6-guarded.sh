@@ -83,16 +83,27 @@ is_as_written() {
   [ "$s" = "$(cat "$R/written-$item")" ] || { trouble="\`$target\` was changed by another process"; return 1; }
 }
 attributes() { ls -ldn "$1" 2>/dev/null | awk '{ print substr($1, 1, 10), $3, $4 }'; }
-# An unconfirmed file is restored even if it was edited, because it may be what locks the operator out. The record keeps a copy.
-restore_file() {
+# An unconfirmed file is restored even if it was edited, because it may be what locks the operator out.
+restore_file() { # [quietly]
   [ -e "$R/written-$item" ] || return 0
-  unedited || cp -p "$target" "$R/edited-$item" 2>/dev/null
+  unedited || keep_edit "${1:-}"
   [ "$s" != "$was" ] || [ "$(attributes "$target")" != "$(attributes "$R/old-$item")" ] || return 0
   old_back
 }
+# Copies an edited file to a place that outlasts the record, and notes where. A full disk must not stop the rollback.
+keep_edit() { # [quietly]
+  local copy="$S/edits/$ID-$item"
+  [ -f "$target" ] || return 0
+  while [ -e "$copy" ] && ! cmp -s "$target" "$copy"; do copy=$copy+; done
+  if ! { mkdir -p "$S/edits" && cp -p "$target" "$copy"; } 2>/dev/null; then
+    add_note "an edit of \`$target\` was rolled back, and no copy of it could be saved"
+  elif [ -z "${1:-}" ]; then
+    add_note "an edit of \`$target\` was rolled back, and is saved as \`$copy\`"
+  fi
+}
 try_restore_file() { restore_file || complain "${trouble:-\`$target\` was not restored}"; }
 # The undo may have rewritten the file. Any later edit is the operator's, and must survive a reboot or a second attempt.
-restore_finally() { if restore_file; then rm -f "$R/written-$item" 2>/dev/null || :; else try_restore_file; fi; }
+restore_finally() { if restore_file quietly; then rm -f "$R/written-$item" 2>/dev/null || :; else try_restore_file; fi; }
 complain() { case $complaints in *"$1"*) ;; *) complaints=${complaints:+$complaints; }$1 ;; esac; }
 
 # --- commands

@@ -4,7 +4,6 @@
 # The API server listens on all addresses. While a server has both, also in its certificate, its clients can move in any order.
 KUBE=/etc/kubernetes
 KUBELET_FLAGS=/var/lib/kubelet/kubeadm-flags.env
-ETCD_SNAPSHOTS=/var/backups/etcd
 
 kubeadm_line() {
   deed=${1#kubeadm-}

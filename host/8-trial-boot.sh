@@ -156,7 +156,7 @@ restore_run_files() {
 # Like `restore_file`: an edit since then may be what locks the operator out.
 restore_item() {
   case $kind in file*) ;; *) return 0 ;; esac
-  unedited || cp -p "$target" "$R/edited-$item" 2>/dev/null
+  unedited || keep_edit
   [ "$s" = "$was" ] || old_back || complain "${trouble:-\`$target\` was not restored}"
 }
 has_booted_old_files() { [ -e "$R/old-files-since" ] && [ "$(cat "$R/old-files-since")" != "$boot" ]; }

@@ -165,6 +165,17 @@ allow() {
   done
   say "allowed $ID"
 }
+# The subcommand that prints what `uninstall` would destroy: `rollback RECORD`, `snapshot FILE` and `edit FILE`.
+kept() {
+  local place name
+  for place in records history; do
+    for name in $(names "$S/$place" ''); do
+      if [ -e "$S/$place/$name/state.confirmed" ]; then say "rollback $name"; fi
+      if [ -e "$ETCD_SNAPSHOTS/$name.db" ]; then say "snapshot $ETCD_SNAPSHOTS/$name.db"; fi
+    done
+  done
+  for name in $(names "$S/edits" ''); do say "edit $S/edits/$name"; done
+}
 # The files that keep a NixOS host on its new network until it reboots are part of that network, and stay.
 uninstall() {
   lock "$S"
@@ -178,7 +189,9 @@ uninstall() {
     beside_down
   done
   [ -z "$(boot_duties)" ] || refuse 'an unfinished change needs its records to survive a reboot: resume it or roll it back first'
-  rm -rf "$S/records" "$S/staged" "$S/history" "$S/gc" "$S/claims" "$S/pointsman-host"
+  for ID in $(names "$S/records" ''); do drop_record "$S/records/$ID"; done
+  for ID in $(names "$S/history" ''); do drop_record "$S/history/$ID"; done
+  rm -rf "$S/records" "$S/staged" "$S/history" "$S/edits" "$S/gc" "$S/claims" "$S/pointsman-host"
   for suffix in $(names "$S" lock.); do rm -f "$S/lock.$suffix"; done
   rmdir "$S" 2>/dev/null
   say uninstalled

@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { defaultPlaces, labDownAll, labReboot } from "#hosts/lab/index.js";
 import { uninstall } from "../../src/commands/uninstall/uninstall.js";
+import { runHere } from "../cli/in-process.js";
 import {
   cableOutAndIn,
   change,
@@ -293,12 +294,22 @@ describe("pointsman uninstall", () => {
     await rest.stage("run-p9", { forward: [addition], revert: [removal] });
     await must(rest, "arm", "run-p9", "900");
     const networks = await Promise.all(["net", "deb"].map((id) => networkOf(hosts.host(id))));
-    const done = await uninstall({
-      fleetPath: join(import.meta.dirname, "daemon-fleet/pointsman.yaml"),
-      reach: { kind: "lab", name: hosts.name },
+    await net.sh("mkdir -p /var/backups/etcd; cd /var/backups/etcd; touch run-p2.db own.db");
+    const fleetPath = join(import.meta.dirname, "daemon-fleet/pointsman.yaml");
+    const unasked = await runHere(".", ["uninstall", "--fleet", fleetPath, "--lab", hosts.name]);
+    expect(unasked).toMatchObject({
+      code: 64,
+      stderr: expect.stringMatching(/the rollback of run run on .*net/),
     });
+    expect((await net.run(["status"])).stdout).toContain("record run-p2 confirmed");
+    const done = await uninstall({
+      fleetPath,
+      reach: { kind: "lab", name: hosts.name },
+      consent: async () => true,
+    });
+    expect((await net.sh("ls /var/backups/etcd")).trim()).toBe("own.db");
     const outcomes = done.ok
-      ? Object.fromEntries(done.value.map((one) => [one.host, one.outcome]))
+      ? Object.fromEntries((done.value ?? []).map((one) => [one.host, one.outcome]))
       : done.error;
     expect(outcomes).toEqual({
       net: "clean",

@@ -56,8 +56,12 @@ echo 1 >/proc/sys/net/ipv4/conf/e0/arp_ignore; printf '%s\\n' rewritten >>${host
     expect((await files(host)).split("\n")).toEqual(
       expect.arrayContaining(["./a 640 7:8", "./a:older", "./c 600 0:0", "./new dir/d/e 750 3:4"]),
     );
+    await host.sh(`echo mine >>${host.dir}/etc/c`);
     await must(host, "revert run-p1");
     expect([await files(host), await host.dump()]).toEqual(before);
+    const [, copy] =
+      /etc\/c` was rolled back, and is saved as `(.+)`/.exec((await host.run(["status"])).stdout) ?? [];
+    expect(await host.sh(`cat ${copy}; ls ${host.dir}/state/edits`)).toBe("c\nmine\nrun-p1-g3\n");
     expect(await host.sh("ip -6 addr")).not.toContain("fd00::7");
   });
 

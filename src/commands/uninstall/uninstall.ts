@@ -9,7 +9,19 @@ import { loadFleet } from "#workspace/index.js";
 export interface UninstallRequest {
   readonly fleetPath: string;
   readonly reach: NamedReach;
+  /** Asked before anything is removed, and only if something would be lost. */
+  readonly consent: (losses: readonly UninstallLoss[]) => Promise<boolean>;
 }
+
+/** Something on a host that goes with the host program: the rollback of a run, a snapshot of etcd, or the copy of an edited file. */
+export interface UninstallLoss {
+  readonly host: HostId;
+  readonly kind: (typeof LOSS_KINDS)[number];
+  /** The run or the path. */
+  readonly name: string;
+}
+
+const LOSS_KINDS = ["rollback", "snapshot", "edit"] as const;
 
 /** The result for one host. */
 export interface UninstalledHost {
@@ -21,10 +33,13 @@ export interface UninstalledHost {
 
 const AT_ONCE = 16;
 
-/** Removes the host program and all its records from each host of a fleet that has no change in progress. The network is not changed. */
+/**
+ * Removes the host program and all its records from each host of a fleet that has no change in progress. The network is not changed.
+ * Returns null without consent.
+ */
 export async function uninstall(
   request: UninstallRequest,
-): Promise<Result<readonly UninstalledHost[], Failure>> {
+): Promise<Result<readonly UninstalledHost[] | null, Failure>> {
   const loaded = loadFleet(request.fleetPath);
   if (!loaded.ok) return loaded;
   const { fleet } = loaded.value;
@@ -37,27 +52,59 @@ export async function uninstall(
     const clients = loginsOf(fleet).map(
       (host) => new HostClient({ host, reach, hostProgram, requestTimeoutMs }),
     );
-    return ok(await inParallel(clients, AT_ONCE, cleanHost));
+    const asked = await inParallel(clients, AT_ONCE, async (client) => ({
+      client,
+      kept: await askKept(client),
+    }));
+    const losses = asked.flatMap(({ client, kept }) =>
+      kept.kind === "done" ? readLosses(client.host, kept.value) : [],
+    );
+    if (losses.length > 0 && !(await request.consent(losses))) return ok(null);
+    return ok(
+      await inParallel(asked, AT_ONCE, async ({ client, kept }) =>
+        describeReply(client.host, kept.kind === "done" ? await cleanHost(client) : kept),
+      ),
+    );
   });
 }
 
-async function cleanHost(client: HostClient): Promise<UninstalledHost> {
-  const { host } = client;
+type Reply = Awaited<ReturnType<HostClient["tell"]>>;
+
+async function askKept(client: HostClient): Promise<Reply> {
   try {
-    // An older installed version lacks this subcommand.
+    // An older installed version lacks these subcommands.
     const laid = await client.install();
-    const reply = laid.kind === "done" ? await client.tell(["uninstall"]) : laid;
-    if (reply.kind === "done") return { host, outcome: "clean", detail: noteIn(reply.value) };
-    if (reply.kind === "refused" && reply.reason?.code === "claimed")
-      return {
-        host,
-        outcome: "refused",
-        detail: `locked by run ${reply.reason.by}; finish it or roll it back first`,
-      };
-    return { host, outcome: reply.kind === "refused" ? "refused" : "unknown", detail: reply.why };
+    return laid.kind === "done" ? await client.look(["kept"]) : laid;
   } finally {
     await client.renew();
   }
+}
+
+function readLosses(host: HostId, answer: string): readonly UninstallLoss[] {
+  return LOSS_KINDS.flatMap((kind) => {
+    const names = answer
+      .split("\n")
+      .flatMap((line) => (line.startsWith(`${kind} `) ? line.slice(kind.length + 1) : []));
+    const distinct = new Set(
+      kind === "rollback" ? names.map((record) => record.replace(/-p\d+(?:-r\d+)?$/, "")) : names,
+    );
+    return [...distinct].map((name) => ({ host, kind, name }));
+  });
+}
+
+function cleanHost(client: HostClient): Promise<Reply> {
+  return client.tell(["uninstall"]).finally(() => client.renew());
+}
+
+function describeReply(host: HostId, reply: Reply): UninstalledHost {
+  if (reply.kind === "done") return { host, outcome: "clean", detail: noteIn(reply.value) };
+  if (reply.kind === "refused" && reply.reason?.code === "claimed")
+    return {
+      host,
+      outcome: "refused",
+      detail: `locked by run ${reply.reason.by}; finish it or roll it back first`,
+    };
+  return { host, outcome: reply.kind === "refused" ? "refused" : "unknown", detail: reply.why };
 }
 
 function noteIn(answer: string): string {
