@@ -68,12 +68,11 @@ it("A review folds away the proof of a plan that `--strict` refuses, and of no o
 it("A review says first whether the plan cuts off something in use, or only a range", () => {
   const headOf = (route: string): string => {
     const edit = `$a up ip route add blackhole ${route}`;
-    return (
-      reviewEdit(edit, REVIEW_ONLY, { "a/etc/fstab": "10.60.0.10:/data /data nfs\n" }).split("\n")[2] ?? ""
-    );
+    const review = reviewEdit(edit, REVIEW_ONLY, { "a/etc/fstab": "10.60.0.10:/data /data nfs\n" });
+    return review.split("\n").filter(Boolean).slice(1, 3).join("\n");
   };
   expect(headOf("10.60.0.0/24")).toMatch(
-    /^- \*\*No longer reachable\*\*: `10\.60\.0\.10` \(`a\/etc\/fstab:1`/,
+    /^Refused: .*\nNo longer reachable: 10\.60\.0\.10 \(`?a\/etc\/fstab:1/,
   );
   expect(headOf("93.184.0.0/16")).toMatch(/^- \*\*No longer reachable\*\*: `93\.184\.0\.0\/16`/);
 }, 120_000);
