@@ -130,9 +130,8 @@ describe("A firewall file without a copy", () => {
         "new.nft": `table ip nat {\n chain out {\n  type nat hook postrouting priority 100;\n  ${rule}\n }\n}\n`,
       };
       const packets = planWith(files, load("gw")).caveats.flatMap(({ packets = [] }) => packets);
-      expect([...new Set(packets.flatMap(({ sources = [] }) => sources))]).toEqual(
-        isLost ? ["10.87.0.0/24"] : [],
-      );
+      const toInternet = packets.filter(({ to }) => to.includes("0.0.0.0/0"));
+      expect(toInternet.flatMap(({ sources = [] }) => sources)).toEqual(isLost ? ["10.87.0.0/24"] : []);
     },
   );
 });

@@ -68,6 +68,7 @@ function judge(compared: Compared): Trial["result"] {
   const harm =
     findRetirement(compared) ??
     findFailure(compared) ??
+    findUnmasqueraded(compared) ??
     findDetour(compared) ??
     findGuessedRouter(compared) ??
     findLostWire(compared) ??
@@ -116,6 +117,15 @@ function findFailure({ sides, exchange, before, after }: Compared): Harm | null 
     kind: after.verdict === "unknown" ? "unmodelled" : "dropped",
     why: () => explainEnd(sides.after.world, exchange),
   };
+}
+
+/** A private source that is no longer translated on its way to the internet. That its replies go astray is only the result. */
+function findUnmasqueraded({ sides, before, after }: Compared): Harm | null {
+  if (!before.request || !after.request) return null;
+  const [was, { source: is, destination }] = [before.request.packet.source, after.request.packet];
+  if (was === before.source || is !== after.source || isPublicIp(is) || !isPublicIp(destination)) return null;
+  const ends = { before: before.request, after: after.request };
+  return isSameBorder(sides, ends) ? { kind: "no-way-back", was, is } : null;
 }
 
 function findDetour({ sides, before, after }: Compared): Harm | null {
