@@ -3,7 +3,7 @@ import type { PlanResult } from "#commands/index.js";
 import { type NamingLine, renderScan, type ScannedPlace } from "#formats/pins/index.js";
 import { controlPlane } from "../../../test/builders/control-plane.js";
 import { eth0, planSite, type Site } from "../../../test/builders/loss-site.js";
-import { planLiveChange } from "../../../test/builders/plan-change-file.js";
+import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
 
 const SPARE = eth0("iface eth0 inet static;address 10.0.0.61/24");
 const CHANGES = {
@@ -87,6 +87,47 @@ it.each([
     ...controlPlane(),
     "state/hosts/a1/pins.json": renderScan({ found, unread: [] }),
     "change.yaml": "version: 1\nchanges:\n  - { renumber: { a1: 10.0.0.24 } }\n",
+  });
+  expect(rate(result)).toEqual(lost);
+});
+
+it.each([
+  ["10.0.0.11 s1.lan", []],
+  ["10.0.0.11 s1", ["s1.lan"]],
+])(
+  "A node that joins by `s1.lan`, with `%s` in its /etc/hosts, loses %j when that server moves",
+  (line, lost) => {
+    const files = controlPlane({ servers: 1, joinBy: "s1.lan" });
+    const result = planChangeFile({
+      ...files,
+      "pointsman.yaml":
+        files["pointsman.yaml"]?.replace("a1.network", "a1/etc/systemd/network/10.network") ?? "",
+      "a1/etc/systemd/network/10.network": files["./a1.network"] ?? "",
+      "a1/etc/hosts": `${line}\n`,
+      "change.yaml": "version: 1\nchanges:\n  - { renumber: { s1: 10.0.0.21 } }\n",
+    });
+    if (typeof result === "string") throw new Error(result);
+    expect(result.caveats.flatMap(({ uses = [] }) => uses.map(({ name }) => name))).toEqual(lost);
+  },
+);
+
+it.each([
+  ['dhcp-host = [ "02:00:00:00:00:01,10.0.0.2" ]', []],
+  ['dhcp-option = [ "6,10.0.0.2" ]', ["cuts-off 10.0.0.2"]],
+])("On NixOS, dnsmasq's `%s` gives %j when that address goes", (setting, lost) => {
+  const result = planChangeFile({
+    "pointsman.yaml": `version: 1
+name: t
+hosts: { a: { os: debian, configuration: [{ ifupdown: a/interfaces }] }, b: { os: nixos, configuration: [{ nixos: b.nix }] } }
+segments: { lan: { ports: [{ host: a, link: e0 }, { host: b, link: e0 }] } }
+`,
+    "a/interfaces": "auto e0\niface e0 inet static\n address 10.0.0.2/24\n",
+    "b.nix": `{
+  networking.useDHCP = false;
+  networking.interfaces.e0.ipv4.addresses = [ { address = "10.0.0.3"; prefixLength = 24; } ];
+  services.dnsmasq = { enable = true; settings.${setting}; };
+}`,
+    "change.yaml": "version: 1\nchanges:\n  - { renumber: { a: 10.0.0.9 } }\n",
   });
   expect(rate(result)).toEqual(lost);
 });

@@ -41,6 +41,9 @@ const KIND_OF_OPTION: readonly (readonly [RegExp, PinKind])[] = [
 /** These keep their own key, because a certificate needs the old address during the change. */
 const CERTIFICATE_NAME = /\b(tls-san|extraSANs)[ =:]+[\w"'.:,-]+$/;
 
+/** So do reservations, because no client asks for an address that its host has given up. */
+const RESERVATION = /^services\.(?:dnsmasq|kea)\..*\.(dhcp-host|ip-address)\b/;
+
 const SYNTAX = { comment: "(^|[ ;])#", keys: "", through: "" };
 
 /**
@@ -125,7 +128,10 @@ function scanOption(statement: FileStatement): readonly OptionAddress[] {
   const kind = kindOfOption(option);
   // Deeper names are the user's, and may be secret. They may also be addresses, as in `networking.hosts`.
   const key =
-    CERTIFICATE_NAME.exec(`${option} ${value}`)?.[1] ?? /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ?? "";
+    CERTIFICATE_NAME.exec(`${option} ${value}`)?.[1] ??
+    RESERVATION.exec(option)?.[1] ??
+    /^[\w-]*(?:\.[\w-]+)?/.exec(option)?.[0] ??
+    "";
   return scanText(`${option}\n${value}`, SYNTAX)
     .flatMap(({ addresses }) => addresses)
     .map((address) => ({ kind, key, address, source }));

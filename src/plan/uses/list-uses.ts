@@ -19,6 +19,7 @@ import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewResolvers } from "./dns-servers.js";
+import { isRecordUpdated } from "./name-records.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
 import { buildFateOfVip } from "./virtual-addresses.js";
@@ -176,7 +177,7 @@ function listClusterNeeds({ before }: NetworkEnds, cluster: Cluster, host: HostI
   ];
 }
 
-/** The name of a server by which a node joins its cluster, if it still does after the change. */
+/** The name of a server by which a node joins its cluster, if it still does after the change, and no desired file has its new address. */
 function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host: HostId): readonly Use[] {
   const { server, serverSource } = before.configurations.get(host)?.k3s ?? {};
   const url = joinUrlOf(before, host);
@@ -185,6 +186,7 @@ function listJoinName({ before, after }: NetworkEnds, { servers }: Cluster, host
     .flatMap((each) => before.snapshot.hosts.get(each.host) ?? [])
     .find((each) => leadsTo(url, each));
   if (owner === undefined || after.configurations.get(host)?.k3s?.server !== server) return [];
+  if (isRecordUpdated({ before, after }, host, url.name, owner.id)) return [];
   const { file: place, line } = before.placeOf(serverSource);
   const evidence = { kind: "file", purpose: "cluster-config", on: null, place, line } as const;
   return [{ kind: "name", host: owner.id, name: url.name, evidence }];
