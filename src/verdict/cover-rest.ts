@@ -1,5 +1,6 @@
 import { distinctBy } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
+import { SYSCTL_FILES } from "#plan/activation/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
 import {
@@ -37,7 +38,7 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "
   const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
   if (rest === null) return withFile(request, plain);
   const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
-  const mayGuard = request.guarded === true || isAskedFor(whole, plain);
+  const mayGuard = request.guarded === true || isAskedFor(whole, plain) || isOnlySysctls(whole, plain, loose);
   const verdict = choose({ rest, guarding: guarding.kind, mayGuard });
   // What is certain of the target does not wait for `--guarded`.
   const isTargetRefused = guarding.kind === "refused" && guarding.part.after === whole.after;
@@ -89,6 +90,23 @@ function isAskedFor(ends: SearchedChange, { outcome }: Omit<DecidedChange, "file
     ends.isWorkRequested ||
     (hasFile(ends.outcome) && ends.editsRules) ||
     (hasFile(outcome) && (ends.renumbered.length > 0 || findMovedVips(ends).length > 0))
+  );
+}
+
+/** An edited sysctl file gets the same steps as `sysctls` in a change file, so it needs no option either. */
+function isOnlySysctls(
+  { outcome, lines }: SearchedChange,
+  { objections }: Omit<DecidedChange, "file">,
+  loose: GuardedChange["loose"],
+): boolean {
+  const ofFiles = [...loose.values()].flat().map(({ at }) => SYSCTL_FILES.test(at));
+  const all = [...ofFiles, ...lines.unmodelled.map(({ dialect }) => dialect === "sysctl")];
+  const rows = [UNMODELLED_FILE, "unmodelled-lines", "only-settings"];
+  return (
+    hasFile(outcome) &&
+    all.length > 0 &&
+    all.every(Boolean) &&
+    objections.every(({ row, isWaived }) => isWaived || rows.includes(row))
   );
 }
 

@@ -102,6 +102,10 @@ function standingOf({ objections }: PlanResult): readonly string[] {
 
 const WAIVABLE: Readonly<Record<string, Case>> = {
   "vip-taken:lb": { edits: TAKES_VIP },
+  "undone-address:ansible": {
+    now: { [lan("a1")]: `# Ansible managed\n${stanza(12)}` },
+    edits: { [lan("a1")]: `# Ansible managed\n${stanza(13)}` },
+  },
   "lost-pod-network:c": { edits: OTHER_PODS },
   "ended-forwarding:a1": {
     edits: { "a1/etc/sysctl.d/90-own.conf": "net.ipv4.ip_forward = 0\n" },
@@ -347,4 +351,22 @@ describe("On the command line,", () => {
     const option = /`(--accept [^`]+)`/.exec((await run(line)).stdout)?.[1];
     expect((await run(`${line} ${option}`)).stdout).toMatch(/^Proved.*Accepted.*harmed-programs:lb/s);
   });
+});
+
+it.each<[string, string, Files]>([
+  ["is no node", "lb", {}],
+  ["gets it in the inventory too", "a1", { "inventory.ini": "a1 address=10.0.0.13\n" }],
+])("Ansible's file may get a new address if its host %s", (_, host, sources) => {
+  const managed = (last: number): Files => ({ [lan(host)]: `# Ansible managed\n${stanza(last)}` });
+  expect(standingOf(planCase({ now: managed(14), edits: { ...managed(13), ...sources } }))).toEqual([]);
+});
+
+it.each([
+  ["eth0 eth9", "", ["bridge-loop:lb"]],
+  ["eth0 eth9", " bridge-stp on\n", []],
+])("A bridge gets the ports %s, of which one is in no segment, with %j", (ports, stp, names) => {
+  const bridge = (own: string): Files => ({
+    [lan("lb")]: stanza(20, ` bridge-ports ${own}\n${stp}`).replace(/(auto|iface) eth0/g, "$1 br0"),
+  });
+  expect(standingOf(planCase({ now: bridge("eth0"), edits: bridge(ports) }))).toEqual(names);
 });

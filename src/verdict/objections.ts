@@ -1,7 +1,7 @@
 import { causesFirst } from "#checks/index.js";
 import { withCopiedRules } from "#edit/firewall/index.js";
 import { HARMED_PROGRAMS, refuseHarm } from "#edit/harm/index.js";
-import { stopAtSources } from "#edit/owners/index.js";
+import { refuseUndoneAddresses, stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
 import { NOT_READ } from "#model/inputs/index.js";
 import { CLOSED_PORT } from "#model/nodes/index.js";
@@ -42,6 +42,7 @@ import {
   stopAtLines,
 } from "#plan/review/index.js";
 import { DROPPED_FLOWS } from "#plan/uses/index.js";
+import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
 import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
@@ -81,7 +82,14 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     find: (change) => refuseForDownHosts(change, [...findMissedFiles(change.request, change).keys()]),
   },
   { name: "undone-commit", leadsTo: "refused", isCheck: true, find: refuseUndoneCommits },
-  { name: "lost-nic-name", leadsTo: "refused", isCheck: true, find: refuseLostNames },
+  {
+    name: "lost-nic-name",
+    leadsTo: "refused",
+    isCheck: true,
+    find: (ends) => [...refuseLostNames(ends), ...refuseOtherNaming(ends)],
+  },
+  { name: "lost-module", leadsTo: "refused", isCheck: true, find: refuseLostModules },
+  { name: "undone-address", leadsTo: "refused", isCheck: true, find: refuseUndoneAddresses },
   { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,
   { name: "address-in-use", leadsTo: "refused", isCheck: true, find: refuseTakenAddresses },

@@ -5,7 +5,6 @@ import {
   findBootEffects,
   findGuardedCaveats,
   findIgnoredDns,
-  findIpv6Pauses,
   findKeptGuests,
   findRemovedSysctls,
   isSettledBySteps,
@@ -48,7 +47,6 @@ export function planGuarded(
     ...offerCoreDnsRestart(steps, intent.clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),
-    ...findIpv6Pauses(steps, before.snapshot),
     ...findKeptGuests(steps, before.snapshot),
     ...findGuardedCaveats(risky, intent.clusters, before.snapshot),
   ];

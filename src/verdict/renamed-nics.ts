@@ -95,7 +95,7 @@ function findUsers(
 }
 
 /** Whether a text has the old name, or a pattern such as `enp*` or iptables' `enp+` that the new one does not fit. */
-function fitsOnlyOld(text: string, old: string, young: string): boolean {
+export function fitsOnlyOld(text: string, old: string, young: string): boolean {
   const starts = [...text.matchAll(/(?<![\w/.-])([a-z][\w.-]*)[*+]/g)].map(([, start = ""]) => start);
   return (
     wordOfLink(old).test(text) || starts.some((start) => old.startsWith(start) && !young.startsWith(start))

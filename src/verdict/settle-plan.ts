@@ -1,5 +1,6 @@
 import type { Finding } from "#checks/index.js";
-import { type GuardedStep, withCaveats } from "#plan/file/index.js";
+import { allGuardedStepsOf, type GuardedStep, withCaveats } from "#plan/file/index.js";
+import { refuseRemovedTunnels } from "#plan/guarded/index.js";
 import { type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findQuorumNeed, listWholeVoters, reviewQuorums, reviewReloads } from "#plan/review/index.js";
 import { statesOf } from "#plan/search/index.js";
@@ -80,7 +81,14 @@ const UNLOADED: ObjectionRow<{ readonly findings: readonly Finding[] }> = {
   find: ({ findings }) => (findings.length === 0 ? null : { ...refused(WHY), findings }),
 };
 
-/** Refuses a plan whose reloads would load more than it states. Only the finished plan shows which hosts reload. */
+const REMOVED_TUNNEL: ObjectionRow<{ readonly steps: readonly GuardedStep[]; readonly before: Network }> = {
+  name: "removed-tunnel",
+  leadsTo: "refused",
+  isCheck: true,
+  find: ({ steps, before }) => refuseRemovedTunnels(steps, before),
+};
+
+/** Refuses a plan whose reloads would load more than it states, or delete flannel's tunnel. Only the finished plan shows which hosts reload. */
 export function stopAtReloads(
   request: VerdictOptions,
   change: OpenedChange,
@@ -88,14 +96,15 @@ export function stopAtReloads(
 ): DecidedChange {
   if (result.file === null) return result;
   const { findings, caveats } = reviewReloads(result.file, change);
-  const { outcome, objections } = raise([UNLOADED], { ...result, findings }, request);
+  const reloads = { ...result, findings, steps: allGuardedStepsOf(result.file), before: change.before };
+  const { outcome, objections } = raise<typeof reloads>([UNLOADED, REMOVED_TUNNEL], reloads, request);
   if (outcome.kind === "refused") return { ...result, outcome, objections, caveats: [], file: null };
   const waived = findings.map(({ message }) => ({
     kind: "request" as const,
     message: `${message} The run would load it, and no proof covers that.`,
   }));
   const added = [...waived, ...caveats];
-  if (added.length === 0) return result;
+  if (added.length === 0) return { ...result, objections };
   return {
     ...result,
     objections,

@@ -137,7 +137,7 @@ describe("A firewall file that the fleet file does not list", () => {
     [to("/etc/site.nft") + LOADED, nft("udp dport 8472 drop"), nft("udp dport 8472 meta cpu 0 drop")],
     [to("/etc/nftables.d/site.nft"), nft("tcp dport 22 drop"), "define lan = 10.0.0.0/24\n"],
     [to("/etc/iptables/rules.v4") + LOADED, saved(6443), saved(23)],
-    [to("/etc/nftables.conf"), nft("policy drop;"), "table inet site {\n  chian input\n"],
+    [to("/etc/nftables.conf"), nft("policy drop;"), nft("policy accept;")],
   ])("is simulated if a step copies it: %s", async (entry, harmful, harmless) => {
     const resultOf = async (x: string) => (await changing(entry, { x }).plan()).result;
     expect([await resultOf(harmful), await resultOf(harmless)]).toEqual(["refused", "guarded"]);
@@ -148,9 +148,12 @@ describe("A firewall file that the fleet file does not list", () => {
     [`${nft("tcp dport 23 drop")}include "/etc/site.d/*"\n`, true],
     [nft("tcp dport 23 drop"), false],
   ])(
-    "with the text %j is said to be unchecked: %s; and the pods keep their masquerading",
+    "with the text %j needs a waiver, and is then said to be unchecked: %s; and the pods keep their masquerading",
     async (x, isUnread) => {
-      const { notCovered = [], lostUses } = await changing(to("/etc/nftables.conf"), { x }).plan();
+      const { run, command } = changing(to("/etc/nftables.conf"), { x });
+      expect((await run(command)).code).toBe(isUnread ? 3 : 0);
+      const accepting = `${command} --json --accept not-read:firewall:a1 --accept not-read:firewall:s1`;
+      const { notCovered = [], lostUses }: PlanFile = JSON.parse((await run(accepting)).stdout);
       expect(notCovered.some((part) => part.includes("new firewall rules"))).toBe(isUnread);
       expect(lostUses).toBeUndefined();
     },
@@ -184,11 +187,12 @@ describe("A change file with files", () => {
     ["activate: nft -f /etc/x", true],
     ["activate: load --file=/etc/x; true", true],
     ["activate: nft -f /etc/x.main", false],
+    ["activate: load /etc/x, undo: load /etc/x", false],
     ["activate: nft -f /etc/x, undo: nft delete table x", false],
-  ])("warns if the rollback needs a file that it removes: %s", async (keys, isWarned) => {
+  ])("asks for `undo` if the rollback needs a file that it removes: %s", async (keys, isRefused) => {
     const { run, command } = changing(`hosts: a1, files: [{ from: x, to: /etc/x }], ${keys}`);
-    const { code, stdout } = await run(command);
-    expect([code, stdout.includes("If /etc/x is new")]).toEqual([0, isWarned]);
+    const { code, stdout, stderr } = await run(command);
+    expect([code, /Add\s+`?undo/.test(stdout + stderr)]).toEqual([isRefused ? 3 : 0, isRefused]);
   });
 
   it("is not taken for a plan that only lacks `--yes`", async () => {

@@ -50,7 +50,11 @@ export const HARMS: readonly Harm[] = [
   },
   {
     name: "a dead DNS server",
-    entry: { ...to("/etc/site.resolv"), activate: "cp /etc/site.resolv /run/resolv.conf" },
+    entry: {
+      ...to("/etc/site.resolv"),
+      activate: "cp /etc/site.resolv /run/resolv.conf",
+      undo: "cp /etc/site.resolv /run/resolv.conf",
+    },
     source: "nameserver 10.7.0.53\n",
     cause: /DNS|resolve/,
   },
@@ -62,7 +66,7 @@ export const HARMS: readonly Harm[] = [
   },
   {
     name: "a file that does not parse",
-    entry: to("/etc/nftables.conf"),
+    entry: LOADED,
     source: "table inet site {\n  chian input\n",
     cause: /syntax error/,
   },

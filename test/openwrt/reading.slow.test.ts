@@ -105,6 +105,24 @@ describe("A plan for a router with OpenWrt", () => {
     expect(ofNetifd(planned.file?.gaps)).toEqual(expected);
   });
 
+  it.each([
+    ["option ipaddr '192.168.1.1/24'", [LAN]],
+    ["list ipaddr 192.168.1.1\n\toption netmask 255.255.255.0", []],
+  ])("declares a restart if netifd sees other words for the same address: %j", (lines, expected) => {
+    const route =
+      "config route\n\toption interface 'lan'\n\toption target '10.70.0.0/16'\n\toption type 'unreachable'\n";
+    const respelt = textOf("fleet/gw/network").replace(/option ipaddr '192.168.1.1'\n.*/, lines);
+    const sides = ["before", "after"].flatMap((side) =>
+      TREE.map(([path, text]) => [`${side}/${path}`, text]),
+    );
+    const files = {
+      ...Object.fromEntries(sides),
+      "pointsman.yaml": FLEET,
+      "after/gw/network": respelt + route,
+    };
+    expect(ofNetifd(planFiles(files).file?.gaps)).toEqual(expected);
+  });
+
   it.each(["bond", "bridge"])("turns IPv6 on again when a port leaves a %s", (kind) => {
     const planned = planChangeFile({
       ...Object.fromEntries(TREE),

@@ -40,7 +40,7 @@ function findUncabled({ hosts, segments }: Snapshot, today: Snapshot): readonly 
         .filter(({ name }) => !sockets.has(`${host.id} ${name}`) && !linkOf(old, name)?.master)
         .map(
           ({ name }): Found => ({
-            severity: "warning",
+            severity: "error",
             message: `The cabling of \`${name}\` is unknown, and \`${bridge.name}\` has STP off. If it leads to the same switch as \`${uplink.name}\`, broadcasts will loop.`,
             host: host.id,
             source: bridge.source,

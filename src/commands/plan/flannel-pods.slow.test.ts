@@ -224,7 +224,7 @@ describe("A tunnel on a WireGuard interface", () => {
   it.each([
     ["eth1", true],
     ["wg7", false],
-  ])("is named only if wg-quick may restart that interface (%s)", async (link, isNamed) => {
+  ])("stops a plan only if wg-quick restarts that interface (%s)", async (link, isNamed) => {
     const change = `hosts: n2, files: [{ from: wg.conf, to: /etc/wireguard/${link}.conf }]`;
     const folder = writeFlannelCluster({
       objects: flannelObjects({ iface: ["eth1"] }),
@@ -233,8 +233,9 @@ describe("A tunnel on a WireGuard interface", () => {
     });
     writeFileSync(join(folder, "wg.conf"), "[Interface]\nMTU = 1420\n");
     const { text } = await run(folder, `${PLAN} --change change.yaml`);
-    expect(text).toMatch(/^Guarded/);
-    expect(text.includes("flannel's tunnel goes with it")).toBe(isNamed);
+    expect(text).toMatch(isNamed ? /^Refused.*--accept removed-tunnel:n2/ : /^Guarded/);
+    const accepted = await run(folder, `${PLAN} --change change.yaml --accept removed-tunnel:n2`);
+    expect(accepted.text).toMatch(isNamed ? /^Guarded.*Accepted.*removed-tunnel:n2/ : /Guarded/);
   });
 });
 

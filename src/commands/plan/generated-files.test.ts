@@ -103,7 +103,9 @@ describe("A plan that edits a generated file", () => {
     const old = { ...interfaces(), "n1/etc/network/interfaces.d/sdn": sdn };
     const change = "renumber: { from: 10.5.0.0/24, to: 10.6.0.0/24 }, gateway: 10.6.0.1";
     const { text } = await plan({ entry: IFUPDOWN, old, change });
-    expect(text).toMatch(/update peers in \/etc\/pve\/sdn\/zones\.cfg.*10\.5\.0\.11 -> 10\.6\.0\.11/);
+    expect(text).toMatch(
+      /^Refused.*peers at \/etc\/pve\/sdn\/zones\.cfg has 10\.5\.0\.11 \(new: 10\.6\.0\.11/,
+    );
     expect(text).not.toMatch(/interfaces\.d\/sdn:\d/);
   });
 

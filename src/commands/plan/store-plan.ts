@@ -4,7 +4,13 @@ import type { Source } from "#model/index.js";
 import { buildPlanFile, type PlanFile } from "#plan/file/index.js";
 import { findLooseFiles, listCoveredManifests } from "#plan/guarded/index.js";
 import { planIntent } from "#plan/planner/index.js";
-import { findGaps, findSpeakerGaps, findUnreadFiles, foreseeReturn } from "#plan/review/index.js";
+import {
+  findGaps,
+  findRespeltGaps,
+  findSpeakerGaps,
+  findUnreadFiles,
+  foreseeReturn,
+} from "#plan/review/index.js";
 import { choosePeersInUse, listClients } from "#plan/safety/index.js";
 import { listUses } from "#plan/uses/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
@@ -32,7 +38,10 @@ export function fileOf(
   const down = foreseeReturn(whole, checked.newFindings, findMissedFiles(request, whole));
   const isProved = outcome.kind === "proved";
   const steps = isProved ? { ...outcome, ...outcome.change, clusters, files, guarded } : null;
-  const gaps = steps === null ? [] : [...findGaps(steps), ...findSpeakerGaps(steps, before)];
+  const gaps =
+    steps === null
+      ? []
+      : [...findGaps(steps), ...findRespeltGaps(steps, change), ...findSpeakerGaps(steps, before)];
   const allGaps = [...gaps, ...guardedGaps];
   const stopsNodes = isProved && outcome.strategy !== "live";
   const uses = listUses(change, planIntent(change));

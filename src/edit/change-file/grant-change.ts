@@ -165,7 +165,12 @@ function grantingOf(
   if (needed !== undefined) issues.push(mistake.unread(source, needed));
   const skipped = note.withoutFiles(unread);
   if (unread.length > 0 && !context.notes.includes(skipped)) context.notes.push(skipped);
-  const granting = { ...context, scope, aims: read.flatMap(({ id }) => byHost.get(id) ?? []) };
+  const granting = {
+    ...context,
+    scope,
+    named: new Set(read.map(({ id }) => id).filter(isNamed)),
+    aims: read.flatMap(({ id }) => byHost.get(id) ?? []),
+  };
   if (issues.length === before) checkScope(granting);
   return issues.length === before ? granting : null;
 }

@@ -26,6 +26,8 @@ export type SourceFiles = ReadonlyMap<string, SourceFile>;
 /** One request for guarded work on a host. A generated file has no `path`. */
 export interface HostRequest extends Partial<Omit<RequestedWork, "files">> {
   readonly files?: readonly (Omit<RequestedFile, "path" | "old"> & { readonly path?: string })[];
+  /** The command that a rollback repeats, for want of an `undo`. */
+  readonly repeated?: string | undefined;
   readonly source: Source;
 }
 
@@ -56,6 +58,8 @@ export interface ChangeContext {
 export interface Granting extends ChangeContext {
   readonly aims: readonly HostAim[];
   readonly scope: ChangeScope;
+  /** The hosts that the entry lists by name. Only those of a group may be skipped. */
+  readonly named: ReadonlySet<HostId>;
   /** All that the entry asks for. */
   readonly wishes?: readonly Wish[];
   /** The VLAN, bond or bridge that the entry has set up on each host. It replaces the interfaces of the scope. */

@@ -65,6 +65,11 @@ it.each([
   });
 });
 
+it("refuses a host with a lease that the entry lists by name", () => {
+  const { refusals } = run("{ hosts: [a, b], gateway: 10.0.0.9 }");
+  expect(refusals).toEqual([["b", found("gateway"), expect.any(String)]]);
+});
+
 it("skips a host whose lease already provides the requested value", () => {
   expect(run("{ hosts: role=node, gateway: 10.0.0.1 }")).toEqual({ files: [], refusals: [] });
   expect(run("{ hosts: role=node, prefix: 24 }")).toEqual({ files: [], refusals: [] });

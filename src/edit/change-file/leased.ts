@@ -43,22 +43,26 @@ export function withoutLeased(granting: Granting, request: Wish): Granting {
   return request.kind === "renumber" ? granting : able;
 }
 
-/** Goes on without the hosts that cannot take a request, and says so in a caveat. If no host can take it, they are refused. */
+/** Goes on without the hosts that cannot take a request, and says so in a caveat. They are refused if they are listed by name, or if no host can take it. */
 export function leaveOut(granting: Granting, findObstacle: (aim: HostAim) => EditRefusal | null): Granting {
   const tried = granting.aims.map((aim) => ({ aim, obstacle: findObstacle(aim) }));
   const aims = tried.flatMap(({ aim, obstacle }) => (obstacle === null ? aim : []));
   const left = tried.flatMap(({ aim, obstacle }) =>
     obstacle === null ? [] : { host: aim.host.id, ...obstacle },
   );
-  if (aims.length === 0) granting.refusals.push(...left);
-  else
-    for (const same of grouped(left, ({ message }) => message))
-      granting.caveats.push(
-        say.leftOut(
-          same.map(({ host }) => host),
-          same[0],
-        ),
-      );
+  const isRefused = ({ host }: (typeof left)[number]): boolean =>
+    aims.length === 0 || granting.named.has(host);
+  granting.refusals.push(...left.filter(isRefused));
+  for (const same of grouped(
+    left.filter((each) => !isRefused(each)),
+    ({ message }) => message,
+  ))
+    granting.caveats.push(
+      say.leftOut(
+        same.map(({ host }) => host),
+        same[0],
+      ),
+    );
   return { ...granting, aims };
 }
 

@@ -4,6 +4,7 @@ import {
   type FleetHost,
   findRootInTree,
   type HostId,
+  isNetworkEntry,
   overlayTree,
   type RequestedFile,
   type RequestedWork,
@@ -38,22 +39,43 @@ export function placeWork(
     }),
   );
   if (edited.refusals.length === 0) refuseSharedFiles(fleet, placed, placing);
+  if (edited.refusals.length === 0) refuseLastFiles(fleet, placed, placing);
   return placed;
 }
 
 function joinRequests(host: FleetHost, requests: readonly HostRequest[], placing: Placing): RequestedWork {
   const files: RequestedFile[] = [];
-  for (const { source, files: wanted = [], activations = [], checks = [] } of requests) {
+  for (const { source, files: wanted = [], activations = [], checks = [], repeated = "" } of requests) {
     const ofHost = [...wanted, ...activations, ...checks].length === 0 ? null : refuseHost(host);
     const obstacles =
       ofHost === null ? wanted.flatMap((file) => addFile(files, host, file, placing) ?? []) : [ofHost];
-    placing.edited.refusals.push(...obstacles.map((each) => ({ ...each, host: host.id, source })));
+    const ofUndo = files.flatMap((file) => refuseRepeating(repeated, file) ?? []);
+    placing.edited.refusals.push(
+      ...[...obstacles, ...ofUndo].map((each) => ({ ...each, host: host.id, source })),
+    );
   }
   return {
     files,
     activations: requests.flatMap(({ activations = [] }) => activations),
     checks: requests.flatMap(({ checks = [] }) => checks),
     isUnproved: requests.some(({ isUnproved }) => isUnproved),
+  };
+}
+
+/** A rollback removes a new file before it runs the command, and a command that fails leaves the host locked. */
+function refuseRepeating(command: string, { at, text, old }: RequestedFile): Obstacle | null {
+  const words = command.split(/[\s"'=<>;&|()]+/);
+  const name = at.slice(at.lastIndexOf("/") + 1);
+  const isUnit = /\/systemd\/system\/[^/]+$/.test(at) && words.includes("systemctl");
+  const names = [
+    at,
+    ...(/\/s?bin\/[^/]+$/.test(at) ? [name] : []),
+    ...(isUnit ? [name, name.replace(/\.service$/, "")] : []),
+  ];
+  if (text === null || old !== undefined || !names.some((each) => words.includes(each))) return null;
+  return {
+    message: `A rollback would remove \`${at}\`, and then repeat \`activate\`, which needs that file.`,
+    hint: "Add `undo` with the command that reverses it. If the host has the file already, that can be the same command.",
   };
 }
 
@@ -108,5 +130,28 @@ function refuseSharedFiles(
       hint: "Give all hosts that read it the same file, or give each its own copy in the fleet file.",
       source: null,
     });
+  }
+}
+
+/** An entry of the fleet file must keep a file, or the target could not be read. */
+function refuseLastFiles(
+  { hosts }: Fleet,
+  placed: ReadonlyMap<HostId, RequestedWork>,
+  { tree, edited }: Placing,
+): void {
+  const target = overlayTree(tree, edited.texts);
+  const exists = (files: ConfigurationTree, path: string): boolean =>
+    files.read(path) !== null || files.list(path).length > 0;
+  for (const { id, configuration } of hosts) {
+    if (!placed.get(id)?.files.some(({ text }) => text === null)) continue;
+    const emptied = configuration.filter(({ path }) => exists(tree, path) && !exists(target, path));
+    edited.refusals.push(
+      ...emptied.map((entry) => ({
+        host: id,
+        message: `The change removes the last file of \`${entry.path}\`${isNetworkEntry(entry) ? ", so the next boot would not set up that network" : ", which the fleet file lists"}.`,
+        hint: "Write the file that replaces it in the same change.",
+        source: null,
+      })),
+    );
   }
 }

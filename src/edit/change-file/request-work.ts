@@ -14,7 +14,7 @@ export function requestWork(
 
 /** Requests the files and commands of an entry on each of its hosts. `hosts: all` leaves out devices, which have no login. */
 export function applyWork(context: ChangeContext, entry: Extract<ChangeEntry, { kind: "work" }>): void {
-  const { activations, checks, source } = entry;
+  const { activations, checks, repeated, source } = entry;
   const files = entry.files.map(({ from, source: _, ...file }) => {
     const content = from === null ? { text: null } : context.sources.get(from);
     if (content === undefined) throw new RangeError(`expected the text of ${from}`);
@@ -23,5 +23,5 @@ export function applyWork(context: ChangeContext, entry: Extract<ChangeEntry, { 
   const isAll = entry.hosts.every(({ kind }) => kind === "all");
   for (const host of selectHosts(context, entry.hosts))
     if (!isAll || host.device === undefined)
-      requestWork(context, host, { files, activations, checks, source });
+      requestWork(context, host, { files, activations, checks, repeated, source });
 }

@@ -43,6 +43,11 @@ export function findSourceCaveats(ends: OpenedChange): readonly Caveat[] {
   return [{ kind: "request", message: say.sources(owners, places), notCovered: say.sourcesLeftOut }];
 }
 
+/** The changed files from which this program may generate others. */
+export function listChangedSources(ends: OpenedChange, owner: FileOwner): readonly string[] {
+  return listUnreadPaths(ends, (path) => isAmong(SOURCES[owner], path) && !path.endsWith(".md"));
+}
+
 function findChangedSources(ends: OpenedChange): {
   readonly owners: readonly FileOwner[];
   /** `FILE:LINE` of the first such line in each file. */

@@ -9,3 +9,4 @@
 export { findSourceCaveats, stopAtSources } from "./changed-sources.js";
 export { findOldPeers, findOwnerCaveats } from "./find-owner-caveats.js";
 export { findInputCaveats } from "./flake-inputs.js";
+export { refuseUndoneAddresses } from "./undone-addresses.js";

@@ -1,5 +1,5 @@
 import type { FileOwner } from "#model/index.js";
-import { fewQuoted } from "#model/text/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import type { ChangedValue } from "./changed-values.js";
 
 interface OwnerWords {
@@ -67,6 +67,10 @@ export const say = {
   owned: (owner: FileOwner, files: readonly string[], values: readonly string[]): string => {
     const { title, when, place, warning = "" } = OWNERS[owner];
     return `${title} generates ${fewQuoted(files)}, and will undo this change ${when}. After \`apply\`, make the same change in ${place}. ${listValues(values)}. ${warning}`.trimEnd();
+  },
+  undone: (owner: FileOwner, moves: readonly string[]): string => {
+    const { title, when, place } = OWNERS[owner];
+    return `${title} will give nodes their old addresses again ${when}, while the cluster keeps the new ones (${few(moves)}). Accept this once you are ready to set them in ${place} right after \`apply\`. If it no longer writes these files, say so under \`fileOwners\` in the fleet file.`;
   },
   changes: (changes: readonly ChangedValue[], options: readonly string[]): string => {
     if (changes.length === 0) return "the edited lines";

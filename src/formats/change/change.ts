@@ -90,6 +90,8 @@ export type ChangeEntry =
 /** The `files`, `activate`, `undo` and `check` of an entry. */
 export interface WorkRequest extends GuardedCommands {
   readonly files: readonly FileRequest[];
+  /** The entry has no `undo`, so a rollback repeats this command. */
+  readonly repeated?: string;
 }
 
 /** One item of `files`. */

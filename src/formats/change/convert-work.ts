@@ -41,6 +41,7 @@ function convertWork(entry: Entry): WorkRequest | null {
       convertFile(file, valueAt("files", index), issues),
     ),
     activations: activate === undefined ? [] : [{ tool: "command", activate, undo: undo ?? activate }],
+    ...(activate !== undefined && undo === undefined && { repeated: activate }),
     checks: check === undefined ? [] : [check],
   };
 }

@@ -6,7 +6,7 @@
  * Law: no text makes a reader throw; what is not understood becomes an issue.
  */
 export type { ServerAddress } from "./dhcp-pools.js";
-export type { UciDocument, UciOption, UciSection, UciValue } from "./document.js";
+export { optionWords, type UciDocument, type UciOption, type UciSection, type UciValue } from "./document.js";
 export { UCI_FORMAT } from "./format.js";
 export { parseUci } from "./parse.js";
 export { readUci } from "./read.js";

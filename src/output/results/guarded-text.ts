@@ -72,7 +72,7 @@ export function listGuardedEntries(plan: GuardedPlan, isVerbose: boolean): reado
       kind: "commands" as const,
       host: step.host,
       name: step.pass === undefined ? "as root" : `${PASS_TITLES[step.pass]}, as root`,
-      lines: [...listCommands(step, isVerbose), ...warnOfMissingFiles(step)],
+      lines: listCommands(step, isVerbose),
     }));
   const starts = steps.flatMap(({ host, movedVip: vip }) => {
     if (vip === undefined) return [];
@@ -90,16 +90,6 @@ export function listGuardedEntries(plan: GuardedPlan, isVerbose: boolean): reado
       return { kind, title: showInvisible(`${namesOf(same)}: ${name}`), lines: lines.map(showInvisible) };
     },
   );
-}
-
-/** A rollback removes new files before it repeats `activate`. */
-function warnOfMissingFiles({ files, activations }: GuardedStep): readonly string[] {
-  const words = activations
-    .filter(({ tool, activate, undo }) => tool === "command" && undo === activate)
-    .flatMap(({ undo }) => undo.split(/[\s"'=<>;&|()]+/));
-  return files
-    .filter(({ at, source, before }) => source !== null && before == null && words.includes(at))
-    .map(({ at }) => `# If ${at} is new, a rollback removes it before this command runs. Set \`undo\`.`);
 }
 
 /** These passes write the same file. */

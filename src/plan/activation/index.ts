@@ -15,7 +15,7 @@ export { changeObjects, type ObjectChange } from "./kubectl.js";
 export { RESTART_DNSMASQ, releaseServers, restartCoreDns, type ServerSwap, swapServers } from "./names.js";
 export { NIXOS_ACTIVATION } from "./nixos.js";
 export { startKeepalived } from "./services.js";
-export { removesSysctl } from "./sysctl.js";
+export { removesSysctl, SYSCTL_FILES } from "./sysctl.js";
 export {
   type AddressPairs,
   copyVrrpInstance,

@@ -17,7 +17,7 @@ import { chooseActivations, hasTool } from "./choose-activations.js";
 import { describeSkippedServers, findNewDnsServers, listResolverChecks } from "./dns-servers.js";
 import { buildFirewalldSteps, isOfFirewalld } from "./firewalld-steps.js";
 import type { NameSteps } from "./name-steps.js";
-import { findNodeRestart, findRemovedTunnels, findStaleFlannels, refuseClusterChange } from "./nodes.js";
+import { findNodeRestart, findStaleFlannels, refuseClusterChange } from "./nodes.js";
 import { findPendingFiles, type GuardedChange, listOwnFiles, readFile } from "./pending-files.js";
 import { buildPoolWork } from "./pool-steps.js";
 import {
@@ -51,7 +51,6 @@ export function buildGuardedSteps(change: NamedChange): FoundWork {
   const caveats = [
     ...findSkippedServers([...change.names.steps, ...steps.value], change),
     ...findStaleFlannels(change.proved, change.after),
-    ...findRemovedTunnels(steps.value, change.before),
   ];
   return joinWork([
     encrypted === null

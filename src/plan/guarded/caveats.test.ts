@@ -3,8 +3,7 @@ import { type Activation, type Cluster, hostId } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import { at, buildSnapshot, net } from "../../../test/builders/fleet-builder.js";
 import { fleet } from "../../../test/builders/fleet-text.js";
-import { withIpv6 } from "../../../test/builders/ipv6-builder.js";
-import { findGuardedCaveats, findIpv6Pauses, findKeptGuests, offerCoreDnsRestart } from "./index.js";
+import { findGuardedCaveats, findKeptGuests, offerCoreDnsRestart } from "./index.js";
 
 it("A plan that reloads a hypervisor's network names its guests' ports, but no pod or NIC", () => {
   const bridge = { type: { kind: "bridge", isVlanAware: false } } as const;
@@ -24,24 +23,6 @@ it("A plan that reloads a hypervisor's network names its guests' ports, but no p
     { message: expect.stringContaining(" at `pve:tap101i0` may ") },
   ]);
   expect(caveatsOf("sysctl")).toEqual([]);
-});
-
-it("A plan that reapplies profiles of NetworkManager names the hosts whose IPv6 pauses", () => {
-  const hosts = withIpv6(fleet("both: e0; four: e0"), { both: ["addr fd00::1/64 dev e0"] });
-  const caveatsOf = (at: string) =>
-    findIpv6Pauses(
-      ["both", "four"].map((host) => ({
-        host,
-        files: [{ at, source: null, diff: [] }],
-        activations: [],
-        checks: [],
-      })),
-      hosts,
-    );
-  expect(caveatsOf("/etc/NetworkManager/system-connections/e0.nmconnection")).toMatchObject([
-    { message: expect.stringContaining("on `both` while") },
-  ]);
-  expect(caveatsOf("/etc/hosts")).toEqual([]);
 });
 
 const CLUSTER: Cluster = {

@@ -111,7 +111,7 @@ export function findBootEffects(steps: readonly GuardedStep[]): readonly Caveat[
     const rest =
       names.size > 0
         ? `It renames ${few([...names])}, and the other files follow. So the plan needs \`apply --reboot all\`.`
-        : "Unless your own command has that effect at once, no gate sees it. To test it under a timer, use `apply --reboot first`.";
+        : "No gate sees that, so `apply` needs `--reboot first`, which tests it under a timer.";
     return {
       kind: "setting",
       message: `On ${fewQuoted(hosts)}, ${same[0].reader} reads ${paths} at the next boot. ${rest}`,
@@ -138,16 +138,6 @@ function listGuestPorts(host: Host): readonly string[] {
       bridge?.type.kind === "bridge" && !isClusterLink(bridge) && mayHaveRole(name, "guest", "veth");
     return isGuest && !mayHaveRole(bridge.name, "container-bridge") ? name : [];
   });
-}
-
-/** To reapply a profile, NetworkManager turns IPv6 off and on (nm-device.c, _dev_addrgenmode6_set). */
-export function findIpv6Pauses(steps: readonly GuardedStep[], before: Snapshot): readonly Caveat[] {
-  const hosts = steps
-    .filter(({ files }) => files.some(({ at }) => at.startsWith("/etc/NetworkManager/system-connections/")))
-    .map(({ host }) => hostId(host))
-    .filter((host) => before.hosts.get(host)?.ipv6?.addresses.some(({ scope }) => scope === "global"));
-  const message = `IPv6 may stop for about two seconds on ${fewQuoted([...new Set(hosts)])} while NetworkManager reapplies a profile, and again in a rollback.`;
-  return hosts.length === 0 ? [] : [{ kind: "setting", message }];
 }
 
 /** Whether the steps update all hard-coded addresses that a caveat names. */

@@ -79,7 +79,7 @@ describe("A change to an address pool", () => {
 
   it("is checked if a change file copies its manifest", () => {
     const entry =
-      "hosts: s1, files: [{ from: lb.yaml, to: /etc/lb.yaml }], activate: kubectl apply -f /etc/lb.yaml";
+      "hosts: s1, files: [{ from: lb.yaml, to: /etc/lb.yaml }], activate: kubectl apply -f /etc/lb.yaml, undo: true";
     const copy = (text: string) => planChangeFile({ ...changing(entry, {}, "."), "lb.yaml": text });
     expect([NEW, POOLS.metallb("10.0.0.8/29")].map(copy)).toMatchObject([
       { outcome: { kind: "guarded" } },

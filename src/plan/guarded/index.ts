@@ -11,7 +11,6 @@ export {
   findBootEffects,
   findGuardedCaveats,
   findIgnoredDns,
-  findIpv6Pauses,
   findKeptGuests,
   findRemovedSysctls,
   isSettledBySteps,
@@ -29,6 +28,7 @@ export { listDnsmasqFiles } from "./dnsmasq-files.js";
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { buildNameSteps } from "./name-steps.js";
+export { refuseRemovedTunnels } from "./nodes.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
 export type { GuardedChange } from "./pending-files.js";
 export { placeWork } from "./place-work.js";

@@ -17,7 +17,7 @@ import {
 import { familyOf } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
-import { planIntent } from "#plan/planner/index.js";
+import { about, planIntent, type RefusedOutcome, refused } from "#plan/planner/index.js";
 import { findEtcdMembers } from "#plan/search/index.js";
 import { backendOf, changeBetween, type Network, nodeAddressesIn } from "#simulate/boot/index.js";
 import type { Obstacle } from "./refusals.js";
@@ -60,18 +60,20 @@ export function findStaleFlannels(proved: Network, after: Network): readonly Cav
 }
 
 /** A tunnel is deleted with the interface below it, which wg-quick does for each restart. flannel does not restore all of it. */
-export function findRemovedTunnels(steps: readonly GuardedStep[], { snapshot }: Network): readonly Caveat[] {
+export function refuseRemovedTunnels(
+  steps: readonly GuardedStep[],
+  { snapshot }: Network,
+): RefusedOutcome | null {
   const hosts = steps.flatMap(({ host, files, activations }) => {
     const isOnFile = ({ name, type }: Link): boolean =>
       isFlannelLink(name) &&
       type.kind === "vxlan" &&
       files.some(({ at }) => at.endsWith(`/wireguard/${type.lower}.conf`));
     const links = snapshot.hosts.get(hostId(host))?.links ?? [];
-    return activations.some(({ tool }) => tool === "wg-quick") && links.some(isOnFile) ? host : [];
+    return activations.some(({ variant }) => variant === "wg-restart") && links.some(isOnFile) ? host : [];
   });
-  if (hosts.length === 0) return [];
-  const message = `If wg-quick restarts its interface on ${fewQuoted(hosts)}, flannel's tunnel goes with it, also in a rollback. The pods there are then cut off until you restart flannel. It restarts for new addresses, routes or hooks.`;
-  return [{ kind: "restart", message }];
+  const why = `wg-quick would restart its interface on ${fewQuoted(hosts)} for the new addresses, routes or hooks. flannel's tunnel goes with it, also in a rollback, and the pods there are cut off until you restart flannel.`;
+  return hosts.length === 0 ? null : about(hosts, refused(why));
 }
 
 /** Names a change to a cluster that takes more than new files and a restart on one host at a time; otherwise null. */

@@ -68,6 +68,7 @@ export {
 } from "./down/review-down.js";
 export { findGaps, joinGaps } from "./gaps/find-gaps.js";
 export { findGuardedGaps } from "./gaps/guarded-gaps.js";
+export { findRespeltGaps } from "./gaps/netifd-gaps.js";
 export type { PlannedSteps } from "./gaps/planned-steps.js";
 export { describePodCut } from "./gaps/pod-network-gaps.js";
 export { findSpeakerGaps } from "./gaps/speaker-gaps.js";

@@ -9,6 +9,7 @@ import { findMtuGaps, findPodMtuGaps } from "./mtu-gaps.js";
 import { findNetifdGaps } from "./netifd-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 import { findPodNetworkGaps } from "./pod-network-gaps.js";
+import { findProfileGaps } from "./profile-gaps.js";
 import { findSessionGaps } from "./session-gaps.js";
 import { findStpGaps } from "./stp-gaps.js";
 
@@ -23,6 +24,7 @@ const FINDERS: readonly ((steps: PlannedSteps) => readonly Gap[])[] = [
   findMasqueradeGaps,
   findGuestGaps,
   findNetifdGaps,
+  findProfileGaps,
   findStpGaps,
   findDnsGaps,
   findSessionGaps,
@@ -41,8 +43,12 @@ export function joinGaps(
   derived: readonly Gap[],
 ): readonly Gap[] {
   const causes = new Set(derived.map(({ cause }) => cause));
+  // Only the files show that an address is respelt.
+  const isRespelt = ({ cause, addresses }: Gap): boolean =>
+    cause === "netifd-reload" &&
+    addresses.some((ip) => !derived.some((gap) => gap.cause === cause && gap.addresses.includes(ip)));
   return [
     ...derived,
-    ...gaps.filter(({ cause, phase }) => !causes.has(cause) || (phase ?? 0) > phases.length),
+    ...gaps.filter((gap) => !causes.has(gap.cause) || (gap.phase ?? 0) > phases.length || isRespelt(gap)),
   ];
 }

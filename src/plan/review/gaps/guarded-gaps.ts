@@ -4,6 +4,7 @@ import type { GuardedGap, GuardedStep } from "#plan/file/index.js";
 import { findGuardedHolderGaps } from "./holder-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 import { findGuardedPodGaps } from "./pod-network-gaps.js";
+import { findGuardedProfileGaps } from "./profile-gaps.js";
 
 /** The networks around a plan's guarded steps. */
 interface GuardedScene extends Pick<PlannedSteps, "before" | "clusters"> {
@@ -12,7 +13,7 @@ interface GuardedScene extends Pick<PlannedSteps, "before" | "clusters"> {
   readonly after: Snapshot;
 }
 
-/** What guarded steps interrupt that programs repair by themselves: elected addresses, and the pod network. */
+/** What guarded steps interrupt that programs repair by themselves: elected addresses, IPv6 and the pod network. */
 export function findGuardedGaps(steps: readonly GuardedStep[], scene: GuardedScene): readonly GuardedGap[] {
   const nodes = findNodes(scene.before.hosts, scene.clusters);
   return steps.flatMap((step) => {
@@ -21,6 +22,7 @@ export function findGuardedGaps(steps: readonly GuardedStep[], scene: GuardedSce
     const hasPeers = nodes.size > 1 && nodes.has(id) && step.pass === undefined;
     return [
       ...findGuardedHolderGaps(step, scene),
+      ...findGuardedProfileGaps(step, scene.before),
       ...(hasPeers && start && end ? findGuardedPodGaps(start, end) : []),
     ];
   });

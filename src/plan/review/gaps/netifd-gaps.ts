@@ -1,3 +1,4 @@
+import { optionWords, parseUci, type UciSection } from "#formats/uci/index.js";
 import {
   fixedAddresses,
   type Host,
@@ -9,9 +10,10 @@ import {
   linksBelow,
   viewOf,
 } from "#model/index.js";
-import { formatIp, IPV6 } from "#model/ip/index.js";
+import { formatIp, IPV6, type Ip, parseIp } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { Gap } from "#plan/file/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import type { PlannedSteps } from "./planned-steps.js";
 
 /** Twice the longest restart in the recordings of OpenWrt 24.10, from the deletion of a bridge until the new one forwards. */
@@ -21,22 +23,65 @@ const RESTART_SECONDS = 2;
  * OpenWrt's netifd reads its file when a change is applied or rolled back. It then restarts each interface whose addresses, gateway or
  * device differ from what it read last, whatever the kernel has (interface.c, interface_change_config). Routes change without a restart.
  */
-export function findNetifdGaps({ before, changes, files }: PlannedSteps): readonly Gap[] {
+export function findNetifdGaps(steps: PlannedSteps): readonly Gap[] {
+  return listRouters(steps).flatMap(({ ends }) => declare(listChanged(ends), ends));
+}
+
+/** It compares the options as they are written, so it also restarts an interface that gets the same addresses in other words. */
+export function findRespeltGaps(steps: PlannedSteps, { before, after }: NetworkEnds): readonly Gap[] {
+  return listRouters(steps).flatMap(({ ends, path }) => {
+    const [was = "", is = ""] = [before, after].map(({ tree }) => tree?.read(path) ?? "");
+    const old = parseUci(was, path).sections;
+    const respelt = parseUci(is, path).sections.filter(
+      (section) =>
+        section.type === "interface" &&
+        old.some((each) => each.name === section.name && wordsOf(each) !== wordsOf(section)),
+    );
+    const ips = new Set(respelt.flatMap(listAddresses));
+    const links = new Set(fixedAddresses(ends[1]).flatMap(({ ip, link }) => (ips.has(ip) ? link : [])));
+    for (const link of listChanged(ends)) links.delete(link);
+    return declare([...links], ends);
+  });
+}
+
+/** The options of the protocol `static` (proto.c, proto_ip_attributes). */
+const OF_STATIC = ["ipaddr", "ip6addr", "netmask", "broadcast", "ptpaddr", "gateway", "ip6gw", "ip6prefix"];
+
+function wordsOf(section: UciSection): string {
+  return JSON.stringify(OF_STATIC.map((name) => optionWords(section, name)));
+}
+
+function listAddresses(section: UciSection): readonly Ip[] {
+  const words = ["ipaddr", "ip6addr"].flatMap((name) => optionWords(section, name));
+  return words.flatMap((word) => parseIp(word.replace(/\/.*/, "")) ?? []);
+}
+
+function listRouters({
+  before,
+  changes,
+  files,
+}: PlannedSteps): readonly { readonly ends: Ends; readonly path: string }[] {
   const routers = files.filter(({ dialect, at }) => dialect === "uci" && at === "/etc/config/network");
-  return routers.flatMap(({ host }) => {
+  return routers.flatMap(({ host, path }) => {
     const stages = changes.find((change) => change.host === host)?.stages ?? [];
     const first = stages[0] ?? before.hosts.get(hostId(host));
-    if (first === undefined) return [];
-    const last = stages.at(-1) ?? first;
-    if (differOnlyInRoutes(first, last)) return [];
-    const isRestarted = (link: LinkName): boolean => settingsOf(first, link) !== settingsOf(last, link);
-    const links = last.links.map(({ name }) => name).filter(isRestarted);
-    const uplinks = links.filter((link) => gatewaysOf(last, link).length > 0);
-    return [
-      ...(links.length === 0 ? [] : [interruption(links, [first, last])]),
-      ...(uplinks.length === 0 ? [] : [lostMasquerade(uplinks, [first, last])]),
-    ];
+    return first === undefined ? [] : { ends: [first, stages.at(-1) ?? first] as const, path };
   });
+}
+
+function listChanged([first, last]: Ends): readonly LinkName[] {
+  if (differOnlyInRoutes(first, last)) return [];
+  return last.links
+    .map(({ name }) => name)
+    .filter((link) => settingsOf(first, link) !== settingsOf(last, link));
+}
+
+function declare(links: readonly LinkName[], ends: Ends): readonly Gap[] {
+  const uplinks = links.filter((link) => gatewaysOf(ends[1], link).length > 0);
+  return [
+    ...(links.length === 0 ? [] : [interruption(links, ends)]),
+    ...(uplinks.length === 0 ? [] : [lostMasquerade(uplinks, ends)]),
+  ];
 }
 
 /** Default routes do not count as routes: they are the `gateway` of an interface. */

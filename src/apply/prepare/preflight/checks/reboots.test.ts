@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { RunProgram } from "#apply/engine/index.js";
 import { hostId } from "#model/index.js";
 import { programWith } from "../../../../../test/builders/run-examples.js";
 import { open } from "../../../../../test/rule-files/fleets.js";
@@ -27,10 +28,12 @@ interface Situation {
   readonly routes?: readonly [string, string];
   /** The address from which the login to `h2` arrives. */
   readonly source?: string;
+  /** What differs in the run. */
+  readonly run?: Partial<RunProgram>;
 }
 
 /** The names by which the refusals to reboot `h1` can be accepted. */
-async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10.9.0.5" }: Situation) {
+async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10.9.0.5", run }: Situation) {
   const texts = {
     "pointsman.yaml": FLEET,
     "h1/50.yaml": netplan(1, routes[0]),
@@ -42,7 +45,7 @@ async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10
     .join("");
   const unused = (): never => expect.unreachable();
   const context: CheckContext = {
-    program: programWith({ hosts: [hostId("h1"), hostId("h2")], boots: [{ host: hostId("h1") }] }),
+    program: programWith({ hosts: [hostId("h1"), hostId("h2")], boots: [{ host: hostId("h1") }], ...run }),
     fleet: fleet,
     reloads: { hosts: new Set(), live, start: live, end: live, loading: [] },
     sessionOf: sessionsAnswering((_, script) => {
@@ -79,4 +82,19 @@ describe("The pre-flight check for a reboot", () => {
   ])("judges %s", async (_, situation, names) => {
     expect(await inspect(situation)).toEqual(names);
   });
+});
+
+it.each([
+  ["/etc/modprobe.d/x.conf", [], ["boot-file:/etc/modprobe.d/x.conf"]],
+  ["/etc/modprobe.d/x.conf", ["h1"], []],
+  ["/etc/sysctl.d/x.conf", [], []],
+  ["/etc/systemd/network/50-pointsman-eth0.link", [], []],
+])("A run that writes %s on two hosts and reboots %j stops for %j", async (path, booted, names) => {
+  const persist = [{ kind: "file", path, before: null, text: "" }] as const;
+  const steps = ["h1", "h2"].map((host) => ({ host: hostId(host), forward: [], revert: [], persist }));
+  const gate = { consecutive: 3, settleSeconds: 10, timeoutSeconds: 60 };
+  const boots = booted.map((host) => ({ host: hostId(host) }));
+  expect(await inspect({ run: { phases: [{ number: 1, steps, gate, expected: [] }], boots } })).toEqual(
+    names,
+  );
 });

@@ -4,6 +4,7 @@ import { packagePath } from "#disk/index.js";
 import { NAMING_FILES } from "#formats/networkd/index.js";
 import { askHost, inParallel } from "#hosts/probe/index.js";
 import {
+  grouped,
   type Host,
   type HostId,
   isDefaultRoute,
@@ -14,20 +15,22 @@ import {
   treeOf,
 } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
-import { few } from "#model/text/index.js";
+import { few, fewQuoted } from "#model/text/index.js";
 import { findRenamedNics, readFormat } from "#simulate/boot/index.js";
+import { listUntestedAtBoot } from "../../program/trial-boots.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { changedHosts, failed, fine, warning } from "./finding.js";
 import { bootFiles, RELOADED, readHostFiles, UNREADABLE, withOwnFiles } from "./host-files.js";
 
-/** No host that `--reboot` has chosen needs a person to come back, or takes more with it than itself. */
+/** Some host boots with each file that only a boot reads. None that does needs a person to come back, or takes more with it than itself. */
 export const reboots: PreflightRule = {
   name: "reboots",
   // A rollback reboots nothing.
   appliesTo: ["proved", "guarded"],
   look: async (context) => {
     const { boots = [] } = context.program;
-    if (boots.length === 0) return [];
+    const untested = findUntestedFiles(context);
+    if (boots.length === 0) return untested;
     const sources = await readLoginSources(context);
     const found = await inParallel(boots, 32, async (boot) => {
       const { host } = boot;
@@ -42,10 +45,29 @@ export const reboots: PreflightRule = {
         host,
       }));
     });
-    const findings = [...found.flat(), ...noteThisMachine(context)];
+    const findings = [...untested, ...found.flat(), ...noteThisMachine(context)];
     return findings.length === 0 ? [fine("The hosts can be rebooted unattended.")] : findings;
   },
 };
+
+/** Without a reboot, `rename` writes such a file only to keep a NIC's present name. */
+const KEEPS_NAME = /^\/etc\/systemd\/network\/50-pointsman-[^/]+\.link$/;
+
+/** No gate sees what such a file does, so every host would get it, and fail long after its timer has ended. */
+function findUntestedFiles({ program: { phases, boots = [] } }: CheckContext): readonly PreflightFinding[] {
+  const all = grouped(listUntestedAtBoot(phases), ({ path }) => path);
+  const isBooted = (host: HostId): boolean => boots.some((boot) => boot.host === host);
+  return all.flatMap((same) => {
+    const [{ path }] = same;
+    if (KEEPS_NAME.test(path) || same.some(({ host }) => isBooted(host))) return [];
+    return {
+      outcome: "failed",
+      detail: `Only a boot reads \`${path}\`, and this run reboots none of its hosts (${fewQuoted(same.map(({ host }) => host))}).`,
+      hint: boots.length === 0 ? "To test it under a timer, pass `--reboot first`." : "",
+      waiver: `boot-file:${path.replaceAll(/[^\w.:/-]+/g, "-")}`,
+    };
+  });
+}
 
 /** A reason not to reboot a host. Without a name, it cannot be accepted. */
 interface Risk {
