@@ -177,7 +177,7 @@ scenes("An objection", reviewed(false), FINISHED, {
       result: {
         kind: "refused",
         why: messages.objections(["h1 1.", "h2 1."]),
-        hint: messages.objectionsHint("r"),
+        hint: messages.objectionsHint("r", [], true),
       },
       journal: "resume, claim h1, claim h2, unclaim, attempt, end done",
     },

@@ -2,7 +2,13 @@ import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
 import type { RunEvent } from "#apply/engine/index.js";
-import { listLaterRuns, listRuns, PREFLIGHT_CHECKS } from "#apply/prepare/index.js";
+import {
+  type ApplyRequest,
+  listLaterRuns,
+  listRuns,
+  PREFLIGHT_CHECKS,
+  START_NOTE,
+} from "#apply/prepare/index.js";
 import { renderRunText } from "#output/results/index.js";
 import { type PlanFix, renderPlanFile, withFix } from "#plan/file/index.js";
 import { loadPlan } from "#workspace/index.js";
@@ -277,6 +283,40 @@ describe("apply", () => {
     writeFileSync(join(stage.folder, "state"), "");
     expect(messageOf(await stage.apply())).toMatch(/^Cannot save the run to disk: /);
     expect(stage.now()).toEqual(ALL_OLD);
+  });
+});
+
+describe("A stop of pre-flight", () => {
+  async function answer(stage: Stage, isAccepted: boolean, accepted: readonly string[] = []) {
+    stage.isLost = ({ from }) => from === "h1";
+    const asked: string[] = [];
+    const mayAccept: ApplyRequest["mayAccept"] = async (stops) => {
+      asked.push(...stops.flatMap(({ names }) => names));
+      return isAccepted;
+    };
+    await stage.apply({ skippedChecks: ALL_BUT("baseline"), accepted, mayAccept });
+    return asked;
+  }
+
+  it("is asked about by its names, and the run keeps those that the operator accepts", async () => {
+    const stage = new Stage();
+    const names = await answer(stage, true);
+    expect(names).not.toEqual([]);
+    expect(stage.now()).toEqual(ALL_NEW);
+    expect(JSON.parse(readFileSync(join(stage.runFolder, START_NOTE), "utf8")).accepted).toEqual(names);
+    expect(await answer(new Stage(), false, names)).toEqual([]);
+  });
+
+  it("stands if the answer is no", async () => {
+    const stage = new Stage();
+    expect(await answer(stage, false)).not.toEqual([]);
+    expect(stage.now()).toEqual(ALL_OLD);
+  });
+
+  it("is not asked about beside one that cannot be waived", async () => {
+    const stage = new Stage();
+    stage.hasSessions = false;
+    expect([await answer(stage, true), stage.now()]).toEqual([[], ALL_OLD]);
   });
 });
 

@@ -15,7 +15,7 @@ import { listClusterNetworks } from "./prefix-mentions.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, type HostPair, openSides } from "./sides.js";
 import { EVERY_CLASS, openTwins, type Selection } from "./twin-packets.js";
-import { isClusterPort, listNamedPackets, listNeededPackets } from "./use-packets.js";
+import { isClusterPort, isOfOneHost, listNamedPackets, listNeededPackets } from "./use-packets.js";
 import { loginOf } from "./word-harms.js";
 
 /** What a change does to all packets. */
@@ -61,13 +61,13 @@ export function comparePackets(
   return joinFamilies(openSides(networks, intent, uses).map(compareFamily));
 }
 
-/** The same for the connections among these uses, and no other packets. */
+/** The same for the connections and probes among these uses, and no other packets. */
 export function compareConnections(
   networks: NetworkEnds,
   intent: PlanIntent,
   uses: readonly Use[],
 ): PacketComparison {
-  const seen = uses.filter(({ evidence }) => evidence.kind === "connection");
+  const seen = uses.filter(isOfOneHost);
   const families = seen.length === 0 ? [] : openSides(networks, intent, seen);
   return joinFamilies(families.map((sides) => compareGroups(sides, [])));
 }

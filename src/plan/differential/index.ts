@@ -23,3 +23,4 @@ export { describeHarmedUses } from "./judge-uses.js";
 export { isAllOwn } from "./own-chains.js";
 export { readRules } from "./rule-terms.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";
+export { explainHarm, nameOfLoss } from "./word-harms.js";

@@ -2,7 +2,7 @@ import type { PinKind } from "#formats/pins/index.js";
 import { distinctBy, grouped, type HostId, isDevice, roleOf } from "#model/index.js";
 import { contains, familyOf, formatIp, type Ip, isIPv6, isLinkLocalIp } from "#model/ip/index.js";
 import { clusterPortsOn } from "#model/nodes/index.js";
-import type { FlowEnd, FlowUse } from "#plan/uses/index.js";
+import type { FlowEnd, FlowUse, Use } from "#plan/uses/index.js";
 import { nodeAddressOf } from "#simulate/boot/index.js";
 import { podAt } from "#simulate/dataplane/index.js";
 import type { AddressSpace } from "./address-classes.js";
@@ -20,7 +20,7 @@ export function listNeededPackets(
 ): readonly PacketClass[] {
   const sending = new Set<HostId | null>(senders.map(({ id }) => id));
   const packets = sides.uses
-    .filter(({ host, evidence: { kind } }) => kind === "connection" || (kind !== "file" && sending.has(host)))
+    .filter((use) => isOfOneHost(use) || (use.evidence.kind !== "file" && sending.has(use.host)))
     // Both ends may report a connection, and only its server knows that it is a login.
     .sort((a, b) => Number(!a.wayIn) - Number(!b.wayIn))
     .flatMap((use) => {
@@ -30,6 +30,11 @@ export function listNeededPackets(
   return distinctBy(packets, ({ exchanges: { before }, use }) =>
     [before.host, before.source, before.pod, before.to, use?.port?.protocol, use?.port?.number].join(),
   );
+}
+
+/** Whether a use is a connection or a probe, for which no like host can stand. */
+export function isOfOneHost({ evidence: { kind } }: Use): boolean {
+  return kind === "connection" || kind === "probe";
 }
 
 /** Of the machines that files name and that fare alike, so many are tried. The first one stands for the rest. */

@@ -96,6 +96,7 @@ const USES: Readonly<Record<Exclude<UseEvidence["kind"], "file">, string>> = {
   connection: "This traffic is in use now",
   dns: "Name resolution needs this traffic",
   cluster: "The cluster needs this traffic",
+  probe: "The gates test this traffic",
   tunnel: "A WireGuard tunnel needs this traffic",
 };
 

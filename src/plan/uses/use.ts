@@ -130,7 +130,7 @@ export interface ListenerUse extends Listener {
 /** How it is known that a flow is needed. */
 export type UseEvidence =
   | ({ readonly kind: "connection" } & Pick<UsedConnection, "direction" | "count">)
-  | { readonly kind: "dns" | "tunnel" | "cluster" }
+  | { readonly kind: "dns" | "tunnel" | "cluster" | "probe" }
   | FileEvidence;
 
 /** A file, mount or Kubernetes object names it. */

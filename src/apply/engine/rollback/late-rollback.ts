@@ -25,6 +25,8 @@ export interface RollbackReview {
   readonly objections: readonly string[];
   /** The names by which `--accept` lets some of them pass. Missing: none. */
   readonly waivers?: readonly string[];
+  /** Those names let all of them pass. */
+  readonly isWaivable?: boolean;
   /** What the pre-flight checks have found besides. Missing: nothing. */
   readonly warnings?: readonly PreflightCheck[];
   /** The operator wants the rollback despite them. */
@@ -88,7 +90,8 @@ async function inspect(
   const { isForced, program, leftOut, waivers = [], warnings = [] } = reviewed;
   const objections = [...reviewed.objections, ...(await inspectServers(run)).map(messages.wouldStopHalfWay)];
   if (objections.length === 0 || isForced) return ok({ program, leftOut, warnings, forced: objections });
-  const hint = messages.objectionsHint(program.runId, waivers);
+  const needsForce = reviewed.isWaivable !== true || objections.length > reviewed.objections.length;
+  const hint = messages.objectionsHint(program.runId, waivers, needsForce);
   return err({ kind: "refused", why: messages.objections(objections), hint });
 }
 

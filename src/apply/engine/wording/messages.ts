@@ -49,13 +49,17 @@ export const messages = {
   rollbackDeclined: (): string => "The rollback was not confirmed.",
   rollbackDeclinedHint: (): string => "To roll back, run the command again and answer `yes`.",
   wouldStopHalfWay: (why: string): string => `It restarts nodes, and may stop half way because ${why}.`,
-  objectionsHint: (run: string, waivers: readonly string[] = []): string =>
+  objectionsHint: (run: string, waivers: readonly string[], needsForce: boolean): string =>
     [
       "Repair that, or move what depends on the run, and try again. Or plan the old settings as a new change.",
       ...(waivers.length === 0
         ? []
-        : [`To give up the connections, add \`${waivers.map((name) => `--accept ${name}`).join(" ")}\`.`]),
-      `To accept all harm, and roll back without a timer, run \`pointsman rollback ${run} --force\`.`,
+        : [
+            `To accept ${needsForce ? "a part of the harm" : "the harm"}, add \`${waivers.map((name) => `--accept ${name}`).join(" ")}\`.`,
+          ]),
+      ...(needsForce
+        ? [`To accept all harm, and roll back without a timer, run \`pointsman rollback ${run} --force\`.`]
+        : []),
     ].join(" "),
   edited: (host: string, why: string): string => `On \`${host}\`, ${why}.`,
   editedHint: (run: string): string =>

@@ -32,6 +32,7 @@ it.each([
       plan: planWith(guardedBy(guardedStep("a", { gateways: [{ old: "10.0.0.8", next: "10.0.0.9" }] }))),
       steps: [{ host: hostId("a"), phase: 1, answer: "" }].slice(0, kept),
       live: LAN,
+      harms: [],
       states: {
         ...{ beforeRun: LAN, afterRun: LAN, today: LAN, rolledBack: LAN },
         hosts: [{ ...UNKNOWN, today: A, rolledBack: A, move: null }],

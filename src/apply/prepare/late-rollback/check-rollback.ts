@@ -3,6 +3,7 @@ import type { EndedRun } from "#hosts/collect/index.js";
 import type { Cluster, Fleet, Snapshot } from "#model/index.js";
 import { type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import { listNewAddresses } from "../addresses/list-new-addresses.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
@@ -34,6 +35,8 @@ export interface PredictedRollback {
   /** As collected just now. */
   readonly live: Snapshot;
   readonly states: RollbackStates;
+  /** The failures that the simulation has found, each with its name. */
+  readonly harms: readonly PreflightFinding[];
 }
 
 /** Makes the pre-flight checks of `apply` for a rollback, which is a change from today's state to the predicted one. */
@@ -60,11 +63,27 @@ export async function checkRollback(
     newAddresses: listNewAddresses({ program, guardedSteps, live, states: [today, rolledBack] }),
     gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack], guardedSteps),
     guardedSteps,
-    ofConnections: await findCut(run, back),
+    ofConnections: joinByName(await findCut(run, back), back.harms).map((each) => withGivenName(each, run)),
     reloads: { hosts: listReloadedHosts(plan), loading: [], live, start: today, end: rolledBack },
     configurationFolder: null,
     nowMs: Date.now,
   });
+}
+
+/** One loss is one objection, and a connection says more about it than a ping. */
+function joinByName(
+  cut: readonly PreflightFinding[],
+  harms: readonly PreflightFinding[],
+): readonly PreflightFinding[] {
+  const named = new Set(cut.map(({ waiver }) => waiver));
+  return [...cut, ...harms.filter(({ waiver }) => !named.has(waiver))];
+}
+
+/** As in a plan, `any-to-ADDRESS` stands for the flow from each host. */
+function withGivenName(finding: PreflightFinding, { accepted, fleet }: CheckedRun): PreflightFinding {
+  const wide = finding.waiver ? nameForAnyHost(finding.waiver) : null;
+  const isGiven = wide !== null && [...accepted, ...(fleet?.accept ?? [])].includes(wide);
+  return isGiven ? { ...finding, waiver: wide } : finding;
 }
 
 /** The steps that are in effect, from last to first, with the commands of their rollbacks. Only the hosts have the old files. */

@@ -1,3 +1,4 @@
+import type { Finding } from "#checks/index.js";
 import {
   changeViews,
   type Host,
@@ -37,16 +38,14 @@ export function findHarmedGuests(
   });
 }
 
-/** Describes the errors of `check` that the rollback would bring, and that the network did not have before the run. */
-export function findNewErrors(states: RollbackStates): readonly string[] {
+/** The errors of `check` that the rollback would bring, and that the network did not have before the run. */
+export function findNewErrors(states: RollbackStates): readonly Finding[] {
   if (!states.hosts.every(({ isExact }) => isExact) || !hasChanged(states)) return [];
   const { beforeRun, today, rolledBack } = comparable(states);
   const { newErrors } = checkChange(networkOf(today), networkOf(rolledBack));
   if (newErrors.length === 0) return [];
   const known = [beforeRun, today].flatMap((state) => evaluateNetwork(networkOf(state)));
-  return newErrors
-    .filter(({ rule, host }) => !known.some((old) => old.rule === rule && old.host === host))
-    .map(({ message }) => `After it, \`check\` would report: ${message}`);
+  return newErrors.filter(({ rule, host }) => !known.some((old) => old.rule === rule && old.host === host));
 }
 
 function hasChanged({ afterRun, today }: RollbackStates): boolean {

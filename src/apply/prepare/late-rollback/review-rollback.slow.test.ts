@@ -28,6 +28,7 @@ interface Case {
   readonly lost?: readonly string[];
   /** The addresses that answer pings today. */
   readonly alive?: readonly string[];
+  readonly accepted?: readonly string[];
 }
 
 function collecting(snapshot: Snapshot, outcome = "whole", alive: readonly string[] = []): OpenedHosts {
@@ -46,7 +47,7 @@ function build(given: string | Snapshot): Snapshot {
 }
 
 async function review(
-  { before, after, since = "", today, probes = [], guarded, lost = [], alive }: Case,
+  { before, after, since = "", today, probes = [], guarded, lost = [], alive, accepted = [] }: Case,
   outcome?: string,
 ) {
   const text = renderLivePlan({ before: build(before), after: build(after) }, { to: "after", files: [] });
@@ -80,7 +81,7 @@ async function review(
     fleet: null,
     clusters: [],
     skipped: [],
-    accepted: [],
+    accepted,
     recentRuns: { peers: [], addresses: new Set<string>() },
   };
   const well = { health: { units: {}, kubernetes: {} }, quorums: [], leftOut: [] };
@@ -191,12 +192,12 @@ describe("A late rollback", () => {
         since: "b: sysctl ip_forward=0",
         today: GATEWAY.after.replace("ip_forward=1", "ip_forward=0"),
       },
-      "It would break traffic that works now: `a` to 10.9.0.9.",
+      "It would break traffic that works now: `a` to 10.9.0.9:",
     ],
     [
       "a later address that only the run's route leads to",
       { ...SUBNET, after: `${PLAIN}; a: route 10.8.0.0/16 via 10.0.0.2`, since: "; b: d0 dummy 10.8.0.5/24" },
-      "It would break traffic that works now: `a` to 10.8.0.5.",
+      "It would break traffic that works now: `a` to 10.8.0.5:",
     ],
     [
       "an old address that another host has taken",
@@ -228,6 +229,58 @@ describe("A late rollback", () => {
     ],
   ])("names %s", async (_, given, objection) => {
     expect((await review(given)).objections.join("\n")).toContain(objection);
+  });
+
+  it.each<[string, Case, readonly string[]]>([
+    [
+      "a later address",
+      { ...SUBNET, after: `${PLAIN}; a: route 10.8.0.0/16 via 10.0.0.2`, since: "; b: d0 dummy 10.8.0.5/24" },
+      ["a-to-10.8.0.5"],
+    ],
+    [
+      "a host whose old address has no route now",
+      {
+        before: PLAIN,
+        after: PLAIN.replace("10.0.0.2/", "10.0.0.7/"),
+        since: "route blackhole 10.0.0.2/32",
+        probes: ["10.0.0.2"],
+      },
+      ["a-to-10.0.0.7"],
+    ],
+    [
+      "what is behind the old gateway",
+      { ...GATEWAY, today: GATEWAY.after.replace("ip_forward=1", "ip_forward=0") },
+      ["a-to-10.9.0.9"],
+    ],
+    [
+      "a later address that a router outside the fleet would get",
+      {
+        before: ROUTER.before,
+        after: `${ROUTER.before}; route 10.8.0.0/16 via 10.0.0.2`,
+        since: "; b: d0 dummy 10.8.0.5/24",
+      },
+      ["a-to-10.8.0.5"],
+    ],
+    [
+      "an address that another host has taken",
+      { before: `${PLAIN}; a: e0 10.0.0.7/24`, after: PLAIN, since: "; b: e0 10.0.0.7/24" },
+      ["duplicate-address:a"],
+    ],
+  ])("has the names of `plan` for the loss of %s, and needs each", async (_, given, names) => {
+    expect(await review(given)).toMatchObject({ waivers: names, isWaivable: true });
+    expect((await review({ ...given, accepted: names.slice(1) })).waivers).toEqual(names.slice(0, 1));
+    const { objections, warnings = [] } = await review({ ...given, accepted: names });
+    expect([objections, warnings.flatMap(({ waivers = [] }) => waivers)]).toEqual([[], names]);
+  });
+
+  it("takes the name of a flow from any host", async () => {
+    const given = { ...GATEWAY, today: GATEWAY.after.replace("ip_forward=1", "ip_forward=0") };
+    expect((await review({ ...given, accepted: ["any-to-10.9.0.9"] })).objections).toEqual([]);
+    expect((await review({ ...given, accepted: ["any-to-10.9.0.8"] })).objections).toHaveLength(1);
+  });
+
+  it("has no name for what has come to depend on the run", async () => {
+    expect(await review({ ...BRIDGE, since: "tap0 master=br0" })).toMatchObject({ isWaivable: false });
   });
 
   it("does not probe an address that has gone since for another reason", async () => {

@@ -20,8 +20,9 @@ import type { ReadyRun } from "../carry-out.js";
 import { excuseBaseline } from "../excuse-baseline.js";
 import { type CellEnds, nameOfCell } from "../program/gates.js";
 import { readPlanOfRun } from "../run-hosts.js";
-import { type CheckedRun, checkRollback } from "./check-rollback.js";
-import { compareFlows } from "./compare-flows.js";
+import { type CheckedRun, checkRollback, type PredictedRollback } from "./check-rollback.js";
+import { compareProbes } from "./compare-probes.js";
+import { describeLostProbes, describeNewErrors } from "./describe-harms.js";
 import { findDependants } from "./find-dependants.js";
 import { findHarmedGuests, findNewErrors } from "./find-harm.js";
 import { reviewPodNetwork } from "./pod-network.js";
@@ -31,7 +32,7 @@ import { type RollbackBaseline, saveRollbackBaseline, withoutProbes } from "./ro
 type ReviewedRun = Pick<ReadyRun, "folder"> & CheckedRun;
 
 /** What the simulator says of a rollback. */
-interface Simulated extends Pick<RollbackReview, "objections" | "waivers" | "warnings"> {
+interface Simulated extends Pick<RollbackReview, "objections" | "waivers" | "isWaivable" | "warnings"> {
   /** The probes that would no longer give the result of before the run. */
   readonly outdated: readonly CellEnds[];
 }
@@ -91,9 +92,9 @@ async function simulateRollback(
     );
     const whole = { ...snapshot, hosts: live };
     const states = predictRollback(replayPlan(read), steps, asPlanned(whole, read, program));
-    const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states });
-    const ofPods = states.hosts.flatMap(reviewPodNetwork);
-    return withChecks(evaluateRollback({ read, program, failing }, states), [...ofPods, ...checks]);
+    const { harms, ...evaluated } = evaluateRollback({ read, program, failing }, states);
+    const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states, harms });
+    return withChecks(evaluated, [...states.hosts.flatMap(reviewPodNetwork), ...checks]);
   } catch (error) {
     if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));
     return untested(`the test crashed (${errorMessage(error)}), which is a bug`);
@@ -131,6 +132,7 @@ function withChecks({ objections, outdated }: Simulated, checks: readonly Prefli
   return {
     objections: [...failed.map(({ detail, hint }) => `${detail} ${hint}`.trimEnd()), ...objections],
     waivers: failed.flatMap(({ waivers = [] }) => waivers),
+    isWaivable: objections.length === 0 && failed.every(({ waivers }) => waivers !== undefined),
     warnings: checks.filter(({ outcome }) => outcome === "warning"),
     outdated,
   };
@@ -147,21 +149,21 @@ interface FinishedRun {
  * Undoing the run is what the operator has asked for, so whatever the run itself has added or made work may go. Any other loss is an
  * objection.
  */
-function evaluateRollback({ read, program, failing }: FinishedRun, states: RollbackStates): Simulated {
+function evaluateRollback(
+  { read, program, failing }: FinishedRun,
+  states: RollbackStates,
+): Simulated & Pick<PredictedRollback, "harms"> {
   // What was measured as lost does not work today, whatever the model says.
   const measured = new Set(failing);
-  const { broken, outdated } = compareFlows(
+  const { lost, outdated } = compareProbes(
+    read.plan,
     states,
     program.baseline.filter((cell) => !measured.has(cell)),
   );
-  const all = [
-    ...states.hosts.flatMap(findDependants),
-    ...findHarmedGuests(states, invariantsOf(read.plan)),
-    ...(broken.length === 0 ? [] : [`It would break traffic that works now: ${describeFlows(broken)}.`]),
-    ...findNewErrors(states),
-  ];
+  const all = [...states.hosts.flatMap(findDependants), ...findHarmedGuests(states, invariantsOf(read.plan))];
   const more = all.length > MOST_OBJECTIONS ? [`And ${all.length - MOST_OBJECTIONS} more.`] : [];
-  return { objections: [...all.slice(0, MOST_OBJECTIONS), ...more], outdated };
+  const harms = [...describeLostProbes(lost), ...describeNewErrors(findNewErrors(states))];
+  return { harms, objections: [...all.slice(0, MOST_OBJECTIONS), ...more], outdated };
 }
 
 /** The live hosts in the form that the plan has them in: without single pods, and with what other software owns. */

@@ -5,6 +5,7 @@ import { wrap } from "../layout.js";
 import { listPlanChanges, renderPlanChanges } from "../plan-changes.js";
 import type { PlanView } from "../plan-view.js";
 import type { TextStyle } from "../style-text.js";
+import type { ValueChange } from "../value-change.js";
 import { describeBlastRadius } from "./blast-radius.js";
 
 /** A run that is to be rolled back. */
@@ -24,7 +25,7 @@ export function renderRollback({ program, phase, plan }: RunToUndo, style: TextS
   const extent = phase < phases.length ? `, as far as the run got (phase ${phase} of ${phases.length})` : "";
   const values = (plan === null ? [] : listPlanChanges(plan)).map(({ hosts: own, changes }) => ({
     hosts: own,
-    changes: changes.map((change) => ({ ...change, before: change.after, after: change.before })),
+    changes: changes.map(reverse),
   }));
   const steps = phases.filter(({ number }) => number <= phase).flatMap((each) => each.steps);
   const undone = grouped(steps, ({ host }) => host).flatMap((own) =>
@@ -40,6 +41,15 @@ export function renderRollback({ program, phase, plan }: RunToUndo, style: TextS
     ...renderPlanChanges(values, style),
     ...[...rest, ...impact].map((line) => wrap(line, style)),
   ].join("\n");
+}
+
+/** A changed sysctl has its key only before the first of its values. */
+function reverse(change: ValueChange): ValueChange {
+  const { subject, before, after } = change;
+  if (subject !== "sysctl" || before === null || after === null)
+    return { ...change, before: after, after: before };
+  const [key, ...value] = before.split(" ");
+  return { ...change, before: `${key} ${after}`, after: value.join(" ") };
 }
 
 function describeUndone(steps: RunProgram["phases"][number]["steps"]): readonly string[] {
