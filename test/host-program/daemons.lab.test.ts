@@ -296,7 +296,10 @@ describe("pointsman uninstall", () => {
     const networks = await Promise.all(["net", "deb"].map((id) => networkOf(hosts.host(id))));
     await net.sh("mkdir -p /var/backups/etcd; cd /var/backups/etcd; touch run-p2.db own.db");
     const fleetPath = join(import.meta.dirname, "daemon-fleet/pointsman.yaml");
-    const unasked = await runHere(".", ["uninstall", "--fleet", fleetPath, "--lab", hosts.name]);
+    const unasked = await runHere(".", ["uninstall", "--fleet", fleetPath, "--lab", hosts.name], {
+      POINTSMAN_LAB_LABEL: places.label,
+      POINTSMAN_LAB_FOLDER: folder,
+    });
     expect(unasked).toMatchObject({
       code: 64,
       stderr: expect.stringMatching(/the rollback of run run on .*net/),
