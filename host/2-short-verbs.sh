@@ -64,6 +64,9 @@ unclaim() {
   [ ! -d "$S/trial-boot" ] || rm -rf "$S/trial-boot"
   rm -f "$S/claim" || refuse "the state directory \`$S\` cannot be written"
   for suffix in $(names "$S/staged" "$ID-"); do rm -rf "$S/staged/$ID-$suffix"; done # sent, and never armed
+  for suffix in $(names "$ETCD_SNAPSHOTS" "$ID-"); do # saved for a phase that never began
+    [ -d "$S/records/$ID-${suffix%.db}" ] || [ -d "$S/history/$ID-${suffix%.db}" ] || rm -f "$ETCD_SNAPSHOTS/$ID-$suffix"
+  done
   say "unclaimed $ID"
 }
 stage() { # NAME [SHA256], `all`, or `text` [SYSTEM]

@@ -1,3 +1,6 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
 # --- ARP probes
 
 # who-has LINK,ADDRESS...: asks for all at once. Prints each word, and the MAC address that answers, or `none`, or `unsent`.
@@ -46,6 +49,7 @@ ask_kernel() { # LINK ADDRESS
 # The staged command `address-probe`, for links that only its own step sets up. All its words are probed at once.
 address_probe() {
   local word taken
+  # shellcheck disable=SC2086 # the word is split at its commas
   taken=$(for word; do (IFS=, && set -- $word && IFS=$SPACES && name_owner "$@") & done; wait)
   [ -z "$taken" ] || { say "$taken"; return 1; }
 }

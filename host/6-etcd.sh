@@ -108,3 +108,37 @@ etcd_certified() {
     case $der in *" 135 $(say "$address" | address_bytes) "*) ;; *) say "\`$tls/peer-server-client.crt\` is not valid for \`$address\`"; return 1 ;; esac
   done
 }
+# kube RUN UNIT snapshot PHASE: has k3s or RKE2 save etcd's data, and files that under the run's record of this phase, as on kubeadm.
+kube_snapshot() {
+  local data folder program said name saved='' kept="$ETCD_SNAPSHOTS/$ID-p$1.db"
+  open_node "$unit"
+  data=${tls%/server/*}
+  folder=$(stated etcd-snapshot-dir etcd-snapshot-dir | grep . | tail -n 1)
+  folder=${folder:-$data/server/db/snapshots}
+  PATH=$PATH:/usr/local/bin:/opt/bin:$(variable PATH | tail -n 1)
+  PATH=${PATH%:}
+  program=$(say "$started" | sed -n "s,^word \(/.*/$brand\)\$,\1,p" | head -n 1)
+  [ -x "$program" ] || program=$brand
+  mkdir -p "$ETCD_SNAPSHOTS" && has_room_for_snapshot "$data/server/db/etcd" || fail "too little space for a snapshot of etcd in $data and $ETCD_SNAPSHOTS"
+  if [ "$data" = "$data_dir" ]; then set --; else set -- --data-dir "$data"; fi
+  said=$(env "${env_prefix}_CONFIG_FILE=$config" "$program" etcd-snapshot save "$@" 2>&1) || fail "${said##*"$NL"}"
+  for name in $(names "$folder" ''); do case $said in *"${name%.zip}"*) saved=$folder/$name ;; esac; done
+  case $saved in
+    '') fail "$brand has saved no snapshot in $folder" ;;
+    *.zip) gzip -dc <"$saved" >"$kept" && rm "$saved" ;;
+    *) mv -f "$saved" "$kept" ;;
+  esac
+  is_whole_snapshot "$kept" || { rm -f "$kept" && fail 'the snapshot does not match its checksum'; }
+  sync "$kept" 2>/dev/null || sync
+  say "saved $kept"
+}
+has_room_for_snapshot() { # the data directory of etcd
+  local size
+  size=$(du -k "$1/member/snap/db") && df -Pk "$1" "$ETCD_SNAPSHOTS" | awk -v size="${size%%"$TAB"*}" 'NR > 1 && $4 < 3 * size { exit 1 }'
+}
+# etcd ends a snapshot with the SHA-256 of the rest (server/etcdserver/api/v3rpc/maintenance.go), so this needs no etcdutl.
+is_whole_snapshot() {
+  local size
+  size=$(wc -c <"$1") && [ "$size" -gt 32 ] &&
+    [ "$(head -c $((size - 32)) "$1" | sha256sum | cut -c 1-64)" = "$(tail -c 32 "$1" | od -An -v -tx1 | tr -d ' \n')" ]
+}

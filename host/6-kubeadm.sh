@@ -38,9 +38,8 @@ filter_file() {
 
 # kubeadm-snapshot: saves etcd's data. Only etcd's image has etcdctl, and it can write only to the data directory.
 kubeadm_snapshot() {
-  data=$(manifest_flag etcd data-dir) && size=$(du -k "$data/member/snap/db") && mkdir -p "$ETCD_SNAPSHOTS" || return
-  df -Pk "$data" "$ETCD_SNAPSHOTS" | awk -v size="${size%%"$TAB"*}" 'NR > 1 && $4 < 3 * size { exit 1 }' ||
-    { say "too little space for a snapshot of etcd in $data and $ETCD_SNAPSHOTS"; return 1; }
+  data=$(manifest_flag etcd data-dir) && mkdir -p "$ETCD_SNAPSHOTS" || return
+  has_room_for_snapshot "$data" || { say "too little space for a snapshot of etcd in $data and $ETCD_SNAPSHOTS"; return 1; }
   said=$(own_api --request-timeout "$(start_seconds)s" -n kube-system exec "etcd-$node_name" -- \
     etcdctl --endpoints "https://$(etcd_host):2379" --cacert "$authority" --cert "$client.crt" --key "$client.key" snapshot save "$data/pointsman.db" 2>&1) ||
     { say "cannot save a snapshot of etcd: ${said##*"$NL"}"; return 1; }

@@ -5,7 +5,7 @@ import { refuseUndoneAddresses, stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
 import { NOT_READ } from "#model/inputs/index.js";
 import { CLOSED_PORT } from "#model/nodes/index.js";
-import { findLostTunnelPeer, refuseLosses } from "#plan/differential/index.js";
+import { findLostTunnelPeer, refuseLosses, refuseTakenAddresses } from "#plan/differential/index.js";
 import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
 import {
   type NetworkEnds,
@@ -37,7 +37,6 @@ import {
   refuseForDownHosts,
   refuseNotRead,
   refuseOwnedRoutes,
-  refuseTakenAddresses,
   refuseUnownedHops,
   stopAtLines,
 } from "#plan/review/index.js";

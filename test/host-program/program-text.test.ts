@@ -42,6 +42,11 @@ describe("The text of the host program", () => {
     expect(defined.filter((name) => used.has(name) && !onlyNamed.includes(name))).toEqual([]);
   });
 
+  it("defines no function twice", () => {
+    const names: readonly string[] = CODE.match(/^\w+(?=\(\))/gm) ?? [];
+    expect(names.filter((name, index) => names.indexOf(name) !== index)).toEqual([]);
+  });
+
   it("is understood by the shell of this machine", () => {
     execFileSync("sh", ["-n"], { input: TEXT });
   });

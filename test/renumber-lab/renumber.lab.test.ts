@@ -28,7 +28,7 @@ function writeTokens(token: string): void {
 }
 
 describe("Three servers and an agent", () => {
-  it("move to another subnet by `plan` and `apply`, keep their token, and lose no write", async () => {
+  it("move to another subnet by `plan` and `apply` after a snapshot, keep their token, and lose no write", async () => {
     writeTokens("secret-not-copied");
     const applied = await lab.apply(await quickPlan(lab), "--log-watch", "0").ended;
     writeTokens("of-this-lab");
@@ -36,6 +36,8 @@ describe("Three servers and an agent", () => {
     expectSuccess(applied);
     expect(applied.stderr).toContain("etcd loses quorum");
     await expectAt(lab, "after");
+    const status = "ETCDCTL_API=3 etcdctl snapshot status /var/backups/etcd/*-p*.db -w json";
+    expect(await lab.sh("s1", status)).toContain('"hash"');
     const { lost, away } = await writers.verdict();
     expect(lost).toEqual([]);
     expect(away.map(({ host }) => host)).toEqual(["s1", "s2", "s3", "s1", "s1", "s2", "s2", "s3", "s3"]);

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { readHostProgram } from "#apply/prepare/index.js";
+import { probeActivated, readHostProgram } from "#apply/prepare/index.js";
 import { labExec } from "#hosts/lab/index.js";
 import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
 import { stanza } from "../builders/switch-sites.js";
@@ -10,6 +10,8 @@ import { runHere } from "../cli/in-process.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { openNetwork, type TestNetwork } from "../observe/namespaces.js";
 import { makeScratch } from "./incident-plan.js";
+import { guardedStep, lanOf } from "./run-parts.js";
+import { hostsIn } from "./scripted-sessions.js";
 
 const scratch = makeScratch();
 const OWNER = "02:00:00:00:66:66";
@@ -53,6 +55,21 @@ describe("`who-has` finds an owner that ignores pings, also outside the host's s
       asked.map((word) => `${word} ${word.endsWith("60") ? OWNER : "none"}`),
     );
     expect(state()).toBe(before);
+  });
+
+  it("after a guarded step has given it the address", async () => {
+    const added = ["10.9.0.60/24", "10.9.0.61/24"];
+    for (const cidr of added) network.run("host", "ip", "addr", "add", cidr, "dev", "e0");
+    const hosts = hostsIn(lanOf({}), {
+      reach: network.reach,
+      sessionOf: (host) => network.reach.open(host, "probe"),
+      hostProgram: { ...readHostProgram(), folderOf: () => scratch.path },
+    });
+    const steps = [{ ...guardedStep("host"), addresses: { added, removed: [] } }];
+    expect(await probeActivated(hosts, steps, [])).toEqual([
+      expect.stringContaining(`10.9.0.60\`, but ${OWNER}`),
+    ]);
+    expect(await probeActivated(hosts, steps, ["address-in-use:10.9.0.60"])).toEqual([]);
   });
 });
 

@@ -52,6 +52,7 @@ export type {
 export { entrySchema, parseEntry } from "./journal/schema.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
 export { isGivenUp, isRollbackAsked } from "./journal/where-it-stood.js";
+export { findLosingPods } from "./kubernetes/stale-pods.js";
 export type {
   Clock,
   HealthReading,
@@ -84,6 +85,7 @@ export { isFinished, type RunSummary, statusOf } from "./status-of.js";
 export type {
   BatchSide,
   ClusterBatch,
+  ClusterUnit,
   Following,
   NodeAddresses,
   NodeRestart,

@@ -21,6 +21,7 @@
  * - `systems`: builds and copies NixOS systems.
  */
 
+export { probeActivated } from "./addresses/probe-activated.js";
 export { fitToAddresses } from "./addresses/probe-in-steps.js";
 export { attemptRun } from "./attempt-run.js";
 export { carryOut, type ReadyRun } from "./carry-out.js";
@@ -101,6 +102,7 @@ export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, type RunHosts, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
 export { findRecentTraces, listOwnRuns } from "./run-traces.js";
+export { ETCD_SNAPSHOT, saveSnapshots } from "./save-snapshots.js";
 export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
 export {
   HEALTH_NOTE,

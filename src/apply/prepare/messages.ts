@@ -150,6 +150,13 @@ export const say = {
     detail: `Cannot read these files, so they are compared with the plan only in the phase that writes them: ${files.map(({ host, path }) => `\`${path}\` on \`${host}\``).join(", ")}.`,
     hint: "To compare them before anything changes, log in as a user who can read them.",
   }),
+  noSnapshot: (host: HostId, why: string, waiver: string): PreflightCheck => ({
+    name: "etcd-snapshot",
+    outcome: "failed",
+    detail: `No snapshot of etcd could be saved on \`${host}\`: ${why.replace(/\.$/, "")}.`,
+    hint: "Servers move only with one, because a lost quorum may need it.",
+    waivers: [waiver],
+  }),
   checksFailed: fails("refused", (checks: readonly PreflightCheck[]) => {
     const [first, ...rest] = checks;
     const hints = [...new Set(checks.map(({ hint }) => hint))].filter((hint) => hint !== "");

@@ -40,6 +40,7 @@ import { type ReadyPlan, readReadyPlan } from "./program/ready-plan.js";
 import { stateFoldersOf } from "./program/state-folders.js";
 import type { ApplyRequest } from "./request.js";
 import { newRunId } from "./run-id.js";
+import { ETCD_SNAPSHOT } from "./save-snapshots.js";
 import { buildSystems } from "./systems/build-systems.js";
 import { say as sayOfSystems } from "./systems/messages.js";
 import { STORE_PATH } from "./systems/store-path.js";
@@ -123,7 +124,7 @@ function programBuilder(
       policy: request.policy,
       openTree: (): Result<ConfigurationTree, Failure> => openPlannedTree(planned),
       systems,
-      skipsSnapshot: request.skippedChecks.includes("etcd-snapshot"),
+      skipsSnapshot: request.skippedChecks.includes(ETCD_SNAPSHOT),
     });
 }
 

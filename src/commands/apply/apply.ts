@@ -17,6 +17,7 @@ import {
   checkWindow,
   copySystem,
   createRunFolder,
+  ETCD_SNAPSHOT,
   excuseBaseline,
   fitGates,
   fitTimeLimits,
@@ -36,6 +37,7 @@ import {
   type RunFolder,
   renderStartNote,
   START_NOTE,
+  saveSnapshots,
   say,
   watchHealth,
   withFleetLock,
@@ -143,6 +145,11 @@ async function begin(
   const fitted = await fitGates(prepared, live, hosts, request.skippedChecks);
   if (!fitted.ok) return fitted;
   const { program: probed } = fitted.value;
+  const waived = checks.flatMap(({ waivers = [] }) => waivers);
+  const saved = request.skippedChecks.includes(ETCD_SNAPSHOT)
+    ? ok([])
+    : await saveSnapshots(probed, hosts, waived);
+  if (!saved.ok) return saved;
   const isOff = checks.some(({ name, waivers }) => name === "baseline" && waivers !== undefined);
   const { program, notes } =
     isOff || request.skippedChecks.includes("baseline")
@@ -175,6 +182,7 @@ async function begin(
     checks,
     journal: withNotes(journal, [
       ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),
+      ...saved.value,
       ...noteDownHosts(prepared),
       ...noteOfUnwritten(prepared),
       ...noteOfUntested(program),

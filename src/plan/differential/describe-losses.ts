@@ -188,7 +188,7 @@ function storeUse(loss: PacketLoss): readonly LostUse[] {
   if ("was" in harm)
     return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];
   if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];
-  return [{ ...named, effect: "cuts-off", test: { host, address: formatIp(peer) } }];
+  return [{ ...named, effect: "cuts-off" }];
 }
 
 /** Whoever reads that a host loses a network expects the same of its pods, and of the opposite direction. */

@@ -22,5 +22,6 @@ export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js
 export { describeHarmedUses } from "./judge-uses.js";
 export { isAllOwn } from "./own-chains.js";
 export { readRules } from "./rule-terms.js";
+export { refuseTakenAddresses } from "./taken-addresses.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";
 export { explainHarm, nameOfLoss } from "./word-harms.js";

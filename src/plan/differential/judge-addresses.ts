@@ -22,8 +22,8 @@ export function judgeAddresses(change: JudgedChange): Judge<"address"> {
     const taker = had.has(ip) ? undefined : (vip?.host ?? has.get(ip));
     if (taker === undefined || isFreed(intent, taker, ip)) return null;
     if (names.some((name) => (vip?.names ?? [taker]).some((own) => isSameName(name, own)))) return null;
-    if (vip !== undefined) return isOfApi(use) ? null : takeOver(use, taker, "The new virtual IP is");
-    return mayBeOwn(change, use, taker, moving) ? null : takeOver(use, taker, `\`${taker}\` takes`);
+    if (vip !== undefined) return isOfApi(use) ? null : takeOver(use, "The new virtual IP is");
+    return mayBeOwn(change, use, taker, moving) ? null : takeOver(use, `\`${taker}\` takes`);
   };
 }
 
@@ -32,10 +32,10 @@ function isOfApi({ evidence: { purpose } }: AddressUse): boolean {
   return purpose === "kubeconfig" || purpose === "cluster-config";
 }
 
-function takeOver({ host, ip }: AddressUse, taker: HostId, start: string): Harmed {
+function takeOver({ ip }: AddressUse, start: string): Harmed {
   const what = formatIp(ip);
   const why = `${start} \`${what}\`, which another machine may have. Both would then answer for it.`;
-  return { name: what, effect: "takes-over", what, why, test: { host: host ?? taker, address: what } };
+  return { name: what, effect: "takes-over", what, why };
 }
 
 /** With or without a domain. */

@@ -158,7 +158,7 @@ function judgeNetwork(change: JudgedChange, use: NetworkUse): Harmed | null {
 
 /** `part` is the whole network, or one of its members. */
 function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Harmed, "name"> | null {
-  const { host, members, evidence } = use;
+  const { host, members } = use;
   const what = members === undefined ? formatPrefix(part) : formatIp(part.address);
   const cover = findCovers(change, use).find(
     (to) => (covers(part, to) || covers(to, part)) && !isFreed(change.intent, host, to.address),
@@ -174,12 +174,10 @@ function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Ha
   const subject = `The containers or guests of \`${host}\` ${members === undefined ? "in" : "at"} \`${what}\``;
   if (!losses.some((loss) => isCertainLoss(loss) && !isOfUnusedRange(loss)))
     return { effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
-  const test = evidence.kind === "bridge" && { test: { host, link: evidence.link } };
   return {
     effect: "cuts-off",
     what,
     why: `${subject} lose their host, or traffic that it keeps.`,
-    ...test,
   };
 }
 

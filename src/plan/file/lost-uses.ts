@@ -20,7 +20,7 @@ export const lostUseSchema = z.strictObject({
   key: z.string().min(1).exactOptional(),
   /** The hosts that have `place`; empty for an object, or a file in the config directory. */
   hosts: z.array(z.string().min(1)),
-  /** How `apply` tells whether it is alive: `host` pings `address`, or has a carrier on `link`. Missing if it cannot tell. */
+  /** Only in plans of 0.4.0, whose `apply` tested whether it was alive. */
   test: z
     .union([
       z.strictObject({ host: z.string().min(1), address: z.union([z.ipv4(), z.ipv6()]) }),

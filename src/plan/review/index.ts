@@ -31,7 +31,6 @@ export {
   findUnmodelledBackend,
 } from "./advice/pod-network.js";
 export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js";
-export { refuseTakenAddresses } from "./advice/taken-addresses.js";
 export { findUnownedHops, refuseUnownedHops } from "./advice/unowned-hops.js";
 export { findBusyboxHosts } from "./caveats/busybox-hosts.js";
 export { isOpen } from "./caveats/caveat.js";

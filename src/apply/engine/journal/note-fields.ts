@@ -67,6 +67,7 @@ type RunNote =
   | "cordoning"
   | "disconnected"
   | "ending-connections"
+  | "etcd-snapshot"
   | "evicted"
   | "evicting"
   | "files-not-written"

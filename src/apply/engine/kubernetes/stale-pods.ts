@@ -1,11 +1,11 @@
 import { NETWORK_AGENTS } from "#model/software/index.js";
 import { notesIn } from "../journal/where-it-stood.js";
 import { note, type RunContext } from "../rounds/context.js";
-import { type BatchSide, type ClusterBatch, isMove } from "../terms/cluster-batch.js";
+import { type BatchSide, type ClusterBatch, isMove, type NodeRestart } from "../terms/cluster-batch.js";
 import { askNodes, askPods } from "./ask-cluster.js";
 import { hasEnded } from "./evict.js";
 import { findNode } from "./find-node.js";
-import type { KubePod } from "./parse-objects.js";
+import { type KubePod, parseNodes, parsePods } from "./parse-objects.js";
 
 /** The static pods that the move itself restarts. */
 const CONTROL_PLANE = /^(?:etcd|kube-(?:apiserver|controller-manager|scheduler))-/;
@@ -50,6 +50,21 @@ export async function findStalePods(
     return present.includes(pod.uid) && !isSpared;
   };
   return bound.filter(isStale).toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** The pods that these moves evict with an `emptyDir`, by the answers to `kube nodes` and `kube pods`. A DaemonSet's are made for that. */
+export function findLosingPods(
+  nodes: string,
+  pods: string,
+  moves: readonly NodeRestart[],
+): readonly KubePod[] {
+  const [known, all] = [parseNodes(nodes).nodes, parsePods(pods)];
+  return [...new Set(moves.flatMap((move) => findNode(known, move)?.name ?? []))]
+    .flatMap((name) => boundTo(name, all))
+    .filter(
+      ({ hasEmptyDir, isMirror, controller }) =>
+        hasEmptyDir && !isMirror && controller !== null && controller.kind !== "DaemonSet",
+    );
 }
 
 function boundTo(node: string, pods: readonly KubePod[]): readonly KubePod[] {

@@ -7,6 +7,7 @@ import { cloudInit } from "./checks/cloud-init.js";
 import { committed } from "./checks/committed.js";
 import { consoleNoted } from "./checks/console.js";
 import { etcdMembers, etcdSnapshot } from "./checks/etcd.js";
+import { evictedPods } from "./checks/evicted-pods.js";
 import { firstHost, newDns } from "./checks/guarded.js";
 import { bootIds, hostProgram } from "./checks/host-program.js";
 import { keepalived } from "./checks/keepalived.js";
@@ -53,6 +54,7 @@ export const CHECKS: readonly PreflightRule[] = [
   { name: "quorums", appliesTo: ["proved", "guarded"], look: async ({ ofQuorums = [] }) => ofQuorums },
   etcdMembers,
   etcdSnapshot,
+  evictedPods,
   newAddress,
   virtualAddress,
   reboots,

@@ -11,6 +11,7 @@ import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import { asLines, changeBy, onLan, partOf, RESTART, runBy, runStep } from "../../../../test/run/run-parts.js";
+import { listSavers } from "../save-snapshots.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { readReadyPlan } from "./ready-plan.js";
@@ -277,4 +278,17 @@ describe("The host program", () => {
       "node-settings k3s 10.1.0.1",
     ]);
   });
+});
+
+it("One of the servers that move saves a snapshot, for the record of its first phase", () => {
+  const program = programOf({});
+  expect(listSavers(program)).toEqual([{ host: "s1", unit: "k3s", phase: 1 }]);
+  const phases = program.phases.map(({ turns = [], ...phase }) => ({
+    ...phase,
+    turns: turns.map((batch) => ({
+      ...batch,
+      restarts: batch.restarts.filter(({ unit }) => unit !== "k3s"),
+    })),
+  }));
+  expect(listSavers({ ...program, phases })).toEqual([]);
 });

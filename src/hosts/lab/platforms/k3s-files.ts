@@ -18,6 +18,8 @@ import { enabledUnit, unitPath } from "./systemd-files.js";
 const FOLDER = "/usr/local/lib/k3s-standin";
 /** Where a NixOS host keeps the programs that a stock installation lacks. k3s has them on its PATH, as from its wrapper in nixpkgs. */
 export const HIDDEN_TOOLS = "/usr/local/lib/nixos-standin/bin";
+/** The host program finds the stand-in by its unit's PATH, to save a snapshot. */
+const UNIT_PATH = `/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:${FOLDER}`;
 const MODULES = [
   "agent",
   "certificates",
@@ -58,7 +60,7 @@ export function k3sFiles(
       ? [
           plainFile(
             unitPath(`${name}.d/tools.conf`),
-            `[Service]\nEnvironment=PATH=${HIDDEN_TOOLS}:/usr/local/bin:/usr/sbin:/usr/bin\n`,
+            `[Service]\nEnvironment=PATH=${HIDDEN_TOOLS}:${UNIT_PATH}\n`,
           ),
         ]
       : []),
@@ -105,6 +107,7 @@ function programOfUnit(file: LabFile | undefined): string | null {
 /** Without an API server, the program exists only during startup: a `k3s` whose kubectl never responds would look like a broken cluster. */
 function lend(program: string, path: string): string {
   return `[Service]
+Environment=PATH=${UNIT_PATH}
 ExecStartPre=/bin/mkdir -p ${folderName(path)}
 ExecStartPre=/bin/ln -sf ${program} ${path}
 ExecStartPost=/bin/sh -c '[ -e /etc/pointsman-lab/api.json ] || rm ${path}'

@@ -50,6 +50,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   cordoning: ["audit", (node) => `Cordoning node \`${node}\``],
   disconnected: ["progress", asIs],
   "ending-connections": ["progress", asIs],
+  "etcd-snapshot": ["progress", asIs],
   evicted: ["progress", (pod) => `Evicted pod ${pod}`],
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
   "hosts-down": ["warning", asIs],

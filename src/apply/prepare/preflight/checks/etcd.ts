@@ -2,8 +2,9 @@ import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import { type Cluster, DISTRIBUTIONS } from "#model/index.js";
 import { askMember, type MemberHealth } from "../../health/member.js";
 import { wordsOf } from "../../health/quorum.js";
+import { ETCD_SNAPSHOT, listSavers, nameOfUnsaved } from "../../save-snapshots.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
-import { failed, fine, notApplicable, passedOver, warning } from "./finding.js";
+import { acceptedForLater, failed, fine, notApplicable, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";
 
 /**
@@ -68,17 +69,18 @@ echo "seen $time $(date +%s) $check $newest"
 const SNAPSHOT_MS = 30_000;
 const OLD_SECONDS = 24 * 3600;
 
-/** Each cluster with etcd has a fresh snapshot on one of its servers. Never more than a warning: it may be kept elsewhere. */
+/** Each cluster with etcd has a fresh snapshot on one of its servers. A run that moves a member saves one; for others, none is only a note. */
 export const etcdSnapshot: PreflightRule = {
-  name: "etcd-snapshot",
+  name: ETCD_SNAPSHOT,
   isSkippable: true,
   // A rollback must work in a broken cluster.
   appliesTo: ["proved", "guarded"],
   needsWorkingNetwork: true,
   look: async (context) => {
     const clusters = context.clusters.filter(usesEtcd);
-    if (clusters.length === 0) return [notApplicable(say.noClusterEtcd)];
-    return Promise.all(clusters.map((cluster) => inspectSnapshots(context, cluster)));
+    const waived = acceptedForLater(context, listSavers(context.program).map(nameOfUnsaved));
+    if (clusters.length === 0) return [notApplicable(say.noClusterEtcd), ...waived];
+    return [...(await Promise.all(clusters.map((cluster) => inspectSnapshots(context, cluster)))), ...waived];
   },
 };
 
@@ -96,8 +98,10 @@ async function inspectSnapshots(
   const saving = program.phases
     .flatMap(({ steps }) => steps)
     .filter(({ forward }) => forward.some(([first]) => first === "kubeadm-snapshot"));
-  if (saving.some((step) => cluster.servers.some(({ host }) => host === step.host)))
-    return fine(say.ownSnapshot(cluster.name, folder));
+  if (
+    [...saving, ...listSavers(program)].some((step) => cluster.servers.some(({ host }) => host === step.host))
+  )
+    return fine(say.ownSnapshot(cluster.name, DISTRIBUTIONS.kubeadm.snapshots.folder));
   const answers = await inParallel(cluster.servers, 8, async ({ host }) => {
     const answer = await askHost(sessionOf, host, {
       script: snapshotScript(folder),

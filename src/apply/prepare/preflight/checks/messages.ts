@@ -119,6 +119,9 @@ export const say = {
     `The run first saves an etcd snapshot of cluster \`${cluster}\` in ${folder}.`,
   snapshot: (cluster: string, minutes: number): string =>
     `The latest etcd snapshot of cluster \`${cluster}\` is ${minutes} min old.`,
+  losesData: (pod: string, node: string): string =>
+    `The move of \`${node}\` evicts \`${pod}\`, which uses the node's address. The data in its \`emptyDir\` would be lost.`,
+  losesDataHint: "Save that data, or move the pod first.",
   noClusterEtcd: "No cluster has more than one server.",
   noAddress: "No cluster has a virtual address.",
   holders: (address: string, found: string): string =>

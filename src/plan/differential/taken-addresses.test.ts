@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { buildCheckInput, runChecks } from "#checks/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
+import { buildSnapshot } from "../../../test/builders/fleet-builder.js";
 import { refuseTakenAddresses } from "./taken-addresses.js";
 
 type Caches = Readonly<Partial<Record<"a" | "b" | "far", readonly string[]>>>;
