@@ -1,5 +1,13 @@
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { basename, delimiter, dirname, join } from "node:path";
 import { beforeAll, describe, expect, it } from "vitest";
 import { z } from "zod";
@@ -29,11 +37,22 @@ const callsSchema = z.array(
 /** The JSON keys that are gone on purpose, with a part of their upgrade step in the changelog. */
 const DROPPED_KEYS: ReadonlyMap<string, string> = new Map([[".ipv6", "no longer have the key `ipv6`"]]);
 
+/** The same for options. */
+const DROPPED_OPTIONS: ReadonlyMap<string, string> = new Map([
+  ["--override-check", "`--override-check` and the"],
+]);
+
+/**
+ * Some stored changes cut off what a file names, or turn to a DNS server that does not listen. Those are refused now, so the fleet files
+ * accept them, as the upgrade step says.
+ */
+const ACCEPTED = "\naccept: [10.10.0.0/24, 10.10.0.1, any-dns-10.0.0.1]\n";
+
 beforeAll(() => {
   buildPointsman();
 });
 
-it.each([...DROPPED_KEYS])("The changelog has an upgrade step for the key %s", (_, step) => {
+it.each([...DROPPED_KEYS, ...DROPPED_OPTIONS])("The changelog has an upgrade step for %s", (_, step) => {
   expect(readFileSync(join(ROOT, "CHANGELOG.md"), "utf8").replace(/\s+/g, " ")).toContain(step);
 });
 
@@ -42,6 +61,7 @@ describe.each(RELEASES.map(openRelease))("Of release $release,", (archive) => {
     // No call should reach a host. One that tries finds this in the place of ssh.
     mkdirSync(join(archive.folder, "bin"));
     writeFileSync(join(archive.folder, "bin", "ssh"), "#!/bin/sh\nexit 255\n", { mode: 0o755 });
+    appendFileSync(join(archive.folder, "fleet", "pointsman.yaml"), ACCEPTED);
     mkdirSync(join(archive.folder, "node_modules"));
     symlinkSync(ROOT, join(archive.folder, "node_modules", "pointsman"));
   });
@@ -72,7 +92,7 @@ function describeManual({ folder, env, read, readJson, run }: Archive): void {
     expect(stdout).toMatch(new RegExp(`^${["Usage: pointsman", ...command].join(" ")}`));
     const options = optionsOf(stdout);
     for (const [name, was] of optionsOf(read(`help/${page}`)))
-      expect(covers(options.get(name), was), name).toBe(true);
+      expect(covers(options.get(name), was), name).toBe(!DROPPED_OPTIONS.has(name));
   });
 
   it.each(readdirSync(join(folder, "schemas")))("the keys and values of the schema %s", (name) => {

@@ -73,13 +73,10 @@ it.each<readonly [string, Site]>([
   expect(reprovePlan(need(parsePlanFile(renderPlanFile(file), "plan.json"))).kind).toBe("proved");
 });
 
-it("An old router that stays the DNS server is an objection for each host.", () => {
+it("An old router that stays the DNS server is one objection for all hosts.", () => {
   const { outcome, objections } = plan({ dns: ["10.0.0.1", "10.0.0.1"] });
   expect(outcome.kind).toBe("refused");
-  expect(objections.map(({ name, isWaivable }) => [name, isWaivable])).toEqual([
-    ["a-to-10.0.0.1", true],
-    ["b-to-10.0.0.1", true],
-  ]);
+  expect(objections.map(({ name, isWaivable }) => [name, isWaivable])).toEqual([["any-to-10.0.0.1", true]]);
 });
 
 it("An old router to which dnsmasq still forwards is an objection.", () => {

@@ -9,10 +9,10 @@ export function nameOfFlow(host: HostId | null, peer: Ip): string {
   return `${host ?? ANY}-to-${formatIp(peer)}`;
 }
 
-/** The name of the same flow from any host; null for a name of another kind. */
+/** The name of the same flow, or of the same new DNS server, for any host; null for a name of another kind. */
 export function nameForAnyHost(name: string): string | null {
-  const peer = parseIp(/.-to-([^-]+)$/.exec(name)?.[1] ?? "");
-  return peer === null ? null : nameOfFlow(null, peer);
+  const [, kind, address = ""] = /.-(to|dns)-([^-]+)$/.exec(name) ?? [];
+  return parseIp(address) === null ? null : `${ANY}-${kind}-${address}`;
 }
 
 /** The name of the pings to an address that new firewall rules drop. */
