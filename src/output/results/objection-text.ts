@@ -41,6 +41,7 @@ export function listObjections(none: NoPlanView, style: TextStyle, isVerbose: bo
 /** A name that ends in a number does not show which of the findings above it stands for. */
 function isTold({ name, why }: Listed, none: NoPlanView): boolean {
   if (none.why.startsWith(why) || none.flows.some(({ waiver }) => waiver === name)) return true;
+  if (none.caveats?.some(({ uses = [] }) => uses.some((use) => use.name === name))) return true;
   return !/:\d+$/.test(name) && none.findings.some(({ message }) => message === why);
 }
 
@@ -56,13 +57,22 @@ function kindOf({ name }: Listed): string {
 /** These have the same reason, which is empty if it was given above. */
 function describe(same: readonly [Listed, ...Listed[]], reason: string, isVerbose: boolean): string {
   const names = same.map(({ name }) => `\`${name}\``);
-  const label = `${isVerbose ? names.join(", ") : few(names)}${same[0].isWaivable ? "" : " (cannot be waived)"}`;
+  const label = `${isVerbose ? names.join(", ") : few(names)}${remarkOn(same[0])}`;
   return reason === "" ? label : `${label}: ${reason}`;
+}
+
+function remarkOn({ isWaivable, leadsTo }: Listed): string {
+  if (isWaivable) return "";
+  return leadsTo === "guardable" ? " (needs a guarded step)" : " (cannot be waived)";
 }
 
 /** The options are not wrapped, so that they can be copied. */
 function adviseOnWaiving(objections: readonly Listed[], style: TextStyle): readonly string[] {
   const options = objections.filter(({ isWaivable }) => isWaivable).map(optionOf);
   if (options.length === 0) return [];
-  return [`${wrap("To waive objections for one plan, name each:", style)}\n  \`${options.join(" ")}\``];
+  const isFinal = objections.some(({ isWaivable, leadsTo }) => !isWaivable && leadsTo === "refused");
+  const lead = isFinal
+    ? "Waivers alone give no plan. Once the other objections are removed, name each of these:"
+    : "To waive objections for one plan, name each:";
+  return [`${wrap(lead, style)}\n  \`${options.join(" ")}\``];
 }
