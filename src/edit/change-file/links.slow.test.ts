@@ -306,13 +306,13 @@ describe("a second NIC", () => {
     });
   });
 
-  it("may not close a loop, and gets a warning if its cabling is unknown", () => {
+  it("may not close a loop, even if its cabling is unknown", () => {
     const entries = [`hosts: a, bridge: { ${BRIDGE} }`];
     expect(planChangeFile(withChange(PLAIN, entries))).toMatchObject({
       outcome: { kind: "refused", findings: [{ rule: "bridge-loop" }] },
     });
     expect(planChangeFile(withChange(UNLISTED, entries))).toMatchObject({
-      checked: { newFindings: saying("broadcasts will loop"), newErrors: [] },
+      checked: { newFindings: saying("broadcasts will loop"), newErrors: [{ rule: "bridge-loop" }] },
     });
   });
 
