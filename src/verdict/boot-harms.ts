@@ -1,4 +1,3 @@
-import { listNicNames } from "#formats/networkd/index.js";
 import {
   effectOfPath,
   type FleetHost,
@@ -14,7 +13,7 @@ import { fewQuoted } from "#model/text/index.js";
 import { listHostFiles } from "#plan/file/index.js";
 import { placeLooseFiles } from "#plan/guarded/index.js";
 import { about, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import { findNameChange, type OpenedChange } from "#simulate/boot/index.js";
+import { findNameChange, isNamedByFile, type OpenedChange } from "#simulate/boot/index.js";
 import { type BootSetting, findBootSettings, MODULES_OF_LINKS, NIC_DRIVER } from "./boot-settings.js";
 import { fitsOnlyOld } from "./renamed-nics.js";
 
@@ -80,7 +79,7 @@ function listNics({ links }: Host): readonly LinkName[] {
 function findUsers(ends: OpenedChange, host: FleetHost, nic: LinkName): readonly string[] {
   const [change, facts] = [findNameChange(ends, host), host.configuration[0]?.host];
   if (ends.after.tree === null || facts === undefined) return [];
-  if (change && listNicNames(change.tree, change.etc, facts).some((each) => each.nic === nic)) return [];
+  if (change && isNamedByFile(change, nic)) return [];
   const files = listHostFiles(host, ends.after.tree)
     .filter(isNetworkEntry)
     .map(({ path, text }) => ({ path, text: text.replace(/#.*/g, "") }));

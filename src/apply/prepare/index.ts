@@ -8,6 +8,7 @@
  * Folders:
  * - `program`: turns a plan into commands, gates and the lengths of deadlines.
  * - `gate-probes`: what the gates measure besides the pings that the model predicts, for proved and guarded phases alike.
+ * - `addresses`: finds the addresses that a run takes, and asks by ARP whether another machine has them.
  * - `guarded`: the clients of guarded phases, and what a run learns from the first hosts.
  * - `workloads`: what the gates measure of pods and Services.
  * - `late-rollback`: tests the rollback of a finished run against the live state.
@@ -66,6 +67,7 @@ export { type HostsRequest, openHosts, reachableAddresses } from "./open-hosts.j
 export { JOURNAL, openFileJournals, withNotes } from "./open-journal.js";
 export type { OpenedHosts } from "./ports/opened-hosts.js";
 export type { PreflightContext } from "./preflight/checks/check.js";
+export { evaluateLiveFilters } from "./preflight/live-filters.js";
 export { PREFLIGHT_CHECKS, preflight } from "./preflight/preflight.js";
 export { type PreparedRun, prepareRun } from "./prepare.js";
 export { buildRunProgram, foreseeRefusal } from "./program/build-run-program.js";
@@ -73,7 +75,6 @@ export { touchesNodes } from "./program/cluster-batches.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";
 export { GUARDED_GATE } from "./program/guarded-phases.js";
-export { evaluateLiveFilters } from "./program/live-filters.js";
 export { isOfPerson } from "./program/manual-steps.js";
 export { choosePeers } from "./program/peers.js";
 export { persistItems } from "./program/persist-items.js";
@@ -81,6 +82,7 @@ export { ACTIVATION_SECONDS, DEFAULT_POLICY } from "./program/policy.js";
 export { type ReadyPlan, readReadyPlan, replayWhole } from "./program/ready-plan.js";
 export { findRunbookOnly } from "./program/runbook-only.js";
 export { buildRunbookProgram, type RunbookOptions } from "./program/runbook-program.js";
+export { ETCD_SNAPSHOT } from "./program/snapshot-savers.js";
 export { stateFoldersOf, withStateFolders } from "./program/state-folders.js";
 export { changeTimeLimits, type TimeLimits } from "./program/time-limits.js";
 export { listUntestedAtBoot } from "./program/trial-boots.js";
@@ -102,7 +104,7 @@ export { findRunAtWork } from "./run-at-work.js";
 export { hostsOfRun, type RunHosts, readPlanOfRun } from "./run-hosts.js";
 export { controllerOf, withFleetLock } from "./run-locks.js";
 export { findRecentTraces, listOwnRuns } from "./run-traces.js";
-export { ETCD_SNAPSHOT, saveSnapshots } from "./save-snapshots.js";
+export { saveSnapshots } from "./save-snapshots.js";
 export { type RecordedRun, readRun, selectRun, selectRuns } from "./select-run.js";
 export {
   HEALTH_NOTE,

@@ -1,6 +1,8 @@
 /**
- * The inputs that were not read, and the names by which an operator accepts that. It reads nothing itself.
+ * The inputs that were not read, and the names by which an operator accepts that.
  *
+ * For: the commands that stop if they need such an input.
+ * Not for: reading inputs (`formats`, `workspace`).
  * Law: an input has the same name in `check`, `plan` and `apply`.
  */
 

@@ -6,7 +6,7 @@ import type { FlowUse } from "#plan/uses/index.js";
 import { reopenChange } from "./check-connections.js";
 
 /** Packets that a host sends to test an address. */
-export interface Probe {
+export interface ProbedFlow {
   readonly from: HostId;
   readonly to: Ip;
   /** Missing for a ping. */
@@ -14,7 +14,7 @@ export interface Probe {
 }
 
 /** A probe that passes before a change, and not after it. */
-export interface LostProbe extends Probe {
+export interface LostProbe extends ProbedFlow {
   /** For `--accept`. */
   readonly name: string;
   /** The end of a sentence. */
@@ -22,7 +22,7 @@ export interface LostProbe extends Probe {
 }
 
 /** Those of the probes that are certainly lost between two real states, each under its own firewall rules. */
-export function findLostProbes<Given extends Probe>(
+export function findLostProbes<Given extends ProbedFlow>(
   plan: PlanFile,
   ends: Readonly<Record<"before" | "after", Snapshot>>,
   probes: readonly Given[],
@@ -50,11 +50,11 @@ export function findLostProbes<Given extends Probe>(
   });
 }
 
-function asUse({ from, to, port }: Probe): FlowUse {
+function asUse({ from, to, port }: ProbedFlow): FlowUse {
   const ends = { from: { kind: "self" }, to: { kind: "address", ip: to } } as const;
   return { kind: "flow", host: from, ...ends, ...(port && { port }), evidence: { kind: "probe" } };
 }
 
-function keyOf({ from, to, port }: Probe): string {
+function keyOf({ from, to, port }: ProbedFlow): string {
   return `${from} ${to} ${port?.protocol} ${port?.number}`;
 }

@@ -11,7 +11,7 @@ export { checkClients, type HarmedClient, listClients } from "./check-clients.js
 export { checkConnections, type ReplayedPlan, reopenChange } from "./check-connections.js";
 export { checkOrder, type OrderCheck, orderOf } from "./check-order.js";
 export { choosePeersInUse } from "./choose-peers-in-use.js";
-export { findLostProbes, type LostProbe, type Probe } from "./find-lost-probes.js";
+export { findLostProbes, type LostProbe, type ProbedFlow } from "./find-lost-probes.js";
 export {
   compareTarget,
   findSafeOrder,

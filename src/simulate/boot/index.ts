@@ -27,7 +27,7 @@ export { forgetLeaving } from "./forget-leaving.js";
 export { joinLive } from "./join-live.js";
 export { joinK3sEntries } from "./k3s-entries.js";
 export { buildWires, type Hearer } from "./leases.js";
-export { findEndedNames, findNameChange, type NameChange } from "./name-changes.js";
+export { findEndedNames, findNameChange, isNamedByFile, type NameChange } from "./name-changes.js";
 export {
   type LoadedFleet,
   type Network,

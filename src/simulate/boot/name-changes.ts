@@ -1,5 +1,6 @@
 import { listNicNames, type NicName } from "#formats/networkd/index.js";
 import { originalTree } from "#formats/secrets/index.js";
+import type { LinkName } from "#model/index.js";
 import { type ConfigurationTree, etcOf, type FleetHost, overlayTree } from "#model/index.js";
 import type { OpenedChange } from "./change.js";
 import { readFormat } from "./read-configurations.js";
@@ -33,6 +34,12 @@ export function findNameChange(
       : old.read(one.source.file) === tree.read(one.source.file);
   const renamed = all.filter((one) => !isKnown(one));
   return { host, etc, old, tree, renamed };
+}
+
+/** Whether a file gives a NIC this name after the change. */
+export function isNamedByFile({ host, etc, tree }: NameChange, name: LinkName): boolean {
+  const facts = host.configuration[0]?.host;
+  return facts !== undefined && listNicNames(tree, etc, facts).some(({ nic }) => nic === name);
 }
 
 /** The names that lose the file that gives them. One in the style of the kernel or of systemd.net-naming-scheme(7) may come back by itself. */

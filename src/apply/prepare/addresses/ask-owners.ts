@@ -2,7 +2,7 @@ import { HostClient, type HostProgram } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { err, groupBy, type HostId, type HostReach, type LinkName, ok, type Result } from "#model/index.js";
 import { addressCount, formatIp, hostPart, type Ip, networkPart, offsetIp } from "#model/ip/index.js";
-import type { NewAddress } from "./list-new-addresses.js";
+import type { TakenAddress } from "./list-new-addresses.js";
 
 /** The name of the pre-flight check. Skipping it also skips the probes under the rollback timer. */
 export const NEW_ADDRESS = "new-address";
@@ -20,7 +20,7 @@ export interface ProbingHosts {
 }
 
 /** What the probes for one address have shown. */
-export type ArpOutcome = { readonly address: NewAddress } & (
+export type ArpOutcome = { readonly address: TakenAddress } & (
   | { readonly kind: "free" }
   | { readonly kind: "taken" | "proxied"; readonly mac: string; readonly link: LinkName }
   | { readonly kind: "unprobed"; readonly why: string }
@@ -29,7 +29,7 @@ export type ArpOutcome = { readonly address: NewAddress } & (
 /** Probes all addresses from all hosts at once. Only an answer takes a second round, which tells an owner from a proxy. Never throws. */
 export async function askOwners(
   hosts: ProbingHosts,
-  addresses: readonly NewAddress[],
+  addresses: readonly TakenAddress[],
 ): Promise<readonly ArpOutcome[]> {
   const found = await inParallel([...groupBy(addresses, ({ host }) => host)], 64, async ([host, own]) => {
     const asked = own.flatMap(({ ip, askOn }) => askOn.map((link) => wordOf(link, ip)));
@@ -55,7 +55,7 @@ export function describeOwner({ address, mac, link }: Extract<ArpOutcome, { mac:
  * Three other addresses, far apart in the subnet, or in the /24 around a smaller one. A proxy answers for all that have no owner, while a
  * machine with several addresses will hardly have two of them.
  */
-export function pickUnused({ ip, length }: Pick<NewAddress, "ip" | "length">): readonly Ip[] {
+export function pickUnused({ ip, length }: Pick<TakenAddress, "ip" | "length">): readonly Ip[] {
   const around = length > 29 ? 24 : length;
   const usable = addressCount(around) - 2;
   return [0.29, 0.53, 0.79].map((share) =>
@@ -85,7 +85,7 @@ async function whoHas(hosts: ProbingHosts, host: HostId, words: readonly string[
   return ok(new Map(lines.map(([word = "", answer = ""]) => [word, answer])));
 }
 
-function judge(address: NewAddress, answers: Answers): ArpOutcome {
+function judge(address: TakenAddress, answers: Answers): ArpOutcome {
   if (!answers.ok) return { address, kind: "unprobed", why: answers.error.replace(/\.$/, "") };
   const heard = address.askOn.map((link) => ({
     link,

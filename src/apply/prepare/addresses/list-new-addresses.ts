@@ -21,7 +21,7 @@ import { contains, formatIp, type Ip, parseCidr, parseIPv4, prefix } from "#mode
 import type { GuardedStep } from "#plan/file/index.js";
 
 /** An IPv4 address that a host takes in a run, and does not have now. */
-export interface NewAddress {
+export interface TakenAddress {
   readonly host: HostId;
   readonly ip: Ip;
   /** Of its subnet. */
@@ -42,10 +42,10 @@ export interface AddressScene {
   readonly states: readonly Snapshot[];
 }
 
-type Taken = Pick<NewAddress, "host" | "ip" | "length" | "link">;
+type Taken = Pick<TakenAddress, "host" | "ip" | "length" | "link">;
 
 /** The addresses of commands, of guarded steps and of elections. One that a host without a login has now is left out: its MAC is unknown. */
-export function listNewAddresses(scene: AddressScene): readonly NewAddress[] {
+export function listNewAddresses(scene: AddressScene): readonly TakenAddress[] {
   const { program, guardedSteps, live, states } = scene;
   const own = [
     ...program.phases

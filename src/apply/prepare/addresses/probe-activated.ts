@@ -4,7 +4,7 @@ import { parseCidr } from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { askOwners, describeOwner, nameOfConflict } from "./ask-owners.js";
-import type { NewAddress } from "./list-new-addresses.js";
+import type { TakenAddress } from "./list-new-addresses.js";
 
 const SCRIPT = `${TOOL_PATH}\nip -o link show; ip -o -4 addr show`;
 const QUESTION_MS = 20_000;
@@ -37,7 +37,7 @@ export async function probeActivated(
 }
 
 /** The host's other NICs on the segment answer too. An address that only gets another prefix length is not new. */
-function locate({ host, addresses }: GuardedStep, stdout: string): readonly NewAddress[] {
+function locate({ host, addresses }: GuardedStep, stdout: string): readonly TakenAddress[] {
   const expected = [...stdout.matchAll(/link\/ether (\S+)/g)].flatMap(([, mac]) => mac ?? []);
   const withArp = [...stdout.matchAll(/^\d+: ([^\s:@]+)\S*: <(?![^>]*(?:NOARP|LOOPBACK))/gm)].map(
     ([, name]) => name,

@@ -4,14 +4,14 @@ import { contains, formatIp, prefix } from "#model/ip/index.js";
 import { guardedStepsOf, listAccepted } from "#plan/file/index.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
 import { NEW_ADDRESS, nameOfConflict, pickUnused } from "./ask-owners.js";
-import { listNewAddresses, type NewAddress, readAdded } from "./list-new-addresses.js";
+import { listNewAddresses, readAdded, type TakenAddress } from "./list-new-addresses.js";
 
 /** The addresses that a run takes, and its program with the probes that must wait for an interface. */
 export function fitToAddresses(
   { program, ready: { plan, states } }: { readonly program: RunProgram; readonly ready: ReadyPlan },
   live: Snapshot,
   { skipped, accepted }: Readonly<Record<"skipped" | "accepted", readonly string[]>>,
-): { readonly program: RunProgram; readonly newAddresses: readonly NewAddress[] } {
+): { readonly program: RunProgram; readonly newAddresses: readonly TakenAddress[] } {
   if (skipped.includes(NEW_ADDRESS)) return { program, newAddresses: [] };
   const newAddresses = listNewAddresses({ program, guardedSteps: guardedStepsOf(plan), live, states });
   return { program: probeInSteps(program, newAddresses, [...accepted, ...listAccepted(plan)]), newAddresses };
@@ -20,7 +20,7 @@ export function fitToAddresses(
 /** Adds a probe for each address that pre-flight cannot ask for, to the step that connects its interface. An owner then fails that step. */
 export function probeInSteps(
   program: RunProgram,
-  addresses: readonly NewAddress[],
+  addresses: readonly TakenAddress[],
   accepted: readonly string[],
 ): RunProgram {
   const late = addresses.filter(
@@ -44,14 +44,14 @@ export function probeInSteps(
 }
 
 /** A virtual address has no command, so it goes with the host's own address in its subnet. */
-function findAddition(forward: readonly CommandWords[], { ip, link }: NewAddress): number {
+function findAddition(forward: readonly CommandWords[], { ip, link }: TakenAddress): number {
   return forward.findIndex((words) =>
     readAdded(words).some((added) => added.link === link && contains(prefix(added.ip, added.length), ip)),
   );
 }
 
 /** Addresses share a command, and so its second, if their interfaces are ready by then. */
-function withProbes(step: HostStep, addresses: readonly NewAddress[]): HostStep {
+function withProbes(step: HostStep, addresses: readonly TakenAddress[]): HostStep {
   const { forward } = step;
   const spans = addresses
     .map((address) => {
@@ -59,7 +59,7 @@ function withProbes(step: HostStep, addresses: readonly NewAddress[]): HostStep 
       return { address, from, to: Math.max(from, outsideCutover(forward, findAddition(forward, address))) };
     })
     .toSorted((a, b) => a.to - b.to);
-  const places = new Map<number, NewAddress[]>();
+  const places = new Map<number, TakenAddress[]>();
   for (const { address, from, to } of spans) {
     const place = [...places.keys()].find((each) => each >= from) ?? to;
     places.set(place, [...(places.get(place) ?? []), address]);
@@ -87,7 +87,7 @@ function outsideCutover(forward: readonly CommandWords[], place: number): number
   return forward.findIndex(([name], index) => index >= place && name === "cutover-end") + 1;
 }
 
-function wordOf(address: NewAddress): string {
+function wordOf(address: TakenAddress): string {
   const { link, ip, expected } = address;
   return [link, ...[ip, ...pickUnused(address)].map(formatIp), ...expected].join(",");
 }

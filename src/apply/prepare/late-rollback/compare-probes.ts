@@ -2,7 +2,7 @@ import { fixedAddresses, type HostId, holdsIp, isDevice, type Snapshot } from "#
 import { type Ip, parseIp } from "#model/ip/index.js";
 import { type Cell, readCellTarget } from "#model/probes/index.js";
 import type { PlanFile } from "#plan/file/index.js";
-import { findLostProbes, type LostProbe, type Probe } from "#plan/safety/index.js";
+import { findLostProbes, type LostProbe, type ProbedFlow } from "#plan/safety/index.js";
 import { isWiringHost } from "#plan/search/index.js";
 import { isFlowTarget } from "#simulate/dataplane/index.js";
 import { comparable } from "./find-harm.js";
@@ -39,7 +39,9 @@ export function compareProbes(
   };
 }
 
-function probeOf(cell: Cell): readonly (Probe & { readonly cell: Cell; readonly isFullSize: boolean })[] {
+function probeOf(
+  cell: Cell,
+): readonly (ProbedFlow & { readonly cell: Cell; readonly isFullSize: boolean })[] {
   const { address, probe } = readCellTarget(cell.to);
   const to = parseIp(address);
   const port = probe.kind === "tcp" && { port: { protocol: "tcp", number: probe.port } as const };
@@ -58,14 +60,14 @@ function listAddresses({ hosts }: Snapshot): readonly Ip[] {
 }
 
 /** The probe itself, or if the run has removed its address, the same to the present addresses of that host. */
-function listSuccessors(probe: Probe, { beforeRun, today }: RollbackStates): readonly Probe[] {
+function listSuccessors(probe: ProbedFlow, { beforeRun, today }: RollbackStates): readonly ProbedFlow[] {
   const owner = findOwner(beforeRun, probe.to);
   if (owner === null || findOwner(today, probe.to) !== null) return [probe];
   const addresses = fixedAddresses(today.hosts.get(owner)).filter(isFlowTarget);
   return addresses.map(({ ip }) => ({ ...probe, to: ip }));
 }
 
-function listLaterPings({ afterRun, today, rolledBack }: RollbackStates): readonly Probe[] {
+function listLaterPings({ afterRun, today, rolledBack }: RollbackStates): readonly ProbedFlow[] {
   const hosts = [...today.hosts.values()].filter((host) => !isWiringHost(host.id) && !isDevice(host));
   const targets = listAddresses(today).filter(
     (ip) => findOwner(afterRun, ip) === null && findOwner(rolledBack, ip) !== null,

@@ -1,10 +1,13 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import type { PreflightFinding } from "./checks/check.js";
 
 /** Turns a failure that the operator accepted by its name into a warning, which is shown before consent and kept in the journal. */
 export function waive(finding: PreflightFinding, accepted: readonly string[]): PreflightFinding {
-  const { outcome, waiver, detail } = finding;
-  if (outcome !== "failed" || waiver === null || !accepted.includes(waiver)) return finding;
+  const { outcome, waiver: own, detail } = finding;
+  if (outcome !== "failed" || own === null) return finding;
+  const waiver = [own, nameForAnyHost(own)].find((name) => name !== null && accepted.includes(name));
+  if (waiver == null) return finding;
   return {
     ...finding,
     waiver,

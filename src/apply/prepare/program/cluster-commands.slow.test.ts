@@ -11,10 +11,10 @@ import { writeFiles } from "../../../../test/cli/snapshot-files.js";
 import { fleetFiles, type RenumberCase, USUAL } from "../../../../test/renumber-lab/fleet.js";
 import { makeScratch, planTrees, writePlan } from "../../../../test/run/incident-plan.js";
 import { asLines, changeBy, onLan, partOf, RESTART, runBy, runStep } from "../../../../test/run/run-parts.js";
-import { listSavers } from "../save-snapshots.js";
 import { buildRunProgram } from "./build-run-program.js";
 import { kernelCommands, nodeCommands, settingsCommands } from "./cluster-commands.js";
 import { readReadyPlan } from "./ready-plan.js";
+import { listSavers } from "./snapshot-savers.js";
 import { changeTimeLimits, withTimeLimits } from "./time-limits.js";
 
 const scratch = makeScratch();

@@ -9,7 +9,7 @@ import type { SessionOf } from "#hosts/probe/index.js";
 import type { SshReach } from "#hosts/transport/index.js";
 import type { Cluster, Fleet, HostId, HostReach, Result, Snapshot } from "#model/index.js";
 import type { GuardedStep, PeerInUse } from "#plan/file/index.js";
-import type { NewAddress } from "../../addresses/list-new-addresses.js";
+import type { TakenAddress } from "../../addresses/list-new-addresses.js";
 
 /** The input of the preflight checks. */
 export interface PreflightContext {
@@ -33,7 +33,7 @@ export interface PreflightContext {
   /** Missing: none. */
   readonly guardedSteps?: readonly GuardedStep[];
   /** Missing: none. */
-  readonly newAddresses?: readonly NewAddress[];
+  readonly newAddresses?: readonly TakenAddress[];
   /** Missing: none. */
   readonly peersInUse?: readonly PeerInUse[];
   /** What the run does to the connections that the hosts have now. Missing if they were not read, as for a fix. */

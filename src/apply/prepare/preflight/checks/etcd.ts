@@ -2,7 +2,7 @@ import { askHost, inParallel, TOOL_PATH } from "#hosts/probe/index.js";
 import { type Cluster, DISTRIBUTIONS } from "#model/index.js";
 import { askMember, type MemberHealth } from "../../health/member.js";
 import { wordsOf } from "../../health/quorum.js";
-import { ETCD_SNAPSHOT, listSavers, nameOfUnsaved } from "../../save-snapshots.js";
+import { ETCD_SNAPSHOT, listSavers, nameOfUnsaved } from "../../program/snapshot-savers.js";
 import type { PreflightContext, PreflightFinding, PreflightRule } from "./check.js";
 import { acceptedForLater, failed, fine, notApplicable, passedOver, warning } from "./finding.js";
 import { say } from "./messages.js";

@@ -17,14 +17,14 @@ import { openingStepsOf, provesIpv6 } from "#plan/file/index.js";
 import type { BrokenFlow } from "#plan/planner/index.js";
 import { checkOrder, type OrderCheck, orderOf } from "#plan/safety/index.js";
 import { describePackets, evaluateFlow } from "#simulate/dataplane/index.js";
-import type { PreflightFinding } from "../preflight/checks/check.js";
-import { failed, nameOf, warning } from "../preflight/checks/finding.js";
-import { buildWorlds, expectCells } from "./expected-cells.js";
-import { mapGates, nameOfCell } from "./gates.js";
-import { afterManualSteps } from "./manual-steps.js";
-import { openMeasured } from "./measured-cells.js";
-import { say } from "./messages.js";
-import type { ReadyPlan } from "./ready-plan.js";
+import { buildWorlds, expectCells } from "../program/expected-cells.js";
+import { mapGates, nameOfCell } from "../program/gates.js";
+import { afterManualSteps } from "../program/manual-steps.js";
+import { openMeasured } from "../program/measured-cells.js";
+import { say } from "../program/messages.js";
+import type { ReadyPlan } from "../program/ready-plan.js";
+import type { PreflightFinding } from "./checks/check.js";
+import { failed, nameOf, warning } from "./checks/finding.js";
 
 interface Evaluated {
   readonly ready: ReadyPlan;

@@ -27,9 +27,9 @@ import {
 } from "../../../../test/run/run-parts.js";
 import { expectProbed, findGateProbes } from "../gate-probes/gate-probes.js";
 import { probeUses } from "../gate-probes/use-cells.js";
-import { buildRunProgram } from "./build-run-program.js";
+import { buildRunProgram } from "../program/build-run-program.js";
+import { readReadyPlan } from "../program/ready-plan.js";
 import { evaluateLiveFilters } from "./live-filters.js";
-import { readReadyPlan } from "./ready-plan.js";
 
 const network = (router: "r" | "s", rules: Readonly<Record<string, RulesSketch>> = {}) =>
   withRules(twoRouters(router, router, { cni0: {} }), rules);
