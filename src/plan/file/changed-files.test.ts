@@ -1,7 +1,6 @@
 import { mkdirSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
-import { sha256Of } from "#model/index.js";
 import { changeBetween, type Network } from "#simulate/boot/index.js";
 import { openNetwork } from "#workspace/index.js";
 import { makeScratch, planIncident } from "../../../test/run/incident-plan.js";
@@ -55,9 +54,10 @@ describe("The files that a change writes", () => {
       dialect: "k3s",
       path: "a/config.yaml",
       at: "/etc/rancher/k3s/config.yaml",
-      before: sha256Of(SECRET),
-      after: sha256Of(`${SECRET}\n`),
+      before: expect.stringMatching(/^scrypt:[\da-f]{64}$/),
+      after: expect.stringMatching(/^scrypt:[\da-f]{64}$/),
     });
+    expect(file?.before).not.toBe(file?.after);
     expect(JSON.stringify(file)).not.toContain("secret");
   });
 

@@ -7,7 +7,7 @@ const NETPLAN = "/etc/netplan/lan.yaml";
 
 it.each<[string, string[], string, string[]]>([
   ["is placed if the repository is /etc", ["systemd/network"], "netplan/lan.yaml", [NETPLAN]],
-  ["is placed if the repository is /", ["etc/systemd/network"], "etc/nftables.conf", ["/etc/nftables.conf"]],
+  ["is placed if the repository is /", ["etc/systemd/network"], "etc/netplan/lan.yaml", [NETPLAN]],
   [
     "is placed in a copy of /etc with any name",
     ["x/systemd/network", "y/systemd/network"],
