@@ -481,12 +481,9 @@ describe("Next to another change", () => {
     const fewer = {
       "fewer.yaml": FLEET.replace(/ {2}pve:.*\n/, "").replace("{ host: pve, link: eth0 }, ", ""),
     };
-    expect((await site({}, fewer).plan("--to-fleet fewer.yaml --accept needed-host:pve")).result).toBe(
-      "nothing-to-do",
-    );
-    expect(
-      (await site(edited("a1", DNS), fewer).plan("--to-fleet fewer.yaml --accept needed-host:pve")).result,
-    ).toBe("unknown");
+    const line = "--to-fleet fewer.yaml --accept needed-host:pve --accept next-hop-does-not-forward:s1";
+    expect((await site({}, fewer).plan(line)).result).toBe("nothing-to-do");
+    expect((await site(edited("a1", DNS), fewer).plan(line)).result).toBe("unknown");
   });
 });
 

@@ -271,7 +271,7 @@ describe("init in a repository of config files", () => {
   it("plans a LAN beside a public server, and says that the flows between them are not proved", async () => {
     write({ ...TWO, "c/netplan.yaml": fixed("203.0.113.2/24", "203.0.113.1") });
     expect((await run("init")).stdout).toContain("Flows to other sites stay unknown");
-    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved[\s\S]*Traffic beyond/);
+    expect((await run("plan --change change.example.yaml")).stdout).toMatch(/^Proved[\s\S]*traffic beyond/);
   });
 
   it("says where a renamed main file belongs", async () => {

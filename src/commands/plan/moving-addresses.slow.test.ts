@@ -29,6 +29,7 @@ const OF_API = kubeVip(`address=${VIP}`, "vip_arp");
 const HELD = { s2: [`addr add ${SHOP}/32 dev eth0`] };
 
 interface Site {
+  readonly accept?: string;
   /** What the cluster has reported; missing if it was not asked. */
   readonly pools?: string;
   readonly hasVip?: true;
@@ -40,7 +41,7 @@ interface Site {
 }
 
 /** For a cluster whose router has files too. No client is connected. */
-function plan(entry: string, { pools, hasVip, ofCluster = "", since, files }: Site): PlanResult {
+function plan(entry: string, { pools, hasVip, ofCluster = "", since, files, accept = "" }: Site): PlanResult {
   const cluster = controlPlane({
     settings: onServers("disable: [servicelb]\n"),
     ofCluster: hasVip ? `vip: ${VIP}` : ofCluster,
@@ -56,7 +57,7 @@ function plan(entry: string, { pools, hasVip, ofCluster = "", since, files }: Si
     ...cluster,
     ...files,
     "s3/eth0.network": cluster["./s3.network"] ?? "",
-    "pointsman.yaml": fleet,
+    "pointsman.yaml": `${fleet}\naccept: [${accept}]\n`,
     "gw.network": "[Match]\nName=lan\n[Network]\nAddress=10.0.0.1/24\n",
     "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n`,
     ...(pools !== undefined && { "state/hosts/s1/pools.yaml": pools }),
@@ -84,7 +85,10 @@ function standingOf({ objections }: PlanResult): readonly string[] {
 
 describe("A node's single address that no file states", () => {
   it.each([
-    ["damaged", { pools: "kind: IPAddressPool\nspec: [" }],
+    [
+      "damaged, and that is accepted",
+      { pools: "kind: IPAddressPool\nspec: [", accept: "not-read:pools:hosts/s1/pools.yaml" },
+    ],
     ["missing", {}],
   ])("is never added if the pools are %s", (_, site) => {
     const commands = commandsOf(storedPlan(plan("renumber: { s2: 10.0.0.32 }", { ...site, since: HELD })));
@@ -177,12 +181,12 @@ describe("A new subnet", () => {
   });
 
   it("does not ask the operator to give a Service its new address", () => {
-    const service = (name: string, ip: string): ScannedPlace => ({
+    const service = (name: string, key: string, ip: string): ScannedPlace => ({
       place: `Service default/${name}`,
       isOfCluster: true,
-      lines: [{ kind: "service", key: "ip", addresses: [ip] }],
+      lines: [{ kind: "service", key, addresses: [ip] }],
     });
-    const files = scanOf("s1", service("shop", SHOP), service("other", "10.0.0.12"));
+    const files = scanOf("s1", service("shop", "ip", SHOP), service("other", "externalIPs", "10.0.0.12"));
     const { caveats } = plan(`hosts: all, ${RENUMBER}`, { pools: METALLB, files });
     expect(caveats.flatMap(({ pins }) => pins?.places ?? []).map(({ place }) => place)).toEqual([
       "Service default/other",

@@ -1,4 +1,4 @@
-import { isDescribedByFacts, memoized, networkOf, roleOf } from "#model/index.js";
+import { type Host, isDescribedByFacts, memoized, networkOf, roleOf } from "#model/index.js";
 import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { findRetiredFlows } from "#plan/planner/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
@@ -135,11 +135,14 @@ function findDetour({ sides, before, after }: Compared): Harm | null {
 }
 
 /** `init` gives a device the gateway that its own packets take. A VPN box has one too, and need not pass others' packets on to it. */
-function findGuessedRouter({ sides: { after: side }, before, after }: Compared): Harm | null {
+function findGuessedRouter({ sides: { after: side, networks }, before, after }: Compared): Harm | null {
+  const isGuessed = (host: Host): boolean =>
+    isDescribedByFacts(host) &&
+    !networks.after.fleet?.hosts.some(({ id, device }) => id === host.id && device?.isStatedByChange);
   const back = after.transfers.find(
     ({ host, link, nextHop, packet: { destination } }) =>
       nextHop !== destination &&
-      isDescribedByFacts(stateIn(side.world, host).host) &&
+      isGuessed(stateIn(side.world, host).host) &&
       longestRoute(side.world, host, destination) === 0 &&
       before.transfers.every((each) => each.host !== host) &&
       after.transfers.some(
