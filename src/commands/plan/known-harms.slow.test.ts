@@ -38,6 +38,23 @@ describe("An unknown verdict", () => {
 });
 
 it.each([
+  ["10.78.0.0/24", "", "proved"],
+  ["10.78.0.0/24", "10.78.0.10:/a /a nfs\n", "refused"],
+  ["10.20.0.0/16", "", "refused"],
+  ["203.0.113.0/24", "", "refused"],
+])(
+  "Where another host routes %s, a new `unreachable` route for it, with the mounts %j, is %s",
+  (range, mounts, kind) => {
+    const files = writeSite(eth0(), eth0(`up ip route add unreachable ${range} metric 4000;`), {
+      files: [{ "a/etc/fstab": mounts }],
+    });
+    const routed = `${files["after/b/etc/network/interfaces"]}up ip route add ${range} via 10.0.0.4\n`;
+    const { outcome, objections } = planFiles({ ...files, "after/b/etc/network/interfaces": routed });
+    expect(objections.length > 0 ? "refused" : outcome.kind).toBe(kind);
+  },
+);
+
+it.each([
   ["tcp dport 8096 drop", ["the program that listens at `10.0.0.11`"]],
   ["tcp dport 8097 drop", []],
   ["udp dport 8096 drop", []],

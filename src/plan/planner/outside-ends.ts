@@ -6,8 +6,9 @@ import {
   isMereDoubt,
   memoized,
   ownedPart,
+  type Route,
 } from "#model/index.js";
-import { contains, type Ip, isIPv6 } from "#model/ip/index.js";
+import { contains, type Ip, isIPv6, isPrivateIp } from "#model/ip/index.js";
 import {
   evaluateExits,
   evaluateFlow,
@@ -65,10 +66,30 @@ function exitsAtEnds({ before, after }: Worlds, key: FlowKey, onlyExit: OnlyExit
   return {
     before: old,
     after: next,
-    losesRoute: missesPods || (isRouted && !after.every((world) => hasRoute(world, key))),
+    losesRoute:
+      missesPods ||
+      (isRouted && !after.every((world) => hasRoute(world, key) || isSetAside(before, world, key))),
     losesReplies: isIPv6(key.to) && after.some((world) => losesReplies(before, world, key)),
     getsFiltered: isRouted && after.some((world) => isFilteredOut(world, key)) && !isFilteredOut(before, key),
   };
+}
+
+/**
+ * Whether a route of the sender, such as a `blackhole`, sets aside a private range that only default routes covered. Nothing shows that
+ * such a range exists. The comparison of packets finds the uses in it.
+ */
+function isSetAside(before: World, after: World, { host, to }: FlowKey): boolean {
+  const listOwnRoutes = (each: World["hosts"][number] | undefined): readonly Route[] =>
+    each?.stages[0]?.host.routes.filter(
+      ({ destination }) => destination.length > 1 && contains(destination, to),
+    ) ?? [];
+  return (
+    isPrivateIp(to) &&
+    listOwnRoutes(after.hosts[host]).some(({ type }) =>
+      ["blackhole", "unreachable", "prohibit"].includes(type),
+    ) &&
+    before.hosts.every((each) => listOwnRoutes(each).length === 0)
+  );
 }
 
 /** Adding an address is enough for that: the longest matching prefix wins; RFC 6724, 5. */
