@@ -7,7 +7,7 @@ export interface UnprovedPart {
   readonly rest: "optional" | "required" | "unknown";
   /** What guarded steps for it would lead to. `idle`: they have nothing to write or run. */
   readonly guarding: "guarded" | "refused" | "unguardable" | "idle";
-  /** `--guarded` was passed, or a change file asks for guarded work. */
+  /** The rest is work of a known kind, or the operator has asked for guarded steps. */
   readonly mayGuard: boolean;
 }
 

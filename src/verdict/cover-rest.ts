@@ -1,6 +1,5 @@
 import { distinctBy } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import { SYSCTL_FILES } from "#plan/activation/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
 import {
@@ -15,6 +14,7 @@ import type { OpenedChange } from "#simulate/boot/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
+import { isKnownWork } from "./known-work.js";
 import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
 import { listWaived } from "./objection.js";
@@ -38,7 +38,8 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "
   const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
   if (rest === null) return withFile(request, plain);
   const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
-  const mayGuard = request.guarded === true || isAskedFor(whole, plain) || isOnlySysctls(whole, plain, loose);
+  const mayGuard =
+    isAskedFor(whole) || isKnownWork({ ...whole, objections: plain.objections }, loose, guarding);
   const verdict = choose({ rest, guarding: guarding.kind, mayGuard });
   // What is certain of the target does not wait for `--guarded`.
   const isTargetRefused = guarding.kind === "refused" && guarding.part.after === whole.after;
@@ -84,30 +85,9 @@ export function changesPools(ends: OpenedChange): boolean {
   return !changes.ok || changes.value.length > 0;
 }
 
-/** Whether a change file asks for guarded work, so that no option is needed. */
-function isAskedFor(ends: SearchedChange, { outcome }: Omit<DecidedChange, "file">): boolean {
-  return (
-    ends.isWorkRequested ||
-    (hasFile(ends.outcome) && ends.editsRules) ||
-    (hasFile(outcome) && (ends.renumbered.length > 0 || findMovedVips(ends).length > 0))
-  );
-}
-
-/** An edited sysctl file gets the same steps as `sysctls` in a change file, so it needs no option either. */
-function isOnlySysctls(
-  { outcome, lines }: SearchedChange,
-  { objections }: Omit<DecidedChange, "file">,
-  loose: GuardedChange["loose"],
-): boolean {
-  const ofFiles = [...loose.values()].flat().map(({ at }) => SYSCTL_FILES.test(at));
-  const all = [...ofFiles, ...lines.unmodelled.map(({ dialect }) => dialect === "sysctl")];
-  const rows = [UNMODELLED_FILE, "unmodelled-lines", "only-settings"];
-  return (
-    hasFile(outcome) &&
-    all.length > 0 &&
-    all.every(Boolean) &&
-    objections.every(({ row, isWaived }) => isWaived || rows.includes(row))
-  );
+/** Whether the operator asks for guarded steps, by the option or in a change file, and so takes on what Pointsman cannot tell. */
+function isAskedFor({ request, isWorkRequested, editsRules, outcome }: SearchedChange): boolean {
+  return request.guarded === true || isWorkRequested || (editsRules && hasFile(outcome));
 }
 
 /** The changed files that no reader reads, or else a change to what a cluster announces; null if there is neither. */

@@ -37,11 +37,18 @@ import { hasFile, placeEnds } from "./request.js";
 import { searchChange } from "./search-change.js";
 import type { SearchedChange } from "./stages.js";
 
+/** The part of a change that is left to the proof. */
+interface Part {
+  readonly part: SearchedChange;
+  /** The hosts that it leaves out. */
+  readonly held: readonly HostId[];
+}
+
 /** The result of trying to guard what is not proved. */
 export type Guarding =
-  | { readonly kind: "guarded"; readonly part: SearchedChange; readonly work: PlannedWork }
+  | (Part & { readonly kind: "guarded"; readonly work: PlannedWork })
   /** The known part of the change is harmful. */
-  | { readonly kind: "refused"; readonly part: SearchedChange }
+  | (Part & { readonly kind: "refused" })
   | { readonly kind: "unguardable"; readonly obstacle: Obstacle }
   /** There is nothing to write or run. */
   | { readonly kind: "idle" };
@@ -50,14 +57,15 @@ export type Guarding =
 export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]): Guarding {
   const { before, after, intent } = whole;
   if (before.tree === null || after.tree === null) return { kind: "idle" };
-  const part = findProvedPart(whole);
-  if (!part.ok) return part.error;
-  const { outcome, packets, lines } = part.value;
+  const found = findProvedPart(whole);
+  if (!found.ok) return found.error;
+  const { part, held } = found.value;
+  const { outcome, packets, lines } = part;
   const change = {
     ...whole,
     loose,
     display: whole.request.ports.display,
-    proved: part.value.after,
+    proved: part.after,
     isLive: outcome.kind === "proved" && outcome.strategy === "live",
     restarted: findRestarted(outcome.kind === "proved" ? outcome.change.changes : []),
     rules: findChangedRules(whole),
@@ -76,12 +84,12 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
     ({ dialect, hosts, file }) => isWrittenFormat(dialect) || !names.settled.has(`${hosts[0]} ${file}`),
   );
   const proved = {
-    ...part.value,
+    ...part,
     outcome: placed.outcome,
     lines: { ...lines, dns },
     guardedSteps: placed.work.steps,
   };
-  return { kind: "guarded", part: proved, work: placed.work };
+  return { kind: "guarded", part: proved, held, work: placed.work };
 }
 
 const NOT_FIRST: Obstacle = {
@@ -104,20 +112,20 @@ function findChangedRules({ before, after }: SearchedChange): GuardedChange["rul
   return new Map(differences.toReversed().map(({ host, source }) => [host, source.file]));
 }
 
-function findProvedPart(whole: SearchedChange): Result<SearchedChange, Guarding> {
+function findProvedPart(whole: SearchedChange): Result<Part, Guarding> {
   const { before, after, measured, outcome } = whole;
   // The target has no pod network in the model, so a survey would find every pod lost.
   if (findNewWireguard(before, after) !== null) return holdMoreHosts(whole, [...after.snapshot.hosts.keys()]);
   const ends = { before: before.snapshot, after: after.snapshot };
   const survey = hasFile(outcome) ? null : surveyUnknown({ ...whole.intent, ...ends, measured });
-  if (survey?.refusal) return err({ kind: "refused", part: { ...whole, outcome: survey.refusal } });
+  if (survey?.refusal) return err({ kind: "refused", part: { ...whole, outcome: survey.refusal }, held: [] });
   const ruled = raiseToRules(whole);
-  if (ruled.outcome.kind === "refused") return err({ kind: "refused", part: ruled });
-  return isProved(ruled) ? ok(ruled) : holdMoreHosts(ruled, survey?.hosts ?? []);
+  if (ruled.outcome.kind === "refused") return err({ kind: "refused", part: ruled, held: [] });
+  return isProved(ruled) ? ok({ part: ruled, held: [] }) : holdMoreHosts(ruled, survey?.hosts ?? []);
 }
 
 /** Leaves out more and more hosts until the rest is proved, first those that are known to be unprovable. */
-function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Result<SearchedChange, Guarding> {
+function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Result<Part, Guarding> {
   const misled = new Set(findMisledHosts(whole));
   const choices = [
     misled,
@@ -129,10 +137,14 @@ function holdMoreHosts(whole: SearchedChange, suspects: readonly HostId[]): Resu
     if (!rest.ok) return err({ kind: "unguardable", obstacle: { message: rest.error.message, hint: "" } });
     const searched = searchChange(whole.request, keepOpen(rest.value));
     const part = { ...searched, objections: [...listWaived(whole), ...searched.objections] };
-    if (isProved(part)) return ok(part);
-    if (part.outcome.kind === "impossible") return err({ kind: "refused", part });
+    if (isProved(part)) return ok({ part, held });
+    if (part.outcome.kind === "impossible") return err({ kind: "refused", part, held });
     if (part.outcome.kind === "refused")
-      return err({ kind: "refused", part: { ...part, outcome: blameOrder(part.outcome, held, whole) } });
+      return err({
+        kind: "refused",
+        part: { ...part, outcome: blameOrder(part.outcome, held, whole) },
+        held,
+      });
   }
   const message = "Part of what is unknown is in no file that a guarded step can write.";
   return err({ kind: "unguardable", obstacle: { message, hint: "Change cables and devices separately." } });

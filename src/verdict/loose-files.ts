@@ -1,6 +1,6 @@
 import type { HostId } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
-import type { Caveat } from "#plan/file/index.js";
+import type { Caveat, GuardedStep } from "#plan/file/index.js";
 import {
   findLooseFiles,
   type GuardedChange,
@@ -64,14 +64,20 @@ export function findMissedFiles(
   return new Map(missed.map(([host, files]) => [host, files.map(({ path }) => path)]));
 }
 
-/** Names the changed files of hosts that do not stop a proved plan, and that it does not write either. */
-export function findUnwrittenFiles(ends: OpenedChange): readonly Caveat[] {
-  const placed = placeLooseFiles(ends, "all");
-  const paths = [...placed.keys()];
+/** Names the changed files of hosts that do not stop a plan, and that it does not write either. */
+export function findUnwrittenFiles(
+  ends: OpenedChange,
+  steps: readonly GuardedStep[] = [],
+): readonly Caveat[] {
+  const written = new Set(steps.flatMap(({ host, files }) => files.map(({ at }) => `${host} ${at}`)));
+  const placed = [...placeLooseFiles(ends, "all")].filter(
+    ([, places]) => !places.some(({ host, at }) => written.has(`${host} ${at}`)),
+  );
+  const paths = placed.map(([path]) => path);
   if (paths.length === 0) return [];
   const hosts = new Map(ends.after.fleet?.hosts.map((host) => [host.id, host]));
   // The files may be too large to read, and their places decide first.
-  const [obstacle] = [...placed].flatMap(([path, places]) =>
+  const [obstacle] = placed.flatMap(([path, places]) =>
     places.flatMap(({ host: id, at }) => {
       const host = hosts.get(id);
       return (host && (refuseHost(host) ?? refuseFile(host, { at, path, text: null }))) ?? [];

@@ -26,10 +26,12 @@ export function stopAtLostUses({ accepted = [] }: WaiverOptions, result: Decided
     })),
     ...objectBy(open, buildShortestName(open)),
   ];
-  if (open.length === 0 || result.file === null) return { ...result, objections };
+  // `--guarded` would only lead to this refusal.
+  const { isGuardable, ...rest } = result;
+  if (open.length === 0 || (result.file === null && isGuardable !== true)) return { ...result, objections };
   // A refusal says what stands in the way, and nothing of the steps that it does not take.
   const caveats = result.caveats.filter(({ uses = [] }) => uses.some(isCertain));
-  return { ...result, objections, caveats, outcome: named(ROW, refused(WHY)), file: null };
+  return { ...rest, objections, caveats, outcome: named(ROW, refused(WHY)), file: null };
 }
 
 /** Whether the operator has accepted the loss of a use, by any of its names. */

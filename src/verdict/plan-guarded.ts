@@ -14,6 +14,7 @@ import {
 import { findGuardedGaps } from "#plan/review/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import type { Guarding } from "./guard-change.js";
+import { findUnwrittenFiles } from "./loose-files.js";
 import { type DecidedChange, hasFile, placeEnds } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { settleQuorums } from "./settle-plan.js";
@@ -37,6 +38,7 @@ export function planGuarded(
   const pins = proved.caveats.some(({ kind }) => kind === "pins") ? [] : findPinCaveats(placed, openScans);
   const caveats = [
     ...explainMissingProof(whole),
+    ...(request.guarded === true ? [] : findUnwrittenFiles(whole, steps)),
     ...findBootEffects(steps),
     ...work.caveats,
     ...listWholeCaveats(whole),
@@ -67,7 +69,7 @@ export function planGuarded(
   return { ...result, outcome, whole, file: request.ports.store(result, written) };
 }
 
-/** Whoever passes `--guarded` has seen the reason. A change file needs no option, so its plan gives it. */
+/** Whoever passes `--guarded` has seen the reason. A plan that needs no option gives it. */
 function explainMissingProof({ request, outcome }: SearchedChange): readonly Caveat[] {
   if (request.guarded === true) return [];
   if (outcome.kind === "gave-up")

@@ -79,16 +79,20 @@ function compareUnderNewRules(
   change: OpenedChange,
   intent: PlanIntent,
   uses: Search["uses"],
-): PacketComparison | null {
+): SearchedChange["underNewRules"] {
   const loaded = loadChangedRules(change);
   if (loaded === null) return null;
-  const packets = withoutDoubts(comparePackets(loaded, intent, uses));
+  const all = comparePackets(loaded, intent, uses);
+  const packets = withoutDoubts(all);
+  const hasDoubts =
+    !all.isComplete ||
+    all.losses.some(({ harm }) => harm.kind === "unmodelled" || harm.kind === "no-way-back");
   const losses = packets.losses.filter(({ host, owner, to, harm, ports, exchanges }) => {
     const link = exchanges.after.incoming;
     if (harm.kind !== "dropped" || ports === null || host !== owner || link === undefined) return true;
     return !isAdmittedBeforeUfw(change.after, { host, link, family: familyOf(to.sample) });
   });
-  return { ...packets, losses: losses.map((loss) => nameClosedPort(loss, change, intent)) };
+  return { ...packets, hasDoubts, losses: losses.map((loss) => nameClosedPort(loss, change, intent)) };
 }
 
 /** A cluster's port that closes is one loss, whichever nodes, pods and connections show it. */

@@ -26,8 +26,8 @@ export interface SearchedChange extends OrderedChange {
   /** As read. */
   readonly opened: OpenedChange;
   readonly lines: AccountedLines;
-  /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. */
-  readonly underNewRules: PacketComparison | null;
+  /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. `hasDoubts`: for some, that is unknown. */
+  readonly underNewRules: (PacketComparison & { readonly hasDoubts: boolean }) | null;
   /** Only in the proved part of a guarded plan: the guarded steps. */
   readonly guardedSteps?: readonly GuardedStep[];
 }

@@ -51,7 +51,7 @@ describe("A change of a leased link, from a snapshot", () => {
     "does not prove the end of the lease for %s",
     (address) => {
       const said = change("dhcp4: true", `addresses: [${address}], ${GATEWAY}`, ["10.0.0.12/24"], [LEASED]);
-      expect(JSON.parse(said)).toMatchObject({ kind: "unknown" });
+      expect(JSON.parse(said)).toMatchObject({ kind: "guarded" });
     },
   );
 
@@ -60,7 +60,7 @@ describe("A change of a leased link, from a snapshot", () => {
     const stated = "{to: default, via: 10.0.0.1, metric: 100}, {to: 10.9.0.0/16, via: 10.0.0.2, metric: 100}";
     const is = `addresses: [10.0.0.12/24], routes: [${stated}]`;
     const said = change("dhcp4: true", is, ["10.0.0.12/24"], routes);
-    expect(JSON.parse(said)).toMatchObject({ kind: "unknown" });
+    expect(JSON.parse(said)).toMatchObject({ kind: "guarded" });
   });
 
   it("removes an address that is only in the old files", () => {

@@ -191,8 +191,7 @@ describe("Between two config directories", () => {
 
   it("a replaced source is added first, and the runbook has both texts", async () => {
     const folder = saveMoved(zone("trusted", PODS, source("10.1.0.0/24")));
-    expect((await plan(folder, "--to next")).result).toBe("unknown");
-    await plan(folder, "--to next --guarded --runbook runbook.md");
+    expect((await plan(folder, "--to next --runbook runbook.md")).result).toBe("guarded");
     const texts = readFileSync(join(folder, "runbook.md"), "utf8").match(
       /# The new \S*trusted.xml.*?<\/zone>/gs,
     );

@@ -352,11 +352,39 @@ describe.each(["files", "live state"])("An edit, planned from %s", (start) => {
     return { ...made, plan: (options = "") => made.plan(`${from} ${options}`) };
   };
 
-  it.each<[string, Files, string, Files?]>([
+  const TUNNEL = { "a2/etc/wireguard/wg0.conf": "[Interface]\n" };
+
+  const expectGuarded = async ({ plan, run }: ReturnType<typeof open>, options: string, tools: string) => {
+    const guarded = await plan(options);
+    expect([toolsOf(guarded), provedOf(guarded), guarded.unreadFiles]).toEqual([[tools], [], undefined]);
+    expect(JSON.stringify(guarded)).not.toContain("hunter2");
+    expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({
+      code: 0,
+      stdout: expect.stringMatching(/^Guarded/),
+    });
+  };
+
+  it.each<[string, Files, string]>([
     ["a line that is not modelled", edited("a1", OFFLOAD), "a1 netplan"],
     ["a k3s flag", { [k3sOf("s2")]: `${k3s("s2")}kubelet-arg: [cluster-domain=lan]\n` }, "s2 k3s"],
     ["a k3s token", { [k3sOf("a1")]: k3s("a1").replace("first", "second") }, "a1 k3s"],
-    ["a file that no reader reads", { "a2/etc/wireguard/wg0.conf": "[Interface]\n" }, "a2 wg-quick"],
+    [
+      "a network file that no reader reads",
+      { "a2/etc/systemd/network/9.network": "[Match]\nName=e9\n" },
+      "a2 networkd",
+    ],
+  ])("needs --guarded for %s", async (_, next, tools) => {
+    const made = open(next);
+    expect(await made.plan()).toMatchObject({
+      result: "unknown",
+      isGuardable: true,
+      why: expect.stringContaining("--guarded"),
+    });
+    await expectGuarded(made, "--guarded", tools);
+  });
+
+  it.each<[string, Files, string, Files?]>([
+    ["another program's file", TUNNEL, "a2 wg-quick"],
     ["the removal of such a file", {}, "a2 keepalived", { "a2/etc/keepalived/keepalived.conf": "\n" }],
     ["a static address that becomes a lease", LEASED, "a1 netplan,k3s"],
     [
@@ -365,20 +393,28 @@ describe.each(["files", "live state"])("An edit, planned from %s", (start) => {
       "a1 netplan,k3s",
       LEASED,
     ],
-  ])("needs --guarded for %s", async (_, next, tools, now = {}) => {
-    const { plan, run } = open(next, now);
-    expect(await plan()).toMatchObject({
-      result: "unknown",
-      isGuardable: true,
-      why: expect.stringContaining("--guarded"),
-    });
-    const guarded = await plan("--guarded");
-    expect([toolsOf(guarded), provedOf(guarded), guarded.unreadFiles]).toEqual([[tools], [], undefined]);
-    expect(JSON.stringify(guarded)).not.toContain("hunter2");
-    expect(await run("prove plan.json --fleet pointsman.yaml")).toMatchObject({
-      code: 0,
-      stdout: expect.stringMatching(/^Guarded/),
-    });
+  ])("guards %s without the option", (_, next, tools, now = {}) => expectGuarded(open(next, now), "", tools));
+
+  it.each([TUNNEL, LEASED])(
+    "needs --guarded for a line that is not modelled, whatever else is guarded",
+    async (known) => {
+      expect(await open({ ...known, ...edited("a3", OFFLOAD) }).plan()).toMatchObject({
+        result: "unknown",
+        isGuardable: true,
+      });
+    },
+  );
+
+  it("names a new file that its guarded steps leave out", async () => {
+    const { result, caveats = [] } = await open({
+      ...edited("a3", ROUTE),
+      ...TUNNEL,
+      "a1/etc/cron.d/site": "x\n",
+    }).plan();
+    expect([result, caveats.flatMap(({ notCovered }) => notCovered ?? [])]).toEqual([
+      "guarded",
+      ["`a1/etc/cron.d/site`"],
+    ]);
   });
 
   it("keeps the proved phases of the same change", async () => {

@@ -96,7 +96,7 @@ describe("Next to a proved change, a file that no known tool activates", () => {
 
 describe("An unknown result", () => {
   it.each([
-    ["on `nd`.", edited("nd", "DHCP=ipv4", /Address.*\n.*/)],
+    ["`--guarded`", edited("nd", "NTP=10.0.0.1")],
     [
       "`activate: COMMAND`",
       { "nd/etc/systemd/network/1.link": "[Match]\nOriginalName=eth0\n[Link]\nTCPSegmentationOffload=no\n" },

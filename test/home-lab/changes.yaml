@@ -25,7 +25,6 @@ harmless:
     change: { hosts: media, dhcp: false }
     expect: { code: 0, result: guarded, notCovered: [] }
   give media a static address by hand:
-    options: [--guarded]
     edit:
       file: media/etc/NetworkManager/system-connections/wired.nmconnection
       old: |
@@ -162,7 +161,6 @@ harmless:
       }
     expect: { code: 0, result: guarded, notCovered: [] }
   close the unused port 8080 on backup by hand:
-    options: [--guarded]
     edit:
       file: backup/etc/ufw/user.rules
       old: |+
@@ -172,7 +170,6 @@ harmless:
       new: ""
     expect: { code: 0, result: guarded }
   limit ssh on backup to the lan:
-    options: [--guarded]
     edit:
       file: backup/etc/ufw/user.rules
       old: |
@@ -193,7 +190,6 @@ harmless:
     expect: { code: 3, result: unknown, notCovered: [] }
     says: tailscale0
   switch backup to bbr with a new sysctl file:
-    options: [--guarded]
     edit:
       file: backup/etc/sysctl.d/90-bbr.conf
       new: |
@@ -237,7 +233,6 @@ harmful:
     expect: { code: 3, result: refused, notCovered: [] }
     says: "apps to 192.168.20.10, port 2049"
   close the dns port on the pihole by hand:
-    options: [--guarded]
     edit:
       file: pihole/etc/ufw/user.rules
       old: |+

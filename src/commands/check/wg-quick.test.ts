@@ -72,8 +72,7 @@ it("does not prove a change of a tunnel's address", async () => {
     ...files("tls-san: a", "Address = 10.8.0.7/24", "wg0", "next/"),
   });
   const plan = "plan --fleet pointsman.yaml --from now --to next";
-  expect((await run(plan)).stdout).toMatch(/^Unknown/);
-  const { stdout } = await run(`${plan} --guarded`);
+  const { stdout } = await run(plan);
   expect(stdout).toMatch(/^Guarded/);
   expect(stdout).not.toContain(KEY);
 });

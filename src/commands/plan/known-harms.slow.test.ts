@@ -20,21 +20,37 @@ describe("An unknown verdict", () => {
     renderNoPlanText(viewNoPlan({ fleet: "pointsman.yaml" }, result)).replace(/\n +/g, " ");
 
   it.each([
-    ["10.0.0.62/24", /^Unknown: .*\nNo longer reachable: 10.0.0.61 \(\S*before\/b\/etc\/fstab:1`?\)/],
+    ["10.0.0.62/24", /^Refused: .*\nNo longer reachable: 10.0.0.61 \(\S*before\/b\/etc\/fstab:1`?\)/],
     ["10.0.0.61/24", /^Unknown: /],
-  ])("starts with what is known to be lost: if only %s stays, %s", (kept, verdict) => {
+  ])("gives way to a known loss: if only %s stays, %s", (kept, verdict) => {
     const result = planSite(
       eth0(spare("10.0.0.61/24") + spare("10.0.0.62/24")),
       eth0(`up ethtool -K eth0 tso off;${spare(kept)}`),
-      { files: [{ "b/etc/fstab": "10.0.0.61:/data /data nfs defaults 0 0\n" }] },
+      { files: [{ "b/etc/fstab": "10.0.0.61:/data /data nfs defaults 0 0\n" }], accepted: [] },
     );
     expect(textOf(result)).toMatch(verdict);
   });
 
   it("names an unused port that is closed in its second line", () => {
-    const result = planSite(eth0(), eth0(), { rules: ["", input("tcp dport 81 drop")], guarded: false });
+    const tuned = eth0("up ethtool -K eth0 tso off;");
+    const result = planSite(eth0(), tuned, { rules: ["", input("tcp dport 81 drop")], guarded: false });
     expect(textOf(result)).toMatch(/^Unknown: .*\nNo longer reachable: tcp\/81 at 10.0.0.11 /);
   });
+});
+
+it.each([
+  ["tcp dport 81 drop", "guarded"],
+  ["ip saddr 10.0.0.61 drop", "refused"],
+  ["tcp dport 81 limit rate over 5/second drop", "unknown"],
+])("Without `--guarded`, the new rule `%s` is %s", (rule, kind) => {
+  const files = [{ "a/etc/fstab": "10.0.0.61:/data /data nfs defaults 0 0\n" }] as const;
+  const { outcome } = planSite(eth0(), eth0(), {
+    rules: ["", input(rule)],
+    files,
+    guarded: false,
+    accepted: [],
+  });
+  expect(outcome.kind).toBe(kind);
 });
 
 it.each([

@@ -130,9 +130,7 @@ describe("Rules that differ", () => {
 
   it("are detected if they are IPv6 rules", async () => {
     const young = withOpenwrt(ZONES + uci("rule src=wan family=ipv6 target=ACCEPT"));
-    expect((await between(withOpenwrt(ZONES), young, TREES)).stdout).toMatch(
-      wrapped("firewall rules change on `r`"),
-    );
+    expect((await between(withOpenwrt(ZONES), young, TREES)).stdout).toMatch(/^Guarded.*fw4 reload/s);
   });
 
   it("are refused where the next boot of a live host would close a port of the cluster", async () => {

@@ -35,6 +35,12 @@ export function findActivations({ os, files }: ChangedHost): FoundActivations {
   };
 }
 
+/** Whether the file at a path can set the interfaces, addresses or routes of a host or its node. */
+export function configuresNetwork(at: string): boolean {
+  const tools = [...NETWORK_TOOLS, OPENWRT_NETWORK, KUBERNETES];
+  return tools.some(([paths]) => paths.test(at)) && !/\/rancher\/[^/]+\/registries\.ya?ml$/.test(at);
+}
+
 type Tool = readonly [
   paths: RegExp,
   build: (files: readonly ActivatedFile[]) => Activation | readonly Activation[],
@@ -48,8 +54,9 @@ const KUBERNETES: Tool = [
   kubernetes,
 ];
 
-/** Interfaces come first, because sysctls and rules name them. Services come last, because they need all the rest. */
-const SYSTEMD_TOOLS: readonly Tool[] = [
+const OPENWRT_NETWORK: Tool = [/^\/etc\/config\/network$/, () => UCI_NETWORK];
+
+const NETWORK_TOOLS: readonly Tool[] = [
   [/^\/etc\/netplan\/[^/]+\.yaml$/, netplan, findIgnoredOptions],
   [
     /^\/etc\/systemd\/(network\/[^/]+\.(network|netdev)|networkd\.conf)(\.d\/[^/]+\.conf)?$/,
@@ -59,6 +66,11 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
   [/^\/etc\/NetworkManager\/(NetworkManager|conf\.d\/[^/]+)\.conf$/, () => NETWORKMANAGER_SETTINGS],
   [/^\/etc\/NetworkManager\/system-connections\/[^/]+$/, profiles],
   [/^\/etc\/network\/interfaces(\.d\/[^/]+)?$/, ifupdown],
+];
+
+/** Interfaces come first, because sysctls and rules name them. Services come last, because they need all the rest. */
+const SYSTEMD_TOOLS: readonly Tool[] = [
+  ...NETWORK_TOOLS,
   [/^\/etc\/systemd\/resolved\.conf(\.d\/[^/]+\.conf)?$/, resolved],
   [/^\/etc\/resolv\.conf$/, () => RESOLVER_FILES],
   [/^\/etc\/hosts$/, () => HOSTS_FILE],
@@ -78,7 +90,7 @@ const TOOLS_OF: Partial<Record<OperatingSystem, readonly Tool[]>> = {
   // Its other files come from the store.
   nixos: [KUBERNETES],
   openwrt: [
-    [/^\/etc\/config\/network$/, () => UCI_NETWORK],
+    OPENWRT_NETWORK,
     [SYSCTL_FILES, busyboxSysctl, findBadLines],
     [/^\/etc\/(config\/firewall|nftables\.d\/[^/]+\.nft)$/, () => FW4],
     [/^\/etc\/(config\/dhcp|hosts)$/, () => UCI_DHCP],

@@ -7,7 +7,7 @@
  */
 
 export { explainActivation } from "./explain-activation.js";
-export { findActivations } from "./find-activations.js";
+export { configuresNetwork, findActivations } from "./find-activations.js";
 export { firewalld, whileRunning } from "./firewalls.js";
 export { AGENT_RESTART, EXPECT_WIREGUARD, REMOVE_VXLAN, SEND_BY_WIREGUARD } from "./flannel.js";
 export { copyKubeVip, retireKubeVip } from "./kube-vip.js";
@@ -15,7 +15,7 @@ export { changeObjects, type ObjectChange } from "./kubectl.js";
 export { RESTART_DNSMASQ, releaseServers, restartCoreDns, type ServerSwap, swapServers } from "./names.js";
 export { NIXOS_ACTIVATION } from "./nixos.js";
 export { startKeepalived } from "./services.js";
-export { removesSysctl, SYSCTL_FILES } from "./sysctl.js";
+export { removesSysctl } from "./sysctl.js";
 export {
   type AddressPairs,
   copyVrrpInstance,

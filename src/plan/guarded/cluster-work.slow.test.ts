@@ -36,10 +36,8 @@ function changing(entry: string, given: ControlPlane = {}, tree = "before"): Fil
 }
 
 describe("A change to an address pool", () => {
-  it.each(Object.entries(POOLS))("of %s is unknown, or one guarded step on a server", (_, pool) => {
-    const files = withManifests(pool(FROM), pool(TO));
-    expect(planFiles(files)).toMatchObject({ outcome: { kind: "unknown" }, isGuardable: true });
-    const result = planGuarded(files);
+  it.each(Object.entries(POOLS))("of %s is one guarded step on a server, without an option", (_, pool) => {
+    const result = planFiles(withManifests(pool(FROM), pool(TO)));
     expect([passesOf(result), result.file?.unreadFiles]).toEqual([["pools s1"], undefined]);
   });
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { planFiles } from "../../../test/builders/plan-files.js";
-import { onBothSides } from "../../../test/builders/small-site.js";
+import { lanStanzas, onBothSides, smallSite } from "../../../test/builders/small-site.js";
 import { findLooseFiles } from "./places.js";
 
 const NETPLAN = "/etc/netplan/lan.yaml";
@@ -44,5 +44,20 @@ it.each<[string, string[], string, string[]]>([
     [`after/${path}`]: "network: {}\n",
   });
   expect([...findLooseFiles(planned.change, "all").values()].flat().map(({ at }) => at)).toEqual(places);
-  expect(planned.outcome.kind).toBe(places.length > 0 ? "unknown" : "nothing-to-do");
+  const kind = places.includes("/etc/nftables.conf") ? "guarded" : "unknown";
+  expect(planned.outcome.kind).toBe(places.length > 0 ? kind : "nothing-to-do");
+});
+
+it.each([
+  ["fstab", "/dev/a / ext4\n#/dev/b /b ext4\n", "\n  # root\n/dev/a / ext4\n", "nothing-to-do"],
+  ["fstab", "/dev/a / ext4\n#/dev/b /b ext4\n", "/dev/a / ext4\n/dev/b /b ext4\n", "unknown"],
+  ["exports", "/srv a \\\n b\n", "/srv a \\\n\n b\n", "unknown"],
+  ["sudoers", "#includedir /etc/sudoers.d\n", "\n", "unknown"],
+])("An edit of /etc/%s from %j to %j is %s", (name, old, text, kind) => {
+  const { outcome } = planFiles({
+    ...smallSite("ifupdown", lanStanzas(5), lanStanzas(5)),
+    [`before/h/etc/${name}`]: old,
+    [`after/h/etc/${name}`]: text,
+  });
+  expect(outcome.kind).toBe(kind);
 });

@@ -19,6 +19,7 @@ import { listHostFiles } from "#plan/file/index.js";
 import { listUnreadPaths } from "#plan/review/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { hasTool } from "./choose-activations.js";
+import { hasComments, isSameButForComments } from "./comments.js";
 
 /** Where the config directory has a copy of a host's file, or where a reader would find a new one; otherwise null. */
 export function findPathInTree(
@@ -87,8 +88,14 @@ export function placeLooseFiles(
     const read = attempt(() => ok(readOriginal(path)));
     return read.ok && read.value === null;
   };
+  const isReworded = (path: string): boolean => {
+    if (!ofEdited(path).every(({ at }) => hasComments(at))) return false;
+    const read = attempt(() => ok([start.read(path), readOriginal(path)] as const));
+    const [old, text] = read.ok ? read.value : [null, null];
+    return old !== null && text !== null && isSameButForComments(old, text);
+  };
   // `edit -o` leaves binary files out of its copy.
-  const changed = paths.filter((path) => !isGone(path) || isText(start, path));
+  const changed = paths.filter((path) => (!isGone(path) || isText(start, path)) && !isReworded(path));
   return new Map(changed.map((path) => [path, ofEdited(path)]));
 }
 

@@ -130,6 +130,7 @@ describe("A plan behind a router that advertises", () => {
     [{}, { sysctls: "net.ipv6.conf.all.forwarding=1" }, "net.ipv6.conf.all.forwarding"],
     [{}, { gw: "option ip6hint 10" }, "network.lan.ip6hint"],
   ])("reports a line that it does not carry out: %j and %j", (site, change, key) => {
-    expect(between(site, { ...site, ...change })).toMatchObject({ kind: "unknown", lines: [key] });
+    const kind = "sysctls" in change ? "guarded" : "unknown";
+    expect(between(site, { ...site, ...change })).toMatchObject({ kind, lines: [key] });
   });
 });

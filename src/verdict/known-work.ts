@@ -1,0 +1,36 @@
+import { configuresNetwork } from "#plan/activation/index.js";
+import type { GuardedChange } from "#plan/guarded/index.js";
+import { findOtherClients } from "#plan/review/index.js";
+import type { Guarding } from "./guard-change.js";
+import { UNMODELLED_FILE } from "./loose-files.js";
+import { listStanding } from "./objection.js";
+import { hasFile } from "./request.js";
+import type { SearchedChange } from "./stages.js";
+
+/** The objections that only say that a guarded step is needed. The files and lines behind them decide. */
+const OF_WORK = [UNMODELLED_FILE, "unmodelled-lines", "changed-rules", "ended-leases"];
+
+/**
+ * Whether all that the proof leaves is work of a known kind, which needs no option: firewall rules, sysctls, a DHCP client that starts or
+ * stops, pools, virtual IPs, and the files of other programs. A change that may do anything to the network is not.
+ */
+export function isKnownWork(
+  whole: SearchedChange,
+  loose: GuardedChange["loose"],
+  guarding: Guarding,
+): boolean {
+  return (
+    (hasFile(whole.outcome) || isProvedBesideClients(whole, guarding)) &&
+    listStanding(whole).every(({ row }) => OF_WORK.includes(row)) &&
+    whole.underNewRules?.hasDoubts !== true &&
+    whole.lines.unmodelled.every(({ dialect }) => dialect === "sysctl") &&
+    ![...loose.values()].flat().some(({ at }) => configuresNetwork(at))
+  );
+}
+
+/** No lease can be proved. The planner can tell the rest if it only had to leave out the hosts that turn DHCP on or off. */
+function isProvedBesideClients(whole: SearchedChange, guarding: Guarding): boolean {
+  const clients = findOtherClients(whole);
+  const held = "held" in guarding ? guarding.held : [];
+  return held.length > 0 && held.every((host) => clients.includes(host));
+}
