@@ -12,17 +12,18 @@ import { PLAIN, type TextStyle } from "./style-text.js";
 
 /** The only headlines that a verdict has, each with its colour. */
 const HEADLINES = {
-  "Proved safe": "green",
-  Proved: "yellow",
-  Guarded: "yellow",
-  "Nothing to do": "green",
-  Refused: "red",
-  Unknown: "red",
+  safe: { headline: "Proved safe", colour: "green" },
+  proved: { headline: "Proved", colour: "yellow" },
+  guarded: { headline: "Guarded", colour: "yellow" },
+  idle: { headline: "Nothing to do", colour: "green" },
+  refused: { headline: "Refused", colour: "red" },
+  unknown: { headline: "Unknown", colour: "red" },
 } as const;
 
 /** A verdict as every command and the report word it. */
 export interface WordedVerdict {
-  readonly headline: keyof typeof HEADLINES;
+  readonly headline: string;
+  readonly colour: "green" | "yellow" | "red";
   /** The rest of the first line. */
   readonly summary: string;
   /** Whatever else must be said, the worst first. */
@@ -39,25 +40,26 @@ export function wordVerdict(
   plan: Summarised | Pick<NoPlanView, "result" | "why" | "caveats">,
 ): WordedVerdict {
   if ("why" in plan) {
-    const headline = plan.result === "refused" || plan.result === "impossible" ? "Refused" : "Unknown";
-    return { headline, summary: plan.why, lines: plan.result === "impossible" ? [] : listKnownLosses(plan) };
+    const head =
+      plan.result === "refused" || plan.result === "impossible" ? HEADLINES.refused : HEADLINES.unknown;
+    return { ...head, summary: plan.why, lines: plan.result === "impossible" ? [] : listKnownLosses(plan) };
   }
   const lines = listHarms(plan);
   if (plan.result === "nothing-to-do")
-    return { headline: "Nothing to do", summary: describeNothingToDo(plan), lines };
-  if (plan.result === "guarded") return { headline: "Guarded", summary: describeGuardedSize(plan), lines };
+    return { ...HEADLINES.idle, summary: describeNothingToDo(plan), lines };
+  if (plan.result === "guarded") return { ...HEADLINES.guarded, summary: describeGuardedSize(plan), lines };
   const cost = describeCost(plan, lines);
   const summary = `${describeSize(plan)}, ${cost ?? "without downtime"}.`;
-  return { headline: cost === null ? "Proved safe" : "Proved", summary, lines };
+  return { ...(cost === null ? HEADLINES.safe : HEADLINES.proved), summary, lines };
 }
 
 /** The first line of a verdict, and then its labelled lines. */
 export function verdictLines(
-  { headline, summary, lines }: WordedVerdict,
+  { headline, colour, summary, lines }: WordedVerdict,
   style: TextStyle = PLAIN,
 ): readonly [string, ...string[]] {
   return [
-    `${style[HEADLINES[headline]](headline)}: ${summary}`,
+    `${style[colour](headline)}: ${summary}`,
     ...lines.map(({ label, text }) => `${style.yellow(`${label}:`)} ${text}`),
   ];
 }
