@@ -63,7 +63,11 @@ export interface BootStep {
 export interface StatedTunnel {
   readonly link: LinkName;
   readonly addresses: readonly Cidr[];
-  /** It may get others, from a command or a part of its file that was not read. */
+  /** What it routes: its own subnets, and those of its peers. Not a default route, which goes into a table of its own. */
+  readonly networks: readonly Prefix[];
+  /** It may carry other networks too: by such a default route, by routes that others add, or by lines that were not read. */
+  readonly mayCarryMore: boolean;
+  /** It may get other addresses, from a command or a part of its file that was not read. */
   readonly isOpen: boolean;
 }
 

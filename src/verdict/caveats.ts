@@ -8,6 +8,7 @@ import {
   describeNeededLosses,
   findFrameLosses,
   findGuessedNeighbours,
+  findOrphanedRoutes,
   withNewRules,
 } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
@@ -15,6 +16,7 @@ import { findAwakenedServers, findRemainingVips } from "#plan/guarded/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
 import {
   findDnsCaveats,
+  findDnsmasqCaveats,
   findEditedPodNetworks,
   findMeasuredCaveats,
   findNotReadCaveats,
@@ -46,6 +48,10 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
       ? describeLosses(underNewRules).map((loss) => ({ ...loss, kind: "rules" }))
       : [],
   dns: ({ outcome, lines, isGuarded }) => findDnsCaveats(outcome, lines, isGuarded),
+  dnsmasq: (change) =>
+    hasFile(change.outcome) && !change.isGuarded
+      ? findDnsmasqCaveats(change, change.lines, change.outcome.kind === "proved")
+      : [],
   awakenedDns: (change) => (change.outcome.kind === "proved" ? findAwakenedServers(change) : []),
   pins: ({ request, placed, outcome, guardedSteps = [], ...change }) =>
     findPinCaveats(
@@ -83,8 +89,10 @@ export function listLosses(change: SearchedChange): readonly Caveat[] {
   const { before, after, renumbered, intent, uses, packets, underNewRules } = change;
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   const loadRules = () => loadChangedRules(change)?.after.snapshot ?? null;
+  const judged = { before, after, renumbered, intent, losses: compared.losses, loadRules };
   return [
-    ...describeHarmedUses({ before, after, renumbered, intent, losses: compared.losses, loadRules }, uses),
+    ...findOrphanedRoutes(judged),
+    ...describeHarmedUses(judged, uses),
     ...describeLosses(compared),
     ...findFrameLosses({ before, after }, intent.invariants),
     ...findGuessedNeighbours({ before, after }),

@@ -1,4 +1,4 @@
-import { distinctBy, type Group, grouped } from "#model/index.js";
+import { distinctBy, type Group, grouped, hasRole } from "#model/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
 import { describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
 import { named, refused } from "#plan/planner/index.js";
@@ -58,22 +58,23 @@ function findObjection({ place, line }: LostUse, objections: readonly Objection[
 }
 
 function namesOf(use: LostUse): readonly string[] {
-  return [use.name, nameForAnyHost(use.name), nameOfFile(use)].filter((name) => name !== null);
+  return [use.name, nameForAnyHost(use.name), nameOfWhole(use)].filter((name) => name !== null);
 }
 
-/** The name of all that a file names, on every host, as in `file:/etc/hosts`; null if the evidence is no file. */
-function nameOfFile({ place, line }: LostUse): string | null {
-  return line === undefined ? null : `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
+/** The name of all that a file names, as in `file:/etc/hosts`, or of all pods, on every host; null for other evidence. */
+function nameOfWhole({ place, line }: LostUse): string | null {
+  if (line !== undefined) return `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
+  return hasRole(place, "pod-bridge") ? `pods:${place}` : null;
 }
 
-/** A use goes by the name of its file if that loses several things. */
+/** A use goes by the name of its file or pod network if that loses several things. */
 function buildShortestName(uses: readonly LostUse[]): (use: LostUse) => string {
   const crowded = new Set(
-    grouped(uses, nameOfFile).flatMap((same) =>
-      distinctBy(same, ({ what }) => what).length > 1 ? nameOfFile(same[0]) : [],
+    grouped(uses, nameOfWhole).flatMap((same) =>
+      distinctBy(same, ({ what }) => what).length > 1 ? nameOfWhole(same[0]) : [],
     ),
   );
-  return (use) => (crowded.has(nameOfFile(use)) ? nameOfFile(use) : null) ?? use.name;
+  return (use) => (crowded.has(nameOfWhole(use)) ? nameOfWhole(use) : null) ?? use.name;
 }
 
 function objectBy(uses: readonly LostUse[], nameOf: (use: LostUse) => string): readonly Objection[] {

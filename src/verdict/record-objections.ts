@@ -1,5 +1,5 @@
 import { distinctBy } from "#model/index.js";
-import { type Caveat, type Waiver, withWaivers } from "#plan/file/index.js";
+import { type Caveat, type LostUse, type Waiver, withWaivers } from "#plan/file/index.js";
 import { isAccepted } from "./lost-uses.js";
 import { listOwnObjections, listWaived } from "./objection.js";
 import type { DecidedChange, VerdictRequest } from "./request.js";
@@ -16,7 +16,12 @@ export function recordObjections(
   const raised =
     result.file === null ? [...listOwnObjections(result), ...result.objections] : listWaived(result);
   const objections = distinctBy(raised, ({ name }) => name);
-  if (result.file === null) return { ...result, objections };
+  if (result.file === null) {
+    const mark = (use: LostUse): LostUse =>
+      isAccepted(use, accepted, objections) ? { ...use, isAccepted: true } : use;
+    const marked = result.caveats.map((each) => (each.uses ? { ...each, uses: each.uses.map(mark) } : each));
+    return { ...result, objections, caveats: marked };
+  }
   const { caveats = [] } = result.file;
   const all: readonly Waiver[] = [
     ...objections.map(({ name, why }) => ({ name, why: ports.reword(why) })),

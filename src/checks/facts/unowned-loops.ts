@@ -4,6 +4,7 @@ import { topologyOf } from "#simulate/dataplane/index.js";
 import type { CheckInput } from "../findings/rule.js";
 import { unicastRoute } from "./flow-cause.js";
 import { forwardsOn, gatewayRoutes } from "./next-hop.js";
+import { tunnelsOf } from "./node-candidates.js";
 import { ownersFrom } from "./topology.js";
 
 /** Hosts that forward packets for an unowned address in a loop. */
@@ -75,6 +76,9 @@ function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   const route = unicastRoute(input, host.id, to);
   if (route === null || route.gateway === null || route.link === null) return null;
   if (route.destination.length === 0 && isLeftToCni(input, host, to)) return null;
+  const isNarrower = (network: Prefix): boolean =>
+    contains(network, to) && network.length > route.destination.length;
+  if (tunnelsOf(input, host).some(({ networks }) => networks.some(isNarrower))) return null;
   const topology = topologyOf(input.snapshot);
   const heard = topology.neighboursOf(host, route.link);
   if (heard.length === 0) return null;

@@ -64,6 +64,7 @@ export { prefixCoversServiceCidr } from "./prefix-covers-service-cidr.js";
 export { prefixLengthDiffers } from "./prefix-length-differs.js";
 export { proxyArpSharedPrefix } from "./proxy-arp-shared-prefix.js";
 export { redirectsExpected } from "./redirects-expected.js";
+export { reservationOverStatic } from "./reservation-over-static.js";
 export { reversePathRule } from "./reverse-path-rule.js";
 export { routeCapturesHost } from "./route-captures-host.js";
 export { routeNotFromColdBoot } from "./route-not-from-cold-boot.js";

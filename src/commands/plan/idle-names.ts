@@ -17,7 +17,11 @@ export function warnOfIdleNames(
 }
 
 function explainIdle(name: string, { file, objections }: DecidedChange): string | null {
-  if (file !== null) return listAccepted(file).includes(name) ? null : "nothing in this plan has that name";
+  if (file !== null) {
+    // Another accepted name may cover the same loss, and then only that one is in the plan.
+    const isUsed = listAccepted(file).includes(name) || objections.some((each) => each.name === name);
+    return isUsed ? null : "nothing in this plan has that name";
+  }
   const objection = objections.find((each) => each.name === name || nameForAnyHost(each.name) === name);
   if (objection === undefined) {
     const isKind = objections.some((each) => each.row === name || each.name.startsWith(`${name}:`));

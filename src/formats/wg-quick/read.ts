@@ -10,7 +10,9 @@ import {
   mergeConfigurations,
   type NotRead,
   notRead,
+  type StatedTunnel,
 } from "#model/index.js";
+import { covers, prefix } from "#model/ip/index.js";
 import { findMistake, parseSettings, type TunnelSetting, wordsOf } from "./settings.js";
 
 /** wg-quick names the interface after the file, and refuses other names; wireguard-tools, src/wg-quick/linux.bash. */
@@ -18,6 +20,9 @@ const FILE = /\/[\w=+.-]{1,15}\.conf$/;
 /** A hook that adds an address, or runs a script that may. */
 const MAY_ADD_ADDRESS =
   /\bip\s+(?:-\S+\s+)*a\w*\s|\bifconfig\b|(?:^|[;&]\s*)(?:(?:ba)?sh\s|\S*\/(?!(?:ip6?tables|ip|nft|wg|sysctl)\s)[^\s/]+(?:\s|$))/;
+
+/** The two halves of a default route stand for it. */
+const HALF = 1;
 
 const invalid = issuesOf("wg-quick").error("invalid", (expected: string) => ({
   message: `Expected ${expected}. wg-quick cannot start the tunnel with this line.`,
@@ -37,16 +42,29 @@ function readTunnel(tree: ConfigurationTree, path: string, what: NotRead): HostC
   const settings = text.ok ? parseSettings(text.value, path) : [];
   const issues = text.ok ? findIssues(settings, what) : [text.error];
   const own = settings.filter(({ section }) => section === "[interface]");
+  const addresses = listAddresses(own, "address");
+  const subnets = addresses.map(({ address, length }) => prefix(address, length));
+  const allowed = listAddresses(settings, "allowedips").map(({ address, length }) => prefix(address, length));
+  const hasOwnTable = own.some(({ key, value }) => key === "table" && !/^(?:auto|main)$/.test(value));
+  const routed = allowed.filter(
+    (each) => !hasOwnTable && each.length > HALF && !subnets.some((subnet) => covers(subnet, each)),
+  );
   const tunnel = {
     link: linkName(baseName(path).slice(0, -".conf".length)),
-    addresses: own
-      .flatMap(({ key, value }) => (key === "address" ? wordsOf(value) : []))
-      .flatMap((word) => parseAddressText(word) ?? []),
+    addresses,
+    networks: [...subnets, ...routed],
+    mayCarryMore: issues.length > 0 || hasOwnTable || allowed.some(({ length }) => length <= HALF),
     isOpen:
       issues.length > 0 ||
       own.some(({ key, value }) => /^p(?:re|ost)up$/.test(key) && MAY_ADD_ADDRESS.test(value)),
   };
   return { ...emptyConfiguration(), tunnels: [tunnel], issues };
+}
+
+function listAddresses(settings: readonly TunnelSetting[], name: string): StatedTunnel["addresses"] {
+  return settings
+    .flatMap(({ key, value }) => (key === name ? wordsOf(value) : []))
+    .flatMap((word) => parseAddressText(word) ?? []);
 }
 
 /** The first line that wg-quick would reject. No line is quoted, since it may be a key. */

@@ -101,7 +101,8 @@ function describeNothingToDo({ caveats = [], files, unreadFiles, down }: Summari
   if (unreadFiles !== undefined)
     return "the files that were read change nothing. Other files differ, and were not checked.";
   if (down !== undefined) return "the hosts that run do not change.";
-  return caveats.length + files.length === 0
+  if (caveats.length > 0) return "the network stays the same, but DNS or DHCP settings differ.";
+  return files.length === 0
     ? "the current and the desired state are the same."
     : "the network is already in the desired state.";
 }

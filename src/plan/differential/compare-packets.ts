@@ -14,6 +14,7 @@ import { describeSights } from "./plain-filters.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
 import { listBorders, stateIn } from "./send.js";
 import { type ComparedSides, type HostPair, openSides } from "./sides.js";
+import { isStatedTunnel } from "./stated-tunnels.js";
 import { EVERY_CLASS, openTwins, type Selection } from "./twin-packets.js";
 import { isClusterPort, isOfOneHost, listNamedPackets, listNeededPackets } from "./use-packets.js";
 import { loginOf } from "./word-harms.js";
@@ -248,6 +249,7 @@ function listWatched(
     if (outcomes.some(({ verdict }) => verdict !== "delivered")) return [];
     const borders = new Set(outcomes.flatMap(listBorders));
     const transfers = outcomes.flatMap((outcome) => outcome.transfers);
+    if (transfers.some(({ link }) => isStatedTunnel(link.link))) return [];
     const path = [
       ...new Set(transfers.flatMap(({ host, receiver }) => [host, receiver?.host ?? host])),
     ].flatMap((at) => hosts[at]?.id ?? []);

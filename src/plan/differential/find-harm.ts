@@ -3,6 +3,7 @@ import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { findRetiredFlows } from "#plan/planner/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
+import { findLeftTunnel } from "./left-tunnels.js";
 import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
@@ -69,6 +70,7 @@ function judge(compared: Compared): Trial["result"] {
     findRetirement(compared) ??
     findFailure(compared) ??
     findUnmasqueraded(compared) ??
+    findLeftTunnel(compared) ??
     findDetour(compared) ??
     findGuessedRouter(compared) ??
     findLostWire(compared) ??

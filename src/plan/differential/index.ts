@@ -20,6 +20,7 @@ export { type FollowedConnection, followConnections } from "./follow-connections
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
+export { findOrphanedRoutes } from "./orphaned-routes.js";
 export { isAllOwn } from "./own-chains.js";
 export { readRules } from "./rule-terms.js";
 export { refuseTakenAddresses } from "./taken-addresses.js";

@@ -19,7 +19,9 @@ import { findEndedAddresses } from "./ended-addresses.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
 import { judgeAddresses, judgeLeasable, judgeRanges } from "./judge-addresses.js";
+import { judgeExports } from "./judge-exports.js";
 import { judgeResolvers } from "./judge-resolvers.js";
+import { judgeTunnels } from "./judge-tunnels.js";
 import { isInternet } from "./negligible.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
 import { HARMS, storeEvidence } from "./word-harms.js";
@@ -62,10 +64,16 @@ function buildJudge(
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
   const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
   const [mtu, resolver, leasable] = [judgeMtus(change), judgeResolvers(change), judgeLeasable(change, uses)];
+  const [tunnel, mount] = [judgeTunnels(change), judgeExports(change)];
   return (use) => {
     switch (use.kind) {
       case "flow":
-        return client(use) ?? (use.evidence.kind === "connection" ? ended(listEnds(use)) : null);
+        return (
+          client(use) ??
+          tunnel(use) ??
+          mount(use) ??
+          (use.evidence.kind === "connection" ? ended(listEnds(use)) : null)
+        );
       case "address":
         return address(use) ?? leased(use) ?? ended([use.ip]);
       case "listener": {
@@ -171,7 +179,8 @@ function judgePart(change: JudgedChange, use: NetworkUse, part: Prefix): Omit<Ha
     members === undefined ? contains(part, end.sample) : isInClass(end, part.address);
   const losses = listOwnLosses(change, host, isIn);
   if (losses.length === 0) return null;
-  const subject = `The containers or guests of \`${host}\` ${members === undefined ? "in" : "at"} \`${what}\``;
+  const isTunnel = use.evidence.kind === "file" && use.evidence.key === "AllowedIPs";
+  const subject = `The ${isTunnel ? "WireGuard peers" : "containers or guests"} of \`${host}\` ${members === undefined ? "in" : "at"} \`${what}\``;
   if (!losses.some((loss) => isCertainLoss(loss) && !isOfUnusedRange(loss)))
     return { effect: "may-cut-off", what, why: `${subject} may lose traffic that their host keeps.` };
   return {

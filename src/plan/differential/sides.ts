@@ -29,6 +29,7 @@ import type { World } from "#simulate/dataplane/index.js";
 import type { BothSides } from "./packet-class.js";
 import { withoutPlainFilters } from "./plain-filters.js";
 import { readRules } from "./rule-terms.js";
+import { withStatedTunnels } from "./stated-tunnels.js";
 
 /** The start or the target of a change, in one family. */
 export interface Side {
@@ -66,8 +67,11 @@ export function openSides(
   all: readonly Use[],
 ): readonly ComparedSides[] {
   const settled = settleEnds({ before: networks.before.snapshot, after: networks.after.snapshot });
-  const before = tellOwners(foldOverlays(settled.before), intent.clusters);
-  const told = tellOwners(foldOverlays(settled.after), intent.clusters);
+  const open = (end: "before" | "after"): Snapshot => {
+    const snapshot = tellOwners(foldOverlays(settled[end]), intent.clusters);
+    return isCollected(networks.before) ? snapshot : withStatedTunnels(snapshot, networks[end]);
+  };
+  const [before, told] = [open("before"), open("after")];
   const after = { ...mapHosts(before, (host) => told.hosts.get(host.id) ?? host), segments: told.segments };
   const families = [...before.hosts.values()].some(isIpv6Read) ? FAMILIES : [IPV4];
   const uses = all.filter((use) => use.kind === "flow");

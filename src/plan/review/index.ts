@@ -54,6 +54,7 @@ export { type ChangedLine, describeLine } from "./changed-lines/changed-line.js"
 export { findDnsCaveats, stopAtLines } from "./changed-lines/evaluate-lines.js";
 export { findTunedHosts } from "./changed-lines/stated-sysctls.js";
 export { findUnreadFiles, listUnreadPaths } from "./changed-lines/unread-files.js";
+export { findDnsmasqCaveats } from "./changed-lines/unwritten-lines.js";
 export { guideToCilium } from "./cilium/guide.js";
 export type { Guide } from "./cilium/guide-steps.js";
 export { findQuorumNeed, findRouteNeed, type Voters } from "./down/find-need.js";

@@ -32,7 +32,7 @@ export const assume = {
   leases: (hosts: readonly HostId[]): string =>
     `DHCP gives ${list(hosts)} a default route, and either the neighbours' subnet or one that the fleet does not use. Traffic sent through an uplink leaves the fleet.`,
   tunnels: (hosts: readonly HostId[]): string =>
-    `wg-quick starts each file in \`etc/wireguard\` on ${list(hosts)}. Only the addresses of these tunnels are read: their routes and traffic need a snapshot.`,
+    `wg-quick starts each file in \`etc/wireguard\` on ${list(hosts)}. Only the addresses and networks of these tunnels are read: what happens inside them needs a snapshot.`,
   advertisements: (): string =>
     "Router advertisements matter only where a config file asks for them, or where a router of the fleet sends them to a host without a static IPv6 address or default route. No host leases an IPv6 address as short as `::10`.",
   reservations: (hosts: readonly HostId[]): string =>

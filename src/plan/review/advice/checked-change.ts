@@ -1,5 +1,6 @@
 import { type Finding, isOfMeasurement, RULES } from "#checks/index.js";
 import { isSameValue } from "#model/index.js";
+import { formatIp } from "#model/ip/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { evaluateNetwork } from "./evaluate-network.js";
 
@@ -28,10 +29,11 @@ export function checkChange(before: Network, after: Network, identity = byWords)
   const newFindings = findings.filter(
     (finding) => !known.has(identity(finding)) && !partsOf(finding)?.every((part) => faulty.has(part)),
   );
-  const errors = newFindings.filter(
-    ({ severity, rule }) =>
-      severity === "error" && !(rule === "dhcp-range-over-static" && keepsLeases(before, after)),
-  );
+  const errors = newFindings.filter((finding) => {
+    const { severity, rule } = finding;
+    if (rule === "reservation-over-static") return isHeld(before, finding);
+    return severity === "error" && !(rule === "dhcp-range-over-static" && keepsLeases(before, after));
+  });
   return {
     findings,
     newFindings,
@@ -43,6 +45,12 @@ export function checkChange(before: Network, after: Network, identity = byWords)
 /** A route after a line that already fails is only a warning. But a change that adds one would not do what it says. */
 function isSkippedRoute({ code, parts }: Finding): boolean {
   return code === "boot/skipped-step" && parts !== undefined;
+}
+
+/** Whether the host has the address already, so that the reservation is what is new. To take a reserved address is a lost use. */
+function isHeld({ snapshot }: Network, { host, subject }: Finding): boolean {
+  const own = host === null ? undefined : snapshot.hosts.get(host);
+  return own?.addresses.some(({ ip }) => formatIp(ip) === subject) === true;
 }
 
 /** Whether static addresses are in a DHCP range only because they were leased. They are safe until the leases expire, so that is no refusal. */
