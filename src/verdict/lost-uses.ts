@@ -1,8 +1,8 @@
-import { distinctBy, type Group, grouped, hasRole } from "#model/index.js";
+import { distinctBy, type Group, grouped } from "#model/index.js";
 import { fewQuoted, list } from "#model/text/index.js";
 import { describePlace, type LostUse, nameLostUse } from "#plan/file/index.js";
 import { named, refused } from "#plan/planner/index.js";
-import { nameForAnyHost } from "#plan/uses/index.js";
+import { nameOfWhole, namesOfUse } from "#plan/uses/index.js";
 import type { Objection, WaiverOptions } from "./objection.js";
 import type { DecidedChange } from "./request.js";
 
@@ -15,7 +15,7 @@ export function stopAtLostUses({ accepted = [] }: WaiverOptions, result: Decided
     .flatMap(({ uses = [] }) => uses)
     .filter((use) => isCertain(use) && findObjection(use, result.objections) === undefined);
   const acceptedAs = (use: LostUse): string | undefined =>
-    namesOf(use).find((name) => accepted.includes(name));
+    namesOfUse(use).find((name) => accepted.includes(name));
   const open = lost.filter((use) => acceptedAs(use) === undefined);
   const waived = lost.filter((use) => acceptedAs(use) !== undefined);
   const objections = [
@@ -41,7 +41,8 @@ export function isAccepted(
   objections: readonly Objection[],
 ): boolean {
   return (
-    namesOf(use).some((name) => accepted.includes(name)) || findObjection(use, objections)?.isWaived === true
+    namesOfUse(use).some((name) => accepted.includes(name)) ||
+    findObjection(use, objections)?.isWaived === true
   );
 }
 
@@ -55,16 +56,6 @@ function findObjection({ place, line }: LostUse, objections: readonly Objection[
   // The two may name the same file in different config directories.
   const tail = `/${place.replace(/^.*?([^/]*\/etc\/)/, "$1")}:${line}`;
   return objections.find(({ lines = [] }) => lines.some((each) => `/${each}`.endsWith(tail)));
-}
-
-function namesOf(use: LostUse): readonly string[] {
-  return [use.name, nameForAnyHost(use.name), nameOfWhole(use)].filter((name) => name !== null);
-}
-
-/** The name of all that a file names, as in `file:/etc/hosts`, or of all pods, on every host; null for other evidence. */
-function nameOfWhole({ place, line }: LostUse): string | null {
-  if (line !== undefined) return `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
-  return hasRole(place, "pod-bridge") ? `pods:${place}` : null;
 }
 
 /** A use goes by the name of its file or pod network if that loses several things. */

@@ -213,7 +213,8 @@ describe("The approver of a plan", () => {
       expect(stdout).toMatch(/\+ {6}mtu: 9000\n/);
       expect(stdout).toContain("Secrets are masked in this diff");
     }
-    for (const form of ["--diff", "--json"]) expect((await run(...edit, form)).stdout).toContain(SECRET);
+    expect((await run(...edit, "--diff")).stdout).toContain(SECRET);
+    expect((await run(...edit, "--json")).stdout).not.toContain(SECRET);
   });
 
   it("finds no secret in the runbook, but the lines to edit", async () => {
@@ -233,10 +234,10 @@ describe("The approver of a plan", () => {
   });
 
   it("sees in the text which files are written", async () => {
-    const digest = JSON.parse(stored()).files[0].after.slice(0, 12);
     for (const { stdout } of [planned, await run("show", "plan.json")])
       expect(stdout).toContain("/etc/netplan/50-lan.yaml on n1, n2");
-    expect((await run("show", "plan.json", "--verbose")).stdout).toContain(`on n1, sha256:${digest}`);
+    // Each of these files has a secret, so no digest is shown.
+    expect((await run("show", "plan.json", "--verbose")).stdout).not.toContain("on n1, sha256:");
   });
 
   it("is told the caveats that were taken out of the file", async () => {

@@ -156,7 +156,12 @@ describe.each(["--change change.yaml", "--change change.yaml --snapshot state"])
   it("a NIC must not move into a bridge that is in no zone", async () => {
     const result = await plan(save(BY_LINK, {}, BRIDGE), target);
     expect(result.result).toBe("refused");
-    expect(result.refusals).toMatchObject([{ source: { file: "now/s1/etc/firewalld/zones/trusted.xml" } }]);
+    expect(result.objections).toContainEqual(
+      expect.objectContaining({
+        name: "harmed-programs:s1",
+        why: expect.stringContaining("zones/trusted.xml"),
+      }),
+    );
   });
 
   it("the bridge gets the zone of the NIC's profile, and NetworkManager creates it", async () => {
@@ -224,12 +229,16 @@ describe("Between two config directories", () => {
     expect(changedLines(guardedStepsOf(result))).toContain('-  <interface name="eth0"/>');
   });
 
-  it("an edit of a zone that is not modelled on either side is said to be unchecked", async () => {
+  it("an edit of a zone that is not modelled on either side is said to be unchecked, once that is accepted", async () => {
     const unread = (...lines: readonly string[]): Files => ({
       "firewalld/zones/public.xml": `<zone ingress-priority="100">${lines.join("")}</zone>\n`,
     });
-    const resultOf = (now: Files, next: Files) =>
-      plan(save({ ...BY_PORT, ...now }, next), "--to next --guarded");
+    const resultOf = async (now: Files, next: Files) => {
+      const folder = save({ ...BY_PORT, ...now }, next);
+      const first = await plan(folder, "--to next --guarded");
+      const names = (first.objections ?? []).map(({ name }: { name: string }) => ` --accept ${name}`);
+      return names.length === 0 ? first : plan(folder, `--to next --guarded${names.join("")}`);
+    };
     const closed = await resultOf(unread(SSH, API, VXLAN), unread(VXLAN));
     expect(closed.result).toBe("guarded");
     expect(closed.notCovered).toContainEqual(expect.stringContaining("new firewall rules"));

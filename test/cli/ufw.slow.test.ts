@@ -65,6 +65,7 @@ describe.each(["--to next --guarded", "--change change.yaml", "--change change.y
   (target) => {
     it.each([
       ["leaves out VXLAN", {}, rules(SSH, API, PODS), /8472.*policy/],
+      ["is switched on with rules that were not read", {}, { "ufw/ufw.conf": "ENABLED=yes\n" }, /not-read:/],
       ["leaves out SSH", {}, rules(API, VXLAN, PODS), /policy.*:22\b/],
       ["denies the API", OPEN, rules(SSH, "-p tcp --dport 6443 -j DROP", "-j ACCEPT"), /user\.rules:3/],
       [
@@ -81,7 +82,6 @@ describe.each(["--to next --guarded", "--change change.yaml", "--change change.y
 
     it.each([
       ["is switched on", {}, OPEN],
-      ["is switched on with rules that were not read", {}, { "ufw/ufw.conf": "ENABLED=yes\n" }],
       ["is switched off", OPEN, { "ufw/ufw.conf": "ENABLED=no\n" }],
       ["changes only for IPv6", OPEN, { "ufw/user6.rules": "*filter\nCOMMIT\n" }],
       [
@@ -91,7 +91,7 @@ describe.each(["--to next --guarded", "--change change.yaml", "--change change.y
       ],
     ])("is guarded if it %s", async (_, now, next) => {
       const result = await plan(target, now, next);
-      expect(result.result, result.why).toBe("guarded");
+      expect(result.result, JSON.stringify(result.objections)).toBe("guarded");
       expect(
         guardedStepsOf(result).flatMap(({ activations }) => activations.map(({ tool }) => tool)),
       ).toContain("ufw");

@@ -99,13 +99,11 @@ describe("The links of a quorum", () => {
     expect(stored(planSite(files, JUMBO)).quorum).toBeUndefined();
   });
 
-  it("are reported if their file is damaged", () => {
-    const { caveats } = planSite({ "corosync.conf": "totem {\n" }, JUMBO);
-    expect(caveats).toContainEqual({
-      kind: "quorum",
-      message: expect.stringContaining("corosync.conf"),
-      notCovered: expect.stringContaining("not read"),
-    });
+  it("stop the plan if their file is damaged", () => {
+    const { objections } = planSite({ "corosync.conf": "totem {\n" }, JUMBO);
+    expect(objections).toMatchObject([
+      { name: expect.stringMatching(/^not-read:.*corosync\.conf$/), isWaivable: true },
+    ]);
   });
 });
 

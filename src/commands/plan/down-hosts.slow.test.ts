@@ -71,7 +71,12 @@ describe("A host that is down and that the change does not touch", () => {
   });
 
   it("gets a warning if it joins through an address that the change removes", async () => {
-    const { text } = await planEntry(site(["a2"]), "{ renumber: { s1: 10.10.0.41 } }");
+    const { text } = await planEntry(
+      site(["a2"]),
+      "{ renumber: { s1: 10.10.0.41 } }",
+      "--accept",
+      "10.10.0.11",
+    );
     expect(text).toContain("a2 joins its cluster through 10.10.0.11, which the change removes.");
   });
 

@@ -46,10 +46,15 @@ function adviceFor({ named, lost }: LinkUse): keyof typeof LINK_ADVICE {
   return named.kind === "firewall" ? "rules" : "moved";
 }
 
-/** No packet meets a rule for an interface that is gone, although nft refuses to load some. A socket shows no client. */
+/**
+ * No packet meets a rule for an interface that is gone, although nft refuses to load some. A socket shows no client. In firewalld, a
+ * profile can give the new interface its zone, which the objection `harmed-programs` judges.
+ */
 function effectOf({ named, lost }: LinkUse, pin: Pin): LostUse["effect"] {
   const isIdleRule = named.kind === "firewall" && lost.to === null && lost.becomes !== "recreated";
-  return isIdleRule || isOpenSocket(pin) ? "may-cut-off" : "cuts-off";
+  return isIdleRule || isOpenSocket(pin) || pin.place.includes("/firewalld/zones/")
+    ? "may-cut-off"
+    : "cuts-off";
 }
 
 /** A setting that is identical on several hosts is listed once. */

@@ -10,6 +10,7 @@ import {
   nameLostUse,
 } from "#plan/file/index.js";
 import { agentsAtOnce } from "#plan/search/index.js";
+import { namesOfUse } from "#plan/uses/index.js";
 import { isInterruption } from "./caveat-text.js";
 import { gapLines } from "./gap-text.js";
 import type { PlanView } from "./plan-view.js";
@@ -85,7 +86,7 @@ function describeDoubts(plan: WithCaveats): readonly string[] {
 
 /** What was accepted besides the uses. */
 function listWaivers(plan: Harmful): readonly LabelledLine[] {
-  const uses = new Set(listLostUses(plan).map(({ name }) => name));
+  const uses = new Set(listLostUses(plan).flatMap(namesOfUse));
   const waived = (plan.waived ?? []).filter(({ name }) => !uses.has(name));
   // Findings of one rule read alike, and must not push another objection out of sight.
   return grouped(waived, ({ name }) => name.split(":")[0]).map((same) => {

@@ -74,13 +74,16 @@ export function sendTo(
   const { id, firewall, filter } = stateIn(sides.before.world, origin.before.host).host;
   // Every usual CNI masquerades IPv4. Only a snapshot with the node's rules can show that it does not.
   const lacksRules = firewall === undefined && (filter !== undefined || !isCollected(sides.networks.before));
+  // Once no file has rules, the model leaves out those of the cluster too.
+  const losesRules =
+    firewall !== undefined && stateIn(sides.after.world, origin.after.host).host.firewall === undefined;
   return targets.flatMap((to) => {
     const later = followAddress(sides, to.sample) ?? (isNeeded ? to.sample : null);
     if (later === null) return [];
-    const isMasqueraded = lacksRules && sides.family === IPV4 && to.kind !== "pods";
+    const mayMasquerade = sides.family === IPV4 && to.kind !== "pods";
     const exchanges = {
-      before: { ...origin.before, isMasqueraded, to: to.sample },
-      after: { ...origin.after, isMasqueraded, to: later },
+      before: { ...origin.before, isMasqueraded: mayMasquerade && lacksRules, to: to.sample },
+      after: { ...origin.after, isMasqueraded: mayMasquerade && (lacksRules || losesRules), to: later },
     };
     return { host: id, from: origin.from, to, exchanges };
   });

@@ -145,8 +145,12 @@ describe("A change to an address pool", () => {
     );
   });
 
+  it("is refused if it becomes a template", () => {
+    const { outcome } = planGuarded(withManifests(OLD, POOLS.metallb("$RANGE")));
+    expect(outcome).toMatchObject({ kind: "refused", name: "not-read" });
+  });
+
   it.each([
-    { name: "a template", after: POOLS.metallb("$RANGE") },
     { name: "a renamed pool", after: POOLS.metallb(FROM, "other") },
     { name: "two versions", after: OLD + NEW },
     { name: "a pool that the cluster lacks", after: NEW, collected: "" },

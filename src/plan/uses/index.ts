@@ -18,6 +18,8 @@ export {
   nameOfFlow,
   nameOfInvariant,
   nameOfLogin,
+  nameOfWhole,
+  namesOfUse,
   withoutAccepted,
 } from "./names.js";
 export type {

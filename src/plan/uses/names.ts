@@ -1,4 +1,4 @@
-import { type HostId, hostId, type Invariant } from "#model/index.js";
+import { type HostId, hasRole, hostId, type Invariant } from "#model/index.js";
 import { formatIp, hostPrefix, type Ip, parseIp } from "#model/ip/index.js";
 
 const ANY = "any";
@@ -13,6 +13,24 @@ export function nameOfFlow(host: HostId | null, peer: Ip): string {
 export function nameForAnyHost(name: string): string | null {
   const [, kind, address = ""] = /.-(to|dns)-([^-]+)$/.exec(name) ?? [];
   return parseIp(address) === null ? null : `${ANY}-${kind}-${address}`;
+}
+
+/** A use that a plan loses, with its evidence. */
+interface NamedUse {
+  readonly name: string;
+  readonly place: string;
+  readonly line?: number;
+}
+
+/** All names that accept the loss of a use. */
+export function namesOfUse(use: NamedUse): readonly string[] {
+  return [use.name, nameForAnyHost(use.name), nameOfWhole(use)].filter((name) => name !== null);
+}
+
+/** The name of all that a file names, as in `file:/etc/hosts`, or of all pods, on every host; null for other evidence. */
+export function nameOfWhole({ place, line }: NamedUse): string | null {
+  if (line !== undefined) return `file:${place.replace(/^.*?(?=\/etc\/)/, "")}`;
+  return hasRole(place, "pod-bridge") ? `pods:${place}` : null;
 }
 
 /** The name of the pings to an address that new firewall rules drop. */

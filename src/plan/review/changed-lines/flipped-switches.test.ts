@@ -14,7 +14,7 @@ hosts:
     os: ${os}
     macs: { eth0: "02:00:00:00:00:01", eth1: "02:00:00:00:00:02" }
     configuration: [{ ${configFormat}: ${configFormat === "ifupdown" ? "a/interfaces" : "a"} }]
-segments: { lan: { ports: [{ host: a, link: eth0 }] } }
+segments: { lan: { ports: [{ host: a, link: eth0 }] }, side: { ports: [{ host: a, link: eth1 }] } }
 `,
     ...Object.fromEntries([...side("before", before), ...side("after", after)]),
   });
