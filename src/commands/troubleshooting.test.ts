@@ -16,7 +16,6 @@ import {
   topicsOfRehearsal,
   topicsOfRun,
 } from "#output/terminal/index.js";
-import { sessionsAnswering } from "../../test/run/scripted-sessions.js";
 import { buildSnapshot } from "../../test/builders/fleet-builder.js";
 import { renderLivePlan } from "../../test/builders/proved-plan.js";
 import { runHere } from "../../test/cli/in-process.js";
@@ -29,6 +28,7 @@ import {
   FakeFleet,
 } from "../../test/rollout/fake-fleet.js";
 import { makeScratch } from "../../test/run/incident-plan.js";
+import { sessionsAnswering } from "../../test/run/scripted-sessions.js";
 import { apply } from "./apply/apply.js";
 import { renderRehearsal } from "./rehearse/render-rehearsal.js";
 

@@ -66,10 +66,7 @@ describe("On a real cluster, the gates", () => {
       activate: "xargs iptables -t raw -A </etc/rule",
       undo: "iptables -t raw -F PREROUTING",
     });
-    const report = await site.sh(
-      `${APPLY}-guarded --gate-timeout 10 2>&1`,
-      4,
-    );
+    const report = await site.sh(`${APPLY}-guarded --gate-timeout 10 2>&1`, 4);
     expect(report).toMatch(/Service\s+.?default\/web.?\s+from\s+a\s+pod/);
   });
 

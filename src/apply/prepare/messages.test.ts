@@ -36,7 +36,10 @@ it.each([true, false])(
 );
 
 it.each([
-  [{ waivers: ["b:h1"] }, "Fix it. To apply anyway, pass `--accept a:h1 --accept b:h1`; the journal records this."],
+  [
+    { waivers: ["b:h1"] },
+    "Fix it. To apply anyway, pass `--accept a:h1 --accept b:h1`; the journal records this.",
+  ],
   [{}, "Fix it."],
 ])("Names are offered only if they would let the run begin: %j", (waivers, hint) => {
   expect(

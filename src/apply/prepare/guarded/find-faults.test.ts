@@ -47,9 +47,9 @@ describe("What a run learns from its first host", () => {
       limitSize(20_000_000, "hops", 900);
       return readInvariants([], now)(from, to);
     };
-    expect(findFaults({ before: now, now, later: now, failed: [], ahead: [], findStated, waiver: WAIVER })).toEqual([
-      expect.stringContaining("too large to simulate"),
-    ]);
+    expect(
+      findFaults({ before: now, now, later: now, failed: [], ahead: [], findStated, waiver: WAIVER }),
+    ).toEqual([expect.stringContaining("too large to simulate")]);
   });
 
   it("includes rules that block the VRRP peers of the plan", () => {

@@ -115,7 +115,12 @@ describe("Before a run", () => {
   });
 
   it("a missing answer stops the run by name if it could have been an objection, and is a note otherwise", async () => {
-    const step = { host: H, forward: [["ip", "addr", "del", "10.0.0.1/24", "dev", "e0"] as const], revert: [], persist: [] };
+    const step = {
+      host: H,
+      forward: [["ip", "addr", "del", "10.0.0.1/24", "dev", "e0"] as const],
+      revert: [],
+      persist: [],
+    };
     const context = contextWith({
       program: program({ phases: runPhases({ steps: [step] }) }),
       sessionOf: sessionsAnswering(() => null),
@@ -125,7 +130,10 @@ describe("Before a run", () => {
         .filter(({ name }) => name === "ssh-address" || name === "keepalived")
         .map(({ outcome, waivers = [] }) => [outcome, ...waivers]);
     expect(await outcomes([])).toEqual([["failed", "unanswered:ssh-address:h1"], ["warning"]]);
-    expect((await outcomes(["unanswered:ssh-address:h1"])).map(([outcome]) => outcome)).toEqual(["warning", "warning"]);
+    expect((await outcomes(["unanswered:ssh-address:h1"])).map(([outcome]) => outcome)).toEqual([
+      "warning",
+      "warning",
+    ]);
   });
 
   it("a check that crashes has failed, and the others still run", async () => {
@@ -519,7 +527,9 @@ it.each<[string, Partial<RunPhase>, Partial<PreflightContext>, string[]]>([
       guardedSteps: [guardedStep("h1")],
     }),
   );
-  expect(made.flatMap(({ name, outcome }) => (outcome === "skipped" || !names.includes(name) ? [] : name))).toEqual(expected);
+  expect(
+    made.flatMap(({ name, outcome }) => (outcome === "skipped" || !names.includes(name) ? [] : name)),
+  ).toEqual(expected);
 });
 
 it("The findings of a check are joined by outcome, worst first", async () => {

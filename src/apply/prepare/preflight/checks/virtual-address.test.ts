@@ -19,7 +19,11 @@ it("A cluster without a virtual address is not asked", async () => {
 
 it.each<[string, Activation["tool"], object[]]>([
   ["a", "keepalived", [fine("keepalived can move `10.0.0.9`.")]],
-  ["b", "keepalived", [{ ...failed(say.notMovable("10.0.0.9"), say.notMovableHint, "unmovable-vip:b"), host: "b" }]],
+  [
+    "b",
+    "keepalived",
+    [{ ...failed(say.notMovable("10.0.0.9"), say.notMovableHint, "unmovable-vip:b"), host: "b" }],
+  ],
   ["b", "command", []],
 ])(
   "Only keepalived must have an instance for an address that moves: `%s` with %s",
@@ -39,7 +43,8 @@ it.each<[string, Activation["tool"], object[]]>([
 );
 
 const [HAS, SILENCE, IN_USE] = ["holder", "unresolved", "in-use"];
-const wrong = (found: string) => failed(say.holders("10.0.0.9", found), say.holdersHint, "vip-holders:10.0.0.9");
+const wrong = (found: string) =>
+  failed(say.holders("10.0.0.9", found), say.holdersHint, "vip-holders:10.0.0.9");
 const DEAF = "the host has no arping, and uses its ARP entry";
 
 it.each<[string, (second: number) => readonly [a: string, b: string], object, number]>([
