@@ -306,9 +306,11 @@ describe("hosts that refuse the sixth connection within half a minute", () => {
   });
 
   it("are queried, changed and rolled back, one command right after the other", async () => {
+    // The user of n2 may not read what only root can.
+    const unread = ["--accept", "not-read:scan:n2", "--accept", "not-read:connections:n2"];
     const codes = [
       (await home.run("collect", ...ssh())).code,
-      (await home.run("plan", "--change", "change.yaml", "-o", "plan.json")).code,
+      (await home.run("plan", "--change", "change.yaml", "-o", "plan.json", ...unread)).code,
     ];
     const applied = await home.run("apply", "plan.json", "--yes", "--guarded", "--log-watch", "0", ...ssh());
     expect(applied.stdout + applied.stderr).toMatch(/^Done: /m);

@@ -28,6 +28,7 @@ async function prepare(entry: string, down: readonly string[] = []): Promise<Pre
     systems: new Map(),
     skippedChecks: [],
     window: null,
+    guarded: true,
     clock: { now: () => "2026-01-01T00:00:00Z", monotonicMs: () => 0, sleep: async () => undefined },
   };
   return need(await prepareRun(request as ApplyRequest));
