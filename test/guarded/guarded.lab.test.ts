@@ -43,7 +43,7 @@ describe("A guarded change on booted hosts", () => {
         "table inet site {\n chain out {\n  type filter hook output priority 0;\n  tcp dport 2049 meta cpu < 4096 drop\n }\n}\n",
       entry: { files: [{ from: "source", to: "/etc/nftables.conf" }] },
     });
-    expect(text).toContain(`${STORAGE}, ports 2049, 5432, used by n2`);
+    expect(text).toContain(`The gates connect to ${STORAGE} (ports 2049, 5432).`);
     const applied = await site.run(
       "apply",
       "plan.json",

@@ -96,13 +96,11 @@ export class GuardedSite extends SmallHome {
     return (await Promise.all(states)).flat();
   }
 
-  /** Writes `plan.json` for a change of all nodes, and returns its text. Rules that are not modelled are left to the gates. */
+  /** Writes `plan.json` for a change of all nodes, and returns its text. */
   async plan({ entry, source }: Pick<Harm, "entry" | "source">): Promise<string> {
     const change = JSON.stringify({ version: 1, changes: [{ hosts: "role=node", ...entry }] });
     writeFiles(this.desk, { source, "change.yaml": change });
-    const unread = HOSTS.flatMap((host) => ["--accept", `not-read:firewall:${host}`]);
-    const words = ["plan", "--change", "change.yaml", "-o", "plan.json", ...unread];
-    const { code, stdout, stderr } = await this.run(...words);
+    const { code, stdout, stderr } = await this.run("plan", "--change", "change.yaml", "-o", "plan.json");
     expect(code, stdout + stderr).toBe(0);
     return stdout;
   }
