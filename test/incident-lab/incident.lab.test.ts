@@ -73,8 +73,7 @@ describe("the incident on real hosts", () => {
     await lab.must("nl-k8s-03", "systemctl", "stop", "k3s");
     const refused = await lab.apply(plan, systems).ended;
     expect(refused.code, refused.stdout + refused.stderr).toBe(3);
-    expect(refused.stdout + refused.stderr).toContain("etcd-members");
-    expect(refused.stdout + refused.stderr).toContain("`nl-k8s-03`");
+    expect(refused.stdout + refused.stderr).toContain("etcd is not running on `nl-k8s-03`");
     expect(await lab.networks()).toEqual(before);
     await lab.must("nl-k8s-03", "systemctl", "start", "k3s");
     await lab.waitForEtcd();

@@ -109,7 +109,7 @@ describe("A plan that edits a generated file", () => {
     expect(text).not.toMatch(/interfaces\.d\/sdn:\d/);
   });
 
-  it("names them also if the lost peer makes the verdict unknown", async () => {
+  it("names them also if the change is refused for the lost peer", async () => {
     const sdn = (peer: string): string =>
       `#version:2\nauto br1\niface br1\n\tbridge_ports vx\nauto vx\niface vx\n\tvxlan-id 10\n\tvxlan_remoteip ${peer}\n`;
     const old = {
@@ -121,7 +121,7 @@ describe("A plan that edits a generated file", () => {
     };
     const change = "renumber: { from: 10.5.0.0/24, to: 10.6.0.0/24 }, gateway: 10.6.0.1";
     const { text } = await plan({ entry: IFUPDOWN, old, change, hasPeer: true });
-    expect(text).toMatch(/^Unknown.*zones\.cfg.*10\.5\.0\.11 -> 10\.6\.0\.11/);
+    expect(text).toMatch(/^Refused.*zones\.cfg has 10\.5\.0\.11 \(new: 10\.6\.0\.11\).*lost-tunnel-peer/);
   });
 });
 
