@@ -207,6 +207,19 @@ describe("A password that nothing names", () => {
     "«hT7xq2Lm»",
     "console cable in the drawer, «Summer2024!»",
     "check with redis-cli auth «bluewalrus»",
+    "login admin / «secret»",
+    "login: admin «tiger»",
+    "default login ubnt/«ubnt»",
+    "ipmi ADMIN «ADMIN»",
+    "root/«toor»",
+    "root «hunter2»",
+    "web ui: admin / «changeme» (change it)",
+    "user/pass: bob/«tiger»",
+    "user: bob p: «x»",
+    "wifi: HomeNet / «sunflower»",
+    "password on eth0 is «tiger»",
+    "mot de passe: «tigre»",
+    "«tiger» is the root password",
   ])("is masked in the comment %j, in every kind of file", (comment) => {
     for (const [path, text] of [
       ["interfaces", `# ${comment}\niface eth0 inet dhcp\n`],
@@ -236,6 +249,11 @@ describe("A password that nothing names", () => {
     "Intel X520-DA2, i40e 2.22.18, Port-Channel-10, MikroTik CRS326, RTL8125B",
     "user:1000 runs the exporter on admin:9100",
     "is this 10GbE? 802.3ad needs layer3+4!",
+    "login node for the lab, admin/mgmt",
+    "ipmi admin network",
+    "login root only",
+    "root bridge, see admin switch2",
+    "this is the password",
   ])("is not seen in the harmless comment %j", (comment) => {
     expectMasked((each) => maskSecrets("interfaces", each), `# ${comment}\n`);
   });
@@ -252,6 +270,12 @@ describe("A password that nothing names", () => {
     ["k3s.service.env", "K3S_DATASTORE_ENDPOINT='k3s:«hush»@tcp(db)/k3s'\nDBPASS=«hush»\nBYPASS=proxy\n"],
     ["a.nix", `{ services.frr.config = ''\n ip ospf authentication-key «hush»\n''; }\n`],
     ["a.network", "[Network]\nDescription=BMC admin:«hush»\n"],
+    ["a.network", "[Network]\nDescription=modem, pw: «x»\nDescription=password is in the vault\n"],
+    ["hosts", "10.0.0.5 nas # Bob's pw: «x»\n10.0.0.6 pdu # Bob's, user bob pass «tiger»\n"],
+    [
+      "rules.v4",
+      '-A X -m comment --comment "password is «tiger»"\n-A X -m comment --comment "let DNS pass through"\n',
+    ],
     ["firewall", "config rule\n\toption description 'ilo root/«hush»'\n"],
     [
       "rules.v4",
