@@ -5,7 +5,7 @@ import { renderJson } from "#output/results/index.js";
 import {
   type CommandContext,
   EXIT,
-  EXIT_OF_RUN,
+  exitOfRun,
   orFail,
   printReport,
   RunWatch,
@@ -49,7 +49,7 @@ export async function runPlanFile(
   const isDeclined = report.folder === "";
   await printReport(report, options, context, isDeclined ? [] : undefined);
   const isCalledOff = report.outcome.kind === "refused" && watch.isInterrupted();
-  context.exitWith(isCalledOff ? EXIT.interrupted : EXIT_OF_RUN[report.outcome.kind]);
+  context.exitWith(isCalledOff ? EXIT.interrupted : exitOfRun(report));
   await syncAfterRun(report, given, context, kind);
 }
 

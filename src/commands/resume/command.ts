@@ -7,8 +7,7 @@ import {
   addWatchOptions,
   type CommandContext,
   EXIT,
-  EXIT_OF_ROLLBACK,
-  EXIT_OF_RUN,
+  exitOfRun,
   orFail,
   printReport,
   RunWatch,
@@ -96,8 +95,7 @@ export async function continueRun(
   if (isCalledOff && !result.ok) return context.exitWith(EXIT.interrupted);
   const report = orFail(result);
   await printReport(report, options, context);
-  const codes = verb === resume ? EXIT_OF_RUN : EXIT_OF_ROLLBACK;
-  context.exitWith(isCalledOff ? EXIT.interrupted : codes[report.outcome.kind]);
+  context.exitWith(isCalledOff ? EXIT.interrupted : exitOfRun(report, verb !== resume));
   await syncAfterRun(report, options, context);
 }
 

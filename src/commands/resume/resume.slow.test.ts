@@ -1,7 +1,9 @@
 import { appendFileSync, readdirSync, readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import type { ContinueRequest } from "#apply/prepare/index.js";
+import type { JournalEntry } from "#apply/engine/index.js";
+import { type ContinueRequest, openFileJournals } from "#apply/prepare/index.js";
+import { exitOfRun } from "#output/terminal/index.js";
 import {
   ALL_NEW,
   ALL_OLD,
@@ -14,6 +16,21 @@ import {
 } from "../../../test/run/apply-stage.js";
 import { rollback } from "../rollback/rollback.js";
 import { resume } from "./resume.js";
+
+/** A journal that takes nothing after the decision to roll back. */
+const BROKEN_AT_ROLLBACK: Pick<ContinueRequest, "openJournal"> = {
+  openJournal: async (folder, use) => {
+    const journal = await openFileJournals({ now: () => new Date().toISOString() })(folder, use);
+    const isDecided = (entry: JournalEntry) => entry.kind === "decision" && entry.decision === "take-back";
+    return {
+      entries: journal.entries,
+      append: async (next) => {
+        if (journal.entries().some(isDecided)) throw new Error("the disk has died");
+        await journal.append(next);
+      },
+    };
+  },
+};
 
 describe("resume and rollback", () => {
   it("bring a run to a consistent end, whichever journal write failed", async () => {
@@ -60,6 +77,21 @@ describe("resume and rollback", () => {
       "rolled-back",
       ["The run had already ended. No host was changed or tested again."],
     ]);
+  });
+
+  it("exit 0 for a rollback that `resume` finishes, and 4 for a change that it undoes", async () => {
+    const stage = new Stage();
+    reportOf(await stage.apply());
+    const cut = reportOf(await stage.carryOn(rollback, BROKEN_AT_ROLLBACK));
+    expect([exitOfRun(cut, true), stage.now()]).toEqual([8, ALL_NEW]);
+    const finished = reportOf(await stage.carryOn(resume));
+    expect([exitOfRun(finished), stage.now()]).toEqual([0, ALL_OLD]);
+
+    const failing = new Stage();
+    failing.isLost = () => failing.now().some((each) => each.startsWith("1"));
+    await failing.apply(BROKEN_AT_ROLLBACK);
+    const undone = reportOf(await failing.carryOn(resume));
+    expect([exitOfRun(undone), failing.now()]).toEqual([4, ALL_OLD]);
   });
 
   describe("ask before a rollback", () => {

@@ -1,4 +1,4 @@
-import type { RunOutcome } from "#apply/engine/index.js";
+import { isRollbackAsked, type RunOutcome, type RunReport } from "#apply/engine/index.js";
 import type { FailureKind } from "#model/index.js";
 
 /** The exit codes, which are the same for every command. */
@@ -29,8 +29,7 @@ export const EXIT_OF_FAILURE: Readonly<Record<FailureKind, ExitCode>> = {
   locked: EXIT.locked,
 };
 
-/** The exit code of `apply` and `resume`: 0 only if every host has the change, and 4 only if every host is restored. */
-export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
+const EXIT_OF_OUTCOME: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
   done: EXIT.done,
   "rolled-back": EXIT.rolledBack,
   kept: EXIT.rollbackIncomplete,
@@ -42,5 +41,11 @@ export const EXIT_OF_RUN: Readonly<Record<RunOutcome["kind"], ExitCode>> = {
   left: EXIT.interrupted,
 };
 
-/** The exit code of `rollback`, for which restored hosts are the success. */
-export const EXIT_OF_ROLLBACK: typeof EXIT_OF_RUN = { ...EXIT_OF_RUN, "rolled-back": EXIT.done };
+/**
+ * The exit code of a run. Restored hosts are the success of `rollback`, also if `resume` finishes it. So 4 always means that a change
+ * failed or was aborted.
+ */
+export function exitOfRun({ outcome, entries }: RunReport, isRollback = false): ExitCode {
+  const isAsAsked = outcome.kind === "rolled-back" && (isRollback || isRollbackAsked(entries));
+  return isAsAsked ? EXIT.done : EXIT_OF_OUTCOME[outcome.kind];
+}

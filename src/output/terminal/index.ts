@@ -13,7 +13,7 @@ export { readPackageVersion } from "#workspace/index.js";
 export { CommandFailure, failureIn, orFail, renderFailure, usageFailure } from "./command-failure.js";
 export type { CommandContext } from "./context.js";
 export { readDigest } from "./digest-option.js";
-export { EXIT, EXIT_OF_FAILURE, EXIT_OF_ROLLBACK, EXIT_OF_RUN, type ExitCode } from "./exit-code.js";
+export { EXIT, EXIT_OF_FAILURE, type ExitCode, exitOfRun } from "./exit-code.js";
 export { addFormatOptions, type FormatOptions, type Formats, gather, readPrinter } from "./format-options.js";
 export { addHostOptions, type HostOptions, readHostOptions } from "./host-options.js";
 export { findKeptSshConfig, keepSshConfig, withKeptSshConfig } from "./kept-ssh-config.js";
