@@ -4,6 +4,7 @@ import type { CheckResult } from "#output/results/index.js";
 import { evaluateNetwork } from "#plan/review/index.js";
 import { withTriedAdvice } from "#plan/safety/index.js";
 import { type Network, NO_DETAILS } from "#simulate/boot/index.js";
+import { fillMissingParts } from "#simulate/live/index.js";
 import {
   type NetworkSource,
   openNetwork,
@@ -28,7 +29,7 @@ export function check(source: NetworkSource): Result<Check, Failure> {
 
 /** Runs every rule on an already open network. A fix that suggests a change has itself passed check and plan. */
 export function checkNetwork(network: Network): Check {
-  const whole = withOtherInputs(withPodNetworks(network));
+  const whole = withFilledParts(withOtherInputs(withPodNetworks(network)));
   return {
     hosts: [...network.snapshot.hosts.keys()],
     findings: withTriedAdvice(evaluateNetwork(whole), {
@@ -41,4 +42,10 @@ export function checkNetwork(network: Network): Check {
     assumptions: network.assumptions,
     rules: RULES,
   };
+}
+
+/** What a snapshot lacks stays among the network's issues, as a note. */
+function withFilledParts(network: Network): Network {
+  const { snapshot, booted } = network;
+  return booted === undefined ? network : { ...network, snapshot: fillMissingParts(snapshot, booted) };
 }

@@ -47,6 +47,7 @@ export const say = {
     source: startOf(`${folder}/${fileName(file)}`),
     message: `\`${folder}/${fileName(file)}\` is missing, so that part of the host's state is unknown.`,
     hint: `Run \`${COMMANDS[file] ?? file}\` on the host and save the output to that file.`,
+    about: [file],
   })),
   noSysctls: unmodelled.located("missing-file", (path: string) => ({
     source: startOf(path),

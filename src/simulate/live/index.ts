@@ -12,6 +12,7 @@ export { type CarriedChange, type Conflict, carryOut, carryOver, type FileChange
 export { carrySysctls } from "./carry-sysctls.js";
 export { type ClaimedState, claimStated } from "./claim-stated.js";
 export { isSet } from "./drift.js";
+export { fillMissingParts } from "./fill-missing-parts.js";
 export { fillUnread } from "./fill-unread.js";
 export { findUnheld, matchesFiles } from "./find-unheld.js";
 export { type BootedFiles, findUnloaded } from "./find-unloaded.js";
