@@ -3,7 +3,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { CONNECT_SCRIPT } from "#hosts/probe/index.js";
-import { runAcceptingAll } from "../builders/accept-all.js";
+import { readAcceptOptions, runAcceptingAll } from "../builders/accept-all.js";
 import { buildPointsman } from "../repository/built.js";
 import { printed, RouterLab } from "./router-lab.js";
 
@@ -184,10 +184,9 @@ describe("A router with OpenWrt", () => {
     const untidy = await routerState();
     lab.write("change.yaml", `version: 1\nchanges: [${second}]\n`);
     const planning = ["plan", "--change", "change.yaml", "-o", "plan.json"];
-    expect(printed(await lab.run(...planning), REFUSED)).toMatch(
-      /via\s+192\.168\.1\.77.*config\/network:\d+/s,
-    );
-    printed(await lab.run(...planning, "--accept", "configuration-not-in-force:gw"));
+    const refusal = printed(await lab.run(...planning), REFUSED);
+    expect(refusal).toMatch(/via\s+192\.168\.1\.77.*config\/network:\d+/s);
+    printed(await lab.run(...planning, ...readAcceptOptions(refusal)));
     const forced = await lab.run(...APPLY);
     expect(forced.stdout + forced.stderr).toMatch(/\/etc\/config\/network:\d+.*via\s+192\.168\.1\.77/s);
     expect(printed(forced, ROLLED_BACK)).toMatch(/^Rolled back: /);
@@ -206,7 +205,7 @@ describe("A router with OpenWrt", () => {
     printed(
       await runAcceptingAll((more) => lab.run("plan", "--change", "change.yaml", "-o", "plan.json", ...more)),
     );
-    const forced = await lab.run(...APPLY, "--accept", "configuration-not-in-force:gw");
+    const forced = await runAcceptingAll((more) => lab.run(...APPLY, ...more));
     expect(forced.stdout + forced.stderr).toMatch(/a\s+reload\s+would\s+stop\s+it/);
     expect(await routerState()).toBe(untidy);
     await onRouter("cat /tmp/clean >/etc/config/network");

@@ -1,6 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
+import { readAcceptOptions } from "../builders/accept-all.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { ROOT } from "../repository/root.js";
 import { SmallHome } from "./small-home.js";
@@ -99,8 +100,9 @@ it.each([
   await init(folder);
   writeRoute(folder, "n3", "10.30.0.0/24");
   await expectRun(folder, 0, ...PLAN);
-  expect(await expectRun(folder, 3, ...APPLY)).toContain(value);
-  expect(await expectRun(folder, 4, ...APPLY, "--accept", "configuration-not-in-force:n3")).toContain(value);
+  const refusal = await expectRun(folder, 3, ...APPLY);
+  expect(refusal).toContain(value);
+  expect(await expectRun(folder, 4, ...APPLY, ...readAcceptOptions(refusal))).toContain(value);
   expect(await readState()).toBe(before);
 
   await home.on("n3", `cat /root/clean >${NETWORK}`);

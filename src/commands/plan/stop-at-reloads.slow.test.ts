@@ -47,6 +47,7 @@ interface Format {
 
 const PLANNED = "10.9.0.0/24";
 const UNLOADED = "10.8.0.0/24";
+const NAME = "configuration-not-in-force:h1:route:10.8.0.0/24-via-10.0.0.3-dev-e0";
 
 function siteOf({ entry, path, text }: Format, before: string, after: string): Files {
   const state = Object.entries(snapshotFiles()).map(([name, content]) => [`state/${name}`, content]);
@@ -261,7 +262,7 @@ describe("A plan that reloads config files", () => {
 
   it("names the setting in the plan file if the refusal is accepted", () => {
     const { file } = planBeside(FORMATS.netplan, FORMATS.netplan.route(UNLOADED), {
-      accepted: ["configuration-not-in-force:h1"],
+      accepted: [NAME],
     });
     expect(file?.caveats).toContainEqual({ kind: "request", message: expect.stringContaining(UNLOADED) });
   });
@@ -269,9 +270,18 @@ describe("A plan that reloads config files", () => {
   it("passes with the name of that setting's objection, and lists it", () => {
     const { netplan } = FORMATS;
     const accepted = planBeside(netplan, netplan.route(UNLOADED)).objections.map(({ name }) => name);
-    expect(accepted).toEqual(["configuration-not-in-force:h1"]);
+    expect(accepted).toEqual([NAME]);
     const { file } = planBeside(netplan, netplan.route(UNLOADED), { accepted });
     expect(file?.waived).toEqual([{ name: accepted[0], why: expect.stringContaining(UNLOADED) }]);
+  });
+
+  it("does not pass with that name once another line turns up, or the line gets another value", () => {
+    const { netplan } = FORMATS;
+    const other = netplan.route("10.7.0.0/24");
+    for (const lines of [other, netplan.route(UNLOADED) + other])
+      expect(findingsOf(planBeside(netplan, lines, { accepted: [NAME] }))).toEqual([
+        expect.stringContaining("10.7.0.0/24"),
+      ]);
   });
 
   it("is proved if it removes the line, and says what a rollback does", () => {

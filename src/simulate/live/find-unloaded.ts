@@ -43,14 +43,16 @@ export function findUnloaded(live: Host, { configuration, booted }: BootedFiles)
   return [...new Map(found.map((each) => [each.setting, { ...each, host: live.id }])).values()];
 }
 
+type Named = Pick<FoundSetting, "setting" | "subject">;
+
 function compareLink({ operation, source }: BootStep, live: Host, booted: Host): FoundSetting | null {
-  const setting =
+  const named =
     operation.kind === "link-add"
       ? nameMissingLink(operation.link, live, booted)
       : nameLinkSetting(operation, live, booted);
-  if (setting === null) return null;
+  if (named === null) return null;
   const cleared = operation.kind === "link-master" ? clearPort(operation.link, live, booted) : [];
-  return { setting, source, operations: [...cleared, operation] };
+  return { ...named, source, operations: [...cleared, operation] };
 }
 
 /** The addresses that a new port has beyond its files move to its bridge or bond. */
@@ -68,13 +70,15 @@ function clearPort(name: LinkName, live: Host, booted: Host): readonly Operation
 
 const CREATED: readonly Link["type"]["kind"][] = ["bridge", "bond", "vlan", "vxlan", "vrf", "dummy"];
 
-function nameMissingLink({ name, type }: Link, live: Host, booted: Host): string | null {
+function nameMissingLink({ name, type }: Link, live: Host, booted: Host): Named | null {
   if (!CREATED.includes(type.kind) || linkOf(live, name) !== null || roleOfLink(name) !== null) return null;
-  return linkOf(booted, name)?.isUp && isReady(live, booted, name) ? `the interface \`${name}\`` : null;
+  return linkOf(booted, name)?.isUp && isReady(live, booted, name)
+    ? { setting: `the interface \`${name}\``, subject: ["interface", name] }
+    : null;
 }
 
 /** A later line may override this one, so it counts only if the boot ends with its value. */
-function nameLinkSetting(operation: Operation, live: Host, booted: Host): string | null {
+function nameLinkSetting(operation: Operation, live: Host, booted: Host): Named | null {
   if (operation.kind !== "link-mtu" && operation.kind !== "link-master" && operation.kind !== "link-up")
     return null;
   const { link } = operation;
@@ -85,13 +89,18 @@ function nameLinkSetting(operation: Operation, live: Host, booted: Host): string
     stated[key] === value && held?.[key] !== value;
   switch (operation.kind) {
     case "link-mtu":
-      return isDue("mtu", operation.mtu) ? `MTU ${operation.mtu} on \`${link}\`` : null;
+      return isDue("mtu", operation.mtu)
+        ? { setting: `MTU ${operation.mtu} on \`${link}\``, subject: ["mtu", link, `${operation.mtu}`] }
+        : null;
     case "link-master":
       return operation.master !== null && isDue("master", operation.master)
-        ? `\`${link}\` as a port of \`${operation.master}\``
+        ? {
+            setting: `\`${link}\` as a port of \`${operation.master}\``,
+            subject: ["port", operation.master, link],
+          }
         : null;
     case "link-up":
-      return isDue("isUp", true) ? `\`${link}\` up` : null;
+      return isDue("isUp", true) ? { setting: `\`${link}\` up`, subject: ["up", link] } : null;
   }
 }
 
@@ -107,7 +116,7 @@ function findStoppedLinks(live: Host, { configuration, booted }: BootedFiles): r
     const isStopped = line !== undefined || (isOfNetifd && !dynamicLinks.some((one) => one.link === link));
     const setting = `\`${link}\` down${line === undefined ? " (its `interface` section is disabled or missing)" : ""}`;
     const operations = [{ kind: "link-down", link }] as const;
-    return isStopped ? [{ setting, source: line?.source ?? null, operations }] : [];
+    return isStopped ? [{ setting, subject: ["down", link], source: line?.source ?? null, operations }] : [];
   });
 }
 
@@ -134,6 +143,8 @@ function findMissingLeases(live: Host, configuration: HostConfiguration): readon
     const isStatic = routes.some(
       (route) => route.protocol === "static" && route.destination.length === 0 && !isStated(route),
     );
-    return isStatic ? [{ setting: `DHCP on \`${link}\``, source, operations: [], isLease: true }] : [];
+    return isStatic
+      ? [{ setting: `DHCP on \`${link}\``, subject: ["dhcp", link], source, operations: [], isLease: true }]
+      : [];
   });
 }

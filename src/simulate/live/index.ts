@@ -19,6 +19,6 @@ export { type BootedFiles, findUnloaded } from "./find-unloaded.js";
 export { type JoinedState, joinState } from "./join-state.js";
 export { hasLeaseSteps, seedConfigurations, withLeaseSteps } from "./seed-configuration.js";
 export { seedFleet } from "./seed-fleet.js";
-export { adviseOnUnloaded, type UnloadedSetting } from "./unloaded-setting.js";
+export { adviseOnUnloaded, nameOfUnloaded, type UnloadedSetting } from "./unloaded-setting.js";
 export { useLiveMacs } from "./use-live-macs.js";
 export { notePodMtus, withoutPods } from "./without-pods.js";

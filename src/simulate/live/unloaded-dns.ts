@@ -33,6 +33,7 @@ export function findUnusedServers(live: Host, configuration: HostConfiguration):
   if (hasVpn && unused.length === stated.length) return [];
   return unused.map(({ ip, source }) => ({
     setting: `the DNS server \`${formatIp(ip)}\``,
+    subject: ["dns", formatIp(ip)],
     source,
     operations: [],
   }));

@@ -55,6 +55,7 @@ function compareAddresses(live: Host, stated: readonly Address[], booted: Host):
     .filter((address) => !held.has(addressText(address)))
     .map((address) => ({
       setting: `the address \`${addressText(address)}\``,
+      subject: ["address", addressText(address)],
       source: address.source,
       operations: [
         ...live.addresses
@@ -84,7 +85,8 @@ function compareRoutes(live: Host, stated: readonly Route[], booted: Host): read
         .filter((one) => isOneWay(one, route))
         .map((one) => ({ kind: "route-delete", route: one }) as const),
     ];
-    return [{ setting: `the route \`${routeText(route)}\``, source: route.source, operations }];
+    const text = routeText(route);
+    return [{ setting: `the route \`${text}\``, subject: ["route", text], source: route.source, operations }];
   });
 }
 
@@ -102,6 +104,7 @@ function compareRules(live: Host, booted: Host, lines: readonly BootStep[]): rea
     return [
       {
         setting: `the ${family}rule \`${ruleText(rule)}\``,
+        subject: [live.isIpv6View ? "rule6" : "rule", ruleText(rule)],
         source,
         operations: [{ kind: "rule-add", rule }],
       },

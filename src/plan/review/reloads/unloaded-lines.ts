@@ -9,7 +9,7 @@ import {
   type PlanFile,
 } from "#plan/file/index.js";
 import { findOpenedFiles, type Network, type OpenedChange } from "#simulate/boot/index.js";
-import { adviseOnUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
+import { adviseOnUnloaded, nameOfUnloaded, type UnloadedSetting } from "#simulate/live/index.js";
 import { findUnstated } from "./unstated-settings.js";
 
 /** What the reloads of a plan would do beyond the plan. */
@@ -133,6 +133,7 @@ function describeUnloaded(unloaded: UnloadedSetting, { placeOf }: Network): Find
   const { host, setting, source } = unloaded;
   return {
     rule: "configuration-not-in-force",
+    objection: nameOfUnloaded(unloaded),
     severity: "error",
     message: `The config files of \`${host}\` set ${setting}, but that is not active.`,
     host,

@@ -66,7 +66,10 @@ function toSetting(line: DaemonLine, host: HostId, { now, written }: HostTexts):
   const what = value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
   const setting = `${what}${link === "-" || link === "all" ? "" : ` for \`${link}\``}`;
   const [source = null] = sources.length === 1 ? sources : [];
-  return [{ host, setting: setting + (source ? "" : namePlaces(sources, path)), source, operations: [] }];
+  const subject = [name, link, value].filter((word) => word !== "-");
+  return [
+    { host, setting: setting + (source ? "" : namePlaces(sources, path)), subject, source, operations: [] },
+  ];
 }
 
 function namePlaces(sources: readonly Source[], path: string): string {

@@ -34,13 +34,11 @@ interface Situation {
   readonly held?: readonly string[];
 }
 
-async function inspect({
-  onHost,
-  written,
-  planned = MAIN,
-  isLoading,
-  held,
-}: Situation): Promise<readonly string[]> {
+async function inspect(situation: Situation): Promise<readonly string[]> {
+  return (await look(situation)).map(({ outcome, detail }) => `${outcome} ${detail}`);
+}
+
+async function look({ onHost, written, planned = MAIN, isLoading, held }: Situation) {
   const host = hostId("h1");
   const read = parseFleet(FLEET, "pointsman.yaml");
   const stdout = Object.entries(onHost)
@@ -77,7 +75,7 @@ async function inspect({
     nowMs: unused,
     skipped: [],
   };
-  return (await unloadedLines.look(context)).map(({ outcome, detail }) => `${outcome} ${detail}`);
+  return await unloadedLines.look(context);
 }
 
 describe("The pre-flight check for lines that were never loaded", () => {
@@ -92,6 +90,15 @@ describe("The pre-flight check for lines that were never loaded", () => {
       expect.stringMatching(
         /^failed `\/etc\/netplan\/90\.yaml:4` sets the route `10\.8\.0\.0\/24 via 10\.0\.0\.1/,
       ),
+    ]);
+  });
+
+  it("gives each setting a name of its own, with its values", async () => {
+    const held = ["networkd", "-", "eth0", "DNS", "10.0.0.53"];
+    const found = await look({ onHost: { "50.yaml": MAIN, "90.yaml": ROUTE }, written: MAIN, held });
+    expect(found.map(({ waiver }) => waiver)).toEqual([
+      "configuration-not-in-force:h1:route:10.8.0.0/24-via-10.0.0.1-dev-eth0",
+      "configuration-not-in-force:h1:DNS:eth0:10.0.0.53",
     ]);
   });
 

@@ -5,10 +5,11 @@ import {
   adviseOnUnloaded,
   type BootedFiles,
   findUnloaded,
+  nameOfUnloaded,
   type UnloadedSetting,
 } from "#simulate/live/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "./check.js";
-import { changedHosts, failed, fine, nameOf, notApplicable, passedOver, unanswered } from "./finding.js";
+import { changedHosts, failed, fine, notApplicable, passedOver, unanswered } from "./finding.js";
 import { bootFiles, readHostFiles, UNREADABLE } from "./host-files.js";
 import { say } from "./messages.js";
 import { askDaemon, type HostTexts } from "./unloaded-by-daemon.js";
@@ -87,11 +88,11 @@ function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): rea
 }
 
 function describeSetting(unloaded: UnloadedSetting): PreflightFinding {
-  const { host, setting, source } = unloaded;
+  const { setting, source } = unloaded;
   const place = source === null ? "The config files set" : `\`/${source.file}:${source.line}\` sets`;
   return failed(
     `${place} ${setting}, but that is not active. The run would load it, and the plan does not state it.`,
     adviseOnUnloaded(unloaded),
-    nameOf("configuration-not-in-force", host),
+    nameOfUnloaded(unloaded),
   );
 }
