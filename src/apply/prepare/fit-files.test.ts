@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from "vitest";
 import type { GuardedFile } from "#apply/engine/index.js";
 import { maskSecrets, SECRET_MARK } from "#formats/secrets/index.js";
 import type { SessionOf } from "#hosts/probe/index.js";
-import { err, hostId, ok, sha256Of, slowDigestOf } from "#model/index.js";
+import { err, hostId, need, ok, sha256Of, slowDigestOf } from "#model/index.js";
 import { programWith } from "../../../test/builders/run-examples.js";
 import { ROOT } from "../../../test/repository/root.js";
 import { buildProgram } from "../../../test/rollout/fake-fleet.js";
@@ -249,5 +249,36 @@ describe("A file whose plan has only a slow digest", () => {
     for (const copies of [[OLD], []])
       expect(await expected(OLD.replace("hush", "other"), copies)).toContain("differs from the copy");
     expect(await expected(OLD, [], noShell)).toContain("is not readable");
+  });
+});
+
+describe("A file that two steps write", () => {
+  it.each([
+    ["keeps its secrets", "# größer\n# password=hush-Hunter2\n"],
+    ["needs none", "# ours\n"],
+  ])("%s in both", async (_, lines) => {
+    const scratch = makeScratch();
+    onTestFinished(scratch.remove);
+    const [path, staged] = [join(scratch.path, "dnsmasq.conf"), join(scratch.path, "staged")];
+    const real = [`a=1\n${lines}`, `a=1,22\n${lines}b=3\n`, `a=22\n${lines}`];
+    const copies = real.map((text) => maskSecrets(path, text));
+    writeFileSync(path, real[0] ?? "");
+    const program = buildProgram({ hosts: 1, phases: 2 });
+    const phases = program.phases.map((phase, index) => {
+      const files = [{ path, before: sha256Of(copies[index] ?? ""), text: copies[index + 1] ?? "" }];
+      const guarded = { files, activations: [], checks: [], timeoutSeconds: 1 };
+      return { ...phase, steps: [{ host: hostId("h1"), forward: [], revert: [], persist: [], guarded }] };
+    });
+    const fitted = need(await fitFiles({ ...program, phases }, HERE));
+    expect(JSON.stringify(fitted)).not.toContain("hush");
+    const written = fitted.program.phases.map(({ steps }) => {
+      const file = steps[0]?.guarded?.files[0];
+      expect(file?.before).toBe(sha256Of(readFileSync(path, "utf8")));
+      writeFileSync(staged, file?.text ?? "");
+      const script = '. "$1"; kind=file target=$2 text=$3; export LC_ALL=C; with_secrets; mv "$3" "$2"';
+      spawnSync("sh", ["-c", script, "sh", join(ROOT, "host/6-files.sh"), path, staged]);
+      return readFileSync(path, "utf8");
+    });
+    expect(written).toEqual(real.slice(1));
   });
 });

@@ -59,11 +59,13 @@ export async function fitFiles(
 ): Promise<Result<FittedFiles, Failure>> {
   const program = withPlainDigests(planned, copies);
   const known = new Map([...copies.values()].map((text) => [sha256Of(text), text]));
-  const files = listFirstWrites(program).filter(({ item }) => needsOldFile(item));
-  const found = await inParallel(files, 32, async ({ host, item }) => {
-    const own = await readOwn(sessionOf, host, item);
-    return { host, item, isRead: own !== null, fitted: fitFile(item, own, known.get(item.before ?? "")) };
+  const files = listWrites(program).filter(({ items }) => needsOldFile(items[0]));
+  const read = await inParallel(files, 32, async ({ host, items }) => {
+    const own = await readOwn(sessionOf, host, items[0]);
+    const fitted = fitInTurn(items, own, known.get(items[0].before ?? ""));
+    return fitted.map((each) => ({ ...each, host, isRead: own !== null }));
   });
+  const found = read.flat();
   const misfits = found.flatMap(({ host, item, fitted }) =>
     fitted.ok ? [] : [{ host, path: item.path, why: fitted.error }],
   );
@@ -88,19 +90,43 @@ function withPlainDigests(program: RunProgram, copies: ReadonlyMap<string, strin
   });
 }
 
-/** The files of a run, without those that replace what an earlier step of it writes. */
-function listFirstWrites({
-  phases,
-}: RunProgram): readonly { readonly host: HostId; readonly item: StepFile }[] {
-  const written = new Set<string>();
-  return phases
-    .flatMap(({ steps }) => steps.flatMap((step) => filesOf(step).map((item) => ({ host: step.host, item }))))
-    .filter(({ host, item }) => {
-      const isFirst = !written.has(`${host} ${item.path} ${item.before}`);
-      written.add(`${host} ${item.path} ${sha256Of(textOf(item) ?? "")}`);
-      return isFirst;
-    });
+/** A file, and those that replace it in later steps of the run. */
+type Writes = readonly [StepFile, ...StepFile[]];
+
+function listWrites({ phases }: RunProgram): readonly { readonly host: HostId; readonly items: Writes }[] {
+  const all: { readonly host: HostId; readonly items: [StepFile, ...StepFile[]] }[] = [];
+  const written = new Map<string, (typeof all)[number]>();
+  for (const step of phases.flatMap(({ steps }) => steps))
+    for (const item of filesOf(step)) {
+      const earlier = written.get(`${step.host} ${item.path} ${item.before}`);
+      const writes = earlier ?? { host: step.host, items: [item] };
+      if (earlier === undefined) all.push(writes);
+      else earlier.items.push(item);
+      written.set(`${step.host} ${item.path} ${sha256Of(textOf(item) ?? "")}`, writes);
+    }
+  return all;
 }
+
+/** If the host adds its secrets or comments to one text, the next one is fitted to the result. */
+function fitInTurn(
+  [item, next, ...rest]: Writes,
+  own: OwnFile | null,
+  known: string | undefined,
+): readonly { readonly item: StepFile; readonly fitted: Result<FilePatch, FileMisfit> }[] {
+  const fitted = fitFile(item, own, known);
+  const sent = fitted.ok ? fitted.value.text : undefined;
+  if (next === undefined || own === null || sent === undefined) return [{ item, fitted }];
+  const bytes = Buffer.from(own.text);
+  const text = sent.replace(POINTER, (_, start: string, length: string) =>
+    bytes.toString("utf8", Number(start), Number(start) + Number(length)),
+  );
+  return [
+    { item, fitted },
+    ...fitInTurn([next, ...rest], { digest: sha256Of(text), text }, textOf(item) ?? ""),
+  ];
+}
+
+const POINTER = new RegExp(String.raw`${SECRET_MARK}:(\d+):(\d+):`, "g");
 
 /** A guarded step may replace a file that the plan has not read. */
 function needsOldFile(file: StepFile): boolean {

@@ -10,7 +10,7 @@ const line = z.string().min(1);
 const guardedFile = z.strictObject({
   /** The path on the host. */
   at: z.string().startsWith("/"),
-  /** The new content: its path in the target's config directory, and its digest. `text` is one that lasts only during the run. null removes the file. */
+  /** The new content: its path in the target's config directory, and its digest. `text` is one that lasts only during the run, masked. null removes the file. */
   source: z
     .strictObject({ path: z.string().min(1), sha256: fileDigest, text: z.string().exactOptional() })
     .nullable(),

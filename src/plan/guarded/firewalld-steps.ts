@@ -1,11 +1,11 @@
 import { findFirewalldFiles } from "#formats/firewalld/index.js";
 import { originalTree } from "#formats/secrets/index.js";
-import { type FleetHost, type HostId, type RequestedFile, sha256Of } from "#model/index.js";
+import type { FleetHost, HostId, RequestedFile } from "#model/index.js";
 import { firewalld, whileRunning } from "#plan/activation/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { FirewallOpening } from "#simulate/boot/index.js";
-import { type FileDisplay, storeFile } from "./store-file.js";
+import { type FileDisplay, storeFile, storeTemporaryFile } from "./store-file.js";
 
 /** Whether firewalld reads the file at this path on a host. */
 export function isOfFirewalld({ at }: Pick<RequestedFile, "at">): boolean {
@@ -40,10 +40,7 @@ export function buildFirewalldSteps(
     const old = opened.find(({ at }) => at === file.at)?.text;
     return old === undefined ? file : { ...file, old };
   });
-  const first = opened.map((file) => ({
-    ...storeFile(file, display),
-    source: { path: file.path, sha256: sha256Of(file.text), text: file.text },
-  }));
+  const first = opened.map((file) => storeTemporaryFile(file, display));
   return [
     { host, pass: "new-rules", files: first, activations: [whileRunning(reloadFor(opened))], checks: [] },
     {

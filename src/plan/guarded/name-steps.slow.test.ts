@@ -1,9 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { hasDigest, need } from "#model/index.js";
 import { allGuardedStepsOf, type GuardedStep, provedFilesOf, type ReadPlan } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { storedPlan } from "../../../test/builders/control-plane.js";
 import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { type Files, planFiles, runbookOf } from "../../../test/builders/plan-files.js";
+import { buildGuardedStep } from "../../apply/prepare/program/guarded-phases.js";
 
 /** Each format's entry, file and text, for an address, a gateway and a DNS server. */
 const FORMATS = {
@@ -220,6 +222,25 @@ txt-record=note,10.0.0.11
     expect(steps.at(-1)?.files[0]?.diff).toContain("-listen-address=10.0.0.53");
     expect(read.plan.caveats?.filter(({ kind }) => kind === "dns")).toEqual([]);
     expect(runbookOf(read.plan)).toContain("The DNS server `10.1.0.53` answers `a`.");
+  });
+
+  it.each([
+    ["has secrets", "# password=Hunter2Secret9\n# ipmi admin:Otter-Quilt-5521\n", true],
+    ["has a secret in a setting", "dhcp-boot=http://pxe:Hunter2Secret9@boot.lan/ipxe\n", true],
+    ["has none", "# ours\n", false],
+  ])("stores no secret of a temporary file that %s, and sends the working text", (_, lines, isMasked) => {
+    const path = "dns/etc/dnsmasq.conf";
+    const read = plan({ ...served, [path]: `${lines}listen-address=10.0.0.53\n` }, SUBNET);
+    const runbook = runbookOf(read.plan);
+    expect(JSON.stringify(read.plan) + runbook).not.toMatch(/Hunter2|Otter/);
+    expect(runbook.includes("The temporary `/etc/dnsmasq.conf` has secrets")).toBe(isMasked);
+    const target = `${lines}listen-address=10.1.0.53\n`;
+    const tree = { read: () => target, list: () => [] };
+    const sent = allGuardedStepsOf(read.plan)
+      .filter(({ host }) => host === "dns")
+      .flatMap((step) => need(buildGuardedStep(step, tree, new Map(), [])).guarded?.files ?? []);
+    expect(sent.map(({ text }) => text)).toEqual([`${target}listen-address=10.0.0.53\n`, target]);
+    expect(hasDigest(sent[0]?.text ?? null, sent[1]?.before ?? null)).toBe(true);
   });
 
   it("changes names between the proved phases although the switch needs jumbo frames", () => {

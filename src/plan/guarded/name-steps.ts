@@ -9,7 +9,6 @@ import {
   hostId,
   type RequestedFile,
   roleOf,
-  sha256Of,
 } from "#model/index.js";
 import { findIps, type Ip } from "#model/ip/index.js";
 import {
@@ -28,7 +27,7 @@ import { findNameWindow, listStates, type OrderRules, type ProvedOutcome } from 
 import { listNameWork, type NameWork, UCI_DHCP_FILE } from "./name-work.js";
 import { findPendingFiles, type GuardedChange, listOwnFiles, readFile } from "./pending-files.js";
 import { refuseFile } from "./refusals.js";
-import { storeFile } from "./store-file.js";
+import { storeFile, storeTemporaryFile } from "./store-file.js";
 
 /** The guarded steps that change names while the old and the new addresses both exist. */
 export interface NameSteps {
@@ -166,10 +165,7 @@ function buildServerSteps({ host, files }: NameWork, { display }: GuardedChange)
   const others = files.filter((file) => file !== last).map((file) => storeFile(file, display));
   if (last === undefined) return [{ ...step, pass: "dns-servers", files: others }];
   const text = listenAlsoOn(last.text ?? "", dropped);
-  const first = {
-    ...storeFile({ ...last, text }, display),
-    source: { path: last.path, sha256: sha256Of(text), text },
-  };
+  const first = storeTemporaryFile({ ...last, text }, display);
   return [
     { ...step, pass: "dns-servers", files: [...others, first] },
     { ...step, pass: "dns-rest", files: [storeFile({ ...last, old: text }, display)] },

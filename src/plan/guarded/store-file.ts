@@ -1,4 +1,4 @@
-import { holdsSecret } from "#formats/secrets/index.js";
+import { holdsSecret, SECRET_MARK } from "#formats/secrets/index.js";
 import { type RequestedFile, sha256Of, slowDigestOf } from "#model/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 
@@ -25,6 +25,15 @@ export function storeFile(file: RequestedFile, display: FileDisplay): GuardedSte
     ...(owner !== undefined && { owner }),
     diff: maskDiff(file, display),
   };
+}
+
+/** A file that lasts only during the run. No config directory has its text, so the plan does, without secrets. `apply` puts those back. */
+export function storeTemporaryFile(
+  file: RequestedFile & { readonly text: string },
+  display: FileDisplay,
+): GuardedStep["files"][number] {
+  const text = display.mask(file.at, file.text) ?? SECRET_MARK;
+  return { ...storeFile(file, display), source: { path: file.path, sha256: sha256Of(text), text } };
 }
 
 /** The diff of a file without its secrets. As in diff(1), a remark starts with a backslash. */

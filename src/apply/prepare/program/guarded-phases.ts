@@ -1,4 +1,5 @@
 import type { GuardedFile, HostStep, RunPhase } from "#apply/engine/index.js";
+import { maskForReview, SECRET_MARK, withSecretsOf } from "#formats/secrets/index.js";
 import {
   type Activation,
   type ConfigurationTree,
@@ -98,7 +99,9 @@ function findPairOfMembers({ plan, states }: ReadyPlan): Failure | null {
 }
 
 function hasSources(steps: readonly GuardedStep[]): boolean {
-  return steps.some(({ files }) => files.some(({ source }) => source !== null && source.text === undefined));
+  return steps.some(({ files }) =>
+    files.some(({ source }) => source !== null && (source.text?.includes(SECRET_MARK) ?? true)),
+  );
 }
 
 /** What the host program gets for a guarded step. Without a tree, the texts of its files stay empty. */
@@ -117,10 +120,7 @@ export function buildGuardedStep(
   if (!persist.ok) return persist;
   const files: GuardedFile[] = [];
   for (const { at, source, diff: _, isPrivate, ...attributes } of planned.files) {
-    const text =
-      source === null || source.text !== undefined
-        ? ok(source?.text ?? null)
-        : readPlannedText(tree, { host, ...source });
+    const text = source === null ? ok(null) : readSource(tree, { host, at, ...source });
     if (!text.ok) return text;
     files.push({ path: at, text: text.value, ...(isPrivate && { mode: "private" }), ...attributes });
   }
@@ -139,6 +139,20 @@ export function buildGuardedStep(
         planned.pass === "pools" || waitsForCoreDns(planned) ? CLUSTER_SECONDS : ACTIVATION_SECONDS,
     },
   });
+}
+
+/** A temporary text gets the secrets of the file that will replace it. If that is a masked copy, the marks stay, and the host fills them. */
+function readSource(
+  tree: ConfigurationTree | null,
+  file: NonNullable<GuardedStep["files"][number]["source"]> & Readonly<Record<"host" | "at", string>>,
+): Result<string, Failure> {
+  const { at, path, text } = file;
+  if (text === undefined) return readPlannedText(tree, file);
+  if (tree === null || !text.includes(SECRET_MARK)) return ok(text);
+  const lasting = tree.read(path) ?? "";
+  const masked = maskForReview(at, lasting);
+  const working = masked === null ? null : withSecretsOf(at, lasting, text, masked);
+  return working === null ? err(say.otherText(file)) : ok(working);
 }
 
 function waitsForCoreDns(step: GuardedStep): boolean {

@@ -19,6 +19,19 @@ export function stageFile(
   if (file === undefined || upload === undefined) return [];
   // A step has a text of its own if no config directory has that.
   const planned = upload.text === "" ? page.facts.fileOf(host, file.path)?.content : undefined;
+  const fromOperator = block([
+    `if grep -q ${SECRET_MARK} "\${FILE:?}"; then echo 'FAILED: this is a masked copy'; else`,
+    `  ${feedHost(page, host, "stage", id, upload.name)} <"$FILE" && unset FILE`,
+    "fi",
+  ]);
+  if (upload.text.includes(SECRET_MARK))
+    return [
+      checkbox(
+        `The temporary \`${file.path}\` has secrets. Save this text with the real one in place of each \`${SECRET_MARK}\`, and set \`FILE\` to its path:`,
+      ),
+      codeBlock(upload.text.trimEnd().split("\n"), "text"),
+      fromOperator,
+    ];
   const content = planned ?? { kind: "whole", text: upload.text };
   switch (content.kind) {
     case "whole": {
@@ -40,11 +53,7 @@ export function stageFile(
         checkbox(
           `The new \`${file.path}\` is not shown, because it has secrets or was not found. Set \`FILE\` to the path of \`${content.source}\` from \`${page.plan.to}\`, with its real secrets:`,
         ),
-        block([
-          `if grep -q ${SECRET_MARK} "\${FILE:?}"; then echo 'FAILED: this is a masked copy'; else`,
-          `  ${feedHost(page, host, "stage", id, upload.name)} <"$FILE" && unset FILE`,
-          "fi",
-        ]),
+        fromOperator,
       ];
     case "marked": {
       const staged = `${stateFolderOf(page.facts.program, host)}/staged/${id}/${upload.name}`;
