@@ -53,14 +53,22 @@ address_probe() {
   taken=$(for word; do (IFS=, && set -- $word && IFS=$SPACES && name_owner "$@") & done; wait)
   [ -z "$taken" ] || { say "$taken"; return 1; }
 }
+# The same as a subcommand, for runbooks.
+probe_by_hand() {
+  local word taken
+  for word; do checked_owner_probe "$word" || usage "expected LINK,ADDRESS,ADDRESS,ADDRESS,ADDRESS, found \`$word\`"; done
+  taken=$(address_probe "$@") || refuse "$taken"
+}
+checked_owner_probe() { case $1 in *,*,*,*,*) checked_probe "$1" ;; *) return 1 ;; esac; }
 # LINK ADDRESS, three unused addresses, and the MAC addresses that may answer. One that answers for two of the three is a proxy.
 name_owner() {
-  local owner
+  local owner waiver=", or add \`--accept address-in-use:$2\`"
+  [ "$verb" != address-probe ] || waiver=''
   for _ in 1 2 3 4 5; do
     if ip -o link show dev "$1" | grep -q NO-CARRIER; then sleep 1; fi
   done
   owner=$(ask_arp "$1" "$2" 2>/dev/null)
   case " $* none unsent " in *" $owner "*) return ;; esac
   [ "$(who_has "$1,$3" "$1,$4" "$1,$5" | grep -c " $owner")" -ge 2 ] ||
-    say "$2 is in use: $owner answers ARP for it on \`$1\`. Choose another address, or add \`--accept address-in-use:$2\`"
+    say "$2 is in use: $owner answers ARP for it on \`$1\`. Choose another address$waiver"
 }

@@ -12,7 +12,7 @@ checked_line() {
     address-probe:*)
       trouble="line $n: expected words such as LINK,ADDRESS,ADDRESS,ADDRESS,ADDRESS, found \`$*\`"
       shift
-      for word; do case $word in *,*,*,*,*) checked_probe "$word" || return ;; *) return 1 ;; esac; done
+      for word; do checked_owner_probe "$word" || return; done
       trouble=''
       return ;;
     cutover-begin:1) return 0 ;;

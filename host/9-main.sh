@@ -9,6 +9,7 @@ case $verb in
   node | connections | holds | movable) shift && "$verb" "$@" ;;
   pod-routes) shift && pod_routes "$@" ;;
   who-has) shift && who_has "$@" ;;
+  address-probe) shift && probe_by_hand "$@" ;;
   allow) shift 2 && allow "$@" ;;
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;

@@ -61,7 +61,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "18bec88ed5e4",
   },
   "0.5.0": {
-    plan: "bd712112811b",
+    plan: "6db26c3963d8",
     run: "e18576cc495d",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",

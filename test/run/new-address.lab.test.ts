@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { probeActivated, readHostProgram } from "#apply/prepare/index.js";
@@ -149,6 +149,25 @@ describe("A run that gives a host a new address", () => {
     expect(text).toMatch(new RegExp(`${OWNER}.*--accept address-in-use:10.1.0.60`));
     const accepted = await apply(second("10.1.0.60/24"), "--check", "--accept", "address-in-use:10.1.0.60");
     expect(accepted.code, accepted.text).toBe(0);
+  });
+
+  it("has the same probes in its runbook", async () => {
+    const program = join(scratch.path, "pointsman-host");
+    writeFileSync(program, readHostProgram().text);
+    const write = async (h1: string): Promise<string> => {
+      writeFiles(folder, { "new/h1": h1, "new/h2": first(2) });
+      await pointsman("plan", "--from", "now", "--to", "new", "--runbook", "runbook.md");
+      return readFileSync(join(folder, "runbook.md"), "utf8");
+    };
+    const probe = async (address: string) => {
+      const [, word = ""] = /pointsman-host address-probe ([^\s']+)/.exec(await write(second(address))) ?? [];
+      return labExec(LAB, "h1", ["sh", program, "address-probe", word]);
+    };
+    expect(await probe("10.1.0.60/24")).toMatchObject({ code: 3, stdout: expect.stringContaining(OWNER) });
+    expect(await probe("10.1.0.61/24")).toMatchObject({ code: 0, stdout: "" });
+    expect(await write(first(1) + stanza("eth1", "address 10.30.0.60/24"))).toMatch(
+      /^address-probe eth1,10\.30\.0\.60,.*\nip addr add/m,
+    );
   });
 
   it("takes a proxy for no owner", async () => {

@@ -1,5 +1,6 @@
 import {
   buildRunbookProgram,
+  probeInRunbook,
   type RunbookOptions,
   readHostProgram,
   replayWhole,
@@ -46,7 +47,7 @@ export function buildWarnedRunbook(plan: PlanFile, fleetFile: string, options: R
   const files = listFiles(plan, found.ok ? found.value : [], readGuardedTexts(plan, fleetFile, before).texts);
   const warning = found.ok ? describeStaleFiles(found.value) : `${NO_TEXTS} ${found.error.message}`;
   const text = renderRunbook(viewPlan(read.plan, ready), {
-    program: buildRunbookProgram(ready, options),
+    program: probeInRunbook(buildRunbookProgram(ready, options), ready),
     hostProgramSha256: readHostProgram().sha256,
     fileOf: (host, at) => files.get(`${host} ${at}`),
     warning,

@@ -94,6 +94,8 @@ const guardedStep = z.strictObject({
   addresses: z.strictObject({ removed: z.array(cidr), added: z.array(cidr) }).exactOptional(),
   /** The virtual IPs that the new files of keepalived remove and add. Pre-flight probes the added ones by ARP. */
   vips: z.strictObject({ removed: z.array(ip), added: z.array(ip) }).exactOptional(),
+  /** The IPv4 addresses that Services give up, and those that they or their pools get. Pre-flight probes the added ones by ARP. */
+  serviceAddresses: z.strictObject({ removed: z.array(ip), added: z.array(ip) }).exactOptional(),
   /** The next hops that the new files replace. Pre-flight pings both. */
   gateways: z.array(z.strictObject({ old: ip, next: ip })).exactOptional(),
   /** The NICs that get another name at the next boot, which the step's other files use. A trial boot must follow. */

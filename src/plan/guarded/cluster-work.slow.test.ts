@@ -50,6 +50,23 @@ describe("A change to an address pool", () => {
     ).toBeUndefined();
   });
 
+  it("lists the addresses to probe: those that Services get, and the first that the pool gains", () => {
+    const listed = (from: string, to: string, live = "") =>
+      allGuardedStepsOf(storedPlan(planGuarded(withManifests(from, to), from + live)).plan)[0]
+        ?.serviceAddresses;
+    expect(listed(OLD, POOLS.metallb("10.0.0.238-10.0.0.250"), SHOP)).toEqual({
+      removed: [],
+      added: ["10.0.0.238", "10.0.0.239"],
+    });
+    expect(listed(OLD, POOLS.metallb("10.0.0.241-10.0.0.250"), SHOP)).toBeUndefined();
+    expect(listed(OLD, POOLS.metallb("10.0.0.100-10.0.0.200"), SHOP)).toMatchObject({
+      removed: ["10.0.0.241"],
+      added: { length: 64, 0: "10.0.0.100" },
+    });
+    const [old, next] = [OLD + pinned("10.0.0.241"), OLD + pinned("10.0.0.242")];
+    expect(listed(old, next)).toEqual({ removed: ["10.0.0.241"], added: ["10.0.0.242"] });
+  });
+
   it("declares a gap if a block of Cilium's grows, or an IPv6 range goes", () => {
     const [small, large] = [POOLS.cilium(FROM), POOLS.cilium("10.0.0.230-10.0.0.250")];
     expect(planGuarded(withManifests(small, large), small + SHOP).file?.gaps).toMatchObject([

@@ -5,6 +5,7 @@ import { changeObjects, type ObjectChange } from "#plan/activation/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findBgpRisks, refuseUntestedPeer } from "./announcements.js";
 import { findObjectChanges } from "./object-changes.js";
+import { findServiceAddresses } from "./service-addresses.js";
 import { balancersAt, findServiceGaps, findServiceMoves, rangesAt } from "./service-moves.js";
 import { commandStep, type FoundWork, joinWork } from "./work.js";
 
@@ -68,10 +69,13 @@ function buildStep(
   const services = before.balancers?.isCollected ? before.balancers.services : null;
   const { kubectl, ownKubectl } = DISTRIBUTIONS[cluster.distribution];
   const ordered = changes.toSorted((a, b) => rank(a) - rank(b));
+  const step = commandStep(
+    host,
+    "pools",
+    changeObjects(ownKubectl ?? kubectl, ordered, findServiceMoves(changes)),
+  );
   return ok({
-    steps: [
-      commandStep(host, "pools", changeObjects(ownKubectl ?? kubectl, ordered, findServiceMoves(changes))),
-    ],
+    steps: [{ ...step, ...findServiceAddresses(changes, services ?? []) }],
     caveats: describeChanges(ordered).map((message) => ({ kind: "request", message })),
     gaps: findServiceGaps(host, changes, services, findBgpRisks(changes, ends)),
   });

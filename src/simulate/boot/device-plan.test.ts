@@ -106,6 +106,10 @@ describe("A cluster behind a router that allows no login", () => {
     const runbook = runbookOf(made.file);
     expect(runbook).toContain("- [ ] On `gw2`: add the address `10.0.0.2/24` to `lan`.");
     expect(runbook).toContain("- [ ] On `gw2`: add the address `10.0.0.3/24` to `lan`.");
+    // The second address is the device's own, so no neighbour asks for it.
+    expect(runbook.match(/n\d .*address-probe eth0,[\d.]+/g)).toEqual([
+      expect.stringMatching(/,10\.0\.0\.2$/),
+    ]);
     expect(runbook).not.toMatch(/ssh (?:\S+ )*(?:gw|nas)/);
     const read = parsePlanFile(renderPlanFile(made.file), "plan.json");
     expect(read.ok && reprovePlan(read.value).kind).toBe("proved");

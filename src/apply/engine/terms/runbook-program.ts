@@ -36,6 +36,8 @@ export interface RunbookProgram extends Pick<RunProgram, "runId" | "elected" | "
   readonly phases: readonly RunbookPhase[];
   /** Virtual addresses and pod networks, which no rollback touches. */
   readonly keep: readonly string[];
+  /** The arguments of `address-probe` for each host that asks before the first phase. */
+  readonly probes?: readonly { readonly host: HostId; readonly words: readonly string[] }[];
   /** The hosts that need a new NixOS system. */
   readonly rebuilt: readonly HostId[];
   /** The files that the host program cannot write. A node reads an early one at its last restart. */

@@ -48,7 +48,8 @@ export async function askOwners(
 
 /** A sentence without its full stop. */
 export function describeOwner({ address, mac, link }: Extract<ArpOutcome, { mac: string }>): string {
-  return `\`${address.host}\` takes \`${formatIp(address.ip)}\`, but ${mac} answers ARP for it on \`${link}\``;
+  const { host, taker = `\`${host}\`` } = address;
+  return `${taker} takes \`${formatIp(address.ip)}\`, but ${mac} answers ARP for it on \`${link}\``;
 }
 
 /**

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { CommandWords } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
-import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
+import { buildSnapshot, ip } from "../../../../test/builders/fleet-builder.js";
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { guardedStep, runPhases, runStep } from "../../../../test/run/run-parts.js";
 import { listNewAddresses } from "./list-new-addresses.js";
@@ -38,6 +38,14 @@ it("The addresses and virtual IPs of a guarded step are probed", () => {
   };
   const found = listNewAddresses({ program: programOf(), guardedSteps: [step], live, states });
   expect(found.map(({ ip, askOn }) => `${formatIp(ip)} ${askOn}`)).toEqual(["10.0.0.9 e0", "10.0.0.50 e0"]);
+});
+
+it("A server asks for the addresses of Services in its subnets", () => {
+  const serviceAddresses = { added: ["10.0.0.200", "10.0.0.255", "10.8.0.200"], removed: ["10.0.0.240"] };
+  const guardedSteps = [{ ...guardedStep("a"), serviceAddresses }];
+  expect(listNewAddresses({ program: programOf(), guardedSteps, live, states })).toMatchObject([
+    { host: "a", ip: ip("10.0.0.200"), askOn: ["e0"] },
+  ]);
 });
 
 const [UP5, UP6] = ["ip link set dev v5 up", "ip link set dev v6 up"];

@@ -14,15 +14,16 @@ export function fitToAddresses(
 ): { readonly program: RunProgram; readonly newAddresses: readonly TakenAddress[] } {
   if (skipped.includes(NEW_ADDRESS)) return { program, newAddresses: [] };
   const newAddresses = listNewAddresses({ program, guardedSteps: guardedStepsOf(plan), live, states });
-  return { program: probeInSteps(program, newAddresses, [...accepted, ...listAccepted(plan)]), newAddresses };
+  const probed = probeInSteps(program, newAddresses, [...accepted, ...listAccepted(plan)]);
+  return { program: { ...program, ...probed }, newAddresses };
 }
 
 /** Adds a probe for each address that pre-flight cannot ask for, to the step that connects its interface. An owner then fails that step. */
 export function probeInSteps(
-  program: RunProgram,
+  program: Pick<RunProgram, "phases">,
   addresses: readonly TakenAddress[],
   accepted: readonly string[],
-): RunProgram {
+): Pick<RunProgram, "phases"> {
   const late = addresses.filter(
     ({ askOn, ip }) => askOn.length === 0 && !accepted.includes(nameOfConflict(ip)),
   );
@@ -40,7 +41,7 @@ export function probeInSteps(
       return own.length === 0 ? step : withProbes(step, own);
     }),
   }));
-  return { ...program, phases };
+  return { phases };
 }
 
 /** A virtual address has no command, so it goes with the host's own address in its subnet. */
@@ -87,7 +88,8 @@ function outsideCutover(forward: readonly CommandWords[], place: number): number
   return forward.findIndex(([name], index) => index >= place && name === "cutover-end") + 1;
 }
 
-function wordOf(address: TakenAddress): string {
+/** An argument of `address-probe`. */
+export function wordOf(address: TakenAddress): string {
   const { link, ip, expected } = address;
   return [link, ...[ip, ...pickUnused(address)].map(formatIp), ...expected].join(",");
 }

@@ -98,11 +98,14 @@ function reverse(program: RunProgram, kept: readonly KeptStep[]): RunProgram {
   return { ...program, phases };
 }
 
-function reverseStep({ addresses, vips, movedVip, gateways, ...step }: GuardedStep): GuardedStep {
+function reverseStep(given: GuardedStep): GuardedStep {
+  const { addresses, vips, serviceAddresses, movedVip, gateways, ...step } = given;
+  const swap = ({ added, removed }: NonNullable<typeof vips>) => ({ added: removed, removed: added });
   return {
     ...step,
-    ...(addresses && { addresses: { added: addresses.removed, removed: addresses.added } }),
-    ...(vips && { vips: { added: vips.removed, removed: vips.added } }),
+    ...(addresses && { addresses: swap(addresses) }),
+    ...(vips && { vips: swap(vips) }),
+    ...(serviceAddresses && { serviceAddresses: swap(serviceAddresses) }),
     ...(movedVip && { movedVip: { ...movedVip, from: movedVip.to, to: movedVip.from } }),
     ...(gateways && { gateways: gateways.map(({ old, next }) => ({ old: next, next: old })) }),
   };

@@ -4,6 +4,7 @@ import { parseIp } from "#model/ip/index.js";
 const EXPLANATIONS: Readonly<Record<string, (words: readonly string[]) => string>> = {
   "ip-batch": () => "several `ip` commands in one process",
   "address-wait": () => "wait for duplicate address detection",
+  "address-probe": () => "fail if another machine answers ARP for the first address of a word",
   "cutover-begin": () => "one batch, which cuts the host off; never type it line by line over SSH",
   "cutover-end": () => "tell the neighbours where the addresses are now",
   "lease-renew": () => "renew the DHCP lease, and wait for these routes; the server must offer them by now",

@@ -19,13 +19,14 @@ export function feedHost(page: RunbookPage, host: string, ...words: readonly str
   return page.logins.feedAsRoot(hostOf(page.plan, host), renderCall(page, host, ...words));
 }
 
-/** The hosts that get the host program: those that change, and the servers that are asked about their cluster. */
+/** The hosts that get the host program: those that change or probe, and the servers that are asked about their cluster. */
 export function hostsWithProgram({ plan, facts: { program } }: RunbookPage): ReadonlySet<string> {
   const batches = [...(program.starts ?? []), ...program.phases.flatMap(({ turns = [] }) => turns)];
   const all = [
     ...plan.phases.flatMap(({ steps }) => steps.filter(({ place }) => place === "host")),
     ...program.phases.flatMap(({ steps }) => steps),
     ...batches.flatMap(({ servers }) => servers),
+    ...(program.probes ?? []),
   ];
   return new Set(all.map(({ host }) => host));
 }
@@ -37,7 +38,13 @@ export function systemLinkOf({ facts }: RunbookPage): string {
 
 /** Installs the host program, has it check what it can beforehand, and builds NixOS systems. */
 export function prepareHosts(page: RunbookPage): readonly string[] {
-  return [...installProgram(page), ...checkMovable(page), ...checkGuardable(page), ...buildSystems(page)];
+  return [
+    ...installProgram(page),
+    ...probeAddresses(page),
+    ...checkMovable(page),
+    ...checkGuardable(page),
+    ...buildSystems(page),
+  ];
 }
 
 function installProgram(page: RunbookPage): readonly string[] {
@@ -59,6 +66,15 @@ function installProgram(page: RunbookPage): readonly string[] {
       "else echo 'FAILED: pointsman is not on the PATH'; fi",
     ]),
   ];
+}
+
+function probeAddresses(page: RunbookPage): readonly string[] {
+  return section(
+    "Check by ARP that no other machine has a new address; this must print nothing. After each address come three others, by which a proxy is recognised:",
+    (page.facts.program.probes ?? []).map(({ host, words }) =>
+      callHost(page, host, "address-probe", ...words),
+    ),
+  );
 }
 
 function checkMovable(page: RunbookPage): readonly string[] {
