@@ -110,7 +110,7 @@ etcd_certified() {
 }
 # kube RUN UNIT snapshot PHASE: has k3s or RKE2 save etcd's data, and files that under the run's record of this phase, as on kubeadm.
 kube_snapshot() {
-  local data folder program said name saved='' kept="$ETCD_SNAPSHOTS/$ID-p$1.db"
+  local data folder program earlier said name saved='' kept="$ETCD_SNAPSHOTS/$ID-p$1.db"
   open_node "$unit"
   data=${tls%/server/*}
   folder=$(stated etcd-snapshot-dir etcd-snapshot-dir | grep . | tail -n 1)
@@ -121,14 +121,19 @@ kube_snapshot() {
   [ -x "$program" ] || program=$brand
   mkdir -p "$ETCD_SNAPSHOTS" && has_room_for_snapshot "$data/server/db/etcd" || fail "too little space for a snapshot of etcd in $data and $ETCD_SNAPSHOTS"
   if [ "$data" = "$data_dir" ]; then set --; else set -- --data-dir "$data"; fi
+  earlier=$(names "$folder" '')
   said=$(env "${env_prefix}_CONFIG_FILE=$config" "$program" etcd-snapshot save "$@" 2>&1) || fail "${said##*"$NL"}"
-  for name in $(names "$folder" ''); do case $said in *"${name%.zip}"*) saved=$folder/$name ;; esac; done
+  # Others keep files there too, and a scheduled snapshot may appear meanwhile.
+  for name in $(names "$folder" '' | grep -vxF -e "$earlier"); do
+    [ -f "$folder/$name" ] && [ ! -h "$folder/$name" ] || continue
+    case " $said " in *[!a-zA-Z0-9.-]"${name%.zip}"[!a-zA-Z0-9-]*) saved=$folder/$name ;; esac
+  done
   case $saved in
     '') fail "$brand has saved no snapshot in $folder" ;;
     *.zip) gzip -dc <"$saved" >"$kept" && rm "$saved" ;;
     *) mv -f "$saved" "$kept" ;;
-  esac
-  is_whole_snapshot "$kept" || { rm -f "$kept" && fail 'the snapshot does not match its checksum'; }
+  esac || { rm -f "$kept"; fail "cannot move the snapshot $saved to $ETCD_SNAPSHOTS"; }
+  is_whole_snapshot "$kept" || { rm -f "$kept"; fail 'the snapshot does not match its checksum'; }
   sync "$kept" 2>/dev/null || sync
   say "saved $kept"
 }

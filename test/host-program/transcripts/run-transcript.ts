@@ -16,7 +16,7 @@ import { readHostProgram } from "#apply/prepare/index.js";
 
 /** The only real programs on the PATH. None of them reaches a network or a process. */
 const REAL =
-  "awk base64 cat chmod cmp cp cut dirname du env find grep head ln ls mkdir mv od readlink rm rmdir sed sha256sum sort stat tail tr xargs";
+  "awk base64 cat chmod cmp cp cut dirname du env find grep head ln ls mkdir mv od readlink rm rmdir sed sha256sum sort stat tail tr wc xargs";
 const PLACES = /(?<![\w}.])\/(?:etc|root|run|nix|boot|efi|var|proc|sys|usr|lib|opt)\b/g;
 /** The program ignores SIGPIPE, so a writer complains if `head` or `grep -q` happens to end first. */
 const CLOSED_PIPE = /^.*(?:Broken pipe|I\/O error|write error)\n/gm;
