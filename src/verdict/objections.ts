@@ -47,7 +47,7 @@ import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange } from "./stages.js";
-import { refuseUndoneCommits } from "./undone-commits.js";
+import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
 
 /** The errors that the checks find in the target, and not in the start. */
 export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {
@@ -116,7 +116,12 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
     isCheck: true,
     find: (ends) => refuseHarm(ends, ends.request.ports.openScans),
   },
-  { name: NOT_READ, leadsTo: "refused", isCheck: true, find: (ends) => refuseNotRead(withCopiedRules(ends)) },
+  {
+    name: NOT_READ,
+    leadsTo: "refused",
+    isCheck: true,
+    find: (ends) => [...refuseNotRead(withCopiedRules(ends)), ...refuseUnreadHistory(ends)],
+  },
   { name: "wireguard-backend", leadsTo: "unknown", find: findWireguardBackend },
   {
     name: "other-backend",

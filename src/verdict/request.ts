@@ -32,6 +32,8 @@ export interface VerdictPorts {
   readonly findUndoneCommits: (
     listPaths: () => readonly string[],
   ) => readonly { readonly commit: string; readonly subject: string; readonly paths: readonly string[] }[];
+  /** The start's commit, if a shallow clone cannot tell which commits the target lacks. */
+  readonly findUnreadHistory: () => string | null;
   readonly display: GuardedChange["display"];
   readonly findRunbookOnly: (way: Proved & Proved["change"]) => readonly Caveat[];
   /** The same network, with locations as a plan file has them. */

@@ -55,4 +55,4 @@ export { readSavedFile } from "./read-saved-file.js";
 export { DIAGNOSIS_FILE } from "./snapshot-gaps.js";
 export { pathOnDisk } from "./stored-path.js";
 export { findCommit, openTree, placeOfTree } from "./tree-reference.js";
-export { findUndoneCommits } from "./undone-commits.js";
+export { findUndoneCommits, findUnreadHistory } from "./undone-commits.js";

@@ -12,20 +12,15 @@ interface NamedTrees {
 
 /**
  * The commits of the start that the target lacks, and whose edits of these files it would undo, the newest first. The working files are at
- * the commit that is checked out. Empty for other directories, and if a shallow clone cannot tell.
+ * the commit that is checked out. Empty for other directories, and if `findUnreadHistory` has a result.
  */
 export function findUndoneCommits(
-  { fleet, from, to }: NamedTrees,
+  named: NamedTrees,
   listPaths: () => readonly string[],
 ): readonly { readonly commit: string; readonly subject: string; readonly paths: readonly string[] }[] {
-  if (![from, to].some((end) => end?.startsWith("git:"))) return [];
-  const [start, target] = [commitOf(fleet, from), commitOf(fleet, to)];
-  if (start === null || target === null || start === target) return [];
-  const git = (...words: readonly string[]): string => {
-    const answer = attempt(() => ok(askGit(dirname(fleet), words)));
-    return answer.ok && answer.value.isDone ? answer.value.output.toString("utf8").trim() : "";
-  };
-  const base = git("merge-base", start, target);
+  const ends = openEnds(named);
+  if (ends === null) return [];
+  const [{ fleet, to }, { start, target, base, git }] = [named, ends];
   if (base === "" || base === start) return [];
   const trees = [`git:${base}`, `git:${start}`, to].map((end) => openTree(fleet, end));
   const commits = new Map<string, { commit: string; subject: string; paths: string[] }>();
@@ -49,6 +44,27 @@ export function findUndoneCommits(
     }
   }
   return [...commits.values()];
+}
+
+/** The start's commit, if a shallow clone cannot tell whether the target has it and all before it; otherwise null. */
+export function findUnreadHistory(named: NamedTrees): string | null {
+  const ends = openEnds(named);
+  if (ends?.base !== "" || ends.git("rev-parse", "--is-shallow-repository") !== "true") return null;
+  // The commits at which the history is cut off still name their parents.
+  const oldest = ends.git("log", "--no-show-signature", "--pretty=raw", "--max-parents=0", ends.target);
+  return oldest.split("\n").includes(`parent ${ends.start}`) ? null : ends.start.slice(0, 12);
+}
+
+/** null unless the ends are two commits. `base` is empty if git finds no common ancestor, and so is the answer of a command that fails. */
+function openEnds({ fleet, from, to }: NamedTrees) {
+  if (![from, to].some((end) => end?.startsWith("git:"))) return null;
+  const [start, target] = [commitOf(fleet, from), commitOf(fleet, to)];
+  if (start === null || target === null || start === target) return null;
+  const git = (...words: readonly string[]): string => {
+    const answer = attempt(() => ok(askGit(dirname(fleet), words)));
+    return answer.ok && answer.value.isDone ? answer.value.output.toString("utf8").trim() : "";
+  };
+  return { start, target, base: git("merge-base", start, target), git };
 }
 
 function commitOf(fleet: string, end: string | null): string | null {

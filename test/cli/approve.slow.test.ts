@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { appendFileSync, cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { digestOf } from "#plan/file/index.js";
 import { wrapped } from "../builders/wrapped.js";
 import { ROOT } from "../repository/root.js";
@@ -426,6 +426,33 @@ describe("A plan of a branch", () => {
       expect([code, JSON.stringify(JSON.parse(stdout).waived)]).toEqual([0, expect.stringContaining(name)]);
       git("reset", "-q", "--hard", branch);
       expect(await planTo(".")).toMatchObject(refusal);
+    });
+
+    it("is refused in a shallow clone, unless that shows the start to be an ancestor", async () => {
+      edit("n1/50-lan.yaml", "0.1 }", "0.254 }");
+      newer = git("rev-parse", "HEAD");
+      git("branch", "-f", "base", commit);
+      git("branch", "-f", "newer", newer);
+      git("branch", "-f", "feat", branch);
+      const clone = mkdtempSync(join(tmpdir(), "shallow-"));
+      onTestFinished(() => rmSync(clone, { recursive: true }));
+      git("clone", "-q", "--depth=1", "--no-single-branch", `file://${folder}`, clone);
+      const plan = (from: string, ...more: readonly string[]): Promise<Answer> =>
+        runHere(clone, [
+          "plan",
+          ...FLEET,
+          "--from",
+          `git:origin/${from}`,
+          "--to",
+          "git:origin/feat",
+          ...more,
+        ]);
+      const name = `not-read:history:${newer.slice(0, 12)}`;
+      expect(await plan("newer")).toMatchObject({ code: 3, stdout: expect.stringContaining(name) });
+      expect((await plan("newer", "--accept", name)).code).toBe(0);
+      expect((await plan("base")).code).toBe(0);
+      git("-C", clone, "fetch", "-q", "--unshallow");
+      expect((await plan("newer")).stdout).toContain(`undone-commit:${newer.slice(0, 12)}`);
     });
 
     it("passes if it has the same edit, or if no host has the edited file", async () => {

@@ -13,6 +13,7 @@ import {
 import { type DecidedChange, decide, type VerdictPorts } from "#verdict/index.js";
 import {
   findUndoneCommits,
+  findUnreadHistory,
   holdHosts,
   type NetworkSource,
   openScans,
@@ -70,6 +71,7 @@ function buildPorts(setup: PlanSetup, change: OpenedChange): VerdictPorts {
     findRunbookOnly,
     findUndoneCommits: (listPaths) =>
       setup.inputs?.kind === "files" ? findUndoneCommits(setup.inputs, listPaths) : [],
+    findUnreadHistory: () => (setup.inputs?.kind === "files" ? findUnreadHistory(setup.inputs) : null),
     holdHosts: (ends, hosts) => {
       const held = holdHosts(ends, hosts, setup.nix ?? "auto");
       return held.ok ? ok(withPodNetworksAtEnds(held.value)) : held;
