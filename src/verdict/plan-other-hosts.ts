@@ -28,6 +28,7 @@ import { changesPools } from "./cover-rest.js";
 import { weighLooseFiles } from "./loose-files.js";
 import { listWaived, type ObjectionRow, raise, UNOPPOSED } from "./objection.js";
 import { TO_PODS } from "./objections.js";
+import { findRemovedServers } from "./removed-servers.js";
 import { type DecidedChange, hasFile, type VerdictRequest } from "./request.js";
 import { reviewChange } from "./review-change.js";
 import { searchChange } from "./search-change.js";
@@ -98,7 +99,8 @@ function raiseToHosts(request: VerdictRequest, change: OtherHosts): Evaluated {
     checked: hosts.checked,
   };
   if (!hasFile(raised.outcome)) return { ...raised, caveats: [] };
-  return compareRouters(request, change, { ...raised, caveats: hosts.caveats });
+  const caveats = [...findRemovedServers(request, change), ...hosts.caveats];
+  return compareRouters(request, change, { ...raised, caveats });
 }
 
 /** Adds what a replaced router does with all other packets than pings: its firewall, its NAT and its routes out of the fleet. */

@@ -1,4 +1,4 @@
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { appendFileSync, cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -183,6 +183,22 @@ describe("A change that removes a host", () => {
     addDevice("10.10.0.50/24", ["now"]);
     remove("s2");
     expect(await plan()).toMatchObject({ code: 0, stdout: expect.stringMatching(wrapped("drain `s2`")) });
+  });
+
+  it.each([
+    ["a mount", "a1/etc/fstab", "10.10.0.50:/data /data nfs defaults 0 0\n", 3],
+    ["a DNS setting", "a1/10-lan.network", "DNS=10.10.0.50\n", 3],
+    ["a mount of another server", "a1/etc/fstab", "10.10.0.51:/data /data nfs defaults 0 0\n", 0],
+    ["its name in /etc/hosts", "a1/etc/hosts", "10.10.0.50 nas\n", 0],
+  ])("stops only for a host that stays and needs it: %s", async (...[, path, line, code]) => {
+    addDevice("10.10.0.50/24", ["now"]);
+    for (const side of ["now", "next"]) {
+      mkdirSync(join(folder, side, "a1/etc"));
+      appendFileSync(join(folder, side, path), line);
+    }
+    const { stdout, ...answer } = await plan();
+    expect([answer.code, stdout.includes("a1-to-10.10.0.50")], stdout).toEqual([code, code === 3]);
+    if (code === 3) expect((await plan("--accept", "a1-to-10.10.0.50")).code).toBe(0);
   });
 
   it.each([

@@ -25,4 +25,4 @@ export { isAllOwn } from "./own-chains.js";
 export { readRules } from "./rule-terms.js";
 export { refuseTakenAddresses } from "./taken-addresses.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";
-export { explainHarm, nameOfLoss } from "./word-harms.js";
+export { explainHarm, nameOfLoss, storeEvidence } from "./word-harms.js";

@@ -50,7 +50,7 @@ export const say = {
   }),
   removed: (hosts: Hosts): Caveat => ({
     kind: "hosts",
-    message: `Shut down ${names(hosts)} yourself. The plan does not check for clients of services there, such as storage or DNS.`,
+    message: `Shut down ${names(hosts)} yourself. Of its clients, the plan knows only those that your files name.`,
   }),
   swapped: (old: HostId, heir: HostId): Caveat => ({
     kind: "hosts",
