@@ -52,19 +52,27 @@ export async function findStalePods(
   return bound.filter(isStale).toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** The pods that these moves evict with an `emptyDir`, by the answers to `kube nodes` and `kube pods`. A DaemonSet's are made for that. */
+/**
+ * The pods with an `emptyDir` that are evicted from nodes that move or are drained, by the answers to `kube nodes` and `kube pods`. A
+ * DaemonSet's are made for that. So are those of the add-ons in `kube-system`, such as metrics-server, which only a drain meets.
+ */
 export function findLosingPods(
   nodes: string,
   pods: string,
-  moves: readonly NodeRestart[],
+  { moved, drained }: Readonly<Record<"moved" | "drained", readonly NodeRestart[]>>,
 ): readonly KubePod[] {
   const [known, all] = [parseNodes(nodes).nodes, parsePods(pods)];
-  return [...new Set(moves.flatMap((move) => findNode(known, move)?.name ?? []))]
-    .flatMap((name) => boundTo(name, all))
-    .filter(
-      ({ hasEmptyDir, isMirror, controller }) =>
-        hasEmptyDir && !isMirror && controller !== null && controller.kind !== "DaemonSet",
-    );
+  const namesOf = (restarts: readonly NodeRestart[]): readonly string[] =>
+    restarts.flatMap((restart) => findNode(known, restart)?.name ?? []);
+  const emptied = namesOf(drained);
+  const evicted = new Set([
+    ...namesOf(moved).flatMap((name) => boundTo(name, all)),
+    ...all.filter((pod) => emptied.includes(pod.node) && !hasEnded(pod) && pod.namespace !== "kube-system"),
+  ]);
+  return [...evicted].filter(
+    ({ hasEmptyDir, isMirror, controller }) =>
+      hasEmptyDir && !isMirror && controller !== null && controller.kind !== "DaemonSet",
+  );
 }
 
 function boundTo(node: string, pods: readonly KubePod[]): readonly KubePod[] {

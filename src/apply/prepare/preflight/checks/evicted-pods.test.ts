@@ -8,13 +8,13 @@ import { evictedPods } from "./evicted-pods.js";
 const UNIT = { host: hostId("s1"), unit: "k3s" };
 const at = (address: string) => ({ address, announced: null });
 const NODES = "node\tone\tTrue\t10.0.0.1\nnode\ttwo\tTrue\t10.0.0.2\n";
-const POD = { node: "one", hostNetwork: "true", owner: "StatefulSet", volumes: "data" };
+const POD = { namespace: "db", node: "one", hostNetwork: "true", owner: "StatefulSet", volumes: "data" };
 
-function find(given: Partial<typeof POD> | null, address = "10.1.0.1", isRollback = false) {
-  const { node, hostNetwork, owner, volumes } = { ...POD, ...given };
+function find(given: Partial<typeof POD> | null, address = "10.1.0.1", isRollback = false, reboots = false) {
+  const { namespace, node, hostNetwork, owner, volumes } = { ...POD, ...given };
   const row = [
     "pod",
-    "db",
+    namespace,
     "pg-0",
     "u",
     node,
@@ -47,7 +47,9 @@ function find(given: Partial<typeof POD> | null, address = "10.1.0.1", isRollbac
       }),
   };
   const restarts = [{ ...UNIT, before: at("10.0.0.1"), after: at(address) }];
-  const program = programWith({ phases: runPhases({ turns: [{ servers: [UNIT], members: [], restarts }] }) });
+  const turn = { servers: [UNIT], members: [], restarts };
+  const boots = reboots ? [{ host: UNIT.host, turn }] : [];
+  const program = programWith({ phases: runPhases({ turns: [turn] }), boots });
   return runCheck(evictedPods, [], { reach, program, ...(isRollback && { isRollback }) });
 }
 
@@ -60,6 +62,20 @@ it.each([{ owner: "DaemonSet" }, { owner: "" }, { volumes: "" }, { hostNetwork: 
   "A move goes ahead with %j",
   async (given) => {
     expect(await find(given)).toEqual([]);
+  },
+);
+
+it.each([
+  [{}, false, ["empty-dir:db/pg-0"]],
+  [{}, true, []],
+  [{ node: "two" }, false, []],
+  [{ volumes: "" }, false, []],
+  [{ namespace: "kube-system" }, false, []],
+])(
+  "A trial boot stops at any pod of its node that has an emptyDir: %j, rollback %s",
+  async (given, isRollback, names) => {
+    const found = await find({ hostNetwork: "", ...given }, "10.0.0.1", isRollback, true);
+    expect(found.map(({ waiver }) => waiver)).toEqual(names);
   },
 );
 

@@ -1,25 +1,26 @@
-import {
-  type ClusterBatch,
-  findLosingPods,
-  HostClient,
-  isMove,
-  type NodeRestart,
-} from "#apply/engine/index.js";
+import { type ClusterBatch, findLosingPods, HostClient, isMove } from "#apply/engine/index.js";
 import { grouped } from "#model/index.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { failed, nameOf, unanswered, warning } from "./finding.js";
 import { say } from "./messages.js";
 
-/** A node's move evicts the pods that remember its address. None of them may have data in an `emptyDir`, unless `--drain` says so. */
+/**
+ * A node's move evicts the pods that remember its address, and a trial boot evicts all. None of them may have data in an `emptyDir`,
+ * unless `--drain` says so.
+ */
 export const evictedPods: PreflightRule = {
   name: "evicted-pods",
   appliesTo: ["proved", "guarded", "rollback"],
   look: async (context) => {
-    const { phases, starts = [], policy } = context.program;
+    const { phases, starts = [], boots = [], policy } = context.program;
     if (policy.drains) return [];
     const batches = [...phases.flatMap(({ turns = [] }) => turns), ...starts];
-    const found = grouped(batches, ({ servers }) => servers[0]?.host ?? "").map((own) =>
-      inspect(context, own[0], own.flatMap(({ restarts }) => restarts).filter(isMove)),
+    const drains = context.isRollback ? [] : boots.flatMap(({ turn }) => turn ?? []);
+    const found = grouped([...batches, ...drains], ({ servers }) => servers[0]?.host ?? "").map((own) =>
+      inspect(context, own[0], {
+        moved: own.flatMap(({ restarts }) => restarts).filter(isMove),
+        drained: own.filter((batch) => drains.includes(batch)).flatMap(({ restarts }) => restarts),
+      }),
     );
     return (await Promise.all(found)).flat();
   },
@@ -29,10 +30,10 @@ export const evictedPods: PreflightRule = {
 async function inspect(
   context: CheckContext,
   { servers }: ClusterBatch,
-  moves: readonly NodeRestart[],
+  left: Parameters<typeof findLosingPods>[2],
 ): Promise<readonly PreflightFinding[]> {
   const { program, reach, hostProgram, firstStatusOf, isRollback } = context;
-  if (moves.length === 0 || hostProgram === undefined) return [];
+  if (left.moved.length + left.drained.length === 0 || hostProgram === undefined) return [];
   let silence: readonly PreflightFinding[] = [];
   for (const { host, unit } of servers) {
     // This installs the host program.
@@ -47,7 +48,7 @@ async function inspect(
     const pods = nodes.kind === "done" ? await client.look(["kube", program.runId, unit, "pods"]) : nodes;
     await client.renew();
     if (pods.kind === "done")
-      return findLosingPods(nodes.kind === "done" ? nodes.value : "", pods.value, moves).map(
+      return findLosingPods(nodes.kind === "done" ? nodes.value : "", pods.value, left).map(
         ({ namespace, name, node }) =>
           failed(
             say.losesData(`${namespace}/${name}`, node),
@@ -55,7 +56,7 @@ async function inspect(
             nameOf("empty-dir", `${namespace}/${name}`),
           ),
       );
-    const detail = say.notRead("which pods the move evicts", pods.why);
+    const detail = say.notRead("which pods the run evicts", pods.why);
     if (silence.length === 0)
       silence = [isRollback ? { ...warning(detail, ""), host } : unanswered("evicted-pods", host, detail)];
   }

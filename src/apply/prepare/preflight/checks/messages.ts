@@ -120,7 +120,7 @@ export const say = {
   snapshot: (cluster: string, minutes: number): string =>
     `The latest etcd snapshot of cluster \`${cluster}\` is ${minutes} min old.`,
   losesData: (pod: string, node: string): string =>
-    `The move of \`${node}\` evicts \`${pod}\`, which uses the node's address. The data in its \`emptyDir\` would be lost.`,
+    `The run evicts \`${pod}\` from \`${node}\`. The data in its \`emptyDir\` would be lost.`,
   losesDataHint: "Save that data, or move the pod first.",
   noClusterEtcd: "No cluster has more than one server.",
   noAddress: "No cluster has a virtual address.",
