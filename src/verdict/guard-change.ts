@@ -169,7 +169,7 @@ function raiseToRules(whole: SearchedChange): SearchedChange {
   const placed = placeEnds(request, whole);
   const unordered = { ...UNOPPOSED, objections: whole.objections };
   const rules = evaluateRules({ ...placed, ...unordered, isGuarded: true, hasPlan: () => false });
-  const { outcome, objections } = raise(TO_RULES, { ...unordered, rules }, request);
+  const { outcome, objections } = raise(TO_RULES, { ...whole, ...unordered, rules }, request);
   return { ...whole, objections, ...(outcome.kind === "refused" && { outcome }) };
 }
 

@@ -197,14 +197,17 @@ it("New rules that cut a connection are waived by its name", () => {
   expect(planSite(eth0(), eth0(), { ...site, accepted: [name] }).file?.waived).toMatchObject([{ name }]);
 });
 
-it("A closed port of the cluster has one name, although the checks, the rules and the pods' needs all show it", () => {
-  expect(standingOf(planCase({ edits: { [RULES]: table("tcp dport 6443 drop") }, guarded: true }))).toEqual([
-    "closed-port:s1:tcp-6443",
-  ]);
-  expect(standingOf(planCase({ edits: { [RULES]: table("tcp dport 6444 drop") }, guarded: true }))).toEqual(
-    [],
-  );
-});
+it.each([
+  ["tcp dport 6443 drop", ["closed-port:s1:tcp-6443"]],
+  ["tcp dport 10250 drop", ["closed-port:s1:tcp-10250"]],
+  ["udp dport 8472 drop", ["closed-port:s1:udp-8472"]],
+  ["tcp dport 6444 drop", []],
+])(
+  "The rule `%s` has the names %j, although the checks, the pings and the pods' needs all show it",
+  (rule, names) => {
+    expect(standingOf(planCase({ edits: { [RULES]: table(rule) }, guarded: true }))).toEqual(names);
+  },
+);
 
 it("A line that an objection is about is no second objection", () => {
   expect(standingOf(planCase(WAIVABLE["harmed-programs:lb"] ?? { edits: {} }))).toEqual([

@@ -5,7 +5,12 @@ import { refuseUndoneAddresses, stopAtSources } from "#edit/owners/index.js";
 import { refuseUnknownNeighbours } from "#edit/pins/index.js";
 import { NOT_READ } from "#model/inputs/index.js";
 import { CLOSED_PORT } from "#model/nodes/index.js";
-import { findLostTunnelPeer, refuseLosses, refuseTakenAddresses } from "#plan/differential/index.js";
+import {
+  findLostTunnelPeer,
+  refuseLosses,
+  refuseMutual,
+  refuseTakenAddresses,
+} from "#plan/differential/index.js";
 import { findSilencedPools, findStrandedServices } from "#plan/guarded/index.js";
 import {
   type NetworkEnds,
@@ -43,11 +48,12 @@ import {
 import { DROPPED_FLOWS } from "#plan/uses/index.js";
 import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
+import { refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
-import type { CheckedEnds, OrderedChange, ReviewedChange } from "./stages.js";
 import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
+import type { CheckedEnds, OrderedChange, ReviewedChange, SearchedChange } from "./stages.js";
 
 /** The errors that the checks find in the target, and not in the start. */
 export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {
@@ -170,7 +176,7 @@ export const TO_ORDER: readonly ObjectionRow<OrderedChange>[] = [
 ];
 
 /** Objections to what the firewall rules do, now or once they are loaded. */
-export const TO_RULES: readonly ObjectionRow<Pick<ReviewedChange, "rules">>[] = [
+export const TO_RULES: readonly ObjectionRow<SearchedChange & Pick<ReviewedChange, "rules">>[] = [
   {
     name: "emptied-firewalld",
     leadsTo: "refused",
@@ -179,8 +185,18 @@ export const TO_RULES: readonly ObjectionRow<Pick<ReviewedChange, "rules">>[] = 
   },
   { name: CLOSED_PORT, leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.closedPorts },
   { name: "silenced-vrrp", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.silencedVrrp },
-  { name: DROPPED_FLOWS, leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.droppedFlows },
-  { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: ({ rules }) => rules.lostSsh },
+  {
+    name: "lost-quorum",
+    leadsTo: "refused",
+    find: ({ underNewRules }) => underNewRules && refuseMutual("quorum", underNewRules),
+  },
+  {
+    name: DROPPED_FLOWS,
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ underNewRules }) => underNewRules && refuseMutual("ping", underNewRules),
+  },
+  { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: refuseLostLogins },
 ];
 
 /** Objections to what the proved steps leave undone. */

@@ -56,6 +56,7 @@ function findRest(change: SearchedChange, isGuarded: boolean): ReviewedChange {
     outcome,
     isGuarded,
     hasLosses: (change.underNewRules?.losses.length ?? 0) > 0,
+    hasDoubts: change.underNewRules?.hasDoubts === true,
     hasPlan: (start, end) => hasPlan(change, { before: start, after: end }),
   });
   return { ...change, isGuarded, placed, differences, rules };

@@ -1,10 +1,6 @@
 import { isSymptom } from "#checks/index.js";
-import { isAdmittedBeforeUfw, loadChangedRules, openFirewalls } from "#edit/firewall/index.js";
+import { openFirewalls } from "#edit/firewall/index.js";
 import { withoutReplaced } from "#edit/pins/index.js";
-import { roleOf } from "#model/index.js";
-import { familyOf } from "#model/ip/index.js";
-import { clusterPortsOn, nameOfClosedPort } from "#model/nodes/index.js";
-import { comparePackets, type PacketComparison, withoutDoubts } from "#plan/differential/index.js";
 import {
   canLeadIn,
   describeUnlistedNics,
@@ -18,8 +14,9 @@ import {
 } from "#plan/planner/index.js";
 import { accountForLines, checkChange, nameDownMembers } from "#plan/review/index.js";
 import { findSafeOrder, type SafeOrder, weighPackets, withTriedAdvice } from "#plan/safety/index.js";
-import { listUses, NAMING_KINDS } from "#plan/uses/index.js";
+import { listLogins, listUses, NAMING_KINDS } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
+import { compareUnderNewRules } from "./new-rules.js";
 import { listWaived, type Objected, raise, UNOPPOSED } from "./objection.js";
 import { NEW_ERRORS, TO_ORDER, TO_TARGET } from "./objections.js";
 import { hasFile, placeEnds, type VerdictRequest } from "./request.js";
@@ -34,7 +31,10 @@ export function searchChange(request: VerdictRequest, opened: OpenedChange): Sea
   const checked = checkChange(given.before, given.after);
   const { place, openScans } = request.ports;
   const scans = withoutReplaced(change, openScans(before, NAMING_KINDS));
-  const uses = listUses({ ...change, before: place(before) }, intent, scans);
+  const uses = [
+    ...listUses({ ...change, before: place(before) }, intent, scans),
+    ...listLogins(change, intent),
+  ];
   const search = { ...change, request, checked, uses, measured: findMeasuredFlows(before) };
   const target = raiseToTarget({ ...given, request, checked });
   const isSearched = hasFile(target.outcome);
@@ -73,39 +73,6 @@ export function searchWithOpenFirewalls(
   const whole = opened && searchChange(request, opened);
   return whole !== null && whole.outcome.kind !== "nothing-to-do" && canLeadIn(whole.outcome) ? whole : null;
 }
-
-/** null if the rules stay the same. Rules from files lack the chains that a VPN adds, so what those admit is no loss. */
-function compareUnderNewRules(
-  change: OpenedChange,
-  intent: PlanIntent,
-  uses: Search["uses"],
-): SearchedChange["underNewRules"] {
-  const loaded = loadChangedRules(change);
-  if (loaded === null) return null;
-  const all = comparePackets(loaded, intent, uses);
-  const packets = withoutDoubts(all);
-  const hasDoubts =
-    !all.isComplete ||
-    all.losses.some(({ harm }) => harm.kind === "unmodelled" || harm.kind === "no-way-back");
-  const losses = packets.losses.filter(({ host, owner, to, harm, ports, exchanges }) => {
-    const link = exchanges.after.incoming;
-    if (harm.kind !== "dropped" || ports === null || host !== owner || link === undefined) return true;
-    return !isAdmittedBeforeUfw(change.after, { host, link, family: familyOf(to.sample) });
-  });
-  return { ...packets, hasDoubts, losses: losses.map((loss) => nameClosedPort(loss, change, intent)) };
-}
-
-/** A cluster's port that closes is one loss, whichever nodes, pods and connections show it. */
-function nameClosedPort(loss: Loss, { before }: NetworkEnds, { clusters }: PlanIntent): Loss {
-  const { host, from, owner, use, harm } = loss;
-  const node = owner && before.snapshot.hosts.get(owner);
-  if (!node || use?.port === undefined || harm.kind !== "dropped" || from?.kind === "others") return loss;
-  const isOwn = clusters.some((cluster) => [host, node.id].every((id) => roleOf(cluster, id) !== null));
-  const isNeeded = clusterPortsOn(node).some(({ number }) => number === use.port?.number);
-  return isOwn && isNeeded ? { ...loss, objection: nameOfClosedPort(node.id, use.port) } : loss;
-}
-
-type Loss = PacketComparison["losses"][number];
 
 function raiseToTarget(ends: CheckedEnds): Objected {
   const { request, before, after } = ends;

@@ -1,5 +1,5 @@
 import type { EvaluatedRules } from "#edit/firewall/index.js";
-import type { PacketComparison } from "#plan/differential/index.js";
+import type { PacketComparison, RuledLosses } from "#plan/differential/index.js";
 import type { Caveat, GuardedStep } from "#plan/file/index.js";
 import type { Change, DifferingFlow } from "#plan/planner/index.js";
 import type { AccountedLines, CheckedChange } from "#plan/review/index.js";
@@ -27,7 +27,7 @@ export interface SearchedChange extends OrderedChange {
   readonly opened: OpenedChange;
   readonly lines: AccountedLines;
   /** What becomes of packets once the new firewall rules are loaded; null if they stay the same. `hasDoubts`: for some, that is unknown. */
-  readonly underNewRules: (PacketComparison & { readonly hasDoubts: boolean }) | null;
+  readonly underNewRules: (PacketComparison & RuledLosses & { readonly hasDoubts: boolean }) | null;
   /** Only in the proved part of a guarded plan: the guarded steps. */
   readonly guardedSteps?: readonly GuardedStep[];
 }

@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
-import { evaluateRules, findRuleDifferences } from "#edit/firewall/index.js";
+import { evaluateRules, findRuleDifferences, loadChangedRules } from "#edit/firewall/index.js";
+import { comparePackets, refuseMutual } from "#plan/differential/index.js";
+import { planIntent } from "#plan/planner/index.js";
+import { listMutualUses } from "#plan/uses/index.js";
 import { changeBetween, deriveFirewalls, type Network } from "#simulate/boot/index.js";
 import { ask, saved } from "../builders/firewall-builder.js";
 import { withIpv6 } from "../builders/ipv6-builder.js";
@@ -146,11 +149,17 @@ it("names a rule with an IPv6 address that a change removes", () => {
 });
 
 it("refuses new rules that drop IPv6 pings", () => {
-  const { droppedFlows } = review(
+  const change = changeBetween(
     dualStack(withIfupdown([])),
     dualStack(withIfupdown(["ip6tables -P FORWARD DROP"])),
   );
-  expect(droppedFlows).toMatchObject({ kind: "refused", broken: [{ to: "fd09::2" }, { to: "fd00::2" }] });
+  const [loaded, intent] = [loadChangedRules(change) ?? change, planIntent(change)];
+  expect(
+    refuseMutual(
+      "ping",
+      comparePackets(loaded, intent, listMutualUses(loaded, intent)),
+    )?.subjects?.toSorted(),
+  ).toEqual(["fd00::2", "fd09::2"]);
 });
 
 it("lists the changed rules of each family, and a line for both only once", () => {

@@ -1,12 +1,10 @@
 import { findRunbookOnly } from "#apply/prepare/index.js";
-import { describeLostLogins } from "#edit/firewall/index.js";
 import {
   allGuardedStepsOf,
   type Caveat,
   clustersOf,
   type Gap,
   guardedStepsOf,
-  intentOf,
   type PlanFile,
   type ReadPlan,
   replayPlan,
@@ -28,13 +26,8 @@ export function deriveCaveats(read: ReadPlan): readonly Caveat[] {
     : [
         ...findRunbookOnly(steps),
         ...findReplayedCaveats(plan, steps),
-        ...findSshCaveats(read),
         ...findGuardedCaveats(guardedStepsOf(plan), clustersOf(plan), read.before),
       ];
-}
-
-function findSshCaveats({ plan, before, after }: ReadPlan): readonly Caveat[] {
-  return describeLostLogins(before, after, intentOf(plan)).map((message) => ({ kind: "rules", message }));
 }
 
 /** The gaps derived from a plan file's steps, whatever it lists, plus those that appear only in its list. */

@@ -90,7 +90,7 @@ describe("A plan that needs different rules", () => {
       TREES,
     );
     expect(code).toBe(3);
-    expect(stdout).toMatch(wrapped("block flows that work now: `a` to `10.9.0.2`"));
+    expect(stdout).toMatch(wrapped("block flows that work now: `w` to `10.0.0.2`, `a` to `10.9.0.2`"));
   });
 });
 
@@ -145,7 +145,7 @@ describe("Rules that differ", () => {
     const line = "plan --fleet pointsman.yaml --snapshot state --to new";
     expect(await run(folder, line)).toMatchObject({
       code: 3,
-      stdout: expect.stringMatching(wrapped("`s1` to TCP 6443 on `s2`")),
+      stdout: expect.stringMatching(wrapped("the cluster needs: TCP 6443 on `s2`")),
     });
     expect((await runAcceptingAll((more) => run(folder, [line, "--guarded", ...more].join(" ")))).code).toBe(
       0,
@@ -160,7 +160,7 @@ describe("Rules that differ", () => {
     );
     expect(code).toBe(0);
     expect(stdout).toMatch(/^Guarded: /);
-    expect(stdout).toMatch(wrapped("drop these flows: `b` to `10.9.0.2`"));
+    expect(stdout).toMatch(wrapped("No longer reachable: `10.9.0.0/24` from `b`"));
   });
 });
 

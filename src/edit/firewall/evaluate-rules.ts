@@ -1,39 +1,41 @@
+import { HOST_WORD } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   keepFilters,
   type NetworkEnds,
   type PlanOutcome,
-  planIntent,
-  type RefusedOutcome,
   type UnknownOutcome,
   unproved,
 } from "#plan/planner/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
+import { listBlocked } from "./blocked-needs.js";
 import { byHosts } from "./by-hosts.js";
 import { withCopiedRules } from "./copied-rules.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
-import { evaluateLogins, type Planned } from "./evaluate-logins.js";
-import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
-import { findLostLogins } from "./lost-logins.js";
 import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
 import { findFollowers, findPins, namesNoHost } from "./pins.js";
-import { findRuleHarms, type Load, type RuleHarms } from "./rule-harms.js";
+import { findRuleHarms, type RuleHarms } from "./rule-harms.js";
 import { withRunningRules } from "./running-rules.js";
 import { findRuledHosts, shareUnread, withRulesOf } from "./with-rules.js";
 
-interface PlannedChange extends Planned {
+/** Loads the rules of one end of the change into a network; `files` overrides that end's files. */
+type Load = (network: Network, end: Network, files?: Network["configurations"]) => Network;
+
+interface PlannedChange extends OpenedChange {
+  /** The result of planning it under the current rules. */
+  readonly outcome: PlanOutcome;
   /** Guarded steps will load the new rules. */
   readonly isGuarded: boolean;
-  /** The new rules affect packets besides those that are checked here. */
+  /** What the comparison of packets has found under the new rules. */
   readonly hasLosses?: boolean;
+  readonly hasDoubts?: boolean;
   /** Checks and plans another change. */
   readonly hasPlan: (before: Network, after: Network) => boolean;
 }
 
 /** What speaks against the firewall rules of a change, and what there is to say about them. */
 export interface EvaluatedRules extends Partial<RuleHarms> {
-  readonly lostSsh: RefusedOutcome | null;
   /** The new rules need a guarded step. */
   readonly unloaded: UnknownOutcome | null;
   /** `isRefused`: one of these refusals stands. */
@@ -46,19 +48,16 @@ export function evaluateRules(given: PlannedChange): EvaluatedRules {
   const { before, after, outcome } = change;
   const differences = findRuleDifferences(before, after);
   const hasOtherRules = differences.length > 0;
-  const logins = evaluateLogins(change, hasOtherRules);
   // Without a known order, the rules are judged when the change is guarded.
   const isJudged = hasOtherRules && ["proved", "nothing-to-do", "refused"].includes(outcome.kind);
   return {
-    ...(isJudged && findRuleHarms(change, buildLoad(change, differences))),
-    lostSsh: logins.refusal,
+    ...(isJudged && findRuleHarms(change)),
     // A copied file has its guarded step anyway.
     unloaded: findUnloaded(
       outcome,
       change === given ? differences : findRuleDifferences(given.before, given.after),
     ),
     listCaveats: (isRefused) => [
-      ...(isRefused ? [] : logins.messages.map(asCaveat)),
       ...namePins(change),
       ...byHosts(change.isGuarded ? [] : differences, ({ kind, text }) => `${kind} ${text}`).map((group) =>
         asCaveat(say.differs(...group)),
@@ -84,6 +83,20 @@ export function loadChangedRules(change: OpenedChange): NetworkEnds | null {
   const target = load(after, after);
   const loaded = { before: shareUnread(load(before, before), target), after: target };
   return differences.some(({ isOfFiles }) => isOfFiles) ? withRunningRules(loaded, change) : loaded;
+}
+
+/**
+ * The same for rules that change although no file does: the daemon of Proxmox VE looks its network up once, at its start (`local_network`
+ * in PVE/Firewall.pm). null if there are none.
+ */
+export function loadRestartedRules({ before, after }: NetworkEnds): NetworkEnds | null {
+  const rules = [...after.configurations.values()].flatMap((own) => own.rules ?? []);
+  if (!rules.some(({ text }) => text.includes(HOST_WORD.network))) return null;
+  const ruled = findRuledHosts(before, after);
+  return {
+    before: withRulesOf(before, before.configurations, ruled),
+    after: withRulesOf(after, after.configurations, ruled),
+  };
 }
 
 /** Known faults in the target's rules that no evaluated flow reveals, one sentence each. */
@@ -141,6 +154,9 @@ function buildLoad(
       : { ...network, snapshot: keepFilters(end.snapshot, network.snapshot) };
 }
 
+/** The advice plans the change up to twice more. */
+const MAX_ADVISED_HOSTS = 128;
+
 function advise(
   change: PlannedChange,
   differences: readonly RuleDifference[],
@@ -150,11 +166,10 @@ function advise(
   const isOfFiles = differences.some((each) => each.isOfFiles);
   const load = buildLoad(change, differences);
   const how = describeReload(after, differences);
-  const isSmall = before.snapshot.hosts.size <= MAX_COMPARED_HOSTS;
+  const isSmall = before.snapshot.hosts.size <= MAX_ADVISED_HOSTS;
   if (outcome.kind !== "proved" && outcome.kind !== "nothing-to-do")
     return [isSmall ? tryFirst(change, load, how) : say.notInForce];
-  const lost = isSmall ? say.lost(findLostFlows(load(after, before), load(after, after))) : [say.notCompared];
-  const effect = [...lost, ...nameUntranslated(differences)];
+  const effect = nameUntranslated(differences);
   if (isRefused) return effect;
   if (change.isGuarded)
     return outcome.kind === "proved" && change.rulesFirst.size > 0 && !isAllOpened(change, differences)
@@ -166,7 +181,7 @@ function advise(
   return [
     say.byHand(
       how,
-      differences.some(({ host }) => hosts.get(host)?.filter !== undefined),
+      change.hasDoubts === true || differences.some(({ host }) => hosts.get(host)?.filter !== undefined),
     ),
   ];
 }
@@ -190,9 +205,7 @@ function tryFirst(change: PlannedChange, load: Load, how: string): string {
   const { before, after, rulesFirst, hasPlan } = change;
   const first = rulesFirst.size > 0 ? rulesFirst : after.configurations;
   const [old, start] = [load(before, before), load(before, after, first)];
-  const { dropped, unknown } = findLostFlows(old, start);
-  const { needed } = findLostLogins(old.snapshot, start.snapshot, planIntent(change));
-  const lost = [...needed.map(({ from, to }) => `SSH from \`${from}\` to \`${to}\``), ...dropped, ...unknown];
+  const lost = listBlocked(change, old, start);
   if (lost.length > 0) return say.notFirst(lost);
   const helps =
     hasPlan(start, load(after, after)) && (before.booted === undefined || !hasPlan(old, load(after, before)));

@@ -8,11 +8,17 @@
  */
 
 export { isAdmittedBeforeUfw } from "./admitted-links.js";
+export { findNewlyClosed } from "./closed-ports.js";
 export { withCopiedRules } from "./copied-rules.js";
 export { findRuleDifferences } from "./differences.js";
 export { editRules, nameUnedited } from "./edit-rules.js";
-export { describeLostLogins } from "./evaluate-logins.js";
-export { type EvaluatedRules, evaluateRules, findRuleFaults, loadChangedRules } from "./evaluate-rules.js";
+export {
+  type EvaluatedRules,
+  evaluateRules,
+  findRuleFaults,
+  loadChangedRules,
+  loadRestartedRules,
+} from "./evaluate-rules.js";
 export type { AddressSpan } from "./held-rules.js";
 export { findAllMoves, holds, leaves, type MovedAddress } from "./moves.js";
 export { keepOpen, openFirewalls } from "./open-first.js";

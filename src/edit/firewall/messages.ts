@@ -3,7 +3,6 @@ import { formatIp } from "#model/ip/index.js";
 import { few, fewQuoted } from "#model/text/index.js";
 import { type ClosedPort, namePort } from "./closed-ports.js";
 import type { RuleDifference } from "./differences.js";
-import type { LostFlows } from "./lost-flows.js";
 import type { MovedAddress } from "./moves.js";
 import type { RulePin } from "./pins.js";
 
@@ -25,12 +24,6 @@ export const say = {
   differs: (hosts: readonly HostId[], { kind, text, source, count }: RuleDifference): string =>
     `${place(source)}: firewall rules change on ${names(hosts)}: \`${text}\` is ${kind}${count > 1 ? `, and ${count - 1} more differ` : ""}.`,
   notInForce: "The plan does not load the new rules, so the proof uses the current ones.",
-  lost: ({ dropped, unknown }: LostFlows): readonly string[] => [
-    ...(dropped.length === 0 ? [] : [`Once loaded, the new rules drop these flows: ${few(dropped)}.`]),
-    ...(unknown.length === 0
-      ? []
-      : [`The effect of the new rules on these flows is unknown: ${few(unknown)}.`]),
-  ],
   untranslated: (
     hosts: readonly HostId[],
     { text, source }: Pick<RuleDifference, "text" | "source">,
@@ -38,18 +31,9 @@ export const say = {
     `${place(source)}: masquerading ends on ${names(hosts)}: \`${text}\` is removed without a replacement. Private addresses lose internet access, unless the next router does NAT for them and has a route back.`,
   stale: (hosts: readonly HostId[], { rule, open }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` on ${names(hosts)} still uses ${few([...new Set(open)].map(moved))}, which the change removes. Update or remove the rule.`,
-  notCompared: "The fleet is too large to check the effect of the new rules.",
   betterFirst: `Until the guarded steps load the new rules, traffic with the new addresses may be blocked. To avoid that, load the rules first (${FIRST}), ${AGAIN}.`,
   onlyRules: "Only firewall rules change, and loading them cannot be proved.",
   alsoRules: "Firewall rules change too, and loading them cannot be proved.",
-  cutsQuorum:
-    "The new firewall rules would cut a link of corosync or Ceph. Allow its ports between the members.",
-  dropsFlows: "The new firewall rules drop flows that are allowed now, and no invariant exempts them.",
-  endsSsh: (hasOperator: boolean): string => `After the change a firewall drops ${whoseSsh(hasOperator)}`,
-  endsSshLater: (hasOperator: boolean): string =>
-    `After the next reload or boot, the new firewall rules drop ${whoseSsh(hasOperator)}`,
-  lostSsh: (flows: readonly string[], hasOperator: boolean): string =>
-    `After the change or its next reload, a firewall drops SSH that works now: ${few(flows)}.${hasOperator ? "" : " To protect your own access, set `operator` to your host in the fleet file."}`,
   closesPorts: (closed: readonly ClosedPort[]): string => {
     const ports = grouped(closed, ({ port }) => `${port.protocol} ${port.number}`).map(
       ([{ port, host, rule }]) => `${namePort(port)} on \`${host}\` by ${rule}`,
@@ -92,10 +76,4 @@ function place({ file, line }: Source): string {
 
 function names(all: readonly string[]): string {
   return fewQuoted([...new Set(all)]);
-}
-
-function whoseSsh(hasOperator: boolean): string {
-  return hasOperator
-    ? "the operator's SSH. Allow it in the firewall first."
-    : "SSH to a host from all other hosts. Allow it in the firewall first, or set `operator` to your host in the fleet file.";
 }

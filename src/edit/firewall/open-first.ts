@@ -4,7 +4,7 @@ import { type FleetHost, type HostId, overlayTree, type Snapshot } from "#model/
 import { formatIp } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import { findFirewalldChanges, isOfFirewalld } from "#plan/guarded/index.js";
-import { type NetworkEnds, planIntent } from "#plan/planner/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import {
   type FirewallOpening,
   type Network,
@@ -12,10 +12,9 @@ import {
   readFormat,
   readHost,
 } from "#simulate/boot/index.js";
+import { listBlocked } from "./blocked-needs.js";
 import { findNewlyClosed } from "./closed-ports.js";
 import { findRuleDifferences } from "./differences.js";
-import { findLostFlows, MAX_COMPARED_HOSTS } from "./lost-flows.js";
-import { findLostLogins } from "./lost-logins.js";
 import { withRulesOf } from "./with-rules.js";
 
 type Openings = ReadonlyMap<HostId, FirewallOpening>;
@@ -39,8 +38,9 @@ export function openFirewalls(ends: OpenedChange): OpenedChange | null {
   const isNeeded =
     gainsAddress(before.snapshot, after.snapshot) ||
     findNewlyClosed(now, withRulesOf(after, before.configurations, hosts)).length > 0;
-  if (hosts.length === 0 || !isNeeded || losesTraffic({ ...ends, before: now }, start)) return null;
-  if (needsOtherRules(ends, start)) return null;
+  if (hosts.length === 0 || !isNeeded || listBlocked(ends, now, start).length > 0) return null;
+  // Runtime settings outlast the reload, but keep their old addresses. A proof from the files would not miss the traffic that they allow.
+  if (listBlocked(ends, before, start, ["login"]).length > 0) return null;
   return { ...ends, before: start, after: withRulesOf(after, after.configurations, hosts), opening };
 }
 
@@ -114,19 +114,4 @@ function gainsAddress(before: Snapshot, after: Snapshot): boolean {
     );
   const held = new Set(listIn(before));
   return listIn(after).some((address) => !held.has(address));
-}
-
-function losesTraffic(change: OpenedChange, start: Network): boolean {
-  const { before: now } = change;
-  if (findLostLogins(now.snapshot, start.snapshot, planIntent(change)).needed.length > 0) return true;
-  if (now.snapshot.hosts.size > MAX_COMPARED_HOSTS) return findNewlyClosed(now, start).length > 0;
-  const { dropped, unknown } = findLostFlows(now, start);
-  return dropped.length + unknown.length > 0;
-}
-
-/** Runtime settings outlast the reload, but keep their old addresses. A proof from the files would not miss the traffic that they allow. */
-function needsOtherRules(change: OpenedChange, start: Network): boolean {
-  const { before: collected } = change;
-  const logins = findLostLogins(collected.snapshot, start.snapshot, planIntent(change));
-  return logins.needed.length + findNewlyClosed(collected, start).length > 0;
 }

@@ -30,6 +30,7 @@ interface TriedPorts {
 }
 
 const ANY_PORT: PortClass = { sample: { protocol: "tcp", number: WORKLOAD_PORT }, ranges: [] };
+const PING: PortClass = { ranges: [] };
 
 /** Compares classes of packets. Ports are told apart only where a firewall on the path may see a difference. */
 export function buildCompare(sides: ComparedSides): (packets: PacketClass) => ClassResult {
@@ -40,6 +41,7 @@ export function buildCompare(sides: ComparedSides): (packets: PacketClass) => Cl
   const splitPorts = buildSplitPorts();
   const tryAll = (packets: PacketClass): readonly TriedPorts[] => {
     const { port } = packets.use ?? {};
+    if (packets.use?.evidence.kind === "ping") return [tryPorts(sides, packets, PING)];
     if (port !== undefined)
       return [tryPorts(sides, packets, { sample: port, ranges: [{ from: port.number, to: port.number }] })];
     return hasRules ? tryOnPath(sides, packets, bridging, splitPorts) : [tryPorts(sides, packets, ANY_PORT)];
@@ -223,7 +225,7 @@ function summarise({ use }: PacketClass, tried: readonly TriedPorts[]): ClassRes
     typeof result === "string" ? [] : { ports, harm: result },
   );
   const kept = tried.filter(({ trial }) => trial.result === "kept");
-  const keepsNone = use?.port === undefined && kept.length === 0;
+  const keepsNone = use?.port === undefined && use?.evidence.kind !== "ping" && kept.length === 0;
   // Nobody needs a machine for its pings alone.
   const keepsNoPort = use?.port === undefined && kept.every(({ ports }) => ports.sample === undefined);
   const isMachineLost = use?.evidence.kind === "file" ? keepsNoPort : keepsNone && use !== undefined;

@@ -2,13 +2,14 @@ import type { HostId, Invariant } from "#model/index.js";
 import { contains, type Family, type Ip } from "#model/ip/index.js";
 import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
-import { isNameOfLogin, nameOfInvariant } from "#plan/uses/index.js";
+import { isMutual, isNameOfLogin, nameOfInvariant, withoutAccepted } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { type AddressSpace, splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
 import { buildCompare, buildShortCompare, type ClassResult } from "./compare-class.js";
 import { findHostKinds } from "./host-kinds.js";
 import { listClasses } from "./list-classes.js";
+import { listMutualPackets } from "./mutual-packets.js";
 import type { PacketClass, PacketLoss } from "./packet-class.js";
 import { describeSights } from "./plain-filters.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
@@ -46,6 +47,8 @@ export interface WatchedClass extends Omit<PacketLoss, "harm"> {
   };
 }
 
+const NO_CLASS: Selection = { ...EVERY_CLASS, isOpen: () => false };
+
 /** Up to this many hosts, grouping them costs more than it saves. */
 const FEW_HOSTS = 8;
 /** Up to this many hosts, a loss is listed with the addresses of each. */
@@ -62,15 +65,16 @@ export function comparePackets(
   return joinFamilies(openSides(networks, intent, uses).map(compareFamily));
 }
 
-/** The same for the connections and probes among these uses, and no other packets. */
+/** The same for the connections, the probes and the hosts' needs of each other among these uses, and no other packets. */
 export function compareConnections(
   networks: NetworkEnds,
   intent: PlanIntent,
   uses: readonly Use[],
 ): PacketComparison {
-  const seen = uses.filter(isOfOneHost);
+  const seen = uses.filter((use) => isOfOneHost(use) || isMutual(use));
   const families = seen.length === 0 ? [] : openSides(networks, intent, seen);
-  return joinFamilies(families.map((sides) => compareGroups(sides, [])));
+  const groupsOf = (sides: ComparedSides) => (sides.mutual.length === 0 ? [] : findHostKinds(sides).groups);
+  return joinFamilies(families.map((sides) => compareGroups(sides, groupsOf(sides), () => NO_CLASS)));
 }
 
 function joinFamilies(found: readonly PacketComparison[]): PacketComparison {
@@ -156,6 +160,7 @@ function compareGroups(
   for (const packets of listNeededPackets(sides, senders)) add(packets);
   let hops = 0;
   for (const some of [
+    listMutualPackets(sides, groups, () => losses.length),
     listNamedPackets(sides, groups, space, () => losses.length),
     listClasses(sides, space, { senders, hosts }, isOpen),
   ])
@@ -166,15 +171,19 @@ function compareGroups(
   return { ...found, losses: markClosedListeners(sides, losses, { ...space, hosts }), isComplete: true };
 }
 
-/** A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not. */
+/**
+ * A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not, nor
+ * one under rules that the planner has not seen.
+ */
 function isLeftToPlanner(
-  { before: { world } }: ComparedSides,
+  { before: { world }, mutual }: ComparedSides,
   { from, to, use }: PacketClass,
   { losesPing, harms }: ClassResult,
 ): boolean {
   if (harms.some(({ harm }) => harm.kind === "retired-router")) return false;
   const answers = world.owners.get(to.sample)?.every((owner) => !stateIn(world, owner).ignoresEcho) === true;
-  return use === undefined && from === null && losesPing && answers;
+  const isProved = use === undefined && from === null && losesPing && answers;
+  return isProved && mutual.every(({ evidence }) => evidence.kind !== "ping");
 }
 
 /**
@@ -208,6 +217,7 @@ export function findAllowance(
   owner: HostId | undefined,
 ): Invariant | null {
   const { host, from, to, exchanges } = packets;
+  if (packets.use?.evidence.kind === "quorum") return null;
   const owners = new Map(owner === undefined ? [] : [[to.sample, owner]]);
   const flows = [
     { from: host, to: to.sample },
@@ -225,7 +235,8 @@ export function findAllowance(
     const name = nameOfInvariant(each);
     return name === null || packets.use === undefined || (login === null && !isNameOfLogin(name));
   });
-  const found = [...flows.flatMap((flow) => findInvariant(invariants, flow, owners) ?? []), ...ofGuests];
+  const stated = packets.use && isMutual(packets.use) ? withoutAccepted(invariants) : invariants;
+  const found = [...flows.flatMap((flow) => findInvariant(stated, flow, owners) ?? []), ...ofGuests];
   if (found.length === 0 && login !== null)
     return intent.invariants.find((each) => nameOfInvariant(each) === login) ?? null;
   return found.find(({ expect }) => expect !== "delivered") ?? null;
@@ -242,8 +253,8 @@ function listWatched(
   const isSentAlike =
     before.to === after.to && before.host === after.host && before.incoming === after.incoming;
   if (!isSentAlike || packets.allowedBy !== null || packets.to.kind === "pods") return [];
-  // The class around a named machine is watched anyway.
-  if (packets.use?.evidence.kind === "file") return [];
+  // The class around a named machine or a host is watched anyway.
+  if (packets.use && (packets.use.evidence.kind === "file" || isMutual(packets.use))) return [];
   return watched.flatMap(({ ports, trial }) => {
     const outcomes = [...trial.before, ...trial.after];
     if (outcomes.some(({ verdict }) => verdict !== "delivered")) return [];

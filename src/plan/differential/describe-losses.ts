@@ -3,7 +3,7 @@ import { formatIp, formatPrefix, hostPrefix } from "#model/ip/index.js";
 import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
 import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import { nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
+import { isMutual, nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
 import { withoutSpared } from "./class-extent.js";
 import type { PacketComparison } from "./compare-packets.js";
 import { joinLosses, type StoredLoss } from "./join-losses.js";
@@ -44,11 +44,12 @@ export function describeNeededLosses(losses: readonly PacketLoss[]): readonly Ca
 
 /**
  * What is only configured may not work now either, so it takes a certain loss. What another program's file names may be long gone, and
- * what the model does not know may work: neither refuses anything.
+ * what the model does not know may work: neither refuses anything. What hosts need of each other has names of its own.
  */
-function isRefusal({ use, harm, allowedBy }: PacketLoss): boolean {
+function isRefusal({ use, harm, allowedBy, objection }: PacketLoss): boolean {
   const { effect, isDoubt } = HARMS[harm.kind];
   if (use === undefined || use.evidence.kind === "file" || allowedBy !== null || isDoubt) return false;
+  if (isMutual(use) && objection === undefined) return false;
   return use.evidence.kind === "connection" || effect === "lost";
 }
 
@@ -99,7 +100,7 @@ export function withNewRules(underOld: PacketComparison, underNew: PacketCompari
 const TOO_MANY: Caveat = {
   kind: "partly-read",
   message:
-    "This network has too many classes of packets to compare them all. Pings, the cluster's ports and the connections in use were checked.",
+    "This network has too many classes of packets to compare them all. The cluster's ports and the connections in use were checked.",
   notCovered: "some of the traffic that is not in use",
 };
 
@@ -124,7 +125,7 @@ function describeGroup(group: Group<PacketLoss>): Caveat {
     `Traffic ${list(grouped(shown, ({ to, ports }) => `${to} ${ports}`).map(describeEnds), 2)} ${words}: ${explainHarm(harm)}.`,
     allowedBy === null ? adviseOn(harm) : describeAllowance(allowedBy),
     ...losses
-      .filter(({ use }) => use !== undefined)
+      .filter(({ use }) => use !== undefined && use.evidence.kind !== "ping")
       .slice(0, 1)
       .map((loss) => `${describeUse(loss)}.`),
     describeUnlisted(losses),

@@ -8,7 +8,15 @@ import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
-import { countHops, explainEnd, listOutcomes, longestRoute, stateIn, type Walked } from "./send.js";
+import {
+  countHops,
+  explainEnd,
+  findBlockedPort,
+  listOutcomes,
+  longestRoute,
+  stateIn,
+  type Walked,
+} from "./send.js";
 import type { ComparedSides, Side } from "./sides.js";
 
 /** One class of packets to one port, on both sides. */
@@ -115,10 +123,10 @@ function findFailure({ sides, exchange, before, after }: Compared): Harm | null 
   if (after.verdict === "delivered") return null;
   const getsAsFar = before.request === null || after.request !== null;
   if (getsAsFar && before.verdict === after.verdict) return null;
-  return {
-    kind: after.verdict === "unknown" ? "unmodelled" : "dropped",
-    why: () => explainEnd(sides.after.world, exchange),
-  };
+  const why = (): string => explainEnd(sides.after.world, exchange);
+  return after.verdict === "unknown"
+    ? { kind: "unmodelled", why }
+    : { kind: "dropped", why, blocked: () => findBlockedPort(sides.after.world, exchange) };
 }
 
 /** A private source that is no longer translated on its way to the internet. That its replies go astray is only the result. */

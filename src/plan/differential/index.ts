@@ -2,7 +2,7 @@
  * Compares what the start and the target of a change do with all packets and frames, one of each class.
  *
  * For: the traffic that no list names: other ports, pods, guests, machines outside the fleet, and what becomes of each use (`plan/uses`).
- * Not for: pings and the cluster's ports between hosts, which `plan/planner` protects.
+ * Not for: pings and the cluster's ports between hosts under the present rules, which `plan/planner` protects.
  * Law: a class that works now and is not known to work afterwards is a loss, unless it is private, unused, and only a default route covers it.
  */
 
@@ -22,6 +22,7 @@ export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js
 export { describeHarmedUses } from "./judge-uses.js";
 export { findOrphanedRoutes } from "./orphaned-routes.js";
 export { isAllOwn } from "./own-chains.js";
+export { listMutualLosses, type RuledLosses, refuseMutual } from "./refuse-mutual.js";
 export { readRules } from "./rule-terms.js";
 export { refuseTakenAddresses } from "./taken-addresses.js";
 export { findLostTunnelPeer } from "./tunnel-peers.js";

@@ -81,6 +81,8 @@ function buildJudge(
         const harm = ended([use.address ?? []].flat());
         return listener(use) ?? (harm && { ...harm, effect: "may-cut-off" });
       }
+      case "mutual":
+        return null;
       case "range":
         return leasable(use);
       case "network":

@@ -64,12 +64,12 @@ function* listLeaving(
     if (isOpen({ host, from: pods, to })) yield* sendTo(sides, fromPod(host, pods), [to]);
 }
 
-/** The classes from one origin. An address that its host gives up is followed to the new one. If there is none, it is left out, unless `isNeeded`. */
+/** The classes from one origin. An address that its host gives up is followed to the new one. If there is none, it is left out, unless `instead` takes its place. */
 export function sendTo(
   sides: ComparedSides,
   origin: Origin,
   targets: readonly AddressClass[],
-  isNeeded = false,
+  instead?: Ip,
 ): readonly PacketClass[] {
   const { id, firewall, filter } = stateIn(sides.before.world, origin.before.host).host;
   // Every usual CNI masquerades IPv4. Only a snapshot with the node's rules can show that it does not.
@@ -78,8 +78,8 @@ export function sendTo(
   const losesRules =
     firewall !== undefined && stateIn(sides.after.world, origin.after.host).host.firewall === undefined;
   return targets.flatMap((to) => {
-    const later = followAddress(sides, to.sample) ?? (isNeeded ? to.sample : null);
-    if (later === null) return [];
+    const later = followAddress(sides, to.sample) ?? instead;
+    if (later === undefined) return [];
     const mayMasquerade = sides.family === IPV4 && to.kind !== "pods";
     const exchanges = {
       before: { ...origin.before, isMasqueraded: mayMasquerade && lacksRules, to: to.sample },

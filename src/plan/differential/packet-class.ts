@@ -37,10 +37,16 @@ export interface PacketClass {
   readonly unlisted?: readonly FlowUse[];
 }
 
+/** A port at any address of a host. */
+export interface HostPort {
+  readonly host: HostId;
+  readonly port: ServicePort;
+}
+
 /** What becomes of packets that work now. */
 export type Harm =
-  /** `why` names the host and its reason. */
-  | { readonly kind: "dropped"; readonly why: () => string }
+  /** `why` names the host and its reason. `blocked`: where the packet that a rule drops was going, after NAT or as that of a tunnel. */
+  | { readonly kind: "dropped"; readonly why: () => string; readonly blocked?: () => HostPort | null }
   /** They end at another host, which takes their address or stops forwarding their port. */
   | { readonly kind: "taken"; readonly host: HostId }
   /** They are routed now, and this host will ask for their destination on its own segment. */

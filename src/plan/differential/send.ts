@@ -13,6 +13,7 @@ import {
   type World,
   walkExchange,
 } from "#simulate/dataplane/index.js";
+import type { HostPort } from "./packet-class.js";
 
 /** An outcome, with the walk that led to it. */
 export interface Walked extends ExchangeOutcome {
@@ -83,6 +84,16 @@ export function explainEnd(world: World, exchange: Exchange): string {
   if (hop === undefined || isMisrouted) return "the replies are not routed back to the sender";
   const isOfRule = hop.filter !== undefined && hop.rule !== HOP_RULE.unreadFilter;
   return `on \`${hop.host}\`, ${isOfRule ? `${hop.rule} drops the packets` : hop.why.replace(/\.$/, "")}`;
+}
+
+/** The host and port for which the packet was that a rule drops; null if no rule does, or if no host has its destination. */
+export function findBlockedPort(world: World, exchange: Exchange): HostPort | null {
+  const failed = listOutcomes(world, exchange, true)?.find(({ verdict }) => verdict !== "delivered");
+  const port = failed?.walk.hops?.findLast(({ decision }) => decision === "drop")?.filter?.port;
+  // A tunnel's payload may be for a pod, and is listed after the packet that carries it.
+  const targets = [exchange.to, ...(failed?.transfers ?? []).map(({ packet }) => packet.destination)];
+  const owner = targets.flatMap((to) => world.owners.get(to)?.[0] ?? []).at(-1);
+  return port === undefined || owner === undefined ? null : { host: stateIn(world, owner).host.id, port };
 }
 
 /** A host of a world that has one state of each. */

@@ -24,7 +24,7 @@ import {
   settleEnds,
   stageIn,
 } from "#plan/planner/index.js";
-import type { FlowUse, ListenerUse, Use } from "#plan/uses/index.js";
+import type { FlowUse, ListenerUse, MutualUse, Use } from "#plan/uses/index.js";
 import type { World } from "#simulate/dataplane/index.js";
 import type { BothSides } from "./packet-class.js";
 import { withoutPlainFilters } from "./plain-filters.js";
@@ -57,6 +57,7 @@ export interface ComparedSides extends BothSides<Side> {
   readonly hosts: readonly HostPair[];
   readonly moves: AddressMoves;
   readonly uses: readonly FlowUse[];
+  readonly mutual: readonly MutualUse[];
   readonly listeners: readonly ListenerUse[];
 }
 
@@ -86,6 +87,7 @@ export function openSides(
       hosts,
       moves,
       uses,
+      mutual: all.filter((use) => use.kind === "mutual"),
       listeners: all.filter((use) => use.kind === "listener"),
       before: openSide(before, family),
       after: openSide(after, family),

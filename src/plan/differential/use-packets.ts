@@ -129,7 +129,12 @@ function packetsOf(sides: ComparedSides, use: FlowUse, host: HostPair | undefine
   if (use.evidence.kind === "tunnel" && sides.before.world.owners.has(to)) return [];
   const origin = findOrigin(sides, use.from, host, to);
   if (origin === null) return [];
-  const packets = sendTo(sides, origin, [classify(sides, to)], mayLoseServer(sides, use, to));
+  const packets = sendTo(
+    sides,
+    origin,
+    [classify(sides, to)],
+    mayLoseServer(sides, use, to) ? to : undefined,
+  );
   const among = use.from.kind === "address" ? use.from.among : undefined;
   const from = origin.from && among ? { ...origin.from, networks: [among.network] } : origin.from;
   return packets.map((each) => ({ ...each, from, use }));

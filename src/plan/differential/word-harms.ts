@@ -97,6 +97,9 @@ const USES: Readonly<Record<Exclude<UseEvidence["kind"], "file">, string>> = {
   dns: "Name resolution needs this traffic",
   cluster: "The cluster needs this traffic",
   probe: "The gates test this traffic",
+  ping: "The hosts ping each other",
+  login: "SSH logins need this traffic",
+  quorum: "Corosync or Ceph needs this traffic",
   tunnel: "A WireGuard tunnel needs this traffic",
 };
 
@@ -115,7 +118,7 @@ export function describeUse(loss: PacketLoss): string {
     return `\`${nameNamed(loss)}\` is ${clientsOf(loss) ? "among the clients" : "named"} in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   const sender =
     from?.kind === "others" ? formatIp(from.sample) : `${from === null ? "" : "a pod of "}${host}`;
-  return `${wayIn ? WAYS_IN[wayIn] : USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}, ${port?.protocol === "udp" ? "UDP " : ""}port ${port?.number}`;
+  return `${wayIn ? WAYS_IN[wayIn] : USES[evidence.kind]}: ${sender} to ${formatIp(to.sample)}${port ? `, ${port.protocol === "udp" ? "UDP " : ""}port ${port.number}` : ""}`;
 }
 
 /** The host whose invariant would allow a loss. */

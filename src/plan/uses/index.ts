@@ -1,12 +1,13 @@
 /**
  * The one list of what is in use: who needs what, and the evidence for it.
  *
- * For: connections, listeners, DNS servers, tunnel endpoints, the cluster's needs, networks of containers, and what files name.
- * Not for: what a change does to a use (`plan/differential`), or the pings and invariants that `plan/planner` protects.
+ * For: connections, listeners, DNS servers, tunnel endpoints, the cluster's needs, logins, quorums, networks of containers, and what files name.
+ * Not for: what a change does to a use (`plan/differential`), or the states between, which `plan/planner` protects.
  * Law: every use has evidence in an input that was read anyway; nothing is guessed from a range of addresses.
  */
 
 export { listUses } from "./list-uses.js";
+export { isMutual, listLogins, listMutualUses } from "./mutual-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
 export {
   DROPPED_FLOWS,
@@ -27,6 +28,7 @@ export type {
   FlowEnd,
   FlowUse,
   ListenerUse,
+  MutualUse,
   NetworkUse,
   Use,
   UseEvidence,

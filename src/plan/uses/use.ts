@@ -7,6 +7,7 @@ import type { AddressRange } from "#model/pools/index.js";
 /** Something that is needed now, and how that is known. */
 export type Use =
   | FlowUse
+  | MutualUse
   | AddressUse
   | RangeUse
   | NetworkUse
@@ -28,6 +29,17 @@ export interface FlowUse {
   readonly evidence: UseEvidence;
   /** Set for an SSH connection that may be the operator's way in. */
   readonly wayIn?: WayIn;
+}
+
+/** Other hosts of the fleet must reach this one. A login needs only one of the clients, at one of the addresses. */
+export interface MutualUse {
+  readonly kind: "mutual";
+  readonly host: HostId;
+  readonly clients: readonly HostId[];
+  readonly addresses: readonly Ip[];
+  /** Missing for a ping. */
+  readonly port?: ServicePort;
+  readonly evidence: { readonly kind: "ping" | "login" | "quorum" };
 }
 
 /**
@@ -131,6 +143,7 @@ export interface ListenerUse extends Listener {
 export type UseEvidence =
   | ({ readonly kind: "connection" } & Pick<UsedConnection, "direction" | "count">)
   | { readonly kind: "dns" | "tunnel" | "cluster" | "probe" }
+  | MutualUse["evidence"]
   | FileEvidence;
 
 /** A file, mount or Kubernetes object names it. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { prove } from "#commands/index.js";
-import { renderPlanFile } from "#plan/file/index.js";
-import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
+import { listWaivable } from "../../test/builders/accept-all.js";
+import { eth0, planSite } from "../../test/builders/loss-site.js";
+import { planFiles } from "../../test/builders/plan-files.js";
 
 const stanza = (address: string, gateway: string): string =>
   `auto eth0\niface eth0 inet static\n  address ${address}/24\n  gateway ${gateway}\n`;
@@ -74,16 +74,54 @@ describe("Without an operator", () => {
   it("SSH that breaks for some hosts is listed under the plan", () => {
     const { outcome, caveats } = move(["desk"], "", PING);
     expect(outcome.kind).toBe("proved");
-    expect(caveats.map(({ message }) => message).join()).toContain("works now: `desk` to `10.1.0.2`.");
+    expect(caveats.flatMap(({ packets = [] }) => packets)).toContainEqual(
+      expect.objectContaining({
+        hosts: ["desk"],
+        to: ["10.1.0.2/32"],
+        ports: expect.arrayContaining(["tcp/22"]),
+      }),
+    );
+  });
+});
+
+const input = (rule: string): string => `chain in {\ntype filter hook input priority 0\n${rule}\n}`;
+
+describe("Rules that shut out the operator", () => {
+  const site = { fleet: "operator: b", rules: ["", input("tcp dport 22 drop")] } as const;
+
+  it("have one name", () => {
+    expect(listWaivable(planSite(eth0(), eth0(), site))).toEqual(["lost-ssh:10.0.0.11"]);
   });
 
-  it("`prove` finds the same broken SSH", () => {
-    const { file } = move(["desk"], "", PING);
-    const text = file === null ? "" : renderPlanFile(file);
-    const proved = withFiles({ "plan.json": text }, (folder) => prove(`${folder}/plan.json`));
-    expect(proved.ok && proved.value.caveats).toContainEqual({
-      kind: "rules",
-      message: expect.stringContaining("`desk` to `10.1.0.2`"),
-    });
+  it("have the name of the operator's open session, and no second one", () => {
+    const open = { ...site, connections: ["10.0.0.12 10.0.0.11 22 in"] };
+    const accepted = listWaivable(planSite(eth0(), eth0(), open));
+    expect(accepted).toEqual(["a-ssh-from-10.0.0.12"]);
+    expect(planSite(eth0(), eth0(), { ...open, accepted }).outcome.kind).toBe("guarded");
+  });
+
+  it("are not waived with the session of another client", () => {
+    const other = { ...site, connections: ["10.0.0.99 10.0.0.11 22 in"], accepted: ["a-ssh-from-10.0.0.99"] };
+    expect(planSite(eth0(), eth0(), other).file).toBeNull();
+  });
+
+  it("pass if they leave the operator another address", () => {
+    const two = eth0("iface eth0 inet static;address 10.0.0.51/24");
+    const rules = ["", input("ip daddr 10.0.0.51 tcp dport 22 drop")] as const;
+    expect(planSite(two, two, { ...site, rules }).outcome.kind).toBe("guarded");
+  });
+});
+
+describe("In a fleet of 130 hosts,", () => {
+  const plan = (rule: string) => planSite(eth0(), eth0(), { more: 128, rules: ["", input(rule)] });
+
+  it("rules that drop the pings of one host name each address that it loses", () => {
+    const names = listWaivable(plan("ip saddr 10.0.0.77 icmp type echo-request drop"));
+    expect(names).toHaveLength(129);
+    expect(names).toContain("dropped-flows:10.0.0.140");
+  });
+
+  it("rules that drop the pings of another machine have a plan", () => {
+    expect(plan("ip saddr 10.0.0.222 icmp type echo-request drop").outcome.kind).toBe("guarded");
   });
 });

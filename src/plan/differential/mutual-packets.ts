@@ -1,0 +1,93 @@
+import { cached, grouped, type HostId, memoized } from "#model/index.js";
+import { familyOf, IPV4, type Ip } from "#model/ip/index.js";
+import { buildWorldIn, ownAddresses } from "#plan/planner/index.js";
+import type { FlowUse, MutualUse } from "#plan/uses/index.js";
+import type { World } from "#simulate/dataplane/index.js";
+import { classOf, fromHost, sendTo } from "./list-classes.js";
+import type { PacketClass } from "./packet-class.js";
+import { listOutcomes } from "./send.js";
+import type { ComparedSides, HostPair } from "./sides.js";
+
+/**
+ * The packets of what hosts need of each other. Trying every pair would take too long, so the first and the last client in each group send
+ * for it. The first server of a group stands for the others too, which follow only if it adds to `countLosses`: each address that is lost
+ * needs its own name.
+ */
+export function* listMutualPackets(
+  sides: ComparedSides,
+  groups: readonly (readonly HostPair[])[],
+  countLosses: () => number,
+): Generator<PacketClass, void> {
+  const groupOf = new Map(groups.flatMap((group, index) => group.map(({ id }) => [id, index] as const)));
+  const senders = new Map<MutualUse["clients"], readonly HostPair[]>();
+  const pickSenders = (clients: readonly HostId[]): readonly HostPair[] =>
+    grouped(clients, (id) => groupOf.get(id)).flatMap((same) =>
+      [...new Set([same[0], same.at(-1)])].flatMap((id) => pairOf(sides, id) ?? []),
+    );
+  const keyOf = ({ host, addresses, port, evidence }: MutualUse): string => {
+    const held = pairOf(sides, host)?.before.addresses.map(({ ip }) => ip) ?? [];
+    return `${groupOf.get(host)} ${addresses.map((ip) => held.indexOf(ip))} ${evidence.kind} ${port?.number}`;
+  };
+  for (const use of sides.mutual.filter(isLogin)) yield* listLogins(sides, use);
+  for (const alike of grouped(
+    sides.mutual.filter((use) => !isLogin(use)),
+    keyOf,
+  )) {
+    const known = countLosses();
+    for (const use of alike) {
+      for (const sender of cached(senders, use.clients, pickSenders)) yield* send(sides, use, sender);
+      if (countLosses() === known) break;
+    }
+  }
+}
+
+function isLogin({ evidence }: MutualUse): boolean {
+  return evidence.kind === "login";
+}
+
+function pairOf({ hosts, before }: ComparedSides, id: HostId | undefined): HostPair | undefined {
+  return id && hosts[before.world.indexOf.get(id) ?? -1];
+}
+
+/** `instead` takes the place of an address that its host gives up without a successor. */
+function send(sides: ComparedSides, use: MutualUse, sender: HostPair, instead?: Ip): readonly PacketClass[] {
+  const { port, evidence } = use;
+  const addresses = use.addresses.filter(
+    (ip) => familyOf(ip) === sides.family && sides.before.world.owners.has(ip),
+  );
+  return addresses.flatMap((ip) => {
+    const ends = { from: { kind: "self" }, to: { kind: "address", ip } } as const;
+    const flow: FlowUse = { kind: "flow", host: sender.id, ...ends, ...(port && { port }), evidence };
+    const packets = sendTo(sides, fromHost(sender), [classOf("host", ip)], instead);
+    return packets.map((each) => ({ ...each, use: flow }));
+  });
+}
+
+/** One way in is enough, so the logins to a host are tried only if rules block all of them afterwards. */
+function listLogins(sides: ComparedSides, use: MutualUse): readonly PacketClass[] {
+  const clients = use.clients.filter((id) => id !== use.host);
+  const later = ownAddresses(pairOf(sides, use.host)?.after).map(({ ip }) => ip);
+  const mayWork = (world: World, addresses: readonly Ip[], from = clients): boolean =>
+    from.some((id) => {
+      const host = world.indexOf.get(id);
+      return (
+        host !== undefined &&
+        addresses.some((to) => {
+          const outcomes = listOutcomes(world, { host, to, port: use.port });
+          return outcomes?.some(({ verdict }) => verdict === "delivered" || verdict === "unknown") ?? true;
+        })
+      );
+    });
+  if (later.length === 0 || mayWork(sides.after.world, later)) return [];
+  // SSH falls back on IPv4. If that is lost too, it has the name.
+  const ofIpv4 = use.addresses.filter((ip) => familyOf(ip) === IPV4);
+  if (sides.family !== IPV4 && mayWork(ipv4StartOf(sides), ofIpv4)) return [];
+  // The planner speaks for those that have no route.
+  const routed = clients.filter((id) => mayWork(sides.after.routing, later, [id]));
+  return routed.flatMap((id) => {
+    const sender = pairOf(sides, id);
+    return sender === undefined ? [] : send(sides, use, sender, later[0]);
+  });
+}
+
+const ipv4StartOf = memoized(({ networks }: ComparedSides) => buildWorldIn(networks.before.snapshot, IPV4));
