@@ -1,6 +1,7 @@
-import { type Fleet, type HostId, holdsIp, type Invariant } from "#model/index.js";
+import type { Fleet, Host, HostId, Invariant } from "#model/index.js";
+import { contains, type Prefix } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
-import { invariantOfName } from "#plan/uses/index.js";
+import { invariantOfName } from "#plan/planner/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 
 /** Two snapshots have no fleet file, but their plan needs a place for its invariants too. */
@@ -36,8 +37,12 @@ export function leadsToHost(
   isMeant = (_host: HostId): boolean => true,
 ): boolean {
   const to = invariantOfName(name)?.to;
-  return (
-    to?.kind === "prefix" &&
-    [...before.snapshot.hosts.values()].some((host) => isMeant(host.id) && holdsIp(host, to.prefix.address))
+  return to?.kind === "prefix" && listHostsIn(before, to.prefix).some(({ id }) => isMeant(id));
+}
+
+/** The hosts that have an address in a network. */
+export function listHostsIn({ snapshot }: NetworkEnds["before"], network: Prefix): readonly Host[] {
+  return [...snapshot.hosts.values()].filter(({ addresses, ipv6 }) =>
+    [...addresses, ...(ipv6?.addresses ?? [])].some(({ ip }) => contains(network, ip)),
   );
 }

@@ -1,7 +1,8 @@
 import { distinctBy, grouped, type HostId } from "#model/index.js";
 import { covers, parseIpCidr } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { invariantOfName, nameForAnyHost } from "#plan/uses/index.js";
+import { invariantOfName } from "#plan/planner/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows, leadsToHost, listFlowNames } from "./accept-flows.js";
 import { isRefusal, listStanding, type Objection } from "./objection.js";
@@ -49,7 +50,8 @@ export function collectObjections(
     if (mayHideMore && assume(open.filter(isRefusal).map(({ name }) => name))) continue;
     // The operator's own name may hide an objection too, which must stand all the same.
     const shown = refusals[0] ?? rounds.find((each) => listOpen(each).length > 0) ?? result;
-    return { ...shown, objections: joinRounds(rounds, given, change), wayOut: result.wayOut };
+    const { wayOut } = result.file === null ? result : shown;
+    return { ...shown, objections: joinRounds(rounds, given, change), wayOut };
   }
 }
 

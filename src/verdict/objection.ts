@@ -1,7 +1,7 @@
 import { nameOfFinding } from "#checks/index.js";
 import { grouped } from "#model/index.js";
 import type { AdverseOutcome, PlanOutcome, RefusedOutcome, UnknownOutcome } from "#plan/planner/index.js";
-import { invariantOfName } from "#plan/uses/index.js";
+import { invariantOfName } from "#plan/planner/index.js";
 
 /** One reason against a change. */
 export interface Objection {

@@ -52,8 +52,8 @@ import { refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
-import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange, SearchedChange } from "./stages.js";
+import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
 
 /** The errors that the checks find in the target, and not in the start. */
 export const NEW_ERRORS: ObjectionRow<CheckedEnds> = {

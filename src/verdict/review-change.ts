@@ -9,6 +9,7 @@ import {
   findUnownedHops,
 } from "#plan/review/index.js";
 import { listCaveats, listPhaseCaveats } from "./caveats.js";
+import { nameBrokenFlows } from "./name-broken-flows.js";
 import { raise } from "./objection.js";
 import { TO_REST } from "./objections.js";
 import { type DecidedChange, placeEnds } from "./request.js";
@@ -34,7 +35,7 @@ export function reviewChange(change: SearchedChange, isGuarded = false): Omit<De
       outcome.kind === "refused"
         ? { ...outcome, findings: [...outcome.findings, ...hops], broken: freeing?.flows ?? outcome.broken }
         : outcome,
-    objections,
+    objections: [...nameBrokenFlows(outcome, freeing, change), ...objections],
     checked,
     change,
     assumptions: [...new Set([...before.assumptions, ...assumeMeasured(before), ...after.assumptions])],

@@ -1,6 +1,7 @@
 import type { CommandContext } from "#output/terminal/index.js";
 import { listAccepted } from "#plan/file/index.js";
-import { invariantOfName, nameForAnyHost } from "#plan/uses/index.js";
+import { invariantOfName } from "#plan/planner/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import type { ChangeOptions } from "./change-option.js";
 

@@ -1,8 +1,8 @@
-import type { HostId, Invariant } from "#model/index.js";
-import { contains, type Family, type Ip } from "#model/ip/index.js";
-import { findInvariant, type NetworkEnds, type PlanIntent } from "#plan/planner/index.js";
+import type { HostId } from "#model/index.js";
+import type { Family, Ip } from "#model/ip/index.js";
+import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
-import { isMutual, isNameOfLogin, nameOfInvariant, withoutAccepted } from "#plan/uses/index.js";
+import { isMutual } from "#plan/uses/index.js";
 import type { Exchange } from "#simulate/dataplane/index.js";
 import { type AddressSpace, splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
@@ -12,13 +12,12 @@ import { listClasses } from "./list-classes.js";
 import { listMutualPackets } from "./mutual-packets.js";
 import type { PacketClass, PacketLoss } from "./packet-class.js";
 import { describeSights } from "./plain-filters.js";
-import { listClusterNetworks } from "./prefix-mentions.js";
-import { listBorders, stateIn } from "./send.js";
+import { listBorders } from "./send.js";
 import { type ComparedSides, type HostPair, openSides } from "./sides.js";
 import { isStatedTunnel } from "./stated-tunnels.js";
 import { EVERY_CLASS, openTwins, type Selection } from "./twin-packets.js";
-import { isClusterPort, isOfOneHost, listNamedPackets, listNeededPackets } from "./use-packets.js";
-import { loginOf } from "./word-harms.js";
+import { isOfOneHost, listNamedPackets, listNeededPackets } from "./use-packets.js";
+import { buildChooseHarms, findAllowance } from "./weigh-harms.js";
 
 /** What a change does to all packets. */
 export interface PacketComparison {
@@ -139,12 +138,11 @@ function compareGroups(
   const { isOpen, settle } = select?.(space) ?? EVERY_CLASS;
   const losses: PacketLoss[] = [];
   const watched: WatchedClass[] = [];
+  const chooseHarms = buildChooseHarms(sides);
   const add = (packets: PacketClass): number => {
     const result = compare(packets);
     const owner = sides.hosts[sides.before.world.owners.get(packets.to.sample)?.[0] ?? -1]?.id;
-    const harms = isLeftToPlanner(sides, packets, result)
-      ? []
-      : result.harms.filter((each) => matters(sides, packets, each));
+    const harms = chooseHarms(packets, result);
     if (packets.use === undefined)
       settle({ isHarmed: harms.length > 0, isWatched: result.watched.length > 0 });
     if (harms.length + result.watched.length === 0) return result.hops;
@@ -169,77 +167,6 @@ function compareGroups(
       hops += add(packets);
     }
   return { ...found, losses: markClosedListeners(sides, losses, { ...space, hosts }), isComplete: true };
-}
-
-/**
- * A lost ping between hosts is refused or named by the planner, which also knows what was measured. That to a retired router is not, nor
- * one under rules that the planner has not seen.
- */
-function isLeftToPlanner(
-  { before: { world }, mutual }: ComparedSides,
-  { from, to, use }: PacketClass,
-  { losesPing, harms }: ClassResult,
-): boolean {
-  if (harms.some(({ harm }) => harm.kind === "retired-router")) return false;
-  const answers = world.owners.get(to.sample)?.every((owner) => !stateIn(world, owner).ignoresEcho) === true;
-  const isProved = use === undefined && from === null && losesPing && answers;
-  return isProved && mutual.every(({ evidence }) => evidence.kind !== "ping");
-}
-
-/**
- * If a file names no port, only the loss of all counts. A server may admit its clients by address, as storage does. The cluster uses
- * certificates, and the class of a DNS server is named anyway.
- */
-function matters(
-  sides: ComparedSides,
-  { to, use }: PacketClass,
-  { harm, ports }: ClassResult["harms"][number],
-): boolean {
-  if (use?.evidence.kind === "file")
-    return (
-      (ports === null || use.port !== undefined) && (!("was" in harm) || use.evidence.purpose === "storage")
-    );
-  if (!("was" in harm) && harm.kind !== "taken") return true;
-  if (to.kind === "pods") {
-    // flannel's backend decides whether a node sends from its address in the pod network.
-    const isOfHost = (ip: Ip): boolean =>
-      !listClusterNetworks(sides).some((network) => contains(network, ip));
-    return use === undefined && "was" in harm && isOfHost(harm.was) && isOfHost(harm.is);
-  }
-  if (use?.evidence.kind !== "connection") return use === undefined;
-  return !isClusterPort(sides, to.sample, use.port?.number);
-}
-
-/** Invariants name no sender outside the fleet, so the one for the opposite direction counts. */
-export function findAllowance(
-  intent: PlanIntent,
-  packets: PacketClass,
-  owner: HostId | undefined,
-): Invariant | null {
-  const { host, from, to, exchanges } = packets;
-  if (packets.use?.evidence.kind === "quorum") return null;
-  const owners = new Map(owner === undefined ? [] : [[to.sample, owner]]);
-  const flows = [
-    { from: host, to: to.sample },
-    { from: host, to: exchanges.after.to },
-  ];
-  if (from?.kind === "others")
-    flows.push({ from: owner ?? host, to: from.sample }, { from: host, to: from.sample });
-  const ofGuests = intent.invariants.filter(
-    ({ from: guests }) =>
-      guests.kind === "guests" && guests.of === host && guests.link === exchanges.before.incoming,
-  );
-  const login = loginOf({ ...packets, owner });
-  // The name of a login and that of other traffic never waive each other.
-  const invariants = intent.invariants.filter((each) => {
-    const name = nameOfInvariant(each);
-    return name === null || packets.use === undefined || (login === null && !isNameOfLogin(name));
-  });
-  const stated = packets.use && isMutual(packets.use) ? withoutAccepted(invariants) : invariants;
-  const found = [...flows.flatMap((flow) => findInvariant(stated, flow, owners) ?? []), ...ofGuests];
-  if (found.length === 0 && login !== null)
-    return intent.invariants.find((each) => nameOfInvariant(each) === login) ?? null;
-  return found.find(({ expect }) => expect !== "delivered") ?? null;
 }
 
 /** Only packets that are sent in the same way on both sides have one way to be sent in between. */

@@ -2,8 +2,8 @@ import { distinctBy, type Group, grouped, type Invariant } from "#model/index.js
 import { formatIp, formatPrefix, hostPrefix } from "#model/ip/index.js";
 import { few, fewQuoted, list, plural } from "#model/text/index.js";
 import type { Caveat, LostUse } from "#plan/file/index.js";
-import { type BrokenFlow, type RefusedOutcome, refused } from "#plan/planner/index.js";
-import { isMutual, nameOfFlow, nameOfInvariant } from "#plan/uses/index.js";
+import { type BrokenFlow, nameOfInvariant, type RefusedOutcome, refused } from "#plan/planner/index.js";
+import { isMutual, nameOfFlow } from "#plan/uses/index.js";
 import { withoutSpared } from "./class-extent.js";
 import type { PacketComparison } from "./compare-packets.js";
 import { joinLosses, type StoredLoss } from "./join-losses.js";

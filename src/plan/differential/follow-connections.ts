@@ -1,12 +1,12 @@
 import type { Invariant } from "#model/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import type { FlowUse } from "#plan/uses/index.js";
-import { findAllowance } from "./compare-packets.js";
 import { tryClass } from "./find-harm.js";
 import type { PacketClass } from "./packet-class.js";
 import { explainEnd } from "./send.js";
 import { type ComparedSides, openSides } from "./sides.js";
 import { listNeededPackets } from "./use-packets.js";
+import { findAllowance } from "./weigh-harms.js";
 import { explainHarm, HARMS, nameOfLoss } from "./word-harms.js";
 
 /** What becomes of a connection that was seen. */

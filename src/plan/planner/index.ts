@@ -16,6 +16,13 @@
 
 export { buildStraightEvaluator } from "#plan/proof/index.js";
 export type { NetworkEnds } from "#simulate/boot/index.js";
+export {
+  ANY_HOST,
+  invariantOfName,
+  markAccepted,
+  nameOfInvariant,
+  withoutAccepted,
+} from "./accepted-flows.js";
 export { avoidFailedStarts } from "./avoid-failed-starts.js";
 export { type BadState, findBadState } from "./bad-state.js";
 export {

@@ -2,15 +2,9 @@ import { grouped, type HostId, hostId, mapHosts, type Snapshot, viewOf } from "#
 import { familyOf, formatIp, parseIp } from "#model/ip/index.js";
 import { type FollowedConnection, followConnections } from "#plan/differential/index.js";
 import type { ClientInUse, PlanFile } from "#plan/file/index.js";
+import { invariantOfName, withoutAccepted } from "#plan/planner/index.js";
 import { mayStop, readInvariants } from "#plan/review/index.js";
-import {
-  type FlowUse,
-  invariantOfName,
-  nameOfFlow,
-  nameOfLogin,
-  type Use,
-  withoutAccepted,
-} from "#plan/uses/index.js";
+import { type FlowUse, nameOfFlow, nameOfLogin, type Use } from "#plan/uses/index.js";
 import { reopenChange } from "./check-connections.js";
 
 /** The real state around a guarded step, and what the operator allows it to close. */

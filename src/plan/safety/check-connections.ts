@@ -8,8 +8,8 @@ import {
   refuseLosses,
 } from "#plan/differential/index.js";
 import { intentOf, listAccepted, type PlanFile, type Ways } from "#plan/file/index.js";
-import { type BrokenFlow, keepFilters, type PlanIntent } from "#plan/planner/index.js";
-import { markAccepted, type Use } from "#plan/uses/index.js";
+import { type BrokenFlow, keepFilters, markAccepted, type PlanIntent } from "#plan/planner/index.js";
+import type { Use } from "#plan/uses/index.js";
 import { changeBetween, type Network, type OpenedChange } from "#simulate/boot/index.js";
 
 /** A plan file with its replayed steps. The first state has the wiring that both ends share. */

@@ -11,17 +11,14 @@ export { isMutual, listLogins, listMutualUses } from "./mutual-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
 export {
   DROPPED_FLOWS,
-  invariantOfName,
   isNameOfLogin,
-  markAccepted,
   nameForAnyHost,
   nameOfDroppedPings,
   nameOfFlow,
-  nameOfInvariant,
+  nameOfFlowTo,
   nameOfLogin,
   nameOfWhole,
   namesOfUse,
-  withoutAccepted,
 } from "./names.js";
 export type {
   FileEvidence,

@@ -1,18 +1,30 @@
-import { type HostId, hasRole, hostId, type Invariant } from "#model/index.js";
-import { formatIp, hostPrefix, type Ip, parseIp } from "#model/ip/index.js";
-
-const ANY = "any";
-const OPTION = "--accept";
+import { type HostId, hasRole } from "#model/index.js";
+import {
+  formatIp,
+  formatPrefix,
+  hostPrefix,
+  type Ip,
+  type Prefix,
+  parseIp,
+  samePrefix,
+} from "#model/ip/index.js";
+import { ANY_HOST } from "#plan/planner/index.js";
 
 /** The name by which `--accept` waives the traffic between a host and one address, such as `n1-to-10.6.1.5`. null stands for any host. */
 export function nameOfFlow(host: HostId | null, peer: Ip): string {
-  return `${host ?? ANY}-to-${formatIp(peer)}`;
+  return `${host ?? ANY_HOST}-to-${formatIp(peer)}`;
+}
+
+/** The same for an address or a whole network, as in `n1-to-10.6.1.0/28`. */
+export function nameOfFlowTo(host: HostId, network: Prefix): string {
+  const isOne = samePrefix(network, hostPrefix(network.address));
+  return isOne ? nameOfFlow(host, network.address) : `${host}-to-${formatPrefix(network)}`;
 }
 
 /** The name of the same flow, or of the same new DNS server, for any host; null for a name of another kind. */
 export function nameForAnyHost(name: string): string | null {
   const [, kind, address = ""] = /.-(to|dns)-([^-]+)$/.exec(name) ?? [];
-  return parseIp(address) === null ? null : `${ANY}-${kind}-${address}`;
+  return parseIp(address) === null ? null : `${ANY_HOST}-${kind}-${address}`;
 }
 
 /** A use that a plan loses, with its evidence. */
@@ -49,34 +61,4 @@ export function nameOfLogin(host: HostId, client: Ip): string {
 /** Whether `nameOfLogin` could give this name. */
 export function isNameOfLogin(name: string): boolean {
   return parseIp(/.-ssh-from-([^-]+)$/.exec(name)?.[1] ?? "") !== null;
-}
-
-/** The invariant that allows what the name of a flow or a login waives; null for any other name. */
-export function invariantOfName(name: string): Invariant | null {
-  const [, host, address = ""] = /^(.+)-(?:to|ssh-from)-([^-]+)$/.exec(name) ?? [];
-  const peer = parseIp(address);
-  if (host === undefined || peer === null) return null;
-  return {
-    from: host === ANY ? { kind: "any" } : { kind: "host", host: hostId(host) },
-    to: { kind: "prefix", prefix: hostPrefix(peer) },
-    expect: "free",
-    why: `${OPTION} ${name}`,
-    source: { file: OPTION, line: 1, column: 1 },
-  };
-}
-
-/** The inverse of `invariantOfName`; null for an invariant of the fleet. */
-export function nameOfInvariant({ why, source }: Invariant): string | null {
-  return source.file === OPTION ? why.slice(OPTION.length + 1) : null;
-}
-
-/** A plan file stores invariants without their source. This gives it back to those that stand for the names which the plan has accepted. */
-export function markAccepted(stored: readonly Invariant[], names: readonly string[]): readonly Invariant[] {
-  const accepted = names.flatMap((name) => invariantOfName(name) ?? []);
-  return stored.map((each) => accepted.find(({ why }) => why === each.why) ?? each);
-}
-
-/** The fleet file's own invariants. An accepted flow allows the loss of that traffic, and never that of a login or a ping. */
-export function withoutAccepted(invariants: readonly Invariant[]): readonly Invariant[] {
-  return invariants.filter((each) => nameOfInvariant(each) === null);
 }

@@ -28,8 +28,12 @@ export type PlanAgain = (invariants: readonly Invariant[]) => PlanOutcome;
 /** Fleet file lines that make a plan possible, and all the broken flows that they cover. */
 export interface Freeing {
   readonly lines: string;
+  readonly invariants: readonly Exemption[];
   readonly flows: readonly BrokenFlow[];
 }
+
+/** `isOfSample`: its address stands for all that a route leads to, as its reason says. */
+type Exemption = Invariant & { readonly isOfSample?: true };
 
 /** Flows are checked by kind, so exempting one may reveal the next of its kind. */
 const MAX_ROUNDS = 8;
@@ -56,7 +60,7 @@ export function findFreeingInvariants(
       explainSample(each, lost, before),
     );
     const outcome = planAgain([...freeing, ...invariants]);
-    if (outcome.kind === "proved") return { lines: asLines(freeing), flows: lost };
+    if (outcome.kind === "proved") return { lines: asLines(freeing), invariants: freeing, flows: lost };
     if (outcome.kind !== "refused" || outcome.broken.length === 0) return null;
     lost = [...lost, ...outcome.broken];
   }
@@ -103,7 +107,7 @@ const WHY = "allowed to break in this change";
  * The user will not recognise a sample address that Pointsman picked for a route, and the line stays in the fleet file, so its reason
  * explains the address.
  */
-function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts }: Snapshot): Invariant {
+function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts }: Snapshot): Exemption {
   const { from, to } = freeing;
   if (from.kind !== "host" || to.kind !== "prefix" || to.prefix.length !== familyOf(to.prefix.address).bits)
     return freeing;
@@ -119,6 +123,7 @@ function explainSample(freeing: Invariant, lost: readonly BrokenFlow[], { hosts 
     route.destination.length === 0 ? "default route" : `route to ${formatPrefix(route.destination)}`;
   return {
     ...freeing,
+    isOfSample: true,
     why: `${from.host} may lose everything it reaches through its ${way}; ${sample} is a sample address`,
   };
 }

@@ -10,11 +10,19 @@ import {
 } from "#model/index.js";
 import { formatIp, IPV6 } from "#model/ip/index.js";
 import { hostList } from "#model/text/index.js";
-import { type Caveat, clustersOf, type GuardedStep, invariantsOf, type PlanFile } from "#plan/file/index.js";
+import {
+  type Caveat,
+  clustersOf,
+  type GuardedStep,
+  invariantsOf,
+  listAccepted,
+  type PlanFile,
+} from "#plan/file/index.js";
 import {
   describeBackProblem,
   evaluateRollback,
   findTriedHosts,
+  markAccepted,
   type PlanIntent,
   type PlanOutcome,
   podLifeUnder,
@@ -137,7 +145,10 @@ export function findReplayedCaveats(
     ...findIpv6Caveats(change, plan.phases),
     ...findAdvertisedCaveats(change.changes),
     ...findSourceCaveats(change.changes),
-    ...findFreedFlows({ change, phases: plan.phases }, { clusters, invariants: invariantsOf(plan) }),
+    ...findFreedFlows(
+      { change, phases: plan.phases },
+      { clusters, invariants: markAccepted(invariantsOf(plan), listAccepted(plan)) },
+    ),
   ];
 }
 

@@ -19,6 +19,7 @@ import {
   findInvariant,
   indexOwners,
   isDelivered,
+  nameOfInvariant,
   type PlanIntent,
   stageHosts,
   stageIn,
@@ -46,6 +47,8 @@ interface FreedFlow {
   readonly owner: HostId | undefined;
   /** The reason of the exempting invariant; null if the proof omits the flow because it depends on what is beyond a router. */
   readonly why: string | null;
+  /** The name for which that invariant stands, if `--accept` has made it. */
+  readonly waiver: string | null;
   /** Its destination, with the host that owns it. */
   readonly to: string;
   /** Its state before, during and after the change. */
@@ -104,6 +107,7 @@ function listFreed(
         from: flow.from,
         owner,
         why: invariant?.why ?? null,
+        waiver: invariant && nameOfInvariant(invariant),
         to: `\`${flow.to}\`${owner === undefined ? "" : ` (\`${owner}\`)`}`,
         fate,
         comesBack: isDelivered(flow.after),
@@ -151,7 +155,7 @@ function partedMembers({ name, servers, agents }: Cluster, freed: readonly Freed
 
 function byInvariant(freed: readonly FreedFlow[]): readonly Caveat[] {
   return [...groupBy(freed, ({ why }) => why)].map(([why, own]) =>
-    why === null ? caveat.farSide(foldFlows(own)) : caveat.freed(why, foldFlows(own)),
+    why === null ? caveat.farSide(foldFlows(own)) : caveat.freed(why, own[0]?.waiver ?? null, foldFlows(own)),
   );
 }
 

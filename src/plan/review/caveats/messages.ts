@@ -135,9 +135,10 @@ export const caveat = {
     kind: "way-back",
     message: `A rollback lowers the MTU of ${fewHosts(hosts)} before that of their pods. Large packets to and from a node's pods are lost until ${program} has restarted there.`,
   }),
-  freed: (why: string, flows: readonly string[]): Caveat => ({
+  freed: (why: string, waiver: string | null, flows: readonly string[]): Caveat => ({
     kind: "freed",
-    message: `The invariant "${why}" allows these flows to break: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}.`,
+    message: `${waiver === null ? `The invariant "${why}" allows` : `\`${why}\` allows`} these flows to break: ${flows.slice(0, MAX_LISTED).join("; ")}${more(flows)}.`,
+    ...(waiver !== null && { waiver }),
   }),
   quorum: (cluster: string, flows: readonly string[]): Caveat => ({
     kind: "quorum",
