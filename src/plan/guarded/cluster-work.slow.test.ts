@@ -35,6 +35,17 @@ function changing(entry: string, given: ControlPlane = {}, tree = "before"): Fil
   return { ...files, "pointsman.yaml": fleet, "change.yaml": `version: 1\nchanges:\n  - { ${entry} }\n` };
 }
 
+it.each([
+  ["flannel-iface: wg0", "refused"],
+  ["flannel-iface: eth0", "guarded"],
+  ["flannel-iface: wg0\nflannel-backend: host-gw", "guarded"],
+])("From files alone, a restart of wg-quick with %j is %s", (settings, kind) => {
+  const entry = "hosts: s1, files: [{ from: wg.conf, to: /etc/wireguard/wg0.conf }]";
+  const files = changing(entry, { servers: 1, agents: 0, settings: () => `${settings}\n` }, ".");
+  const result = planChangeFile({ ...files, "wg.conf": "[Interface]\nMTU = 1420\n" });
+  expect(result).toMatchObject({ outcome: { kind } });
+});
+
 describe("A change to an address pool", () => {
   it.each(Object.entries(POOLS))("of %s is one guarded step on a server, without an option", (_, pool) => {
     const result = planFiles(withManifests(pool(FROM), pool(TO)));

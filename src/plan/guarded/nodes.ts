@@ -7,7 +7,7 @@ import {
   isFlannelLink,
   isOfIpv4,
   isSameValue,
-  type Link,
+  type LinkName,
   linkOf,
   type NodeProgram,
   roleOf,
@@ -60,20 +60,25 @@ export function findStaleFlannels(proved: Network, after: Network): readonly Cav
 }
 
 /** A tunnel is deleted with the interface below it, which wg-quick does for each restart. flannel does not restore all of it. */
-export function refuseRemovedTunnels(
-  steps: readonly GuardedStep[],
-  { snapshot }: Network,
-): RefusedOutcome | null {
+export function refuseRemovedTunnels(steps: readonly GuardedStep[], before: Network): RefusedOutcome | null {
   const hosts = steps.flatMap(({ host, files, activations }) => {
-    const isOnFile = ({ name, type }: Link): boolean =>
-      isFlannelLink(name) &&
-      type.kind === "vxlan" &&
-      files.some(({ at }) => at.endsWith(`/wireguard/${type.lower}.conf`));
-    const links = snapshot.hosts.get(hostId(host))?.links ?? [];
-    return activations.some(({ variant }) => variant === "wg-restart") && links.some(isOnFile) ? host : [];
+    if (!activations.some(({ variant }) => variant === "wg-restart")) return [];
+    const below = listTunnelParents(hostId(host), before);
+    return below.some((name) => files.some(({ at }) => at.endsWith(`/wireguard/${name}.conf`))) ? host : [];
   });
   const why = `wg-quick would restart its interface on ${fewQuoted(hosts)} for the new addresses, routes or hooks. flannel's tunnel goes with it, also in a rollback, and the pods there are cut off until you restart flannel.`;
   return hosts.length === 0 ? null : about(hosts, refused(why));
+}
+
+/** The interfaces below flannel's tunnels. Config files do not give a host those of wg-quick, so there only k3s's settings tell. */
+function listTunnelParents(id: HostId, { snapshot, configurations, fleet }: Network): readonly LinkName[] {
+  const seen = (snapshot.hosts.get(id)?.links ?? []).flatMap(({ name, type }) =>
+    isFlannelLink(name) && type.kind === "vxlan" ? (type.lower ?? []) : [],
+  );
+  const cluster = fleet?.clusters.find((each) => roleOf(each, id) !== null);
+  if (seen.length > 0 || cluster === undefined || backendOf({ cluster, configurations }) !== "vxlan")
+    return seen;
+  return [configurations.get(id)?.k3s?.flannelLink ?? []].flat();
 }
 
 /** Names a change to a cluster that takes more than new files and a restart on one host at a time; otherwise null. */
