@@ -5,6 +5,8 @@ import type { ServicePort } from "./firewall.js";
 export interface Traffic {
   readonly connections: readonly UsedConnection[];
   readonly listeners: readonly Listener[];
+  /** The connections whose `peer` is a public machine outside the fleet. No snapshot stores them, so only a run has them. */
+  readonly withPublic?: readonly (UsedConnection & { readonly peer: Ip })[] | undefined;
   /** How many connections are not listed: those with a public peer or between other machines, and those past the limit, except for pods' within the fleet. */
   readonly unlisted: {
     readonly public: number;

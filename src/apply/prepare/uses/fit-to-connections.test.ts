@@ -42,6 +42,7 @@ interface Scene {
   readonly live?: Snapshot;
   readonly unlisted?: Traffic["unlisted"];
   readonly accepted?: readonly string[];
+  readonly withPublic?: Traffic["withPublic"];
 }
 
 /** `a` runs the commands and has the connections. */
@@ -52,6 +53,7 @@ function compare(
     plan = {},
     live = LAN,
     accepted = [],
+    withPublic,
     unlisted = { public: 0, overLimit: 0 },
   }: Scene = {},
 ): ReturnType<typeof fitToConnections> {
@@ -61,7 +63,7 @@ function compare(
     (number) => ({ address: null, port: { protocol: "tcp", number } }) as const,
   );
   const traffic = new Map<HostId, Traffic>([
-    [hostId("a"), { ...none, connections, listeners, unlisted }],
+    [hostId("a"), { ...none, connections, listeners, unlisted, withPublic }],
     [hostId("b"), none],
   ]);
   return fitToConnections(ready, { live, traffic, accepted });
@@ -79,6 +81,25 @@ it.each([{ overLimit: 40 }, { unread: 40 }])(
     expect(outcomes(compare([], { unlisted, commands: ["link set eth0 mtu 1400"] }))).toEqual(["ok"]);
   },
 );
+
+describe("A connection with a public machine", () => {
+  const PEER = "203.0.113.5";
+  const withPublic = [connection("10.0.0.2", PEER), connection(PEER, "10.0.0.2")].map((each) => ({
+    ...each,
+    peer: ip(PEER),
+  }));
+
+  it.each([
+    ["addr add 203.0.113.21/24 dev e0", `failed a-to-${PEER}`],
+    ["route add 203.0.113.0/24 dev e0", `failed a-to-${PEER}`],
+    ["addr add 203.0.113.21/28 dev e0", "ok"],
+    ["route add 203.0.113.0/24 via 10.0.0.254 dev e0", "ok"],
+    [NEW_GATEWAY, "ok"],
+  ])("after `%s` is %s", (command, outcome) => {
+    for (const each of withPublic)
+      expect(outcomes(compare([], { commands: [command], withPublic: [each] }))).toEqual([outcome]);
+  });
+});
 
 describe("The way in", () => {
   const ssh = connection("10.0.1.5", "10.0.0.2", 22);

@@ -92,3 +92,12 @@ it("A snapshot does not get the public address of a login", async () => {
   const traffic = await collectTraffic(hostsWith(FROM_HOME), [...LAN.hosts.values()]);
   expect(listClients(traffic)).toEqual(["10.0.1.5", "10.0.1.6"]);
 });
+
+it("A run gets the public machines that a host is connected to, and a snapshot does not", async () => {
+  const hosts = sessionsAnswering(() => "order b\nsocket tcp 0A000002:C003 CB007105:0801 01 0\nend\n");
+  const recentRuns = { peers: [], addresses: new Set<string>() };
+  const [live] = (await readConnections(hosts, LAN, { recentRuns })).values();
+  expect(live?.withPublic?.map(({ peer }) => formatIp(peer))).toEqual(["203.0.113.5"]);
+  const [stored] = (await collectTraffic(hosts, [...LAN.hosts.values()])).values();
+  expect(stored).toEqual({ connections: [], listeners: [], unlisted: { public: 1, overLimit: 0 } });
+});

@@ -5,7 +5,7 @@ import type { HostId, Snapshot, Traffic } from "#model/index.js";
 /** What the hosts are connected to now. A host whose tables were not read has no entry. */
 export type LiveTraffic = ReadonlyMap<HostId, Traffic>;
 
-/** Reads the hosts' connections as `collect` does, but also ways in from public addresses, and not the probes of recent runs. */
+/** Reads the hosts' connections as `collect` does, but also those with public addresses, and not the probes of recent runs. */
 export function readConnections(
   sessionOf: SessionOf,
   live: Snapshot,

@@ -16,8 +16,8 @@ const TABLES_MS = 40_000;
 const AT_ONCE = 16;
 
 /**
- * The traffic of each of these hosts whose state is known and that answers, with the ways in marked. A way in from a public address is
- * left out of what is `stored`, because snapshots get committed.
+ * The traffic of each of these hosts whose state is known and that answers, with the ways in marked. Other machines' public addresses
+ * are left out of what is `stored`, because snapshots get committed.
  */
 export async function collectTraffic(
   sessionOf: SessionOf,
@@ -35,9 +35,11 @@ export async function collectTraffic(
       timeoutMs: TABLES_MS,
     });
     const tables = answer.ok ? parseTables(answer.value.stdout) : null;
-    return tables === null
-      ? []
-      : [{ host, login: tables.login, traffic: summarizeTraffic(tables, host, fleet, run) }];
+    if (tables === null) return [];
+    const { withPublic, ...stored } = summarizeTraffic(tables, host, fleet, run);
+    return [
+      { host, login: tables.login, traffic: purpose === "stored" ? stored : { ...stored, withPublic } },
+    ];
   });
   const read = found.flat();
   // The session comes first: commands on this machine inherit it, and would pass it off as their login.

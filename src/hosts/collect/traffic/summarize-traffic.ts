@@ -30,7 +30,7 @@ export interface EndedRun {
   readonly hasMoved?: (address: string) => boolean;
 }
 
-/** What a snapshot keeps of a host's tables. The order does not depend on the kernel's. */
+/** What counts of a host's tables. The order does not depend on the kernel's. */
 export function summarizeTraffic(
   tables: TrafficTables,
   host: Host,
@@ -46,11 +46,13 @@ export function summarizeTraffic(
       !isOfRemovedAddress(row, fleet, run),
   );
   const all = groupRows(rows, own);
-  const named = all.filter((each) => mayBeNamed(each, fleet));
+  const ofFleet = all.filter((each) => isOfFleet(each, fleet));
+  const named = ofFleet.filter((each) => listPublicEnds(each, fleet).length === 0);
   const ranked = rank(named, fleet);
   return {
     connections: ranked.slice(0, MAX_LISTED),
     listeners: findListeners(tables).slice(0, MAX_LISTED),
+    withPublic: ofFleet.flatMap((each) => listPublicEnds(each, fleet).map((peer) => ({ ...each, peer }))),
     unlisted: {
       public: total(all) - total(named),
       overLimit: total(ranked.slice(MAX_LISTED).filter((each) => !isInner(each, fleet))) + tables.more,
@@ -113,11 +115,13 @@ function groupRows(rows: readonly TrackedRow[], own: ReadonlySet<Ip>): readonly 
   });
 }
 
+function isOfFleet({ direction, client, server }: UsedConnection, fleet: FleetAddresses): boolean {
+  return direction !== "through" || [client, server].some(fleet.isHosted);
+}
+
 /** Snapshots get committed. The fleet's own public addresses are in them anyway. */
-function mayBeNamed({ direction, client, server }: UsedConnection, fleet: FleetAddresses): boolean {
-  const ends = [client, server];
-  if (ends.some((ip) => isPublicIp(ip) && !isWithin(fleet, ip))) return false;
-  return direction !== "through" || ends.some(fleet.isHosted);
+function listPublicEnds({ client, server }: UsedConnection, fleet: FleetAddresses): readonly Ip[] {
+  return [client, server].filter((ip) => isPublicIp(ip) && !isWithin(fleet, ip));
 }
 
 /** Pods talk to each other most, and plans protect that anyway. So the limit cuts there first, and then at the host's many clients. */
