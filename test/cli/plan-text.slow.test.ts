@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
 import { oneLine } from "#model/text/index.js";
+import { readAcceptOptions } from "../builders/accept-all.js";
 import { ROOT } from "../repository/root.js";
 import { runHere } from "./in-process.js";
 import { writeFiles } from "./snapshot-files.js";
@@ -99,9 +100,15 @@ describe("A refusal", () => {
     expect(text.match(/^Cause:/gm)).toHaveLength(1);
   });
 
-  it("prints the invariants that allow a loss, unless names for `--accept` do", async () => {
-    const lost = await plan([/gw/, "mtu 1500", "up ip route add blackhole 10.7.1.9/32"]);
-    expect(lost).toMatch(/\ninvariants:\n {2}- \{ flow: \{ from: n1, to: 10.7.1.9\/32 \}, expect: free/);
+  it("prints the names that allow a loss, and invariants only on request", async () => {
+    const edit = [/gw/, "mtu 1500", "up ip route add blackhole 10.7.1.9/32"] as const;
+    const lost = await plan(edit);
+    expect(lost).toContain("--accept any-to-10.7.1.9 --accept far-to-10.7.0.10");
+    expect(lost).not.toContain("invariants:");
+    expect(await plan(edit, ...readAcceptOptions(lost))).toMatch(/^Proved/);
+    expect(await plan(edit, "--verbose")).toMatch(
+      /\ninvariants:\n {2}- \{ flow: \{ from: n1, to: 10.7.1.9\/32 \}, expect: free/,
+    );
     const closed =
       "up ip route add 10.9.0.0/16 via 10.7.0.1\n  up iptables -A INPUT -p tcp --dport 22 -j DROP";
     const waivable = await plan([/^n/, "mtu 1500", closed]);

@@ -66,7 +66,7 @@ describe.each(["--to next --guarded", "--change change.yaml", "--change change.y
     it.each([
       ["leaves out VXLAN", {}, rules(SSH, API, PODS), /8472.*policy/],
       ["is switched on with rules that were not read", {}, { "ufw/ufw.conf": "ENABLED=yes\n" }, /not-read:/],
-      ["leaves out SSH", {}, rules(API, VXLAN, PODS), /policy.*:22\b/],
+      ["leaves out SSH", {}, rules(API, VXLAN, PODS), /"number":22\b.*policy/],
       ["denies the API", OPEN, rules(SSH, "-p tcp --dport 6443 -j DROP", "-j ACCEPT"), /user\.rules:3/],
       [
         "rejects outgoing packets",
