@@ -4,6 +4,8 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { probeActivated, readHostProgram } from "#apply/prepare/index.js";
 import { labExec } from "#hosts/lab/index.js";
+import type { SessionOf } from "#hosts/probe/index.js";
+import { sha256Of } from "#model/index.js";
 import { buildLab, removeLab } from "../../src/commands/lab/lab.js";
 import { stanza } from "../builders/switch-sites.js";
 import { runHere } from "../cli/in-process.js";
@@ -19,7 +21,6 @@ const OWNER = "02:00:00:00:66:66";
 afterAll(scratch.remove);
 
 describe("`who-has` finds an owner that ignores pings, also outside the host's subnets", () => {
-  const program = join(scratch.path, "pointsman-host");
   let network: TestNetwork;
 
   beforeAll(() => {
@@ -29,7 +30,6 @@ describe("`who-has` finds an owner that ignores pings, also outside the host's s
     });
     network.run("owner", "sysctl", "-w", "net.ipv4.icmp_echo_ignore_all=1");
     network.run("host", "ip", "route", "add", "default", "via", "10.1.0.1");
-    writeFileSync(program, readHostProgram().text);
   });
 
   afterAll(() => network.close());
@@ -37,39 +37,74 @@ describe("`who-has` finds an owner that ignores pings, also outside the host's s
   const MISSING = "exit 127";
   const busybox = execFileSync("sh", ["-c", "command -v busybox"], { encoding: "utf8" }).trim();
 
-  it.each<[string, Readonly<Record<string, string>>, readonly string[]]>([
-    ["arping", { busybox: MISSING, ping: MISSING }, []],
-    ["busybox's arping", { arping: MISSING, ping: MISSING }, []],
-    ["the kernel", { arping: MISSING, busybox: MISSING, ping: MISSING }, []],
-    ["busybox's ping", { arping: MISSING, busybox: MISSING }, ["ip", "ping"]],
-  ])("by %s", (name, stubs, applets) => {
+  const NO_ARPING = { arping: MISSING, busybox: MISSING };
+  const NO_TOOL = { ...NO_ARPING, perl: MISSING };
+
+  /** The host program on a host that has these stubs and applets in place of its tools. */
+  function withTools(name: string, stubs: Readonly<Record<string, string>>, applets: readonly string[] = []) {
     const bin = join(scratch.path, name.replace(/\W/g, ""));
     mkdirSync(bin);
     for (const [tool, text] of Object.entries(stubs)) writeFileSync(join(bin, tool), text, { mode: 0o755 });
     for (const applet of applets) symlinkSync(busybox, join(bin, applet));
+    const text = readHostProgram().text.replace("\n", `\nPATH=${bin}:/usr/bin\n`);
+    writeFileSync(join(bin, "pointsman-host"), text);
+    const whoHas = (...words: readonly string[]): readonly string[] =>
+      network
+        .run("host", "sh", join(bin, "pointsman-host"), "who-has", ...words)
+        .trim()
+        .split("\n")
+        .sort();
+    return { whoHas, hostProgram: { text, sha256: sha256Of(text), folderOf: () => bin } };
+  }
+
+  it.each<[string, Readonly<Record<string, string>>, readonly string[], string]>([
+    ["arping", { busybox: MISSING, perl: MISSING, ping: MISSING }, [], "none"],
+    ["busybox's arping", { arping: MISSING, perl: MISSING, ping: MISSING }, [], "none"],
+    ["perl", { ...NO_ARPING, ping: MISSING }, [], "none"],
+    ["the kernel", { ...NO_TOOL, ping: MISSING }, [], "unsent"],
+    ["busybox's ping", NO_TOOL, ["ip", "ping"], "unsent"],
+  ])("by %s", (name, stubs, applets, outside) => {
     const state = () => network.run("host", "sh", "-c", "ip route; ip -4 neigh show nud reachable");
     const before = state();
-    const asked = ["10.1.0.60", "10.1.0.61", "10.9.0.60", "10.9.0.61"].map((address) => `e0,${address}`);
-    const said = network.run("host", "env", `PATH=${bin}:/usr/bin`, "sh", program, "who-has", ...asked);
-    expect(said.trim().split("\n").sort()).toEqual(
-      asked.map((word) => `${word} ${word.endsWith("60") ? OWNER : "none"}`),
+    const answers = {
+      "e0,10.1.0.60": OWNER,
+      "e0,10.1.0.61": "none",
+      "e0,10.9.0.60": OWNER,
+      "e0,10.9.0.61": outside,
+      "later0,10.9.0.60": outside,
+    };
+    expect(withTools(name, stubs, applets).whoHas(...Object.keys(answers))).toEqual(
+      Object.entries(answers).map((pair) => pair.join(" ")),
     );
     expect(state()).toBe(before);
   });
 
+  it("whose rp_filter drops requests from other subnets, or says that it cannot", () => {
+    network.run("host", "ip", "addr", "add", "10.5.0.2/24", "dev", "e0");
+    network.run("host", "ip", "addr", "del", "10.1.0.2/24", "dev", "e0");
+    network.run("owner", "sysctl", "-w", "net.ipv4.conf.all.rp_filter=1");
+    expect(withTools("filtered perl", NO_ARPING).whoHas("e0,10.9.0.60")).toEqual([`e0,10.9.0.60 ${OWNER}`]);
+    expect(withTools("filtered", NO_TOOL).whoHas("e0,10.9.0.60")).toEqual(["e0,10.9.0.60 unsent"]);
+  });
+
   it("after a guarded step has given it the address", async () => {
-    const added = ["10.9.0.60/24", "10.9.0.61/24"];
+    const added = ["10.9.0.60/24", "10.9.0.61/24", "10.5.0.3/24"];
     for (const cidr of added) network.run("host", "ip", "addr", "add", cidr, "dev", "e0");
-    const hosts = hostsIn(lanOf({}), {
-      reach: network.reach,
-      sessionOf: (host) => network.reach.open(host, "probe"),
-      hostProgram: { ...readHostProgram(), folderOf: () => scratch.path },
-    });
     const steps = [{ ...guardedStep("host"), addresses: { added, removed: [] } }];
-    expect(await probeActivated(hosts, steps, [])).toEqual([
-      expect.stringContaining(`10.9.0.60\`, but ${OWNER}`),
+    const probeWith = ({ hostProgram }: ReturnType<typeof withTools>, ...accepted: readonly string[]) => {
+      const sessionOf: SessionOf = (host) => network.reach.open(host, "probe");
+      return probeActivated(
+        hostsIn(lanOf({}), { reach: network.reach, sessionOf, hostProgram }),
+        steps,
+        accepted,
+      );
+    };
+    const [stock, bare] = [withTools("stock", NO_ARPING), withTools("bare", NO_TOOL)];
+    expect(await probeWith(stock)).toEqual([expect.stringContaining(`10.9.0.60\`, but ${OWNER}`)]);
+    expect(await probeWith(stock, "address-in-use:10.9.0.60")).toEqual([]);
+    expect(await probeWith(bare, "unprobed-address:10.9.0.60")).toEqual([
+      expect.stringContaining("--accept unprobed-address:10.9.0.61"),
     ]);
-    expect(await probeActivated(hosts, steps, ["address-in-use:10.9.0.60"])).toEqual([]);
   });
 });
 

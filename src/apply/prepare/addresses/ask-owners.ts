@@ -12,6 +12,11 @@ export function nameOfConflict(ip: Ip): string {
   return `address-in-use:${formatIp(ip)}`;
 }
 
+/** The same for an address that its host cannot probe. */
+export function nameOfUnprobed(ip: Ip): string {
+  return `unprobed-address:${formatIp(ip)}`;
+}
+
 /** How the host program is reached. It sends the probes, because the narrow sudo rule allows nothing else. */
 export interface ProbingHosts {
   readonly reach: HostReach;
@@ -100,6 +105,6 @@ function judge(address: TakenAddress, answers: Answers): ArpOutcome {
     : {
         address,
         kind: "unprobed",
-        why: `no ARP request could be sent on \`${unsent.link}\` without \`arping\``,
+        why: `no ARP request could be sent on \`${unsent.link}\` without \`arping\` or \`perl\``,
       };
 }

@@ -61,6 +61,12 @@ it.each([
     ["cutover-begin", UP5, ADD5, "cutover-end", "v5"],
   ],
   ["have no probe if they are accepted", [UP5, ADD5], ["address-in-use:10.5.0.1"], [UP5, ADD5]],
+  [
+    "have none if it is accepted that none can be sent",
+    [UP5, ADD5],
+    ["unprobed-address:10.5.0.1"],
+    [UP5, ADD5],
+  ],
 ])("Addresses on new interfaces %s", (_, lines, accepted, expected) => {
   const program = programOf(...lines);
   const probed = probeInSteps(

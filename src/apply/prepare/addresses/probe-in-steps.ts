@@ -3,7 +3,7 @@ import { type CommandWords, groupBy, type LinkName, type Snapshot } from "#model
 import { contains, formatIp, prefix } from "#model/ip/index.js";
 import { guardedStepsOf, listAccepted } from "#plan/file/index.js";
 import type { ReadyPlan } from "../program/ready-plan.js";
-import { NEW_ADDRESS, nameOfConflict, pickUnused } from "./ask-owners.js";
+import { NEW_ADDRESS, nameOfConflict, nameOfUnprobed, pickUnused } from "./ask-owners.js";
 import { listNewAddresses, readAdded, type TakenAddress } from "./list-new-addresses.js";
 
 /** The addresses that a run takes, and its program with the probes that must wait for an interface. */
@@ -25,7 +25,8 @@ export function probeInSteps(
   accepted: readonly string[],
 ): Pick<RunProgram, "phases"> {
   const late = addresses.filter(
-    ({ askOn, ip }) => askOn.length === 0 && !accepted.includes(nameOfConflict(ip)),
+    ({ askOn, ip }) =>
+      askOn.length === 0 && ![nameOfConflict(ip), nameOfUnprobed(ip)].some((name) => accepted.includes(name)),
   );
   if (late.length === 0) return program;
   const byHost = groupBy(late, ({ host }) => host);

@@ -5,6 +5,7 @@ import {
   describeOwner,
   NEW_ADDRESS,
   nameOfConflict,
+  nameOfUnprobed,
 } from "../../addresses/ask-owners.js";
 import type { PreflightFinding, PreflightRule } from "./check.js";
 import { acceptedForLater, failed, fine, notApplicable, warning } from "./finding.js";
@@ -20,14 +21,19 @@ export const newAddress: PreflightRule = {
     if (newAddresses.length === 0 || hostProgram === undefined)
       return [notApplicable(say.onlyOthers("gets a new IPv4 address"))];
     const near = newAddresses.filter(({ askOn }) => askOn.length > 0);
+    // On an interface that the run has yet to connect, a probe shows only whether the host can send one.
+    const trials = newAddresses.flatMap(({ askOn, ...address }) =>
+      askOn.length > 0 || address.link === null || isRollback ? [] : { ...address, askOn: [address.link] },
+    );
+    const asked = [...near, ...trials];
     // This installs the host program.
-    await Promise.all([...new Set(near.map(({ host }) => host))].map(firstStatusOf));
+    await Promise.all([...new Set(asked.map(({ host }) => host))].map(firstStatusOf));
     const { requestTimeoutMs } = program.policy;
-    const outcomes = await askOwners({ reach, hostProgram, requestTimeoutMs }, near);
+    const outcomes = await askOwners({ reach, hostProgram, requestTimeoutMs }, asked);
     const far = newAddresses.flatMap(({ askOn, ip }) => (askOn.length === 0 ? formatIp(ip) : []));
     const findings = outcomes.flatMap(judge);
     const open = newAddresses
-      .map(({ ip }) => nameOfConflict(ip))
+      .flatMap(({ ip }) => [nameOfConflict(ip), nameOfUnprobed(ip)])
       .filter((name) => !findings.some(({ waiver }) => waiver === name));
     return [
       ...acceptedForLater(context, open),
@@ -50,6 +56,6 @@ function judge(outcome: ArpOutcome): readonly PreflightFinding[] {
     case "proxied":
       return [fine(say.addressProxied(address, outcome.mac))];
     case "unprobed":
-      return [{ ...failed(say.notProbed(address, outcome.why), "", `unprobed-address:${address}`), host }];
+      return [{ ...failed(say.notProbed(address, outcome.why), "", nameOfUnprobed(ip)), host }];
   }
 }
