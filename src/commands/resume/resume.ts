@@ -148,10 +148,10 @@ async function workOn(
   if (today === null) return carryOut(run, request, (ports) => work(entries, ports, run.program));
   const ready = withRollbackBaseline(run, today);
   const { isForced = false, accepted = [], stateFolder, mayRollBack } = request;
-  const skipped = readStartNote(run.folder)?.skippedChecks ?? [];
+  const { skippedChecks: skipped = [], accepted: acceptedByRun = [] } = readStartNote(run.folder) ?? {};
   const review: ReviewRollback = (steps) => {
     const recentRuns = findRecentTraces(listRuns(stateFolder, run.program.fleet));
-    return reviewRollback({ ...ready, skipped, accepted, recentRuns }, steps, today, isForced);
+    return reviewRollback({ ...ready, skipped, accepted, acceptedByRun, recentRuns }, steps, today, isForced);
   };
   const chain = (named: readonly string[]): readonly string[] =>
     chainRuns(run.program, named, listLaterRuns(listRuns(stateFolder, run.program.fleet), run.program.runId));

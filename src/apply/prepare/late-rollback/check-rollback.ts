@@ -1,15 +1,14 @@
 import type { KeptStep, PreflightCheck, RunProgram } from "#apply/engine/index.js";
 import type { EndedRun } from "#hosts/collect/index.js";
 import type { Cluster, Fleet, Snapshot } from "#model/index.js";
-import { type GuardedStep, guardedStepsOf, type PlanFile } from "#plan/file/index.js";
+import { type GuardedStep, guardedStepsOf, listAccepted, type PlanFile } from "#plan/file/index.js";
 import { listReloadedHosts } from "#plan/review/index.js";
-import { nameForAnyHost } from "#plan/uses/index.js";
 import { listNewAddresses } from "../addresses/list-new-addresses.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import type { PreflightFinding } from "../preflight/checks/check.js";
 import { findGatewaySwaps } from "../preflight/checks/new-gateway.js";
 import { preflight } from "../preflight/preflight.js";
-import { findCutConnections } from "../uses/fit-to-connections.js";
+import { findCutConnections, findUnlisted } from "../uses/fit-to-connections.js";
 import { listLiveUses } from "../uses/list-live-uses.js";
 import { readConnections } from "../uses/read-connections.js";
 import { comparable } from "./find-harm.js";
@@ -25,6 +24,8 @@ export interface CheckedRun {
   /** The checks that the run itself has skipped. */
   readonly skipped: readonly string[];
   readonly accepted: readonly string[];
+  /** The names that the run itself has accepted. Missing: none. */
+  readonly acceptedByRun?: readonly string[];
   readonly recentRuns: EndedRun;
 }
 
@@ -59,11 +60,12 @@ export async function checkRollback(
     ...run,
     ...run.hosts,
     isRollback: true,
+    acceptedByPlan: [...(run.acceptedByRun ?? []), ...listAccepted(plan)],
     program,
     newAddresses: listNewAddresses({ program, guardedSteps, live, states: [today, rolledBack] }),
     gatewaySwaps: findGatewaySwaps(changes, [today, rolledBack], guardedSteps),
     guardedSteps,
-    ofConnections: joinByName(await findCut(run, back), back.harms).map((each) => withGivenName(each, run)),
+    ofConnections: joinByName(await findCut(run, back), back.harms),
     reloads: { hosts: listReloadedHosts(plan), loading: [], live, start: today, end: rolledBack },
     configurationFolder: null,
     nowMs: Date.now,
@@ -77,13 +79,6 @@ function joinByName(
 ): readonly PreflightFinding[] {
   const named = new Set(cut.map(({ waiver }) => waiver));
   return [...cut, ...harms.filter(({ waiver }) => !named.has(waiver))];
-}
-
-/** As in a plan, `any-to-ADDRESS` stands for the flow from each host. */
-function withGivenName(finding: PreflightFinding, { accepted, fleet }: CheckedRun): PreflightFinding {
-  const wide = finding.waiver ? nameForAnyHost(finding.waiver) : null;
-  const isGiven = wide !== null && [...accepted, ...(fleet?.accept ?? [])].includes(wide);
-  return isGiven ? { ...finding, waiver: wide } : finding;
 }
 
 /** The steps that are in effect, from last to first, with the commands of their rollbacks. Only the hosts have the old files. */
@@ -127,5 +122,8 @@ async function findCut(
   const ends = { plan, ends: { before, after } };
   const replayed = { ...ends, states: [before], phases: [], changes: new Map() } as const;
   const uses = listLiveUses(ends, live, traffic);
-  return findCutConnections(replayed, uses, "rollback");
+  return [
+    ...findCutConnections(replayed, uses, "rollback"),
+    ...findUnlisted(ends, { live, traffic }, "rollback"),
+  ];
 }

@@ -51,7 +51,7 @@ export function fitToConnections(ready: ReadyPlan, { live, traffic, accepted }: 
       ...warning(`The gates do not test the peer of \`--accept ${name}\`.`, ""),
       waiver: name,
     })),
-    ...findUnlisted(ready, { live, traffic }),
+    ...findUnlisted(ready, { live, traffic }, "plan"),
   ];
   return {
     ready: { ...ready, peers: peers.filter((peer) => !accepted.includes(nameOf(peer))) },
@@ -74,13 +74,14 @@ export function findCutConnections(
 }
 
 /** A failure for each host whose connections are not all known, if the proved phases can affect them. */
-function findUnlisted(
-  ready: ReadyPlan,
+export function findUnlisted(
+  ready: Pick<ReplayedPlan, "plan" | "ends">,
   { live, traffic }: Omit<LiveReading, "accepted">,
+  what: keyof typeof CUT_HINTS,
 ): readonly PreflightFinding[] {
   const issues = [...live.hosts.keys()].flatMap((id) => findUnlistedConnections(id, traffic.get(id)) ?? []);
   return findNeededInputs(reopenChange(ready), issues).map(({ subject, issue }) =>
-    failed(`${issue.message} The plan may cut some of them.`, issue.hint, `${NOT_READ}:${subject}`),
+    failed(`${issue.message} The ${what} may cut some of them.`, issue.hint, `${NOT_READ}:${subject}`),
   );
 }
 
