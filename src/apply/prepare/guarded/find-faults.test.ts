@@ -142,6 +142,38 @@ describe("What a run learns from its first host", () => {
   });
 });
 
+it.each([
+  [1, [], true],
+  [1, [""], false],
+  [1, [":1", ":2"], false],
+  [2, [""], true],
+  [2, [":1"], true],
+  [2, [":1", ":2"], false],
+])(
+  "%i new errors of a check on one host, with the names %j accepted, fail a gate: %s",
+  (count, numbers, fails) => {
+    const addresses = ["10.0.0.1/24", "10.0.0.11/24"];
+    const lan = (...taken: readonly string[]): Snapshot =>
+      lanOf({ a: addresses.join(" "), b: ["10.0.0.2/24", ...taken].join(" ") });
+    const now = lan(...addresses.slice(0, count));
+    const findStated = readInvariants([], now);
+    const accepted = ["a", "b"].flatMap((host) =>
+      numbers.map((number) => `duplicate-address:${host}${number}`),
+    );
+    const faults = findFaults({
+      before: lan(),
+      now,
+      later: now,
+      failed: [],
+      ahead: [],
+      findStated,
+      waiver: WAIVER,
+      accepted,
+    });
+    expect(faults.join().includes("duplicate-address")).toBe(fails);
+  },
+);
+
 describe("The model explains", () => {
   const lan = (...b: string[]) => withRules({ a: onLan("10.0.0.1/24"), b: onLan("10.0.0.2/24") }, { b });
   const open = lan();

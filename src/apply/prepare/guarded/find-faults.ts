@@ -43,7 +43,10 @@ function compareStates(lesson: Lesson): readonly string[] {
   const { before, now, later, failed, ahead } = lesson;
   const known = new Set(findErrors(before, lesson).map(identityOf));
   const newIn = (state: Snapshot): readonly Finding[] =>
-    findErrors(state, lesson).filter((error) => !known.has(identityOf(error)));
+    withoutAccepted(
+      findErrors(state, lesson).filter((error) => !known.has(identityOf(error))),
+      lesson,
+    );
   const present = newIn(now);
   const coming = later === now ? present : newIn(later);
   // An error that ends when the others follow, such as a differing MTU, is left to the measurements.
@@ -60,14 +63,23 @@ function compareStates(lesson: Lesson): readonly string[] {
   return lost.length === 0 ? [] : [say.forecast(describeReadings(readings, MAX_LINES), lesson.waiver)];
 }
 
-function findErrors(snapshot: Snapshot, { findStated, vrrp, accepted = [] }: Lesson): readonly Finding[] {
+function findErrors(snapshot: Snapshot, { findStated, vrrp }: Lesson): readonly Finding[] {
   const isExempt = (from: HostId, to: string): boolean => mayStop(findStated(from, to));
   const given = { snapshot, fleet: null, configurations: new Map(), issues: [], booted: null, isExempt };
   const input = buildCheckInput({ ...given, vrrp }, buildStraightEvaluator);
+  return runChecks(input).filter(({ severity }) => severity === "error");
+}
 
-  return runChecks(input).filter(
-    (finding) => finding.severity === "error" && !accepted.includes(nameOfFinding(finding)),
-  );
+/**
+ * As in a plan, errors that would have the same name are numbered, and the plain name covers none of them, unless it is that of one loss.
+ * A gate may meet only the first of those that the plan has numbered.
+ */
+function withoutAccepted(errors: readonly Finding[], { accepted = [] }: Lesson): readonly Finding[] {
+  return grouped(errors, nameOfFinding).flatMap((same) => {
+    const name = nameOfFinding(same[0]);
+    if ((same.length === 1 || same[0].objection !== undefined) && accepted.includes(name)) return [];
+    return same.filter((_, index) => !accepted.includes(`${name}:${index + 1}`));
+  });
 }
 
 function identityOf({ rule, host, subject, message }: Finding): string {
