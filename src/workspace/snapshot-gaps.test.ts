@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { renderSnapshot } from "#formats/iproute2/index.js";
+import { renderSnapshot, renderTraffic } from "#formats/iproute2/index.js";
 import { renderScan } from "#formats/pins/index.js";
 import { need } from "#model/index.js";
 import { controlPlane } from "../../test/builders/control-plane.js";
@@ -72,11 +72,32 @@ it.each<[string, Files[]]>([
   expect((await planAfter("10.0.0.207", ...snapshots)).stdout).toContain("--accept not-read:pools:snapshot");
 });
 
-it("A plan stops if a scan could not open a file, but only notes a scan that was left out by hand", async () => {
-  const failed = await planAfter("10.0.0.99", { ...FULL, "hosts/a1/pins.json": scan("/etc/fstab") });
-  expect(failed.stdout).toMatch(/^Refused.*--accept not-read:scan:a1/);
-  const byHand = await planAfter("10.0.0.99", { "hosts/s1/pins.json": scan() });
-  expect(byHand.stdout).toMatch(/^Proved.*hard-coded addresses \(not read\)/);
+const TRAFFIC = renderTraffic({ connections: [], listeners: [], unlisted: { public: 0, overLimit: 0 } });
+const LISTED = { "hosts/s1/traffic.json": TRAFFIC, "hosts/a1/traffic.json": TRAFFIC };
+
+it.each<[string, Files, RegExp]>([
+  [
+    "a scan that could not open a file",
+    { ...FULL, "hosts/a1/pins.json": scan("/etc/fstab") },
+    /^Refused.*--accept not-read:scan:a1/,
+  ],
+  ["no scan of one host", { ...LISTED, "hosts/s1/pins.json": scan() }, /^Refused.*--accept not-read:scan:a1/],
+  [
+    "no connections of one host",
+    { "hosts/s1/traffic.json": TRAFFIC },
+    /^Refused.*--accept not-read:connections:a1/,
+  ],
+  [
+    "no connections of a host that is not affected",
+    { ...FULL, "hosts/a1/traffic.json": TRAFFIC },
+    /^Proved(?!.*not read)/,
+  ],
+  ["no scans", LISTED, /^Proved.*Not covered.*hard-coded addresses \(not read\)/],
+  ["no connections", FULL, /^Proved.*Not covered.*open connections \(not read\)/],
+  ["only the state of the kernel", {}, /^Proved(?!.*not read)/],
+  ["both for all hosts", { ...FULL, ...LISTED }, /^Proved(?!.*not read)/],
+])("A plan from a snapshot with %s", async (_, files, expected) => {
+  expect((await planAfter("10.0.0.99", files)).stdout).toMatch(expected);
 });
 
 it.each([

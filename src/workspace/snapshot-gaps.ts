@@ -1,5 +1,6 @@
 import { existsSync } from "node:fs";
 import { basename, join } from "node:path";
+import { TRAFFIC_FILE } from "#formats/iproute2/index.js";
 import {
   PINS_FILE,
   POD_NETWORK_FILE,
@@ -26,7 +27,7 @@ const OF_CLUSTER = [
   { input: "pod-network", file: POD_NETWORK_FILE, place: "pod network settings" },
 ] as const;
 
-/** A network with an issue for each part of a full snapshot that its own lacks. One that was made by hand is not held to that. */
+/** A network with an issue for each part of a full snapshot that its own lacks. A file that no host has is only noted. */
 export function withSnapshotGaps(network: Network): Network {
   const { directory, snapshot, fleet } = network;
   if (directory === undefined) return network;
@@ -38,13 +39,20 @@ export function withSnapshotGaps(network: Network): Network {
   const isPartial =
     full !== null || (existsSync(join(directory, DIAGNOSIS_FILE)) && !hasFile(directory, PINS_FILE));
   const { scans, issues } = readScans(directory, [...snapshot.hosts.keys()]);
-  const scanned = hosts.some(({ traffic }) => traffic) ? hosts.filter(({ id }) => scans.has(id)) : [];
+  // A host that is not in the snapshot at all is taken from its files, and may not exist yet.
+  const isCollected = ({ id }: Host): boolean => existsSync(join(directory, "hosts", id));
+  const hasTraffic = hosts.some(({ traffic }) => traffic);
   const unread = [...scans.values()].flatMap((scan) => scan.unread);
-  const noted = noteIssues(network, [
+  // The kernel's state alone says as much about uses as no snapshot does.
+  const neverCollected =
+    isPartial || hasTraffic === scans.size > 0
+      ? []
+      : [hasTraffic ? noteAbsence("scan", PINS_FILE) : noteAbsence("connections", TRAFFIC_FILE)];
+  const noted = noteIssues({ ...network, neverCollected }, [
     ...issues,
     ...findMissingObjects(directory, unread),
-    ...(scans.size === 0 ? [] : findMissingScans(hosts, scans)),
-    ...findMissingTraffic(isPartial ? hosts : scanned),
+    ...(scans.size === 0 ? [] : findMissingScans(hosts, scans, isCollected)),
+    ...findMissingTraffic(hosts.filter((host) => isPartial || (hasTraffic && isCollected(host)))),
     ...hosts.flatMap(({ id, traffic }) => (traffic && findUnlistedConnections(id, traffic)) ?? []),
     ...(isPartial ? listLeftOut(network, full) : []).map((input) =>
       notRead({ input }, null, "the snapshot is partial", COLLECT),
@@ -59,6 +67,10 @@ export function describePartial(full: string): string {
   return `The snapshot is partial, so the pools, pod network settings and hard-coded addresses that it lacks are taken from \`${basename(full)}\`.`;
 }
 
+function noteAbsence(input: NotRead["input"], file: string): Issue {
+  return notRead({ input, isNote: true }, null, `no host of the snapshot has \`${file}\``, COLLECT);
+}
+
 /** A cluster that never answered may have no such objects at all. */
 function findMissingObjects(directory: string, unread: readonly UnreadPlace[]): readonly Issue[] {
   const lacks = (wanted: string): boolean => unread.some(({ place }) => place === wanted);
@@ -70,13 +82,18 @@ function findMissingObjects(directory: string, unread: readonly UnreadPlace[]): 
 }
 
 /** The hosts that were not scanned although others were, and the files that a scan could not open. */
-function findMissingScans(expected: readonly Host[], scans: Scans["hosts"]): readonly Issue[] {
-  return expected.flatMap(({ id }) => {
+function findMissingScans(
+  expected: readonly Host[],
+  scans: Scans["hosts"],
+  isCollected: (host: Host) => boolean,
+): readonly Issue[] {
+  return expected.flatMap((host) => {
+    const { id } = host;
     const what = { input: "scan", hosts: [id] } as const;
     const scan = scans.get(id);
     if (scan === undefined)
       return notRead(
-        { ...what, isNote: true },
+        { ...what, ...(!isCollected(host) && { isNote: true }) },
         null,
         `the snapshot has no \`${PINS_FILE}\` for \`${id}\``,
         COLLECT,
@@ -95,7 +112,7 @@ function hidesAddresses({ place, why }: UnreadPlace): boolean {
 
 function findMissingTraffic(expected: readonly Host[]): readonly Issue[] {
   const hosts = expected.flatMap(({ id, traffic }) => (traffic === undefined ? id : []));
-  const why = `the snapshot has no \`traffic.json\` for ${fewQuoted(hosts)}`;
+  const why = `the snapshot has no \`${TRAFFIC_FILE}\` for ${fewQuoted(hosts)}`;
   return hosts.length === 0 ? [] : [notRead({ input: "connections", hosts }, null, why, COLLECT)];
 }
 

@@ -7,6 +7,7 @@ import { changeLive, edit, type FleetSource, loadSnapshot } from "#workspace/ind
 import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { acceptingLostUses } from "./accept-all.js";
+import { completeSnapshot } from "./complete-snapshot.js";
 import { type Files, withFiles } from "./plan-files.js";
 import { runIpLines } from "./run-ip-lines.js";
 
@@ -20,6 +21,7 @@ export function planLiveChange(
   files: Files,
   unread: readonly string[] = [],
   since: Readonly<Record<string, readonly string[]>> = {},
+  complete = completeSnapshot,
 ): PlanResult | string {
   return withFiles(files, (folder) => {
     const opened = openNetwork(sourceIn(folder));
@@ -36,6 +38,7 @@ export function planLiveChange(
     const directory = join(folder, "state");
     const rendered = [...renderSnapshot({ hosts: live, segments: segments.map(ports) })];
     writeFiles(directory, Object.fromEntries(rendered.filter(([path]) => !(`state/${path}` in files))));
+    complete(directory);
     return planIn(folder, directory, "auto");
   });
 }

@@ -7,6 +7,7 @@ import { changeLive, edit, loadSnapshot } from "#workspace/index.js";
 import { planOpened } from "../../src/commands/plan/plan.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import { acceptingLostUses } from "./accept-all.js";
+import { completeSnapshot } from "./complete-snapshot.js";
 import { type Files, withFiles } from "./plan-files.js";
 
 /** One host in each format: its entry in the fleet file, the file below that, and the text. `N` stands for its number. */
@@ -119,6 +120,7 @@ function inSite<T>(change: SiteChange, work: (folder: string) => T): T {
           ...Object.fromEntries(renderSnapshot(snapshot)),
           ...change.state,
         });
+        completeSnapshot(join(folder, "state"));
       }
       return work(folder);
     },

@@ -7,6 +7,7 @@ import { listNotCovered } from "#plan/file/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
 import { changeLive } from "#workspace/index.js";
 import { planOpened } from "../../src/commands/plan/plan.js";
+import { completeSnapshot } from "../builders/complete-snapshot.js";
 import { withFiles } from "../builders/plan-files.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import type { Files } from "./files.js";
@@ -326,6 +327,7 @@ function inSite<T>(
       ...Object.fromEntries(below("state", Object.fromEntries(renderSnapshot(snapshot)))),
       [path]: text,
     });
+    completeSnapshot(join(folder, "state"));
     return use(folder, join(folder, "state"));
   });
 }

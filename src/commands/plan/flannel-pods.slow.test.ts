@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { completeSnapshot } from "../../../test/builders/complete-snapshot.js";
 import { saved } from "../../../test/builders/firewall-builder.js";
 import {
   FLANNEL_DAEMON_SET,
@@ -252,6 +253,7 @@ describe("A client whose requests a node forwards and masquerades", () => {
     const traffic = { connections, listeners: [], unlisted: { public: 0, overLimit: 0 } };
     writeFileSync(join(folder, "state/hosts/n1/iptables-nft.txt"), rules);
     writeFileSync(join(folder, "state/hosts/n1/traffic.json"), JSON.stringify(traffic));
+    completeSnapshot(join(folder, "state"));
     return run(folder, `${PLAN} --change change.yaml`);
   }
 

@@ -262,6 +262,7 @@ describe("A renumbering under Calico's IPIP", () => {
     const state = collected({
       "hosts/n1/pod-network.yaml": IPIP + node({ IP }),
       "hosts/n1/pins.json": renderScan({ found: [{ place: "Node n2", lines }], unread: [] }),
+      "hosts/n2/pins.json": renderScan({ found: [], unread: [] }),
     });
     const { text } = await run(
       write(IPIP, RENUMBERED, state),

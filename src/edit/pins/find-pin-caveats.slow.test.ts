@@ -58,7 +58,9 @@ function planLive(
   const fleet = accepted.length > 0 && {
     "pointsman.yaml": `${FLEET["pointsman.yaml"]}accept: ${JSON.stringify(accepted)}\n`,
   };
-  return planned(planLiveChange({ ...FLEET, ...Object.fromEntries(stored), ...files, ...fleet }));
+  const all = { ...FLEET, ...Object.fromEntries(stored), ...files, ...fleet };
+  // A test that accepts missing scans keeps them missing.
+  return planned(planLiveChange(all, [], {}, fleet ? () => {} : undefined));
 }
 
 const messagesOf = ({ caveats }: PlanResult): readonly string[] =>
@@ -153,6 +155,7 @@ describe("A plan from a snapshot", () => {
     const result = planLive({ a: denied }, { "state/hosts/b/pins.json": "{" }, [
       "not-read:scan:a",
       "not-read:scan:b",
+      "not-read:scan:rt",
     ]);
     expect(result.caveats).toContainEqual(
       expect.objectContaining({ notCovered: "hard-coded addresses (not read)" }),

@@ -34,7 +34,7 @@ export function nameNotRead(issue: Issue): readonly NamedInput[] {
   const { notRead: what, source } = issue;
   if (what === undefined || what.isSuperseded) return [];
   const { input, hosts = [] } = what;
-  if (input === "connections" || (input === "scan" && hosts.length > 0))
+  if ((input === "connections" || input === "scan") && hosts.length > 0)
     return hosts.map((host) => ({ ...what, hosts: [host], subject: `${input}:${host}`, issue }));
   const place = source?.file.replace(/^\.\.\/\w+\/(?=hosts\/)/, "") ?? "snapshot";
   return [{ ...what, subject: `${input}:${place}`, issue }];

@@ -49,6 +49,8 @@ export interface Network {
   readonly vrrp?: readonly VrrpInstance[];
   /** The snapshot directory that the state was read from; missing if it is derived from files. */
   readonly directory?: string;
+  /** The inputs that this directory has for no host. They concern only what a plan covers. */
+  readonly neverCollected?: readonly Issue[];
   /** A boot of its files gives every host IPv6. */
   readonly hasIpv6?: true;
   /** null for a snapshot directory. */

@@ -56,7 +56,8 @@ export function refuseNotRead(ends: NetworkEnds): readonly RefusedOutcome[] {
 
 /** What a plan does not cover once those objections are waived, or because an input is not modelled. */
 export function findNotReadCaveats(ends: NetworkEnds): readonly Caveat[] {
-  const needed = findNeededInputs(ends, [...ends.after.issues, ...ends.before.issues]);
+  const { issues, neverCollected = [] } = ends.before;
+  const needed = findNeededInputs(ends, [...ends.after.issues, ...issues, ...neverCollected]);
   const others = grouped(needed, ({ input }) => input).map(
     ([{ input, issue, isNote }]): Caveat => ({
       kind: input === "quorum" ? "quorum" : "partly-read",
