@@ -1,18 +1,23 @@
 import {
+  type Address,
   type Host,
   type HostConfiguration,
   type HostId,
   type Issue,
   isSameValue,
+  type Route,
   tryRead,
 } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
+import { takesOtherWay } from "./other-ways.js";
 
 /** What a change may do to a host. */
 export type HostEffect =
   | "new-address"
   | "lost-address"
-  | "new-route"
+  | "prefix"
+  /** Packets that have a route now take another way. */
+  | "other-way"
   | "lost-route"
   | "link"
   | "mtu"
@@ -29,7 +34,8 @@ export function listEffects(ends: NetworkEnds, id: HostId): readonly HostEffect[
   const effects: readonly (readonly [HostEffect, boolean])[] = [
     ["new-address", hasOther(young, old, listAddresses)],
     ["lost-address", hasOther(old, young, listAddresses)],
-    ["new-route", hasOther(young, old, listRoutes)],
+    ["prefix", hasOther(young, old, listPrefixes)],
+    ["other-way", changesWays(old, young, ends)],
     ["lost-route", hasOther(old, young, listRoutes)],
     ["link", hasOther(old, young, listLinks)],
     ["mtu", hasOther(old, young, listMtus)],
@@ -99,9 +105,12 @@ function hasOther(
   other: Host | undefined,
   list: (host: Host) => readonly unknown[],
 ): boolean {
-  if (one === other || one === undefined) return false;
+  return one !== other && one !== undefined && listOthers(one, other, list).length > 0;
+}
+
+function listOthers<T>(one: Host, other: Host | undefined, list: (host: Host) => readonly T[]): readonly T[] {
   const known = new Set(other && list(other).map(withoutSources));
-  return list(one).some((entry) => !known.has(withoutSources(entry)));
+  return list(one).filter((entry) => !known.has(withoutSources(entry)));
 }
 
 function withoutSources(value: unknown): string {
@@ -111,10 +120,25 @@ function withoutSources(value: unknown): string {
   });
 }
 
-function listAddresses({ addresses, ipv6 }: Host): readonly unknown[] {
+function listAddresses(host: Host): readonly unknown[] {
+  return listPrefixes(host).map(({ ip, link }) => [ip, link]);
+}
+
+function listPrefixes({ addresses, ipv6 }: Host): readonly Pick<Address, "ip" | "length" | "link">[] {
   return [...addresses, ...(ipv6?.addresses ?? [])]
     .filter(({ scope }) => scope === "global")
-    .map(({ ip, length, link }) => [ip, length, link]);
+    .map(({ ip, length, link }) => ({ ip, length, link }));
+}
+
+function changesWays(old: Host | undefined, young: Host | undefined, { before }: NetworkEnds): boolean {
+  if (old === undefined || young === undefined || old === young) return false;
+  const rulesOf = ({ rules, ipv6 }: Host): readonly unknown[] => [...rules, ...(ipv6?.rules ?? [])];
+  const routesOf = ({ routes, ipv6 }: Host): readonly Route[] => [...routes, ...(ipv6?.routes ?? [])];
+  const changed = [...listOthers(old, young, routesOf), ...listOthers(young, old, routesOf)];
+  return (
+    withoutSources(rulesOf(old)) !== withoutSources(rulesOf(young)) ||
+    takesOtherWay(old, young, changed, before.snapshot)
+  );
 }
 
 function listRoutes({ routes, rules, ipv6 }: Host): readonly unknown[] {

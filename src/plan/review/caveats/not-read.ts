@@ -16,7 +16,7 @@ import { about, type NetworkEnds, type RefusedOutcome, refused } from "#plan/pla
 import { editsFirewall, type HostEffect, isEdited, listEffects, onlyOpensFirewall } from "./host-effects.js";
 
 const ADDRESSES: readonly HostEffect[] = ["new-address", "lost-address"];
-const FORWARDING: readonly HostEffect[] = ["lost-address", "new-route", "lost-route", "link", "firewall"];
+const FORWARDING: readonly HostEffect[] = ["lost-address", "other-way", "link", "firewall"];
 const TRAFFIC: readonly HostEffect[] = ["new-address", ...FORWARDING];
 
 /** The effects that would be checked against each input: on the hosts that it belongs to, on their gateways, and on any host. */
@@ -24,9 +24,9 @@ const CHECKED: Readonly<
   Record<NotRead["input"], Partial<Record<"own" | "gateway" | "any", readonly HostEffect[]>>>
 > = {
   tunnel: { own: ["k3s"] },
-  pools: { any: [...ADDRESSES, "dhcp"] },
-  "pod-network": { own: [...ADDRESSES, "link", "mtu", "lost-route"], any: ["firewall"] },
-  vrrp: { own: ["lost-address", "firewall"] },
+  pools: { any: [...ADDRESSES, "prefix", "dhcp"] },
+  "pod-network": { own: [...ADDRESSES, "prefix", "link", "mtu", "lost-route"], any: ["firewall"] },
+  vrrp: { own: ["lost-address", "prefix", "firewall"] },
   quorum: { any: ["lost-address", "lost-route", "link", "mtu", "firewall"] },
   connections: { own: TRAFFIC, gateway: FORWARDING },
   scan: { own: TRAFFIC, gateway: FORWARDING, any: ADDRESSES },
