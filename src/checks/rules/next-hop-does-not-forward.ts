@@ -1,5 +1,5 @@
 import type { Link } from "#model/index.js";
-import { familyOfHost, type Group, grouped, type Host } from "#model/index.js";
+import { familyOfHost, type Group, grouped, type Host, isDescribedByFacts } from "#model/index.js";
 import { FAMILIES, formatIp, isIPv6 } from "#model/ip/index.js";
 import { compileHost, topologyOf } from "#simulate/dataplane/index.js";
 import { forwardsOn, type GatewayRoute, gatewayRoutes, routeText } from "../facts/next-hop.js";
@@ -60,6 +60,8 @@ function describe(uses: Group<GatewayRoute & { readonly owner: Host }>): Found {
       ...fewLines(uses.map(({ host, route }) => `\`${host.id}\`: \`${routeText(route)}\``)),
       `\`${owner.id}\` has forwarding disabled on the incoming interface`,
     ],
-    wayOut: `Set \`${wordsOf(familyOfHost(owner)).forwarding}=1\` on \`${owner.id}\` (this affects all interfaces${isIPv6(first.gateway) ? ", which then ignore router advertisements unless `accept_ra` is 2" : ""}), or use a different gateway.`,
+    wayOut: isDescribedByFacts(owner)
+      ? `If \`${owner.id}\` does forward, give it \`forwards: true\` in the fleet file: \`init\` only guesses that. Otherwise use a different gateway.`
+      : `Set \`${wordsOf(familyOfHost(owner)).forwarding}=1\` on \`${owner.id}\` (this affects all interfaces${isIPv6(first.gateway) ? ", which then ignore router advertisements unless `accept_ra` is 2" : ""}), or use a different gateway.`,
   };
 }

@@ -32,6 +32,22 @@ it.each([
   expect(lossesOf(SITE, `hosts: a, ${entry}`)).toEqual(losses);
 });
 
+it("A box that is only known as the next hop of one network neither refuses nor proves a default route", () => {
+  const fleet = SITE["pointsman.yaml"].replace("default: 10.0.0.1, ", "");
+  const change = "version: 1\nchanges: [{ hosts: a, gateway: 10.0.0.2 }]\n";
+  const planFor = (text: string) =>
+    planChangeFile({ ...SITE, "pointsman.yaml": text, "change.yaml": change });
+  expect(planFor(fleet)).toMatchObject({
+    outcome: { kind: "proved" },
+    caveats: expect.arrayContaining([
+      expect.objectContaining({ notCovered: expect.stringContaining("internet") }),
+    ]),
+  });
+  expect(planFor(fleet.replace("16: wan }", "$&, forwards: false"))).toMatchObject({
+    outcome: { kind: "refused" },
+  });
+});
+
 it.each([
   ["remove: [10.8.0.254]", true],
   ["add: [10.8.0.9/24]", false],

@@ -62,7 +62,8 @@ function findInFamily(
     const network = longer(was.destination, beyond?.destination ?? was.destination);
     const isNew = network.length === 0 && wanted.length > HALF;
     const isFree = findInvariant(invariants, { from, to }, new Map())?.expect === "free";
-    if (isFree || isNew || isForwarded(network, way)) return [];
+    const isOpen = network.length === 0 && !isDeclared(after, router);
+    if (isFree || isNew || isOpen || isTunnelled(after, way) || isForwarded(network, way)) return [];
     const why = sayUnforwarded(router, network, owner?.id ?? formatIp(was.gateway));
     return [{ from, to: formatPrefix(network), before: ["delivered"], after: ["lost"], why }];
   });
@@ -71,13 +72,31 @@ function findInFamily(
 
 function outsideOf(before: Snapshot, after: Snapshot, invariants: readonly Invariant[]): readonly Ip[] {
   const [old, young] = [foldOverlays(before), foldOverlays(after)];
-  // Traffic that flannel routes does not go through a router.
+  // Traffic that flannel routes does not go through a router. A network behind a tunnel counts like any other.
   const staged = [...old.hosts.values()].map((host) => ({
     id: host.id,
-    stages: [host, young.hosts.get(host.id) ?? host].map(({ overlay: _, ...stage }) => stage),
+    stages: [host, young.hosts.get(host.id) ?? host].map(
+      ({ overlay: _, owners: _owners, ...stage }) => stage,
+    ),
   }));
   const named = invariants.flatMap(({ to }) => (to.kind === "prefix" ? [to.prefix] : []));
   return findOutsideAddresses(staged, named);
+}
+
+/** Only a change file lists all that a router forwards. `init` lists just the networks for which hosts use it now. */
+function isDeclared({ fleet }: Network, router: Ip): boolean {
+  return (fleet?.hosts ?? []).some(
+    ({ device }) =>
+      device?.isStatedByChange &&
+      device.links.some(({ addresses }) => addresses.some(({ ip }) => ip === router)),
+  );
+}
+
+/** Config files alone do not show the routes of the sender's own tunnels. */
+function isTunnelled({ configurations }: Network, { from, to, wanted }: MovedWay): boolean {
+  return (configurations.get(from)?.tunnels ?? []).some(({ networks }) =>
+    networks.some((each) => contains(each, to) && each.length > wanted.length),
+  );
 }
 
 function longer(one: Prefix, other: Prefix): Prefix {
