@@ -1,4 +1,5 @@
 import type { Cidr, Ip, Mac, Prefix } from "#model/ip/index.js";
+import type { ServedAnswer } from "./answers.js";
 import type { DnsConfiguration } from "./dns-settings.js";
 import type { FlannelBackend } from "./flannel-objects.js";
 import type { Address } from "./host.js";
@@ -24,6 +25,8 @@ export interface HostConfiguration {
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
+  /** What its DHCP and DNS servers tell their clients. Missing or empty if there is nothing. */
+  readonly answers?: readonly ServedAnswer[];
   /** Missing or empty if the files say nothing about DNS. */
   readonly dns?: readonly DnsConfiguration[];
   /** Every sysctl that a sysctl file or NixOS sets, in boot order. Only those that are also in `steps` can be proved. */
@@ -65,6 +68,14 @@ export interface StatedTunnel {
   readonly addresses: readonly Cidr[];
   /** What it routes: its own subnets, and those of its peers. Not a default route, which goes into a table of its own. */
   readonly networks: readonly Prefix[];
+  /** All that it can carry, whoever adds the routes: its own subnets, and every network of `AllowedIPs`. */
+  readonly mayRoute: readonly Prefix[];
+  /** `ListenPort`. Without one, the kernel picks any. */
+  readonly port: number | "any" | "unknown";
+  /** The `Endpoint` of each peer that has one. `ip` is null for a name. */
+  readonly endpoints: readonly { readonly name: string; readonly ip: Ip | null; readonly port: number }[];
+  /** Some peer has no `Endpoint`, and so must dial this host. */
+  readonly isDialled: boolean;
   /** It may carry other networks too: by such a default route, by routes that others add, or by lines that were not read. */
   readonly mayCarryMore: boolean;
   /** It may get other addresses, from a command or a part of its file that was not read. */
@@ -221,6 +232,7 @@ export function statedIpv6(configuration: HostConfiguration | undefined): readon
 export function mergeConfigurations(parts: readonly HostConfiguration[]): HostConfiguration {
   const rules = parts.flatMap((part) => part.rules ?? []);
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
+  const answers = parts.flatMap((part) => part.answers ?? []);
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
   const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
@@ -238,6 +250,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
+    ...(answers.length === 0 ? {} : { answers }),
     steps: parts.flatMap((part) => part.steps),
     dynamicLinks: parts.flatMap((part) => part.dynamicLinks),
     dhcpRanges: parts.flatMap((part) => part.dhcpRanges),

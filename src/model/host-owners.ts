@@ -11,6 +11,8 @@ export interface HostOwners {
   readonly podNetworks: readonly Prefix[];
   /** The destinations in these networks to which the host's files state a route, before or after a change. No CNI manages those. */
   readonly statedPodRoutes?: readonly Prefix[];
+  /** What its tunnels of wg-quick may route, where no snapshot shows those routes. Only plans note them. */
+  readonly tunnelNetworks?: readonly Prefix[];
   /** Addresses that move from host to host. */
   readonly virtualAddresses: readonly Ip[];
   /** Where the other nodes send traffic for this host's pods, as announced at the last start; null if nothing is announced. */

@@ -17,6 +17,7 @@
  */
 
 export { ownersOf } from "./address-owners.js";
+export { parseServedOption, parseServedRecords, type ServedAnswer } from "./answers.js";
 export { attempt, errorCode, errorMessage, need, tryParseJson, tryRead } from "./attempt.js";
 export { ATTRIBUTE_RULES, BOND_MODES } from "./attribute-table.js";
 export {

@@ -8,6 +8,7 @@ import {
   describeNeededLosses,
   findFrameLosses,
   findGuessedNeighbours,
+  findMovedPorts,
   findOrphanedRoutes,
   withNewRules,
 } from "#plan/differential/index.js";
@@ -25,6 +26,7 @@ import {
   findUnknownRules,
 } from "#plan/review/index.js";
 import { compareTarget } from "#plan/safety/index.js";
+import { withCopiedServers } from "#plan/uses/index.js";
 import { findUnwrittenFiles } from "./loose-files.js";
 import { hasFile, placeEnds } from "./request.js";
 import type { CheckedEnds, ReviewedChange, SearchedChange } from "./stages.js";
@@ -36,7 +38,7 @@ const CAVEATS: Readonly<Record<string, (change: ReviewedChange) => readonly Cave
   whole: (change) => (hasFile(change.outcome) && !change.isGuarded ? listWholeCaveats(change) : []),
   oldPeers: (change) => (change.outcome.kind === "unknown" ? findOldPeers(change) : []),
   remainingVips: (change) => (change.outcome.kind === "proved" ? findRemainingVips(change) : []),
-  losses: (change) => (change.outcome.kind === "proved" && !change.isGuarded ? listLosses(change) : []),
+  losses: (change) => (hasFile(change.outcome) && !change.isGuarded ? listLosses(change) : []),
   victims: (change) => listVictims(change),
   unwritten: (change) =>
     change.outcome.kind === "proved" && !change.isGuarded ? findUnwrittenFiles(change) : [],
@@ -89,9 +91,10 @@ export function listLosses(change: SearchedChange): readonly Caveat[] {
   const { before, after, renumbered, intent, uses, packets, underNewRules } = change;
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   const loadRules = () => loadChangedRules(change)?.after.snapshot ?? null;
-  const judged = { before, after, renumbered, intent, losses: compared.losses, loadRules };
+  const judged = { ...withCopiedServers(change), renumbered, intent, losses: compared.losses, loadRules };
   return [
     ...findOrphanedRoutes(judged),
+    ...findMovedPorts(judged),
     ...describeHarmedUses(judged, uses),
     ...describeLosses(compared),
     ...findFrameLosses({ before, after }, intent.invariants),

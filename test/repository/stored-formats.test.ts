@@ -65,7 +65,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     run: "e18576cc495d",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
-    snapshot: "9bd81c63c2bc",
+    snapshot: "82407c47be41",
     pins: "eef04ffea11a",
     fleet: "508af1fbedbe",
     change: "18bec88ed5e4",

@@ -76,9 +76,10 @@ function nextHost(input: CheckInput, host: Host, to: Ip): Host | null {
   const route = unicastRoute(input, host.id, to);
   if (route === null || route.gateway === null || route.link === null) return null;
   if (route.destination.length === 0 && isLeftToCni(input, host, to)) return null;
-  const isNarrower = (network: Prefix): boolean =>
-    contains(network, to) && network.length > route.destination.length;
-  if (tunnelsOf(input, host).some(({ networks }) => networks.some(isNarrower))) return null;
+  // wg-quick puts a tunnel's default route ahead of the host's own.
+  const isPreferred = (network: Prefix): boolean =>
+    contains(network, to) && (network.length > route.destination.length || route.destination.length === 0);
+  if (tunnelsOf(input, host).some(({ mayRoute }) => mayRoute.some(isPreferred))) return null;
   const topology = topologyOf(input.snapshot);
   const heard = topology.neighboursOf(host, route.link);
   if (heard.length === 0) return null;

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
+import { renderSnapshot } from "#formats/iproute2/index.js";
 import { writeSite } from "../../../test/builders/written-site.js";
+import { open as openFleet } from "../../../test/rule-files/fleets.js";
 
 const interfaces = (address: string, more = ""): string =>
   `auto eth0\niface eth0 inet static\n  address 10.0.0.${address}/24\n${more}`;
@@ -11,6 +13,15 @@ const tunnel = (allowed: string): string =>
 const dnsmasq = (more = "", server = "1"): string =>
   `dhcp-range=10.0.0.100,10.0.0.150,12h\ndhcp-option=6,10.0.0.${server}\n${more}`;
 
+const listening = (port: number): string =>
+  tunnel(", 10.77.0.0/24").replace("[Peer]", `ListenPort = ${port}\n[Peer]`);
+const forwarding = (port: number): string =>
+  `table ip nat {\n chain pre {\n  type nat hook prerouting priority -100;\n  iifname eth1 udp dport 51820 dnat to 10.0.0.5:${port}\n }\n}\n`;
+const dialling = (port: number): string =>
+  `[Interface]\nAddress = 10.8.0.3/24\n[Peer]\nAllowedIPs = 10.8.0.1/32\nEndpoint = 10.0.0.5:${port}\n`;
+const admitting = (ports: string): string =>
+  `table inet filter {\n chain input {\n  type filter hook input priority 0;\n  udp dport != { ${ports} } ct state new drop\n }\n}\n`;
+
 const [OFFSITE, UNUSED] = ["10.77.0.0/24 via 10.0.0.5", "10.78.0.0/24 via 10.0.0.5"];
 const [GW, VPN, TUNNEL] = [
   "gw/etc/network/interfaces",
@@ -18,10 +29,13 @@ const [GW, VPN, TUNNEL] = [
   "vpn/etc/wireguard/wg0.conf",
 ];
 const [DNSMASQ, EXPORTS] = ["gw/etc/dnsmasq.conf", "nas/etc/exports"];
+const [NAT, FILTER, PEER] = ["gw/etc/nftables.conf", "vpn/etc/nftables.conf", "nas/etc/wireguard/wg0.conf"];
 
 const NOW: Readonly<Record<string, string>> = {
   [GW]: router(OFFSITE),
   [DNSMASQ]: dnsmasq(),
+  [NAT]: "",
+  [FILTER]: "",
   "gw/etc/sysctl.d/50.conf": "net.ipv4.ip_forward=1\n",
   [VPN]: host("5"),
   [TUNNEL]: tunnel(", 10.77.0.0/24, 10.79.0.0/24"),
@@ -35,24 +49,36 @@ const NOW: Readonly<Record<string, string>> = {
 const FLEET = `version: 1
 name: t
 hosts:
-  gw: { role: router, os: debian, configuration: [{ ifupdown: ${GW} }, { dnsmasq: ${DNSMASQ} }] }
-  vpn: { os: debian, configuration: [{ ifupdown: ${VPN} }] }
+  gw: { role: router, os: debian, configuration: [{ ifupdown: ${GW} }, { dnsmasq: ${DNSMASQ} }, { netfilter: ${NAT} }] }
+  vpn: { os: debian, configuration: [{ ifupdown: ${VPN} }, { netfilter: ${FILTER} }] }
   nas: { os: debian, macs: { eth0: "52:54:00:00:00:20" }, configuration: [{ ifupdown: nas/etc/network/interfaces }] }
   isp: { role: router, device: { links: { lan: [203.0.113.9/29], up: [] }, routes: { default: up } } }
+  box: { role: router, device: { links: { lan: [10.0.0.9/24], wan: [] }, routes: { 10.90.0.0/16: wan }, forwards: true } }
 segments:
-  lan: { ports: [{ host: gw, link: eth0 }, { host: vpn, link: eth0 }, { host: nas, link: eth0 }] }
+  lan: { ports: [{ host: box, link: lan }, { host: gw, link: eth0 }, { host: vpn, link: eth0 }, { host: nas, link: eth0 }] }
   wan: { ports: [{ host: gw, link: eth1 }, { host: isp, link: lan }] }
 `;
 
-function open(edits: typeof NOW, start: typeof NOW = {}) {
+/** The hosts as they boot from these files, with more files of a snapshot. */
+function snapshotOf(files: typeof NOW, more: typeof NOW): typeof NOW {
+  const { snapshot } = openFleet({ "pointsman.yaml": FLEET, ...files }).network;
+  const state = [...renderSnapshot(snapshot)].filter(([path]) => /^hosts\/(?:gw|vpn|nas)\//.test(path));
+  const all = [...state, ...Object.entries({ "wiring.json": '{"segments": {}}', ...more })];
+  return Object.fromEntries(all.map(([path, text]) => [`live/${path}`, text]));
+}
+
+function open(edits: typeof NOW, start: typeof NOW = {}, live?: typeof NOW) {
   const under = (folder: string, files: typeof NOW) =>
     Object.entries({ ...NOW, ...start, ...files }).map(([path, text]) => [`${folder}/${path}`, text]);
   const { run } = writeSite({
     "pointsman.yaml": FLEET,
+    "copies.yaml": `version: 1\nchanges:\n  - { hosts: vpn, files: [{ from: next/${TUNNEL}, to: /etc/wireguard/wg0.conf }] }\n  - { hosts: gw, files: [{ from: next/${DNSMASQ}, to: /etc/dnsmasq.conf }], activate: systemctl restart dnsmasq }\n`,
+    ...(live && snapshotOf({ ...NOW, ...start }, live)),
     "exports.yaml": `version: 1\nchanges:\n  - { hosts: nas, files: [{ from: next/${EXPORTS}, to: /etc/exports }], activate: exportfs -ra }\n`,
     ...Object.fromEntries([...under("now", {}), ...under("next", edits)]),
   });
   return {
+    run,
     plan: async (more = "", target = "--to next") => {
       const { code, stdout, stderr } = await run(
         `plan --fleet pointsman.yaml --from now ${target} ${more}`.trim(),
@@ -139,6 +165,84 @@ describe("a harm that the fleet's own packets do not show", () => {
   });
 });
 
+describe("a WireGuard port that moves", () => {
+  it.each<[string, typeof NOW, typeof NOW]>([
+    ["still forwards to that port", { [NAT]: forwarding(51820) }, { [NAT]: forwarding(51821) }],
+    ["still names that port", { [PEER]: dialling(51820) }, { [PEER]: dialling(51821) }],
+  ])("is refused while another host %s", async (words, start, along) => {
+    const now = { [TUNNEL]: listening(51820), ...start };
+    const alone = open({ [TUNNEL]: listening(51821) }, now);
+    expect(await alone.plan()).toEqual({ code: 3, text: expect.stringContaining(words) });
+    expect((await alone.plan("--accept moved-port:vpn:udp-51820")).code).toBe(0);
+    expect(await open({ [TUNNEL]: listening(51821), ...along }, now).plan()).toEqual({
+      code: 0,
+      text: expect.not.stringContaining("the peers of"),
+    });
+  });
+
+  it("is refused if the firewall admits only the old one", async () => {
+    const edits = { [TUNNEL]: listening(51821), [PEER]: dialling(51821) };
+    const plan = (ports: string) =>
+      open(edits, { [TUNNEL]: listening(51820), [PEER]: dialling(51820), [FILTER]: admitting(ports) }).plan();
+    expect(await plan("51820")).toEqual({
+      code: 3,
+      text: expect.stringContaining("moved-port:vpn:udp-51820"),
+    });
+    expect((await plan("51820, 51821")).code).toBe(0);
+  });
+
+  it.each([
+    ["198.51.100.7:40000", 3],
+    ["(none)", 0],
+  ])("with a peer at %s in the snapshot exits %i", async (endpoint, code) => {
+    const key = `${"A".repeat(43)}=`;
+    const dump = `wg0\t(hidden)\t${key}\t51820\toff\nwg0\t${key}\t(none)\t${endpoint}\t10.8.0.3/32\t0\t0\t0\toff\n`;
+    const start = { [TUNNEL]: listening(51820), [GW]: router() };
+    const site = open({ [TUNNEL]: listening(51821) }, start, { "hosts/vpn/wireguard.txt": dump });
+    const ended = await site.plan("--snapshot live");
+    expect([ended.code, ended.text.includes("has dialled")], ended.text).toEqual([code, code === 3]);
+  });
+
+  it("is only a note if no client is known", async () => {
+    expect(await open({ [TUNNEL]: listening(51821) }, { [TUNNEL]: listening(51820) }).plan()).toEqual({
+      code: 0,
+      text: expect.stringContaining("may still dial"),
+    });
+  });
+});
+
+it("Files that a change file copies are judged like edits", async () => {
+  const plan = (port: number, server: string) =>
+    open(
+      { [TUNNEL]: `${listening(port)}PersistentKeepalive = 25\n`, [DNSMASQ]: dnsmasq("", server) },
+      { [TUNNEL]: listening(51820), [NAT]: forwarding(51820) },
+    ).plan("", "--change copies.yaml");
+  const { text } = await plan(51821, "11");
+  for (const name of ["moved-port:vpn:udp-51820", "dhcp-dns:10.0.0.11"])
+    expect(text).toContain(`--accept ${name}`);
+  expect(await plan(51820, "20")).toMatchObject({ code: 0 });
+});
+
+describe("a new route", () => {
+  it("into a tunnel is proved again from its plan file", async () => {
+    const site = open({ [GW]: router(OFFSITE) }, { [GW]: router() });
+    expect((await site.plan("-o plan.json")).code).toBe(0);
+    expect(await site.run("prove plan.json")).toMatchObject({ code: 0 });
+  });
+
+  it.each([
+    ["10.79.0.0/24", NOW[TUNNEL], 0],
+    ["10.8.0.0/24", NOW[TUNNEL], 0],
+    ["10.78.0.0/24", tunnel(", 0.0.0.0/0"), 0],
+    ["10.78.0.0/24", tunnel(", 10.78.0.0/24").replace("[Peer]", "Table = off\n[Peer]"), 0],
+    ["10.78.0.0/24", NOW[TUNNEL], 3],
+  ])("to %s through a host with the tunnel %j exits %i", async (network, text = "", code) => {
+    const start = { [TUNNEL]: text, [GW]: router() };
+    const ended = await open({ [GW]: router(`${network} via 10.0.0.5`) }, start).plan();
+    expect([ended.code, ended.text.includes("loop")], ended.text).toEqual([code, code === 3]);
+  });
+});
+
 describe("check", () => {
   it("finds a loop only for a network that no tunnel takes", async () => {
     expect(await open({}).check()).not.toContain("error loop");
@@ -164,10 +268,62 @@ describe("an edit of dnsmasq alone", () => {
     expect([code, text]).toEqual([0, expect.stringMatching(/DHCP settings differ.*deploy them yourself/)]);
   });
 
-  it("names an address that nobody has", async () => {
-    expect((await open({ [DNSMASQ]: dnsmasq("", "11") }).plan()).text).toMatch(
-      /Not covered: [^.]*10\.0\.0\.11/,
+  const planFor = (text: string) =>
+    open(
+      { [DNSMASQ]: text },
+      { [DNSMASQ]: dnsmasq(records("20", "20")), "nas/etc/hosts": "10.0.0.170 printer\n" },
+    ).plan();
+  const records = (nas: string, wiki: string): string =>
+    `address=/nas.lan/10.0.0.${nas}\nhost-record=wiki.lan,10.0.0.${wiki}\n`;
+  const SAME = dnsmasq(records("20", "20"));
+
+  it.each([
+    ["10.0.0.170", SAME.replace("150", "199"), SAME.replace("150", "169")],
+    [
+      "dhcp-dns:10.0.0.11",
+      SAME.replace("6,10.0.0.1", "6,10.0.0.11"),
+      SAME.replace("6,10.0.0.1", "6,10.0.0.20"),
+    ],
+    ["dhcp-router:10.0.0.11", `${SAME}dhcp-option=3,10.0.0.11\n`, `${SAME}dhcp-option=3,10.0.0.9\n`],
+    [
+      "dhcp-router:10.0.0.20",
+      `${SAME}dhcp-option=option:router,10.0.0.20\n`,
+      `${SAME}dhcp-option=3,10.0.0.5\n`,
+    ],
+    ["dns-record:nas.lan", dnsmasq(records("21", "20")), dnsmasq(records("5", "20"))],
+  ])("stops as `%s`, but its twin does not", async (name, harmful, harmless) => {
+    expect(await planFor(harmful)).toEqual({ code: 3, text: expect.stringContaining(`--accept ${name}`) });
+    const { code, text } = await planFor(harmless);
+    expect([code, text]).toEqual([0, expect.stringContaining("deploy them yourself")]);
+    expect(text).not.toContain("Not covered");
+  });
+
+  it.each([dnsmasq(records("20", "11")), SAME.replace("6,10.0.0.1", "6,10.0.0.11,10.0.0.1")])(
+    "only names an unknown address that may be a new machine's, or that has a spare: %j",
+    async (text) => {
+      expect(await planFor(text)).toEqual({
+        code: 0,
+        text: expect.stringMatching(/Not covered: [^.]*10\.0\.0\.11/),
+      });
+    },
+  );
+
+  it.each([
+    [53, 0],
+    [123, 3],
+  ])("to a DNS server whose host listens on udp/%i exits %i", async (number, code) => {
+    const listeners = [{ address: null, port: { protocol: "udp", number } }];
+    const traffic = JSON.stringify({ connections: [], listeners, unlisted: { public: 0, overLimit: 0 } });
+    const site = open(
+      { [DNSMASQ]: dnsmasq("", "20") },
+      { [GW]: router() },
+      { "hosts/nas/traffic.json": traffic },
     );
-    expect((await open({ [DNSMASQ]: dnsmasq("", "20") }).plan()).text).not.toContain("Not covered");
+    const ended = await site.plan("--snapshot live");
+    expect([ended.code, ended.text.includes("dhcp-dns:10.0.0.20")], ended.text).toEqual([code, code === 3]);
+  });
+
+  it("is unknown if a range leaves its server's subnet", async () => {
+    expect((await planFor(SAME.replace("0.100,10.0.0.150", "1.100,10.0.1.150"))).code).toBe(3);
   });
 });

@@ -9,7 +9,10 @@ import {
   type HostConfiguration,
   type Issue,
   linkName,
+  parseServedOption,
+  parseServedRecords,
   readDnsServers,
+  type ServedAnswer,
 } from "#model/index.js";
 import { formatIp, type Ip, prefix } from "#model/ip/index.js";
 import { type Client, type DnsmasqRange, parseClient, parseOption, parseRange } from "./entries.js";
@@ -41,8 +44,10 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
     issues.push(say.unreadOption(source, name));
   const server = { ranges: isRunning ? ranges : [], clients, options, ignored, rules };
   const dhcpReservations = findReservations(server, issues);
+  const answers = all(/^(?:dhcp-option(?:-force)?|address|host-record)$/).flatMap(readAnswers);
   return {
     ...emptyConfiguration(),
+    ...(answers.length > 0 && { answers }),
     dhcpRanges: server.ranges.flatMap(poolOf),
     dhcpReservations,
     ...(ipv6Daemons.length > 0 && { ipv6Daemons }),
@@ -68,6 +73,14 @@ function readUpstream({ name, fields, source }: DnsmasqSetting): readonly DnsCon
   const value = fields[name === "rev-server" ? 1 : 0] ?? "";
   if (!isDnsmasqForward(value)) return [];
   return [buildDns(source, { role: "upstream", ...readDnsServers([{ value, source }], parseDnsmasqServer) })];
+}
+
+function readAnswers({ name, fields, source }: DnsmasqSetting): readonly ServedAnswer[] {
+  if (name.startsWith("dhcp-")) return parseServedOption(fields, source);
+  return parseServedRecords(
+    fields.flatMap((field) => field.split("/")),
+    source,
+  );
 }
 
 function readClients(settings: readonly DnsmasqSetting[], issues: Issue[]): readonly Client[] {

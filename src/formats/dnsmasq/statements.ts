@@ -2,9 +2,12 @@ import { effectTable, replaceLines, WHOLE_LINE, type WrittenStatement } from "#f
 import { KNOWN_OPTIONS } from "./known-options.js";
 import { parseSettings } from "./parse.js";
 
-/** Included files are compared themselves. */
+/** Included files are compared themselves. Where a router leads is judged with the other answers that clients get. */
 const effectOf = effectTable({
-  none: [String.raw`log-[\w-]+|quiet-[\w-]+|conf-file|conf-dir|dhcp-(?:hosts|opts)(?:file|dir)`],
+  none: [
+    String.raw`log-[\w-]+|quiet-[\w-]+|conf-file|conf-dir|dhcp-(?:hosts|opts)(?:file|dir)`,
+    String.raw`dhcp-option(?:-force)?=(?:tag:[\w!-]+,)*(?:3|option:router),[\d.][\d.,]*`,
+  ],
   dns: [
     String.raw`dhcp-option=(?:tag:[\w!-]+,)*(?:6|option:dns-server),[\d.,]*`,
     "server|rev-server|local|address|domain|domain-needed|bogus-priv|expand-hosts|no-resolv|strict-order|cache-size",

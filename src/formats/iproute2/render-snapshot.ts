@@ -103,6 +103,7 @@ function rawOwners(owners: HostOwners): unknown {
   return {
     service: owners.service,
     ...rawOwnersOfFamily(owners),
+    tunnelNetworks: owners.tunnelNetworks?.map(formatPrefix),
     virtualAddresses: virtualAddresses.map(formatIp),
     podMtu: owners.podMtu,
     moves: moves && {

@@ -206,6 +206,7 @@ const ownersOfFamily = {
 export const ownersSchema = z.object({
   service: z.string().nullable(),
   ...ownersOfFamily,
+  tunnelNetworks: z.array(networkText).exactOptional(),
   virtualAddresses: z.array(addressText),
   podMtu: z.number().int().positive().exactOptional(),
   moves: z

@@ -3,7 +3,7 @@ import type { DhcpRange, HostConfiguration, HostFacts } from "#model/index.js";
 import { addressCount, hostPart, offsetIp, parseIPv4, prefix } from "#model/ip/index.js";
 import { readReservations } from "./dhcp-hosts.js";
 import { buildPool, isServed, type Pool, type ServerAddress } from "./dhcp-pools.js";
-import { convertDnsmasqDns } from "./dns.js";
+import { convertDnsmasqDns, listAnswers } from "./dns.js";
 import { isFalse, optionValue, type UciDocument, type UciSection } from "./document.js";
 import { finishDraft } from "./draft.js";
 import { say } from "./messages.js";
@@ -33,8 +33,10 @@ export function convertDhcp(
   }
   for (const pool of pools) if (hasRange(pool.section)) addRange(pool, draft);
   const dhcpReservations = readReservations(document, pools);
+  const answers = listAnswers(document);
   return {
     ...finishDraft(draft),
+    ...(answers.length > 0 && { answers }),
     dns: convertDnsmasqDns(document),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
   };

@@ -11,7 +11,11 @@ import {
   type DnsWord,
   dnsOnLinks,
   type LinkName,
+  parseServedOption,
+  parseServedRecords,
   readDnsServers,
+  type ServedAnswer,
+  type Source,
   statesDns,
 } from "#model/index.js";
 import { isFalse, optionValues, optionWords, type UciDocument, type UciSection } from "./document.js";
@@ -56,6 +60,23 @@ export function convertDnsmasqDns({ sections }: UciDocument): readonly DnsConfig
       return buildDns(section.source, { role: "upstream", ...readDnsServers(forwards, parseDnsmasqServer) });
     })
     .filter(statesDns);
+}
+
+/** The routers, DNS servers and records that a `dhcp` file hands out. */
+export function listAnswers({ sections }: UciDocument): readonly ServedAnswer[] {
+  return sections.flatMap((section) => {
+    const readAll = (option: string, parse: (value: string, source: Source) => readonly ServedAnswer[]) =>
+      valuesOf(section, option).flatMap(({ value, source }) => parse(value, source));
+    const names = optionWords(section, "name");
+    if (section.type === "domain")
+      return readAll("ip", (ip, source) => parseServedRecords([...names, ip], source));
+    return [
+      ...readAll("address", (value, source) => parseServedRecords(value.split("/"), source)),
+      ...["dhcp_option", "dhcp_option_force"].flatMap((option) =>
+        readAll(option, (value, source) => parseServedOption(value.split(/[, ]+/), source)),
+      ),
+    ];
+  });
 }
 
 /** DHCP option 6; RFC 2132, 3.8. */

@@ -12,7 +12,7 @@ import {
   notRead,
   type StatedTunnel,
 } from "#model/index.js";
-import { covers, prefix } from "#model/ip/index.js";
+import { covers, parseIp, prefix } from "#model/ip/index.js";
 import { findMistake, parseSettings, type TunnelSetting, wordsOf } from "./settings.js";
 
 /** wg-quick names the interface after the file, and refuses other names; wireguard-tools, src/wg-quick/linux.bash. */
@@ -49,16 +49,32 @@ function readTunnel(tree: ConfigurationTree, path: string, what: NotRead): HostC
   const routed = allowed.filter(
     (each) => !hasOwnTable && each.length > HALF && !subnets.some((subnet) => covers(subnet, each)),
   );
-  const tunnel = {
+  const count = (name: string): number => settings.filter(({ key }) => key === name).length;
+  const tunnel: StatedTunnel = {
     link: linkName(baseName(path).slice(0, -".conf".length)),
     addresses,
     networks: [...subnets, ...routed],
+    mayRoute: [...subnets, ...allowed],
+    port: issues.length > 0 ? "unknown" : readPort(own),
+    endpoints: settings.flatMap(({ key, value }) => (key === "endpoint" ? readEndpoint(value) : [])),
+    isDialled: count("[peer]") > count("endpoint"),
     mayCarryMore: issues.length > 0 || hasOwnTable || allowed.some(({ length }) => length <= HALF),
     isOpen:
       issues.length > 0 ||
       own.some(({ key, value }) => /^p(?:re|ost)up$/.test(key) && MAY_ADD_ADDRESS.test(value)),
   };
   return { ...emptyConfiguration(), tunnels: [tunnel], issues };
+}
+
+/** The last line counts. A port may also be the name of a service. */
+function readPort(own: readonly TunnelSetting[]): StatedTunnel["port"] {
+  const { value = "0" } = own.findLast(({ key }) => key === "listenport") ?? {};
+  return /^\d+$/.test(value) ? Number(value) || "any" : "unknown";
+}
+
+function readEndpoint(value: string): StatedTunnel["endpoints"] {
+  const [, name, port] = /^\[?(.+?)\]?:(\d+)$/.exec(value) ?? [];
+  return name === undefined ? [] : [{ name: name.toLowerCase(), ip: parseIp(name), port: Number(port) }];
 }
 
 function listAddresses(settings: readonly TunnelSetting[], name: string): StatedTunnel["addresses"] {

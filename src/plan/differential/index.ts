@@ -20,6 +20,7 @@ export { type FollowedConnection, followConnections } from "./follow-connections
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
+export { findMovedPorts } from "./moved-ports.js";
 export { PART_OF_INTERNET } from "./negligible.js";
 export { findOrphanedRoutes } from "./orphaned-routes.js";
 export { isAllOwn } from "./own-chains.js";

@@ -1,6 +1,6 @@
 import { dnsPortOf } from "#model/dns/index.js";
-import { cached, type Host, hasRole } from "#model/index.js";
-import { type Family, familyOf, formatIp } from "#model/ip/index.js";
+import { cached, type Host, hasRole, type ServicePort } from "#model/index.js";
+import { type Family, familyOf, formatIp, type Ip } from "#model/ip/index.js";
 import { buildWorldIn, keepFilters } from "#plan/planner/index.js";
 import type { Use } from "#plan/uses/index.js";
 import type { World } from "#simulate/dataplane/index.js";
@@ -29,7 +29,11 @@ export function judgeResolvers(change: JudgedChange): Judge<"resolver"> {
     const isDropped = outcomes.every(({ verdict, walk }) => verdict === "lost" && walk.isDroppedByRule);
     const isForwarded = outcomes.some(({ request }) => request && request.packet.destination !== server.ip);
     const running = before.snapshot.hosts.get(owner);
-    if (!isDropped && (isForwarded || running === undefined || mayListen(running, use))) return null;
+    if (
+      !isDropped &&
+      (isForwarded || running === undefined || use.mayStart || !isDeafAt(running, server.ip, port))
+    )
+      return null;
     const harm = describeSilence(use, isDropped ? explainEnd(world, exchange) : null);
     const isCertain = isOnly && (isDropped || !mayPublishPorts(running));
     return { ...harm, effect: isCertain ? "cuts-off" : "may-cut-off" };
@@ -48,18 +52,16 @@ function describeSilence({ host, server, owner }: ResolverUse, drop: string | nu
   };
 }
 
-/** Every host that was read listens for SSH, so an empty list says nothing. */
-function mayListen({ traffic }: Host, { server, mayStart }: ResolverUse): boolean {
-  const { protocol, number } = dnsPortOf(server);
-  if (mayStart || traffic === undefined || traffic.listeners.length === 0) return true;
-  return traffic.listeners.some(
-    ({ address, port }) =>
-      port.protocol === protocol && port.number === number && (address ?? server.ip) === server.ip,
+/** Whether no program listens there. Every host that was read listens for SSH, so an empty list says nothing. */
+export function isDeafAt({ traffic }: Host, ip: Ip, { protocol, number }: ServicePort): boolean {
+  if (traffic === undefined || traffic.listeners.length === 0) return false;
+  return !traffic.listeners.some(
+    ({ address, port }) => port.protocol === protocol && port.number === number && (address ?? ip) === ip,
   );
 }
 
 /** The port of a container or pod needs no socket on its host. */
-function mayPublishPorts(host: Host | undefined): boolean {
+export function mayPublishPorts(host: Host | undefined): boolean {
   return (host?.links ?? []).some(
     ({ name }) => hasRole(name, "container-bridge") || hasRole(name, "pod-bridge"),
   );

@@ -19,6 +19,7 @@ import { findEndedAddresses } from "./ended-addresses.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
 import { judgeAddresses, judgeLeasable, judgeRanges } from "./judge-addresses.js";
+import { judgeAnswers } from "./judge-answers.js";
 import { judgeExports } from "./judge-exports.js";
 import { judgeResolvers } from "./judge-resolvers.js";
 import { judgeTunnels } from "./judge-tunnels.js";
@@ -64,7 +65,7 @@ function buildJudge(
   const [client, address, vlan] = [judgeClients(change, uses), judgeAddresses(change), judgeVlans(change)];
   const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
   const [mtu, resolver, leasable] = [judgeMtus(change), judgeResolvers(change), judgeLeasable(change, uses)];
-  const [tunnel, mount] = [judgeTunnels(change), judgeExports(change)];
+  const [tunnel, mount, answer] = [judgeTunnels(change), judgeExports(change), judgeAnswers(change, uses)];
   return (use) => {
     switch (use.kind) {
       case "flow":
@@ -93,6 +94,8 @@ function buildJudge(
         return mtu(use);
       case "resolver":
         return resolver(use);
+      case "answer":
+        return answer(use);
       case "name":
         return judgeName(change, use);
     }

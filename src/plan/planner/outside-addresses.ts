@@ -2,6 +2,7 @@ import {
   compareRoutes,
   distinctBy,
   type Host,
+  holdsIp,
   isMereDoubt,
   leasesOf,
   type OverlayTable,
@@ -12,11 +13,13 @@ import {
 } from "#model/index.js";
 import {
   buildLongestPrefixMatch,
+  contains,
   familyOf,
   type Ip,
   type Prefix,
   pickInside,
   prefixKey,
+  samePrefix,
   UNSPECIFIED,
 } from "#model/ip/index.js";
 import { foldOutside, type Inside } from "./fold-outside.js";
@@ -36,13 +39,35 @@ export function findOutsideAddresses(
 ): readonly Ip[] {
   const { networks, routed, owned, pods } = collectNetworks(staged);
   const table = buildLongestPrefixMatch([...networks.values()].map((prefix) => ({ prefix, value: prefix })));
+  const isTunnelled = buildIsTunnelled(staged);
   const found = [...routed.values()].flatMap((network): readonly Inside[] => {
     const address = pickInside(network, owned, table);
-    return address === null ? [] : [{ network, address }];
+    return address === null || isTunnelled(network, address) ? [] : [{ network, address }];
   });
   return (found.length <= FEW ? found : foldOutside(found, staged, [...named, ...pods])).map(
     ({ address }) => address,
   );
+}
+
+/**
+ * Whether the target routes a network to a host whose tunnel takes the address. No state has the tunnel's routes, so the packets would
+ * seem to come back. The comparison of packets follows them into the tunnel.
+ */
+function buildIsTunnelled(staged: readonly StagedHost[]): (network: Prefix, address: Ip) => boolean {
+  const hosts = staged.flatMap(({ stages }) => stages.slice(-1));
+  const ends = hosts.filter(({ owners }) => owners?.tunnelNetworks !== undefined);
+  return (network, address) =>
+    network.length > 0 &&
+    ends.some(
+      (end) =>
+        end.owners?.tunnelNetworks?.some((each) => contains(each, address)) &&
+        hosts.some(({ routes }) =>
+          routes.some(
+            ({ destination, gateway }) =>
+              gateway !== null && samePrefix(destination, network) && holdsIp(end, gateway),
+          ),
+        ),
+    );
 }
 
 interface Networks {

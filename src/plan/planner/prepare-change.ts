@@ -1,4 +1,11 @@
-import { forgetLeaving, noteElected, noteMoves, type OpenedChange, shareNics } from "#simulate/boot/index.js";
+import {
+  forgetLeaving,
+  noteElected,
+  noteMoves,
+  noteTunnels,
+  type OpenedChange,
+  shareNics,
+} from "#simulate/boot/index.js";
 import { noteSettings } from "./note-endpoints.js";
 import { type PlanIntent, planIntent } from "./plan-intent.js";
 
@@ -11,7 +18,7 @@ export interface Change extends OpenedChange {
 
 /** Makes the two ends comparable, notes on their hosts what only a restart can change, and finds what the change must keep. */
 export function prepareChange(opened: OpenedChange): Change {
-  const given = { ...opened, ...noteMoves(noteElected(forgetLeaving(shareNics(opened)))) };
+  const given = { ...opened, ...noteTunnels(noteMoves(noteElected(forgetLeaving(shareNics(opened))))) };
   const noted = { ...given, ...noteSettings(given) };
   return { ...noted, given, intent: planIntent(noted) };
 }

@@ -9,7 +9,9 @@ import {
   onlyResolvesNames,
 } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
-import type { ResolverUse } from "./use.js";
+import { listNewAnswers } from "./answers.js";
+import { withCopiedServers } from "./copied-servers.js";
+import type { Use } from "./use.js";
 
 /** The DNS servers that a host asks or forwards to now, by whether it still does after the change. */
 export type HostDnsServers = Readonly<Record<"kept" | "dropped", readonly DnsEndpoint[]>>;
@@ -37,8 +39,8 @@ export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsSe
   };
 }
 
-/** The hosts of the fleet that a change makes another host's DNS server. */
-export function listNewResolvers(ends: OpenedChange): readonly ResolverUse[] {
+/** The hosts of the fleet that a change makes another host's DNS server, and what its DHCP and DNS servers start to hand out. */
+export function listNewServers(ends: OpenedChange): readonly Use[] {
   const { before, after, requested } = ends;
   const loose = findLooseFiles(ends, "none");
   const filesOf = (host: HostId) => requested.get(host)?.files ?? loose.get(host) ?? [];
@@ -49,13 +51,13 @@ export function listNewResolvers(ends: OpenedChange): readonly ResolverUse[] {
       ({ at }) => at !== null && onlyResolvesNames({ at }),
     );
   };
-  return (after.fleet?.hosts ?? []).flatMap((host) => {
+  const resolvers = (after.fleet?.hosts ?? []).flatMap((host) => {
     const [old = [], next = []] = [before, after].map((end) =>
       listRemoteServers(end.configurations.get(host.id)?.dns),
     );
     if (without(next, old).length === 0 && !filesOf(host.id).some(isResolverFile)) return [];
     const { all, added } = listLaterDnsServers(host, ends, filesOf(host.id));
-    return added.flatMap((server): readonly ResolverUse[] => {
+    return added.flatMap((server): readonly Use[] => {
       if (isLoopbackIp(server.ip) || isOnEveryLink(server.ip)) return [];
       const owner = [...after.snapshot.hosts.values()].find((each) => holdsIp(each, server.ip))?.id;
       if (owner === undefined || owner === host.id) return [];
@@ -67,6 +69,7 @@ export function listNewResolvers(ends: OpenedChange): readonly ResolverUse[] {
       ];
     });
   });
+  return [...resolvers, ...listNewAnswers(withCopiedServers(ends), getsPrograms)];
 }
 
 function without(servers: readonly DnsEndpoint[], others: readonly DnsEndpoint[]): readonly DnsEndpoint[] {

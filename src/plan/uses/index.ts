@@ -6,6 +6,7 @@
  * Law: every use has evidence in an input that was read anyway; nothing is guessed from a range of addresses.
  */
 
+export { withCopiedServers } from "./copied-servers.js";
 export { listUses } from "./list-uses.js";
 export { isMutual, listLogins, listMutualUses } from "./mutual-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
@@ -21,6 +22,7 @@ export {
   namesOfUse,
 } from "./names.js";
 export type {
+  AnswerUse,
   FileEvidence,
   FlowEnd,
   FlowUse,
@@ -31,4 +33,4 @@ export type {
   UseEvidence,
   WayIn,
 } from "./use.js";
-export { buildFateOfVip, findNewVips } from "./virtual-addresses.js";
+export { buildFateOfVip, findNewVips, isVirtualIn } from "./virtual-addresses.js";

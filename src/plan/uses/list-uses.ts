@@ -18,7 +18,7 @@ import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
-import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewResolvers } from "./dns-servers.js";
+import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewServers } from "./dns-servers.js";
 import { isRecordUpdated } from "./name-records.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
@@ -51,7 +51,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
         : []),
     ];
   });
-  return withoutMovedVips(ends, [...ofHosts, ...named, ...listNewResolvers(ends)]);
+  return withoutMovedVips(ends, [...ofHosts, ...named, ...listNewServers(ends)]);
 }
 
 function at(ip: Ip): FlowEnd {

@@ -1,6 +1,6 @@
 import type { PinKind } from "#formats/pins/index.js";
 import type { DnsEndpoint } from "#model/dns/index.js";
-import type { HostId, LinkName, Listener, ServicePort, UsedConnection } from "#model/index.js";
+import type { HostId, LinkName, Listener, ServedAnswer, ServicePort, UsedConnection } from "#model/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { AddressRange } from "#model/pools/index.js";
 
@@ -15,7 +15,8 @@ export type Use =
   | MtuUse
   | NameUse
   | ListenerUse
-  | ResolverUse;
+  | ResolverUse
+  | AnswerUse;
 
 /** Packets must get from one end to the other. */
 export interface FlowUse {
@@ -111,7 +112,7 @@ interface MtuUse extends Omit<VlanUse, "kind"> {
 }
 
 /** A host starts to ask a host of the fleet for names. */
-export interface ResolverUse {
+interface ResolverUse {
   readonly kind: "resolver";
   readonly host: HostId;
   readonly server: DnsEndpoint;
@@ -122,6 +123,18 @@ export interface ResolverUse {
   /** The change may start or move a server on `owner`, so its present sockets say nothing. */
   readonly mayStart: boolean;
   readonly evidence: { readonly kind: "dns" };
+}
+
+/** A DHCP or DNS server sends its clients to new addresses. */
+export interface AnswerUse extends Pick<ServedAnswer, "name" | "addresses"> {
+  readonly kind: "answer";
+  readonly host: HostId;
+  readonly told: ServedAnswer["kind"];
+  /** What it hands out now for the same purpose. */
+  readonly old: readonly Ip[];
+  /** Whether the change may start a server on a host, so that its present state says nothing. */
+  readonly getsPrograms: (host: HostId) => boolean;
+  readonly evidence: FileEvidence;
 }
 
 /** Others find a host by a DNS name, whose record no scan may see. */

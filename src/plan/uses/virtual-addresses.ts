@@ -75,7 +75,8 @@ function rangesIn({ balancers }: Network) {
   return (balancers?.pools ?? []).flatMap(({ ranges }) => ranges);
 }
 
-function isVirtualIn(network: Network, address: Ip): boolean {
+/** Whether an address is a virtual IP, or in a pool of a load balancer. */
+export function isVirtualIn(network: Network, address: Ip): boolean {
   return (
     (network.fleet?.clusters ?? []).some(({ vip }) => vip === address) ||
     (network.vrrp ?? []).some(({ addresses }) => addresses.includes(address)) ||

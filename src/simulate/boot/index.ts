@@ -41,6 +41,7 @@ export {
 } from "./network.js";
 export { noteElected } from "./note-elected.js";
 export { noteMoves } from "./note-moves.js";
+export { noteTunnels } from "./note-tunnels.js";
 export { findOpenedFiles } from "./opened-files.js";
 export { isHardware, operationsToReach } from "./operations-to-reach.js";
 export { alignRouters, findOtherHosts, keepPodSlices, type OtherHosts } from "./other-hosts.js";

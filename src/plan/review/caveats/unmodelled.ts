@@ -1,6 +1,14 @@
 import { KEPT_K3S_FLAGS } from "#formats/commands/index.js";
-import { addTo, type DhcpRange, type DynamicLink, type HostId, type Issue } from "#model/index.js";
-import { formatIp } from "#model/ip/index.js";
+import {
+  addTo,
+  type DhcpRange,
+  type DynamicLink,
+  fixedAddresses,
+  type HostId,
+  type Issue,
+  networkOf,
+} from "#model/index.js";
+import { contains, formatIp, type Prefix } from "#model/ip/index.js";
 import { type Caveat, type GuardedStep, restartsDnsmasq } from "#plan/file/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { caveat } from "./messages.js";
@@ -25,7 +33,8 @@ export function findUnmodelledCaveats(
   const restarted = new Set(guardedSteps.filter(restartsDnsmasq).map(({ host }) => host));
   const hostsOf = new Map<string, HostId[]>();
   for (const host of after.snapshot.hosts.keys()) {
-    const [old, young] = [factsOf(before, host, restarted), factsOf(after, host, restarted)];
+    const [was = [], is = []] = restarted.has(host) ? [] : listOtherRanges(before, after, host);
+    const [old, young] = [factsOf(before, host, was), factsOf(after, host, is)];
     const differing = [
       ...[...young].flatMap(([identity, { added }]) => (old.has(identity) ? [] : [added])),
       ...[...old].flatMap(([identity, { gone }]) => (young.has(identity) ? [] : [gone])),
@@ -39,13 +48,31 @@ export function findUnmodelledCaveats(
   return [...hostsOf].map(([text, hosts]) => caveat.unmodelled(hosts, text));
 }
 
+/**
+ * The ranges of a host at both ends, but for those of dnsmasq that only get other bounds in a subnet of their server. The checks and the
+ * list of uses judge what those cover, and their file has a caveat of its own.
+ */
+function listOtherRanges(before: Network, after: Network, id: HostId): readonly (readonly DhcpRange[])[] {
+  const [old = [], next = []] = [before, after].map(
+    ({ configurations }) => configurations.get(id)?.dhcpRanges,
+  );
+  const entries = after.fleet?.hosts.find((host) => host.id === id)?.configuration ?? [];
+  if (!entries.some(({ dialect }) => dialect === "dnsmasq")) return [old, next];
+  const isIn = (subnet: Prefix, { link, first, last }: DhcpRange): boolean =>
+    link === null && contains(subnet, first) && contains(subnet, last);
+  const served = fixedAddresses(after.snapshot.hosts.get(id))
+    .map(networkOf)
+    .filter((subnet) => [old, next].every((ranges) => ranges.some((range) => isIn(subnet, range))));
+  return [old, next].map((ranges) => ranges.filter((range) => !served.some((subnet) => isIn(subnet, range))));
+}
+
 function factsOf(
   { snapshot, configurations }: Network,
   id: HostId,
-  restarted: ReadonlySet<string>,
+  ranges: readonly DhcpRange[],
 ): ReadonlyMap<string, Fact> {
   const { unmodelled = [], reserved = [] } = snapshot.hosts.get(id) ?? {};
-  const { issues = [], dynamicLinks = [], dhcpRanges = [] } = configurations.get(id) ?? {};
+  const { issues = [], dynamicLinks = [] } = configurations.get(id) ?? {};
   const ofFiles = new Set(issues.map(({ code }) => code));
   const ofState = unmodelled.filter(
     ({ code, lease }) => !ofFiles.has(code) && !dynamicLinks.some(({ link }) => link === lease?.link),
@@ -53,7 +80,7 @@ function factsOf(
   const facts = [
     ...reserved.map(noteOf),
     ...dynamicLinks.map(clientOf),
-    ...(restarted.has(id) ? [] : dhcpRanges.map(rangeOf)),
+    ...ranges.map(rangeOf),
     ...[...ofState, ...issues.filter(isOfNoLine)]
       .filter(({ severity }) => severity === "unmodelled")
       .map(noteOf),

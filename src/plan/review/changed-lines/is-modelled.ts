@@ -136,6 +136,7 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     ipv6Daemons: undefined,
     // No proof covers name resolution, or a sysctl that is not also a step.
     dns: undefined,
+    answers: undefined,
     statedSysctls: undefined,
   };
   return {

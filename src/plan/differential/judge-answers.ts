@@ -1,0 +1,101 @@
+import { fixedAddresses, type Host, holdsIp, isDevice, networkOf, readSysctl } from "#model/index.js";
+import { contains, formatIp, type Ip } from "#model/ip/index.js";
+import { isInRange } from "#model/pools/index.js";
+import { type AnswerUse, isVirtualIn, type Use } from "#plan/uses/index.js";
+import type { Network } from "#simulate/boot/index.js";
+import type { Harmed, Judge, JudgedChange } from "./judge.js";
+import { isDeafAt, mayPublishPorts } from "./judge-resolvers.js";
+
+const WHAT = { router: "router", dns: "DNS server" } as const;
+
+/**
+ * Whether a DHCP or DNS server sends its clients to the wrong place. An option counts as a host's own gateway does: it must lead to a
+ * machine that the site knows. A record may well be for a new machine, unless it has the name of a host that stays where it is.
+ */
+export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<"answer"> {
+  const { before, after } = change;
+  return (use) => {
+    const { host, told, addresses, old } = use;
+    // A machine outside the fleet may move along with its subnet.
+    const mayMove = old.some((ip) => !findOwner(before, ip) && isOnLink(before, ip) && !isOnLink(after, ip));
+    const isStray = (ip: Ip): boolean => !mayMove && isOnLink(after, ip) && !isKnown(ip, use, after, uses);
+    if (told === "record") return addresses.every(isStray) ? judgeRecord(use, after) : null;
+    const faults = addresses.map((ip) =>
+      isStray(ip) ? "no host, device, reservation or file has that address" : findFault(ip, use, change),
+    );
+    const [[ip], [fault]] = [addresses, faults];
+    if (ip === undefined || faults.includes(null)) return null;
+    const address = formatIp(ip);
+    return {
+      name: `dhcp-${told}:${address}`,
+      effect: "cuts-off",
+      what: `the DHCP clients of \`${host}\`, which get the ${WHAT[told]} \`${address}\``,
+      why: `\`${host}\` hands out the ${WHAT[told]} \`${address}\`, but ${fault}. Clients fail when they renew their leases.`,
+    };
+  };
+}
+
+function judgeRecord({ host, name, addresses, old }: AnswerUse, after: Network): Harmed | null {
+  const owner = old.map((ip) => findOwner(after, ip)).find((each) => each?.id === name.split(".")[0]);
+  if (owner === undefined) return null;
+  const why = `\`${host}\` points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, which no known machine has, although \`${owner.id}\` keeps its address.`;
+  return { name: `dns-record:${name}`, effect: "cuts-off", what: `the name \`${name}\``, why };
+}
+
+/** Why the host of the fleet with this address cannot serve as what it is handed out for; null if it may. */
+function findFault(
+  ip: Ip,
+  { told, getsPrograms }: AnswerUse,
+  { before, after }: JudgedChange,
+): string | null {
+  const owner = findOwner(after, ip);
+  if (owner === undefined || isDevice(owner) || getsPrograms(owner.id)) return null;
+  if (told === "router") return mayForward(owner) ? null : `\`${owner.id}\` does not forward packets`;
+  const running = findOwner(before, ip);
+  const isDeaf =
+    running?.id === owner.id &&
+    isDeafAt(running, ip, { protocol: "udp", number: 53 }) &&
+    !mayPublishPorts(running);
+  return isDeaf ? `no program on \`${owner.id}\` listens on udp/53 at that address` : null;
+}
+
+function mayForward({ sysctls, unmodelled }: Host): boolean {
+  return (
+    readSysctl(sysctls, "ip_forward") !== 0 ||
+    [...sysctls].some(([key, value]) => key.endsWith(".forwarding") && value !== 0) ||
+    unmodelled.some(({ concerns }) => concerns === undefined || concerns === "forwarding")
+  );
+}
+
+/** Whether anything but this line shows a machine at an address. A client may have any address of a DHCP range. */
+function isKnown(ip: Ip, { told }: AnswerUse, after: Network, uses: readonly Use[]): boolean {
+  const isUsed = (use: Use): boolean =>
+    use.kind === "flow"
+      ? [use.from, use.to].some((end) => end.kind === "address" && end.ip === ip)
+      : use.kind === "address" && use.ip === ip;
+  const isSeenBy = (host: Host): boolean =>
+    holdsIp(host, ip) ||
+    host.routes.some(({ gateway }) => gateway === ip) ||
+    host.neighbours.some((entry) => entry.ip === ip && entry.mac !== null);
+  return (
+    [...after.snapshot.hosts.values()].some(isSeenBy) ||
+    isVirtualIn(after, ip) ||
+    uses.some(isUsed) ||
+    [...after.configurations.values()].some(
+      ({ dhcpRanges, dhcpReservations = [], answers = [] }) =>
+        dhcpRanges.some((range) => isInRange(range, ip)) ||
+        dhcpReservations.some((each) => each.ip === ip) ||
+        (told !== "record" && answers.some((each) => each.kind === "record" && each.addresses.includes(ip))),
+    )
+  );
+}
+
+function findOwner({ snapshot }: Network, ip: Ip): Host | undefined {
+  return [...snapshot.hosts.values()].find((host) => holdsIp(host, ip));
+}
+
+function isOnLink({ snapshot }: Network, ip: Ip): boolean {
+  return [...snapshot.hosts.values()].some((host) =>
+    fixedAddresses(host).some((own) => own.scope === "global" && contains(networkOf(own), ip)),
+  );
+}
