@@ -205,8 +205,12 @@ describe("A router with OpenWrt", () => {
     printed(
       await runAcceptingAll((more) => lab.run("plan", "--change", "change.yaml", "-o", "plan.json", ...more)),
     );
-    const forced = await runAcceptingAll((more) => lab.run(...APPLY, ...more));
-    expect(forced.stdout + forced.stderr).toMatch(/a\s+reload\s+would\s+stop\s+it/);
+    const stops = /a\s+reload\s+would\s+stop\s+it/;
+    const apply = (more: readonly string[]) =>
+      lab.run(...APPLY, ...more).then((ran) => ran.stdout + ran.stderr);
+    // Pre-flight also asks netifd, which may name settings that the plan has not seen.
+    const first = await apply([]);
+    expect(stops.test(first) ? first : await apply(readAcceptOptions(first))).toMatch(stops);
     expect(await routerState()).toBe(untidy);
     await onRouter("cat /tmp/clean >/etc/config/network");
   });
