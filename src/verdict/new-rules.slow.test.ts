@@ -125,3 +125,39 @@ describe("In a fleet of 130 hosts,", () => {
     expect(plan("ip saddr 10.0.0.222 icmp type echo-request drop").outcome.kind).toBe("guarded");
   });
 });
+
+describe("A router's new rules", () => {
+  const nat = (sources: string): string =>
+    `flush ruleset\ntable ip nat {\nchain post {\ntype nat hook postrouting priority 100\nip saddr ${sources} oifname eth1 masquerade\n}\n}\n`;
+  function plan(uplink: string, sources: string) {
+    const side = (name: string, rules: string) => ({
+      [`${name}/desk/etc/network/interfaces`]: stanza("10.1.0.2", "10.1.0.1"),
+      [`${name}/r/etc/network/interfaces`]: `auto eth0\niface eth0 inet static\n  address 10.1.0.1/24\n${stanza(`${uplink}.2`, `${uplink}.1`).replaceAll("eth0", "eth1")}`,
+      [`${name}/r/etc/nftables.conf`]: rules,
+    });
+    const fleet = `version: 1
+name: home
+hosts:
+  desk: { os: debian, configuration: [{ ifupdown: desk/etc/network/interfaces }] }
+  r:
+    os: debian
+    sysctls: { net.ipv4.ip_forward: 1 }
+    configuration: [{ ifupdown: r/etc/network/interfaces }, { netfilter: r/etc/nftables.conf }]
+segments: { lan: { ports: [{ host: desk, link: eth0 }, { host: r, link: eth0 }] }, wan: { ports: [{ host: r, link: eth1 }] } }
+`;
+    const files = { ...side("before", nat("10.1.0.0/24")), ...side("after", nat(sources)) };
+    return planFiles({ ...files, "pointsman.yaml": fleet }, "live");
+  }
+
+  it("are refused if a host's private address then reaches the provider", () => {
+    expect(listWaivable(plan("81.2.69", "10.2.0.0/24"))).toEqual(["lost-internet:r"]);
+  });
+
+  it("have a plan if they still translate it", () => {
+    expect(plan("81.2.69", "10.0.0.0/8").outcome.kind).toBe("guarded");
+  });
+
+  it("are not refused if the next router may translate it", () => {
+    expect(plan("192.168.1", "10.2.0.0/24").outcome.kind).not.toBe("refused");
+  });
+});

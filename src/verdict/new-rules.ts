@@ -1,20 +1,32 @@
 import {
   findNewlyClosed,
+  findRuleDifferences,
   isAdmittedBeforeUfw,
   loadChangedRules,
   loadRestartedRules,
+  withCopiedRules,
 } from "#edit/firewall/index.js";
 import { roleOf } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
 import { clusterPortsOn, nameOfClosedPort } from "#model/nodes/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import {
   compareConnections,
   comparePackets,
+  explainHarm,
+  isCertainLoss,
+  isInternet,
   type PacketComparison,
   refuseMutual,
   withoutDoubts,
 } from "#plan/differential/index.js";
-import type { NetworkEnds, PlanIntent, RefusedOutcome } from "#plan/planner/index.js";
+import {
+  about,
+  type NetworkEnds,
+  type PlanIntent,
+  type RefusedOutcome,
+  refused,
+} from "#plan/planner/index.js";
 import { isMutual, listLogins, listMutualUses, type Use } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import type { SearchedChange } from "./stages.js";
@@ -95,4 +107,24 @@ export function refuseLostLogins(change: SearchedChange): RefusedOutcome | null 
   if (restarted === null) return null;
   const { losses } = compareConnections(restarted, intent, listLogins(restarted, intent));
   return refuseMutual("login", { losses, reloaded: restarted.after.snapshot });
+}
+
+/** The proof refuses a route that costs a host the internet, and this does the same for new rules. It names the hosts whose rules change. */
+export function refuseLostInternet({ underNewRules, ...change }: SearchedChange): RefusedOutcome | null {
+  const lost = (underNewRules?.losses ?? []).filter(
+    (loss) =>
+      (loss.use ?? loss.from ?? loss.ports ?? loss.allowedBy) === null &&
+      isCertainLoss(loss) &&
+      isInternet(loss.to, loss),
+  );
+  const [first] = lost;
+  if (first === undefined) return null;
+  const { before, after } = withCopiedRules(change);
+  const ruled = findRuleDifferences(before, after).map(({ host }) => host);
+  const hosts = [...new Set(lost.flatMap((loss) => loss.hosts))];
+  const why = `The new firewall rules cut ${fewQuoted(hosts)} off from the internet: ${explainHarm(first.harm)}.`;
+  return about(
+    hosts.flatMap((host) => (ruled.includes(host) ? host : ruled)),
+    refused(why),
+  );
 }

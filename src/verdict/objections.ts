@@ -48,7 +48,7 @@ import {
 import { DROPPED_FLOWS } from "#plan/uses/index.js";
 import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
-import { refuseLostLogins } from "./new-rules.js";
+import { refuseLostInternet, refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
 import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
 import { hasFile } from "./request.js";
@@ -196,6 +196,7 @@ export const TO_RULES: readonly ObjectionRow<SearchedChange & Pick<ReviewedChang
     isCheck: true,
     find: ({ underNewRules }) => underNewRules && refuseMutual("ping", underNewRules),
   },
+  { name: "lost-internet", leadsTo: "refused", isCheck: true, find: refuseLostInternet },
   { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: refuseLostLogins },
 ];
 

@@ -135,7 +135,12 @@ function findUnmasqueraded({ sides, before, after }: Compared): Harm | null {
   const [was, { source: is, destination }] = [before.request.packet.source, after.request.packet];
   if (was === before.source || is !== after.source || isPublicIp(is) || !isPublicIp(destination)) return null;
   const ends = { before: before.request, after: after.request };
-  return isSameBorder(sides, ends) ? { kind: "no-way-back", was, is } : null;
+  if (!isSameBorder(sides, ends)) return null;
+  // A private router may translate it later. A provider does not.
+  const { nextHop } = after.request;
+  return nextHop !== null && nextHop !== destination && isPublicIp(nextHop)
+    ? { kind: "dropped", why: () => `it leaves for the provider with the private source \`${formatIp(is)}\`` }
+    : { kind: "no-way-back", was, is };
 }
 
 function findDetour({ sides, before, after }: Compared): Harm | null {

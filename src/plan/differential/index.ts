@@ -21,7 +21,7 @@ export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
 export { findMovedPorts } from "./moved-ports.js";
-export { PART_OF_INTERNET } from "./negligible.js";
+export { isInternet, PART_OF_INTERNET } from "./negligible.js";
 export { findOrphanedRoutes } from "./orphaned-routes.js";
 export { isAllOwn } from "./own-chains.js";
 export { listMutualLosses, type RuledLosses, refuseMutual } from "./refuse-mutual.js";
