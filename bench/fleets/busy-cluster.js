@@ -1,4 +1,4 @@
-import { cpSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { openNetwork } from "#workspace/index.js";
@@ -50,6 +50,14 @@ function snapshotCases(thing, usual, filesOf) {
     write(folder, count) {
       writeRoutedCluster(folder, [kind]);
       writeSnapshot(folder);
+      // A host without these would count as not read.
+      for (const host of readdirSync(join(folder, "state/hosts"))) {
+        writeFileSync(join(folder, "state/hosts", host, "traffic.json"), '{"connections": []}');
+        writeFileSync(
+          join(folder, "state/hosts", host, "pins.json"),
+          '{"version": 1, "found": [], "unread": []}',
+        );
+      }
       for (let node = 0; node < NODES; node += 1)
         for (const [file, text] of Object.entries(filesOf(count, node)))
           writeFileSync(join(folder, "state/hosts", `n${node + 1}`, file), text);

@@ -66,7 +66,7 @@ export async function openSite(site: Site, bench: Bench): Promise<(change: Case)
   rmSync(folder, { recursive: true, force: true });
   writeFiles(join(folder, "before"), { ...tree, ...renderMounts(site) });
   const { snapshot, answered } = await surveySite(site, kernel, () => collect(site, bench));
-  writeFiles(join(folder, "snapshot"), { ...snapshot, ...renderScans(site) });
+  writeFiles(join(folder, "snapshot"), { ...snapshot, ...renderScans(site, snapshot) });
   // `edit` has no option for a snapshot, but finds one where `collect` puts it. A plan from files must not.
   if (site.surroundings === undefined) writeFiles(join(folder, "snapshots/20260101T000000Z"), snapshot);
   const coldStart = buildColdStart(tree, bench);

@@ -37,14 +37,19 @@ export function renderMounts(site: Site): Files {
   );
 }
 
-/** The same as the scans of a snapshot. */
-export function renderScans(site: Site): Files {
+/** The same as the scans of a snapshot. A host with connections and no scan would count as not read. */
+export function renderScans(site: Site, snapshot: Files): Files {
+  const mounted = new Map(addressesByHost(site));
+  const hosts = Object.keys(snapshot).flatMap(
+    (path) => /^hosts\/([^/]+)\/traffic\.json$/.exec(path)?.[1] ?? [],
+  );
   return Object.fromEntries(
-    addressesByHost(site).map(([host, addresses]) => {
+    [...new Set([...hosts, ...mounted.keys()])].map((host) => {
+      const addresses = mounted.get(host) ?? [];
       const lines = addresses.map((address, at) => ({ kind: "storage", line: at + 1, addresses: [address] }));
       const scan = {
         version: 1,
-        found: [{ place: FSTAB, lines }],
+        found: lines.length === 0 ? [] : [{ place: FSTAB, lines }],
         foundIpv6: [],
         foundLinks: [],
         unread: [],

@@ -75,7 +75,7 @@ export { buildRunProgram, foreseeRefusal } from "./program/build-run-program.js"
 export { touchesNodes } from "./program/cluster-batches.js";
 export { deadlineBudget } from "./program/deadline.js";
 export { expectCells } from "./program/expected-cells.js";
-export { GUARDED_GATE } from "./program/guarded-phases.js";
+export { buildGuardedStep, GUARDED_GATE } from "./program/guarded-phases.js";
 export { isOfPerson } from "./program/manual-steps.js";
 export { choosePeers } from "./program/peers.js";
 export { persistItems } from "./program/persist-items.js";

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
+import { buildGuardedStep } from "#apply/prepare/index.js";
 import { hasDigest, need } from "#model/index.js";
 import { allGuardedStepsOf, type GuardedStep, provedFilesOf, type ReadPlan } from "#plan/file/index.js";
 import { reprovePlan } from "#plan/safety/index.js";
 import { storedPlan } from "../../../test/builders/control-plane.js";
 import { planChangeFile } from "../../../test/builders/plan-change-file.js";
 import { type Files, planFiles, runbookOf } from "../../../test/builders/plan-files.js";
-import { buildGuardedStep } from "../../apply/prepare/program/guarded-phases.js";
 
 /** Each format's entry, file and text, for an address, a gateway and a DNS server. */
 const FORMATS = {
