@@ -15,6 +15,10 @@ export const ACTIVATION_TOOLS = [
   "kubectl",
   "flannel",
   "dnsmasq",
+  "exportfs",
+  "chrony",
+  "haproxy",
+  "unbound",
   "command",
 ] as const;
 

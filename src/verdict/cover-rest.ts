@@ -3,6 +3,8 @@ import { fewQuoted } from "#model/text/index.js";
 import { withoutDoubts } from "#plan/differential/index.js";
 import { type Caveat, findChangedFiles, namesLoss } from "#plan/file/index.js";
 import {
+  changesStoredData,
+  findDnsmasqEdits,
   findLooseFiles,
   findMovedVips,
   findObjectChanges,
@@ -14,7 +16,7 @@ import type { OpenedChange } from "#simulate/boot/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import { choose, type UnprovedPart } from "./choose.js";
 import { findStrandedIpv6, findUnequippedHosts, type Guarding, guardChange } from "./guard-change.js";
-import { isKnownWork } from "./known-work.js";
+import { isKnownWork, listOtherFlags } from "./known-work.js";
 import { UNMODELLED_FILE, weighLooseFiles } from "./loose-files.js";
 import { describeMissingTool, findMissingTools } from "./missing-tools.js";
 import { listWaived } from "./objection.js";
@@ -34,7 +36,7 @@ export function coverRest(whole: SearchedChange, reviewed: Omit<DecidedChange, "
       : weighLooseFiles(request, whole);
   const ofDown = down ? listWaived(weighLooseFiles(request, down.whole)) : [];
   const plain = { ...reviewed, objections: [...reviewed.objections, ...objections, ...ofDown] };
-  const cause = nameUnmodelled(loose, whole);
+  const cause = nameUnmodelled(loose, whole) ?? nameLastingFlags(whole);
   const rest = cause === null ? rateRest(whole, plain, loose.size > 0) : "unknown";
   if (rest === null) return withFile(request, plain);
   const guarding = guardChange({ ...whole, objections: listWaived(plain) }, loose);
@@ -69,7 +71,11 @@ function rateRest(
 /** Whether a change has parts that a proved plan would write without testing them. */
 function isBetterGuarded(whole: SearchedChange): boolean {
   const hosts = [...findStrandedIpv6(whole), ...findUnequippedHosts(whole)];
-  return whole.lines.dns.length + hosts.length > 0;
+  return (
+    whole.lines.dns.length + hosts.length > 0 ||
+    findDnsmasqEdits(whole, whole.outcome).size > 0 ||
+    listOtherFlags(whole).length > 0
+  );
 }
 
 function explainUnguarded(guarding: Guarding): readonly Caveat[] {
@@ -100,6 +106,13 @@ function nameUnmodelled(loose: GuardedChange["loose"], ends: OpenedChange): Unkn
   return changesPools(ends) || findMovedVips(ends).length > 0
     ? named("virtual-addresses", unproved("A change to a load balancer or a virtual IP cannot be proved."))
     : null;
+}
+
+function nameLastingFlags(whole: SearchedChange): UnknownOutcome | null {
+  const flags = listOtherFlags(whole).filter(changesStoredData);
+  if (flags.length === 0) return null;
+  const why = `A restart of k3s with a changed ${fewQuoted(flags)} alters stored data, which no rollback restores.`;
+  return named("k3s-settings", unproved(why));
 }
 
 /**

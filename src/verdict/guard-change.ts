@@ -16,6 +16,7 @@ import { findChangedFiles, provesIpv6 } from "#plan/file/index.js";
 import {
   buildGuardedSteps,
   buildNameSteps,
+  findDnsmasqEdits,
   type GuardedChange,
   type Obstacle,
   type PlannedWork,
@@ -64,6 +65,7 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const change = {
     ...whole,
     loose,
+    dnsmasq: findDnsmasqEdits(whole, outcome),
     display: whole.request.ports.display,
     proved: part.after,
     isLive: outcome.kind === "proved" && outcome.strategy === "live",
@@ -80,8 +82,10 @@ export function guardChange(whole: SearchedChange, loose: GuardedChange["loose"]
   const placed = placeWork({ outcome: names.outcome, work: work.value, namesAt: names.index }, whole);
   if (placed === null) return { kind: "unguardable", obstacle: NOT_FIRST };
   // The operator need not deploy a file of dnsmasq that one of these steps writes.
+  const last = [...change.dnsmasq].flatMap(([host, files]) => files.map(({ path }) => `${host} ${path}`));
+  const written = new Set([...names.settled, ...last]);
   const dns = lines.dns.filter(
-    ({ dialect, hosts, file }) => isWrittenFormat(dialect) || !names.settled.has(`${hosts[0]} ${file}`),
+    ({ dialect, hosts, file }) => isWrittenFormat(dialect) || !written.has(`${hosts[0]} ${file}`),
   );
   const proved = {
     ...part,

@@ -1,6 +1,6 @@
 import { configuresNetwork } from "#plan/activation/index.js";
-import type { GuardedChange } from "#plan/guarded/index.js";
-import { findOtherClients } from "#plan/review/index.js";
+import { changesStoredData, findOtherFlags, type GuardedChange } from "#plan/guarded/index.js";
+import { findOtherClients, findRestarted } from "#plan/review/index.js";
 import type { Guarding } from "./guard-change.js";
 import { UNMODELLED_FILE } from "./loose-files.js";
 import { listStanding } from "./objection.js";
@@ -24,8 +24,16 @@ export function isKnownWork(
     listStanding(whole).every(({ row }) => OF_WORK.includes(row)) &&
     whole.underNewRules?.hasDoubts !== true &&
     whole.lines.unmodelled.every(({ dialect }) => dialect === "sysctl") &&
+    !listOtherFlags(whole).some(changesStoredData) &&
     ![...loose.values()].flat().some(({ at }) => configuresNetwork(at))
   );
+}
+
+/** The changed flags of k3s that are not about the network, and that only a guarded restart would load. */
+export function listOtherFlags(whole: SearchedChange): readonly string[] {
+  const { outcome } = whole;
+  const restarted = findRestarted(outcome.kind === "proved" ? outcome.change.changes : []);
+  return [...new Set([...findOtherFlags(whole, restarted).values()].flat())];
 }
 
 /** No lease can be proved. The planner can tell the rest if it only had to leave out the hosts that turn DHCP on or off. */

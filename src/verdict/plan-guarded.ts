@@ -11,7 +11,7 @@ import {
   offerCoreDnsRestart,
   withoutMovedPins,
 } from "#plan/guarded/index.js";
-import { findGuardedGaps } from "#plan/review/index.js";
+import { findDnsmasqCaveats, findGuardedGaps } from "#plan/review/index.js";
 import { listLosses, listWholeCaveats } from "./caveats.js";
 import type { Guarding } from "./guard-change.js";
 import { findUnwrittenFiles } from "./loose-files.js";
@@ -46,6 +46,7 @@ export function planGuarded(
     ...[...withoutMovedPins(proved.caveats, steps), ...pins].filter(
       (caveat) => !isSettledBySteps(caveat, steps),
     ),
+    ...findDnsmasqCaveats(whole, whole.lines, true),
     ...offerCoreDnsRestart(steps, intent.clusters, whole.lines),
     ...findIgnoredDns(steps, whole.lines, before.snapshot),
     ...findRemovedSysctls(steps),

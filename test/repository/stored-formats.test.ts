@@ -61,8 +61,8 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     change: "18bec88ed5e4",
   },
   "0.5.0": {
-    plan: "6db26c3963d8",
-    run: "e18576cc495d",
+    plan: "25af3c575d34",
+    run: "ca86453253b7",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
     snapshot: "82407c47be41",

@@ -138,6 +138,22 @@ describe("a harm that the fleet's own packets do not show", () => {
     expect([code, text.includes("--accept export:nas:/tank/a")]).toEqual([isDropped ? 3 : 0, isDropped]);
   });
 
+  it.each([EXPORTS, "nas/etc/exports.d/tank.exports"])(
+    "guards an edit of %s by hand, unless it drops a client",
+    async (path) => {
+      const start = { [EXPORTS]: "", [path]: "/tank/a 10.0.0.0/24(rw)\n" };
+      const plan = (text: string, more = "") => open({ [path]: text }, start).plan(more);
+      const guarded = { code: 0, text: expect.stringMatching(/^Guarded.*! run `?exportfs -ra/) };
+      expect(await plan(`${start[path]}/tank/c 10.0.0.0/24(ro)\n`)).toEqual(guarded);
+      const narrowed = "/tank/a 10.3.0.0/24(rw)\n";
+      expect(await plan(narrowed)).toEqual({
+        code: 3,
+        text: expect.stringContaining("--accept export:nas:/tank/a"),
+      });
+      expect(await plan(narrowed, "--accept export:nas:/tank/a")).toEqual(guarded);
+    },
+  );
+
   it("lets a next hop go once that is accepted", async () => {
     const start = { [GW]: router(UNUSED) };
     const { plan } = open({ [VPN]: host("6") }, start);
@@ -157,9 +173,10 @@ describe("a harm that the fleet's own packets do not show", () => {
   });
 
   it("shows an accepted loss as such while another objection stands", async () => {
-    const { code, text } = await open({ [EXPORTS]: "/tank/b 10.0.0.0/25(ro)\n" }).plan(
-      "--accept export:nas:/tank/a",
-    );
+    const { code, text } = await open(
+      { [EXPORTS]: "/tank/b 10.0.0.0/25(ro)\n", "nas/etc/own.conf": "b\n" },
+      { "nas/etc/own.conf": "a\n" },
+    ).plan("--accept export:nas:/tank/a");
     expect([code, text]).toEqual([3, expect.stringContaining("Accepted: cuts off the mounts")]);
     expect(text).not.toContain("No longer reachable");
   });
@@ -261,11 +278,20 @@ describe("check", () => {
 });
 
 describe("an edit of dnsmasq alone", () => {
-  it("is not called the same state", async () => {
+  it("is written in a guarded step, unless only a comment changes", async () => {
+    expect((await open({ [DNSMASQ]: dnsmasq("# for the TV\n") }).plan()).text).toMatch(/^Nothing to do/);
     const { code, text } = await open({
       [DNSMASQ]: dnsmasq("dhcp-host=a8:23:fe:01:02:03,tv,10.0.0.41\n"),
     }).plan();
-    expect([code, text]).toEqual([0, expect.stringMatching(/DHCP settings differ.*deploy them yourself/)]);
+    expect([code, text]).toEqual([0, expect.stringMatching(/^Guarded.*\+dhcp-host=.*! restart dnsmasq/)]);
+    expect(text).not.toContain("yourself");
+  });
+
+  it("needs `--guarded` for a line that is not modelled, and its plan can be checked again", async () => {
+    const site = open({ [DNSMASQ]: dnsmasq("except-interface=eth1\n") });
+    expect(await site.plan()).toEqual({ code: 3, text: expect.stringMatching(/Pass `?--guarded/) });
+    expect((await site.plan("--guarded -o plan.json")).text).toMatch(/^Guarded.*! restart dnsmasq/);
+    expect(await site.run("prove plan.json --fleet pointsman.yaml")).toMatchObject({ code: 0 });
   });
 
   const planFor = (text: string) =>
@@ -294,7 +320,7 @@ describe("an edit of dnsmasq alone", () => {
   ])("stops as `%s`, but its twin does not", async (name, harmful, harmless) => {
     expect(await planFor(harmful)).toEqual({ code: 3, text: expect.stringContaining(`--accept ${name}`) });
     const { code, text } = await planFor(harmless);
-    expect([code, text]).toEqual([0, expect.stringContaining("deploy them yourself")]);
+    expect([code, text]).toEqual([0, expect.stringContaining("! restart dnsmasq")]);
     expect(text).not.toContain("Not covered");
   });
 

@@ -1,4 +1,4 @@
-import type { GuardedStep } from "#plan/file/index.js";
+import { type GuardedStep, restartsDnsmasq } from "#plan/file/index.js";
 import { findFirewalldChanges, listDnsmasqFiles, onlyResolvesNames } from "#plan/guarded/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import type { Changed } from "./find-pins.js";
@@ -21,10 +21,10 @@ export function listZones(change: WritingChange): Changed["files"] {
 
 /** The files with names that guarded steps write. */
 export function listNameFiles({ guardedSteps = [] }: WritingChange): Changed["files"] {
-  return guardedSteps.flatMap(({ host, pass, files }) =>
-    files.flatMap(({ at, source }) =>
-      source !== null && (pass === "dns-servers" || onlyResolvesNames({ at }))
-        ? { host, at, path: source.path }
+  return guardedSteps.flatMap((step) =>
+    step.files.flatMap(({ at, source }) =>
+      source !== null && (step.pass === "dns-servers" || restartsDnsmasq(step) || onlyResolvesNames({ at }))
+        ? { host: step.host, at, path: source.path }
         : [],
     ),
   );

@@ -2,6 +2,7 @@ import { startOf } from "#formats/reading/index.js";
 import {
   FLANNEL_BACKENDS,
   type FlannelBackend,
+  groupBy,
   type Issue,
   type K3sConfiguration,
   type K3sStart,
@@ -95,6 +96,17 @@ export function findConfigFile(given: readonly K3sValue[]): K3sStart["configFile
   if (first === undefined || first.unknownBecause !== undefined) return null;
   const isUsual = programPaths("configDir", "/config.yaml").includes(first.value);
   return isUsual ? null : { path: first.value, source: first.source };
+}
+
+/** The flags that {@link readK3sValues} drops because they leave the network alone, each with all of its values. */
+export function listHarmlessFlags(given: readonly K3sValue[]): ReadonlyMap<string, string> {
+  const harmless = given.filter(
+    (each) =>
+      HARMLESS_K3S_FLAGS.has(each.key) ||
+      (!isOfNetwork(each) && HARMLESS_ARGUMENT.test(argumentOf(each) ?? "")),
+  );
+  const flags = groupBy(harmless, (each) => nameOf(each).slice("--".length));
+  return new Map([...flags].map(([name, same]) => [name, same.map(({ value }) => value).join("\n")]));
 }
 
 function isOfNetwork({ key }: K3sValue): boolean {

@@ -7,4 +7,4 @@
  */
 
 export { K3S_FORMAT } from "./format.js";
-export { readK3s } from "./read.js";
+export { readK3s, readOtherK3sFlags } from "./read.js";

@@ -1,4 +1,4 @@
-import { findConfigFile, readK3sValues } from "#formats/commands/index.js";
+import { findConfigFile, listHarmlessFlags, readK3sValues } from "#formats/commands/index.js";
 import { MAX_ISSUES } from "#formats/reading/index.js";
 import {
   type ConfigurationTree,
@@ -88,6 +88,13 @@ export function readK3s(tree: ConfigurationTree, path: string): HostConfiguratio
     ...(loadedFiles.size === 0 ? {} : { loadedFiles }),
     issues: [...[...settings.issues, ...unit.issues].slice(0, MAX_ISSUES), ...missing, ...read.issues],
   };
+}
+
+/** The flags of the same node that are not about the network. Their values may be secrets, and are only for comparing. */
+export function readOtherK3sFlags(tree: ConfigurationTree, path: string): ReadonlyMap<string, string> {
+  const { files, unit } = readNode(tree, path);
+  const { values } = readSettings(files.yaml.map((file) => textOf(tree, file)));
+  return listHarmlessFlags([...unit.environment, ...values, ...unit.values]);
 }
 
 /** The unit of a node, and the files that k3s gets its settings from. */

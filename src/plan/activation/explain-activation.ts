@@ -35,6 +35,10 @@ const OF_TOOLS: Readonly<Partial<Record<Tool, Explanation>>> = {
     restarts: "changed units",
   },
   dnsmasq: { does: "restart dnsmasq", restarts: "dnsmasq" },
+  exportfs: { does: "run `exportfs -ra`" },
+  chrony: { does: "restart chrony", restarts: "chrony" },
+  haproxy: { does: "reload HAProxy" },
+  unbound: { does: "check unbound's config, and restart it", restarts: "unbound" },
   sysctl: { does: "set the changed keys with `sysctl -w`" },
   nftables: {
     does: "replace the nftables rules of the old files with those of the new ones, in one transaction",

@@ -23,6 +23,10 @@ const FILES = {
   nftables: "nftables.conf",
   ufw: "default/ufw",
   firewalld: "firewalld/zones/public.xml",
+  unbound: "unbound/unbound.conf.d/lan.conf",
+  chrony: "chrony/sources.d/lan.sources",
+  exportfs: "exports.d/tank.exports",
+  haproxy: "haproxy/haproxy.cfg",
   keepalived: "keepalived/keepalived.conf",
   k3s: "rancher/k3s/config.yaml.d/10.yaml",
 };

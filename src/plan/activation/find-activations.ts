@@ -5,6 +5,7 @@ import { ifupdown } from "./ifupdown.js";
 import { HOSTS_FILE } from "./names.js";
 import { NETWORKMANAGER_SETTINGS, netplan, networkd, profiles } from "./networks.js";
 import { FW4, UCI_DHCP, UCI_NETWORK } from "./openwrt.js";
+import { CHRONY, EXPORTFS, HAPROXY, UNBOUND } from "./servers.js";
 import { keepalived, kubernetes, RESOLVER_FILES, resolved, wgQuick } from "./services.js";
 import { busyboxSysctl, findBadLines, SYSCTL_FILES, systemdSysctl } from "./sysctl.js";
 import { findIgnoredOptions } from "./virtual-links.js";
@@ -82,6 +83,13 @@ const SYSTEMD_TOOLS: readonly Tool[] = [
     ufw,
   ],
   [/^\/etc\/firewalld\/(firewalld\.conf|.+\.xml)$/, firewalld],
+  [/^\/etc\/unbound\/((unbound\.conf|conf|local)\.d\/[^/]+|unbound)\.conf$/, () => UNBOUND],
+  [
+    /^\/etc\/(chrony\.conf|chrony\/(chrony\.conf|conf\.d\/[^/]+\.conf|sources\.d\/[^/]+\.sources))$/,
+    () => CHRONY,
+  ],
+  [/^\/etc\/exports(\.d\/[^/]+\.exports)?$/, () => EXPORTFS],
+  [/^\/etc\/haproxy\/haproxy\.cfg$/, () => HAPROXY],
   [/^\/etc\/keepalived\/.+$/, keepalived],
   KUBERNETES,
 ];

@@ -2,7 +2,7 @@ import type { Activation } from "#model/index.js";
 import { formatIp, type Ip } from "#model/ip/index.js";
 import { defineKubectl, RETRY } from "./kubectl.js";
 import { runScript } from "./scripts.js";
-import { fail, resetFailed, withLog } from "./shell-lines.js";
+import { restartServer } from "./servers.js";
 
 /** A DNS server of a host, and the one that takes its place. */
 export interface ServerSwap {
@@ -39,18 +39,12 @@ function runResolverScript(verb: string, swaps: readonly ServerSwap[]): string {
 }
 
 /** Pi-hole's daemon is a dnsmasq too. */
-const DNSMASQ_UNITS = "dnsmasq pihole-FTL";
-const SAVED_UNIT = '"$(cat "$SAVED/unit")"';
+const DNSMASQ_UNITS = ["dnsmasq", "pihole-FTL"];
 
 /** dnsmasq reads its config files, and with `bind-interfaces` the host's addresses, only when it starts. */
-export const RESTART_DNSMASQ: Activation = {
-  tool: "dnsmasq",
-  save: `for u in ${DNSMASQ_UNITS}; do systemctl -q is-active $u && echo $u >"$SAVED/unit" && exit; done; ${fail("neither the unit dnsmasq nor pihole-FTL is running")}`,
-  activate: withLog(`systemctl restart ${SAVED_UNIT}`, SAVED_UNIT),
-  undo: `${resetFailed(SAVED_UNIT)}; systemctl restart ${SAVED_UNIT}`,
-};
+export const RESTART_DNSMASQ = restartServer("dnsmasq", { units: DNSMASQ_UNITS });
 
-const REREAD_HOSTS = `for u in ${DNSMASQ_UNITS}; do if systemctl -q is-active $u 2>/dev/null; then systemctl kill -s HUP $u; fi; done`;
+const REREAD_HOSTS = `for u in ${DNSMASQ_UNITS.join(" ")}; do if systemctl -q is-active $u 2>/dev/null; then systemctl kill -s HUP $u; fi; done`;
 
 /** /etc/hosts. Each lookup reads it, but dnsmasq answers from a copy until it gets SIGHUP. */
 export const HOSTS_FILE: Activation = {

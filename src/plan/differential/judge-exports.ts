@@ -21,7 +21,7 @@ const NFS = { protocol: "tcp", number: 2049 } as const;
 export function judgeExports({ before, after, intent }: JudgedChange): Judge<"flow"> {
   const [oldSource, nextSource] = [buildFindSource(before), buildFindSource(after)];
   const judgeMounts = (host: HostId, ip: Ip, server: HostId): Harmed | null => {
-    const [old, next] = [readEtc(before, server, "exports"), readEtc(after, server, "exports")];
+    const [old, next] = [readExports(before, server), readExports(after, server)];
     if (old === null || next === null || old === next) return null;
     const [was, is] = [oldSource(host, ip), nextSource(host, ip)];
     if (was === undefined || is === undefined) return null;
@@ -64,6 +64,17 @@ function readEtc({ fleet, tree }: Network, id: HostId, name: string): string | n
   const host = fleet?.hosts.find((each) => each.id === id);
   const etc = host && etcOf(host);
   return (etc && tryRead(() => tree?.readOriginal(`${etc}/${name}`))) ?? null;
+}
+
+/** The main file with those of `exports.d`. */
+function readExports(network: Network, id: HostId): string | null {
+  const main = readEtc(network, id, "exports");
+  const host = network.fleet?.hosts.find((each) => each.id === id);
+  const etc = host && etcOf(host);
+  const paths = (etc && tryRead(() => network.tree?.list(`${etc}/exports.d`))) || [];
+  const others = paths.flatMap((path) => /\/(exports\.d\/[^/]+\.exports)$/.exec(`/${path}`)?.[1] ?? []);
+  if (main === null && others.length === 0) return null;
+  return [main, ...others.map((name) => readEtc(network, id, name))].join("\n");
 }
 
 function listMounted(fstab: string, server: Ip): readonly string[] {

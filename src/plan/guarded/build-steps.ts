@@ -7,7 +7,7 @@ import {
   ok,
   type Result,
 } from "#model/index.js";
-import { releaseServers, type ServerSwap } from "#plan/activation/index.js";
+import { RESTART_DNSMASQ, releaseServers, type ServerSwap } from "#plan/activation/index.js";
 import { type Caveat, type ChangedFile, findChangedFiles, type GuardedStep } from "#plan/file/index.js";
 import { findNewWireguard } from "#plan/review/index.js";
 import { findNameChange, type RenamedNic } from "#simulate/boot/index.js";
@@ -42,9 +42,11 @@ interface NamedChange extends GuardedChange {
 /** The steps of hosts, then those of clusters; or the first thing that no step can do. */
 export function buildGuardedSteps(change: NamedChange): FoundWork {
   const encrypted = findNewWireguard(change.before, change.after);
+  const served = new Set([...change.dnsmasq.values()].flat().map(({ path }) => path));
+  const unmodelled = change.lines.unmodelled.filter(({ file }) => !served.has(file));
   const obstacle =
     refuseBootRace(change) ??
-    refuseUnwritten(change.lines.unmodelled, [...change.rules.values()]) ??
+    refuseUnwritten(unmodelled, [...change.rules.values()]) ??
     (encrypted === null ? refuseClusterChange(change.proved, change.after) : null);
   const steps = obstacle === null ? buildHostSteps(change) : err(obstacle);
   if (!steps.ok) return steps;
@@ -125,11 +127,14 @@ function buildStep(
     .map((file) => refuseHost(host) ?? refuseFile(host, file))
     .find((each) => each !== null);
   if (obstacle !== undefined) return err(obstacle);
+  const served = (change.dnsmasq.get(host.id) ?? []).filter(
+    ({ path }) => !change.names.settled.has(`${host.id} ${path}`),
+  );
   const activations = chooseActivations(host, {
     files,
     switchesSystem: modules.length > 0,
     restarts: findNodeRestart(host.id, proved, after),
-    requested: asked?.activations ?? [],
+    requested: [...(served.length > 0 ? [RESTART_DNSMASQ] : []), ...(asked?.activations ?? [])],
   });
   if (!activations.ok) return err({ message: activations.error, hint: OWN_COMMANDS });
   const early = change.restarted.has(host.id)
@@ -140,7 +145,7 @@ function buildStep(
   const created = new Set(read.flatMap((file) => (file.before === null ? file.path : [])));
   return ok({
     host: host.id,
-    files: files.map((file) => ({
+    files: [...files, ...served].map((file) => ({
       ...(created.has(file.path) && { before: null }),
       ...storeFile(file, display),
     })),

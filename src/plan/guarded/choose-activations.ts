@@ -16,7 +16,7 @@ interface HostWork {
   readonly switchesSystem: boolean;
   /** The program that must restart once the network has changed, or null. */
   readonly restarts: NodeProgram | null;
-  /** Those that the change file gives. */
+  /** Those that no path implies, such as the change file's. */
   readonly requested: readonly Activation[];
 }
 

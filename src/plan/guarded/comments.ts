@@ -1,10 +1,11 @@
-/** The files under /etc that no known tool activates, and in which a line that starts with `#` or is blank means nothing. */
+/** The files under /etc that no reader reads, and in which a line that starts with `#` or is blank means nothing. */
 const HAS_COMMENTS = [
   /^(?:fstab|crypttab|crontab|exports|modules|hosts\.(?:allow|deny)|auto\.master)$/,
   /^(?:chrony|dnsmasq|nsswitch|ntp|rsyslog|samba\/smb|ntpsec\/ntp|chrony\/chrony)\.conf$/,
   /^(?:cron|dnsmasq|exports|modprobe|modules-load|tmpfiles|udev\/rules|chrony\/(?:conf|sources))\.d\/[^/]+$/,
   /^ssh\/sshd?_config(?:\.d\/[^/]+)?$/,
   /^systemd\/.+\.(?:conf|service|socket|timer|mount|automount|link)$/,
+  /^unbound\/.+\.conf$/,
   /^haproxy\/[^/]+\.cfg$/,
 ];
 

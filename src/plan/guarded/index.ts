@@ -24,12 +24,13 @@ export {
   listLaterDnsServers,
   onlyResolvesNames,
 } from "./dns-servers.js";
-export { listDnsmasqFiles } from "./dnsmasq-files.js";
+export { findDnsmasqEdits, listDnsmasqFiles } from "./dnsmasq-files.js";
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";
 export { foreseeObjects } from "./foresee-objects.js";
 export { buildNameSteps } from "./name-steps.js";
 export { refuseRemovedTunnels } from "./nodes.js";
 export { findObjectChanges, listCoveredManifests } from "./object-changes.js";
+export { changesStoredData, findOtherFlags } from "./other-flags.js";
 export type { GuardedChange } from "./pending-files.js";
 export { placeWork } from "./place-work.js";
 export { findLooseFiles, findPathInTree, placeLooseFiles, readPlacedFiles } from "./places.js";

@@ -20,9 +20,9 @@ import {
 } from "#plan/activation/index.js";
 import type { ChangedFile, GuardedStep } from "#plan/file/index.js";
 import type { PlanOutcome } from "#plan/planner/index.js";
-import { isRenewal } from "#plan/steps/index.js";
 import { findChangedDns } from "./changed-values.js";
 import { findNewDnsServers } from "./dns-servers.js";
+import { renewsLeases } from "./dnsmasq-files.js";
 import { findNameWindow, listStates, type OrderRules, type ProvedOutcome } from "./name-window.js";
 import { listNameWork, type NameWork, UCI_DHCP_FILE } from "./name-work.js";
 import { findPendingFiles, type GuardedChange, listOwnFiles, readFile } from "./pending-files.js";
@@ -56,7 +56,7 @@ export function buildNameSteps(change: GuardedChange, outcome: PlanOutcome, rule
     start,
     end: later.at(-1) ?? start,
     filesOf: (host) => listMovableFiles(host, ofDns, change),
-    renewsLeases: outcome.change.changes.some(({ operations }) => operations.some(isRenewal)),
+    renewsLeases: renewsLeases(outcome),
   });
   if (all.length === 0) return none;
   const window = findNameWindow(outcome, all, rules);

@@ -12,7 +12,7 @@ import { findIps, type Ip } from "#model/ip/index.js";
 import type { ServerSwap } from "#plan/activation/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import { isResolverFile } from "./dns-servers.js";
-import { listDnsmasqFiles } from "./dnsmasq-files.js";
+import { pairDnsmasqFiles } from "./dnsmasq-files.js";
 import { type AddressNeed, buildNeedTest } from "./name-window.js";
 
 /** What one host must change about names before an address that it uses for them goes. */
@@ -135,18 +135,11 @@ function listServerFiles(host: FleetHost, naming: Naming): readonly RequestedFil
   const { before, after, filesOf, renewsLeases } = naming;
   if (before.tree === null || after.tree === null || renewsLeases) return [];
   const others = filesOf(host);
-  const old = new Map(listDnsmasqFiles(host, before.tree).map(({ at, text }) => [at, text]));
-  const files = listDnsmasqFiles(host, after.tree).map((file) => {
-    const text = old.get(file.at);
-    return { ...file, ...(text !== undefined && { old: text }) };
-  });
-  const removed = listDnsmasqFiles(host, before.tree)
-    .filter(({ at }) => !files.some((file) => file.at === at))
-    .map(({ text, ...file }) => ({ ...file, old: text, text: null }));
+  const files = pairDnsmasqFiles(host, naming);
   // The operator's own commands activate a file that a change file copies.
-  return [...files, ...removed].some(({ at }) => others.some((file) => file.at === at))
+  return files.some(({ at }) => others.some((file) => file.at === at))
     ? []
-    : [...files, ...removed, ...others.filter(({ at }) => at === UCI_DHCP_FILE)];
+    : [...files, ...others.filter(({ at }) => at === UCI_DHCP_FILE)];
 }
 
 /** The addresses that the new texts of these files name less often than the old ones, and more often. Comments do not count. */

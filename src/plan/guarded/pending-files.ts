@@ -5,6 +5,7 @@ import type { NetworkEnds } from "#plan/planner/index.js";
 import { type AccountedLines, findUncovered } from "#plan/review/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { findFirewalldChanges } from "./firewalld-steps.js";
+import { findOtherFlags } from "./other-flags.js";
 import type { FileDisplay } from "./store-file.js";
 
 /** A change, and what its proved phases leave undone. */
@@ -20,6 +21,8 @@ export interface GuardedChange extends OpenedChange {
   readonly rules: ReadonlyMap<HostId, string>;
   /** Changed files that no reader reads. */
   readonly loose: ReadonlyMap<HostId, readonly RequestedFile[]>;
+  /** The edited files of dnsmasq that can be written last. */
+  readonly dnsmasq: ReadonlyMap<HostId, readonly RequestedFile[]>;
   readonly display: FileDisplay;
 }
 
@@ -36,6 +39,7 @@ export function findPendingFiles(change: GuardedChange): readonly ChangedFile[] 
     ...findUncovered({ before, after }, restarted)
       .filter(({ host, followsHosts }) => !(followsHosts && restarted.has(host)))
       .flatMap(({ host }) => [`${host} k3s`, `${host} nixos`]),
+    ...[...findOtherFlags(change, restarted).keys()].map((host) => `${host} k3s`),
   ]);
   const ruled = new Set<string>(rules.keys());
   return findChangedFiles(change).filter(

@@ -8,7 +8,7 @@ import type { ChangedLine } from "./changed-line.js";
 import { findChangedReadings, listStatements } from "./changed-readings.js";
 import { compareStatements } from "./compare-statements.js";
 
-/** What a plan should say of the files of dnsmasq, which it reads and does not write. */
+/** What a plan should say of the files of dnsmasq. Without `hasSteps`, that includes that it does not write them. */
 export function findDnsmasqCaveats(
   ends: NetworkEnds,
   { dns }: AccountedLines,
@@ -47,6 +47,7 @@ function findStrays(
   { file, line, key, change }: ChangedLine,
 ): readonly string[] {
   if (change !== "changed" && (change !== "added" || key !== "dhcp-option")) return [];
+  if (key === "dhcp-range") return [];
   const [old = "", next = ""] = [before, after].map(
     ({ tree }) => tryRead(() => tree?.readOriginal(file)) ?? "",
   );

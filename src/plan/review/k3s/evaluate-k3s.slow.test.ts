@@ -267,8 +267,24 @@ describe("a changed setting beside a new route", () => {
     expect(JSON.stringify([result.outcome, result.caveats])).not.toContain("hush");
   });
 
-  it.each(["node-label: [a=b]", "kubelet-arg: [max-pods=250]"])("does not for `%s`", (line) => {
-    expect(verdict(changed(key(line)))).toBe("proved: ");
+  const PLACED = { "pointsman.yaml": fleet().replace("{ k3s: s1 }", "{ k3s: s1, at: /etc/rancher/k3s }") };
+
+  it.each(["node-label: [a=b]", "kubelet-arg: [max-pods=250]"])(
+    "is loaded by a guarded restart for `%s`, also without the route",
+    (line) => {
+      for (const more of [ROUTED, {}])
+        expect(planTrees(PLACED, { ...more, ...key(line) }).file?.guarded?.batches.flat()).toMatchObject([
+          { host: "s1", files: [{ at: "/etc/rancher/k3s/config.yaml" }], activations: [{ tool: "k3s" }] },
+        ]);
+    },
+  );
+
+  it("needs `--guarded` if the restart changes stored data, and no restart if it is a comment", () => {
+    expect(planTrees(PLACED, key("secrets-encryption: true"))).toMatchObject({
+      outcome: { kind: "unknown" },
+      isGuardable: true,
+    });
+    expect(verdict(planTrees(PLACED, { ...ROUTED, ...key("# the first server") }))).toBe("proved: ");
   });
 
   it.each([
