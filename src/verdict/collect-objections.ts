@@ -1,7 +1,7 @@
 import { distinctBy, grouped, type HostId } from "#model/index.js";
 import { covers, parseIpCidr } from "#model/ip/index.js";
 import type { Caveat } from "#plan/file/index.js";
-import { invariantOfName } from "#plan/planner/index.js";
+import { invariantOfName, type PlanOutcome } from "#plan/planner/index.js";
 import { nameForAnyHost } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { acceptFlows, leadsToHost, listFlowNames } from "./accept-flows.js";
@@ -51,8 +51,33 @@ export function collectObjections(
     // The operator's own name may hide an objection too, which must stand all the same.
     const shown = refusals[0] ?? rounds.find((each) => listOpen(each).length > 0) ?? result;
     const { wayOut } = result.file === null ? result : shown;
-    return { ...shown, objections: joinRounds(rounds, given, change), wayOut };
+    const objections = withLastWord(joinRounds(rounds, given, change), result);
+    return { ...shown, outcome: renameFlows(shown.outcome, objections), objections, wayOut };
   }
+}
+
+/** The last round shows whether `--guarded` overcomes the doubts that the waivers leave. */
+function withLastWord(
+  objections: readonly Objection[],
+  { outcome, isGuardable }: DecidedChange,
+): readonly Objection[] {
+  if (outcome.kind === "refused" || !objections.some((each) => each.isWaivable && !each.isWaived))
+    return objections;
+  const leadsTo = isGuardable === true ? "guardable" : "unknown";
+  return objections.map((each) => (each.isWaivable || isRefusal(each) ? each : { ...each, leadsTo }));
+}
+
+/** A flow whose objection is joined with those of other hosts offers their common name. */
+function renameFlows(outcome: PlanOutcome, objections: readonly Objection[]): PlanOutcome {
+  if (outcome.kind !== "refused") return outcome;
+  const names = new Set(objections.map(({ name }) => name));
+  const broken = outcome.broken.map((flow) => {
+    const { waiver: own, fix } = flow;
+    const waiver = own === undefined || names.has(own) ? null : nameForAnyHost(own);
+    if (waiver === null || fix === undefined || !names.has(waiver)) return flow;
+    return { ...flow, waiver, fix: fix.replace(`--accept ${own}`, `--accept ${waiver}`) };
+  });
+  return { ...outcome, broken };
 }
 
 /** Whether the operator could accept it, and has not. */

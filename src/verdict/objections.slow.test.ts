@@ -315,6 +315,21 @@ describe("On the command line,", () => {
     }
   });
 
+  it("the printed options give a plan, also if that needs `--guarded`", async () => {
+    const run = open({ edits: { [k3s("s1")]: `${SERVER}service-cidr: 10.45.0.0/16\n` } });
+    const options = /`(--accept [^`]+)`/.exec((await run(PLAN)).stdout)?.[1];
+    expect(options).toBe("--accept k3s-fixed-network:c:service-cidr --guarded");
+    expect((await run(`${PLAN} ${options}`)).stdout).toMatch(/^Guarded/);
+  });
+
+  it("no plan is promised if a doubt remains that cannot be guarded", async () => {
+    const { stdout } = await open({
+      edits: { ...TAKES_VIP, "lb/etc/sysctl.d/90-own.conf": "net.ipv4.tcp_sack = 0\r\n" },
+    })(PLAN);
+    expect(stdout).toMatch(/vip-taken:lb.*cannot be waived.*Waivers alone give no plan\./s);
+    expect(stdout).not.toMatch(/--guarded|needs a guarded step/);
+  });
+
   it("`prove` makes a guarded plan again with what it has accepted", async () => {
     const run = open({ edits: { [RULES]: table("tcp dport 22 drop") } });
     expect((await run(`${PLAN} --guarded --accept lost-ssh:10.0.0.11`)).stdout).toMatch(/^Guarded/);

@@ -44,7 +44,10 @@ describe("The name of a connection", () => {
 
   it("is one for all hosts that lose the same machine", () => {
     const site = { more: 1, connections: ["10.0.0.11 10.20.0.5 2049", "10.0.0.13 10.20.0.5 2049"] };
-    expect(planSite(eth0(), COVERED, site).objections).toMatchObject([{ name: "any-to-10.20.0.5" }]);
+    const { objections, outcome } = planSite(eth0(), COVERED, site);
+    expect(objections).toMatchObject([{ name: "any-to-10.20.0.5" }]);
+    const offered = { waiver: "any-to-10.20.0.5", fix: expect.stringContaining("--accept any-to-10.20.0.5") };
+    expect(outcome).toMatchObject({ broken: [offered, offered] });
     const { file } = planSite(eth0(), COVERED, { ...site, accepted: ["any-to-10.20.0.5"] });
     expect(file?.waived).toMatchObject([{ name: "any-to-10.20.0.5" }]);
   });

@@ -68,9 +68,11 @@ function remarkOn({ isWaivable, leadsTo }: Listed): string {
 
 /** The options are not wrapped, so that they can be copied. */
 function adviseOnWaiving(objections: readonly Listed[], style: TextStyle): readonly string[] {
-  const options = objections.filter(({ isWaivable }) => isWaivable).map(optionOf);
-  if (options.length === 0) return [];
-  const isFinal = objections.some(({ isWaivable, leadsTo }) => !isWaivable && leadsTo === "refused");
+  const names = objections.filter(({ isWaivable }) => isWaivable).map(optionOf);
+  if (names.length === 0) return [];
+  const rest = objections.filter(({ isWaivable }) => !isWaivable);
+  const isFinal = rest.some(({ leadsTo }) => leadsTo !== "guardable");
+  const options = isFinal || rest.length === 0 ? names : [...names, "--guarded"];
   const lead = isFinal
     ? "Waivers alone give no plan. Once the other objections are removed, name each of these:"
     : "To waive objections for one plan, name each:";

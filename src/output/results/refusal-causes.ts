@@ -32,7 +32,8 @@ export function findRefusalCauses(
   return grouped(explained, ({ cause }) => cause.key)
     .map(([first, ...rest]): RefusalCause => {
       const hosts = [first, ...rest].flatMap(({ cause }) => cause.host ?? []);
-      const labels = new Set(hosts.map((host) => change?.labels?.get(host)));
+      // A host's connections say nothing of like hosts.
+      const labels = new Set(first.flow.waiver ? [] : hosts.map((host) => change?.labels?.get(host)));
       const alike = [...(change?.labels ?? [])].flatMap(([host, label]) => (labels.has(label) ? host : []));
       const others = [...new Set([...hosts, ...alike])].filter((host) => host !== first.cause.host);
       const source = first.cause.source && change?.placeOf(first.cause.source);
@@ -110,8 +111,10 @@ function explainLoop({ from, path, back }: FlowResult): DropCause {
 }
 
 /** The reason that the planner gave, for flows that no simulated drop explains. */
-function statedCause({ from, guest, rule, why, fix, before, after }: BrokenFlow): DropCause {
+function statedCause({ from, port, waiver, guest, rule, why, fix, before, after }: BrokenFlow): DropCause {
   const key = `${rule} ${why}`;
+  if (fix !== undefined && waiver !== undefined && port !== undefined)
+    return { key: `${waiver} ${port.protocol} ${port.number}`, host: from, text: sentence(why ?? ""), fix };
   if (fix !== undefined) return { key, text: sentence(why ?? ""), fix };
   if (guest !== undefined)
     return {

@@ -4,6 +4,7 @@ import { formatSource } from "#model/index.js";
 import { hostList, plural } from "#model/text/index.js";
 import { type Caveat, namesLoss } from "#plan/file/index.js";
 import type { BrokenFlow, TriedStrategy } from "#plan/planner/index.js";
+import { nameForAnyHost } from "#plan/uses/index.js";
 import { describePackets } from "#simulate/dataplane/index.js";
 import type { RefusedChange } from "./dropped-flow.js";
 import { countedList, wrap } from "./layout.js";
@@ -35,7 +36,9 @@ export function renderNoPlanText(
 ): string {
   const { isVerbose = false, added = [] } = details;
   const caveats = (topic: ReturnType<typeof topicOf>): readonly string[] =>
-    (none.caveats ?? []).flatMap((each) => (topicOf(each) === topic ? each.message : []));
+    (none.caveats ?? []).flatMap((each) =>
+      topicOf(each) === topic && !isAmongCauses(each, none) ? each.message : [],
+    );
   const shown = new Set(none.findings.map(({ message }) => message));
   const hasCause = none.result === "refused" || none.findings.length + none.flows.length > 0;
   const isDetail = (each: Finding): boolean => each.severity === "note" || (hasCause && isSymptom(each));
@@ -71,6 +74,13 @@ export function renderNoPlanText(
 export function needsInvariants({ wayOut, objections }: NoPlanView): boolean {
   const refusing = objections.filter(({ leadsTo }) => leadsTo === "refused");
   return wayOut !== undefined && (refusing.length === 0 || refusing.some(({ isWaivable }) => !isWaivable));
+}
+
+/** Whether a caveat is about nothing but connections that a cause names. */
+function isAmongCauses({ uses = [], packets }: Caveat, { flows }: NoPlanView): boolean {
+  const isNamed = (name: string): boolean =>
+    flows.some(({ waiver }) => waiver === name || waiver === nameForAnyHost(name));
+  return packets === undefined && uses.length > 0 && uses.every(({ name }) => isNamed(name));
 }
 
 function topicOf(caveat: Caveat): "rules" | "losses" | "other" {
