@@ -3,7 +3,7 @@ import { FAMILIES, IPV4 } from "#model/ip/index.js";
 import { quotedAnd } from "#model/text/index.js";
 import type { FlowResult } from "#simulate/dataplane/index.js";
 import { flowLine } from "../facts/flow-cause.js";
-import { fewLines } from "../findings/evidence.js";
+import { fewLines, partsOfFlows } from "../findings/evidence.js";
 import { type CheckInput, defineRule, type Found } from "../findings/rule.js";
 
 /** Flows whose reply takes a different path from the request. */
@@ -48,6 +48,7 @@ function describe(input: CheckInput, group: Group<OneSided>): Found {
     message: `\`${flow.from}\` reaches \`${flow.to}\` ${way(out)}, but the reply returns ${way([...back].reverse())}.`,
     host: flow.from,
     source: null,
+    parts: partsOfFlows(input, group),
     evidence: [
       half.length === 0
         ? "both paths cross the same hosts, in a different order"

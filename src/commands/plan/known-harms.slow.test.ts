@@ -133,6 +133,14 @@ it.each([
 });
 
 it.each([
+  ["10.0.0.0/8", []],
+  ["10.20.0.0/16", ["10.20.5.0/24"]],
+])("If chrony allows %s, a black hole for a part of it cuts off %j", (network, lost) => {
+  const files = [{ "a/etc/chrony.conf": `allow ${network}\n` }] as const;
+  expect(lostOf(planSite(eth0(), eth0(route("blackhole 10.20.5.0/24")), { files }))).toEqual(lost);
+});
+
+it.each([
   [MOUNT, ["`10.60.0.10`, which will see a new source address"]],
   ["", []],
 ])("Beside a time server, a new source address with the mounts %j harms %j", (mounts, lost) => {

@@ -5,11 +5,13 @@ import {
   DISTRIBUTIONS,
   fixedAddresses,
   type Host,
+  type HostId,
   hasNoLogin,
   holdsIp,
   listRemoteServers,
+  networkOf,
 } from "#model/index.js";
-import { canonicalIps, formatIp, isIPv6 } from "#model/ip/index.js";
+import { canonicalIps, contains, familyOf, formatIp, type Ip, isIPv6 } from "#model/ip/index.js";
 import { listMovedSessions } from "#model/pools/index.js";
 import type { Caveat, Pin } from "#plan/file/index.js";
 import { findMovedVips } from "#plan/guarded/index.js";
@@ -94,7 +96,7 @@ export function findPinCaveats(
       : []),
     ...dnsServersLeftBehind(named, losses),
     ...(unread.length === 0 ? [] : [say.unread(unread)]),
-    ...nameUnlooked(before, scans),
+    ...nameUnlooked(before, scans, losses),
     ...nameOlderScans(scans, losses),
   ];
   return [...ofKinds, ...notes.map((message) => ({ kind: "pins" as const, message }))];
@@ -202,7 +204,8 @@ function dnsServersLeftBehind(searched: readonly Searched[], { isLeft, isLost }:
   return uses.length === 0 ? [] : [say.nameServersLeftBehind(uses)];
 }
 
-function nameUnlooked({ snapshot, fleet }: Network, { hosts, tree }: Scans): readonly string[] {
+function nameUnlooked(network: Network, { hosts, tree }: Scans, { moves }: Losses): readonly string[] {
+  const { snapshot, fleet } = network;
   if (hosts.size === 0) return [say.nobodyLooked(tree !== null)];
   const devices = new Set(fleet?.hosts.filter(hasNoLogin).map(({ id }) => id));
   const others = [...snapshot.hosts.keys()].filter((id) => !hosts.has(id));
@@ -212,8 +215,28 @@ function nameUnlooked({ snapshot, fleet }: Network, { hosts, tree }: Scans): rea
   ];
   return [
     ...(ofHosts.length === 0 ? [] : [say.notLookedAt(ofHosts)]),
-    ...(ofDevices.length === 0 ? [] : [say.devices(ofDevices)]),
+    ...(ofDevices.length > 0 && [...moves.keys()].some((ip) => mayBeReached(ip, network, devices))
+      ? [say.devices(ofDevices)]
+      : []),
   ];
+}
+
+/** No device reaches a subnet that has neither a device nor a router, such as a storage network. */
+function mayBeReached(ip: Ip, { snapshot, fleet }: Network, devices: ReadonlySet<HostId>): boolean {
+  const hosts = [...snapshot.hosts.values()];
+  const isRouter = (id: HostId): boolean =>
+    fleet?.hosts.some((host) => host.id === id && host.role === "router") === true;
+  const doors = hosts.flatMap((host) => [
+    ...(devices.has(host.id) || isRouter(host.id) ? fixedAddresses(host).map((own) => own.ip) : []),
+    ...host.routes.flatMap(({ gateway }) => gateway ?? []),
+  ]);
+  const own = hosts.flatMap((host) => fixedAddresses(host)).find((each) => each.ip === ip);
+  // A single address is in no subnet, and is reached by a route of its own.
+  return (
+    own === undefined ||
+    own.length === familyOf(ip).bits ||
+    doors.some((door) => contains(networkOf(own), door))
+  );
 }
 
 function nameOlderScans({ hosts }: Scans, { moves }: Losses): readonly string[] {

@@ -28,6 +28,13 @@ export function explainDrop(found: Drop): DropCause {
       text: `The firewall on \`${host}\` drops the packets (${rule}): ${why}.`,
       fix: `Allow this traffic in ${found.reloaded === undefined ? "the firewall first" : "the new rules"}.`,
     };
+  // The routes are the same with the old rules, under which the packets arrive.
+  if (found.reloaded !== undefined)
+    return {
+      key: "new rules",
+      text: `${nameFailure(found)}: the new firewall rules translate or mark the packets differently, so they are lost at ${place}.`,
+      fix: "Keep the rule that masquerades, forwards or marks this traffic.",
+    };
   if (asked !== null) return explainSilence(found, asked);
   if (rule === "MTU") return explainMtu(found);
   if (rule === HOP_RULE.noRoute) return explainLoneAddress(found) ?? explainNoRoute(found);

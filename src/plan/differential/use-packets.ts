@@ -93,11 +93,22 @@ function purposeOf({ evidence }: FlowUse): PinKind | null {
 }
 
 /** One use for each part of a network of clients that may fare differently. */
-function splitClients({ family }: ComparedSides, space: AddressSpace, use: FlowUse): readonly FlowUse[] {
+function splitClients(
+  { family, before }: ComparedSides,
+  space: AddressSpace,
+  use: FlowUse,
+): readonly FlowUse[] {
   const whole = use.from.kind === "address" ? use.from.among?.network : undefined;
   if (whole === undefined) return [use];
   if (familyOf(whole.address) !== family) return [];
   const isWide = whole.length <= WHOLE_SITE[isIPv6(whole.address) ? "ipv6" : "ipv4"];
+  // A list that admits the whole site, such as chrony's `allow 10.0.0.0/8`, says nothing of who connects.
+  if (
+    isWide &&
+    purposeOf(use) === "access" &&
+    [...before.world.owners.keys()].some((ip) => contains(whole, ip))
+  )
+    return [];
   return space.split(whole).map(({ prefix: network, sample: ip }) => {
     const among = { network, ...(isWide && network.length > whole.length && { mayBeEmpty: true as const }) };
     return { ...use, from: { kind: "address", ip, among } };

@@ -155,6 +155,9 @@ export function describeAll(broken: readonly BrokenFlow[], asked: MeasuredChange
 function describeBroken(broken: readonly BrokenFlow[]): string {
   if (broken.some(({ why, outsideLoss }) => why === null || outsideLoss === "filter"))
     return "The change would break traffic that works now.";
+  // No invariant frees a loop, but one that tries is the flow's reason.
+  if (broken.every(({ after, outsideLoss }) => after.includes("loop") && outsideLoss === undefined))
+    return "The change would make packets loop.";
   return broken.some(({ outsideLoss }) => outsideLoss !== undefined)
     ? "The change would cut off networks outside the fleet."
     : "The change would violate an invariant.";

@@ -50,7 +50,23 @@ export function checkBackend(strategy: Strategy, changes: readonly HostChange[])
     ([first, last]) => first?.owners?.settings !== undefined && keepsPlace(first, last),
   );
   if (moved.length < 2 || hasSteps) return null;
-  return `the flannel backend changes on ${moved.length} nodes. To do that node by node, every node must already have routes to all others, and no MTU may shrink. Either all servers or none must run etcd`;
+  const [why = "only some of the servers run etcd"] = moved.flatMap(([first, last]) =>
+    first && last ? (findObstacle(first, last) ?? []) : [],
+  );
+  return `the flannel backend changes on ${moved.length} nodes. That cannot be done node by node, because ${why}`;
+}
+
+/** What keeps one node from changing its backend while the others run. */
+function findObstacle(first: Host, last: Host): string | null {
+  const name = `\`${first.id}\``;
+  if ((findNodeLink(last)?.mtu ?? 0) < (findNodeLink(first)?.mtu ?? 0)) return `the MTU of ${name} shrinks`;
+  if (first.owners?.settings !== undefined)
+    return keepsPlace(first, last) ? null : `${name} also gets another address, interface or MTU`;
+  const [from, to] = [first, last].map((host) => host.overlay ?? host.ipv6?.overlay);
+  if (from === undefined || to === undefined || from.apart.length + to.apart.length > 0)
+    return `${name} ${from === undefined || from.apart.length > 0 ? "lacks" : "would lack"} flannel's routes to other nodes`;
+  const [had, has] = [from, to].map(({ table }) => table.nodes.map(({ host, subnet }) => [host, subnet]));
+  return isSameValue(had, has) ? null : "the nodes or their pod subnets change too";
 }
 
 /** The old entries keep working only for such nodes: announcements from a node with the other backend are not received. */
