@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { openNetwork } from "#commands/index.js";
-import { foldOverlays, hostId, writeOutSnapshot } from "#model/index.js";
+import { foldOverlays, hostId, mapHosts, need, writeOutSnapshot } from "#model/index.js";
+import { findPlan } from "#plan/planner/index.js";
 import { evaluateNetwork } from "#plan/review/index.js";
 import { reprovePlan, reproveRollback } from "#plan/safety/index.js";
 import { manualLine } from "#plan/steps/index.js";
@@ -14,7 +15,7 @@ import {
   withChange,
 } from "../../../test/builders/control-plane.js";
 import { planChangeFile, planLiveChange } from "../../../test/builders/plan-change-file.js";
-import { planFiles, withFiles } from "../../../test/builders/plan-files.js";
+import { type Files, planFiles, withFiles } from "../../../test/builders/plan-files.js";
 import { viewOf } from "../../../test/builders/plan-view.js";
 import { planBetween } from "../../../test/builders/proved-plan.js";
 
@@ -131,6 +132,22 @@ describe("The plan for a new flannel backend", () => {
       stopped,
       stopped,
     ]);
+  });
+
+  it("names the node whose entries are not those of flannel, if that prevents a change node by node", () => {
+    const open = (files: Files) =>
+      withFiles(files, (folder) => {
+        const [file, tree] = [join(folder, "pointsman.yaml"), join(folder, "side")];
+        return need(openNetwork({ kind: "fleet", file, tree }));
+      });
+    const [before, after] = [open(controlPlane({}, "side")), open(controlPlane(HOST_GW, "side"))];
+    const foreign = mapHosts(writeOutSnapshot(before.snapshot), (host) =>
+      host.id === "a1" ? { ...host, fdb: host.fdb.map((entry) => ({ ...entry, isStatic: true })) } : host,
+    );
+    const ends = { before: foreign, after: after.snapshot, clusters: before.fleet?.clusters ?? [] };
+    expect(JSON.stringify(findPlan({ ...ends, invariants: [], strategies: ["live"] }))).toContain(
+      "because `a1` lacks flannel's routes",
+    );
   });
 
   it("is refuted if an agent restarts before the last server", () => {
