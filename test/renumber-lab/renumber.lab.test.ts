@@ -35,6 +35,7 @@ describe("Three servers and an agent", () => {
 
     expectSuccess(applied);
     expect(applied.stderr).toContain("etcd loses quorum");
+    expect(applied.stdout).toContain("Saved a snapshot of etcd");
     await expectAt(lab, "after");
     const status = "ETCDCTL_API=3 etcdctl snapshot status /var/backups/etcd/*-p*.db -w json";
     expect(await lab.sh("s1", status)).toContain('"hash"');

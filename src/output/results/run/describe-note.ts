@@ -50,7 +50,7 @@ const NOTES: Readonly<Record<NoteKind, Wording>> = {
   cordoning: ["audit", (node) => `Cordoning node \`${node}\``],
   disconnected: ["progress", asIs],
   "ending-connections": ["progress", asIs],
-  "etcd-snapshot": ["progress", asIs],
+  "etcd-snapshot": ["remark", asIs],
   evicted: ["progress", (pod) => `Evicted pod ${pod}`],
   evicting: ["audit", (pod) => `Evicting pod ${pod}`],
   "hosts-down": ["warning", asIs],
