@@ -124,17 +124,21 @@ export class Site {
     return run.stdout.trim();
   }
 
-  /** Runs a script on a host or at the `operator`, whatever its exit code. */
-  async attempt(host: string, script: string): Promise<Run> {
-    const env = {
+  /** Of each command. */
+  get environment(): Readonly<Record<string, string>> {
+    return {
       ...{ PATH: `${join(ROOT, "bin")}:${process.env["PATH"]}`, HOME: this.#folder, ...this.#labs },
       // No test may reach for a binary cache.
       NIX_CONFIG: "substitute = false",
       ...{ LAB: this.#lab, SSH_CONFIG: this.sshConfig, KNOWN_HOSTS: join(this.sshConfig, "../known_hosts") },
       ...this.variables,
     };
+  }
+
+  /** Runs a script on a host or at the `operator`, whatever its exit code. */
+  async attempt(host: string, script: string): Promise<Run> {
     const words = this.wordsAt(host, ["sh", "-c", script]);
-    const run = await runProgram(words, { cwd: this.desk, env });
+    const run = await runProgram(words, { cwd: this.desk, env: this.environment });
     const end = `[exit ${run.code}, ${(run.milliseconds / 1000).toFixed(1)} s]`;
     appendFileSync(this.log, `${host}$ ${script}\n${run.stderr}${run.stdout}${end}\n\n`);
     return run;

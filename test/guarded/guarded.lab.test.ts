@@ -35,6 +35,19 @@ it("A prefix that swallows a machine in use is refused by name, although no file
   expect(stdout.replaceAll(/\s+/g, " ")).toContain(`in use now: n2 to ${STORAGE}, port 2049`);
 });
 
+it("A host does not take an address for which another machine answers ARP", async () => {
+  await site.on("gw", "ip addr replace 10.7.0.60/32 dev lo");
+  writeFiles(site.desk, {
+    "change.yaml": "version: 1\nchanges: [{ hosts: [n3], addresses: { add: [10.7.0.60/24] } }]\n",
+  });
+  const planned = await site.run("plan", "--change", "change.yaml", "-o", "plan.json");
+  expect(planned.code, planned.stdout + planned.stderr).toBe(0);
+  const { code, stdout, stderr } = await site.run("apply", "plan.json", ...options);
+  expect(code, stdout + stderr).toBe(3);
+  expect(stderr.replaceAll(/\s+/g, " ")).toContain("--accept address-in-use:10.7.0.60");
+  expect(await site.on("n3", "ip -br addr")).not.toContain("10.7.0.60");
+});
+
 describe("A guarded change on booted hosts", () => {
   it("stops at the first host if a rule that the model does not know closes a port in use", async () => {
     const before = await site.state();
