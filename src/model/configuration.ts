@@ -9,6 +9,7 @@ import type { K3sOpaque, K3sStart, K3sUnread } from "./k3s-start.js";
 import type { Operation } from "./operation.js";
 import type { RouterosNames } from "./routeros-names.js";
 import type { RuleCommand } from "./rule-command.js";
+import type { StatedDnsmasq } from "./stated-dnsmasq.js";
 
 /**
  * The meaning of one host's configuration, in any config format: the kernel operations of a boot, in order, and the facts that are not
@@ -27,6 +28,8 @@ export interface HostConfiguration {
   readonly dhcpReservations?: readonly DhcpReservation[];
   /** What its DHCP and DNS servers tell their clients. Missing or empty if there is nothing. */
   readonly answers?: readonly ServedAnswer[];
+  /** One for each entry of dnsmasq that it can start with. */
+  readonly dnsmasq?: readonly StatedDnsmasq[];
   /** Missing or empty if the files say nothing about DNS. */
   readonly dns?: readonly DnsConfiguration[];
   /** Every sysctl that a sysctl file or NixOS sets, in boot order. Only those that are also in `steps` can be proved. */
@@ -70,6 +73,8 @@ export interface StatedTunnel {
   readonly networks: readonly Prefix[];
   /** All that it can carry, whoever adds the routes: its own subnets, and every network of `AllowedIPs`. */
   readonly mayRoute: readonly Prefix[];
+  /** The `AllowedIPs` of all peers. null if a hook or an unread line may add more. */
+  readonly allowed: readonly Prefix[] | null;
   /** `ListenPort`. Without one, the kernel picks any. */
   readonly port: number | "any" | "unknown";
   /** The `Endpoint` of each peer that has one. `ip` is null for a name. */
@@ -232,6 +237,7 @@ export function statedIpv6(configuration: HostConfiguration | undefined): readon
 export function mergeConfigurations(parts: readonly HostConfiguration[]): HostConfiguration {
   const rules = parts.flatMap((part) => part.rules ?? []);
   const dhcpReservations = parts.flatMap((part) => part.dhcpReservations ?? []);
+  const dnsmasq = parts.flatMap((part) => part.dnsmasq ?? []);
   const answers = parts.flatMap((part) => part.answers ?? []);
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
@@ -250,6 +256,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
     ...(routeros && { routeros }),
     ...(rules.length === 0 ? {} : { rules }),
     ...(dhcpReservations.length === 0 ? {} : { dhcpReservations }),
+    ...(dnsmasq.length === 0 ? {} : { dnsmasq }),
     ...(answers.length === 0 ? {} : { answers }),
     steps: parts.flatMap((part) => part.steps),
     dynamicLinks: parts.flatMap((part) => part.dynamicLinks),

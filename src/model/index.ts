@@ -405,6 +405,7 @@ export { withDefinitions } from "./shell-definitions.js";
 export { hasDigest, isSlowDigest, slowDigestOf } from "./slow-digest.js";
 export { mapHosts, type Port, type Segment, type Snapshot } from "./snapshot.js";
 export { everyStage, type StagedHost, type StagedWay } from "./staged-host.js";
+export type { StatedDnsmasq } from "./stated-dnsmasq.js";
 export { statesAddress } from "./states-address.js";
 export { isSysctlOn, linkSysctl, linkSysctlKey, readSysctl, type Sysctls } from "./sysctl.js";
 export { type KeyEntry, TOPICS, type Topic } from "./topic.js";

@@ -19,5 +19,5 @@ export function writeSite(files: Readonly<Record<string, string>>) {
       ({ severity, rule, host, message }: Record<string, string>) =>
         `${severity} ${rule} ${host}: ${message}`,
     );
-  return { run, check };
+  return { folder, run, check };
 }

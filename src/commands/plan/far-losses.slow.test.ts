@@ -1,3 +1,5 @@
+import { rmSync } from "node:fs";
+import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { renderSnapshot } from "#formats/iproute2/index.js";
 import { writeSite } from "../../../test/builders/written-site.js";
@@ -70,7 +72,7 @@ function snapshotOf(files: typeof NOW, more: typeof NOW): typeof NOW {
 function open(edits: typeof NOW, start: typeof NOW = {}, live?: typeof NOW) {
   const under = (folder: string, files: typeof NOW) =>
     Object.entries({ ...NOW, ...start, ...files }).map(([path, text]) => [`${folder}/${path}`, text]);
-  const { run } = writeSite({
+  const { run, folder } = writeSite({
     "pointsman.yaml": FLEET,
     "copies.yaml": `version: 1\nchanges:\n  - { hosts: vpn, files: [{ from: next/${TUNNEL}, to: /etc/wireguard/wg0.conf }] }\n  - { hosts: gw, files: [{ from: next/${DNSMASQ}, to: /etc/dnsmasq.conf }], activate: systemctl restart dnsmasq }\n`,
     ...(live && snapshotOf({ ...NOW, ...start }, live)),
@@ -79,6 +81,7 @@ function open(edits: typeof NOW, start: typeof NOW = {}, live?: typeof NOW) {
   });
   return {
     run,
+    folder,
     plan: async (more = "", target = "--to next") => {
       const { code, stdout, stderr } = await run(
         `plan --fleet pointsman.yaml --from now ${target} ${more}`.trim(),
@@ -352,4 +355,226 @@ describe("an edit of dnsmasq alone", () => {
   it("is unknown if a range leaves its server's subnet", async () => {
     expect((await planFor(SAME.replace("0.100,10.0.0.150", "1.100,10.0.1.150"))).code).toBe(3);
   });
+});
+
+/** What a host of a snapshot has open. */
+function trafficOf(connections: readonly string[], listening: readonly number[] = [22]): string {
+  const portOf = (number: number) => ({ protocol: number === 123 ? "udp" : "tcp", number });
+  return JSON.stringify({
+    connections: connections.map((each) => {
+      const [direction, client, server, port] = each.split(" ");
+      return { direction, client, server, port: portOf(Number(port)), count: 1 };
+    }),
+    listeners: listening.map((number) => ({ address: null, port: portOf(number) })),
+    unlisted: { public: 0, overLimit: 0 },
+  });
+}
+
+const stopsAs = (name: string) => ({ code: 3, text: expect.stringContaining(`--accept ${name}`) });
+const passesWithout = (words: string) => ({ code: 0, text: expect.not.stringContaining(words) });
+const NAS = "nas/etc/network/interfaces";
+
+describe("a WireGuard peer", () => {
+  const peers = (...allowed: readonly string[]): string =>
+    `[Interface]\nAddress = 10.8.0.1/24\n${allowed.map((each) => `[Peer]\nAllowedIPs = ${each}\n`).join("")}`;
+  const START = {
+    [GW]: router("10.8.0.0/24 via 10.0.0.5"),
+    [VPN]: `${host("5")}auto wg0\niface wg0 inet static\n  address 10.8.0.1/24\n`,
+    [TUNNEL]: peers("10.8.0.2/31", "10.8.0.4/32"),
+  };
+  const plan = (text: string, port = 445, more = "") =>
+    open({ [TUNNEL]: text }, START, {
+      "hosts/nas/traffic.json": trafficOf([`in 10.8.0.3 10.0.0.20 ${port}`]),
+    }).plan(`--snapshot live ${more}`);
+
+  it("cannot go or be narrowed while it is connected, but an idle one can", async () => {
+    expect(await plan(peers("10.8.0.4/32"))).toEqual(stopsAs("any-to-10.8.0.3"));
+    expect(await plan(peers("10.8.0.2/32", "10.8.0.4/32"))).toEqual(stopsAs("any-to-10.8.0.3"));
+    expect((await plan(peers("10.8.0.4/32"), 445, "--accept any-to-10.8.0.3")).code).toBe(0);
+    expect(await plan(peers("10.8.0.2/31"))).toEqual(passesWithout("Restarts: wg-quick"));
+  });
+
+  it("keeps its SSH session under any other name", async () => {
+    const ended = await plan(peers("10.8.0.4/32"), 22, "--accept any-to-10.8.0.3");
+    expect(ended).toEqual(stopsAs("nas-ssh-from-10.8.0.3"));
+  });
+
+  it("with a new network restarts the tunnel, which is a gap", async () => {
+    expect(await plan(peers("10.8.0.2/31", "10.8.0.4/32, 10.60.0.0/24"))).toEqual({
+      code: 0,
+      text: expect.stringContaining("Interrupts: All traffic through wg0 on vpn stops"),
+    });
+  });
+
+  it("is lost with the file of its tunnel", async () => {
+    const { folder, plan } = open({});
+    rmSync(join(folder, "next", TUNNEL));
+    expect(await plan("--guarded")).toEqual(stopsAs("nas-to-10.77.0.10"));
+  });
+});
+
+describe("a DHCP server", () => {
+  const filter = (hook: string, rule: string): string =>
+    `table inet filter {\n chain ${hook} {\n  type filter hook ${hook} priority 0;\n  ct state established accept\n  ${rule}\n }\n}\n`;
+  const input = (...rules: readonly string[]) => ({ [NAT]: filter("input", rules.join("\n  ")) });
+
+  it.each<[string, typeof NOW, typeof NOW]>([
+    ["requests", input("udp dport 67 drop"), input("udp sport 68 udp dport 67 accept", "udp dport 67 drop")],
+    [
+      "the requests of new clients",
+      input("ip saddr != 10.0.0.0/24 udp dport 67 drop"),
+      input("ip daddr 255.255.255.255 accept", "udp dport 67 drop"),
+    ],
+    [
+      "its answers",
+      { [NAT]: filter("output", "udp dport 68 drop") },
+      input("iifname eth1 udp dport 67 drop"),
+    ],
+  ])("is cut off by rules that drop %s", async (_, harmful, harmless) => {
+    expect(await open(harmful).plan()).toEqual(stopsAs("dhcp-server:gw:eth0"));
+    expect(await open(harmless).plan()).toEqual(passesWithout("DHCP"));
+  });
+
+  it.each([
+    ["gw/etc/dnsmasq.d/lan.conf", "dhcp-range=10.0.0.100,10.0.0.150\n", 3],
+    [
+      "gw/etc/dhcp/dhcpd.conf",
+      "subnet 10.0.0.0 netmask 255.255.255.0 {\n range 10.0.0.100 10.0.0.150;\n}\n",
+      0,
+    ],
+  ])("that only the scan finds in %s counts unless it has a raw socket", async (path, text, code) => {
+    const ended = await open(input("udp dport 67 drop"), { [DNSMASQ]: "", [path]: text }).plan();
+    expect([ended.code, ended.text.includes("DHCP server on")], ended.text).toEqual([code, code === 3]);
+  });
+
+  it.each([
+    ["", 3],
+    ["dhcp-option=6,9.9.9.9\ndhcp-option=tag:lan,6,10.0.0.1\n", 3],
+    ["dhcp-option=6,10.0.0.1\ndhcp-option=tag:lan,6,9.9.9.9\n", 0],
+    ["port=0\n", 0],
+  ])("with %j exits %i if rules close port 53", async (options, code) => {
+    const start = { [DNSMASQ]: `dhcp-range=set:lan,10.0.0.100,10.0.0.150\n${options}` };
+    const ended = await open(input("udp dport 53 drop"), start).plan();
+    expect([ended.code, ended.text.includes("--accept dhcp-dns:10.0.0.1")], ended.text).toEqual([
+      code,
+      code === 3,
+    ]);
+  });
+
+  it("names its clients if dnsmasq leaves their interface", async () => {
+    const plan = async (line: string) => (await open({ [DNSMASQ]: dnsmasq(line) }).plan()).text;
+    const text = await plan("interface=eth1\n");
+    for (const words of ["DHCP server on gw:eth0", "no longer answers on eth0"])
+      expect(text).toContain(words);
+    expect(await plan("interface=eth*\n")).not.toContain("no longer");
+  });
+
+  it.each([
+    ["output", "udp dport 67 drop", true],
+    ["input", "udp dport 68 drop", false],
+  ])("keeps a client whose %s chain has `%s`, whose renewals fail: %s", async (hook, rule, fails) => {
+    const start = {
+      [VPN]: "auto eth0\niface eth0 inet dhcp\n",
+      [DNSMASQ]: dnsmasq("dhcp-host=vpn,10.0.0.5\n"),
+    };
+    const ended = await open({ [FILTER]: filter(hook, rule) }, start).plan();
+    expect([ended.code, ended.text.includes("cannot renew")], ended.text).toEqual([0, fails]);
+  });
+});
+
+describe("a port forward that goes", () => {
+  const forward = (...rules: readonly string[]) => ({
+    [NAT]: `table ip nat {\n chain pre {\n  type nat hook prerouting priority -100;\n${rules.map((each) => `  iifname eth1 tcp dport ${each}\n`).join("")} }\n}\n`,
+  });
+  const [SHOP, WEB, DEAD] = ["80 dnat to 10.0.0.200", "81 dnat to 10.0.0.20:8080", "82 dnat to 10.0.0.20"];
+  const lines = [{ kind: "service", key: "ip", addresses: ["10.0.0.200"] }];
+  const found = [{ place: "Service default/shop", isOfCluster: true, lines }];
+  const plan = (...kept: readonly string[]) =>
+    open(
+      forward(...kept),
+      { ...forward(SHOP, WEB, DEAD), [GW]: router() },
+      Object.fromEntries(
+        ["gw", "vpn", "nas"].flatMap((id) => [
+          [`hosts/${id}/traffic.json`, trafficOf([], [8080])],
+          [
+            `hosts/${id}/pins.json`,
+            JSON.stringify({ version: 1, found, foundIpv6: [], foundLinks: [], unread: [] }),
+          ],
+        ]),
+      ),
+    ).plan("--snapshot live");
+
+  it("stops for a Service, names a listener, and says neither if nothing is behind it", async () => {
+    const ended = await plan(WEB, DEAD);
+    expect(ended).toEqual(stopsAs("forward:gw:tcp-80"));
+    expect(ended.text).toContain("Service default/shop");
+    expect(await plan(SHOP, DEAD)).toEqual({
+      code: 0,
+      text: expect.stringMatching(/the program on nas that listens at 10.0.0.20 .*may be cut off/),
+    });
+    expect(await plan(SHOP, WEB)).toEqual(passesWithout("no longer forwards"));
+  });
+});
+
+describe("a smaller MTU", () => {
+  const JUMBO = { [NAS]: `${host("20")}  mtu 9000\n`, [VPN]: `${host("5")}  mtu 9000\n` };
+
+  it("at one end of a mount stops, unlike one at both ends or a larger one", async () => {
+    expect(await open({ [NAS]: host("20") }, JUMBO).plan()).toEqual(stopsAs("lowered-mtu:nas"));
+    expect(await open({ [VPN]: host("5") }, JUMBO).plan()).toEqual(stopsAs("lowered-mtu:vpn"));
+    expect((await open({ [NAS]: host("20"), [VPN]: host("5") }, JUMBO).plan()).code).toBe(0);
+    expect((await open({ [NAS]: JUMBO[NAS] }).plan()).code).toBe(0);
+  });
+
+  it.each([
+    [5432, 3],
+    [123, 0],
+  ])("under a connection to port %i exits %i", async (port, code) => {
+    const live = { "hosts/nas/traffic.json": trafficOf([`in 10.0.0.5 10.0.0.20 ${port}`]) };
+    const start = { ...JUMBO, [GW]: router(), "vpn/etc/fstab": "" };
+    const ended = await open({ [NAS]: host("20") }, start, live).plan("--snapshot live");
+    expect([ended.code, ended.text.includes("lowered-mtu:nas")], ended.text).toEqual([code, code === 3]);
+  });
+});
+
+describe("a name in /etc/hosts", () => {
+  const HOSTS = "vpn/etc/hosts";
+  const START = {
+    [HOSTS]: "10.0.0.30 store\n10.0.0.31 tv\n",
+    "vpn/etc/fstab": "store:/a /mnt nfs4 defaults 0 0\n",
+  };
+
+  it.each([
+    ["10.0.0.39 store\n10.0.0.31 tv\n", 3, true],
+    ["10.50.0.9 store\n10.0.0.31 tv\n", 0, true],
+    ["10.0.0.31 tv\n", 0, true],
+    ["10.0.0.20 store\n10.0.0.31 tv\n", 0, false],
+    ["10.0.0.30 store\n10.0.0.39 tv\n10.0.0.40 new\n", 0, false],
+  ])("of a mount, in %j, exits %i and is named: %s", async (text, code, isNamed) => {
+    const ended = await open({ [HOSTS]: text }, START).plan();
+    expect([ended.code, ended.text.includes("mounts from that name")], ended.text).toEqual([code, isNamed]);
+  });
+
+  it("stays with an address to which its host is connected", async () => {
+    const live = { "hosts/vpn/traffic.json": trafficOf(["out 10.0.0.5 10.0.0.31 8080"]) };
+    const site = open({ [HOSTS]: "10.0.0.30 store\n10.0.0.39 tv\n" }, { ...START, [GW]: router() }, live);
+    expect(await site.plan("--snapshot live")).toEqual(stopsAs("dns-record:tv"));
+  });
+});
+
+it("A subnet that is gone is lost for certain if its packets leave the site", async () => {
+  const start = {
+    [GW]: `${router(OFFSITE)}auto eth2\niface eth2 inet static\n  address 10.40.0.1/24\n`,
+  };
+  const { text } = await open({ [GW]: router(OFFSITE) }, start).plan();
+  expect(text).toContain("to 10.40.0.0/24 will be lost: its subnet is gone");
+});
+
+it("An export that drops several clients names each", async () => {
+  const start = { "gw/etc/fstab": NOW["vpn/etc/fstab"] ?? "" };
+  const { text } = await open({ [EXPORTS]: "/tank/a 10.3.0.0/24(rw)\n" }, start).plan(
+    "",
+    "--change exports.yaml",
+  );
+  expect(text).toContain("The same goes for vpn");
 });

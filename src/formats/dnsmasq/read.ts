@@ -20,6 +20,7 @@ import { loadSettings } from "./files.js";
 import { say } from "./messages.js";
 import { type DnsmasqSetting, refuse } from "./parse.js";
 import { findReservations } from "./reservations.js";
+import { readService } from "./service.js";
 import { readTagRules } from "./tags.js";
 
 /** Reads a dnsmasq file or directory and returns what it hands out by DHCP and where it forwards queries; it sets nothing in the kernel. Never throws. */
@@ -48,6 +49,7 @@ export function readDnsmasq(tree: ConfigurationTree, path: string): HostConfigur
   return {
     ...emptyConfiguration(),
     ...(answers.length > 0 && { answers }),
+    ...(isRunning && { dnsmasq: [readService(settings, ranges, rules)] }),
     dhcpRanges: server.ranges.flatMap(poolOf),
     dhcpReservations,
     ...(ipv6Daemons.length > 0 && { ipv6Daemons }),

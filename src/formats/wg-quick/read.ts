@@ -21,6 +21,9 @@ const FILE = /\/[\w=+.-]{1,15}\.conf$/;
 const MAY_ADD_ADDRESS =
   /\bip\s+(?:-\S+\s+)*a\w*\s|\bifconfig\b|(?:^|[;&]\s*)(?:(?:ba)?sh\s|\S*\/(?!(?:ip6?tables|ip|nft|wg|sysctl)\s)[^\s/]+(?:\s|$))/;
 
+/** A hook that gives the interface peers. */
+const MAY_ADD_PEERS = /\ballowed-ips\b|\b(?:add|set|sync)conf\b/;
+
 /** The two halves of a default route stand for it. */
 const HALF = 1;
 
@@ -50,20 +53,40 @@ function readTunnel(tree: ConfigurationTree, path: string, what: NotRead): HostC
     (each) => !hasOwnTable && each.length > HALF && !subnets.some((subnet) => covers(subnet, each)),
   );
   const count = (name: string): number => settings.filter(({ key }) => key === name).length;
+  const isOpen = (command: RegExp): boolean =>
+    issues.length > 0 || own.some(({ key, value }) => /^p(?:re|ost)up$/.test(key) && command.test(value));
   const tunnel: StatedTunnel = {
     link: linkName(baseName(path).slice(0, -".conf".length)),
     addresses,
     networks: [...subnets, ...routed],
     mayRoute: [...subnets, ...allowed],
+    allowed: isOpen(MAY_ADD_PEERS) ? null : allowed,
     port: issues.length > 0 ? "unknown" : readPort(own),
     endpoints: settings.flatMap(({ key, value }) => (key === "endpoint" ? readEndpoint(value) : [])),
     isDialled: count("[peer]") > count("endpoint"),
     mayCarryMore: issues.length > 0 || hasOwnTable || allowed.some(({ length }) => length <= HALF),
-    isOpen:
-      issues.length > 0 ||
-      own.some(({ key, value }) => /^p(?:re|ost)up$/.test(key) && MAY_ADD_ADDRESS.test(value)),
+    isOpen: isOpen(MAY_ADD_ADDRESS),
   };
   return { ...emptyConfiguration(), tunnels: [tunnel], issues };
+}
+
+/**
+ * The words of `AllowedIPs` for which wg-quick does more than tell the peer. Without `Table`, it adds no route inside the interface's own
+ * subnets: `add_route` in src/wg-quick/linux.bash.
+ */
+export function listRoutedWords(text: string): readonly string[] {
+  const settings = parseSettings(text, "");
+  const hasTable = settings.some(({ key, value }) => key === "table" && value !== "auto");
+  const subnets = listAddresses(hasTable ? [] : settings, "address").map((own) =>
+    prefix(own.address, own.length),
+  );
+  const isInside = (word: string): boolean => {
+    const cidr = parseAddressText(word);
+    return cidr !== null && subnets.some((subnet) => covers(subnet, prefix(cidr.address, cidr.length)));
+  };
+  return settings
+    .flatMap(({ key, value }) => (key === "allowedips" ? wordsOf(value) : []))
+    .filter((word) => !isInside(word));
 }
 
 /** The last line counts. A port may also be the name of a service. */

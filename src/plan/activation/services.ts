@@ -1,3 +1,4 @@
+import { listRoutedWords } from "#formats/wg-quick/index.js";
 import { type Activation, NODE_PROGRAMS, servicesOf } from "#model/index.js";
 import { type ActivatedFile, changesMatches } from "./activated-file.js";
 import { withoutNewWarnings } from "./logged-warnings.js";
@@ -37,8 +38,8 @@ export const RESOLVER_FILES: Activation = {
   undo: ": each lookup reads the old file",
 };
 
-/** The keys that wg-quick turns into addresses, routes and commands. `wg syncconf` changes all others in place. */
-const WG_QUICK_KEYS = /^[ \t]*(Address|DNS|MTU|Table|(Pre|Post)(Up|Down)|AllowedIPs)\b.*/gim;
+/** The keys that wg-quick turns into addresses and commands. `wg syncconf` changes all others in place, but adds no routes. */
+const WG_QUICK_KEYS = /^[ \t]*(Address|DNS|MTU|Table|(Pre|Post)(Up|Down))\b.*/gim;
 
 /** One WireGuard interface. It must be taken down with the file that brought it up, so `$SAVED` has a copy of that. */
 export function wgQuick(file: ActivatedFile): Activation {
@@ -48,7 +49,12 @@ export function wgQuick(file: ActivatedFile): Activation {
   const copy = `cp -p ${at} "$SAVED"`;
   const stop = `wg-quick down "$SAVED/${name}.conf" 2>/dev/null; systemctl stop ${unit}; ${resetFailed(unit)}`;
   const start = `systemctl reload-or-restart ${unit}`;
-  const first = changesMatches(file, WG_QUICK_KEYS) ? `${stop}; ` : "";
+  const [old, next] = [file.before, after].map((text) =>
+    listRoutedWords(text ?? "")
+      .toSorted()
+      .join(),
+  );
+  const first = changesMatches(file, WG_QUICK_KEYS) || old !== next ? `${stop}; ` : "";
   const verb = after === null ? "disable" : "enable";
   const refusal = fail("with SaveConfig, wg-quick would overwrite the new file");
   return {

@@ -7,6 +7,7 @@ import type { Exchange } from "#simulate/dataplane/index.js";
 import { type AddressSpace, splitAddresses } from "./address-classes.js";
 import { markClosedListeners } from "./closed-listeners.js";
 import { buildCompare, buildShortCompare, type ClassResult } from "./compare-class.js";
+import { markEndedForwards } from "./ended-forwards.js";
 import { findHostKinds } from "./host-kinds.js";
 import { listClasses } from "./list-classes.js";
 import { listMutualPackets } from "./mutual-packets.js";
@@ -166,7 +167,8 @@ function compareGroups(
       if (hops > MAX_HOPS) return { ...found, losses, isComplete: false };
       hops += add(packets);
     }
-  return { ...found, losses: markClosedListeners(sides, losses, { ...space, hosts }), isComplete: true };
+  const marked = markClosedListeners(sides, markEndedForwards(sides, losses), { ...space, hosts });
+  return { ...found, losses: marked, isComplete: true };
 }
 
 /** Only packets that are sent in the same way on both sides have one way to be sent in between. */

@@ -185,7 +185,12 @@ function storeUse(loss: PacketLoss): readonly LostUse[] {
   const what = nameNamed(loss);
   // A network has a name like that of guests, which waives no connection from it.
   const name = loss.objection ?? (clientsOf(loss) ? `${host}-${what}` : nameOfFlow(use.host && host, peer));
-  const named = { name, what, ...storeEvidence(use.evidence) };
+  const server = formatIp(loss.to.sample);
+  const told = use.isTold && {
+    name: `dhcp-dns:${server}`,
+    what: `the DNS server \`${server}\` of DHCP clients`,
+  };
+  const named = { name, what, ...told, ...storeEvidence(use.evidence) };
   if ("was" in harm)
     return [{ ...named, effect: "may-cut-off", what: `\`${what}\`, which will see a new source address` }];
   if (HARMS[harm.kind].effect !== "lost") return [{ ...named, effect: "may-cut-off" }];

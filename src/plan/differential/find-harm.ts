@@ -3,7 +3,7 @@ import { contains, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { findRetiredFlows } from "#plan/planner/index.js";
 import type { Exchange, PacketEnd } from "#simulate/dataplane/index.js";
 import { compareArrivals, isSameBorder, losesWire } from "./borders.js";
-import { findLeftTunnel } from "./left-tunnels.js";
+import { findLeftSite, findLeftTunnel } from "./left-networks.js";
 import { findLostGateway, findLostWayBack } from "./lost-gateways.js";
 import { type Compared, isNegligible } from "./negligible.js";
 import type { BothSides, Harm, PacketClass } from "./packet-class.js";
@@ -79,6 +79,7 @@ function judge(compared: Compared): Trial["result"] {
     findFailure(compared) ??
     findUnmasqueraded(compared) ??
     findLeftTunnel(compared) ??
+    findLeftSite(compared) ??
     findDetour(compared) ??
     findGuessedRouter(compared) ??
     findLostWire(compared) ??

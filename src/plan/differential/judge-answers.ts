@@ -10,7 +10,7 @@ const WHAT = { router: "router", dns: "DNS server" } as const;
 
 /**
  * Whether a DHCP or DNS server sends its clients to the wrong place. An option counts as a host's own gateway does: it must lead to a
- * machine that the site knows. A record may well be for a new machine, unless it has the name of a host that stays where it is.
+ * machine that the site knows. A record may well be for a new machine, unless its name is in use, or that of a host that stays where it is.
  */
 export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<"answer"> {
   const { before, after } = change;
@@ -19,7 +19,10 @@ export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<
     // A machine outside the fleet may move along with its subnet.
     const mayMove = old.some((ip) => !findOwner(before, ip) && isOnLink(before, ip) && !isOnLink(after, ip));
     const isStray = (ip: Ip): boolean => !mayMove && isOnLink(after, ip) && !isKnown(ip, use, after, uses);
-    if (told === "record") return addresses.every(isStray) ? judgeRecord(use, after) : null;
+    if (told === "record") {
+      if (addresses.length > 0 && addresses.every(isStray)) return judgeRecord(use, after);
+      return addresses.some((ip) => isKnown(ip, use, after, uses)) ? null : doubtMount(use, after);
+    }
     const faults = addresses.map((ip) =>
       isStray(ip) ? "no host, device, reservation or file has that address" : findFault(ip, use, change),
     );
@@ -35,11 +38,35 @@ export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<
   };
 }
 
-function judgeRecord({ host, name, addresses, old }: AnswerUse, after: Network): Harmed | null {
+function judgeRecord(use: AnswerUse, after: Network): Harmed | null {
+  const { host, name, addresses, old } = use;
   const owner = old.map((ip) => findOwner(after, ip)).find((each) => each?.id === name.split(".")[0]);
-  if (owner === undefined) return null;
-  const why = `\`${host}\` points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, which no known machine has, although \`${owner.id}\` keeps its address.`;
+  const reason = describeNeed(use) ?? (owner && `\`${owner.id}\` keeps its address`);
+  if (reason === undefined) return null;
+  const why = `\`${host}\` points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, which no known machine has, although ${reason}.`;
   return { name: `dns-record:${name}`, effect: "cuts-off", what: `the name \`${name}\``, why };
+}
+
+/** A machine beyond the fleet's subnets may exist, and a DNS server may know a name that a file loses. */
+function doubtMount(use: AnswerUse, after: Network): Harmed | null {
+  const { host, name, addresses, need } = use;
+  const isServed = [...after.configurations.values()].some(({ answers = [] }) =>
+    answers.some((each) => each.name === name),
+  );
+  if (need?.by !== "mount" || (addresses.length === 0 && isServed)) return null;
+  const change =
+    addresses.length === 0
+      ? `no longer has an address for \`${name}\``
+      : `points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, where no machine is known`;
+  const why = `\`${host}\` ${change}, although ${describeNeed(use)}.`;
+  return { name: `dns-record:${name}`, effect: "may-cut-off", what: `the name \`${name}\``, why };
+}
+
+function describeNeed({ need, old }: AnswerUse): string | undefined {
+  if (need === undefined) return undefined;
+  return need.by === "mount"
+    ? `\`${need.host}\` mounts from that name in \`/etc/fstab\``
+    : `\`${need.host}\` is connected to its old address \`${old.map(formatIp).join(", ")}\``;
 }
 
 /** Why the host of the fleet with this address cannot serve as what it is handed out for; null if it may. */

@@ -10,6 +10,7 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { buildWorldIn, indexOwners, stageHosts } from "#plan/planner/index.js";
+import { readEtc } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { World } from "#simulate/dataplane/index.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
@@ -57,13 +58,6 @@ function buildFindSource({ snapshot }: Network): (host: HostId, to: Ip) => Ip | 
     const host = world.indexOf.get(id);
     return host === undefined ? undefined : findArrival(world, { host, to, port: NFS })?.packet.source;
   };
-}
-
-/** null if the config directory has no copy. */
-function readEtc({ fleet, tree }: Network, id: HostId, name: string): string | null {
-  const host = fleet?.hosts.find((each) => each.id === id);
-  const etc = host && etcOf(host);
-  return (etc && tryRead(() => tree?.readOriginal(`${etc}/${name}`))) ?? null;
 }
 
 /** The main file with those of `exports.d`. */

@@ -1,4 +1,4 @@
-import { distinctBy, fixedAddresses, type HostId } from "#model/index.js";
+import { fixedAddresses, grouped, type HostId } from "#model/index.js";
 import {
   contains,
   covers,
@@ -16,12 +16,15 @@ import { isInClass } from "./class-extent.js";
 import { buildFindNarrowed, buildLosesVlan } from "./compare-frames.js";
 import { isCertainLoss } from "./describe-losses.js";
 import { findEndedAddresses } from "./ended-addresses.js";
+import { judgeForwards } from "./ended-forwards.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
 import { judgeAddresses, judgeLeasable, judgeRanges } from "./judge-addresses.js";
 import { judgeAnswers } from "./judge-answers.js";
 import { judgeExports } from "./judge-exports.js";
+import { judgeLeases, judgeQueries } from "./judge-leases.js";
 import { judgeResolvers } from "./judge-resolvers.js";
+import { judgeSizes } from "./judge-sizes.js";
 import { judgeTunnels } from "./judge-tunnels.js";
 import { isInternet } from "./negligible.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
@@ -36,16 +39,40 @@ export function describeHarmedUses(change: JudgedChange, uses: readonly Use[]): 
   const harmed = uses.flatMap((use) => [judge(use) ?? []].flat().map((harm) => ({ harm, use })));
   const isCertain = ({ harm }: (typeof harmed)[number]): number => Number(harm.effect !== "may-cut-off");
   const worstFirst = harmed.toSorted((a, b) => isCertain(b) - isCertain(a));
-  return distinctBy(worstFirst, ({ harm }) => harm.name).map(({ harm: { why, at, ...harm }, use }) => {
-    const place = at ?? placeUse(use);
+  return grouped(worstFirst, ({ harm }) => harm.name).map((same) => {
+    const [
+      {
+        harm: { why, at, ...harm },
+        use,
+      },
+    ] = same;
+    const alike = same.flatMap((each) => (each.harm.effect === harm.effect ? each.use : []));
+    const { rest, ...place } = at ? { ...at, rest: "" } : placeAll(use, alike);
     const source = use.evidence.kind === "file" ? ` It is named in ${describePlace(place, fewQuoted)}.` : "";
     return {
       kind: "loss",
-      message: why + source,
+      message: why + rest + source,
       notCovered: nameLostUse(harm),
       uses: [{ ...harm, ...place }],
     };
   });
+}
+
+/** The files of several hosts may name a flow that is lost under one name. `rest` is a sentence about the other hosts, or empty. */
+function placeAll(
+  use: Use,
+  alike: readonly Use[],
+): ReturnType<typeof storeEvidence> & { readonly rest: string } {
+  const first = placeUse(use);
+  const others = [use, ...alike].filter(({ kind, evidence }) => kind === "flow" && evidence.kind === "file");
+  if (others[0] !== use) return { ...first, rest: "" };
+  const here = others.map(placeUse).filter(({ place, line }) => place === first.place && line === first.line);
+  const more = [...new Set(others.flatMap(({ host }) => (host === null || host === use.host ? [] : host)))];
+  return {
+    ...first,
+    hosts: [...new Set(here.flatMap(({ hosts }) => hosts))],
+    rest: more.length === 0 ? "" : ` The same goes for ${fewQuoted(more)}.`,
+  };
 }
 
 /** A socket is named by its port, as the scan of a host does. */
@@ -66,6 +93,8 @@ function buildJudge(
   const [ended, listener, leased] = [judgeEnded(change), judgeListeners(change), judgeRanges(change)];
   const [mtu, resolver, leasable] = [judgeMtus(change), judgeResolvers(change), judgeLeasable(change, uses)];
   const [tunnel, mount, answer] = [judgeTunnels(change), judgeExports(change), judgeAnswers(change, uses)];
+  const [lease, query, size] = [judgeLeases(change), judgeQueries(change), judgeSizes(change)];
+  const forward = judgeForwards(change);
   return (use) => {
     switch (use.kind) {
       case "flow":
@@ -73,19 +102,23 @@ function buildJudge(
           client(use) ??
           tunnel(use) ??
           mount(use) ??
+          query(use) ??
+          size(use) ??
           (use.evidence.kind === "connection" ? ended(listEnds(use)) : null)
         );
       case "address":
-        return address(use) ?? leased(use) ?? ended([use.ip]);
+        return address(use) ?? leased(use) ?? ended([use.ip]) ?? forward(use);
       case "listener": {
         // Its clients, if any are known, are uses of their own.
         const harm = ended([use.address ?? []].flat());
-        return listener(use) ?? (harm && { ...harm, effect: "may-cut-off" });
+        return listener(use) ?? (harm && { ...harm, effect: "may-cut-off" }) ?? forward(use);
       }
       case "mutual":
         return null;
       case "range":
         return leasable(use);
+      case "lease":
+        return lease(use);
       case "network":
         return judgeNetwork(change, use);
       case "vlan":

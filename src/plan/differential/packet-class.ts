@@ -83,4 +83,14 @@ export interface PacketLoss extends PacketClass {
   readonly objection?: string;
   /** The listeners at the destination that no other machine reaches afterwards. */
   readonly closes?: readonly ListenerUse[];
+  /** The ports that the destination no longer forwards for the internet. */
+  readonly forwards?: readonly Forward[];
+}
+
+/** A port of a router, and where destination NAT takes its packets. */
+export interface Forward {
+  readonly router: HostId;
+  readonly port: ServicePort;
+  readonly target: Ip;
+  readonly targetPort: number;
 }

@@ -65,8 +65,9 @@ export function* listNamedPackets(
     const where =
       peer && (use.port ? `${formatIp(peer)} ${use.port.protocol} ${use.port.number}` : space.keyOf(peer));
     const mayBeEmpty = use.from.kind === "address" && use.from.among?.mayBeEmpty;
+    const client = use.isTold && use.from.kind === "address" ? use.from.ip : use.from.kind;
     // A new source address harms only storage.
-    return `${use.host && groupOf.get(use.host)} ${use.from.kind} ${where} ${purposeOf(use) === "storage"} ${mayBeEmpty}`;
+    return `${use.host && groupOf.get(use.host)} ${client} ${where} ${purposeOf(use) === "storage"} ${mayBeEmpty}`;
   };
   const anyHost = groups.flatMap(([first]) => (first && !isDevice(first.before) ? first : []));
   for (const alike of grouped(named, keyOf)) {

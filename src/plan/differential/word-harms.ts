@@ -114,6 +114,8 @@ export function describeUse(loss: PacketLoss): string {
   const { host, from, to, use } = loss;
   if (use === undefined) return "";
   const { evidence, port, wayIn } = use;
+  if (evidence.kind === "file" && use.isTold)
+    return `DHCP clients get the DNS server \`${formatIp(to.sample)}\` by ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   if (evidence.kind === "file")
     return `\`${nameNamed(loss)}\` is ${clientsOf(loss) ? "among the clients" : "named"} in ${describePlace(storeEvidence(evidence), fewQuoted)}`;
   const sender =

@@ -1,5 +1,6 @@
 import type { HostId } from "#model/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
+import { findMount } from "./host-names.js";
 import type { AnswerUse } from "./use.js";
 
 /** The routers, DNS servers and records that a server of the fleet starts to hand out. */
@@ -15,7 +16,10 @@ export function listNewAnswers(
       if (addresses.length === 0 || addresses.some((ip) => old.includes(ip))) return [];
       const purpose = told === "record" ? "dns" : "dhcp";
       const evidence = { kind: "file", purpose, on: null, place: source.file, line: source.line } as const;
-      return [{ kind: "answer", host, told, name, addresses, old, getsPrograms, evidence }];
+      const need = told === "record" && old.length > 0 && findMount({ before, after }, name);
+      return [
+        { kind: "answer", host, told, name, addresses, old, getsPrograms, evidence, ...(need && { need }) },
+      ];
     }),
   );
 }

@@ -11,6 +11,7 @@ import {
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { listNewAnswers } from "./answers.js";
 import { withCopiedServers } from "./copied-servers.js";
+import { listMovedNames } from "./host-names.js";
 import type { Use } from "./use.js";
 
 /** The DNS servers that a host asks or forwards to now, by whether it still does after the change. */
@@ -39,7 +40,7 @@ export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsSe
   };
 }
 
-/** The hosts of the fleet that a change makes another host's DNS server, and what its DHCP and DNS servers start to hand out. */
+/** The hosts of the fleet that a change makes another host's DNS server, and what its DHCP and DNS servers and `/etc/hosts` start to answer. */
 export function listNewServers(ends: OpenedChange): readonly Use[] {
   const { before, after, requested } = ends;
   const loose = findLooseFiles(ends, "none");
@@ -69,7 +70,10 @@ export function listNewServers(ends: OpenedChange): readonly Use[] {
       ];
     });
   });
-  return [...resolvers, ...listNewAnswers(withCopiedServers(ends), getsPrograms)];
+  const names = (after.fleet?.hosts ?? []).flatMap(({ id }) =>
+    listMovedNames(ends, id, filesOf(id)).map((use) => ({ ...use, getsPrograms })),
+  );
+  return [...resolvers, ...names, ...listNewAnswers(withCopiedServers(ends), getsPrograms)];
 }
 
 function without(servers: readonly DnsEndpoint[], others: readonly DnsEndpoint[]): readonly DnsEndpoint[] {

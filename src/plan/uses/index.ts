@@ -7,6 +7,7 @@
  */
 
 export { withCopiedServers } from "./copied-servers.js";
+export { readEtc } from "./host-names.js";
 export { listUses } from "./list-uses.js";
 export { isMutual, listLogins, listMutualUses } from "./mutual-uses.js";
 export { NAMING_KINDS } from "./named-uses.js";
@@ -26,6 +27,7 @@ export type {
   FileEvidence,
   FlowEnd,
   FlowUse,
+  LeaseUse,
   ListenerUse,
   MutualUse,
   NetworkUse,

@@ -19,6 +19,7 @@ import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewServers } from "./dns-servers.js";
+import { listLeases } from "./leases.js";
 import { isRecordUpdated } from "./name-records.js";
 import { listNamedUses } from "./named-uses.js";
 import type { FlowEnd, FlowUse, NetworkUse, Use } from "./use.js";
@@ -51,7 +52,7 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
         : []),
     ];
   });
-  return withoutMovedVips(ends, [...ofHosts, ...named, ...listNewServers(ends)]);
+  return withoutMovedVips(ends, [...ofHosts, ...named, ...listLeases(ends, named), ...listNewServers(ends)]);
 }
 
 function at(ip: Ip): FlowEnd {

@@ -1,6 +1,14 @@
 import type { PinKind } from "#formats/pins/index.js";
 import type { DnsEndpoint } from "#model/dns/index.js";
-import type { HostId, LinkName, Listener, ServedAnswer, ServicePort, UsedConnection } from "#model/index.js";
+import type {
+  Address,
+  HostId,
+  LinkName,
+  Listener,
+  ServedAnswer,
+  ServicePort,
+  UsedConnection,
+} from "#model/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { AddressRange } from "#model/pools/index.js";
 
@@ -10,6 +18,7 @@ export type Use =
   | MutualUse
   | AddressUse
   | RangeUse
+  | LeaseUse
   | NetworkUse
   | VlanUse
   | MtuUse
@@ -30,6 +39,8 @@ export interface FlowUse {
   readonly evidence: UseEvidence;
   /** Set for an SSH connection that may be the operator's way in. */
   readonly wayIn?: WayIn;
+  /** Set if `from` stands for the clients of a DHCP range, which are told to ask `to` for names. */
+  readonly isTold?: true;
 }
 
 /** Other hosts of the fleet must reach this one. A login needs only one of the clients, at one of the addresses. */
@@ -82,6 +93,19 @@ interface RangeUse extends AddressRange {
   readonly evidence: FileEvidence;
 }
 
+/** A DHCP server or client must exchange its messages, or a lease ends long after the run. */
+export interface LeaseUse {
+  readonly kind: "lease";
+  readonly host: HostId;
+  readonly role: "server" | "client";
+  /** The host's address on the link, before and after the change. */
+  readonly own: Readonly<Record<"before" | "after", Address>>;
+  /** A client of the server, or the server of the client. */
+  readonly peer: Ip;
+  readonly port: ServicePort;
+  readonly evidence: FileEvidence | { readonly kind: "lease" };
+}
+
 /** A host routes a network of its own: that of its containers or guests, or one behind its tunnel. */
 export interface NetworkUse {
   readonly kind: "network";
@@ -125,13 +149,15 @@ interface ResolverUse {
   readonly evidence: { readonly kind: "dns" };
 }
 
-/** A DHCP or DNS server sends its clients to new addresses. */
+/** A DHCP or DNS server, or `/etc/hosts`, sends its clients to new addresses. A record that is deleted has none. */
 export interface AnswerUse extends Pick<ServedAnswer, "name" | "addresses"> {
   readonly kind: "answer";
   readonly host: HostId;
   readonly told: ServedAnswer["kind"];
   /** What it hands out now for the same purpose. */
   readonly old: readonly Ip[];
+  /** For a record: a host that mounts from its name, or else one that is connected to an old address that is left without a name. */
+  readonly need?: { readonly host: HostId; readonly by: "mount" | "connection" };
   /** Whether the change may start a server on a host, so that its present state says nothing. */
   readonly getsPrograms: (host: HostId) => boolean;
   readonly evidence: FileEvidence;

@@ -66,6 +66,7 @@ export type { Domain, Layer2 } from "./layer2/layer2.js";
 export type { Leg } from "./layer2/leg.js";
 export { findStrayCables } from "./layer2/stray-cables.js";
 export { describeSteps, describeWay, narrow } from "./memory/ages.js";
+export { type DhcpMessage, probeDhcp } from "./netfilter/dhcp-probe.js";
 export { fits } from "./netfilter/elements.js";
 export { type ProbedSide, probeDiscovery, probeTooBig } from "./netfilter/icmpv6-probes.js";
 export { indexConditions } from "./netfilter/range-index.js";

@@ -137,6 +137,7 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     // No proof covers name resolution, or a sysctl that is not also a step.
     dns: undefined,
     answers: undefined,
+    dnsmasq: undefined,
     statedSysctls: undefined,
   };
   return {

@@ -5,6 +5,7 @@ import { findGuardedHolderGaps } from "./holder-gaps.js";
 import type { PlannedSteps } from "./planned-steps.js";
 import { findGuardedPodGaps } from "./pod-network-gaps.js";
 import { findGuardedProfileGaps } from "./profile-gaps.js";
+import { findTunnelGaps } from "./tunnel-gaps.js";
 
 /** The networks around a plan's guarded steps. */
 interface GuardedScene extends Pick<PlannedSteps, "before" | "clusters"> {
@@ -13,7 +14,7 @@ interface GuardedScene extends Pick<PlannedSteps, "before" | "clusters"> {
   readonly after: Snapshot;
 }
 
-/** What guarded steps interrupt that programs repair by themselves: elected addresses, IPv6 and the pod network. */
+/** What guarded steps interrupt that programs repair by themselves: elected addresses, IPv6, tunnels and the pod network. */
 export function findGuardedGaps(steps: readonly GuardedStep[], scene: GuardedScene): readonly GuardedGap[] {
   const nodes = findNodes(scene.before.hosts, scene.clusters);
   return steps.flatMap((step) => {
@@ -23,6 +24,7 @@ export function findGuardedGaps(steps: readonly GuardedStep[], scene: GuardedSce
     return [
       ...findGuardedHolderGaps(step, scene),
       ...findGuardedProfileGaps(step, scene.before),
+      ...findTunnelGaps(step, scene.before),
       ...(hasPeers && start && end ? findGuardedPodGaps(start, end) : []),
     ];
   });

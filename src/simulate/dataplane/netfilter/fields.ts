@@ -8,7 +8,7 @@ import {
   valueOfIp,
 } from "#model/filter/index.js";
 import { isPlaceholder } from "#model/index.js";
-import { isIPv6, isMulticastIp } from "#model/ip/index.js";
+import { isIPv6, isMulticastIp, LIMITED_BROADCAST } from "#model/ip/index.js";
 import { type Header, isDiscovery, type Tuple } from "../walk/header.js";
 import type { Held, Inspection } from "../walk/held.js";
 
@@ -90,8 +90,11 @@ const FIELDS: Readonly<Record<PacketField, (inspection: Inspection) => FieldRead
       ? 255
       : unknown(inspection, "the hop limit of this packet is not known"),
   // It is set when a frame is received.
-  "packet-type": ({ held }) =>
-    PACKET_TYPE[held.sourceMac !== null && isMulticastIp(held.tuple.destination) ? "multicast" : "host"],
+  "packet-type": ({ held: { sourceMac, tuple } }) => {
+    if (sourceMac === null) return PACKET_TYPE.host;
+    if (tuple.destination === LIMITED_BROADCAST) return PACKET_TYPE.broadcast;
+    return PACKET_TYPE[isMulticastIp(tuple.destination) ? "multicast" : "host"];
+  },
   length: (inspection) =>
     inspection.held.bytes ?? unknown(inspection, "the length of this packet is not known"),
   mark: ({ marks }) => marks.mark,
