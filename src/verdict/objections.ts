@@ -50,7 +50,13 @@ import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
 import { refuseLostInternet, refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
-import { doubtFollowedRenames, doubtLostNames, refuseLostNames, refuseMixedRenames } from "./renamed-nics.js";
+import {
+  doubtFollowedRenames,
+  doubtLostNames,
+  refuseLiveRenames,
+  refuseLostNames,
+  refuseMixedRenames,
+} from "./renamed-nics.js";
 import { hasFile } from "./request.js";
 import type { CheckedEnds, OrderedChange, ReviewedChange, SearchedChange } from "./stages.js";
 import { refuseUndoneCommits, refuseUnreadHistory } from "./undone-commits.js";
@@ -95,6 +101,7 @@ export const TO_TARGET: readonly ObjectionRow<CheckedEnds>[] = [
   },
   { name: "lost-module", leadsTo: "refused", isCheck: true, find: refuseLostModules },
   { name: "undone-address", leadsTo: "refused", isCheck: true, find: refuseUndoneAddresses },
+  { name: "live-rename", leadsTo: "refused", find: refuseLiveRenames },
   { name: "mixed-rename", leadsTo: "refused", find: refuseMixedRenames },
   NEW_ERRORS,
   { name: "address-in-use", leadsTo: "refused", isCheck: true, find: refuseTakenAddresses },

@@ -40,6 +40,23 @@ async function planRename(format: (typeof FORMATS)[number], names: string, more:
 
 const followed = (text: string): string => text.replaceAll("e0", "lan0");
 
+describe("netplan's `set-name`", () => {
+  const setName = (name: string) => (text: string) =>
+    `${text}      match: { macaddress: "52:54:00:00:00:01" }\n      set-name: ${name}\n`;
+
+  it("is refused if it renames a running NIC, with the way to do that", async () => {
+    const { code, plan } = await planEdit("netplan", {}, setName("lan0"));
+    expect(code).toBe(EXIT.refused);
+    expect(plan.objections).toMatchObject([
+      { name: "live-rename:h", why: expect.stringContaining("`rename`") },
+    ]);
+  });
+
+  it("passes if it keeps the name", async () => {
+    expect((await planEdit("netplan", {}, setName("e0"))).code).toBe(EXIT.done);
+  });
+});
+
 describe.each(FORMATS)("Under %s", (format) => {
   it.each([
     [LINK, naming("lan0")],

@@ -1,4 +1,4 @@
-import { FORMAT_FACTS, formatSource } from "#model/index.js";
+import { FORMAT_FACTS, formatSource, type HostId, type Issue } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { listHostFiles } from "#plan/file/index.js";
 import { findFollowedRenames, findOtherEdit, listNameUsers } from "#plan/guarded/index.js";
@@ -49,6 +49,20 @@ export function refuseMixedRenames(ends: OpenedChange): readonly RefusedOutcome[
     const other = findOtherEdit(change, followed);
     const why = `${describeRename(change, first)} at the next boot, and \`${other}\` has other edits too. Plan those separately.`;
     return other === undefined ? [] : refused(why);
+  });
+}
+
+/** netplan would rename a NIC while it runs, under files and programs that know only the old name. That is a job for a trial boot. */
+export function refuseLiveRenames({ before, after }: OpenedChange): readonly RefusedOutcome[] {
+  const listIn = ({ configurations }: OpenedChange["after"], host: HostId): readonly Issue[] =>
+    configurations.get(host)?.issues.filter(({ code }) => code === "netplan/renamed") ?? [];
+  return [...after.configurations.keys()].flatMap((host) => {
+    const known = new Set(listIn(before, host).map(({ message }) => message));
+    const issue = listIn(after, host).find(({ message }) => !known.has(message));
+    if (issue === undefined) return [];
+    const place = issue.source === null ? "" : ` in \`${formatSource(after.placeOf(issue.source))}\``;
+    const why = `\`set-name\`${place} would rename a NIC of \`${host}\` while it is in use. Use \`rename\` in a change file instead, which edits all files that have the name and tests them with \`--reboot\`.`;
+    return about([host], refused(why));
   });
 }
 
