@@ -16,6 +16,7 @@
 #   before, present, stay, gone, extra   facts: saved, current, of other software, missing and unexpected
 #   primaries     the addresses that Calico's BIRD has seen last
 #   trouble       why the last function failed; problem and complaints collect that for a rollback
+#   retry_note    when a rollback that has failed is tried again
 #   kind, target, item, was, text, new, old   the current file of `each_item` or `each_file`
 #   line, n, out  the current line of `each_line`, its number, and the output of its command
 #   daemon, tried the network daemon after `find_daemon`, and whether it has read the new files
@@ -32,7 +33,8 @@ anew() {
 }
 [ "${1:-}" != watch ] || { program=$0 run=$2 && trap anew EXIT; }
 trap '' HUP PIPE # a lost session must not stop a change half-way
-PATH=${PATH:-/bin}:/run/current-system/sw/bin:/usr/sbin:/usr/bin:/sbin:/bin
+SYSTEM_PATH=/run/current-system/sw/bin:/usr/sbin:/usr/bin:/sbin:/bin
+PATH=${PATH:-/bin}:$SYSTEM_PATH
 LC_ALL=C
 export PATH LC_ALL
 TAB='	'
@@ -46,7 +48,7 @@ case $0 in
 esac
 S=${POINTSMAN_STATE:-$S}
 PROFILE=/nix/var/nix/profiles/system
-verb=${1:-} unwritable='' unchecked='' tried=''
+verb=${1:-} unwritable='' unchecked='' tried='' retry_note=''
 
 say() { printf '%s\n' "$*"; }
 plain() { case $* in *[!\ -~]*) printf %s "$*" | tr '\n\t' '  ' | tr -d '\000-\037\177' ;; *) printf %s "$*" ;; esac; }

@@ -17,7 +17,15 @@ become() { # $1 -> $2; fails if another process changed the state
 persisted_of() { for persisted in no failed yes; do [ ! -e "$R/persisted.$persisted" ] || return 0; done; }
 persisted_is() { persisted_of; [ "$persisted" = "$1" ] || mv -f "$R/persisted.$persisted" "$R/persisted.$1"; }
 # Syncs each file of record $R. Syncing only the directory saves the names, and leaves new files empty after a power cut (fsync(2)).
-to_disk() { (cd "$R" && set +f && for f in *; do [ -h "$f" ] || set -- "$@" "./$f"; done && sync "$@" . ..) 2>/dev/null || sync; }
+to_disk() {
+  local file paths
+  list "$R/*"
+  set --
+  for file in $paths; do
+    if [ ! -h "$file" ]; then set -- "$@" "$file"; fi
+  done
+  write_out "$@" "$R" "${R%/*}"
+}
 # Sets got to saved facts. An earlier version saved a word that `ip` rejects, and mistook all neighbours that busybox lists for proxy entries.
 get_saved() {
   got=$(cat "$R/$1") || return
@@ -50,6 +58,14 @@ settle_boot() {
 }
 writes_early() { [ -e "$R/node" ] || is_guarded; } # whether the change reaches the disk, or etcd, before it is confirmed
 awaits_login() { [ -e "$R/login" ] && get "$R/login" && [ "$got" = "$boot" ]; } # see 8-login.sh
+is_retried() { [ "$state" = failed ] && [ -h "$R/retry" ]; } # see 7-retry.sh
+seconds_to_retry() { # sets left
+  local turn
+  turn=$(readlink "$R/retry") || return
+  turn=${turn#*:} left=0
+  now
+  if [ "${turn#*:}" = "$boot" ]; then left=$((${turn%%:*} - up)); fi
+}
 over() { # nothing is left to do in the record
   ! awaits_login || return 1
   persisted_of

@@ -30,7 +30,12 @@ status() {
         elif ! over; then
           persisted=failed note=${note:-'not fully written to disk: confirm again, or revert'}
         fi ;;
-      *) if awaits_login && timer_lives; then deadline_of && left=$((deadline - up)); fi ;;
+      *)
+        if is_retried && timer_lives; then
+          seconds_to_retry
+        elif awaits_login && timer_lives; then
+          deadline_of && left=$((deadline - up))
+        fi ;;
     esac
     ! at_whole || note='the boot configuration is being written, which may take minutes'
     say "record $ID $state rebooted $rebooted left $left persisted $persisted note${note:+ $note}"

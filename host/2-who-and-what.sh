@@ -23,7 +23,11 @@ in_words() {
       record:*)
         say "Change $name is $(state_in_words "$now")."
         if [ "$has_rebooted" = yes ]; then say '  The host has rebooted since it began.'; fi
-        if [ "$seconds" != - ]; then say "  Its timer expires in $seconds s."; fi
+        case $now:$seconds in
+          *:-) ;;
+          failed:*) say "  The host tries again in $seconds s. \`confirm $name\` stops that." ;;
+          *) say "  Its timer expires in $seconds s." ;;
+        esac
         case $written in
           yes) say '  It is written to disk.' ;;
           failed) say '  It is only partly written to disk.' ;;

@@ -36,6 +36,7 @@ case $verb:$# in
 esac
 # A shell reads its script as it goes, and reading the rest takes longer than these subcommands do. So they end here, and nothing above
 # may use what is defined below.
+case $verb in expire | watch | revert | trial-boot) use_local_programs ;; esac
 case $verb in
   status) if [ -t 1 ]; then status | in_words; else status; fi; exit ;;
   holder) print_holder; exit ;;

@@ -244,7 +244,9 @@ forget_guests() {
 }
 # Rolls back from state $1 (the record is `reverting`) to `reverted` or `failed`. Only a fully applied change uses its own rollback lines.
 take_back() {
+  local turn
   level=1 problem='' on_disk='' bare='' stay='' lost='' theirs='' present='' complaints='' first_note=''
+  outdate_later_retries
   [ ! -e "$R/first-note" ] || mv -f "$R/first-note" "$R/note" 2>/dev/null # drops what a failed attempt has noted
   [ ! -s "$R/note" ] || first_note=$(cat "$R/note")
   [ "$1" = armed ] || time_rollback
@@ -291,6 +293,7 @@ take_back() {
   if [ -n "$problem" ]; then
     { printf %s "$first_note" >"$R/first-note"; } 2>/dev/null
     if is_guarded; then add_note "$problem"; else note "$problem"; fi
+    plan_retry # first, because a timer without systemd ends as soon as it finds nothing to wait for
     become reverting failed
   else
     lost=$lost$(missing "$stay" "$present")
@@ -299,13 +302,17 @@ take_back() {
     { empty "$R/level.$level"; } 2>/dev/null
     become reverting reverted
     beside_down
+    stop_retries
   fi
-  get "$R/timer" 2>/dev/null && stop_timer "$got"
   await_login
   tend_boot_unit
   to_disk
   # The files are still the old ones. After `revert` the operator decides, who has just reached the host.
-  if [ -n "$problem" ] && [ -e "$R/reboots" ] && [ "$rebooted" = no ] && [ "$verb" != revert ]; then reboot; fi
+  if [ -n "$problem" ] && [ -e "$R/reboots" ] && [ "$rebooted" = no ] && [ "$verb" != revert ]; then
+    turn=$(readlink "$R/retry") || turn=0
+    ask_for_reboot "${turn%%:*}" >/dev/null 2>&1
+  fi
+  [ -z "$problem" ] || problem=$problem$retry_note
   [ -z "$problem" ]
 }
 

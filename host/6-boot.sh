@@ -14,6 +14,7 @@ boot_duties() {
     case $state in
       confirmed) if [ -e "$R/repeats" ]; then say "repeat $ID"; elif over; then say "written $ID"; fi ;;
       switching | switched | reverting) ! writes_early || say "revert $ID" ;;
+      failed) if is_retried && { writes_early || [ ! -e "$R/persisted.no" ]; }; then say "revert $ID"; fi ;;
     esac
   done | awk '
     { duty[NR] = $0; run[NR] = $2; sub(/-p[0-9]+(-r[0-9]+)?$/, "", run[NR]) }
@@ -25,7 +26,7 @@ is_own_systemd() { has_systemd && is_own_network; } # and not that of the enclos
 tend_boot_unit() {
   ! is_guarded || tend_restore || return
   list "$S/records/*/repeats"
-  { lasts || [ -n "$paths" ]; } && is_own_systemd || return 0
+  { lasts || [ -n "$paths" ] || is_retried || [ -e "$UNITS/$BOOT_UNIT" ]; } && is_own_systemd || return 0
   if [ -z "$(boot_duties)" ]; then drop_unit "$BOOT_UNIT" multi-user; return; fi
   printf '%s\n' '[Unit]' 'Description=Steps of a change by Pointsman that is under way' \
     'Wants=network-online.target' 'After=network-online.target' "RequiresMountsFor=$S" \
@@ -36,7 +37,7 @@ install_unit() { # NAME TARGET, with the text on standard input
   wanted=$UNITS/$2.target.wants unit=$(cat)
   [ ! -h "$wanted/$1" ] || [ "$unit" != "$(cat "$UNITS/$1")" ] || return 0
   (umask 022 && mkdir -p "$wanted" && say "$unit" >"$UNITS/$1") &&
-    ln -sf "../$1" "$wanted/$1" && { sync "$UNITS/$1" "$wanted" "$UNITS" "${UNITS%/*}" 2>/dev/null || sync; }
+    ln -sf "../$1" "$wanted/$1" && write_out "$UNITS/$1" "$wanted" "$UNITS" "${UNITS%/*}"
 }
 drop_unit() { # NAME TARGET
   [ -e "$UNITS/$1" ] || return 0

@@ -134,7 +134,7 @@ kube_snapshot() {
     *) mv -f "$saved" "$kept" ;;
   esac || { rm -f "$kept"; fail "cannot move the snapshot $saved to $ETCD_SNAPSHOTS"; }
   is_whole_snapshot "$kept" || { rm -f "$kept"; fail 'the snapshot does not match its checksum'; }
-  sync "$kept" 2>/dev/null || sync
+  write_out "$kept"
   say "saved $kept"
 }
 has_room_for_snapshot() { # the data directory of etcd

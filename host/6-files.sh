@@ -12,7 +12,7 @@ beside_up() { # [MODE|private]
     if [ "$was" != - ]; then link_old && cp -p "$target" "$R/old-$item"; fi &&
       if [ "$kind" = file ]; then
         if [ "$was" != - ]; then cp -p "$target" "$new"; else create_file "${1:-}"; fi &&
-        case ${1:-} in '' | private) ;; *) chmod -- "$1" "$new" ;; esac && cat "$text" >"$new" && { sync "$new" "${target%/*}" 2>/dev/null || sync; }
+        case ${1:-} in '' | private) ;; *) chmod -- "$1" "$new" ;; esac && cat "$text" >"$new" && write_out "$new" "${target%/*}"
       fi
   } 2>&1) && { [ "$kind" = file-delete ] || same_text "$text" "$new"; } || { trouble="\`$target\` cannot be prepared: $trouble"; return 1; }
 }
@@ -89,7 +89,7 @@ put() {
     guarded) each_command confirm run_command; return ;;
     check) check_files "$target"; return ;;
   esac
-  sync "${target%/*}" 2>/dev/null || sync
+  write_out "${target%/*}"
 }
 boot_new() {
   [ "$(readlink -f "$PROFILE")" = "$target" ] || nix-env -p "$PROFILE" --set "$target" || return
@@ -108,7 +108,7 @@ has_room() {
   for place in "${PROFILE%/*}" /boot /boot/efi /efi; do
     [ -d "$place/." ] || continue
     probe=$place/.pointsman-$ID
-    trouble=$({ cp "$R/program" "$probe" && sync "$probe"; } 2>&1) && same_text "$R/program" "$probe" && rm -f "$probe" && continue
+    trouble=$({ cp "$R/program" "$probe" && sync -d "$probe"; } 2>&1) && same_text "$R/program" "$probe" && rm -f "$probe" && continue
     rm -f "$probe" 2>/dev/null
     trouble="\`$place\` holds the boot configuration, but cannot be written: no space, or read-only"
     return 1
@@ -171,13 +171,13 @@ old_back() {
     trouble=$(rm -f "$target" 2>&1) || return
   else
     if [ -n "$commented" ]; then
-      trouble=$({ rm -f "$old" && cp -p "$R/old-$item" "$old" && old_with_comments >"$old" && { sync "$old" 2>/dev/null || sync; }; } 2>&1) ||
+      trouble=$({ rm -f "$old" && cp -p "$R/old-$item" "$old" && old_with_comments >"$old" && write_out "$old"; } 2>&1) ||
         { rm -f "$old"; return 1; }
     fi
-    [ -e "$old" ] || trouble=$({ cp -p "$R/old-$item" "$old" && { sync "$old" 2>/dev/null || sync; }; } 2>&1) || return
+    [ -e "$old" ] || trouble=$({ cp -p "$R/old-$item" "$old" && write_out "$old"; } 2>&1) || return
     trouble=$(mv -f "$old" "$target" 2>&1) || return
   fi
-  sync "${target%/*}" 2>/dev/null || sync
+  write_out "${target%/*}"
 }
 # Whether a file has its old text or the one that was written, but for comments. Sets s, and commented if the old text must get some.
 unedited() {

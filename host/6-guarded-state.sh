@@ -37,7 +37,7 @@ save_state() { # before|after
   trouble='the firewall cannot be read'
   rules=$(firewall) || return
   trouble="the state directory \`$S\` cannot be written: no space, or read-only"
-  store "metrics-$1" "$(address_metrics)" || return
+  store "names-$1" "$(numbered_links)" && store "metrics-$1" "$(address_metrics)" || return
   store "firewall-$1" "$rules" && store "sysctls-$1" "$(sysctls)" && store "leases-$1" "$(leased_links)"
 }
 keep_guarded() { rm -f "$R/guests" "$R/held"; adopt_links && save_view after && save_state after; }

@@ -45,6 +45,10 @@ may_write() {
     trouble="\`$target\` $trouble"
     return 1
   done
+  if is_remote "$(mount_of "$target" | cut -d ' ' -f 1)"; then
+    trouble="\`$target\` is on a file server, which a rollback may not reach: change it by hand"
+    return 1
+  fi
   [ ! -h "$target" ] || { trouble="\`$target\` is a symbolic link to \`$real\`: change that file, or the settings that generate it"; return 1; }
 }
 # The subcommand: would `arm` accept a guarded change of the paths on standard input?
@@ -74,7 +78,7 @@ make_directory() { [ -d "$1/" ] || { make_directory "${1%/*}" && say "$1" >>"$R/
 write_file() {
   unchanged && empty "$R/written-$item" && to_disk || return
   trouble=$(if [ "$kind" = file ]; then mv -f "$new" "$target"; else rm -f "$target"; fi 2>&1) || return
-  sync "${target%/*}" 2>/dev/null || sync
+  write_out "${target%/*}"
 }
 # Tools such as ufw rewrite the files that they activate, so edits by others are counted from the end of the activation.
 note_written() { sum_of "$target" && say "$s" >"$R/written-$item"; }
@@ -229,6 +233,7 @@ undo() {
   choose_goal
   tend_boot_unit 2>/dev/null
   each_file try_restore_file
+  names_back
   each_command undo undo_tool
   each_file restore_finally
   [ ! -e "$R/kept-others" ] || [ "$rebooted" = yes ] || (umask 022 && keep_others)
@@ -255,7 +260,15 @@ undo_one() {
 }
 finish_undo() {
   leave_to_next_boot
+  # The timer's attempts may go on for days, on several servers at once. They restart the node only when nothing else is wrong.
+  if [ "$verb" = expire ] && [ -h "$R/retry" ]; then
+    settings_back
+    [ -z "$problem$complaints" ] || return 0
+  fi
   each_command undo undo_node
+  settings_back
+}
+settings_back() {
   [ "$goal" = booted ] || sysctls_back || complain "$trouble"
   firewall_back || complain "$trouble"
 }

@@ -104,6 +104,6 @@ turn_on_kube_vips() {
       mv "$folder/$TURNED_OFF$manifest" "$folder/$manifest" || exit
     fi
   done || return
-  sync "$folder" 2>/dev/null || sync
+  write_out "$folder"
   rm -f "$R/kube-vip-off" 2>/dev/null || :
 }

@@ -33,7 +33,7 @@ own_api() { kubectl --kubeconfig "$KUBE/admin.conf" --server "https://127.0.0.1:
 # Replaces file $1 by the output of the rest, which reads it. The kubelet runs each file among the manifests, unless it starts with a dot.
 filter_file() {
   whole=$(readlink -f "$1") && draft=${whole%/*}/.${whole##*/}.pointsman && shift || return
-  cp -p "$whole" "$draft" && "$@" <"$whole" >"$draft" && sync "$draft" && mv -f "$draft" "$whole" && sync "${whole%/*}" || { rm -f "$draft"; return 1; }
+  cp -p "$whole" "$draft" && "$@" <"$whole" >"$draft" && sync -d "$draft" && mv -f "$draft" "$whole" && sync -d "${whole%/*}" || { rm -f "$draft"; return 1; }
 }
 
 # kubeadm-snapshot: saves etcd's data. Only etcd's image has etcdctl, and it can write only to the data directory.

@@ -88,7 +88,7 @@ start_seconds() {
   if [ "$state" = reverting ]; then say $(($1 < 90 ? 180 : 2 * $1)); else say "$1"; fi
 }
 # From here on the unit may run with part of the change, if only because it crashes and restarts.
-unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && { sync "$R" 2>/dev/null || sync; }; }; }
+unsettle() { [ "$state" = reverting ] || { empty "$R/unsettled" && write_out "$R"; }; }
 
 # node-settings UNIT [[vxlan|host-gw] NODE-IP[,NODE-IP] [TLS-SAN...]]: writes our only drop-in, or removes it if there are no values. `node-ip` is omitted if it is
 # set elsewhere, because it would be appended to a flag. It is also omitted if it could hide an IPv6 address that k3s detected; then only
@@ -100,7 +100,7 @@ node_settings() {
   # The rollback timer of a record runs the program that armed it, and an earlier one knows only its own name for the file.
   [ ! -f "$R/program" ] || grep -q -F "${settings##*/}" "$R/program" || { named=$settings && settings=$older && older=$named; }
   if [ $# = 0 ]; then
-    rm -f "$settings" "$older" && { [ ! -d "$config.d" ] || sync "$config.d" 2>/dev/null || sync; }
+    rm -f "$settings" "$older" && { [ ! -d "$config.d" ] || write_out "$config.d"; }
     return
   fi
   own=$(node_ips)
@@ -113,8 +113,8 @@ node_settings() {
     case $1 in *:*) ;; *) [ -n "$own$(ip -6 route show default 2>/dev/null)" ] || say "node-ip: $1" ;; esac
     shift
     [ $# = 0 ] || { say 'tls-san+:' && printf '  - %s\n' "$@" | sed 's/[^ ]*:.*/"&"/'; }
-  } >"$settings.new" && { sync "$settings.new" 2>/dev/null || sync; } && mv -f "$settings.new" "$settings" && rm -f "$older" &&
-    { sync "$config.d" 2>/dev/null || sync; }
+  } >"$settings.new" && write_out "$settings.new" && mv -f "$settings.new" "$settings" && rm -f "$older" &&
+    write_out "$config.d"
 }
 # node-files new|old: the files of the record that the unit reads at its start.
 node_files() {

@@ -18,6 +18,7 @@ init_system() {
   elif is_openwrt && [ -d /etc/rc.d ]; then say procd; fi
 }
 can_restore_at_boot() {
+  local place mount
   trouble='an unconfirmed change could not be undone at boot'
   case $(init_system) in
     none) set -- ;;
@@ -26,9 +27,10 @@ can_restore_at_boot() {
     *) trouble="$trouble: that needs systemd or OpenWrt"; return 1 ;;
   esac
   for place; do
-    case $(mount_of "$place") in
-      tmpfs* | ramfs* | nfs* | cifs* | ceph* | *' ro '*) trouble="$trouble: \`$place\` is not on a writable local disk"; return 1 ;;
-    esac
+    mount=$(mount_of "$place")
+    case $mount in tmpfs* | ramfs* | *' ro '*) ;; *) is_remote "${mount%% *}" || continue ;; esac
+    trouble="$trouble: \`$place\` is not on a writable local disk"
+    return 1
   done
   trouble=''
 }
@@ -50,7 +52,8 @@ tend_restore() {
     procd:) rm -f "$INIT_SCRIPT" ;;
     procd:*)
       grep -qsF "$R/" "$INIT_SCRIPT" ||
-        { say "#!/bin/sh${NL}POINTSMAN_STATE=$S exec /bin/sh $R/program restore" >"$INIT_SCRIPT" && chmod 755 "$INIT_SCRIPT" && sync; } ;;
+        { say "#!/bin/sh${NL}POINTSMAN_STATE=$S exec /bin/sh $R/program restore" >"$INIT_SCRIPT" && chmod 755 "$INIT_SCRIPT" &&
+          write_out "$INIT_SCRIPT" "${INIT_SCRIPT%/*}"; } ;;
   esac
 }
 restore_unit() {

@@ -11,28 +11,39 @@
 TRIAL_UNIT=pointsman-trial-boot.service
 
 # The subcommand. Each action may be repeated, and ends by printing the state.
-trial_boot() { # save | start SECONDS | confirm | revert | expire SECONDS
+trial_boot() { # save | start SECONDS | confirm | revert | expire SECONDS | attempt PAUSE
   case $1:${2:--} in
     save:- | confirm:- | revert:-) ;;
-    start:*[!0-9]* | expire:*[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;;
-    start:*) ;;
-    expire:*) sleep "$2" ;;
+    start:*[!0-9]* | expire:*[!0-9]* | attempt:*[!0-9]*) usage "expected seconds, found \`${2:-}\`" ;;
+    start:* | attempt:*) ;;
+    expire:*) sleep "$2" && expire_trial && return ;;
     *) usage "expected save, start SECONDS, confirm or revert, found \`$*\`" ;;
   esac
   open_trial "$1"
   case $1:$state:$rebooted in
     save:armed:*) save_initramfs || refuse "\`$S\` or /boot has no space for a copy of the initramfs" ;;
     start:armed:*) start_trial "$2" ;;
-    start:switched:no) reboot_now ;;
+    start:switched:no) reboot_now 0 ;;
     confirm:switched:no) refuse 'the host has not booted from the new files yet' ;;
     confirm:switched:yes) keep_trial ;;
     revert:switched:no) call_off_trial ;;
-    revert:switched:yes | expire:switched:yes | revert:reverting:* | expire:reverting:*) boot_old_files ;;
-    revert:reverted:no) reboot_now ;;
+    revert:switched:yes | attempt:switched:yes | revert:reverting:* | attempt:reverting:*) boot_old_files "${2:-0}" ;;
+    attempt:failed:*) if [ -e "$R/outdated" ]; then exit 0; else boot_old_files "$2"; fi ;;
+    revert:reverted:no | attempt:reverted:no) reboot_now "${2:-0}" ;;
   esac
+  if [ "$1:$state" = attempt:failed ]; then fail "$(cat "$R/note")"; fi
   say "trial-boot $state rebooted $rebooted"
   if [ "$state" = failed ]; then say "note $(cat "$R/note")"; fi
   if [ "$1:$state:$rebooted" = start:switched:yes ]; then print_boot_differences; fi
+}
+# The timer goes on until the host has its old files and is shutting down, or the trial is given up. Each attempt is a process of its own,
+# so that the lock is free in between.
+expire_trial() {
+  local seconds=2
+  until /bin/sh "$0" trial-boot "$ID" attempt "$seconds"; do
+    sleep "$seconds"
+    seconds=$(next_pause "$seconds")
+  done
 }
 open_trial() { # ACTION; sets R, state and rebooted
   R=$S/trial-boot
@@ -61,7 +72,9 @@ save_initramfs() {
     [ -f "/boot/$image" ] || continue
     cp -p "/boot/$image" "$R/copying/" && has_room_for "/boot/$image" || return
   done
-  sync && mv "$R/copying" "$R/initramfs"
+  list "$R/copying/*"
+  # shellcheck disable=SC2086 # the paths have no spaces
+  write_out $paths "$R/copying" && mv "$R/copying" "$R/initramfs" && write_out "$R"
 }
 # An image is restored beside the new one, and then renamed.
 has_room_for() { [ "$(df -Pk /boot | awk 'NR == 2 { print $4 }')" -gt "$(du -k "$1" | cut -f 1)" ]; }
@@ -71,7 +84,8 @@ restore_initramfs() {
     if [ ! -f "/boot/$image" ] || same_text "$R/initramfs/$image" "/boot/$image"; then continue; fi
     has_changed=yes
     # /boot may have no room for a second image. A torn one would not boot at all, so the new one then stays.
-    if ! { cp -p "$R/initramfs/$image" /boot/.pointsman-new && sync && mv -f /boot/.pointsman-new "/boot/$image"; }; then
+    if ! { cp -p "$R/initramfs/$image" /boot/.pointsman-new && write_out /boot/.pointsman-new &&
+      mv -f /boot/.pointsman-new "/boot/$image" && write_out /boot; }; then
       rm -f /boot/.pointsman-new
       complain "\`/boot/$image\` was not restored"
     fi
@@ -89,7 +103,7 @@ start_trial() { # SECONDS
     drop_unit "$TRIAL_UNIT" sysinit
     refuse "the timer for the boot cannot be written to \`$S\` and \`$UNITS\`"
   fi
-  (reboot_now) && return
+  (reboot_now 0) && return
   call_off_trial
   exit 3
 }
@@ -97,13 +111,13 @@ start_trial() { # SECONDS
 trial_unit() { # SECONDS
   printf '%s\n' '[Unit]' 'Description=Boot from the old network files unless Pointsman confirms this boot' \
     DefaultDependencies=no IgnoreOnIsolate=yes After=systemd-remount-fs.service "RequiresMountsFor=$S" \
-    '[Service]' Restart=on-failure RestartPreventExitStatus=4 OOMScoreAdjust=-1000 "Environment=POINTSMAN_STATE=$S" \
+    '[Service]' Restart=on-failure OOMScoreAdjust=-1000 "Environment=POINTSMAN_STATE=$S" \
     "ExecStart=/bin/sh $R/program trial-boot $ID expire $1"
 }
-reboot_now() {
+reboot_now() { # PAUSE, as for `ask_for_reboot`
   if is_going_down; then return 0; fi
-  sync
-  if trouble=$(systemctl --no-block reboot 2>&1) || is_stopping; then store asked "$boot" || :; else
+  to_disk
+  if trouble=$(ask_for_reboot "$1" 2>&1) || is_stopping; then store asked "$boot" || :; else
     refuse "the host does not reboot: $trouble"
   fi
 }
@@ -123,10 +137,12 @@ call_off_trial() {
 # A rollback that reaches the host needs no second boot.
 end_trial_boot() {
   local R="$S/trial-boot" state
-  if [ -e "$R/state.switched" ] && [ "$(cat "$R/run")" = "${ID%-p[0-9]*}" ] && ! is_going_down; then keep_trial; fi
+  [ -e "$R/run" ] && [ "$(cat "$R/run")" = "${ID%-p[0-9]*}" ] || return 0
+  if [ -e "$R/state.switched" ] && ! is_going_down; then keep_trial; fi
+  if [ -e "$R/state.failed" ]; then empty "$R/outdated" 2>/dev/null; fi
 }
 
-boot_old_files() {
+boot_old_files() { # PAUSE
   complaints=''
   become "$state" reverting
   to_disk
@@ -139,7 +155,7 @@ boot_old_files() {
     store boot "$boot" && rebooted=no && become reverting reverted
   fi
   drop_unit "$TRIAL_UNIT" sysinit
-  if [ "$state" = reverted ]; then reboot_now; fi
+  if [ "$state" = reverted ]; then reboot_now "$1"; fi
 }
 # Adds to complaints. The records stay confirmed, so that the controller rolls the whole run back.
 restore_run_files() {

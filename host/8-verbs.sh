@@ -41,6 +41,11 @@ switch() {
 confirm() {
   lock "$R"
   open_record
+  if is_retried && [ -z "$by" ]; then # whoever repairs the host at its console must not be disturbed
+    stop_retries
+    tend_boot_unit
+    refuse "record $ID is failed, and its rollback is no longer tried again: run \`revert $ID\` or \`unlock\` once the host is repaired"
+  fi
   if [ "$state" != confirmed ]; then
     [ "$state:$rebooted" = switched:no ] || refuse "record $ID is $state$([ "$rebooted" = no ] || say ': the host has rebooted')"
     now
@@ -88,7 +93,7 @@ lock_by_force() {
     try_lock && { heard && return; }
     [ $? = 1 ] || { unwritable=1; return; }
     state_of
-    case $verb:$state in expire:confirmed | expire:reverted | expire:failed) exit 0 ;; esac
+    case $verb:$state in expire:confirmed | expire:reverted) exit 0 ;; expire:failed) is_retried || exit 0 ;; esac
     case $work:$state in switch:switching) patience=0 ;; revert:* | expire:* | *:reverting) patience=60 ;; *) patience=5 ;; esac
     [ "$patience" != 60 ] || [ ! -e "$R/node" ] || patience=320 # it may wait for the start of a node
     [ "$patience" -lt 60 ] || ! is_guarded || patience=$((patience + 2 * $(time_limit)))
@@ -103,6 +108,7 @@ lock_by_force() {
 }
 # Called by the rollback timer. An earlier `confirm` has already changed the state, and an extended deadline has its own timer.
 expire() {
+  wait_for_turn
   state_of || exit 0
   settle_boot
   now
@@ -112,12 +118,15 @@ expire() {
   lock_by_force
   open_record
   [ "$up" -ge "$deadline" ] || exit 0
+  if is_retried && seconds_to_retry && [ "$left" -gt 0 ]; then fail 'another attempt has just failed'; fi
   while :; do
     from=$state
-    case $from in armed | switching | switched | reverting) ;; *) apply_again; exit 0 ;; esac
+    case $from in armed | switching | switched | reverting) ;; *) is_retried || { apply_again; exit 0; } ;; esac
     [ "$from" = reverting ] || become "$from" reverting || { state_of; continue; }
-    if [ ! -s "$R/note" ] || { [ "$from" != reverting ] && ! is_guarded; }; then note 'the rollback timer expired'; fi
-    take_back "$from" || fail "$problem"
+    if [ ! -s "$R/note" ] || { [ "$from" != reverting ] && [ "$from" != failed ] && ! is_guarded; }; then note 'the rollback timer expired'; fi
+    take_back "$from" && continue
+    if [ -n "$unwritable" ]; then retry_unwritten; fi
+    fail "$problem"
   done
 }
 watch() {
@@ -127,7 +136,7 @@ watch() {
   ln -s "$$:$start" "${0%/*}/loop" 2>/dev/null || [ "$(readlink "${0%/*}/loop")" = "$$:$start" ] || exit 4
   while :; do
     if ! state_of && [ ! -d "$S/arming.$ID" ]; then state_of || exit 0; fi
-    case $state in '' | armed | switching | switched | reverting) ;; *) awaits_login || exit 0 ;; esac
+    case $state in '' | armed | switching | switched | reverting) ;; *) awaits_login || is_retried || exit 0 ;; esac
     if [ -n "$state" ]; then
       now
       deadline_of

@@ -179,7 +179,22 @@ ip link set tap101i0 master br7`;
     await host.sh("ip link add br7 type bridge");
     await applied(host, guarded("ip link del br7", "echo sorry; false"));
     expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 4 });
-    expect(await must(host, "status")).toMatch(/run-p1 failed .*br7.*sorry/);
+    await until(async () => /run-p1 failed .*br7.*sorry/.test(await must(host, "status")));
+  });
+
+  it("gives renamed interfaces their old names before its undo, also if they have swapped", async ({
+    host,
+  }) => {
+    await host.sh(
+      "for n in 7 8; do ip link add br$n up type bridge; ip addr add 10.$n.0.1/24 dev br$n; done",
+    );
+    const before = await host.dump();
+    const rename = (from: string, to: string): string =>
+      `ip link set ${from} down; ip link set ${from} name ${to}`;
+    const activate = [rename("br7", "lan0"), rename("br8", "br7"), "ip addr flush dev lan0"].join("; ");
+    await applied(host, guarded(activate, "ip link show br8 && ! ip link show lan0"));
+    await must(host, "revert run-p1");
+    expect(await host.dump()).toEqual(before);
   });
 
   it("runs its commands in order, and after confirmation reverts only its own differences", async ({

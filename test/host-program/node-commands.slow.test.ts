@@ -1,6 +1,6 @@
-import { existsSync, writeFileSync } from "node:fs";
+import { existsSync, rmSync, writeFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import { StandInHost } from "./stand-in-host.js";
+import { STATE, StandInHost } from "./stand-in-host.js";
 
 const HAND_OVER = "etcd-hand-over k3s 10.10.0.3";
 const RESTART = "node-restart k3s";
@@ -164,6 +164,48 @@ describe("A restart at another MTU", () => {
 
   it("is not armed without the final MTU", () => {
     expect(new StandInHost().arm({ revert: [`${RESTART} e0 1500`] })).toContain("is not a node command");
+  });
+});
+
+describe("The timer of a trial boot", () => {
+  /** A host that has booted from its new files, and whose `systemctl` runs this for a reboot. */
+  function expire(reboot: string): StandInHost {
+    const host = new StandInHost();
+    for (const [name, text] of Object.entries({ run: "run", boot: "first", "state.switched": "" }))
+      host.write(`${STATE}/trial-boot/${name}`, `${text}\n`);
+    host.boot("second");
+    host.standIn("sleep", 'echo "sleep $1" >>log');
+    host.standIn("systemctl", `case $* in *reboot) echo "$*" >>log; ${reboot} ;; esac`);
+    expect(host.run("trial-boot run expire 30")).toMatch(/^0 /);
+    return host;
+  }
+
+  it("asks for the second boot until it is granted, and in the end ignores shutdown locks", () => {
+    const refused = [2, 4, 8, 16, 32].flatMap((seconds) => ["--no-block reboot", `sleep ${seconds}`]);
+    expect(expire('[ "$2" = --ignore-inhibitors ]').log()).toEqual([
+      ...["sleep 30", ...refused],
+      "--no-block --ignore-inhibitors reboot",
+    ]);
+  });
+
+  it("goes on after a failed attempt, unless a rollback has reached the host since", () => {
+    const host = new StandInHost();
+    host.write(`${STATE}/trial-boot/run`, "run\n");
+    for (const name of ["boot", "note", "state.failed"]) host.write(`${STATE}/trial-boot/${name}`, "");
+    host.standIn("systemctl", 'case $* in *reboot) echo "$*" >>log ;; esac');
+    host.write(`${STATE}/trial-boot/outdated`, "");
+    host.run("trial-boot run expire 0");
+    expect(host.log()).toEqual([]);
+    rmSync(host.at(`${STATE}/trial-boot/outdated`));
+    expect(host.run("trial-boot run expire 0")).toBe("0 trial-boot reverted rebooted no");
+    expect(host.log()).toEqual(["--no-block reboot"]);
+  });
+
+  it("does not repeat a reboot that took place", () => {
+    const host = expire(":");
+    host.boot("third");
+    expect(host.run("trial-boot run expire 30")).toBe("0 trial-boot reverted rebooted yes");
+    expect(host.log()).toEqual(["sleep 30", "--no-block reboot", "sleep 30"]);
   });
 });
 

@@ -110,7 +110,7 @@ describe("The drop-in of a run", () => {
     const folder = join(scratch.path, String(++made));
     writeFiles(join(folder, "k3s/config.yaml.d"), dropIns);
     writeFiles(folder, { program: armedBy });
-    const parts = ["0-start.sh", "6-etcd.sh", "6-node.sh"].map((name) =>
+    const parts = ["0-start.sh", "1-waits.sh", "6-etcd.sh", "6-node.sh"].map((name) =>
       readFileSync(new URL(`../../host/${name}`, import.meta.url), "utf8"),
     );
     const around = `R=${folder} state=reverting n=1; systemctl() { [ "$3" != LoadState ] || echo loaded; }; ip() { :; }; sync() { :; }`;

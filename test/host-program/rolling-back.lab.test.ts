@@ -136,7 +136,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     expect(await host.dump()).toBe(host.before);
   });
 
-  it("reports `failed` and what is missing if a link stays gone, and completes once it is back", async () => {
+  it("reports `failed` and what is missing if a link stays gone, and completes by itself once it is back", async () => {
     const host = await armed(
       {
         forward: [["ip", "link", "del", "dev", "x1"]],
@@ -148,10 +148,9 @@ describe.each(SHELLS_OF_LONG_TESTS)("Under $name, the host program rolls back", 
     const answer = await host.run(["revert", "run-p1"]);
     expect(answer.code).toBe(4);
     expect(whyOf(answer.stdout)).toMatch(/^still missing: 1 x1 up /);
-    expect(await stateOf(host)).toBe("failed");
+    await until(async () => (await stateOf(host)) === "failed");
     await host.sh("ip link add x1 type bridge");
-    expect(await host.run(["revert", "run-p1"])).toMatchObject({ code: 0 });
-    expect(await stateOf(host)).toBe("reverted");
+    await until(async () => (await stateOf(host)) === "reverted");
   });
 
   it.each([0, 1])("around a secondary virtual address, with promote_secondaries %i", async (promotes) => {

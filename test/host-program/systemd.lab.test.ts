@@ -4,6 +4,7 @@ import { type LabFile, labKill, labReboot, labStart } from "#hosts/lab/index.js"
 import { testPlaces } from "../lab-hosts/places.js";
 import { SYSCTL, UFW } from "./activation-cases.js";
 import { tryUndo } from "./activation-trials.js";
+import { guarded } from "./guarded-host.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 import { fillTable, SKIPS_FULL_TABLE } from "./process-table.js";
 import { compareWithUfw, tryUnloadedRules } from "./real-ufw.js";
@@ -152,6 +153,18 @@ describe("The rollback timer of a host with systemd", () => {
     expect(await deb.sh("systemctl is-system-running || :")).toBe("running\n");
     expect(await recordOf(deb, "run-p1")).toMatchObject({ note: "the rollback timer expired" });
     expect(whyOf((await deb.run(["confirm", "run-p1"])).stdout)).toBe("record run-p1 is reverted");
+    await must(deb, "release", "run-p1");
+  });
+
+  it("tries a rollback again that it could not finish", async () => {
+    const undo = "if [ -e /run/tried ]; then rm /run/tried; else touch /run/tried; false; fi";
+    await deb.stage("run-p1", guarded(":", undo));
+    for (const words of ["arm run-p1 600", "switch run-p1", "extend run-p1 1"])
+      await must(deb, ...words.split(" "));
+    await until(async () => (await recordOf(deb, "run-p1"))?.state === "reverted");
+    expect(await deb.sh("ls /run")).not.toContain("tried");
+    await until(async () => (await timersOf(deb)) === "");
+    expect(await deb.sh("ls /etc/systemd/system.control 2>/dev/null || :")).toBe("");
     await must(deb, "release", "run-p1");
   });
 

@@ -68,6 +68,7 @@ power_on() {
   reboot first && uptime 0
   set -- check r-p1 1 && . "$KIT/functions"
   process $$
+  file /proc/mounts
   POINTSMAN_APART=1 state=switching rebooted=no keep='' touched='' before='' n=1
   has ip bridge systemctl sync kill sleep date timeout
   does 'ip *show*' 'kernel "$@"'
@@ -76,7 +77,8 @@ power_on() {
   does 'ip route a[dp]*' 'shown "$@"; shift 3; echo "$*" >>routes'
   does 'ip route del*' 'shown "$@"; shift 3; sed -i "\,^$*\$,d" routes'
   does 'sleep *' 'read -r _up _ </proc/uptime; uptime $((${_up%.*} + 1)); [ "${_up%.*}" -lt 2000 ] || exit 99; eval "${meanwhile:-}"'
-  does 'sync * . ..' 'shown sync the record'
+  does 'sync -d *' 'shift 2; shown sync "$@"'
+  does "sync -d $S/*/state.*" 'shown sync the record'
   does 'kill -9 [0-9]*' 'shown "$@"; rm -rf "/proc/$3"'
   does 'timeout *' 'shift 2; "$@"'
   prints 'ip -batch /dev/null'

@@ -49,9 +49,11 @@ function install(directory: string): void {
   }
   const { text } = readHostProgram();
   // The program takes a PID from the third part of such a path.
-  const confined = text.replace(/^PATH=\$\{PATH.*/m, "").replaceAll("/proc/[0-9]*", ".$&");
+  const confined = text
+    .replace(/^SYSTEM_PATH=.*\nPATH=\$\{PATH.*/m, "SYSTEM_PATH=/usr/bin")
+    .replaceAll("/proc/[0-9]*", ".$&");
   const program = relocate(directory, confined.replace(" /dev/*)", " /sys/*)")); // TMPDIR may be /dev/shm
-  expect(program, "a PATH with this machine's own `ip`").not.toMatch(/^PATH=.*:\/sbin/m);
+  expect(program, "a PATH with this machine's own `ip`").not.toMatch(/^\w*PATH=.*:\/sbin/m);
   writeFileSync(join(directory, "program"), program);
   writeFileSync(join(directory, "functions"), program.slice(0, program.lastIndexOf("\ncase $verb in")));
   writeFileSync(join(directory, "machine.sh"), relocate(directory, read("machine.sh")));

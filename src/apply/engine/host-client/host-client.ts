@@ -24,9 +24,9 @@ mkdir -p "$folder" || { echo why "the directory $folder cannot be created"; exit
 new=$folder/.pointsman-host.$$
 cat > "$new" || { rm -f "$new"; echo why "$new cannot be written"; exit 4; }
 if [ "$(sha256sum < "$new" | cut -d' ' -f1)" != "$wanted" ]; then rm -f "$new"; echo why "the uploaded host program is corrupt, or sha256sum is missing"; exit 4; fi
-sync "$new" 2>/dev/null || sync
+sync -d "$new" 2>/dev/null || sync
 mv "$new" "$folder/pointsman-host" || { rm -f "$new"; echo why "$folder/pointsman-host cannot be installed"; exit 4; }
-sync "$folder" "$folder/.." 2>/dev/null || sync
+sync -d "$folder" "$folder/.." 2>/dev/null || sync
 `;
 
 /** Exit codes of shells that cannot find their script: POSIX specifies 127; dash and busybox used 2 before. */

@@ -123,7 +123,9 @@ function tellHost<T>(
   { host, reply }: { readonly host: HostId; readonly reply: HostReply<T> },
 ): void {
   const isSilent = reply.kind === "unknown" || reply.kind === "unreachable";
-  if ((verb === "confirm" || verb === "revert") && reply.kind === "done") {
+  // After a rollback that failed, only the host knows when it tries again.
+  const isSettled = reply.kind === "done" || (verb === "revert" && reply.kind === "failed");
+  if ((verb === "confirm" || verb === "revert") && isSettled) {
     run.deadlines.set(deadlineKey(record, host), OVER);
   }
   // Services have a record separate from the host's own, with a separate rollback and deadline.

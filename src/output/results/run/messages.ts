@@ -63,8 +63,12 @@ export const say = {
     return first <= 0 ? "automatic rollback is due now" : `automatic rollback in ${first} s`;
   },
   /** A change whose state is unclear had a timer, which the run has waited for. */
-  noTimer: (state: keyof typeof HOST_STATES): string =>
-    state === "unclear" ? "its timer has expired, so it should have rolled back" : "no automatic rollback",
+  noTimer: (state: keyof typeof HOST_STATES): string => {
+    if (state === "failed") return "the host may try again";
+    return state === "unclear"
+      ? "its timer has expired, so it should have rolled back"
+      : "no automatic rollback";
+  },
   /** Without these drop-ins, the next restart of networkd would remove the pod network's routes. */
   dropInsLeft: (hosts: readonly string[]): string =>
     `Note: \`zz-pointsman.conf\` drop-ins remain under \`/run/systemd\` on hosts that run systemd-networkd (${hostList(hosts)}). They make it keep the routes and addresses of other software. A reboot or \`pointsman uninstall\` removes them.`,

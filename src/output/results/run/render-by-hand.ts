@@ -12,7 +12,7 @@ import { type HostStory, tellRecords } from "./run-story.js";
 export interface OpenRecord {
   readonly host: string;
   readonly record: string;
-  /** As reported by the journal or the host. `confirmed` and `failed` have no rollback timer. */
+  /** As reported by the journal or the host. `confirmed` has no rollback timer, and `failed` at most that of its next attempt. */
   readonly state: keyof typeof HOST_STATES;
   /** Seconds until the host rolls back automatically; null if unknown. */
   readonly secondsLeft: number | null;

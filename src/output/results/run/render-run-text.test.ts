@@ -169,7 +169,7 @@ describe("The report of a run", () => {
       entries: [...WHOLE, ...back],
     });
     expect(lines.filter((line) => line.includes("automatic rollback"))).toEqual([
-      "  Phase 1 on n1: not fully rolled back; no automatic rollback",
+      "  Phase 1 on n1: not fully rolled back; the host may try again",
       "  Phase 1 on n2: confirmed; no automatic rollback",
     ]);
     expect(lines.join("\n").match(/(?<=pointsman-host )\w+/g)).toEqual(["status", "revert"]);

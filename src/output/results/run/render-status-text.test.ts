@@ -162,7 +162,7 @@ describe("The status of a run", () => {
     });
     expect(lines).toContain("    Phase 1: confirmed; written to disk");
     expect(lines).toContain("    Phase 1: not fully rolled back; not written to disk; disk full");
-    expect(lines).toContain("  Phase 1 on n2: not fully rolled back; no automatic rollback");
+    expect(lines).toContain("  Phase 1 on n2: not fully rolled back; the host may try again");
   });
 
   it("has nothing open for a finished run, even if its journal ends early", () => {

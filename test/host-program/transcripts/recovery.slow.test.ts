@@ -1,0 +1,3 @@
+import { describeTranscript } from "./run-transcript.js";
+
+describeTranscript("recovery");
