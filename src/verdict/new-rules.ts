@@ -22,6 +22,7 @@ import {
 } from "#plan/differential/index.js";
 import {
   about,
+  keepFilters,
   type NetworkEnds,
   type PlanIntent,
   type RefusedOutcome,
@@ -46,7 +47,7 @@ export function compareUnderNewRules(
     ...uses.filter((use) => !isMutual(use)),
     ...listMutualUses(loaded, intent),
   ]);
-  const packets = withoutDoubts(all);
+  const packets = withoutDoubts({ ...all, losses: [...all.losses, ...compareNewLinks(loaded, intent)] });
   const hasDoubts =
     !all.isComplete ||
     all.losses.some(({ harm }) => harm.kind === "unmodelled" || harm.kind === "no-way-back");
@@ -61,6 +62,14 @@ export function compareUnderNewRules(
     reloaded: loaded.after.snapshot,
     losses: nameClosedPorts(losses, loaded, intent),
   };
+}
+
+/** A link of corosync or Ceph that the change adds has no traffic yet, so the target is compared with itself under the old rules. */
+function compareNewLinks({ before, after }: NetworkEnds, intent: PlanIntent): readonly Loss[] {
+  if (!intent.quorums?.some(({ target }) => target !== undefined)) return [];
+  const ends = { before: { ...after, snapshot: keepFilters(before.snapshot, after.snapshot) }, after };
+  const links = listMutualUses(ends, intent).filter(({ evidence }) => evidence.kind === "quorum");
+  return compareConnections(ends, intent, links).losses;
 }
 
 /** A cluster's port that closes is one loss, whichever nodes, pods and connections show it, and whatever the port carries. */

@@ -85,6 +85,22 @@ describe("The links of a quorum", () => {
     });
   });
 
+  it.each([
+    [5406, "refused"],
+    [5499, "guarded"],
+  ])("that are added under new rules which drop UDP %i are %s", (port, kind) => {
+    const added = stanza("eth1.9", 9, `up iptables -A INPUT -p udp --dport ${port} -j DROP`);
+    const edits = {
+      ...networkFiles(stanza("eth1", 8) + added),
+      "corosync.conf": corosyncConf({ 0: 8, 1: 9 }),
+    };
+    const { outcome, objections } = planSite(ONE_LINK, edits);
+    expect([outcome.kind, objections.some(({ row }) => row === "lost-quorum")]).toEqual([
+      kind,
+      kind === "refused",
+    ]);
+  });
+
   it("cannot move to where existing rules drop them", () => {
     const files = {
       ...ONE_LINK,
