@@ -11,16 +11,17 @@
 # The rollback of a finished run is not repeated. It may cost the login, and only a controller can test that (see 8-login.sh).
 plan_retry() {
   local seconds=10 turn
-  if [ -e "$R/login-by" ] || [ -e "$R/outdated" ]; then
+  if [ -e "$R/login-by" ] || [ -e "$R/recalled" ] || [ -e "$R/outdated" ]; then
     stop_retries
     return
   fi
+  if [ "$verb" = revert ]; then remove "$R/reboots"; fi # whoever has just reached the host decides that
   if turn=$(readlink "$R/retry"); then seconds=$(next_pause "${turn%%:*}"); fi
   now
   ln -sf "$seconds:$((up + seconds)):$boot" "$R/retry" 2>/dev/null || return
   if [ "$verb" != expire ]; then
     # If no new timer starts, the old one makes the first attempt, at its deadline.
-    { { [ -e "$R/program" ] || cp "$0" "$R/program"; } 2>/dev/null && restart_timer "$seconds" "pointsman-${ID}_$$_retry"; } || return
+    renew_program 2>/dev/null && restart_timer "$seconds" "pointsman-${ID}_$$_retry" || return
   fi
   retry_note="; the host tries again in $seconds s"
 }
@@ -39,14 +40,23 @@ retry_unwritten() {
   POINTSMAN_PAUSE=$(next_pause "$seconds") exec /bin/sh "$0" expire "$ID"
 }
 # A record leads back to the state after the earlier phases of its run. Once $R is rolled back, the later ones must not go there.
+# An attempt that is under way ends first.
 outdate_later_retries() {
   local own file
-  list "$S/records/${ID%-p[0-9]*}-p[0-9]*/state.failed"
+  list "$S/records/${ID%-p[0-9]*}-p[0-9]*/retry"
   [ -n "$paths" ] && get "$R/serial" || return 0
   own=$got
   for file in $paths; do
-    if get "${file%/*}/serial" && [ "$got" -gt "$own" ]; then (R=${file%/*} && stop_retries; empty "$R/outdated"); fi
+    if get "${file%/*}/serial" && [ "$got" -gt "$own" ]; then
+      (R=${file%/*} && empty "$R/outdated"; lock_by_force; stop_retries)
+    fi
   done 2>/dev/null
+}
+# systemd would start a waiting attempt again and again if its program were gone.
+end_retries() {
+  is_retried || return 0
+  stop_retries
+  if [ "$got" != loop ]; then systemctl stop "$got.service" 2>/dev/null; fi
 }
 
 # Asks for a reboot after so many seconds of pause. Since systemd 257 a shutdown lock stops root too, and a desktop holds one for good.

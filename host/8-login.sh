@@ -11,13 +11,15 @@ guard_login() {
   rm -f "$R/returned"
   now
   trouble="the state directory \`$S\` cannot be written"
-  if cp "$0" "$R/program.new" && mv -f "$R/program.new" "$R/program" && store login-by "$by" && store login-seconds "$1" &&
+  if renew_program && store login-by "$by" && store login-seconds "$1" &&
     store deadline $((up + $1)) && store login "$boot" && restart_timer "$1" "pointsman-${ID}_$$"; then
     return 0
   fi
   rm -f "$R/login"
   refuse "$trouble"
 }
+# The timer runs the record's copy of the program, which may be gone, or of a release that lacks what it must do now.
+renew_program() { cp "$0" "$R/program.new" && mv -f "$R/program.new" "$R/program"; }
 await_login() {
   awaits_login || return 0
   restart_timer "$(cat "$R/login-seconds")" "pointsman-${ID}_$$_login" || add_note "$trouble"

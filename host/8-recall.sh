@@ -166,7 +166,7 @@ unlock() {
     open_record
     if over; then continue; fi
     turn_on_kube_vips
-    stop_retries
+    end_retries
     become "$state" failed 2>/dev/null
     to_history
     R=$S/history/$ID

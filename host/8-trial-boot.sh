@@ -20,15 +20,16 @@ trial_boot() { # save | start SECONDS | confirm | revert | expire SECONDS | atte
     *) usage "expected save, start SECONDS, confirm or revert, found \`$*\`" ;;
   esac
   open_trial "$1"
+  if [ "$1" = attempt ] && [ -e "$R/outdated" ]; then exit 0; fi
   case $1:$state:$rebooted in
     save:armed:*) save_initramfs || refuse "\`$S\` or /boot has no space for a copy of the initramfs" ;;
     start:armed:*) start_trial "$2" ;;
     start:switched:no) reboot_now 0 ;;
     confirm:switched:no) refuse 'the host has not booted from the new files yet' ;;
     confirm:switched:yes) keep_trial ;;
+    confirm:failed:* | confirm:reverted:no) if [ -z "$by" ]; then empty "$R/outdated"; fi ;; # at the console, this ends the attempts
     revert:switched:no) call_off_trial ;;
-    revert:switched:yes | attempt:switched:yes | revert:reverting:* | attempt:reverting:*) boot_old_files "${2:-0}" ;;
-    attempt:failed:*) if [ -e "$R/outdated" ]; then exit 0; else boot_old_files "$2"; fi ;;
+    revert:switched:yes | attempt:switched:yes | revert:reverting:* | attempt:reverting:* | attempt:failed:*) boot_old_files "${2:-0}" ;;
     revert:reverted:no | attempt:reverted:no) reboot_now "${2:-0}" ;;
   esac
   if [ "$1:$state" = attempt:failed ]; then fail "$(cat "$R/note")"; fi
@@ -40,7 +41,7 @@ trial_boot() { # save | start SECONDS | confirm | revert | expire SECONDS | atte
 # so that the lock is free in between.
 expire_trial() {
   local seconds=2
-  until /bin/sh "$0" trial-boot "$ID" attempt "$seconds"; do
+  until [ ! -e "$0" ] || /bin/sh "$0" trial-boot "$ID" attempt "$seconds"; do
     sleep "$seconds"
     seconds=$(next_pause "$seconds")
   done
@@ -138,8 +139,11 @@ call_off_trial() {
 end_trial_boot() {
   local R="$S/trial-boot" state
   [ -e "$R/run" ] && [ "$(cat "$R/run")" = "${ID%-p[0-9]*}" ] || return 0
-  if [ -e "$R/state.switched" ] && ! is_going_down; then keep_trial; fi
-  if [ -e "$R/state.failed" ]; then empty "$R/outdated" 2>/dev/null; fi
+  if [ ! -e "$R/state.switched" ]; then
+    if [ ! -e "$R/state.armed" ]; then empty "$R/outdated" 2>/dev/null; fi
+  elif ! is_going_down; then
+    keep_trial
+  fi
 }
 
 boot_old_files() { # PAUSE

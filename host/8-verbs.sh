@@ -118,6 +118,7 @@ expire() {
   lock_by_force
   open_record
   [ "$up" -ge "$deadline" ] || exit 0
+  [ ! -e "$R/outdated" ] || exit 0
   if is_retried && seconds_to_retry && [ "$left" -gt 0 ]; then fail 'another attempt has just failed'; fi
   while :; do
     from=$state

@@ -188,12 +188,12 @@ describe("The timer of a trial boot", () => {
     ]);
   });
 
-  it("goes on after a failed attempt, unless a rollback has reached the host since", () => {
+  it("goes on after a failed attempt, unless someone at the console has ended that", () => {
     const host = new StandInHost();
     host.write(`${STATE}/trial-boot/run`, "run\n");
     for (const name of ["boot", "note", "state.failed"]) host.write(`${STATE}/trial-boot/${name}`, "");
     host.standIn("systemctl", 'case $* in *reboot) echo "$*" >>log ;; esac');
-    host.write(`${STATE}/trial-boot/outdated`, "");
+    host.run("trial-boot run confirm");
     host.run("trial-boot run expire 0");
     expect(host.log()).toEqual([]);
     rmSync(host.at(`${STATE}/trial-boot/outdated`));
