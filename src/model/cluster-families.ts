@@ -10,9 +10,10 @@ import {
   parseIpPrefix,
   prefix,
 } from "#model/ip/index.js";
-import { type HostConfiguration, type K3sConfiguration, valuesOfFlag } from "./configuration.js";
+import type { HostConfiguration } from "./configuration.js";
 import type { Cluster, ClusterMember } from "./fleet.js";
 import type { HostId } from "./identifiers.js";
+import { type K3sConfiguration, valuesOfFlag } from "./k3s-configuration.js";
 import { distinctBy } from "./maps.js";
 
 type NetworkKey = "podCidr" | "serviceCidr";

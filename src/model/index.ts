@@ -62,15 +62,10 @@ export {
   type ImplicitDefaultOwner,
   type Ipv6Daemon,
   type Ipv6Switch,
-  type K3sConfiguration,
-  type K3sSetting,
-  k3sLists,
   mergeConfigurations,
   type StatedTunnel,
-  sourceOfFlag,
   statedIpv6,
   statesIpv6,
-  valuesOfFlag,
 } from "./configuration.js";
 export type { ConfigurationTree, FileTexts } from "./configuration-tree.js";
 export { isFromUtf16, overlayTree, treeOf, UTF_16_MARK, withOwnMark } from "./configuration-tree.js";
@@ -283,6 +278,8 @@ export {
   type Source,
 } from "./issue.js";
 export { type IssueEntries, issuesOf } from "./issue-entries.js";
+export type { K3sConfiguration, K3sSetting } from "./k3s-configuration.js";
+export { k3sLists, sourceOfFlag, valuesOfFlag } from "./k3s-configuration.js";
 export type { K3sOpaque, K3sStart, K3sUnread, MissingEnvironment } from "./k3s-start.js";
 export { K3S_DROP_IN, opaqueSetting, unreadConfigFile } from "./k3s-start.js";
 export { networkOf } from "./kernel/address-network.js";

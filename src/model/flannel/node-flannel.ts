@@ -1,12 +1,12 @@
 import { parseIp } from "#model/ip/index.js";
 import { shellQuote } from "#model/text/index.js";
-import { type K3sConfiguration, valuesOfFlag } from "../configuration.js";
 import { DISTRIBUTIONS } from "../distribution.js";
 import { configuredAddresses } from "../family-view.js";
 import type { FlannelBackend, FlannelFlags, FlannelNode, FlannelObjects } from "../flannel-objects.js";
 import type { Cluster } from "../fleet.js";
 import type { Host } from "../host.js";
 import type { HostId } from "../identifiers.js";
+import { type K3sConfiguration, valuesOfFlag } from "../k3s-configuration.js";
 import { hasOtherCni, linksInUse } from "../left-overs.js";
 import { isReservedBy } from "../link-role.js";
 import { groupBy } from "../maps.js";

@@ -1,4 +1,4 @@
-import type { K3sConfiguration } from "../configuration.js";
+import type { K3sConfiguration } from "../k3s-configuration.js";
 
 /** An external database replaces etcd, and a server with `disable-etcd` uses the others' etcd; k3s, pkg/cli/server/server.go. */
 export function runsEtcd(
