@@ -51,7 +51,7 @@ it.each<[string, string[], string, string[]]>([
 it.each([
   ["fstab", "/dev/a / ext4\n#/dev/b /b ext4\n", "\n  # root\n/dev/a / ext4\n", "nothing-to-do"],
   ["fstab", "/dev/a / ext4\n#/dev/b /b ext4\n", "/dev/a / ext4\n/dev/b /b ext4\n", "unknown"],
-  ["exports", "/srv a \\\n b\n", "/srv a \\\n\n b\n", "unknown"],
+  ["exports", "/srv a \\\n b\n", "/srv a \\\n\n b\n", "guarded"],
   ["sudoers", "#includedir /etc/sudoers.d\n", "\n", "unknown"],
 ])("An edit of /etc/%s from %j to %j is %s", (name, old, text, kind) => {
   const { outcome } = planFiles({

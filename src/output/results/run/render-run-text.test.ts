@@ -168,7 +168,7 @@ describe("The report of a run", () => {
       outcome: { kind: "rollback-incomplete", why: "a file was edited", hosts: [N1] },
       entries: [...WHOLE, ...back],
     });
-    expect(lines.filter((line) => line.includes("automatic rollback"))).toEqual([
+    expect(lines.filter((line) => line.startsWith("  Phase 1 on"))).toEqual([
       "  Phase 1 on n1: not fully rolled back; the host may try again",
       "  Phase 1 on n2: confirmed; no automatic rollback",
     ]);
