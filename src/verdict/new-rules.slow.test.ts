@@ -129,11 +129,12 @@ describe("In a fleet of 130 hosts,", () => {
 describe("A router's new rules", () => {
   const nat = (sources: string): string =>
     `flush ruleset\ntable ip nat {\nchain post {\ntype nat hook postrouting priority 100\nip saddr ${sources} oifname eth1 masquerade\n}\n}\n`;
-  function plan(uplink: string, sources: string) {
+  function plan(uplink: string, sources: string, dnsmasq = "") {
     const side = (name: string, rules: string) => ({
       [`${name}/desk/etc/network/interfaces`]: stanza("10.1.0.2", "10.1.0.1"),
-      [`${name}/r/etc/network/interfaces`]: `auto eth0\niface eth0 inet static\n  address 10.1.0.1/24\n${stanza(`${uplink}.2`, `${uplink}.1`).replaceAll("eth0", "eth1")}`,
+      [`${name}/r/etc/network/interfaces`]: `auto eth0\niface eth0 inet static\n  address 10.1.0.1/24\nauto eth2\niface eth2 inet static\n  address 10.1.1.1/24\n${stanza(`${uplink}.2`, `${uplink}.1`).replaceAll("eth0", "eth1")}`,
       [`${name}/r/etc/nftables.conf`]: rules,
+      [`${name}/r/etc/dnsmasq.conf`]: dnsmasq,
     });
     const fleet = `version: 1
 name: home
@@ -142,15 +143,21 @@ hosts:
   r:
     os: debian
     sysctls: { net.ipv4.ip_forward: 1 }
-    configuration: [{ ifupdown: r/etc/network/interfaces }, { netfilter: r/etc/nftables.conf }]
-segments: { lan: { ports: [{ host: desk, link: eth0 }, { host: r, link: eth0 }] }, wan: { ports: [{ host: r, link: eth1 }] } }
+    configuration: [{ ifupdown: r/etc/network/interfaces }, { netfilter: r/etc/nftables.conf }, { dnsmasq: r/etc/dnsmasq.conf }]
+segments: { lan: { ports: [{ host: desk, link: eth0 }, { host: r, link: eth0 }] }, guests: { ports: [{ host: r, link: eth2 }] }, wan: { ports: [{ host: r, link: eth1 }] } }
 `;
-    const files = { ...side("before", nat("10.1.0.0/24")), ...side("after", nat(sources)) };
+    const files = { ...side("before", nat("10.1.0.0/16")), ...side("after", nat(sources)) };
     return planFiles({ ...files, "pointsman.yaml": fleet }, "live");
   }
 
   it("are refused if a host's private address then reaches the provider", () => {
     expect(listWaivable(plan("81.2.69", "10.2.0.0/24"))).toEqual(["lost-internet:r"]);
+  });
+
+  it("are refused for a subnet without a host of the fleet only if it has DHCP clients", () => {
+    const range = "dhcp-range=10.1.1.100,10.1.1.200\n";
+    expect(listWaivable(plan("81.2.69", "10.1.0.0/24", range))).toEqual(["lost-internet:r"]);
+    expect(listWaivable(plan("81.2.69", "10.1.0.0/24"))).toEqual([]);
   });
 
   it("have a plan if they still translate it", () => {

@@ -7,7 +7,7 @@ import {
   withCopiedRules,
 } from "#edit/firewall/index.js";
 import { roleOf } from "#model/index.js";
-import { familyOf } from "#model/ip/index.js";
+import { familyOf, formatPrefix } from "#model/ip/index.js";
 import { clusterPortsOn, nameOfClosedPort } from "#model/nodes/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import {
@@ -15,6 +15,7 @@ import {
   comparePackets,
   explainHarm,
   isCertainLoss,
+  isInClass,
   isInternet,
   type PacketComparison,
   refuseMutual,
@@ -118,22 +119,32 @@ export function refuseLostLogins(change: SearchedChange): RefusedOutcome | null 
   return refuseMutual("login", { losses, reloaded: restarted.after.snapshot });
 }
 
-/** The proof refuses a route that costs a host the internet, and this does the same for new rules. It names the hosts whose rules change. */
-export function refuseLostInternet({ underNewRules, ...change }: SearchedChange): RefusedOutcome | null {
-  const lost = (underNewRules?.losses ?? []).filter(
+/**
+ * Refuses a change that certainly costs a host the internet, or a subnet in which a DHCP server has clients. The proof knows only the
+ * hosts, and only under the present rules. The names are those of the hosts that change.
+ */
+export function refuseLostInternet(change: SearchedChange): RefusedOutcome | null {
+  const { underNewRules, packets, uses } = change;
+  const clients = uses.flatMap((use) => (use.kind === "lease" && use.role === "server" ? use.peer : []));
+  const isNeeded = ({ from }: Loss): boolean =>
+    from === null
+      ? underNewRules !== null
+      : from.kind === "others" && clients.some((ip) => isInClass(from, ip));
+  const lost = (underNewRules ?? packets).losses.filter(
     (loss) =>
-      (loss.use ?? loss.from ?? loss.ports ?? loss.allowedBy) === null &&
+      (loss.use ?? loss.ports ?? loss.allowedBy) === null &&
       isCertainLoss(loss) &&
-      isInternet(loss.to, loss),
+      isInternet(loss.to, loss) &&
+      isNeeded(loss),
   );
   const [first] = lost;
   if (first === undefined) return null;
   const { before, after } = withCopiedRules(change);
   const ruled = findRuleDifferences(before, after).map(({ host }) => host);
-  const hosts = [...new Set(lost.flatMap((loss) => loss.hosts))];
-  const why = `The new firewall rules cut ${fewQuoted(hosts)} off from the internet: ${explainHarm(first.harm)}.`;
-  return about(
-    hosts.flatMap((host) => (ruled.includes(host) ? host : ruled)),
-    refused(why),
+  const victims = lost.flatMap<string>(({ from, hosts }) => from?.networks.map(formatPrefix) ?? hosts);
+  const why = `The change cuts ${fewQuoted([...new Set(victims)])} off from the internet: ${explainHarm(first.harm)}.`;
+  const names = lost.flatMap(({ from, hosts }) =>
+    hosts.flatMap((host) => (from !== null || ruled.includes(host) ? host : ruled)),
   );
+  return about(names, refused(why));
 }

@@ -319,6 +319,7 @@ describe("an edit of dnsmasq alone", () => {
       `${SAME}dhcp-option=option:router,10.0.0.20\n`,
       `${SAME}dhcp-option=3,10.0.0.5\n`,
     ],
+    ["dhcp-router:10.0.0.140", `${SAME}dhcp-option=3,10.0.0.140\n`, `${SAME}dhcp-option=3,10.0.0.9\n`],
     ["dns-record:nas.lan", dnsmasq(records("21", "20")), dnsmasq(records("5", "20"))],
   ])("stops as `%s`, but its twin does not", async (name, harmful, harmless) => {
     expect(await planFor(harmful)).toEqual({ code: 3, text: expect.stringContaining(`--accept ${name}`) });

@@ -71,6 +71,34 @@ COMMIT
   });
 });
 
+describe("A client of a Service", () => {
+  const connection = { direction: "through", client: "10.87.0.120", server: "10.42.0.2" };
+  const CLUSTER: Files = {
+    "pointsman.yaml": `${SITE["pointsman.yaml"]}clusters: { c: { servers: [apps] } }\n`,
+    "state/hosts/apps/traffic.json": JSON.stringify({
+      connections: [{ ...connection, port: { protocol: "tcp", number: 8443 } }],
+    }),
+    "state/hosts/apps/iptables-nft.txt": `*nat
+:PREROUTING ACCEPT [0:0]
+:KUBE-SERVICES - [0:0]
+:KUBE-SEP-A - [0:0]
+-A PREROUTING -j KUBE-SERVICES
+-A KUBE-SERVICES -d 10.86.0.200/32 -p tcp -m tcp --dport 443 -j KUBE-SEP-A
+-A KUBE-SEP-A -p tcp -m tcp -j DNAT --to-destination 10.42.0.2:8443
+COMMIT
+`,
+  };
+
+  it.each([
+    ["ip daddr 10.86.0.200 tcp dport 443 drop", ["gw-to-10.87.0.120"]],
+    ["ip daddr 10.86.0.201 tcp dport 443 drop", []],
+    ["tcp dport 8443 drop", []],
+  ])("dials its load balancer: a router with `%s` loses %j", (rule, lost) => {
+    const { objections } = planWith({ ...CLUSTER, "new.nft": chain("forward", rule) }, load("gw"));
+    expect(objections.filter(({ leadsTo }) => leadsTo === "refused").map(({ name }) => name)).toEqual(lost);
+  });
+});
+
 describe("A firewall file without a copy", () => {
   const place = { family: "inet", table: "own" };
   const dport = { payload: { protocol: "tcp", field: "dport" } };

@@ -6,6 +6,7 @@
  * Law: a class that works now and is not known to work afterwards is a loss, unless it is private, unused, and only a default route covers it.
  */
 
+export { isInClass } from "./class-extent.js";
 export { findFrameLosses } from "./compare-frames.js";
 export { compareConnections, comparePackets, type PacketComparison } from "./compare-packets.js";
 export {

@@ -94,7 +94,7 @@ function mayForward({ sysctls, unmodelled }: Host): boolean {
   );
 }
 
-/** Whether anything but this line shows a machine at an address. A client may have any address of a DHCP range. */
+/** Whether anything but this line shows a machine at an address. A client may have any address of a DHCP range, but no router or server does. */
 function isKnown(ip: Ip, { told }: AnswerUse, after: Network, uses: readonly Use[]): boolean {
   const isUsed = (use: Use): boolean =>
     use.kind === "flow"
@@ -110,7 +110,7 @@ function isKnown(ip: Ip, { told }: AnswerUse, after: Network, uses: readonly Use
     uses.some(isUsed) ||
     [...after.configurations.values()].some(
       ({ dhcpRanges, dhcpReservations = [], answers = [] }) =>
-        dhcpRanges.some((range) => isInRange(range, ip)) ||
+        (told === "record" && dhcpRanges.some((range) => isInRange(range, ip))) ||
         dhcpReservations.some((each) => each.ip === ip) ||
         (told !== "record" && answers.some((each) => each.kind === "record" && each.addresses.includes(ip))),
     )

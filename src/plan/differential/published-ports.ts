@@ -1,19 +1,20 @@
-import { valueOfIp } from "#model/filter/index.js";
-import { type Firewall, memoized, type ServicePort } from "#model/index.js";
+import { ipOfValue, valueOfIp } from "#model/filter/index.js";
+import { type Firewall, memoized, networkOf, type ServicePort } from "#model/index.js";
 import { contains, familyOf, type Ip } from "#model/ip/index.js";
+import { ownAddresses } from "#plan/planner/index.js";
 import type { FlowUse } from "#plan/uses/index.js";
 import { isFlowTarget } from "#simulate/dataplane/index.js";
 import { classOf, fromHost, fromOutside } from "./list-classes.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
-import { listPortForwards } from "./rule-terms.js";
-import { listOutcomes, stateIn } from "./send.js";
+import { listFronts, listPortForwards } from "./rule-terms.js";
+import { listOutcomes, stateIn, type Walked } from "./send.js";
 import type { ComparedSides, HostPair } from "./sides.js";
 
 const forwardsOf = memoized((firewall: Firewall) => listPortForwards(firewall));
 
 /**
  * A connection as its client has opened it. A snapshot has its server after destination NAT, as for a container's published port, and no
- * packet takes that address across the network. Services are left to the cluster's own needs.
+ * packet takes that address across the network.
  */
 export function asDialled(sides: ComparedSides, use: FlowUse, host: HostPair | undefined): FlowUse {
   const { from, to, port, evidence } = use;
@@ -21,7 +22,7 @@ export function asDialled(sides: ComparedSides, use: FlowUse, host: HostPair | u
   if (evidence.kind !== "connection" || evidence.direction !== "through" || !host || !firewall) return use;
   if (from.kind !== "address" || to.kind !== "address" || !port || familyOf(to.ip) !== sides.family)
     return use;
-  if (listClusterNetworks(sides).some((network) => contains(network, to.ip))) return use;
+  if (isOfCluster(sides, to.ip)) return isOfCluster(sides, from.ip) ? use : asToService(sides, use, host);
   const numbers = forwardsOf(firewall)
     .filter(({ address }) => address === null || address === valueOfIp(to.ip))
     .flatMap(({ ports }) => [...ports, port.number]);
@@ -32,6 +33,32 @@ export function asDialled(sides: ComparedSides, use: FlowUse, host: HostPair | u
   return dialled === undefined
     ? use
     : { ...use, to: { kind: "address", ip: dialled.ip }, port: dialled.port };
+}
+
+function isOfCluster(sides: ComparedSides, ip: Ip): boolean {
+  return listClusterNetworks(sides).some((network) => contains(network, ip));
+}
+
+/**
+ * A client outside the cluster is taken to have dialled a load balancer's address that leads to its pod. If the node leaves that
+ * subnet, the address moves too, and its step declares what becomes of the clients.
+ */
+function asToService(sides: ComparedSides, use: FlowUse, host: HostPair): FlowUse {
+  const { from, to, port } = use;
+  const { firewall } = host.before;
+  if (from.kind !== "address" || to.kind !== "address" || !port || !firewall) return use;
+  const linkTo = (end: "before" | "after", ip: Ip) =>
+    ownAddresses(host[end]).find((own) => own.ip !== ip && contains(networkOf(own), ip))?.link;
+  for (const front of listFronts(firewall)) {
+    const ip = ipOfValue(front.address);
+    const incoming = linkTo("before", ip);
+    if (incoming === undefined || linkTo("after", ip) === undefined) continue;
+    const dialled = { ...port, number: front.port };
+    const exchange = { host: host.index, incoming, source: from.ip, to: ip, port: dialled };
+    if (endsAt(listOutcomes(sides.before.world, exchange), to.ip, port))
+      return { ...use, to: { kind: "address", ip }, port: dialled };
+  }
+  return use;
 }
 
 /** The host's addresses. A client is taken to dial the one from which it would be answered, if that leads to its server. */
@@ -48,12 +75,15 @@ interface Dialling {
   readonly port: ServicePort;
 }
 
-function leadsTo(sides: ComparedSides, dialling: Dialling, server: Ip, { number }: ServicePort): boolean {
+function leadsTo(sides: ComparedSides, dialling: Dialling, server: Ip, served: ServicePort): boolean {
   const { host, client, ip, port } = dialling;
   const { world } = sides.before;
   const owner = sides.hosts[world.owners.get(client)?.[0] ?? -1];
   const origin = owner ? fromHost(owner, client) : fromOutside(sides, host, classOf("others", client), ip);
-  const outcomes = origin && listOutcomes(world, { ...origin.before, to: ip, port });
+  return endsAt(origin && listOutcomes(world, { ...origin.before, to: ip, port }), server, served);
+}
+
+function endsAt(outcomes: readonly Walked[] | null, server: Ip, { number }: ServicePort): boolean {
   return (outcomes ?? []).some(
     ({ request }) =>
       request?.packet.destination === server && request.packet.header?.destinationPort === number,

@@ -156,6 +156,24 @@ export function listPortForwards({
     );
 }
 
+/** The single addresses and ports that NAT rules test together, as kube-proxy's do for each Service. */
+export const listFronts = memoized(
+  ({
+    tables,
+    ipsets,
+  }: Firewall): readonly { readonly address: FilterRange["from"]; readonly port: number }[] =>
+    tables
+      .filter(({ bases }) => bases.some(({ type }) => type === "nat"))
+      .flatMap((table) => table.chainNames().flatMap((name) => table.chain(name)?.rules ?? []))
+      .flatMap(({ statements }) => portsOf(statements, ipsets, false))
+      .flatMap(({ needs, ranges }) =>
+        needs
+          .flat()
+          .filter(({ from, to }) => from === to)
+          .flatMap(({ from: address }) => ranges.map(({ from }) => ({ address, port: Number(from) }))),
+      ),
+);
+
 function translationsOf(statement: Statement): RuleTerms["translations"] {
   if (statement.kind !== "translate") return [];
   const { address } = statement;
