@@ -32,7 +32,6 @@ export {
 export { stageHosts } from "./change-to-rate.js";
 export { clusterNetwork } from "./cluster-needs.js";
 export { findCutGuests, findLastingLosses } from "./cut-guests.js";
-export { findRule } from "./evaluate-at-end.js";
 export { expectFlows } from "./expected-flows.js";
 export { type DifferingFlow, findMeasuredFlows } from "./find-measured-flows.js";
 export { findPlan, findToldPlan } from "./find-plan.js";
