@@ -9,6 +9,7 @@ import { type PlanFile, parsePlanFile, renderPlanFile } from "#plan/file/index.j
 import { reprovePlan } from "#plan/safety/index.js";
 import { changeBetween } from "#simulate/boot/index.js";
 import { changeLive, edit } from "#workspace/index.js";
+import { completeSnapshot } from "../../test/builders/complete-snapshot.js";
 import { buildHost, ip } from "../../test/builders/fleet-builder.js";
 import { need } from "../../test/builders/saved-fleet.js";
 import { writeFiles } from "../../test/cli/snapshot-files.js";
@@ -469,8 +470,12 @@ describe("The traffic in a snapshot", () => {
 
   it("leaves a plan as it is that does not touch it", () => {
     const change = "  - { hosts: role=node, gateway: 10.0.0.2 }\n";
-    const { digest } = planFile(withTraffic(JSON.stringify({ connections: [] })), change);
-    expect(planFile(withTraffic(JSON.stringify({ connections: [used] })), change).digest).toBe(digest);
+    const digestWith = (connections: readonly object[]): string => {
+      const directory = withTraffic(JSON.stringify({ connections }));
+      completeSnapshot(directory);
+      return planFile(directory, change).digest;
+    };
+    expect(digestWith([used])).toBe(digestWith([]));
   });
 
   it.each(["nas", "fd00::5"])("is refused with its place if a client of an IPv4 server is `%s`", (client) => {

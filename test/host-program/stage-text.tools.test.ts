@@ -69,7 +69,7 @@ it.each([
   "`reboot-if-stuck` reboots only if a rollback fails unattended: %s, stuck: %s",
   (subcommand, isStuck, reboots) => {
     const host = new StandInHost();
-    host.standIn("reboot", "echo reboot >>log");
+    host.precede("systemctl", '[ "$2" != reboot ] || echo reboot >>log');
     host.bring({ forward: ["ip addr del 10.10.0.2/16 dev e0"], revert: ["reboot-if-stuck"] }, "switch");
     if (isStuck) host.write("addresses", "");
     host.write("proc/uptime", "999.00 0\n");
