@@ -21,7 +21,16 @@ import {
   settingProbe,
   topLinkOf,
 } from "#model/index.js";
-import { broadcastOf, contains, formatIp, type Ip, parseCidr, parseIPv4, prefix } from "#model/ip/index.js";
+import {
+  broadcastOf,
+  contains,
+  formatIp,
+  type Ip,
+  type Mac,
+  parseCidr,
+  parseIPv4,
+  prefix,
+} from "#model/ip/index.js";
 import type { GuardedStep } from "#plan/file/index.js";
 
 /** An IPv4 address that is taken in a run. */
@@ -165,7 +174,7 @@ function listOfDevices({ program, states, live }: AddressScene, place: Place): r
       const learnt = [...live.hosts.values()]
         .flatMap(({ neighbours }) => neighbours)
         .flatMap((entry) => (has(device, entry.ip) ? (entry.mac ?? []) : []));
-      const deviceMacs = [...macsOf(device), ...learnt];
+      const deviceMacs = [...macsOf(device).filter((mac) => !isPlaceholder(mac)), ...learnt];
       return asker === undefined ? [] : { ...asker, ip, length, taker: `\`${device.id}\``, deviceMacs };
     });
   });
@@ -175,8 +184,8 @@ function parseAll(texts: readonly (string | undefined)[]): readonly Ip[] {
   return texts.flatMap((text) => parseIPv4(text ?? "") ?? []);
 }
 
-function macsOf({ links }: Host): readonly string[] {
-  return links.flatMap(({ name, mac }) => (mac === null || isPlaceholder(mac) || isCniLink(name) ? [] : mac));
+function macsOf({ links }: Host): readonly Mac[] {
+  return links.flatMap(({ name, mac }) => (mac === null || isCniLink(name) ? [] : mac));
 }
 
 /** In IPVS mode, every node has the addresses of all Services on an interface that answers for none. */

@@ -9,7 +9,7 @@ import { recordedCalico, withW2 } from "../../../../test/builders/recorded-calic
 import { programWith } from "../../../../test/builders/run-examples.js";
 import { runIpLines } from "../../../../test/builders/run-ip-lines.js";
 import { scratchRun } from "../../../../test/run/scratch-run.js";
-import { hostsIn } from "../../../../test/run/scripted-sessions.js";
+import { hostsIn, sessionsAnswering } from "../../../../test/run/scripted-sessions.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { reviewRollback } from "./review-rollback.js";
 import { readRollbackBaseline } from "./rollback-baseline.js";
@@ -31,12 +31,17 @@ interface Case {
   readonly accepted?: readonly string[];
 }
 
+/** The answer of a host without connections. */
+const IDLE = "order l\nephemeral 32768 60999\nlogin \nend\n";
+
 function collecting(snapshot: Snapshot, outcome = "whole", alive: readonly string[] = []): OpenedHosts {
   const hosts = [...snapshot.hosts.keys()].map((host) => ({ host, outcome }));
   const measure = async (cells: readonly Cell[]) =>
     cells.map((cell) => ({ cell, observed: alive.includes(cell.to) ? "delivered" : "lost" }));
   return {
-    ...hostsIn(snapshot),
+    ...hostsIn(snapshot, {
+      sessionOf: sessionsAnswering((_, script) => (script.includes("/proc/net/tcp") ? IDLE : "")),
+    }),
     collect: async () => ({ files: renderSnapshot(snapshot), hosts }),
     measure,
   } as unknown as OpenedHosts;
