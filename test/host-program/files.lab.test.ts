@@ -129,7 +129,7 @@ describe.each(SHELLS_OF_LONG_TESTS)("Files under $name", (shell) => {
     const answer = await host.run(["revert", "run-p1"]);
     expect(answer.code).toBe(4);
     expect(whyOf(answer.stdout)).toBe(
-      `the live network is restored, but a reboot may reapply the change; ${why}`,
+      `the live network is restored, but a reboot may reapply the change; ${why}; the host tries again in 10 s`,
     );
     expect(readFileSync(path, "utf8")).toBe("theirs\n");
     writeFileSync(path, readFileSync(copy));

@@ -113,7 +113,7 @@ describe("Rules that differ", () => {
       withIfupdown([], { [path]: `${withIfupdown(commands)[path]}auto eth2\niface eth2 inet dhcp\n` });
     const shut = withUplink(["iptables -A FORWARD -i eth0 -o eth2 -j DROP"]);
     const { stdout } = await between(withUplink([]), shut, TREES);
-    expect(stdout).toMatch(wrapped("to the internet will be lost"));
+    expect(stdout).toMatch(wrapped("--accept lost-internet:r"));
     expect(stdout).not.toMatch(wrapped("load them"));
   });
 
