@@ -61,7 +61,7 @@ export function refuseLiveRenames({ before, after }: OpenedChange): readonly Ref
     const issue = listIn(after, host).find(({ message }) => !known.has(message));
     if (issue === undefined) return [];
     const place = issue.source === null ? "" : ` in \`${formatSource(after.placeOf(issue.source))}\``;
-    const why = `\`set-name\`${place} would rename a NIC of \`${host}\` while it is in use. Use \`rename\` in a change file instead, which edits all files that have the name and tests them with \`--reboot\`.`;
+    const why = `\`set-name\`${place} would rename a NIC of \`${host}\` while it is in use. Use \`rename\` in a change file instead, which edits all files that have the name. \`pointsman apply --reboot first\` then tests them.`;
     return about([host], refused(why));
   });
 }
