@@ -6,7 +6,7 @@ import type { World } from "#simulate/dataplane/index.js";
 import { classOf, fromHost, sendTo } from "./list-classes.js";
 import type { PacketClass } from "./packet-class.js";
 import { listOutcomes } from "./send.js";
-import type { ComparedSides, HostPair } from "./sides.js";
+import { type ComparedSides, type HostPair, pairOf } from "./sides.js";
 
 /**
  * The packets of what hosts need of each other. Trying every pair would take too long, so the first and the last client in each group send
@@ -43,10 +43,6 @@ export function* listMutualPackets(
 
 function isLogin({ evidence }: MutualUse): boolean {
   return evidence.kind === "login";
-}
-
-function pairOf({ hosts, before }: ComparedSides, id: HostId | undefined): HostPair | undefined {
-  return id && hosts[before.world.indexOf.get(id) ?? -1];
 }
 
 /** `instead` takes the place of an address that its host gives up without a successor. */

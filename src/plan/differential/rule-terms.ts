@@ -136,36 +136,28 @@ export function listForeignPorts(firewall: Firewall): readonly (readonly FilterR
 }
 
 /** The rules that forward ports, also those of Docker and its kin: the address that each states, and the first of each range of ports. */
-export function listPortForwards({
-  tables,
-  ipsets,
-}: Firewall): readonly { readonly address: FilterRange["from"] | null; readonly ports: readonly number[] }[] {
-  return tables
-    .filter(({ bases }) => bases.some(({ type }) => type === "nat"))
-    .flatMap((table) => table.chainNames().flatMap((name) => table.chain(name)?.rules ?? []))
-    .flatMap(({ statements }) =>
-      statements
-        .filter((each) => each.kind === "translate" && each.side === "destination")
-        .flatMap(translationsOf)
-        .map((address) => ({
-          address,
-          ports: portsOf(statements, ipsets, false).flatMap(({ ranges }) =>
-            ranges.map(({ from }) => Number(from)),
-          ),
-        })),
-    );
+export function listPortForwards(
+  firewall: Firewall,
+): readonly { readonly address: FilterRange["from"] | null; readonly ports: readonly number[] }[] {
+  const { ipsets } = firewall;
+  return listNatRules(firewall).flatMap(({ statements }) =>
+    statements
+      .filter((each) => each.kind === "translate" && each.side === "destination")
+      .flatMap(translationsOf)
+      .map((address) => ({
+        address,
+        ports: portsOf(statements, ipsets, false).flatMap(({ ranges }) =>
+          ranges.map(({ from }) => Number(from)),
+        ),
+      })),
+  );
 }
 
 /** The single addresses and ports that NAT rules test together, as kube-proxy's do for each Service. */
 export const listFronts = memoized(
-  ({
-    tables,
-    ipsets,
-  }: Firewall): readonly { readonly address: FilterRange["from"]; readonly port: number }[] =>
-    tables
-      .filter(({ bases }) => bases.some(({ type }) => type === "nat"))
-      .flatMap((table) => table.chainNames().flatMap((name) => table.chain(name)?.rules ?? []))
-      .flatMap(({ statements }) => portsOf(statements, ipsets, false))
+  (firewall: Firewall): readonly { readonly address: FilterRange["from"]; readonly port: number }[] =>
+    listNatRules(firewall)
+      .flatMap(({ statements }) => portsOf(statements, firewall.ipsets, false))
       .flatMap(({ needs, ranges }) =>
         needs
           .flat()
@@ -173,6 +165,12 @@ export const listFronts = memoized(
           .flatMap(({ from: address }) => ranges.map(({ from }) => ({ address, port: Number(from) }))),
       ),
 );
+
+function listNatRules({ tables }: Firewall): readonly FilterRule[] {
+  return tables
+    .filter(({ bases }) => bases.some(({ type }) => type === "nat"))
+    .flatMap((table) => table.chainNames().flatMap((name) => table.chain(name)?.rules ?? []));
+}
 
 function translationsOf(statement: Statement): RuleTerms["translations"] {
   if (statement.kind !== "translate") return [];

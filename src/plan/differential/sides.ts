@@ -100,6 +100,14 @@ export function isCollected({ directory }: NetworkEnds["before"]): boolean {
   return directory !== undefined;
 }
 
+/** The host of that name, if there is one. */
+export function pairOf(
+  { hosts, before }: ComparedSides,
+  id: HostId | null | undefined,
+): HostPair | undefined {
+  return id ? hosts[before.world.indexOf.get(id) ?? -1] : undefined;
+}
+
 /** A host with its two sides as stages. */
 export function asStaged({ id, before, after }: HostPair): { id: HostId; stages: readonly Host[] } {
   return { id, stages: [before, after] };

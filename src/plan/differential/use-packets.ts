@@ -11,7 +11,7 @@ import type { AddressClass, PacketClass } from "./packet-class.js";
 import { listClusterNetworks } from "./prefix-mentions.js";
 import { asDialled } from "./published-ports.js";
 import { sendAll, stateIn } from "./send.js";
-import type { ComparedSides, HostPair } from "./sides.js";
+import { type ComparedSides, type HostPair, pairOf } from "./sides.js";
 
 /** The packets that must keep working: the connections of all hosts, and what `senders` need of DNS servers, tunnels and their cluster. */
 export function listNeededPackets(
@@ -128,10 +128,6 @@ function isOfMachine(sides: ComparedSides, use: FlowUse): boolean {
   if (ip === null || familyOf(ip) !== sides.family) return false;
   const { kind } = classify(sides, ip);
   return sides.after.world.owners.has(ip) ? kind === "host" && use.port !== undefined : kind === "others";
-}
-
-function pairOf({ hosts, before }: ComparedSides, id: HostId | null): HostPair | undefined {
-  return id === null ? undefined : hosts[before.world.indexOf.get(id) ?? -1];
 }
 
 function packetsOf(sides: ComparedSides, use: FlowUse, host: HostPair | undefined): readonly PacketClass[] {
