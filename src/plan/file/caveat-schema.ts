@@ -2,6 +2,7 @@ import { z } from "zod";
 import { frameLossSchema, packetLossSchema } from "./losses.js";
 import { lostUseSchema } from "./lost-uses.js";
 import { pinGroup } from "./pins.js";
+import { toldSchema } from "./told.js";
 
 /** One sentence on something that a plan's headline does not cover, printed directly below it. */
 export const caveatSchema = z.strictObject({
@@ -64,4 +65,6 @@ export const caveatSchema = z.strictObject({
   uses: z.array(lostUseSchema).exactOptional(),
   /** The part of it that is lost for certain, in a few words, if nothing is known to use it. */
   unreachable: z.string().min(1).exactOptional(),
+  /** What servers of the fleet start to tell their clients. */
+  told: z.array(toldSchema).exactOptional(),
 });
