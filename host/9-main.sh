@@ -13,6 +13,7 @@ case $verb in
   allow) shift 2 && allow "$@" ;;
   arm | extend | check | revert) "$verb" "${3:-}" ;;
   confirm-revert) confirm_revert ;;
+  network-at-boot) network_at_boot ;;
   renumber) shift && renumber_by_hand "$@" ;;
   trial-boot) shift 2 && trial_boot "$@" ;;
   kube) kube "$@" ;;

@@ -186,6 +186,8 @@ export class FakeHost {
       case "unclaim":
         if (this.claim === first) this.claim = null;
         return done();
+      case "network":
+        return done(...this.#network());
       case "flush":
       case "guardable":
       case "unloaded":
@@ -200,6 +202,18 @@ export class FakeHost {
       default:
         return this.#onRecord(verb, first, Number(second), controller);
     }
+  }
+
+  #network(): readonly string[] {
+    return [
+      "\u0001boot",
+      String(this.#boot),
+      "\u0001sysctl",
+      ...[...this.kernel].map(([name, value]) => `${name.replaceAll(".", "/")}:${value}`),
+      "\u0001file",
+      ...[...this.files].map(([path, text]) => `${createHash("sha256").update(text).digest("hex")}  ${path}`),
+      "\u0001end",
+    ];
   }
 
   #onRecord(verb: string, id: string, seconds: number, controller: string): FakeAnswer {

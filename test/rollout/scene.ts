@@ -119,7 +119,7 @@ class Stage {
     for (const [key, left] of Object.entries(scene.timers ?? {}))
       deadlines.set(`r-${key}`, { earliestMs: left * 1000, latestMs: left * 1000, bootId: "b" });
     const cluster = { lastServer: null, firstSeen: new Map() };
-    this.run = { program, ports, clients: new Map(clients), deadlines, cluster };
+    this.run = { program, ports, clients: new Map(clients), deadlines, cluster, lastFailed: { cells: [] } };
     this.#store({ kind: "begin", program, by: "", controller: "c0" });
     for (const entry of [...parseShort(scene.past ?? ""), ...(scene.entries ?? [])]) {
       this.#store(entry);

@@ -10,6 +10,7 @@
  * Folders:
  * - `forward`: arms, applies and confirms a phase.
  * - `gates`: measures and decides after a phase.
+ * - `audit`: reads each changed host around its steps, and at the end.
  * - `cluster`: what a phase waits for if members stop or restart, and what its gate requires of etcd.
  * - `rollback`: rolls back phases while the controller is alive.
  * - `reboot`: boots hosts from their new files after the last phase, under a timer.
@@ -53,6 +54,7 @@ export { entrySchema, parseEntry } from "./journal/schema.js";
 export { type JournalProblem, verifyJournal } from "./journal/verify.js";
 export { isGivenUp, isRollbackAsked } from "./journal/where-it-stood.js";
 export { findLosingPods } from "./kubernetes/stale-pods.js";
+export type { Actor, AuditGoal, HostAudit, HostFindings } from "./ports/host-audit.js";
 export type {
   Clock,
   HealthReading,

@@ -9,8 +9,9 @@ import {
   type RunReport,
   statusOf,
 } from "#apply/engine/index.js";
-import type { Cluster, Snapshot } from "#model/index.js";
+import type { Cluster, Fleet, Snapshot } from "#model/index.js";
 import { listAccepted } from "#plan/file/index.js";
+import { buildAuditPort } from "./audit-port.js";
 import { healthFor } from "./fix-run.js";
 import { GateEvidence } from "./gate-evidence.js";
 import { buildGuardedPorts } from "./guarded/guarded-ports.js";
@@ -43,6 +44,8 @@ export interface ReadyRun {
   readonly down?: readonly AbsentHost[] | undefined;
   /** The hosts just before the run; missing if it is continued. */
   readonly live?: Snapshot;
+  /** Missing or null: only the plan is known. */
+  readonly fleet?: Fleet | null;
   readonly journal: Journal;
   readonly checks: readonly PreflightCheck[];
 }
@@ -121,11 +124,14 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
     baseline: run.baseline,
   });
   const quorums = program.quorums && watchQuorums(program.quorums, sessionOf);
-  const read = program.phases.some(hasGuardedSteps) ? readPlanOfRun(folder) : null;
-  const { skippedChecks: skipped = [], accepted = [] } = readStartNote(folder) ?? {};
+  const read = readPlanOfRun(folder);
+  const { skippedChecks: skipped = [], accepted: byRun = [] } = readStartNote(folder) ?? {};
+  const accepted = [...byRun, ...(read === null ? [] : listAccepted(read.plan))];
   return {
     ...(read &&
-      buildGuardedPorts({ ...run, read, skipped, accepted: [...accepted, ...listAccepted(read.plan)] })),
+      program.phases.some(hasGuardedSteps) &&
+      buildGuardedPorts({ ...run, read, skipped, accepted })),
+    audit: buildAuditPort({ ...run, read, accepted }),
     reach: hosts.reach,
     journal,
     measure: hosts.measure,

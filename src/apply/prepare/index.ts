@@ -8,6 +8,7 @@
  * Folders:
  * - `program`: turns a plan into commands, gates and the lengths of deadlines.
  * - `gate-probes`: what the gates measure besides the pings that the model predicts, for proved and guarded phases alike.
+ * - `audit`: parses the readings of a host's whole network, and judges their differences.
  * - `addresses`: finds the addresses that a run takes, and asks by ARP whether another machine has them.
  * - `guarded`: the clients of guarded phases, and what a run learns from the first hosts.
  * - `workloads`: what the gates measure of pods and Services.

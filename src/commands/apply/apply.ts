@@ -179,6 +179,7 @@ async function begin(
     down,
     baseline,
     live,
+    fleet: prepared.fleet,
     checks,
     journal: withNotes(journal, [
       ...checks.flatMap((check) => noteOf(check, request.skippedChecks)),

@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import { betweenReadings } from "../audit/read-hosts.js";
 import { applyPhase, arm } from "../host-client/subcommands.js";
 import { pathWithoutText } from "../journal/texts.js";
 import { recordsOf } from "../journal/where-it-stood.js";
@@ -60,13 +61,15 @@ export async function applyTogether(
 ): Promise<Halt | null> {
   const patienceMs = patienceMsOf(phase);
   const answerMs = answerMsOf(phase, run.program.policy.requestTimeoutMs);
-  const replies = await withCueForSwitch(run, { phase: phase.number, way: "there", steps }, (hear) =>
-    goRound(run, {
-      verb: "switch",
-      record,
-      hosts: steps.map(({ host }) => host),
-      act: (to, host) => hear(host, applyPhase(to, record, patienceMs, answerMs)),
-    }),
+  const replies = await betweenReadings(run, steps, () =>
+    withCueForSwitch(run, { phase: phase.number, way: "there", steps }, (hear) =>
+      goRound(run, {
+        verb: "switch",
+        record,
+        hosts: steps.map(({ host }) => host),
+        act: (to, host) => hear(host, applyPhase(to, record, patienceMs, answerMs)),
+      }),
+    ),
   );
   return haltFor(firstFailure(replies, messages.notSwitched));
 }

@@ -1,3 +1,4 @@
+import { closeAudit, openAudit } from "../audit/close-audit.js";
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { findObstacle } from "../cluster/preconditions.js";
 import { restoreSources } from "../cluster/tunnel-sources.js";
@@ -35,7 +36,7 @@ export async function beginForward(run: RunContext): Promise<RunOutcome> {
   if (disagreement !== null) return refuseRun(run, disagreement, messages.baselineHint());
   const open = await clearForeignRecords(run);
   if (open !== null) return refuseRun(run, open, messages.foreignHint());
-  const unprepared = await prepareBoots(run);
+  const unprepared = (await prepareBoots(run)) ?? (await openAudit(run));
   if (unprepared !== null) return refuseRun(run, unprepared, messages.nothingChangedHint());
   return goForward(run, 1);
 }
@@ -83,7 +84,7 @@ async function stopBefore(run: RunContext, phase: RunPhase): Promise<RunOutcome>
   return endRun(run, await withHaStarted(run, { kind: "left", armed: [] }));
 }
 
-/** After the last phase: services run, hosts have passed their trial boots, the cluster is healthy, and the matrix is as the plan says. */
+/** After the last phase: services run, hosts have passed their trial boots, the cluster is healthy, and the matrix and the hosts are as the plan says. */
 async function finish(run: RunContext): Promise<Halt | null> {
   const left = (await startServices(run)) ?? (await settleAfterStop(run, "after"));
   if (left !== null) return halt(left);
@@ -98,5 +99,8 @@ async function finish(run: RunContext): Promise<Halt | null> {
   const answer = await measureWhole(run, { phase: last?.number ?? 0, cells, withinSeconds });
   await note(run, "final-matrix", answer.what.join("; "));
   if (isAborted(run)) return ABORTED;
-  return answer.passed ? null : halt(messages.finalDiffers(answer.what));
+  if (!answer.passed) return halt(messages.finalDiffers(answer.what));
+  const failure = await closeAudit(run, "done");
+  if (isAborted(run)) return ABORTED;
+  return failure && halt(failure.why);
 }

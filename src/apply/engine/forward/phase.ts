@@ -1,3 +1,4 @@
+import { readHosts } from "../audit/read-hosts.js";
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { clearForPhase, renewAfterPhase } from "../cluster/around-phase.js";
 import { inspectBatches } from "../cluster/inspect-batches.js";
@@ -32,6 +33,7 @@ export async function runPhase(run: RunContext, phase: RunPhase): Promise<Halt |
     (await tryHosts(run, trial)) ??
     (await decide(run, phase)) ??
     (await carryConfirm(run, phase)) ??
+    (await readSettled(run, phase)) ??
     (await closePhase(run, phase))
   );
 }
@@ -85,6 +87,13 @@ async function decide(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   if (isAborted(run)) return ABORTED;
   const why = messages.gatePassed(phase.number);
   await append(run, { kind: "decision", phase: phase.number, decision: "confirm", why });
+  return null;
+}
+
+/** An activation may go on after it has returned. By now its result is final, and the audit can tell if others undo it. */
+async function readSettled(run: RunContext, { steps }: RunPhase): Promise<null> {
+  const guarded = steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host));
+  await readHosts(run, guarded, { next: () => "others", isHasty: true });
   return null;
 }
 

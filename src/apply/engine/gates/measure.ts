@@ -89,6 +89,7 @@ export async function passGate(run: RunContext, ask: GateAsk): Promise<GateAnswe
     const startedMs = clock.monotonicMs();
     const { readings, disagreements, problems, what, isChanged } = await inspectOnce(run, ask, count);
     const nowMs = clock.monotonicMs();
+    run.lastFailed.cells = disagreements.flatMap(({ cell, observed }) => (observed === "lost" ? cell : []));
     agreements = what.length === 0 ? agreements + 1 : 0;
     if (agreements === 1) firstMs = startedMs;
     const secondsLeft = Math.max(0, Math.round((endOf(ask, 0) - nowMs) / 1000));

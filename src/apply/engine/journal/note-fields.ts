@@ -21,6 +21,8 @@ export const noteData = z.discriminatedUnion("kind", [
     host: z.string(),
     step: z.enum(["begun", "passed", "given-up"]),
   }),
+  /** Each as its sender, a space and its target. */
+  z.object({ kind: z.literal("probes-failed"), probes: z.array(z.string()) }),
   z.object({ kind: z.literal("no-kubectl"), servers: z.array(z.string()) }),
   /** The pod being replaced, and how many ready pods its controller had; null once it is replaced. */
   z.object({ kind: z.literal("awaited-pod"), awaited: z.object({ pod, wanted: z.int() }).nullable() }),
@@ -88,10 +90,13 @@ type RunNote =
   | "ready-at-switch"
   | "no-node"
   | "activation-output"
+  | "not-audited"
   | "not-flushed"
   | "not-followed"
+  | "other-changes"
   | "pods-left"
   | "pods-seen"
+  | "probes-failed"
   | "probes-outdated"
   | "restarted-again"
   | "restarting-again"

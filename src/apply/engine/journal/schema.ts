@@ -192,6 +192,7 @@ const program = z.object({
   strategy: z.enum(["live", "rolling-stop", "full-stop"]),
   hosts: z.array(host),
   baseline: z.array(cell),
+  passedBefore: strings.exactOptional(),
   sample: z.object({ pairs: z.int(), allPairs: z.int() }).exactOptional(),
   phases: z.array(phase),
   services: z.array(z.object({ host, units: z.array(z.string()) })),

@@ -6,6 +6,7 @@ import type { RollbackFindings } from "../journal/run-report.js";
 import type { LoginErrors } from "../terms/lost-logins.js";
 import type { RunPhase } from "../terms/run-program.js";
 import type { QuorumWatch } from "../terms/watched-quorum.js";
+import type { HostAudit } from "./host-audit.js";
 import type { RunEvent } from "./run-event.js";
 
 /** A run's clock. Decisions use only `monotonicMs`; `now` is for display. */
@@ -119,6 +120,8 @@ export interface RunPorts {
     readings: readonly CellReading[],
     withinMs: number,
   ) => Promise<void>;
+  /** Missing if the hosts cannot print their network. */
+  readonly audit?: HostAudit;
   /** Set for the rollback of a finished run, unless it is forced: a step that costs a login is then applied again. */
   readonly keepsLogins?: boolean;
   /** Adds to the later runs that block a rollback those that block them in turn. Missing: none are known. */

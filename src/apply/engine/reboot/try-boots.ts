@@ -1,4 +1,5 @@
 import { err, type HostId, ok, type Result } from "#model/index.js";
+import { readHosts } from "../audit/read-hosts.js";
 import { awaitHealth } from "../gates/health.js";
 import { agreeOnce, patienceOf } from "../gates/measure.js";
 import { drainNodes, uncordonNodes } from "../kubernetes/drain-nodes.js";
@@ -58,6 +59,7 @@ async function begin(run: RunContext, { host, turn }: TrialBoot): Promise<void> 
     (turn === undefined ? null : await drainNodes(run, turn));
   if (isAborted(run)) return;
   if (obstacle !== null) throw new RunLeft(say.notBegun(host, obstacle));
+  await readHosts(run, [host], { next: () => "boot" });
   const begun = say.begun(host, rebootSecondsOf(run.program.policy));
   await note(run, "boot-begun", begun, { kind: "trial-boot", host, step: "begun" });
 }

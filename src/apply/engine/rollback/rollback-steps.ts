@@ -1,5 +1,6 @@
 import { groupBy, type HostId } from "#model/index.js";
 import { type Cell, isOfHolder } from "#model/probes/index.js";
+import { closeAudit } from "../audit/close-audit.js";
 import { settleAfterStop } from "../cluster/after-stop.js";
 import { uncordon } from "../cluster/around-phase.js";
 import { admitSources, restoreSources } from "../cluster/tunnel-sources.js";
@@ -21,6 +22,7 @@ import { servicesHeld, startServices, withHaStarted } from "../rounds/services.j
 import type { RunOutcome } from "../terms/outcome.js";
 import { rulesOfRun } from "../terms/run-rules.js";
 import { messages } from "../wording/messages.js";
+import { listFailedProbes, noteFailedProbes } from "./failed-probes.js";
 import { leavePhase } from "./leave-phase.js";
 import { noTrouble, type Trouble } from "./rollback.js";
 import { rollBackUnlisted } from "./unlisted-records.js";
@@ -37,6 +39,7 @@ export async function rollbackSteps(
   reason: Halt,
   trouble = noTrouble(),
 ): Promise<RunOutcome> {
+  await noteFailedProbes(run);
   await uncordonNext(run);
   const halted = reason.scope === "policy" && isAborted(run) ? ABORTED : reason;
   if (halted.scope === "all")
@@ -136,9 +139,32 @@ async function evaluate(run: RunContext, back: Back): Promise<RunOutcome> {
   if (ill !== null) return incomplete(messages.backButIll(back.why, ill, kept), []);
   const misplaced = await inspectElections(run, back);
   if (misplaced !== null) return misplaced;
+  const left = await inspectHosts(run, back, kept);
+  if (left !== null) return left;
   if (kept > 0) return { kind: "kept", phases: kept, why: back.why };
   const hasLoaded = standingOf(run).notes.has("settings-loaded");
   return { kind: "rolled-back", why: back.why, ...(hasLoaded && { hasLoaded }) };
+}
+
+/** Null if the hosts are as they were, and what has failed the run works again. Both may need the cluster, so they come after that. */
+async function inspectHosts(run: RunContext, back: Back, kept: number): Promise<RunOutcome | null> {
+  const cells = kept > 0 ? [] : listFailedProbes(run).filter(({ to }) => !isOfHolder(to));
+  const ask = {
+    phase: 0,
+    cells,
+    withinSeconds: patienceOf(run.program.phases[0]),
+    withQuorum: false,
+    endsOnAbort: false,
+  };
+  const answer = cells.length === 0 ? null : await agreeOnce(run, ask);
+  const differs = await closeAudit(run, kept > 0 ? "kept" : "rolled-back");
+  if (differs === null) return answer && byMatrix(back, answer);
+  const cause = answer?.passed === false ? messages.backDiffers(back.why, answer.what) : back.why;
+  return {
+    kind: differs.isUnread ? "unknown" : "rollback-incomplete",
+    why: `${cause}. ${differs.why}`,
+    hosts: differs.hosts,
+  };
 }
 
 /** Elections are left to the end: they need the cluster, and take longer than the network. */

@@ -1,4 +1,5 @@
 import { grouped, type HostId, isSameValue } from "#model/index.js";
+import { betweenReadings } from "../audit/read-hosts.js";
 import { recordOf, revert, type Speaking } from "../host-client/subcommands.js";
 import {
   confirmedHosts,
@@ -59,8 +60,10 @@ export async function rollBackPhase(run: RunContext, number: number, trouble: Tr
       hostsThat([record], (words) => words.has("switch") && words.get("revert") !== "done"),
     );
     const steps = phase.steps.filter(({ host }) => applied.has(host));
-    await withCueForSwitch(run, { phase: number, way: "back", steps }, (hear) =>
-      rollBackRecord(run, record, { trouble, hear }),
+    await betweenReadings(run, steps, () =>
+      withCueForSwitch(run, { phase: number, way: "back", steps }, (hear) =>
+        rollBackRecord(run, record, { trouble, hear }),
+      ),
     );
   }
   if (trouble.lockOuts.length > 0) return;

@@ -1,4 +1,5 @@
 import type { HostId } from "#model/index.js";
+import type { Cell } from "#model/probes/index.js";
 import { HostClient, type Speaker } from "../host-client/host-client.js";
 import type { Deadline, Speaking } from "../host-client/subcommands.js";
 import type { NewJournalEntry } from "../journal/entry.js";
@@ -17,6 +18,8 @@ export interface RunContext {
   readonly clients: ReadonlyMap<HostId, HostClient>;
   /** Of live records, by `deadlineKey`. */
   readonly deadlines: Map<string, Deadline>;
+  /** The probes that disagreed in the last measurement. */
+  readonly lastFailed: { cells: readonly Cell[] };
   /** What the run has learnt by asking Kubernetes. */
   readonly cluster: {
     /** The server that answered last is asked first, so a server that is down costs one timeout, not one per request. */
@@ -46,6 +49,7 @@ export function openRun(
     ports,
     clients,
     deadlines: new Map(),
+    lastFailed: { cells: [] },
     cluster: { lastServer: null, firstSeen: new Map() },
   };
 }

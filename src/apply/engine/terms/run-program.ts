@@ -181,6 +181,8 @@ export interface RunProgram {
   readonly hosts: readonly HostId[];
   /** Before anything changes. */
   readonly baseline: readonly Cell[];
+  /** The probes of later gates that passed before the run too, each as its sender, a space and its target. Missing: none. */
+  readonly passedBefore?: readonly string[];
   /** Set if only some pairs of hosts are measured: how many, and how many there are. */
   readonly sample?: { readonly pairs: number; readonly allPairs: number };
   readonly phases: readonly RunPhase[];

@@ -22,5 +22,10 @@ it("A probe adds to its own kinds of gates, and a cell keeps the path on which i
         { cell: lost, observed: "lost", why: "" },
       ],
     ),
-  ).toStrictEqual(programWith({ phases: runPhases({ expected: [{ ...pod, path }, plain] }) }));
+  ).toStrictEqual(
+    programWith({
+      passedBefore: ["a pod", "a plain"],
+      phases: runPhases({ expected: [{ ...pod, path }, plain] }),
+    }),
+  );
 });

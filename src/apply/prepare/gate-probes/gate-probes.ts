@@ -67,5 +67,11 @@ export function expectProbed(
       mapGates(run, (gate) => (gates.includes(gate.kind) ? expect(gate, worked) : gate.cells)),
     program,
   );
-  return mapGates(probed, ({ cells }) => cells.map(withPath));
+  const atStart = new Set(probed.baseline.map(nameOfCell));
+  const ofPhases = new Set(probed.phases.flatMap(({ expected }) => expected.map(nameOfCell)));
+  const passedBefore = [...paths.keys()].filter((name) => ofPhases.has(name) && !atStart.has(name));
+  return {
+    ...mapGates(probed, ({ cells }) => cells.map(withPath)),
+    ...(passedBefore.length > 0 && { passedBefore }),
+  };
 }

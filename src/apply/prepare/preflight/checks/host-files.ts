@@ -14,7 +14,10 @@ import { deriveSeeded, readFormat, readHost } from "#simulate/boot/index.js";
 import type { BootedFiles } from "#simulate/live/index.js";
 
 /** The files that a reload of the network reads. */
-export const RELOADED = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
+const RELOADED = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
+
+/** The files from which a boot sets up the network. */
+export const NETWORK_FILES = [...RELOADED, "/etc/NetworkManager/system-connections/*"];
 
 /** The text of a file that the login may not read. */
 export const UNREADABLE = "\u0002";

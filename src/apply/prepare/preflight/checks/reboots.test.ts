@@ -52,7 +52,6 @@ async function inspect({ risks = "", files = {}, routes = ["", ""], source = "10
       if (script.includes("SSH_CONNECTION")) return `${source} 40000 10.0.0.2 22\n`;
       return script.includes("crypttab") ? risks : printed;
     }),
-    hostProgram: { text: "", sha256: "", folderOf: unused },
     reach: { open: unused },
     ...{ statusOf: unused, firstStatusOf: unused, measure: unused, nowMs: unused },
     ...{ clusters: [], configurationFolder: null, skipped: [] },

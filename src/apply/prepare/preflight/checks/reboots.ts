@@ -20,7 +20,8 @@ import { findRenamedNics, readFormat } from "#simulate/boot/index.js";
 import { listUntestedAtBoot } from "../../program/trial-boots.js";
 import type { CheckContext, PreflightFinding, PreflightRule } from "./check.js";
 import { changedHosts, failed, fine, warning } from "./finding.js";
-import { bootFiles, RELOADED, readHostFiles, UNREADABLE, withOwnFiles } from "./host-files.js";
+import { bootFiles, NETWORK_FILES, readHostFiles, UNREADABLE, withOwnFiles } from "./host-files.js";
+import { readRuntimeState } from "./runtime-state.js";
 
 /** Some host boots with each file that only a boot reads. None that does needs a person to come back, or takes more with it than itself. */
 export const reboots: PreflightRule = {
@@ -114,39 +115,41 @@ async function askForRisks({ sessionOf }: CheckContext, host: HostId): Promise<r
   });
 }
 
-const BOOT_FILES = [...RELOADED, ...NAMING_FILES, "/etc/NetworkManager/system-connections/*"];
+const BOOT_FILES = [...NETWORK_FILES, ...NAMING_FILES];
 
 /** The timer falls back to the files that the host has now, so they must give it what it has now. */
-async function compareWithFiles(
-  { sessionOf, fleet, reloads }: CheckContext,
-  id: HostId,
-): Promise<readonly Risk[]> {
+async function compareWithFiles(context: CheckContext, id: HostId): Promise<readonly Risk[]> {
+  const { sessionOf, fleet, reloads } = context;
   const read = await readHostFiles(sessionOf, id, BOOT_FILES);
   const tree = treeOf(read.ok && ![...read.value.values()].includes(UNREADABLE) ? read.value : new Map());
   const host = withOwnFiles(tree, id, fleet);
   const [live, planned] = [reloads?.live.hosts.get(id), reloads?.start.hosts.get(id)];
   const now = live && planned && { ...planned, addresses: live.addresses, routes: live.routes };
   const booted = reloads && bootFiles(tree, id, fleet, reloads.live)?.booted;
+  const runtime = await readRuntimeState(context, id, booted);
+  const lost = new Map(runtime.ok ? runtime.value : []);
+  const risks: Risk[] = runtime.ok
+    ? []
+    : [{ name: "runtime", why: `It is not known what it has only at run time: ${runtime.error}.`, hint: "" }];
   if (host === null || now === undefined || booted === undefined) {
     const why = "Its network files cannot be read, so it is not known whether it can boot from them.";
-    return [{ name: "files", why, hint: "Log in as root, and pass the fleet file with `--fleet`." }];
+    risks.push({ name: "files", why, hint: "Log in as root, and pass the fleet file with `--fleet`." });
+  } else {
+    const kept = listOwn(booted);
+    lost.set("files", [
+      ...findRenamedNics(host, { tree, etc: "etc" }, readFormat).flatMap(({ nic, used, source }) =>
+        used === "old" ? `the name \`${nic}\` (see \`/${source.file}\`)` : [],
+      ),
+      ...listOwn(now).filter((fact) => !kept.includes(fact)),
+      ...(lost.get("files") ?? []),
+    ]);
   }
-  const kept = listOwn(booted);
-  const lost = [
-    ...findRenamedNics(host, { tree, etc: "etc" }, readFormat).flatMap(({ nic, used, source }) =>
-      used === "old" ? `the name \`${nic}\` (see \`/${source.file}\`)` : [],
-    ),
-    ...listOwn(now).filter((fact) => !kept.includes(fact)),
-  ];
-  if (lost.length === 0) return [];
-  const why = `Any reboot would take ${few(lost)} from it, even with the files that it has now.`;
-  return [
-    {
-      name: "files",
-      why,
-      hint: "Put that in its files, or remove it. Accept it only if something else sets it up at boot.",
-    },
-  ];
+  const hint = "Put that in its files, or remove it. Accept it only if something else sets it up at boot.";
+  for (const [name, facts] of lost) {
+    const why = `Any reboot would take ${few(facts)} from it, even with the files that it has now.`;
+    if (facts.length > 0) risks.push({ name, why, hint });
+  }
+  return risks;
 }
 
 /** The IPv4 addresses and static routes that no lease or other software accounts for. */

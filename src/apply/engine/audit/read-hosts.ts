@@ -1,0 +1,66 @@
+import type { HostId } from "#model/index.js";
+import type { Actor } from "../ports/host-audit.js";
+import type { RunContext } from "../rounds/context.js";
+import { askEach, failuresOf, type HostFailure } from "../rounds/round.js";
+import type { HostStep } from "../terms/run-program.js";
+import { filesOf } from "../terms/step-files.js";
+
+/** A host that a step has cut off must not hold up its gate, or its rollback. */
+const HASTY_MS = 4000;
+
+/** When and why hosts are read. */
+interface Occasion {
+  /** Who is at work on a host from now on. */
+  readonly next: (host: HostId) => Actor;
+  /** A rollback timer may be running, so the reading is tried once and briefly. */
+  readonly isHasty?: boolean;
+}
+
+/** Has each host print its whole network for the audit. Returns those that did not. */
+export async function readHosts(
+  run: RunContext,
+  hosts: readonly HostId[],
+  { next, isHasty = false }: Occasion,
+): Promise<readonly HostFailure[]> {
+  const { audit } = run.ports;
+  if (audit === undefined) return [];
+  const replies = await askEach(run, hosts, async ({ client }, host) => {
+    const paths = listPaths(run, host);
+    const first = await client.tell(["network"], paths, isHasty ? HASTY_MS : undefined);
+    const reply = first.kind === "unknown" && !isHasty ? await client.tell(["network"], paths) : first;
+    audit.record(host, reply.kind === "done" ? reply.value : null, next(host));
+    return reply;
+  });
+  return failuresOf(replies);
+}
+
+/** The files that the run writes, and the directories of drop-ins among them. */
+function listPaths({ program }: RunContext, host: HostId): string {
+  const steps = program.phases.flatMap((phase) => phase.steps.filter((step) => step.host === host));
+  const paths = steps.flatMap(filesOf).map(({ path }) => path.replace(/(?<=\.d)\/[^/]+$/, ""));
+  return [...new Set(paths)].map((path) => `${path}\n`).join("");
+}
+
+/** Runs these steps, or their rollback, between two readings of their hosts. */
+export async function betweenReadings<Answer>(
+  run: RunContext,
+  steps: readonly HostStep[],
+  work: () => Promise<Answer>,
+): Promise<Answer> {
+  const { audit, lostLogins } = run.ports;
+  const guarded = new Set(steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host)));
+  const read = async (next: Occasion["next"]): Promise<void> => {
+    const hosts = steps.map(({ host }) => host).filter((host) => run.clients.has(host));
+    const lost = lostLogins?.() ?? new Map();
+    for (const host of hosts.filter((each) => lost.has(each))) audit?.record(host, null, next(host));
+    await readHosts(
+      run,
+      hosts.filter((host) => !lost.has(host)),
+      { next, isHasty: true },
+    );
+  };
+  await read((host) => (guarded.has(host) ? "guarded" : "proved"));
+  const answer = await work();
+  await read(() => "others");
+  return answer;
+}

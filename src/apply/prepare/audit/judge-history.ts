@@ -1,0 +1,156 @@
+import { groupBy } from "#model/index.js";
+import { type FactName, factOfKey, isAutomaticAddress, subjectOf, wordAfter } from "./fact.js";
+import type { FactChange, HostHistory } from "./history.js";
+import type { PlannedChanges } from "./planned-changes.js";
+
+/** A fact with two values. null: the host does not have it. */
+export interface FactDifference extends FactName {
+  readonly from: string | null;
+  readonly to: string | null;
+}
+
+/** How a host differs from its first reading. */
+export interface HostDifferences {
+  /** What the run has changed on purpose, and is still in effect. */
+  readonly intended: readonly FactDifference[];
+  /** What a step has changed beyond the plan, or a rollback has not restored. */
+  readonly stray: readonly FactDifference[];
+  /** What a trial boot has lost. */
+  readonly lostAtBoot: readonly FactDifference[];
+  /** What someone else has changed against the run. */
+  readonly undone: readonly FactDifference[];
+  /** What else others have changed. */
+  readonly foreign: readonly FactDifference[];
+  /** What others had changed, until a step took it back. */
+  readonly takenBack: readonly FactDifference[];
+}
+
+type Verdict = readonly [keyof HostDifferences, FactDifference];
+
+/**
+ * Sorts all that has changed on a host. `start`: the host is to be as at its first reading. `plan`: it is to differ from that by the
+ * plan, which may also have run backwards.
+ */
+export function judgeHistory(
+  history: HostHistory,
+  planned: PlannedChanges,
+  goal: "start" | "plan",
+): HostDifferences {
+  const byKey = [...groupBy(history.changes, ({ key }) => key)];
+  const ofFacts = byKey.flatMap(([key, changes]): readonly Verdict[] => {
+    const fact = factOfKey(key);
+    if (fact.kind === "file" && planned.files.has(fact.name)) return [];
+    return goal === "start" ? judgeRestored(fact, changes) : judgeChanged(fact, changes, planned);
+  });
+  const verdicts = [...ofFacts, ...judgeFiles(history, planned, goal)];
+  const of = (kind: keyof HostDifferences): readonly FactDifference[] =>
+    verdicts.flatMap(([each, difference]) => (each === kind ? difference : []));
+  const intended = of("intended");
+  const overriding = of("foreign").filter((other) => intended.some((own) => isPreferred(other, own)));
+  return {
+    intended,
+    stray: of("stray"),
+    lostAtBoot: of("lostAtBoot"),
+    undone: [...of("undone"), ...overriding],
+    foreign: of("foreign").filter((other) => !overriding.includes(other)),
+    takenBack: of("takenBack"),
+  };
+}
+
+type Changes = readonly [FactChange, ...FactChange[]];
+
+function judgeRestored(fact: FactName, changes: Changes): readonly Verdict[] {
+  const [first] = changes;
+  const last = changes.at(-1) ?? first;
+  const whole = { ...fact, from: first.from, to: last.to };
+  if (whole.from === whole.to) {
+    const wasOfOthers = first.by === "others" && last.by !== "others" && !comesByItself(fact);
+    return wasOfOthers ? [["takenBack", { ...fact, from: first.from, to: first.to }]] : [];
+  }
+  if (changes.some(({ by, to }) => by === "others" && to === last.to)) return [["foreign", whole]];
+  return blame(whole, last);
+}
+
+function judgeChanged(fact: FactName, changes: Changes, planned: PlannedChanges): readonly Verdict[] {
+  const [first] = changes;
+  const last = changes.at(-1) ?? first;
+  const whole = { ...fact, from: first.from, to: last.to };
+  const isStated = planned.states(fact);
+  const meant = changes.findLast(({ by }) => by === "guarded" || (by === "proved" && isStated));
+  if (meant !== undefined) {
+    if (isUndone(fact, meant, changes)) return [["undone", { ...fact, from: meant.to, to: last.to }]];
+    return whole.from === whole.to ? [] : [["intended", whole]];
+  }
+  if (last.by === "others") return whole.from === whole.to ? [] : [["foreign", whole]];
+  const expected = changes.findLast(({ by }) => by === "others") ?? { to: first.from };
+  return expected.to === last.to || isStated ? [] : blame({ ...whole, from: expected.to }, last);
+}
+
+/** A program opens its ports, and a link gets its automatic addresses, some time after whatever has started them. */
+function comesByItself(fact: FactName): boolean {
+  return fact.kind === "listener" || isAutomaticAddress(fact);
+}
+
+/** The run's own doing counts against it, unless it is just as likely to be chance. */
+function blame(difference: FactDifference, { by }: FactChange): readonly Verdict[] {
+  const isNew = difference.from === null;
+  if (isNew && isAutomaticAddress(difference)) return [];
+  // keepalived and kube-vip add a single address, and remove it, whenever an election says so.
+  const mayBeElected = difference.kind === "address" && difference.name.endsWith("/32");
+  if (mayBeElected || (isNew && (by === "boot" || difference.kind === "listener")))
+    return [["foreign", difference]];
+  if (by !== "boot") return [["stray", difference]];
+  return isOnlyRewritten(difference) ? [] : [["lostAtBoot", difference]];
+}
+
+/** A daemon that starts afresh may give the same address or route other attributes. */
+function isOnlyRewritten({ kind, from, to }: FactDifference): boolean {
+  return (kind === "address" || kind === "route") && from !== null && to !== null;
+}
+
+/**
+ * An activation may return before its daemon has finished. So what a guarded step has left counts as its result only if the next reading,
+ * which follows the gate, still has it. A trial boot compares the interfaces, addresses and routes itself, also under new names.
+ */
+function isUndone(fact: FactName, meant: FactChange, changes: Changes): boolean {
+  const later = changes.filter(({ reading }) => reading > meant.reading);
+  const last = later.at(-1);
+  if (last === undefined || last.to === meant.to || comesByItself(fact)) return false;
+  if (isOnlyRewritten({ ...fact, from: meant.to, to: last.to })) return false;
+  if (last.by === "boot") return fact.link === "" && fact.kind !== "rule";
+  if (meant.by === "guarded") return later[0]?.reading !== meant.reading + 1 && last.by === "others";
+  return last.by === "others" && !isSettling(fact, meant);
+}
+
+/** udev and daemons go on setting up a link that a command has created. */
+function isSettling({ kind, link, name }: FactName, { from }: FactChange): boolean {
+  if (kind === "link") return !["mtu", "master", "flags"].includes(name);
+  return link !== "" && from === null && ["sysctl", "option", "resolver"].includes(kind);
+}
+
+/** Whether a new route takes the packets of one that the run has added. */
+function isPreferred(other: FactDifference, own: FactDifference): boolean {
+  if (other.kind !== "route" || own.kind !== "route" || other.to === null || own.to === null) return false;
+  const [theirs, ours] = [other.name.split(" "), own.name.split(" ")];
+  const isSamePlace =
+    subjectOf(other) === subjectOf(own) && wordAfter(theirs, "table") === wordAfter(ours, "table");
+  return isSamePlace && Number(wordAfter(theirs, "metric")) <= Number(wordAfter(ours, "metric"));
+}
+
+/** A confirmation writes its files between two steps, so these are known by their content. */
+function judgeFiles(
+  history: HostHistory,
+  { files }: PlannedChanges,
+  goal: "start" | "plan",
+): readonly Verdict[] {
+  const now = new Map(history.facts);
+  return [...files].flatMap(([name, written]): readonly Verdict[] => {
+    const key = `file\t\t${name}`;
+    const to = now.get(key) ?? null;
+    const first = history.changes.find((change) => change.key === key);
+    const difference = { ...factOfKey(key), from: first === undefined ? to : first.from, to };
+    if (goal === "plan")
+      return [to === written ? ["intended", difference] : ["undone", { ...difference, from: written }]];
+    return difference.from === to ? [] : [[to === written ? "stray" : "foreign", difference]];
+  });
+}
