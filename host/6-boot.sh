@@ -72,5 +72,5 @@ repeat_line() { case $1 in ip | ip-batch | cutover-end | bridge | sysctl | node-
 spare_from_networkd() {
   [ -e "$R/repeats" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
   [ -z "$(find "$N" -name zz-pointsman.conf 2>/dev/null)" ] || return 0
-  (umask 022 && daemon=networkd && read_again) || note 'networkd failed to restart: a loss of carrier may undo the change'
+  refresh_networkd || note 'networkd failed to read its files: a loss of carrier may undo the change'
 }

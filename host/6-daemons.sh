@@ -69,7 +69,8 @@ drop_trial() {
   esac
 }
 # Until the next boot, networkd keeps what other software adds to its links: virtual addresses, CNI routes, VPN rules.
-keep_others() {
+keep_others() { # [the value of KeepConfiguration for every file]
+  local every="${1:-}"
   (set +f && keep_in /usr/lib/systemd/network/*.network "$N"/*.network /etc/systemd/network/*.network)
   # `static` alone does not keep routes with another protocol, such as flannel's.
   [ -z "$(ip -o -4 addr show dynamic)" ] ||
@@ -89,10 +90,10 @@ keep_in() {
     [ -d "$folder" ] || set -- "$@" "$folder"
   done
   [ $# = 0 ] || mkdir -p "$@"
-  printf %s "$sources" | awk -F '[ \t]*=[ \t]*' '
+  printf %s "$sources" | awk -F '[ \t]*=[ \t]*' -v every="$every" '
     { file = $0 }
     sub(/^>/, "", file) {
-      text = "[Network]\nKeepConfiguration=" (leases && !for_good ? "static" : "yes")
+      text = "[Network]\nKeepConfiguration=" (every != "" ? every : leases && !for_good ? "static" : "yes")
       print text >file
       close(file); leases = for_good = 0; next
     }
@@ -107,7 +108,6 @@ drop_keeping() {
   kept=$(find "$N" "${NETWORKD_CONF%/*}" -name zz-pointsman.conf 2>/dev/null)
   [ -n "$kept" ] && say "$kept" | while IFS= read -r file; do rm -f "$file" && rmdir "${file%/*}" 2>/dev/null || :; done
 }
-# On restart, networkd adopts the existing state. With `networkctl reload`, version 252 drops leases and SLAAC addresses for seconds.
 read_again() {
   if [ "$daemon" = netifd ]; then reload_netifd; return; fi
   if [ "$daemon" = nixos ]; then
@@ -117,13 +117,7 @@ read_again() {
   ! uses netplan || trouble=$(netplan_generate 2>&1) || { trouble="netplan: $(say "${trouble%%"$NL"*}" | sed 's,/run/netplan/,/etc/netplan/,')"; return 1; }
   ! has_profiles || reapply || return
   [ "$daemon" != networkmanager ] || { until_calm; return; }
-  keep_others
-  metrics=$(address_metrics; [ ! -e "$R/metrics" ] || grep /leases/ "$R/metrics") # a renewal since the last restart has dropped them again
-  [ -e "$R/metrics" ] || store metrics "$metrics"
-  systemctl reset-failed systemd-networkd # it may have been started often in the last seconds
-  trouble=$(restart_networkd 2>&1) || { trouble="networkd failed to start: $trouble"; return 1; }
-  until_calm
-  [ -z "$metrics" ] || { at_rest='' && each_fact "$(say "$metrics" | sort -u)" metric_back; }
+  tell_networkd
 }
 # Where netplan's Python package still has its first name, the command only starts the generator, at many times its cost
 # (netplan/cli/commands/generate.py). Later versions do more.
@@ -148,20 +142,6 @@ is_netplan_item() {
     file*:/etc/netplan/*.yaml) trial_of && places=$places$NL$place ;;
   esac
 }
-# Older versions take the ports of a bond down at each start, even if they have joined already (networkd-setlink.c). So networkd is told
-# to leave them and the links in $hidden alone, until it next reads its files.
-restart_networkd() {
-  ports=$(ip -o link show type bond_slave 2>/dev/null)
-  [ -z "$ports" ] || ports=$(say "$ports" | awk -F ': |@' '/[<,]SLAVE[,>]/ { print $2 }')
-  [ -z "$ports" ] || networkctl --version | awk '{ exit $2 >= 257 }' || ports=''
-  set -- $ports ${hidden:-}
-  [ $# != 0 ] || [ -e "$N/00-0pointsman.network" ] || { systemctl restart systemd-networkd; return; }
-  mkdir -p "$N" && printf '[Match]\nName=%s\n[Link]\nUnmanaged=yes\n' "${*:-none}" >"$N/00-0pointsman.network"
-  systemctl restart systemd-networkd
-  code=$?
-  rm -f "$N/00-0pointsman.network"
-  return "$code"
-}
 # A port's carrier goes and returns when it joins or leaves a bond, and networkd would then put it back as its files have it. So it lets
 # go of the ports that the commands in the files $@ move, if they take a link down. The kernel must still match its files.
 hide_ports() {
@@ -170,13 +150,14 @@ hide_ports() {
     END { if (flaps) for (port in ports) print port }' "$@")
   [ -n "$moving" ] && is_own_systemd && systemctl is-active -q systemd-networkd || return 0
   { empty "$R/hides"; } 2>/dev/null
-  (umask 022 && daemon=networkd hidden=$moving && read_again) || note 'networkd failed to restart: it may undo the change of a bond'
+  refresh_networkd "$moving" || note 'networkd failed to restart: it may undo the change of a bond'
 }
 until_calm() { # daemons answer before they are done; sets at_rest to the facts, if reading them was its last step
   local states was_idle=''
   calm=0 tries=0 seen=''
   while [ "$calm" -lt 3 ] && [ "$tries" -lt 100 ]; do
     pause
+    keep_ipv6_off
     calm=$((calm + 1)) tries=$((tries + 1)) at_rest=''
     states=$(daemon_state)
     case $states in

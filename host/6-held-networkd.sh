@@ -6,9 +6,11 @@
 NETWORKD_STATE=/run/systemd/netif
 
 # A state file mixes the servers and domains of the link's files with those of leases and routers (networkd-state-file.c), which come and
-# go. So a word counts if those files have it, or if it is an IPv4 address that the lease lacks. Only resolved acts on the DNS settings.
+# go. So a word counts if those files have it, if a program has set its key, or if it is an IPv4 address that the lease lacks. Only resolved
+# acts on the DNS settings. Versions before 250 do not say what a program has set, and none says it of DNSSEC: there it is what no file has.
 held_by_networkd() { # of links $1
-  local link index file keys=NTP
+  local link index file keys=NTP told
+  told=$(runtime_keys)
   if [ -e /run/systemd/resolve/io.systemd.Resolve ]; then
     keys='NTP|DNS|DOMAINS|ROUTE_DOMAINS|LLMNR|MDNS|DNS_DEFAULT_ROUTE|DNS_OVER_TLS|DNSSEC|DNSSEC_NTA'
   fi
@@ -16,16 +18,23 @@ held_by_networkd() { # of links $1
     file=$(network_file_of "$link") || continue
     read -r index <"/sys/class/net/$link/ifindex"
     {
+      part told && say "$told"
       part files && network_texts "$file"
       part lease && show "$NETWORKD_STATE/leases/$index"
       part state && show "$NETWORKD_STATE/links/$index"
     } | awk -v link="$link" -v keys="^($keys)\$" -v OFS="$TAB" '
       /^\001/ { part = substr($1, 2); next }
+      part == "told" { if ($1 == link && NF > 1) told[$2]; if (NF) is_said = 1; next }
       /^[ \t]*[#;]/ { next }
       { key = $0; sub(/=.*/, "", key); value = substr($0, length(key) + 2); gsub(/["~]/, "", value); count = split(value, word, " ") }
+      part == "files" { stated[key] }
       part != "state" { for (i = 1; i <= count; i++) known[part, word[i]]; if (part == "lease" && key == "DNS") leased = word[1]; next }
       key ~ keys { state[key] = value }
       END {
+        if (state["DNSSEC"] != "" && !("DNSSEC" in stated)) told["DNSSEC"]
+        if (state["DNSSEC"] == "") delete state["DNSSEC"]
+        for (key in state) if (!is_said && key ~ /DOMAINS$/ && state[key] != "" && !("Domains" in stated || "UseDomains" in stated)) told[key]
+        for (key in told) { print link, "networkd", "runtime", "yes"; break }
         if ("DNS" in state) {
           if (!("DNS_DEFAULT_ROUTE" in state)) {
             state["DNS_DEFAULT_ROUTE"] = "yes" # its default depends on domains that may be leased
@@ -39,7 +48,8 @@ held_by_networkd() { # of links $1
         for (key in state) {
           count = split(state[key], word, " "); own = ""
           for (i = 1; i <= count; i++) {
-            is_own = key !~ /^(DNS|NTP|.*DOMAINS)$/ || ("files", word[i]) in known || word[i] ~ /^[0-9.]+$/ && !(("lease", word[i]) in known)
+            is_own = key !~ /^(DNS|NTP|.*DOMAINS)$/ || key in told || ("files", word[i]) in known
+            if (word[i] ~ /^[0-9.]+$/ && !(("lease", word[i]) in known)) is_own = 1
             if (is_own && !seen[key, word[i]]++) own = own (own == "" ? "" : " ") word[i]
           }
           print link, "networkd", key, own, (key in raw) ? raw[key] : state[key]
@@ -47,12 +57,14 @@ held_by_networkd() { # of links $1
       }'
   done
 }
-# Marks the links whose DNS settings a program has set, such as a VPN through `resolvectl`. networkd forgets them when it restarts.
-runtime_marks() {
-  case $daemon in networkd | nixos) ;; *) return 0 ;; esac
-  networkctl --no-pager --json=short list 2>/dev/null | tr ',' '\n' | awk -F '"' -v OFS="$TAB" '
-    $2 == "Name" && previous ~ /"Index"/ { link = $4 }
-    $2 == "ConfigSource" && $4 == "runtime" && !seen[link]++ { print link, "networkd", "runtime", "yes" }
+# Prints each link, and LINK KEY for the settings that a program has given it, such as a VPN through `resolvectl`. networkd forgets them
+# when it restarts.
+runtime_keys() {
+  networkctl --no-pager --json=short list 2>/dev/null | tr ',' '\n' | awk -F '"' '
+    BEGIN { key["DNS"] = "DNS"; key["NTP"] = "NTP"; key["SearchDomains"] = "DOMAINS"; key["RouteDomains"] = "ROUTE_DOMAINS" }
+    $2 == "Name" && previous ~ /"Index"/ { link = $4; print link }
+    $3 ~ /^:\[[{]/ { list = $2 }
+    $2 == "ConfigSource" && $4 == "runtime" && !seen[link, list]++ { print link, list in key ? key[list] : list }
     { previous = $0 }'
 }
 network_file_of() { # link $1; fails if networkd does not manage it
@@ -83,14 +95,14 @@ restore_resolved() { # LINK KEY TEXT
   [ $# != 0 ] || set -- ''
   case $key in
     NTP) timedatectl ntp-servers "$link" "$@" ;;
-    DNS | lease-DNS) resolvectl dns "$link" "$@" ;;
+    DNS | lease-DNS | SERVERS) resolvectl dns "$link" "$@" ;;
     *DOMAINS) resolvectl domain "$link" "$@" ;;
     LLMNR) resolvectl llmnr "$link" "$@" ;;
     MDNS) resolvectl mdns "$link" "$@" ;;
-    DNS_DEFAULT_ROUTE) resolvectl default-route "$link" "$@" ;;
-    DNS_OVER_TLS) resolvectl dnsovertls "$link" "$@" ;;
+    *DEFAULT_ROUTE) resolvectl default-route "$link" "$@" ;;
+    DNS_OVER_TLS | DNSOVERTLS) resolvectl dnsovertls "$link" "$@" ;;
     DNSSEC) resolvectl dnssec "$link" "$@" ;;
-    DNSSEC_NTA) resolvectl nta "$link" "$@" ;;
+    DNSSEC_NTA | NTAS) resolvectl nta "$link" "$@" ;;
   esac
 }
 

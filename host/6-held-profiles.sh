@@ -10,6 +10,25 @@ held_profiles() {
     applied_settings "$link" | without_modelled "$link"
   done
 }
+# Marks what a device has and its profile lacks, or the reverse, as after `nmcli device modify`.
+marks_of_profiles() {
+  local link path
+  profiles DEVICE,DBUS-PATH --active | while IFS=: read -r link path _; do
+    held_differences "$(applied_settings "$link" | without_modelled "$link")" "$(profile_settings "$path" | without_modelled "$link")" |
+      awk -F "$TAB" -v OFS="$TAB" 'NF { print $1, "runtime", $3, "yes" }'
+  done
+} 2>/dev/null
+profile_settings() { busctl call "$NM_BUS" "$1" "$NM_BUS.Settings.Connection" GetSettings | split_settings; } # of D-Bus path $1
+# NetworkManager overwrites what `resolvectl` has set on its links $1, which resolved keeps in a file (resolved-link.c, link_save_user).
+held_by_resolved() {
+  local link index
+  [ -d /run/systemd/resolve/netif ] || return 0
+  for link in $1; do
+    read -r index <"/sys/class/net/$link/ifindex" || continue
+    sed -n "s/^\([A-Z_]*\)=/$link${TAB}resolved$TAB\1$TAB/p" "/run/systemd/resolve/netif/$index"
+  done
+} 2>/dev/null
+restore_of_resolved() { restore_resolved "$1" "$3" "${6:-}" </dev/null >/dev/null 2>&1; } # LINK KIND KEY NEW OLD [TEXT]
 device_path() { nmcli -g GENERAL.DBUS-PATH device show "$1"; }
 applied_settings() { busctl call "$NM_BUS" "$(device_path "$1")" "$NM_BUS.Device" GetAppliedConnection u 0 | split_settings; }
 # Turns settings into held state of link $1. Facts show the effect of those that plans change, and some say nothing about the link.
@@ -92,7 +111,10 @@ stated_in_profile() {
   local link key
   case $kind:$target in file:*/system-connections/*) ;; *) return 0 ;; esac
   for key in $(changed_lines "$(cat "$R/old-$item")" "$(cat "$text")" | sed -n 's/^\([a-z0-9-]*\) *=.*/\1/p'); do
-    for link in $managed; do say "$link${TAB}ipv4.$key$NL$link${TAB}ipv6.$key$NL$link${TAB}connection.$key"; done
+    for link in $managed; do
+      say "$link${TAB}ipv4.$key$NL$link${TAB}ipv6.$key$NL$link${TAB}connection.$key"
+      case $key in *dns*) say "$link${TAB}SERVERS$NL$link${TAB}DOMAINS" ;; esac
+    done
   done
 }
 changed_lines() { missing "$1" "$2" && missing "$2" "$1"; }

@@ -6,15 +6,16 @@
 # Facts cover what plans can change. A reload can change much more, so this is a second list, which no plan may alter: the daemon's own
 # view, and all else that it sets in the kernel. A line is LINK KIND KEY VALUE, and for some kinds the text that restores it:
 #   link, port  an attribute of the link, or of it as a bridge port     neighbour  a permanent or proxy entry
-#   sysctl      a setting of the link, or of the host (link `all`)      networkd   a key of its state file
+#   resolved    a DNS setting of a link that networkd does not manage   networkd   a key of its state file
 #   profile     a setting of NetworkManager's applied connection        netifd     a key of an interface, which stands for LINK
+# The kind `runtime` marks a key that a program has set, and no file. The key `runtime` marks all of its kind.
 held_state() { # of links $1
   held_by_kernel "$1" "$daemon"
   case $daemon in
-    netifd) held_sysctls "$1" && held_by_netifd ;;
-    networkd | nixos) held_sysctls "$1" && held_by_networkd "$1" ;;
+    netifd) held_by_netifd ;;
+    networkd | nixos) held_by_networkd "$1" ;;
   esac
-  if has_profiles; then held_profiles; fi
+  if has_profiles; then held_profiles && held_by_resolved "$1"; fi
 } 2>/dev/null
 
 held_by_kernel() { # LINKS DAEMON
@@ -56,16 +57,6 @@ END
   ip -4 neigh show && ip -6 neigh show
   ip neigh show proxy
 }
-# Routers set some sysctls, and networkd writes others at each start, whatever its files say (networkd-sysctl.c, link_set_sysctl).
-held_sysctls() ( # of links $1
-  cd /proc/sys/net || return 0
-  for link in all $1; do set -- "$@" "ipv4/conf/$link" "ipv6/conf/$link"; done
-  shift
-  grep -rs '' "$@" | awk -F '[/:]' -v OFS="$TAB" '
-    $4 !~ /^(mtu|hop_limit|stable_secret|accept_ra|use_tempaddr|promote_secondaries|proxy_ndp|disable_ipv6|addr_gen_mode|mc_forwarding)$/ {
-      print $3, "sysctl", $1 "/" $4, $5
-    }'
-)
 # Prints the lines of held state $2 that differ from $1, each followed by its old value and the text that restores that.
 held_differences() { # OLD NEW [STATED]
   { part stated && say "${3:-}" && part old && say "$1" && part new && say "$2"; } | awk -F "$TAB" -v OFS="$TAB" '
@@ -79,13 +70,13 @@ held_differences() { # OLD NEW [STATED]
       split(key, at, FS)
       was = key in old ? old[key] : ""
       if (value == was || (at[1] FS "*") in stated || (at[1] FS at[3]) in stated || ("*" FS at[3]) in stated) return
-      if (!((at[1], at[2]) in had && (at[1], at[2]) in has) && at[2] != "neighbour" && at[2] != "netifd") return
+      if (!((at[1], at[2]) in had && (at[2] == "resolved" || (at[1], at[2]) in has)) && at[2] != "neighbour" && at[2] != "netifd") return
       if (at[2] ~ /^(link|port|sysctl)$/) {
         if (!(key in old && key in new) || at[3] == "index") return
         if (at[3] != "address" && old[at[1] FS "link" FS "index"] != new[at[1] FS "link" FS "index"]) raw[key] = "recreated"
       }
       if (at[2] == "neighbour" && !((at[1], "link") in had)) return
-      if (at[3] == "runtime" || at[3] == "lease-DNS" && !(key in old && key in new)) return
+      if (at[2] == "runtime" || at[3] == "runtime" || at[3] == "lease-DNS" && !(key in old && key in new)) return
       if (at[2] == "netifd" && is_natural(at[1], at[3], was, value)) return
       if (at[3] ~ /[.]method$/ && value ~ /manual/) return # its addresses are facts
       print key, value == "" ? "-" : value, was == "" ? "-" : was, key in raw ? raw[key] : was
@@ -117,19 +108,19 @@ is_virtual() { grep -qsE '^DEVTYPE=(bridge|bond|vlan|vxlan)$' "/sys/class/net/$1
 of_files() { # DIFFERENCES OLD
   { say "$2" && part differences && say "$1"; } | awk -F "$TAB" '
     /^\001/ { all = 1; next }
-    !all { if ($3 == "runtime") runtime[$1]; next }
-    NF && $6 != "recreated" && !($2 == "neighbour" && $4 == "-") && !($2 == "networkd" && $1 in runtime)'
+    !all { if ($3 == "runtime") runtime[$1, $2]; if ($2 == "runtime") runtime[$1, $3]; next }
+    NF && $6 != "recreated" && !($2 == "neighbour" && $4 == "-") && $2 != "resolved" && !(($1, $2) in runtime || ($1, $3) in runtime)'
 }
 # Prints LINK KEY for what the run may change, and LINK * for the links that it rearranges, because their settings move with them.
 stated_by_run() {
   list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/forward"
   # shellcheck disable=SC2086 # the paths have no spaces
   cat "$R/forward" $paths | awk -F "$TAB" '
-    $1 == "sysctl" && /forward/ { print "*\tipv4/forwarding\n*\tipv6/forwarding" } # one line of a file may set both
+    /\troute\t[a-z]*\tdefault\t/ { print "*\tDEFAULT_ROUTE" } # NetworkManager tells resolved which links have one
     $2 == "link" && /\t(add|del|delete|master|nomaster|address)(\t|$)/ {
       for (i = 3; i < NF; i++) if ($i ~ /^(dev|name|master)$/) print $(i + 1) "\t*"
     }'
-  if has_swapped_servers; then printf '*\t%s\n' DNS dns-server ipv4.dns ipv4.dns-data ipv6.dns ipv6.dns-data; fi
+  if has_swapped_servers; then printf '*\t%s\n' DNS SERVERS dns-server ipv4.dns ipv4.dns-data ipv6.dns ipv6.dns-data; fi
   if [ "$daemon" = netifd ]; then each_item stated_in_uci; elif has_profiles; then each_item stated_in_profile; fi
 } 2>/dev/null
 # Whether a guarded step of the run has given the resolver other servers. The daemon gets them with the files of a proved step.
@@ -151,6 +142,8 @@ restore_held() { # differences $1
   each_fact "$1" restore_setting >/dev/null 2>&1
   restore_profiles "$(say "$1" | grep "^[^$TAB]*${TAB}profile$TAB")" >/dev/null 2>&1
   restore_netifd "$(say "$1" | grep "^[^$TAB]*${TAB}netifd$TAB")" >/dev/null 2>&1
+  # Each `Reapply` overwrites them again.
+  if has_profiles; then each_fact "$(held_differences "$held" "$(held_by_resolved "$(own_managed)")" "${stated:-}" | grep "${TAB}resolved$TAB")" restore_of_resolved; fi
 }
 restore_setting() { # LINK KIND KEY NEW OLD [TEXT]
   case $2:$3 in
@@ -165,13 +158,20 @@ restore_setting() { # LINK KIND KEY NEW OLD [TEXT]
     link:qlen) ip link set dev "$1" txqueuelen "$5" ;;
     link:*) ip link set dev "$1" "$3" "$5" ;;
     port:*) ip link set dev "$1" type bridge_slave "$3" "$5" ;;
-    sysctl:*) say "$5" >"/proc/sys/net/${3%/*}/conf/$1/${3#*/}" ;;
     networkd:*) restore_resolved "$1" "$3" "${6:-}" ;;
   esac </dev/null
 }
 
 # --- around a reload. These share held, managed and strays with `tell_daemon`.
 
+# Sets held, and holds the sysctls of links $1. What an earlier reload has changed, and was not restored, is still to be restored.
+hold_state() {
+  if [ "${rebooted:-no}" != no ] || ! held=$(cat "$R/held" 2>/dev/null); then
+    held=$(held_state "$(own_managed)"; if has_profiles; then marks_of_profiles; fi)
+  fi
+  store held "$held"
+  hold_sysctls "$1"
+}
 # Sets stuck to the differences that remain.
 undo_held() {
   local stated changed caused
@@ -214,7 +214,7 @@ save_held() {
   local daemon managed
   find_activated_daemon || return 0
   managed=$(daemon_links)
-  store managed "$managed" && store held "$(held_state "$(own_managed)" | grep -vE "${TAB}(sysctl$TAB|netifd${TAB}up)"; runtime_marks)"
+  store managed "$managed" && store held "$(held_state "$(own_managed)" | grep -v "${TAB}netifd${TAB}up")"
 }
 find_activated_daemon() { # sets daemon
   activates "$NETWORK_TOOLS" && is_own_network || return

@@ -9,21 +9,23 @@
 
 # Has the daemon read the new files (lay_trial) or the real ones (drop_trial). The host's state is the same afterwards.
 tell_daemon() {
-  local touched="$touched" managed links wanted held present at_rest='' code strays=''
+  local touched="$touched" managed links wanted held held_sysctls without_ipv6 present at_rest='' code strays=''
   find_daemon || return 0
-  managed=$touched$NL$(daemon_links)
+  managed=$(daemon_links)
+  store old-managed "$managed"
+  managed=$touched$NL$managed
   links=$(link_names)
   watch_all_links
   wanted=$(daemon_view)
-  # What an earlier reload has changed, and was not restored, is still to be restored.
-  if [ "${rebooted:-no}" != no ] || ! held=$(cat "$R/held" 2>/dev/null); then held=$(held_state "$(own_managed)"; runtime_marks); fi
-  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store held "$held" && store reloading "$wanted"; } 2>/dev/null
+  hold_state "$touched"
+  { say "$managed" >"$R/managed" && say "$links" >"$R/old-links" && store reloading "$wanted"; } 2>/dev/null
   umask 022 # networkd ignores files that it cannot read
   each_item "$1" && read_again
   code=$?
   umask 077
   present=${at_rest:-$(daemon_view)}
   undo_reload || code=1
+  [ "$1" = lay_trial ] || take_given_sysctls
   rm -f "$R/reloading" 2>/dev/null
   [ "$code" = 0 ] || return "$code"
   if [ -z "$strays" ]; then
@@ -38,6 +40,7 @@ undo_reload() {
   local code=0 why="${trouble:-}" stuck
   drop_new_links "$links"
   undo_held
+  undo_sysctls
   if [ "$present" != "$wanted" ] && ! undo_daemon; then code=1 why=$trouble; fi
   if [ -n "$stuck" ]; then
     code=1 why="$daemon configured a different network from its files, which cannot be undone: $(describe_held "$stuck")"
@@ -62,6 +65,7 @@ finish_reload() ( # of record $1
   R=$1 strays=''
   find_daemon || return
   managed=$(cat "$R/managed") links=$(cat "$R/old-links") wanted=$(cat "$R/reloading") held=$(cat "$R/held")
+  held_sysctls=$(cat "$R/held-sysctls")
   watch_all_links
   until_calm
   present=$(daemon_view)
@@ -107,6 +111,7 @@ undo_daemon() {
   managed=$managed$NL$(daemon_links)
   # A restart also drops what other software has added. That says nothing about the files.
   add_lost_facts
+  add_lost_facts # a gateway is accepted only once it has a route
   compare_with_wanted && return
   strays=${strays:-$(describe_facts "$gone" "$come")}
   for _ in 1 2 3; do
@@ -229,10 +234,7 @@ give_ports_back() (
     [ ! -s "$phase/persist" ] || return 0
     [ ! -e "$phase/hides" ] || has_hidden=yes
   done
-  [ -n "$has_hidden" ] || return 0
-  umask 022
-  daemon=networkd
-  read_again
+  [ -z "$has_hidden" ] || refresh_networkd
 )
 # The last step of a rollback: daemons have had their say, and the saved state has the last word. Sets problem.
 end_as_saved() {

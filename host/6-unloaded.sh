@@ -5,7 +5,8 @@
 
 # The subcommand. It changes nothing, and prints a line for each setting that a reload would load: `unloaded`, the tool, the file that has
 # it or `-`, the link or `-`, its name and its value, with tabs between them. It leaves addresses, routes, rules, MTUs and the links
-# themselves to the controller, which knows which of them the plan loads.
+# themselves to the controller, which knows which of them the plan loads. The tool `device` stands for the reverse: a setting that
+# NetworkManager has on a device, and not in its profile.
 unloaded() {
   local scratch="$S/scratch.$$"
   if [ -n "${POINTSMAN_SCRATCH:-}" ] && ! is_own_network; then
@@ -75,16 +76,27 @@ compare_with_second_networkd() {
   local daemon=networkd links link live tried
   links=$(daemon_links)
   tried=$(for link in $links; do describe_link "$link"; done | POINTSMAN_SCRATCH=1 unshare -n -m /bin/sh "$0" unloaded)
-  live=$(held_by_kernel "$links" networkd && held_sysctls "$links" && held_by_networkd "$links")
+  live=$(held_by_kernel "$links" networkd && sysctls_of_files "$links" && held_by_networkd "$links")
   # Without an index, the links count as the same.
   live=$(say "$live" | grep -v "${TAB}link${TAB}index$TAB")
   tried=$(held_differences "$live" "$tried")
   [ -n "$tried" ] || return 0
-  tried=$(of_files "$tried" "$(runtime_marks)")
+  tried=$(of_files "$tried" "$live")
   for link in all $links; do
     report_held networkd "$(real_file_of "$link")" "$(say "$tried" | awk -F "$TAB" -v link="$link" '$1 == link')"
   done
 }
+# Prints held state of the kind `sysctl`, with the link `all` for the host.
+# Routers set some sysctls, and networkd writes others at each start, whatever its files say (networkd-sysctl.c, link_set_sysctl).
+sysctls_of_files() ( # of links $1
+  cd /proc/sys/net || return 0
+  for link in all $1; do set -- "$@" "ipv4/conf/$link" "ipv6/conf/$link"; done
+  shift
+  grep -rs '' "$@" | awk -F '[/:]' -v OFS="$TAB" '
+    $4 !~ /^(mtu|hop_limit|stable_secret|accept_ra|use_tempaddr|promote_secondaries|proxy_ndp|disable_ipv6|addr_gen_mode|mc_forwarding)$/ {
+      print $3, "sysctl", $1 "/" $4, $5
+    }'
+)
 describe_link() { # prints LINK KIND MAC FILE
   local kind=veth file
   file=$(real_file_of "$1")
@@ -131,13 +143,13 @@ try_networkd() {
         >"$N/$file.d/zz-pointsman-match.conf"
     say "Name=$link" >>"$N/$file.d/zz-pointsman-match.conf"
   done
-  blank=$(held_by_kernel "$links" networkd && held_sysctls "$links")
+  blank=$(held_by_kernel "$links" networkd && sysctls_of_files "$links")
   for program in /usr/lib/systemd/systemd-networkd /lib/systemd/systemd-networkd; do [ ! -x "$program" ] || break; done
   SYSTEMD_LOG_TARGET=null timeout 15 "$program" >/dev/null </dev/null &
   pid=$!
   until_tried "$pid" "$links"
   # Of the kernel's settings, only those count that networkd has changed.
-  { say "$blank" && part tried && held_by_kernel "$links" networkd && held_sysctls "$links"; } | awk -F "$TAB" '
+  { say "$blank" && part tried && held_by_kernel "$links" networkd && sysctls_of_files "$links"; } | awk -F "$TAB" '
     /^\001/ { all = 1; next }
     !all { blank[$1, $2, $3] = $4; next }
     $2 == "neighbour" || ($1, $2, $3) in blank && blank[$1, $2, $3] != $4'
@@ -166,16 +178,22 @@ until_tried() {
 active_profiles() { if [ -d "$NM_DEVICES" ] && systemctl is-active -q NetworkManager; then profiles DEVICE --active; fi; } # LINK:FILE
 # Only NetworkManager can say what a keyfile means. So it loads a copy that never activates, and that is compared with the device.
 unloaded_profiles() {
-  local copy="$PROFILES/pointsman-copy-$$.nmconnection" link file path stated
+  local copy="$PROFILES/pointsman-copy-$$.nmconnection" link file path stated applied changed of_file
   active_profiles | while IFS=: read -r link file; do
     case $file in /etc/* | "$PROFILES"/netplan-*) ;; *) continue ;; esac
     mkdir -p "$PROFILES" && read -r stated </proc/sys/kernel/random/uuid
     { cat "$file" && printf '\n[connection]\nid=pointsman-copy\nuuid=%s\nautoconnect=false\n' "$stated"; } >"$copy" &&
       nmcli connection load "$copy" >/dev/null
     path=$(profiles DBUS-PATH | sed -n "s,:$copy\$,,p")
-    stated=$(busctl call "$NM_BUS" "$path" "$NM_BUS.Settings.Connection" GetSettings | split_settings | without_modelled "$link")
+    stated=$(profile_settings "$path" | without_modelled "$link")
     rm -f "$copy"
     nmcli connection load "$copy" >/dev/null
-    report_held networkmanager "$file" "$(held_differences "$(applied_settings "$link" | without_modelled "$link")" "$stated")"
+    applied=$(applied_settings "$link" | without_modelled "$link")
+    changed=$(held_differences "$applied" "$stated")
+    [ -n "$changed" ] || continue
+    of_file=$(of_files "$changed" "$(marks_of_profiles)")
+    report_held networkmanager "$file" "$of_file"
+    # What the file and the profile agree on, the device has from elsewhere. It is reported with the value of the device.
+    report_held device "$file" "$(missing "$changed" "$of_file" | awk -F "$TAB" -v OFS="$TAB" 'NF { print $1, $2, $3, $5 }')"
   done
 }

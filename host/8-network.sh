@@ -87,7 +87,7 @@ network_at_boot() {
     if systemctl show -p WantedBy -p RequiredBy -p TriggeredBy -p UpheldBy -p UnitFileState "$unit" | grep -qE 'By=.|=enabled$'; then say "$unit"; fi
   done
   if has_ufw; then part ufw; fi
-  part runtime-dns && daemon=networkd runtime_marks
+  part runtime-dns && runtime_keys | awk 'NF > 1 { print $1 }'
   if [ -e /proc/sys/net/core/netdev_max_backlog ]; then is_initial=initial; fi
   link_names | grep -vE -e '^lo$' -e "$NUMEROUS_LINKS" | sed 's/.*/link add name & type bridge/' |
     POINTSMAN_SCRATCH=${is_initial:-other} unshare -n /bin/sh "$0" network-at-boot || fail 'a network namespace cannot be created'

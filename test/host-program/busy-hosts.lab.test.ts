@@ -164,6 +164,8 @@ printf '[Network]\\nDHCP=ipv4\\nLinkLocalAddressing=ipv6\\nIPv6AcceptRA=yes\\n' 
 
   it("is changed and rolled back while other software adds links, addresses, routes and rules at each daemon start", async () => {
     const host = use("net");
+    // With a lease and a route of others, every version of networkd is restarted.
+    await host.sh(`${FOREIGN}\nip addr add 10.8.0.50/24 dev eth0 valid_lft 900 preferred_lft 900`);
     await precede(
       host,
       "systemctl",

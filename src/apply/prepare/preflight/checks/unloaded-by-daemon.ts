@@ -1,4 +1,4 @@
-import { HostClient } from "#apply/engine/index.js";
+import { filesOf, HostClient, type HostStep, textOf } from "#apply/engine/index.js";
 import { err, type HostId, ok, type Result, type Source } from "#model/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import type { UnloadedSetting } from "#simulate/live/index.js";
@@ -20,15 +20,23 @@ interface DaemonLine {
   readonly value: string;
 }
 
+/** What a reload would change. */
+export interface HeldSetting extends UnloadedSetting {
+  /** NetworkManager has it on this device, and not in the device's profile. So the run would lose it, rather than load it. */
+  readonly device?: string;
+}
+
 /** A second networkd may have to start and settle. */
 const TRIAL_MS = 20_000;
 
+const REARRANGING = /^bridge vlan |^ip link (add|del|set .* (nomaster|master|type|address))/;
+
 /** Asks a host what its network daemon has not loaded, whether or not it is modelled. The error says why there is no answer. */
 export async function askDaemon(
-  { program, reach, hostProgram, firstStatusOf, isRollback }: CheckContext,
+  { program, reach, hostProgram, firstStatusOf, isRollback, guardedSteps = [], reloads }: CheckContext,
   host: HostId,
   texts: HostTexts,
-): Promise<Result<readonly UnloadedSetting[], string>> {
+): Promise<Result<readonly HeldSetting[], string>> {
   if (hostProgram === undefined) return ok([]);
   // This installs the host program.
   const status = await firstStatusOf(host);
@@ -38,8 +46,21 @@ export async function askDaemon(
   const reply = await client.look(["unloaded"]);
   await client.renew();
   if (reply.kind !== "done") return err(reply.why);
-  const lines = parseLines(reply.value).filter((line) => isRollback || isReloaded(line, texts));
-  return ok(lines.flatMap((line) => toSetting(line, host, texts)));
+  const lines = parseLines(reply.value);
+  const steps = program.phases.flatMap((phase) => phase.steps.filter((step) => step.host === host));
+  const ofFiles = lines.filter((line) => line.tool !== "device" && (isRollback || isReloaded(line, texts)));
+  const guarded = guardedSteps.filter((step) => step.host === host).flatMap(({ files }) => files);
+  // Putting a setting back turns IPv6 off and on.
+  const addresses = reloads?.live.hosts.get(host)?.ipv6?.addresses ?? [];
+  const isLost = ({ path, link }: DaemonLine): boolean =>
+    steps.some(releasesDevices) ||
+    guarded.some(({ at }) => isSourceOf(path, at)) ||
+    addresses.some((address) => address.link === link && address.scope === "global");
+  const ofDevices = lines.filter((line) => line.tool === "device" && isLost(line));
+  return ok([
+    ...ofFiles.flatMap((line) => toSetting(line, host, texts)),
+    ...ofDevices.map((line) => toDeviceSetting(line, host)),
+  ]);
 }
 
 function parseLines(answer: string): readonly DaemonLine[] {
@@ -52,6 +73,29 @@ function parseLines(answer: string): readonly DaemonLine[] {
 /** NetworkManager reapplies only the profiles that the run writes, directly or through netplan. */
 function isReloaded({ tool, path }: DaemonLine, { written }: HostTexts): boolean {
   return tool !== "networkmanager" || !path.startsWith("/etc/") || written.has(path.slice(1));
+}
+
+/**
+ * The host puts a device's own settings back after a proved step has reapplied its profile. It cannot if NetworkManager lets go of all
+ * devices, as for new links or profiles (`changes_profiles` in host/6-profiles.sh).
+ */
+function releasesDevices(step: HostStep): boolean {
+  const profiles = filesOf(step).filter(({ path }) => path.includes("/system-connections/"));
+  return (
+    profiles.some((file) => file.before === null || textOf(file) === null) ||
+    step.forward.some((words) => REARRANGING.test(words.join(" ")))
+  );
+}
+
+/** Whether a change of the file activates the profile again. */
+function isSourceOf(profile: string, file: string): boolean {
+  return file === profile || (file.includes("/netplan/") && profile.includes("/netplan-"));
+}
+
+function toDeviceSetting({ link, name, value }: DaemonLine, host: HostId): HeldSetting {
+  const setting = value === "-" ? `no \`${name}\`` : `\`${name} ${value}\``;
+  const subject = [name, link, value].filter((word) => word !== "-");
+  return { host, setting, subject, source: null, operations: [], device: link };
 }
 
 /** A setting that the run removes from its file does not count. An address may stand on several lines, as for a gateway that serves DNS. */

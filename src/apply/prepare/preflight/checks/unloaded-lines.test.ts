@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import type { HostStep } from "#apply/engine/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
 import { type HostSession, hostId, ok, type Snapshot } from "#model/index.js";
 import { programWith } from "../../../../../test/builders/run-examples.js";
@@ -32,13 +33,14 @@ interface Situation {
   readonly isLoading?: true;
   /** The fields of a line that the host program's `unloaded` prints. */
   readonly held?: readonly string[];
+  readonly forward?: HostStep["forward"];
 }
 
 async function inspect(situation: Situation): Promise<readonly string[]> {
   return (await look(situation)).map(({ outcome, detail }) => `${outcome} ${detail}`);
 }
 
-async function look({ onHost, written, planned = MAIN, isLoading, held }: Situation) {
+async function look({ onHost, written, planned = MAIN, isLoading, held, forward = [] }: Situation) {
   const host = hostId("h1");
   const read = parseFleet(FLEET, "pointsman.yaml");
   const stdout = Object.entries(onHost)
@@ -46,7 +48,7 @@ async function look({ onHost, written, planned = MAIN, isLoading, held }: Situat
     .join("");
   const file = { kind: "file", path: "/etc/netplan/50.yaml", before: null, text: written } as const;
   const gate = { consecutive: 1, settleSeconds: 1, timeoutSeconds: 1 };
-  const steps = [{ host, forward: [], revert: [], persist: [file] }];
+  const steps = [{ host, forward, revert: [], persist: [file] }];
   const start = stateOf(MAIN);
   const unused = (): never => expect.unreachable();
   const sessionWith = (text: string): HostSession => ({
@@ -123,6 +125,15 @@ describe("The pre-flight check for lines that were never loaded", () => {
       expect.stringMatching(/^failed `\/etc\/netplan\/50\.yaml:5` sets `Domains old\.test`/),
     ]);
     expect(await inspect({ ...situation, written: MAIN })).toEqual(PASSED);
+  });
+
+  it("blames no file for a setting of a device, and stops only a run that would lose it", async () => {
+    const held = ["device", "/run/netplan-eth0.nmconnection", "eth0", "ipv4.dns-priority", "5"];
+    const situation = { onHost: { "50.yaml": MAIN }, written: MAIN, held };
+    expect(await inspect(situation)).toEqual(PASSED);
+    expect(await inspect({ ...situation, forward: [["ip", "link", "add", "name", "br0"]] })).toEqual([
+      expect.stringMatching(/^failed NetworkManager runs `eth0` with `ipv4.dns-priority 5`, .*device modify/),
+    ]);
   });
 
   it("does not take a gateway's line for that of the DNS server at the same address", async () => {

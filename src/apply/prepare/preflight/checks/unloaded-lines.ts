@@ -12,7 +12,7 @@ import type { CheckContext, PreflightFinding, PreflightRule, RunReloads } from "
 import { changedHosts, failed, fine, notApplicable, passedOver, unanswered } from "./finding.js";
 import { bootFiles, readHostFiles, UNREADABLE } from "./host-files.js";
 import { say } from "./messages.js";
-import { askDaemon, type HostTexts } from "./unloaded-by-daemon.js";
+import { askDaemon, type HeldSetting, type HostTexts } from "./unloaded-by-daemon.js";
 
 const WELL = "The config files that the run reloads contain no setting that is not active.";
 
@@ -87,8 +87,14 @@ function findIn({ hosts }: Snapshot, id: HostId, files: BootedFiles | null): rea
   return host === undefined || files === null ? [] : findUnloaded(host, files);
 }
 
-function describeSetting(unloaded: UnloadedSetting): PreflightFinding {
-  const { setting, source } = unloaded;
+function describeSetting(unloaded: HeldSetting): PreflightFinding {
+  const { setting, source, device } = unloaded;
+  if (device !== undefined)
+    return failed(
+      `NetworkManager runs \`${device}\` with ${setting}, unlike its profile, as after \`nmcli device modify\`. The run would lose that, and the plan does not state it.`,
+      `To drop it, run \`nmcli device reapply ${device}\` on \`${unloaded.host}\`. To keep it, add it to the profile with \`nmcli connection modify\`, then run \`pointsman init\`.`,
+      nameOfUnloaded(unloaded),
+    );
   const place = source === null ? "The config files set" : `\`/${source.file}:${source.line}\` sets`;
   return failed(
     `${place} ${setting}, but that is not active. The run would load it, and the plan does not state it.`,

@@ -1,0 +1,121 @@
+# shellcheck shell=dash
+# shellcheck disable=SC2034,SC2154 # the parts of the program share the variables that 0-start.sh lists
+
+# --- sysctls around a reload
+
+# Daemons and their hooks write sysctls whenever they configure a link, many of them whatever their files say. The step's own commands
+# have run by then, so every sysctl gets its value back. That says nothing about the files, and fails nothing.
+
+# Prints PATH:VALUE for every network sysctl of the host and of links $1, except secrets and the old names that the kernel warns of.
+# What the kernel adds or drops when some of them are written follows: link-local and temporary addresses, and the routes of the first.
+own_sysctls() (
+  cd /proc/sys/net 2>/dev/null || return 0
+  set +f
+  files=''
+  for file in * */* */*/*; do
+    case $file in */conf/* | */neigh/* | *_key) ;; *) [ ! -f "$file" ] || files="$files $file" ;; esac
+  done
+  for link in all default lo $1; do
+    for file in */conf/"$link"/* */neigh/"$link"/*; do
+      case $file in */stable_secret | */base_reachable_time | */retrans_time) ;; *) files="$files $file" ;; esac
+    done
+  done
+  set -f
+  # shellcheck disable=SC2086 # the paths have no spaces
+  grep -sH '' $files
+  { ip -o -6 addr show && ip -6 route show fe80::/64; } 2>/dev/null | awk '
+    $3 == "inet6" && / temporary / { print "temporary:" $2, $4 }
+    $3 == "inet6" && / scope link / { print "address:" $2, $4 (/ noprefixroute / ? " noprefixroute" : "") }
+    $1 == "fe80::/64" { sub(/ linkdown/, ""); print "route:" $3, $0 }'
+  return 0
+)
+# Sets held_sysctls, for links $1, and without_ipv6. What an earlier reload has changed, and was not restored, is still to be restored.
+hold_sysctls() {
+  if [ "${rebooted:-no}" != no ] || ! held_sysctls=$(cat "$R/held-sysctls" 2>/dev/null); then
+    held_sysctls=$(own_sysctls "$(say "$1" | sort -u)")
+    store held-sysctls "$held_sysctls"
+  fi
+  without_ipv6=''
+  case $daemon:$held_sysctls in networkd:*/disable_ipv6:1* | nixos:*/disable_ipv6:1*)
+    without_ipv6=$(say "$held_sysctls" | sed -n 's,^ipv6/conf/\(.*\)/disable_ipv6:1$,\1,p' | grep -vxE 'all|default') ;;
+  esac
+}
+# networkd turns IPv6 on (networkd-sysctl.c, link_update_ipv6_sysctl). This turns it off again before a new address has passed duplicate
+# detection, so no port is ever open over IPv6. It waits until networkd is idle, or an address that it is adding would fail the link.
+keep_ipv6_off() {
+  local link
+  for link in ${without_ipv6:-}; do
+    if get "/proc/sys/net/ipv6/conf/$link/disable_ipv6" && [ "$got" = 0 ] && is_asleep "$(systemctl show -p MainPID --value systemd-networkd)"; then
+      say 1 >"/proc/sys/net/ipv6/conf/$link/disable_ipv6"
+    fi
+  done
+} 2>/dev/null
+# Puts $held_sysctls back, and sets present if there was something to do.
+undo_sysctls() {
+  local links changed given='' keys
+  links=$(say "$held_sysctls" | awk -F / '$2 == "conf" && $3 !~ /^(all|default|lo)$/ && !seen[$3]++ { print $3 }')
+  changed=$(reset_sysctls "$held_sysctls" "$links")
+  if [ -n "$changed" ]; then
+    given=$(of_new_roles "$changed")
+    [ -z "$given" ] || [ "$state" != switching ] || store given-sysctls "$given"
+    changed=$(missing "$changed" "$given")
+  fi
+  if [ -n "$changed" ]; then
+    # Keys that set other keys go first. Some are accepted only after another.
+    for keys in '/(ip_forward|all/|default/)' . .; do
+      write_sysctls "$(reset_sysctls "$(missing "$held_sysctls" "$given")" "$links" | grep -E "$keys")"
+    done
+    drop_made_addresses "$changed"
+    present=$(daemon_view)
+  fi
+  if has_profiles; then restore_link_locals; fi
+  rm -f "$R/held-sysctls" 2>/dev/null
+}
+# Prints the lines of $1 whose sysctl has another value now. A counter cannot be written.
+reset_sysctls() { # OLD LINKS
+  { own_sysctls "$2" && part old && say "$1"; } | awk -F : '
+    /^\001/ { all = 1; next }
+    !all { present[$1] = $0; next }
+    $1 ~ /\// && $1 !~ /_count$/ && $1 in present && present[$1] != $0'
+}
+write_sysctls() {
+  local row
+  say "$1" | while IFS= read -r row; do [ -z "$row" ] || say "${row#*:}" >"/proc/sys/net/${row%%:*}"; done
+} 2>/dev/null
+# Prints the lines of $1 that belong to the change, because a boot gives the same: those of a link that the daemon has taken on for it, and
+# IPv6 on one that joins or leaves a bridge or bond.
+of_new_roles() {
+  { part old && cat "$R/old-managed"; part new && daemon_links; part touched && cat "$R/touched"; part stated && stated_by_run; part changed && say "$1"; } 2>/dev/null |
+    awk -F "[/:$TAB]" -v daemon="$daemon" '
+    /^\001/ { part = substr($0, 2); next }
+    part != "changed" { if (part != "stated" || $2 == "*") has[part, $1]; next }
+    $2 !~ /^(conf|neigh)$/ || daemon ~ /^n(etworkd|ixos)$/ && $4 == "disable_ipv6" { next }
+    ("touched", $3) in has && ("new", $3) in has && !(("old", $3) in has) { print; next }
+    ("stated", $3) in has && $1 == "ipv6" && (daemon !~ /^n(etworkd|ixos)$/ || $4 == "addr_gen_mode")'
+}
+# After a rollback, those links have their old roles again.
+take_given_sysctls() {
+  [ "$rebooted" != no ] || [ ! -s "$R/given-sysctls" ] || write_sysctls "$(cat "$R/given-sysctls")"
+}
+# The kernel makes an address as soon as these are written, and keeps it when they get their old value. $1 has the lines that were reset.
+drop_made_addresses() {
+  local link address
+  for link in $(say "$1" | sed -nE 's,^ipv6/conf/(.*)/(addr_gen_mode|use_tempaddr):.*,\1,p' | sort -u); do
+    missing "$(own_sysctls '' | grep -F -e "address:$link " -e "temporary:$link ")" "$held_sysctls" | while read -r _ address _; do
+      ip -6 addr del "$address" dev "$link"
+    done
+  done
+} 2>/dev/null
+# NetworkManager turns IPv6 off and on, and then takes the link-local address for one that someone else has removed.
+restore_link_locals() {
+  local stated link words
+  stated=$(stated_by_run)
+  missing "$(say "$held_sysctls" | grep -E '^(address|route):')" "$(own_sysctls '')" | while read -r link words; do
+    if within "${link#*:}$TAB*" "$stated" || ! within "${link#*:}" "$(own_managed)"; then continue; fi
+    # shellcheck disable=SC2086 # a list of words
+    case $link in
+      address:*) ip -6 addr add $words dev "${link#*:}" ;;
+      route:*) ip -6 route append $words ;;
+    esac
+  done
+} 2>/dev/null
