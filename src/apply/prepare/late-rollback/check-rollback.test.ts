@@ -16,6 +16,8 @@ import { checkRollback } from "./check-rollback.js";
 const LAN = lanOf({ a: onLan("10.0.0.1/24", "default via 10.0.0.9") });
 const A = hostIn(LAN, "a");
 const UNKNOWN = {
+  afterRun: A,
+  forward: [],
   operations: [],
   later: [],
   added: [],

@@ -17,6 +17,9 @@ import { type HostFact, listFacts, withoutFacts } from "./host-facts.js";
 
 /** A host that the rollback changes. */
 export interface HostRollback {
+  /** As the proved steps left it, and their operations. */
+  readonly afterRun: Host;
+  readonly forward: readonly Operation[];
   readonly today: Host;
   readonly rolledBack: Host;
   /** What leads from the one to the other. */
@@ -99,6 +102,8 @@ function predictHost(
   const settings = after.podNetwork && { podNetwork: after.podNetwork };
   const move = findPodNetworkMove({ ...today, ...settings }, { ...rolledBack, ...settings });
   return {
+    afterRun: after,
+    forward,
     today,
     rolledBack,
     move,

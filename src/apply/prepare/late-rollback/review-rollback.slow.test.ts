@@ -29,18 +29,30 @@ interface Case {
   /** The addresses that answer pings today. */
   readonly alive?: readonly string[];
   readonly accepted?: readonly string[];
+  /** The text of a file that has come to `a` since the run. */
+  readonly laterFile?: string;
 }
 
 /** The answer of a host without connections. */
 const IDLE = "order l\nephemeral 32768 60999\nlogin \nend\n";
 
-function collecting(snapshot: Snapshot, outcome = "whole", alive: readonly string[] = []): OpenedHosts {
+const OWN_FILE = { kind: "file", path: "/etc/netplan/50.yaml", before: null, text: "" } as const;
+
+function collecting(
+  snapshot: Snapshot,
+  outcome = "whole",
+  alive: readonly string[] = [],
+  later = "",
+): OpenedHosts {
+  const files = `\n\u0001/etc/netplan/90.yaml\n${later}`;
   const hosts = [...snapshot.hosts.keys()].map((host) => ({ host, outcome }));
   const measure = async (cells: readonly Cell[]) =>
     cells.map((cell) => ({ cell, observed: alive.includes(cell.to) ? "delivered" : "lost" }));
   return {
     ...hostsIn(snapshot, {
-      sessionOf: sessionsAnswering((_, script) => (script.includes("/proc/net/tcp") ? IDLE : "")),
+      sessionOf: sessionsAnswering((_, script) =>
+        script.includes("/proc/net/tcp") ? IDLE : script.includes("-cnewer") ? files : "",
+      ),
     }),
     collect: async () => ({ files: renderSnapshot(snapshot), hosts }),
     measure,
@@ -52,7 +64,18 @@ function build(given: string | Snapshot): Snapshot {
 }
 
 async function review(
-  { before, after, since = "", today, probes = [], guarded, lost = [], alive, accepted = [] }: Case,
+  {
+    before,
+    after,
+    since = "",
+    today,
+    probes = [],
+    guarded,
+    lost = [],
+    alive,
+    accepted = [],
+    laterFile,
+  }: Case,
   outcome?: string,
 ) {
   const text = renderLivePlan({ before: build(before), after: build(after) }, { to: "after", files: [] });
@@ -72,7 +95,7 @@ async function review(
     phases: [
       {
         number: 1,
-        steps: [],
+        steps: laterFile === undefined ? [] : [{ host: from, forward: [], revert: [], persist: [OWN_FILE] }],
         gate: { consecutive: 1, settleSeconds: 1, timeoutSeconds: 1 },
         expected: baseline.filter(({ to }) => lost.includes(to)),
       },
@@ -82,7 +105,7 @@ async function review(
   const run = {
     folder: scratchRun({ "plan.json": text }),
     program,
-    hosts: collecting(live, outcome, alive),
+    hosts: collecting(live, outcome, alive, laterFile),
     fleet: null,
     clusters: [],
     skipped: [],
@@ -128,6 +151,36 @@ const GUARDED = {
   guarded: GUARDED_BRIDGE,
   today: `${BRIDGE.after}; route 10.6.0.0/16 via 10.5.0.2`,
 };
+
+const JUMBO = { before: `${PLAIN}; a: e1 on=other`, after: `${PLAIN}; a: e1 on=other mtu=9000` };
+const FILTER = { before: `${PLAIN}; a: sysctl rp_filter=0`, after: `${PLAIN}; a: sysctl rp_filter=2` };
+
+describe("What someone has changed since a run", () => {
+  it.each<[string, Case]>([
+    ["later-value:a:mtu:e1:8000", { ...JUMBO, today: JUMBO.after.replace("9000", "8000") }],
+    [
+      "later-value:a:rp_filter:1",
+      { ...FILTER, today: FILTER.after.replace("filter=2", "filter=1") },
+    ],
+    [
+      "later-file:a:/etc/netplan/90.yaml",
+      { ...BRIDGE, laterFile: "network:\n  bridges:\n    br0:\n      mtu: 1500" },
+    ],
+    ["later-file:a:/etc/netplan/90.yaml", { ...GUARDED, laterFile: "network: { bridges: { br0: {} } }" }],
+    ["later-file:a:/etc/netplan/90.yaml", { ...SUBNET, laterFile: "addresses: [10.1.0.1/24]" }],
+  ])("stops its rollback as %s, unless that is accepted", async (name, given) => {
+    expect(await review(given)).toMatchObject({ waivers: [name], isWaivable: true });
+    expect(await review({ ...given, accepted: [name] })).toMatchObject({ objections: [] });
+  });
+
+  it.each<[string, Case]>([
+    ["the old value is back", { ...JUMBO, today: JUMBO.before }],
+    ["the run's value is still there", FILTER],
+    ["a file names only what stays", { ...BRIDGE, laterFile: "e1: { mtu: 1500 } # not br0\nbr01: {}" }],
+  ])("stops nothing if %s", async (_, given) => {
+    expect(await review(given)).toMatchObject({ objections: [] });
+  });
+});
 
 describe("A late rollback", () => {
   it.each<[string, Case]>([

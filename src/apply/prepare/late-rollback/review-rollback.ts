@@ -1,5 +1,6 @@
 import type { KeptStep, PreflightCheck, RollbackReview, RunProgram } from "#apply/engine/index.js";
 import { readCollected } from "#hosts/collect/index.js";
+import { inParallel } from "#hosts/probe/index.js";
 import {
   errorMessage,
   foldOverlays,
@@ -25,6 +26,8 @@ import { compareProbes } from "./compare-probes.js";
 import { describeLostProbes, describeNewErrors } from "./describe-harms.js";
 import { findDependants } from "./find-dependants.js";
 import { findHarmedGuests, findNewErrors } from "./find-harm.js";
+import { findLaterFiles } from "./later-files.js";
+import { findLaterValues } from "./later-values.js";
 import { reviewPodNetwork } from "./pod-network.js";
 import { predictRollback, type RollbackStates } from "./predict-rollback.js";
 import { type RollbackBaseline, saveRollbackBaseline, withoutProbes } from "./rollback-baseline.js";
@@ -93,7 +96,11 @@ async function simulateRollback(
     const whole = { ...snapshot, hosts: live };
     const states = predictRollback(replayPlan(read), steps, asPlanned(whole, read, program));
     const { harms, ...evaluated } = evaluateRollback({ read, program, failing }, states);
-    const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states, harms });
+    const ofFiles = await inParallel(states.hosts, 32, (host) =>
+      findLaterFiles(host, program, hosts.sessionOf),
+    );
+    const all = [...harms, ...states.hosts.flatMap(findLaterValues), ...ofFiles.flat()];
+    const checks = await checkRollback(run, { plan: read.plan, steps, live: whole, states, harms: all });
     return withChecks(evaluated, [...states.hosts.flatMap(reviewPodNetwork), ...checks]);
   } catch (error) {
     if (error instanceof InputError) return untested(error.message.replace(/\.$/, ""));

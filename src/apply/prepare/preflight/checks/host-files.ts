@@ -14,7 +14,7 @@ import { deriveSeeded, readFormat, readHost } from "#simulate/boot/index.js";
 import type { BootedFiles } from "#simulate/live/index.js";
 
 /** The files that a reload of the network reads. */
-const RELOADED = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
+export const RELOADED = Object.values(FORMAT_FACTS).flatMap(({ reloadedFiles }) => reloadedFiles);
 
 /** The files from which a boot sets up the network. */
 export const NETWORK_FILES = [...RELOADED, "/etc/NetworkManager/system-connections/*"];
