@@ -95,10 +95,10 @@ describe("Another tool that acts during a run", () => {
     ["net.core.somaxconn", 4],
     ["net.ipv4.tcp_syn_retries", 0],
   ])("with a later sysctl file for %s ends a change of somaxconn with %i", async (key, code) => {
-    const tool = site.otherTool("n3", `echo ${key}=5 >/etc/sysctl.d/zz-other.conf`);
+    const tool = site.otherTool("n3", `echo ${key}=5 >/etc/sysctl.d/zzz-other.conf`);
     const ending = await site.change({ hosts: ["n3"], sysctl: { "net.core.somaxconn": 9000 } }, ...tool);
-    await site.on("n3", "rm /etc/sysctl.d/zz-other.conf");
-    expectEnding(ending, code, "/etc/sysctl.d/zz-other.conf");
+    await site.on("n3", "rm /etc/sysctl.d/zzz-other.conf");
+    expectEnding(ending, code, "/etc/sysctl.d/zzz-other.conf");
     if (code === 0) expectQuiet(await site.follow("rollback"));
   });
 
@@ -108,7 +108,10 @@ describe("Another tool that acts during a run", () => {
       "ip route add 10.90.0.0/24 via 10.7.0.1; ip link add spare type bridge; nft add table inet other; sysctl -w net.ipv4.tcp_retries1=4",
     );
     const ending = await site.change({ hosts: ["n3"], ...ROUTE }, ...tool);
-    cleanUp("n3", "ip route del 10.90.0.0/24; ip link del spare; nft delete table inet other");
+    cleanUp(
+      "n3",
+      "ip route del 10.90.0.0/24; ip link del spare; nft delete table inet other; sysctl -w net.ipv4.tcp_retries1=3",
+    );
     expectEnding(
       ending,
       0,
@@ -151,7 +154,7 @@ describe("A trial boot", () => {
   it("stops for what exists only at run time, and never claims that it is back", async () => {
     await site.on(
       "n3",
-      `systemd-run -q perl -MIO::Socket::INET -e '$s = IO::Socket::INET->new(LocalPort => 5432, Listen => 99); push @c, $s->accept while 1'
+      `systemd-run -q /usr/sbin/sshd -D -p 5432 -o PidFile=none -o LoginGraceTime=0
       nft 'add table inet hand; add chain inet hand in { type filter hook input priority 0; }; add rule inet hand in tcp dport 23 drop'
       sysctl -w net.ipv4.tcp_keepalive_time=60`,
     );
@@ -166,7 +169,7 @@ describe("A trial boot", () => {
       await site.change(entry, ...REBOOT),
       3,
       ...names,
-      "TCP port 5432 (`perl`)",
+      "TCP port 5432 (`sshd`)",
       "dport 23",
       "tcp_keepalive_time",
     );

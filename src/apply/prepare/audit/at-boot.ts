@@ -56,6 +56,9 @@ export function holdsAfterBoot(booted: Host, fact: Fact): boolean | null {
 const OF_DAEMONS =
   /\.(?:accept_ra\w*|autoconf|use_tempaddr|temp_\w+_lft|addr_gen_mode|promote_secondaries|proxy_ndp|router_solicitation\w+)$/;
 
+/** systemd raises this when it starts (src/core/main.c, bump_unix_max_dgram_qlen). */
+const OF_SYSTEMD = "net.unix.max_dgram_qlen";
+
 /** Kubernetes, container runtimes and VPNs write these when they start. */
 const OF_RUNTIMES =
   /\.(?:ip_forward|(?:force_)?forwarding|accept_redirects|route_localnet|src_valid_mark|rp_filter)$/;
@@ -113,7 +116,8 @@ export function findRuntimeFacts(
 }
 
 function isSetAtBoot({ link, name, value }: Fact, booted: Host | undefined, hasRuntime: boolean): boolean {
-  if ((link !== "" && OF_DAEMONS.test(name)) || (hasRuntime && OF_RUNTIMES.test(name))) return true;
+  if (name === OF_SYSTEMD || (link !== "" && OF_DAEMONS.test(name)) || (hasRuntime && OF_RUNTIMES.test(name)))
+    return true;
   const [, family, key = ""] = /^net\.ipv([46])\.(.*)$/.exec(name) ?? [];
   const sysctls = (family === "6" ? booted?.ipv6 : booted)?.sysctls;
   if (String(sysctls?.get(key)) === value) return true;

@@ -15,9 +15,18 @@ export function describeDifferences(differences: readonly FactDifference[]): str
   const rest = differences.filter(({ kind, link }) => !links.has(link) || kind === "firewall");
   const clauses = [
     ...whole.map(({ link, to }) => `the interface \`${link}\` ${to === null ? "is gone" : "is new"}`),
-    ...rest.map(describeDifference),
+    ...withoutFrames(rest).map(describeDifference),
   ];
   return list(clauses, MOST_NAMED);
+}
+
+/** The lines that open a table or a chain of nftables say nothing new beside a rule in that table. */
+export function withoutFrames<Named extends FactName>(facts: readonly Named[]): readonly Named[] {
+  const tableOf = ({ kind, name }: FactName): string | undefined =>
+    kind === "firewall" ? /^nft \S+ [^ :]+/.exec(name)?.[0] : undefined;
+  const isFrame = ({ name }: FactName): boolean => /: (?:table |chain |type .* policy accept;$)/.test(name);
+  const withRules = new Set(facts.filter((fact) => !isFrame(fact)).flatMap((fact) => tableOf(fact) ?? []));
+  return facts.filter((fact) => !isFrame(fact) || !withRules.has(tableOf(fact) ?? ""));
 }
 
 /** No digest is shown: that of a short file would give away its secret. */

@@ -1,7 +1,7 @@
 import { HostClient } from "#apply/engine/index.js";
 import { err, groupBy, type Host, type HostId, ok, type Result } from "#model/index.js";
 import { findRuntimeFacts } from "../../audit/at-boot.js";
-import { describeFact } from "../../audit/describe-differences.js";
+import { describeFact, withoutFrames } from "../../audit/describe-differences.js";
 import type { Fact, FactKind } from "../../audit/fact.js";
 import type { CheckContext } from "./check.js";
 
@@ -41,7 +41,7 @@ export async function readRuntimeState(
   if (atBoot.kind !== "done") return err(atBoot.why);
   const facts = findRuntimeFacts({ now: now.value, atBoot: atBoot.value }, booted);
   if (facts === null) return err("it cannot print all of its network");
-  const byName = groupBy(facts, ({ kind }) => nameOfBootLoss(kind));
+  const byName = groupBy(withoutFrames(facts), ({ kind }) => nameOfBootLoss(kind));
   return ok(new Map([...byName].map(([name, same]) => [name, same.map(describe)])));
 }
 
