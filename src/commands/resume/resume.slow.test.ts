@@ -58,7 +58,10 @@ describe("resume and rollback", () => {
       const first = await stage.carryOn(resume);
       if (first?.ok !== true || first.value.outcome.kind !== "refused") continue;
       expect(first.value.notes, `entry ${entry}`).toEqual([]);
-      expect(readdirSync(join(stage.runFolder, "texts")), `entry ${entry}`).toHaveLength(1);
+      const texts = readdirSync(join(stage.runFolder, "texts")).filter(
+        (name) => !name.startsWith("network-"),
+      );
+      expect(texts, `entry ${entry}`).toHaveLength(1);
       host.claim = claim;
       ends.add(reportOf(await stage.carryOn(resume)).outcome.kind);
     }

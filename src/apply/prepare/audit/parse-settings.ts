@@ -76,11 +76,14 @@ export function parseResolved(lines: readonly string[]): readonly Fact[] {
 /** A chain that is built in and accepts is there as soon as anyone lists its table. */
 const EMPTY_FRAME = /^(?:}|:\S+ ACCEPT)$/;
 
+/** OpenWrt compiles this anew from its files whenever an interface changes. */
+const OPENWRT_TABLE = "inet fw4";
+
 /** A line of the host program's `firewall`: tool, table, chain and text. */
 export function parseFirewallLine(line: string): readonly Fact[] {
   const [tool = "", table = "", chain = "", ...rest] = line.split("\t");
   const text = rest.join(" ").replace(/\s*\{$/, "");
-  if (text === "" || EMPTY_FRAME.test(text)) return [];
+  if (text === "" || EMPTY_FRAME.test(text) || table === OPENWRT_TABLE) return [];
   const place = tool.startsWith("nft")
     ? `nft ${table}${chain === "-" ? "" : ` ${chain}`}:`
     : `${tool.replace(/-.*/, "")} -t ${table}`;
