@@ -23,6 +23,9 @@ const FORMS = [
   /\bX-[A-Za-z-]{0,40}(?:Token|Key|Secret|Password): ?([^\s"'\\]+)/dg,
   /\/bot\d{1,20}:([\w-]+)/dg,
   /\b(?:echo|printf)(?: -[en]{1,2})? \\?["']?AUTH ([^\s"'\\]+)/dg,
+  // The logins of mount.cifs and curlftpfs.
+  /(?<![\w-])user(?:name)?=[^\s,%]{1,99}%([^\s,]+)/dg,
+  /\bcurlftpfs#[^\s:/]{1,99}:(?!\/\/)(\S{1,200})@/dg,
   // keepalived, also within one line of braces.
   /\bauth_pass[ \t]{1,40}["']?([^\s"'}]+)/dg,
   // An environment variable of a pod.

@@ -31,6 +31,8 @@ describe("In a data file", () => {
     ["iscsid.conf", "node.session.auth.password_in = §"],
     ["targets.conf", "incominguser ops §"],
     ["fstab", "//nas/a /a cifs user=a,password=§,uid=7 0 0"],
+    ["fstab", "//nas/a /a cifs user=a%§,uid=7 0 0"],
+    ["fstab", "curlftpfs#a:§@nas /a fuse defaults 0 0"],
     ["squid.conf", "cache_peer up parent 3128 0 login=a:§"],
     ["app.xml", '<password>§</password>\n<property name="db.password" value="§"/>'],
     ["app.php", "define('DB_PASSWORD', '§');\n$a = ['secret' => '§'];"],
