@@ -25,6 +25,8 @@ export interface UsedConnection {
   /** After any destination NAT, like `port`. */
   readonly server: Ip;
   readonly port: ServicePort;
+  /** What a client elsewhere has connected to, if this host translates that. Older snapshots lack it. */
+  readonly dialled?: { readonly ip: Ip; readonly port: number } | undefined;
   readonly count: number;
   /** `login`: Pointsman has logged in this way. `session`: the SSH session in which Pointsman itself runs. */
   readonly wayIn?: "login" | "session" | undefined;

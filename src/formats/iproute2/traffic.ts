@@ -15,6 +15,7 @@ const connection = z
     client: addressText,
     server: addressText,
     port,
+    dialled: z.object({ ip: addressText, port: port.shape.number }).optional(),
     count: z.int().min(1).default(1),
     wayIn: z.enum(["login", "session"]).optional(),
   })
@@ -41,6 +42,7 @@ export function renderTraffic(traffic: Traffic): string {
     ...each,
     client: formatIp(each.client),
     server: formatIp(each.server),
+    dialled: each.dialled && { ...each.dialled, ip: formatIp(each.dialled.ip) },
   }));
   const listeners = traffic.listeners.map((each) => ({
     ...each,

@@ -130,3 +130,16 @@ it.each([
   expect(summarize(row).connections).toHaveLength(1);
   expect(summarizeTraffic(tables, NODE, indexAddresses([NODE, OTHER]), run).connections).toHaveLength(count);
 });
+
+describe("The address that a client has dialled", () => {
+  const dial = (client: string, address: string) =>
+    summarize(
+      `tracked ${OPEN} src=${client} dst=${address} sport=40000 dport=8080 src=10.42.0.5 dst=${client} sport=80 dport=40000 [ASSURED] use=1`,
+    ).connections.map(({ dialled }) => dialled);
+
+  it("is kept for a published port, but not for a pod or another machine's public address", () => {
+    expect(dial("10.0.0.50", "10.0.0.1")).toEqual([{ ip: ip("10.0.0.1"), port: 8080 }]);
+    expect(dial("10.42.0.6", "10.43.0.9")).toEqual([undefined]);
+    expect(dial("10.0.0.50", "93.184.216.10")).toEqual([undefined]);
+  });
+});

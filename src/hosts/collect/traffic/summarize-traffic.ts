@@ -45,7 +45,7 @@ export function summarizeTraffic(
       !isOfControl(row, host, run) &&
       !isOfRemovedAddress(row, fleet, run),
   );
-  const all = groupRows(rows, own);
+  const all = groupRows(rows, own, fleet);
   const ofFleet = all.filter((each) => isOfFleet(each, fleet));
   const named = ofFleet.filter((each) => listPublicEnds(each, fleet).length === 0);
   const ranked = rank(named, fleet);
@@ -99,17 +99,34 @@ function isWithin({ hostOf, isHosted }: FleetAddresses, ...ends: readonly Ip[]):
   return ends.every((ip) => hostOf(ip) !== undefined || isHosted(ip));
 }
 
-function groupRows(rows: readonly TrackedRow[], own: ReadonlySet<Ip>): readonly UsedConnection[] {
-  const keyOf = ({ protocol, client, server }: TrackedRow): string =>
-    `${formatIp(client.ip)} ${formatIp(server.ip)} ${protocol} ${server.port}`;
+function groupRows(
+  rows: readonly TrackedRow[],
+  own: ReadonlySet<Ip>,
+  fleet: FleetAddresses,
+): readonly UsedConnection[] {
+  // What a pod or container dials is its host's own business. No snapshot has another machine's public address.
+  const dialledOf = ({ client, dialled, server }: TrackedRow): UsedConnection["dialled"] => {
+    const isTranslated = dialled.ip !== server.ip || dialled.port !== server.port;
+    const isInner = own.has(client.ip) || fleet.isHosted(client.ip);
+    return isTranslated && !isInner && (own.has(dialled.ip) || !isPublicIp(dialled.ip)) ? dialled : undefined;
+  };
+  const keyOf = (row: TrackedRow): string =>
+    [
+      row.client.ip,
+      row.server.ip,
+      row.protocol,
+      row.server.port,
+      ...Object.values(dialledOf(row) ?? {}),
+    ].join(" ");
   return grouped(rows, keyOf).map((same) => {
     const [{ protocol, client, server }] = same;
-    const inward = own.has(server.ip) ? "in" : "through";
+    const [inward, dialled] = [own.has(server.ip) ? "in" : "through", dialledOf(same[0])] as const;
     return {
       direction: own.has(client.ip) ? "out" : inward,
       client: client.ip,
       server: server.ip,
       port: { protocol, number: server.port },
+      ...(dialled && { dialled }),
       count: same.length,
     };
   });
@@ -133,7 +150,9 @@ function rank(connections: readonly UsedConnection[], fleet: FleetAddresses): re
       DIRECTIONS.indexOf(a.direction) - DIRECTIONS.indexOf(b.direction) ||
       comparePorts(a, b) ||
       compareIps(a.server, b.server) ||
-      compareIps(a.client, b.client),
+      compareIps(a.client, b.client) ||
+      compareIps(a.dialled?.ip ?? a.server, b.dialled?.ip ?? b.server) ||
+      (a.dialled?.port ?? 0) - (b.dialled?.port ?? 0),
   );
 }
 
