@@ -146,3 +146,22 @@ describe("The files that configure a host", () => {
     expect(chosen.notes[0]).toMatch(note);
   });
 });
+
+describe("The files of a running dnsmasq", () => {
+  const [main, more] = ["file /etc/dnsmasq.conf\n", "file /etc/dnsmasq.d/lan.conf\n"];
+  const range = " dhcp-range=10.0.0.100,10.0.0.150\n\n";
+
+  it.each([
+    [
+      "only the main file",
+      `${main}${range}file /etc/dnsmasq.d/README\n # text\n\n`,
+      ["dnsmasq /etc/dnsmasq.conf"],
+    ],
+    ["only the directory", `${main} #port=5353\n\n${more}${range}`, ["dnsmasq /etc/dnsmasq.d"]],
+    ["an include", `${main} conf-dir=/etc/dnsmasq.d\n\n${more}${range}`, ["dnsmasq /etc/dnsmasq.conf"]],
+    ["both", `${main} domain=lan\n\n${more}${range}`, ["dnsmasq /etc"]],
+    ["a range of DHCPv6, which is not modelled", `${main} dhcp-range=fd00::10,fd00::20\n${range}`, []],
+  ])("have at most one entry, with settings in %s", (_, survey, entries) => {
+    expect(choose(survey).files).toEqual(entries);
+  });
+});

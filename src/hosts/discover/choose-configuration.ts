@@ -1,3 +1,4 @@
+import { DNSMASQ_FORMAT } from "#formats/dnsmasq/index.js";
 import { findUnsupportedSetting, isUnsupportedFile } from "#formats/unsupported/index.js";
 import { type ConfigFormat, DISTRIBUTIONS, factsOfService, treeOf } from "#model/index.js";
 import type { HostSurvey } from "./survey/host-survey.js";
@@ -44,7 +45,12 @@ export function chooseConfiguration(survey: HostSurvey, hasOwnFiles = false): Ch
   const k3s = k3sFiles(survey, survey.os === "nixos" && (hasOwnFiles || chosen.length > 0));
   const isK3sWhole = !survey.unread.some((path) => K3S_SETTINGS.test(path));
   return {
-    files: [...(isWhole ? chosen : []), ...firewallFiles(survey), ...(isK3sWhole ? k3s : [])],
+    files: [
+      ...(isWhole ? chosen : []),
+      ...firewallFiles(survey),
+      ...dnsmasqFiles(survey),
+      ...(isK3sWhole ? k3s : []),
+    ],
     notes: [
       ...(isGuessed && isWhole ? [say.guessed(chosen.map(({ at }) => at))] : []),
       ...(left.length > 0 ? [say.leftOut(left)] : []),
@@ -130,6 +136,21 @@ function firewallFiles({ files }: HostSurvey): readonly ChosenFile[] {
   return known.flatMap(([dialect, at, needed]) =>
     files.has(at) && files.has(needed) ? [{ dialect, at }] : [],
   );
+}
+
+/** One entry reads all files, as dnsmasq does. Files that are not understood in full stay plain copies, so that they make no host unknown. */
+function dnsmasqFiles({ files }: HostSurvey): readonly ChosenFile[] {
+  const [main, folder] = ["/etc/dnsmasq.conf", "/etc/dnsmasq.d"];
+  const used = [main, folder].filter((place) =>
+    [...files].some(([path, text]) => isWithin(path, place) && /^\s*\w/m.test(text)),
+  );
+  const [only] = used;
+  if (only === undefined) return [];
+  const includes = /^\s*conf-dir=\/etc\/dnsmasq\.d/m.test(files.get(main) ?? "");
+  const at = used.length === 1 || includes ? only : "/etc";
+  const tree = treeOf(new Map([...files].map(([path, text]) => [path.slice(1), text])));
+  const { issues } = DNSMASQ_FORMAT.read(tree, at.slice(1));
+  return issues.every(({ severity }) => severity === "warning") ? [{ dialect: "dnsmasq", at }] : [];
 }
 
 /** The unit comes first, because the command line overrides `config.yaml`. On NixOS the module defines everything. */

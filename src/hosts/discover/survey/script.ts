@@ -24,6 +24,19 @@ const NODES = [
 /** The virtual address that kube-vip holds for the API server, by the name of its variable in old and new versions. */
 const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].value}';
 
+/** The units that serve DHCP, DNS or advertisements, or load a firewall, each with its files. */
+const SERVER_FILES = [
+  ["dnsmasq", "/etc/dnsmasq.conf /etc/dnsmasq.d/*"],
+  ["isc-dhcp-server dhcpd", "/etc/dhcp/dhcpd.conf"],
+  ["kea-dhcp4-server kea-dhcp4", "/etc/kea/kea-dhcp4.conf"],
+  ["radvd", "/etc/radvd.conf"],
+  ["unbound", "/etc/unbound/unbound.conf /etc/unbound/unbound.conf.d/*.conf"],
+  ["nftables", "/etc/nftables.conf /etc/sysconfig/nftables.conf"],
+  ["netfilter-persistent", "/etc/iptables/rules.v4 /etc/iptables/rules.v6"],
+  ["iptables", "/etc/sysconfig/iptables /etc/iptables/iptables.rules"],
+  ["ip6tables", "/etc/sysconfig/ip6tables /etc/iptables/ip6tables.rules"],
+] as const;
+
 /**
  * Prints what a host is and how its network is configured. Facts are `KEY VALUE` lines. Files are `file PATH` followed by their text,
  * indented by one space, with a final empty line if the file ends in a newline. Changes nothing and contacts no other host.
@@ -37,6 +50,7 @@ const VIP = '{.env[?(@.name=="address")].value} {.env[?(@.name=="vip_address")].
  * - NetworkManager's loaded keyfiles are copied, except for VPNs and unused Wi-Fi networks.
  * - Network files without a reader are copied only while their program uses them, since a copy makes its host unknown.
  * - firewalld's files are copied only while it runs, since a copy says that it does. So are the stock zones that settings name.
+ * - So are those of other firewalls, and of DHCP and DNS servers. `fstab` is copied if it mounts from a name.
  * - ifupdown records active links in `/run/network/ifstate`, ifupdown2 in `ifstatenew`.
  * - Excerpts get a path of their own, so that no plan takes one for the host's file.
  * - Other distributions set their networks in control plane flags: static pods, or the MicroK8s argument files.
@@ -54,6 +68,7 @@ copy() {
     fi
   done
 }
+runs() { for unit do [ "$(systemctl is-active "$unit" 2>/dev/null)" != active ] || return 0; done; return 1; }
 fact hostname "$(cat /proc/sys/kernel/hostname)"
 (. /etc/os-release; fact os "$ID" "$VERSION_ID") 2>/dev/null
 systemctl --version 2>/dev/null | sed -n '1s/^systemd /version systemd /p'
@@ -120,6 +135,8 @@ if [ ! -e /etc/NIXOS ] && [ ! -d /etc/nixos ]; then
   ${IS_RESOLV_CONF_GENERATED} || copy /etc/resolv.conf
   copy /etc/hosts /etc/keepalived/keepalived.conf /etc/keepalived/conf.d/*.conf
   for file in /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf; do ! grep -qsE '^ *(DNS|Domains) *=' "$file" || copy "$file"; done
+  ! grep -qsE '^[[:space:]]*(//|[^#[:space:]/]*@)?[A-Za-z][A-Za-z0-9._-]*[:/]' /etc/fstab || copy /etc/fstab
+${SERVER_FILES.map(([units, paths]) => `  ! runs ${units} || copy ${paths}`).join("\n")}
 fi
 copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
 ${QUORUM_SCRIPT}
