@@ -22,6 +22,8 @@ export interface HostConfiguration {
   readonly ipv6Switches?: readonly Ipv6Switch[];
   /** Missing or empty if no program sends or takes router advertisements. */
   readonly ipv6Daemons?: readonly Ipv6Daemon[];
+  /** Missing or empty if no file says how a link makes its addresses from advertised prefixes. */
+  readonly identities?: readonly Ipv6Identity[];
   readonly dhcpRanges: readonly DhcpRange[];
   /** Missing or empty where there are none. */
   readonly dhcpReservations?: readonly DhcpReservation[];
@@ -131,6 +133,16 @@ export interface Ipv6Daemon extends DynamicLink {
   readonly role: "advertises" | "listens" | "assigns";
 }
 
+/** From what a link makes the lower half of its IPv6 addresses. */
+interface Ipv6Identity {
+  readonly link: LinkName;
+  /** `mac`: EUI-64. `seed`: a hash, by RFC 7217. null: the host's default, which may be either. */
+  readonly mode: "mac" | "seed" | null;
+  /** What goes into that hash, and the setting that has it. */
+  readonly seed: string;
+  readonly key: string;
+}
+
 /** Whether systemd-networkd listens to router advertisements on a link, or gives it a link-local IPv6 address. */
 export interface Ipv6Switch {
   readonly link: LinkName;
@@ -145,6 +157,8 @@ export interface DhcpRange {
   readonly network: Prefix | null;
   readonly first: Ip;
   readonly last: Ip;
+  /** It is in a file that the fleet file does not list, so no check sees it. */
+  readonly isOfCopy?: boolean;
   readonly source: Source;
 }
 
@@ -197,6 +211,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
   const noArpLinks = parts.flatMap((part) => part.noArpLinks ?? []);
   const ipv6Switches = parts.flatMap((part) => part.ipv6Switches ?? []);
   const ipv6Daemons = parts.flatMap((part) => part.ipv6Daemons ?? []);
+  const identities = parts.flatMap((part) => part.identities ?? []);
   const dns = parts.flatMap((part) => part.dns ?? []);
   const statedSysctls = parts.flatMap((part) => part.statedSysctls ?? []);
   const tunnels = parts.flatMap((part) => part.tunnels ?? []);
@@ -205,6 +220,7 @@ export function mergeConfigurations(parts: readonly HostConfiguration[]): HostCo
     ...(noArpLinks.length === 0 ? {} : { noArpLinks }),
     ...(ipv6Switches.length === 0 ? {} : { ipv6Switches }),
     ...(ipv6Daemons.length === 0 ? {} : { ipv6Daemons }),
+    ...(identities.length === 0 ? {} : { identities }),
     ...(dns.length === 0 ? {} : { dns }),
     ...(statedSysctls.length === 0 ? {} : { statedSysctls }),
     ...(tunnels.length === 0 ? {} : { tunnels }),

@@ -10,6 +10,22 @@ export interface StatedDnsmasq {
   readonly noDhcpLinks: readonly string[];
   /** Whether it answers queries on port 53. */
   readonly servesDns: boolean;
-  /** The DNS servers of each range whose tags decide them. `0.0.0.0` is the server itself. */
-  readonly told: readonly { readonly client: Ip; readonly servers: readonly Ip[]; readonly source: Source }[];
+  /** `domain`, in which it knows its DHCP clients. */
+  readonly domains: readonly string[];
+  /** Whether it answers from `/etc/hosts`, and also with its domain after a short name there. */
+  readonly hostsFile: "none" | "plain" | "expanded";
+  /** It has names from other files, or forwards some domains. */
+  readonly hasMoreNames: boolean;
+  /** The options of each range whose tags decide its DNS servers. */
+  readonly told: readonly RangeOptions[];
+}
+
+/** What any client of a range gets. `0.0.0.0` is the server itself. */
+interface RangeOptions {
+  readonly client: Ip;
+  readonly servers: readonly Ip[];
+  /** Missing if the tags do not decide them, or if classless routes replace them. */
+  readonly routers?: readonly Ip[];
+  readonly search: readonly string[];
+  readonly source: Source;
 }

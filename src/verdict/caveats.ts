@@ -1,4 +1,9 @@
-import { loadChangedRules, withCopiedRules } from "#edit/firewall/index.js";
+import {
+  findUnfollowedCommands,
+  listRuledHosts,
+  loadChangedRules,
+  withCopiedRules,
+} from "#edit/firewall/index.js";
 import { findRisks } from "#edit/harm/index.js";
 import { findInputCaveats, findOldPeers, findOwnerCaveats, findSourceCaveats } from "#edit/owners/index.js";
 import { findLinkCaveats, findPinCaveats } from "#edit/pins/index.js";
@@ -6,9 +11,11 @@ import {
   describeHarmedUses,
   describeLosses,
   describeNeededLosses,
+  describeTold,
   findFrameLosses,
   findGuessedNeighbours,
   findMovedPorts,
+  findOrphanedForwards,
   findOrphanedRoutes,
   withNewRules,
 } from "#plan/differential/index.js";
@@ -73,6 +80,7 @@ const OF_WHOLE: Readonly<Record<string, (change: CheckedEnds) => readonly Caveat
   flakeInputs: (ends) => findInputCaveats(ends),
   podNetworks: (ends) => findEditedPodNetworks(ends),
   notRead: (ends) => findNotReadCaveats(withCopiedRules(ends)),
+  commands: (ends) => findUnfollowedCommands(ends),
   interfaces: (ends) => findLinkCaveats(placeEnds(ends.request, ends), ends.request.ports.openScans),
 };
 
@@ -91,12 +99,16 @@ export function listLosses(change: SearchedChange): readonly Caveat[] {
   const { before, after, renumbered, intent, uses, packets, underNewRules } = change;
   const compared = underNewRules === null ? packets : withNewRules(packets, underNewRules);
   const loadRules = () => loadChangedRules(change)?.after.snapshot ?? null;
-  const judged = { ...withCopiedServers(change), renumbered, intent, losses: compared.losses, loadRules };
+  const { losses } = compared;
+  const listRuled = () => listRuledHosts(change);
+  const judged = { ...withCopiedServers(change), renumbered, intent, losses, loadRules, listRuled };
   return [
     ...findOrphanedRoutes(judged),
+    ...findOrphanedForwards(judged),
     ...findMovedPorts(judged),
     ...describeHarmedUses(judged, uses),
     ...describeLosses(compared),
+    ...describeTold(judged, uses),
     ...findFrameLosses({ before, after }, intent.invariants),
     ...findGuessedNeighbours({ before, after }),
   ];

@@ -1,34 +1,20 @@
 import {
   findNewlyClosed,
-  findRuleDifferences,
   isAdmittedBeforeUfw,
   loadChangedRules,
   loadRestartedRules,
-  withCopiedRules,
 } from "#edit/firewall/index.js";
 import { roleOf } from "#model/index.js";
-import { familyOf, formatPrefix } from "#model/ip/index.js";
+import { familyOf } from "#model/ip/index.js";
 import { clusterPortsOn, nameOfClosedPort } from "#model/nodes/index.js";
-import { fewQuoted } from "#model/text/index.js";
 import {
   compareConnections,
   comparePackets,
-  explainHarm,
-  isCertainLoss,
-  isInClass,
-  isInternet,
   type PacketComparison,
   refuseMutual,
   withoutDoubts,
 } from "#plan/differential/index.js";
-import {
-  about,
-  keepFilters,
-  type NetworkEnds,
-  type PlanIntent,
-  type RefusedOutcome,
-  refused,
-} from "#plan/planner/index.js";
+import { keepFilters, type NetworkEnds, type PlanIntent, type RefusedOutcome } from "#plan/planner/index.js";
 import { isMutual, listLogins, listMutualUses, type Use } from "#plan/uses/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import type { SearchedChange } from "./stages.js";
@@ -117,34 +103,4 @@ export function refuseLostLogins(change: SearchedChange): RefusedOutcome | null 
   if (restarted === null) return null;
   const { losses } = compareConnections(restarted, intent, listLogins(restarted, intent));
   return refuseMutual("login", { losses, reloaded: restarted.after.snapshot });
-}
-
-/**
- * Refuses a change that certainly costs a host the internet, or a subnet in which a DHCP server has clients. The proof knows only the
- * hosts, and only under the present rules. The names are those of the hosts that change.
- */
-export function refuseLostInternet(change: SearchedChange): RefusedOutcome | null {
-  const { underNewRules, packets, uses } = change;
-  const clients = uses.flatMap((use) => (use.kind === "lease" && use.role === "server" ? use.peer : []));
-  const isNeeded = ({ from }: Loss): boolean =>
-    from === null
-      ? underNewRules !== null
-      : from.kind === "others" && clients.some((ip) => isInClass(from, ip));
-  const lost = (underNewRules ?? packets).losses.filter(
-    (loss) =>
-      (loss.use ?? loss.ports ?? loss.allowedBy) === null &&
-      isCertainLoss(loss) &&
-      isInternet(loss.to, loss) &&
-      isNeeded(loss),
-  );
-  const [first] = lost;
-  if (first === undefined) return null;
-  const { before, after } = withCopiedRules(change);
-  const ruled = findRuleDifferences(before, after).map(({ host }) => host);
-  const victims = lost.flatMap<string>(({ from, hosts }) => from?.networks.map(formatPrefix) ?? hosts);
-  const why = `The change cuts ${fewQuoted([...new Set(victims)])} off from the internet: ${explainHarm(first.harm)}.`;
-  const names = lost.flatMap(({ from, hosts }) =>
-    hosts.flatMap((host) => (from !== null || ruled.includes(host) ? host : ruled)),
-  );
-  return about(names, refused(why));
 }

@@ -111,6 +111,10 @@ const WAIVABLE: Readonly<Record<string, Case>> = {
     edits: { "a1/etc/sysctl.d/90-own.conf": "net.ipv4.ip_forward = 0\n" },
     guarded: true,
   },
+  "bridged-pods:a1": {
+    edits: { "a1/etc/sysctl.d/90-own.conf": "net.bridge.bridge-nf-call-iptables = 0\n" },
+    guarded: true,
+  },
   "k3s-fixed-network:c:cluster-dns": {
     edits: { ...ROUTE, [k3s("s1")]: `${SERVER}cluster-dns: 10.43.0.53\n` },
   },

@@ -34,6 +34,7 @@ import {
   findQuorumObstacle,
   findRewiredSwitch,
   findStaleAddresses,
+  findUnfilteredPods,
   findUnknownMac,
   findUnlistedGuests,
   findUnmodelledBackend,
@@ -48,7 +49,7 @@ import {
 import { DROPPED_FLOWS } from "#plan/uses/index.js";
 import { refuseLostModules, refuseOtherNaming } from "./boot-harms.js";
 import { findMissedFiles } from "./loose-files.js";
-import { refuseLostInternet, refuseLostLogins } from "./new-rules.js";
+import { refuseLostLogins } from "./new-rules.js";
 import type { ObjectionRow } from "./objection.js";
 import {
   doubtFollowedRenames,
@@ -82,6 +83,12 @@ export const TO_PODS: readonly ObjectionRow<NetworkEnds>[] = [
     leadsTo: "refused",
     isCheck: true,
     find: ({ before, after }) => findEndedForwarding(before, after),
+  },
+  {
+    name: "bridged-pods",
+    leadsTo: "refused",
+    isCheck: true,
+    find: ({ before, after }) => findUnfilteredPods(before, after),
   },
 ];
 
@@ -203,7 +210,6 @@ export const TO_RULES: readonly ObjectionRow<SearchedChange & Pick<ReviewedChang
     isCheck: true,
     find: ({ underNewRules }) => underNewRules && refuseMutual("ping", underNewRules),
   },
-  { name: "lost-internet", leadsTo: "refused", isCheck: true, find: refuseLostInternet },
   { name: "lost-ssh", leadsTo: "refused", isCheck: true, find: refuseLostLogins },
 ];
 

@@ -175,7 +175,7 @@ export const CHANGE_JOBS: readonly Job[] = [
     number: 14,
     title: "switch ufw on: closing 8472, then harmless",
     run: async (ops) => {
-      await ops.plan([switchUfwOn(["proto tcp from 10.0.0.0/8"])]);
+      await ops.plan([switchUfwOn(["proto tcp from 10.0.0.0/8"], true)]);
       expect(await ops.site.sh(APPLY_HARM, 4)).toContain("8472");
       await ops.sees("ufw status", "inactive");
       await ops.change([switchUfwOn(["proto tcp from 10.0.0.0/8", "8472/udp"])]);
@@ -246,11 +246,13 @@ async function backUp({ site }: Operator): Promise<void> {
   await site.on("s1", "/usr/local/lib/k3s-standin/k3s etcd-snapshot save");
 }
 
-function switchUfwOn(allowed: readonly string[]): string {
+/** `isInScript` hides the rules from `plan`, so that only the gate can stop them. */
+function switchUfwOn(allowed: readonly string[], isInScript = false): string {
   const commands = [
     ...allowed.map((rule) => `ufw allow ${rule}`),
     "ufw route allow from 10.42.0.0/16",
     "ufw --force enable",
   ];
-  return `hosts: role=node, activate: "${commands.join(" && ")}", undo: ufw --force reset`;
+  const activate = isInScript ? `sh -c '${commands.join(" && ")}'` : commands.join(" && ");
+  return `hosts: role=node, activate: "${activate}", undo: ufw --force reset`;
 }

@@ -189,13 +189,14 @@ describe("ufw, turned on by a guarded step", () => {
     return code === 0;
   }
 
-  /** Plans and applies the recipe with these rules. */
+  /** Plans and applies the recipe with these rules. `isInScript` hides them from `plan`, so that only the gate can stop them. */
   async function turnOn(
     run: (...args: readonly string[]) => Promise<Run>,
-    { host, rules }: { readonly host: string; readonly rules: readonly string[] },
+    { host, rules, isInScript }: { host: string; rules: readonly string[]; isInScript?: true },
     ...options: readonly string[]
   ): Promise<{ readonly code: Run["code"]; readonly text: string }> {
-    const activate = [...rules.map((rule) => `ufw allow ${rule}`), "ufw --force enable"].join(" && ");
+    const commands = [...rules.map((rule) => `ufw allow ${rule}`), "ufw --force enable"].join(" && ");
+    const activate = isInScript ? `sh -c '${commands}'` : commands;
     const changes = [{ hosts: [host], activate, undo: "ufw --force reset" }];
     writeFileSync(join(home.desk, "ufw.yaml"), JSON.stringify({ version: 1, changes }));
     const planned = await run("plan", "--change", "../ufw.yaml", "-o", "plan.json");
@@ -224,7 +225,7 @@ describe("ufw, turned on by a guarded step", () => {
     expect(await run("init", "root@10.7.0.13", ...ssh())).toMatchObject({ code: 0 });
     await keepRunning("gw", ["ssh", "-F", home.sshConfig, "-b", OFFICE, "root@10.7.0.13", "echo; cat"]);
 
-    const closed = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24"] });
+    const closed = await turnOn(run, { host: "n3", rules: ["from 10.7.0.0/24"], isInScript: true });
     expect(closed.text).toMatch(/10\.8\.9\.5`? can no longer log in to `?n3`? by SSH: .*INPUT/);
     expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n3-ssh-from-${OFFICE}`) });
     expect(await connects("10.7.0.13", 22)).toBe(true);
@@ -261,7 +262,7 @@ describe("ufw, turned on by a guarded step", () => {
     client.stdin.end();
     await once(client, "exit");
 
-    const closed = await turnOn(run, { host: "n1", rules: ["22/tcp"] });
+    const closed = await turnOn(run, { host: "n1", rules: ["22/tcp"], isInScript: true });
     expect(closed.text).toMatch(/10\.8\.9\.5`? can no longer connect to port 5432 of `?n1/);
     expect(closed).toEqual({ code: 4, text: expect.stringContaining(`--accept n1-to-${OFFICE}`) });
 
@@ -272,7 +273,12 @@ describe("ufw, turned on by a guarded step", () => {
     expect(await run("rollback", "--yes")).toMatchObject({ code: 0 });
 
     await keepRunning("gw", dial("10.7.0.11", 5432, "console.log()"));
-    const accepted = await turnOn(run, { host: "n1", rules: ["22/tcp"] }, "--accept", `n1-to-${OFFICE}`);
+    const accepted = await turnOn(
+      run,
+      { host: "n1", rules: ["22/tcp"], isInScript: true },
+      "--accept",
+      `n1-to-${OFFICE}`,
+    );
     expect(accepted).toEqual({ code: 0, text: expect.not.stringContaining("has no effect") });
   });
 });

@@ -29,6 +29,24 @@ export function withCopiedRules<T extends OpenedChange>(change: T): T {
   return { ...change, before: addRules(before, copied, "old"), after: addRules(after, copied, "text") };
 }
 
+/** The start of a change without the old texts for which a snapshot has the running rules. Those may have been edited by hand since. */
+export function withoutStaleRules(change: OpenedChange): Network {
+  const copied = [...listCopiedFiles(change)].map(([host, files]) => {
+    const own = files.map(({ old, ...file }) =>
+      old === undefined || isRunning(change, host, file) ? file : { ...file, old },
+    );
+    return [host, own] as const;
+  });
+  return copied.length === 0 ? change.before : addRules(change.before, new Map(copied), "old");
+}
+
+/** Whether a snapshot shows all that a file has loaded. Only nft keeps its tables apart from those of other programs. */
+export function isRunning({ before }: OpenedChange, id: HostId, { at }: RequestedFile): boolean {
+  const { firewall, filter } = before.snapshot.hosts.get(id) ?? {};
+  const isRead = before.directory !== undefined && firewall !== undefined && filter === undefined;
+  return isRead && at.endsWith("/nftables.conf");
+}
+
 /** The firewall files that guarded steps write, and that the fleet file does not list. */
 export function listCopiedFiles(change: OpenedChange): ReadonlyMap<HostId, readonly RequestedFile[]> {
   const { after, requested } = change;
@@ -76,7 +94,7 @@ function addRules(
 }
 
 /** A cluster's own rules, such as masquerading, are derived only where files have rules. Both ends need them, or they would differ. */
-function emptyChains(file: string): readonly RuleCommand[] {
+export function emptyChains(file: string): readonly RuleCommand[] {
   const chain = {
     verb: "new-chain",
     table: "filter",

@@ -173,7 +173,7 @@ describe("`--strict`", () => {
   });
 
   it.each([
-    ["rule", forwarding("10.0.0.2"), forwarding("10.0.0.7"), "new/etc/network/interfaces:4: "],
+    ["rule", forwarding("10.0.0.2"), forwarding("10.0.0.7"), "etc/network/interfaces:4"],
     ["pin", exporting("10.0.0.2"), exporting("10.0.0.2", "10.0.0.7"), "`nas/exports:1` has `10.0.0.2`"],
   ])(
     "refuses a %s that refers to a removed address, until the target fixes it",

@@ -1,4 +1,4 @@
-import { HOST_WORD } from "#model/index.js";
+import { HOST_WORD, type HostId } from "#model/index.js";
 import type { Caveat } from "#plan/file/index.js";
 import {
   keepFilters,
@@ -10,7 +10,8 @@ import {
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
 import { listBlocked } from "./blocked-needs.js";
 import { byHosts } from "./by-hosts.js";
-import { withCopiedRules } from "./copied-rules.js";
+import { runOwnCommands } from "./commanded-rules.js";
+import { withCopiedRules, withoutStaleRules } from "./copied-rules.js";
 import { findRuleDifferences, type RuleDifference } from "./differences.js";
 import { say } from "./messages.js";
 import { findAllMoves } from "./moves.js";
@@ -73,15 +74,34 @@ function findUnloaded({ kind }: PlanOutcome, differences: readonly RuleDifferenc
   return kind === "proved" && differences.some(({ isOfFiles }) => isOfFiles) ? unproved(say.alsoRules) : null;
 }
 
-/** Both ends of a change, each with its own rules loaded; null if the rules do not differ. New rules that are not understood hide the old. */
+/** Both ends of a change, each with its own rules loaded; null if neither a file nor a known command changes any. */
 export function loadChangedRules(change: OpenedChange): NetworkEnds | null {
+  return runOwnCommands(change, loadRuleFiles(change)).ends;
+}
+
+/** The hosts that get other rules. */
+export function listRuledHosts(change: OpenedChange): readonly HostId[] {
+  const { before, after } = withCopiedRules(change);
+  const ofFiles = findRuleDifferences(before, after).map(({ host }) => host);
+  return [...new Set([...ofFiles, ...runOwnCommands(change, loadRuleFiles(change)).changed])];
+}
+
+/** The caveat for the operator's own commands that change rules in a way that is not known. */
+export function findUnfollowedCommands(change: OpenedChange): readonly Caveat[] {
+  if (!change.isWorkRequested) return [];
+  const { unfollowed } = runOwnCommands(change, loadRuleFiles(change));
+  return unfollowed.length === 0 ? [] : [asCaveat(say.unfollowed(unfollowed))];
+}
+
+/** New rules that are not understood hide the old. */
+function loadRuleFiles(change: OpenedChange): NetworkEnds | null {
   const ends = withCopiedRules(change);
   const { before, after } = ends;
   const differences = findRuleDifferences(before, after);
   const load = buildLoad(ends, differences);
   if (differences.length === 0) return null;
   const target = load(after, after);
-  const loaded = { before: shareUnread(load(before, before), target), after: target };
+  const loaded = { before: shareUnread(load(before, withoutStaleRules(change)), target), after: target };
   return differences.some(({ isOfFiles }) => isOfFiles) ? withRunningRules(loaded, change) : loaded;
 }
 

@@ -16,6 +16,8 @@ export {
   type EvaluatedRules,
   evaluateRules,
   findRuleFaults,
+  findUnfollowedCommands,
+  listRuledHosts,
   loadChangedRules,
   loadRestartedRules,
 } from "./evaluate-rules.js";

@@ -16,6 +16,8 @@ const AGAIN = "collect a new snapshot if you use one, and plan again";
 
 /** Messages about firewall rules in a change. */
 export const say = {
+  unfollowed: (hosts: readonly string[]): string =>
+    `What \`activate\` does to the firewall rules of ${fewQuoted(hosts)} is not simulated, so only the gate tests it. Plain commands of ufw, iptables and firewall-cmd are, and so are rule files.`,
   pin: (hosts: readonly HostId[], { rule, moves, open }: RulePin, source: Source): string =>
     `${place(source)}: \`${rule.text}\` in \`${rule.within}\` on ${names(hosts)} uses an address that the change removes: ${few([...new Set(open.length > 0 ? open : moves)].map(moved))}. ${open.length > 0 ? "The rule is not updated." : "The new address is covered too. Remove the old one afterwards."}`,
   morePins: (count: number): string => `${count} more rules use an address that the change removes.`,

@@ -12,7 +12,7 @@ import {
 import { isAllOwn } from "#plan/differential/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network, OpenedChange } from "#simulate/boot/index.js";
-import { listCopiedFiles } from "./copied-rules.js";
+import { isRunning, listCopiedFiles } from "./copied-rules.js";
 
 const OF_NFT = /nftables|\.nft$/;
 const MAIN_FILE = /\/(?:nftables\.conf|rules\.v[46]|ip6?tables(?:\.rules)?)$/;
@@ -21,7 +21,7 @@ const MAIN_FILE = /\/(?:nftables\.conf|rules\.v[46]|ip6?tables(?:\.rules)?)$/;
 type Fate = "kept" | "replaced" | "described";
 
 /**
- * Adds to both ends, whose rules come from files, what only a snapshot shows. Without a copy of the old file, the start has the tables
+ * Adds to both ends, whose rules come from files, what only a snapshot shows. Unless an old file describes them, the start has the tables
  * that the new one replaces. Both ends have those that the files leave alone, such as Docker's beside a file of nft.
  */
 export function withRunningRules(loaded: NetworkEnds, change: OpenedChange): NetworkEnds {
@@ -63,13 +63,23 @@ function buildFateOf(target: Network, change: OpenedChange): (host: HostId, tabl
     const isOfTool = isNft ? table.backEnd === "nftables" || isDeclared : table.backEnd !== "nftables";
     if (!isOfTool) return stays;
     const isListed = change.before.configurations.get(host)?.rules !== undefined;
-    return isListed ? "described" : fateUnder(copied.get(host) ?? [], isDeclared);
+    return isListed
+      ? "described"
+      : fateUnder(
+          copied.get(host) ?? [],
+          isDeclared,
+          (file) => file.old !== undefined && !isRunning(change, host, file),
+        );
   };
 }
 
 /** A tool's main file replaces all its tables, and any other file those that it declares. */
-function fateUnder(files: readonly RequestedFile[], isDeclared: boolean): Fate {
+function fateUnder(
+  files: readonly RequestedFile[],
+  isDeclared: boolean,
+  isDescribed: (file: RequestedFile) => boolean,
+): Fate {
   const main = files.filter(({ at }) => MAIN_FILE.test(at));
   if (main.length === 0 && !isDeclared) return "kept";
-  return (main.length > 0 ? main : files).some(({ old }) => old !== undefined) ? "described" : "replaced";
+  return (main.length > 0 ? main : files).some(isDescribed) ? "described" : "replaced";
 }

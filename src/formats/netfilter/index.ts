@@ -8,9 +8,10 @@
 
 export { sayOfRules } from "./file-messages.js";
 export { NETFILTER_FORMAT } from "./format.js";
+export { parseIptablesCommand } from "./iptables-command.js";
 export type { RuleCache } from "./iptables-save.js";
 export { newRuleCache } from "./iptables-save.js";
-export { loadRules } from "./load-rules.js";
+export { loadRules, selectorOf } from "./load-rules.js";
 export type { FirewallInput } from "./read-firewall.js";
 export { readFirewall } from "./read-firewall.js";
 export { readNftRules, readNftTables } from "./read-nft-script.js";
@@ -20,7 +21,9 @@ export type { RuleScript } from "./read-script.js";
 export { findUnreadIpv6, isRuleScript, readRuleScript } from "./read-script.js";
 export { UNREAD_LABEL } from "./released-labels.js";
 export { renderFirewalls } from "./rule-files.js";
+export { listSavedCommands, runCommands } from "./run-commands.js";
 export { findRefusedForm } from "./saved-form.js";
+export { splitScript } from "./split-script.js";
 export { parseAddresses, parseAddressRange, parseIcmp } from "./values.js";
 export type { ChainWriter, RuleDraft } from "./write-rules.js";
 export {

@@ -117,7 +117,7 @@ function readChain(
 }
 
 /** A line below `# at FILE:LINE:COLUMN` was generated from that location in a configuration file. */
-function placeLines(file: string, text: string): (line: number) => Source {
+export function placeLines(file: string, text: string): (line: number) => Source {
   const lines = text.includes("# at ") ? text.split("\n") : [];
   return (line) => {
     const [, origin, ...at] = /^# at (.+):(\d+):(\d+)\s*$/.exec(lines[line - 2] ?? "") ?? [];

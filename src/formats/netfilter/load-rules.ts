@@ -8,7 +8,7 @@ import {
 } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
-import { parseOptions, renderOption } from "./iptables-words.js";
+import { type Option, parseOptions, renderOption } from "./iptables-words.js";
 import { named, parseAddressRange, parsePorts } from "./values.js";
 
 /** A host's rules after its boot commands have run. */
@@ -133,13 +133,23 @@ function indexOf(rules: readonly RuleCommand[], command: RuleCommand): number {
 
 /** iptables finds a rule however its options are spelt. */
 function meaningOf(command: RuleCommand): string {
-  const family = familyOfRule(command);
+  const isImplied = ({ name, values }: Option): boolean =>
+    name === "-m" && /^(?:tcp|udp|icmp|icmp6)$/.test(values.join());
+  return spell(command.text, familyOfRule(command), (option) => !isImplied(option));
+}
+
+/** The interfaces, addresses, protocol and ports of a rule, in one spelling. */
+export function selectorOf(text: string, family: Family): string {
+  return spell(text, family, ({ name }) => /^(?:-[iosdp]|--[sd]ports?)$/.test(name));
+}
+
+function spell(text: string, family: Family, counts: (option: Option) => boolean): string {
   const plain = (word: string): string => {
     const range = parseAddressRange(word, family) ?? parsePorts(word);
     return range === null ? word.split(",").sort().join() : `${range.from}-${range.to}`;
   };
-  return parseOptions(command.text.replaceAll("ipv6-icmp", "icmpv6"), family)
-    .filter(({ name, values }) => name !== "-m" || !/^(?:tcp|udp|icmp|icmp6)$/.test(values.join()))
+  return parseOptions(text.replaceAll("ipv6-icmp", "icmpv6"), family)
+    .filter(counts)
     .map((option) => renderOption({ ...option, values: option.values.map(plain) }))
     .sort()
     .join(" ");

@@ -1,5 +1,5 @@
 import { habitStep, ipv6Sysctl } from "#formats/reading/index.js";
-import type { BootStep, Ipv6Daemon, Ipv6Switch } from "#model/index.js";
+import type { BootStep, HostConfiguration, Ipv6Daemon, Ipv6Switch } from "#model/index.js";
 import type { Ranked } from "./convert-ip.js";
 import { metricOfLease, type Routed } from "./metrics.js";
 import type { ActiveProfile } from "./select.js";
@@ -25,6 +25,18 @@ export function ipv6Habits({ link, profile: { ipv6 } }: ActiveProfile): readonly
 export function switchesOf({ link, profile }: ActiveProfile): readonly Ipv6Switch[] {
   const { value, source } = profile.ipv6.method;
   return value === "disabled" ? [{ link, feature: "link-local", isOn: false, source }] : [];
+}
+
+/** Without `stable-id`, the UUID is hashed into the addresses, and without that the file's name; nm-settings(5), `ipv6.addr-gen-mode`. */
+export function identitiesOf({ link, profile }: ActiveProfile): NonNullable<HostConfiguration["identities"]> {
+  const { ipv6, stableId, uuid, addressMode, source } = profile;
+  if (ipv6.method.value !== "auto") return [];
+  const modes = { eui64: "mac", 0: "mac", "stable-privacy": "seed", 1: "seed" } as const;
+  const mode = Object.entries(modes).find(([word]) => word === addressMode)?.[1] ?? null;
+  const own = uuid?.value.toLowerCase() ?? source.file.replace(/.*\//, "");
+  // NetworkManager puts the UUID in the place of this word.
+  const usesUuid = stableId === null || /\$\{CONNECTION\}/.test(stableId);
+  return [{ link, mode, seed: `${stableId} ${usesUuid && own}`, key: usesUuid ? "uuid" : "stable-id" }];
 }
 
 /** What `ipv6.method` starts on a link. */

@@ -20,7 +20,7 @@ import {
   prefix,
 } from "#model/ip/index.js";
 import { addressesOf, ipSteps, type Ranked } from "./convert-ip.js";
-import { daemonsOf, ipv6Habits, switchesOf } from "./convert-ipv6.js";
+import { daemonsOf, identitiesOf, ipv6Habits, switchesOf } from "./convert-ipv6.js";
 import { linkSteps, stepOf } from "./convert-links.js";
 import { findDoubtfulRoutes, stepsWithGateways } from "./gateways.js";
 import { say } from "./messages.js";
@@ -59,6 +59,7 @@ export function convertProfiles(activations: readonly ActiveProfile[]): HostConf
     ],
     dynamicLinks: links.flatMap(({ ranked }) => dynamicLinkOf(ranked, links)),
     ipv6Daemons: links6.flatMap(({ ranked }) => daemonsOf(ranked, links6)),
+    identities: activations.flatMap(identitiesOf),
     ipv6Switches: activations.flatMap(switchesOf),
     dhcpRanges: shared.flatMap(({ link, address }) => sharedRange(link, address)),
     ...(rules.length === 0 ? {} : { rules }),

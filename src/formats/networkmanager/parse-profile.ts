@@ -57,6 +57,8 @@ export function parseProfile(file: Keyfile, issues: Issue[]): Profile | null {
   const profile: Profile = {
     id: textOf(connection, "id")?.value ?? baseName(file.path),
     uuid: textOf(connection, "uuid"),
+    stableId: textOf(connection, "stable-id")?.value ?? null,
+    addressMode: textOf(settings("ipv6"), "addr-gen-mode")?.value ?? null,
     source: connection.source,
     type,
     name: parseName(connection, own),

@@ -6,6 +6,9 @@ import type { Cidr, Ip, Mac } from "#model/ip/index.js";
 export interface Profile {
   readonly id: string;
   readonly uuid: Placed<string> | null;
+  /** `connection.stable-id` and `ipv6.addr-gen-mode`, as they are written. */
+  readonly stableId: string | null;
+  readonly addressMode: string | null;
   readonly source: Source;
   /** By its short name: `ethernet`, `wifi`, `bridge`. */
   readonly type: string;

@@ -14,6 +14,8 @@ import {
   type FleetHost,
   type HostConfiguration,
   type Issue,
+  overlayTree,
+  type RuleCommand,
   type Source,
 } from "#model/index.js";
 import { type Family, IPV4 } from "#model/ip/index.js";
@@ -41,6 +43,17 @@ export function readUfw(host: FleetHost, tree: ConfigurationTree): HostConfigura
   const source = enabled?.source ?? lineOf(main.file, 0);
   const { rules, issues } = forBothFamilies((family) => readRules(family, settings, open, source));
   return { ...emptyConfiguration(), rules, issues: [...doubts, ...refused, ...issues] };
+}
+
+/** The rules that `ufw enable` loads. Where the config directory has no copies, ufw is taken to be as it was installed. */
+export function readStoredUfw(host: FleetHost, tree: ConfigurationTree): readonly RuleCommand[] {
+  const texts = [...findUfwPaths(host, tree)].flatMap(
+    ([at, path]): readonly (readonly [string, string])[] => {
+      if (at.endsWith("/ufw.conf")) return [[path, "ENABLED=yes\n"] as const];
+      return /\/user6?\.rules$/.test(at) && tree.read(path) === null ? [[path, ""] as const] : [];
+    },
+  );
+  return readUfw(host, overlayTree(tree, new Map(texts))).rules ?? [];
 }
 
 const YES = /^(?:yes|YES)$/;

@@ -30,7 +30,7 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
   if (!isDirect(after)) return { kind: "other-router", router: formatIp(after.nextHop) };
   if (!isOnLink(sides.after, after)) return { kind: "other-router", router: host.id };
   const { destination } = after.packet;
-  if (before.nextHop === null)
+  if (endedAtHost(sides, ends))
     return {
       kind: "dropped",
       why: () => `\`${host.id}\` will find no host with \`${formatIp(destination)}\``,
@@ -40,6 +40,15 @@ export function compareArrivals(sides: ComparedSides, ends: BothSides<PacketEnd>
     return { kind: "on-link", host: host.id, gateway: old?.gateway ?? null };
   }
   return { kind: compareWires(sides, ends), host: host.id };
+}
+
+/** Whether a host has the destination address now: it takes the packet, or translates it for a published port. */
+function endedAtHost(sides: ComparedSides, { before, after }: BothSides<PacketEnd>): boolean {
+  const { destination } = after.packet;
+  return (
+    before.nextHop === null ||
+    (before.packet.destination !== destination && sides.before.world.owners.has(destination))
+  );
 }
 
 /** Whether a packet leaves the fleet towards the same gateway, or on the same wire. */

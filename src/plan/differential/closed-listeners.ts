@@ -35,7 +35,8 @@ export function markClosedListeners(
   });
 }
 
-function hasPort({ sample, ranges }: PortClass, { protocol, number }: ServicePort): boolean {
+/** Whether a port is in a class. */
+export function hasPort({ sample, ranges }: PortClass, { protocol, number }: ServicePort): boolean {
   return sample?.protocol === protocol && ranges.some(({ from, to }) => from <= number && number <= to);
 }
 

@@ -1,12 +1,12 @@
-import { fixedIpv6, type HostId, type LinkName, linkSysctl } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { fixedIpv6, type HostId, type LinkName, linkOf, linkSysctl } from "#model/index.js";
+import { formatIp, IPV6, type Ip, linkLocalOf, moveIp, networkPart } from "#model/ip/index.js";
 import { listExpiring, type NetworkEnds } from "#plan/planner/index.js";
 
 /**
- * The IPv6 addresses that hosts got from router advertisements and stop asking for, each with its host. Lifetimes do not run out in the
+ * The IPv6 addresses that hosts got from router advertisements and stop asking for or making, each with why. Lifetimes do not run out in the
  * model, so no simulated packet is lost.
  */
-export function findEndedAddresses({ before, after }: NetworkEnds): ReadonlyMap<Ip, HostId> {
+export function findEndedAddresses({ before, after }: NetworkEnds): ReadonlyMap<Ip, string> {
   const ended = [...before.snapshot.hosts.values()].flatMap((now) => {
     const learnt = now.ipv6?.addresses.filter(({ origin }) => origin === "dynamic") ?? [];
     const then = after.snapshot.hosts.get(now.id);
@@ -20,12 +20,39 @@ export function findEndedAddresses({ before, after }: NetworkEnds): ReadonlyMap<
     };
     const expiring = new Set(listExpiring(now, then).map(({ ip }) => ip));
     const fixed = new Set(fixedIpv6(then).map(({ ip }) => ip));
-    return learnt
-      .filter(
-        ({ ip, link }) => expiring.has(ip) || (isSwitchedOff(after, link) && !isSwitchedOff(before, link)),
-      )
-      .filter(({ ip }) => !fixed.has(ip))
-      .map(({ ip }) => [ip, now.id] as const);
+    return learnt.flatMap(({ ip, link, length }) => {
+      const isEnded = expiring.has(ip) || (isSwitchedOff(after, link) && !isSwitchedOff(before, link));
+      const cause =
+        isEnded || length === IPV6.bits ? null : findOtherIdentity({ before, after }, now.id, link, ip);
+      if (fixed.has(ip) || (!isEnded && cause === null)) return [];
+      const why = `\`${now.id}\` no longer gets \`${formatIp(ip)}\` from router advertisements${cause === null ? "" : `, because ${cause}`}`;
+      return [[ip, why] as const];
+    });
   });
   return new Map(ended);
+}
+
+/** Why a link makes another address than `ip` from the same prefix; null if it does not. Without `ip`, its kind is not known. */
+export function findOtherIdentity(
+  { before, after }: NetworkEnds,
+  id: HostId,
+  name: LinkName,
+  ip: Ip | null,
+): string | null {
+  const [was, is] = [before, after].map(({ snapshot, configurations }) => {
+    const host = snapshot.hosts.get(id);
+    const identity = configurations.get(id)?.identities?.find(({ link }) => link === name);
+    return { mac: host && linkOf(host, name)?.mac, ...identity };
+  });
+  if (was === undefined || is === undefined) return null;
+  const isOfMac =
+    ip === null
+      ? was.mode === "mac"
+      : was.mac && moveIp(linkLocalOf(was.mac), 64, networkPart(ip, 64)) === ip;
+  if (is.mode && is.mode !== was.mode && (is.mode === "mac") !== Boolean(isOfMac))
+    return "its `addr-gen-mode` changes";
+  if (isOfMac) return is.mac && is.mac !== was.mac ? "its MAC address changes" : null;
+  return was.seed !== undefined && is.seed !== undefined && was.seed !== is.seed
+    ? `the \`${is.key}\` of its profile changes, from which NetworkManager derives it`
+    : null;
 }

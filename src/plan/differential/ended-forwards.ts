@@ -1,8 +1,14 @@
-import { holdsIp, type ServicePort } from "#model/index.js";
-import { formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
-import { isVirtualIn, type ListenerUse, type Use } from "#plan/uses/index.js";
-import type { Harmed, JudgedChange } from "./judge.js";
+import { type Statement, valueOfIp } from "#model/filter/index.js";
+import { type Firewall, holdsIp, type ServicePort, type Source, viewOf } from "#model/index.js";
+import { familyOf, formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
+import type { Caveat } from "#plan/file/index.js";
+import { indexOwners, keepFilters, stageHosts } from "#plan/planner/index.js";
+import { findNewVips, isVirtualIn, type ListenerUse, type Use } from "#plan/uses/index.js";
+import { type Harmed, isFreed, type JudgedChange } from "./judge.js";
 import { isInternet } from "./negligible.js";
+import { mayLeaseAgain } from "./orphaned-routes.js";
+import { listOwnChains } from "./own-chains.js";
 import type { Forward, PacketLoss } from "./packet-class.js";
 import { readRules } from "./rule-terms.js";
 import { sendAll } from "./send.js";
@@ -99,4 +105,50 @@ function describe({ router, port, target }: Forward, effect: Harmed["effect"], v
     what: effect === "cuts-off" ? `${what} from the internet` : what,
     why: `\`${router}\` no longer forwards ${port.protocol}/${port.number} from the internet to ${what}.`,
   };
+}
+
+/**
+ * One caveat for each address that a host gives up while a router's own rules go on forwarding a port to it. Whoever dials that port is
+ * cut off, although no snapshot lists them.
+ */
+export function findOrphanedForwards(change: JudgedChange): readonly Caveat[] {
+  const { before, after, intent, loadRules } = change;
+  const had = indexOwners(stageHosts(before.snapshot, []));
+  const has = indexOwners(stageHosts(after.snapshot, []));
+  const vips = findNewVips(change);
+  const gone = [...had].filter(([ip, id]) => !has.has(ip) && !vips.has(ip) && !mayLeaseAgain(change, id, ip));
+  if (gone.length === 0) return [];
+  const { hosts } = loadRules?.() ?? keepFilters(before.snapshot, after.snapshot);
+  return gone.flatMap(([ip, owner]): readonly Caveat[] => {
+    const rules = [...hosts.values()].flatMap((host) => {
+      const source = isFreed(intent, host.id, ip)
+        ? null
+        : findForward(viewOf(host, familyOf(ip)).firewall, ip);
+      return source === null ? [] : { router: host.id, source };
+    });
+    const [first] = rules;
+    if (first === undefined) return [];
+    const name = formatIp(ip);
+    const what = `the ports that are forwarded to \`${name}\``;
+    const message = `\`${owner}\` gives up \`${name}\`, to which ${fewQuoted(rules.map(({ router }) => router))} goes on forwarding a port. Change that rule in the same change.`;
+    const { file: place, line } = first.source;
+    const use = { name, effect: "cuts-off" as const, what, place, line, hosts: [] };
+    return [{ kind: "loss", message, notCovered: what, uses: [use] }];
+  });
+}
+
+/** The first rule that forwards to an address. Those of kube-proxy and Docker follow their targets. */
+function findForward(firewall: Firewall | undefined, ip: Ip): Source | null {
+  const leadsThere = (each: Statement): boolean => {
+    if (each.kind !== "translate" || each.side !== "destination") return false;
+    const { address } = each;
+    return (
+      address !== null && address !== "own" && address.kind === "constant" && address.value === valueOfIp(ip)
+    );
+  };
+  for (const { rules, sourceOf } of firewall === undefined ? [] : listOwnChains(firewall).chains) {
+    const at = rules.findIndex(({ statements }) => statements.some(leadsThere));
+    if (at !== -1) return sourceOf(at);
+  }
+  return null;
 }

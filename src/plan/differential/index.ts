@@ -6,7 +6,6 @@
  * Law: a class that works now and is not known to work afterwards is a loss, unless it is private, unused, and only a default route covers it.
  */
 
-export { isInClass } from "./class-extent.js";
 export { findFrameLosses } from "./compare-frames.js";
 export { compareConnections, comparePackets, type PacketComparison } from "./compare-packets.js";
 export {
@@ -17,12 +16,14 @@ export {
   withNewRules,
   withoutDoubts,
 } from "./describe-losses.js";
+export { describeTold } from "./describe-told.js";
+export { findOrphanedForwards } from "./ended-forwards.js";
 export { type FollowedConnection, followConnections } from "./follow-connections.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
 export { describeHarmedUses } from "./judge-uses.js";
 export { findMovedPorts } from "./moved-ports.js";
-export { isInternet, PART_OF_INTERNET } from "./negligible.js";
+export { PART_OF_INTERNET } from "./negligible.js";
 export { findOrphanedRoutes } from "./orphaned-routes.js";
 export { isAllOwn } from "./own-chains.js";
 export { listMutualLosses, type RuledLosses, refuseMutual } from "./refuse-mutual.js";

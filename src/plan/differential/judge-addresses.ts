@@ -94,6 +94,28 @@ export function judgeRanges({ before, after }: JudgedChange): Judge<"address"> {
   };
 }
 
+/** A range that no check sees grows over the static address of a host. */
+export function judgeGrownRange(
+  { before, after }: JudgedChange,
+  { host }: Extract<Use, { kind: "offer" }>,
+): readonly Harmed[] {
+  const [old, next] = [before, after].map(({ configurations }) => configurations.get(host));
+  const grown = (next?.dhcpRanges ?? []).filter(({ isOfCopy }) => isOfCopy);
+  if (grown.length === 0) return [];
+  const isNew = (ip: Ip): boolean =>
+    grown.some((range) => isInRange(range, ip)) &&
+    !old?.dhcpRanges.some((range) => isInRange(range, ip)) &&
+    !next?.dhcpReservations?.some((each) => each.ip === ip);
+  return [...after.snapshot.hosts.values()].flatMap((other) =>
+    configuredAddresses(other).flatMap(({ ip }): readonly Harmed[] => {
+      if (other.id === host || !isNew(ip)) return [];
+      const what = formatIp(ip);
+      const why = `The DHCP server on \`${host}\` may lease \`${what}\` to a client, although \`${other.id}\` has it. Reserve it, or leave it out of the range.`;
+      return [{ name: what, effect: "takes-over", what, why }];
+    }),
+  );
+}
+
 /**
  * The addresses that hosts take from a DHCP range. The checks cover the ranges of the fleet's own DHCP files. A server leases neither a
  * reserved address nor its own.
@@ -108,7 +130,9 @@ export function judgeLeasable(
     const reserved = new Set(
       uses.flatMap((use) => (use.kind === "address" && use.evidence.purpose === "dhcp" ? use.ip : [])),
     );
-    const checked = [...after.configurations.values()].flatMap(({ dhcpRanges }) => dhcpRanges);
+    const checked = [...after.configurations.values()].flatMap(({ dhcpRanges }) =>
+      dhcpRanges.filter(({ isOfCopy }) => !isOfCopy),
+    );
     const ofHosts = [...after.snapshot.hosts.values()].flatMap((next) => {
       const old = before.snapshot.hosts.get(next.id) ?? next;
       return configuredAddresses(next)

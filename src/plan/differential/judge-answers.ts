@@ -1,7 +1,7 @@
 import { fixedAddresses, type Host, holdsIp, isDevice, networkOf, readSysctl } from "#model/index.js";
 import { contains, formatIp, type Ip } from "#model/ip/index.js";
 import { isInRange } from "#model/pools/index.js";
-import { type AnswerUse, isVirtualIn, type Use } from "#plan/uses/index.js";
+import { type AnswerUse, buildFateOfVip, isVirtualIn, type Use } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import type { Harmed, Judge, JudgedChange } from "./judge.js";
 import { isDeafAt, mayPublishPorts } from "./judge-resolvers.js";
@@ -20,8 +20,10 @@ export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<
     const mayMove = old.some((ip) => !findOwner(before, ip) && isOnLink(before, ip) && !isOnLink(after, ip));
     const isStray = (ip: Ip): boolean => !mayMove && isOnLink(after, ip) && !isKnown(ip, use, after, uses);
     if (told === "record") {
-      if (addresses.length > 0 && addresses.every(isStray)) return judgeRecord(use, after);
-      return addresses.some((ip) => isKnown(ip, use, after, uses)) ? null : doubtMount(use, after);
+      const live = old.find((ip) => isOfService(ip, change, uses));
+      if (addresses.length > 0 && addresses.every(isStray)) return judgeRecord(use, after, live);
+      if (addresses.some((ip) => isKnown(ip, use, after, uses))) return null;
+      return doubtRecord(use, after, live);
     }
     const faults = addresses.map((ip) =>
       isStray(ip) ? "no host, device, reservation or file has that address" : findFault(ip, use, change),
@@ -38,28 +40,45 @@ export function judgeAnswers(change: JudgedChange, uses: readonly Use[]): Judge<
   };
 }
 
-function judgeRecord(use: AnswerUse, after: Network): Harmed | null {
+/** Whether a Service or a virtual IP has an address, and keeps it. An address of a pool need not be assigned. */
+function isOfService(ip: Ip, ends: JudgedChange, uses: readonly Use[]): boolean {
+  const isHeld = ({ fleet, vrrp = [], balancers }: Network): boolean =>
+    (fleet?.clusters ?? []).some(({ vip }) => vip === ip) ||
+    vrrp.some(({ addresses }) => addresses.includes(ip)) ||
+    (balancers?.services ?? []).some(({ requested }) => requested.includes(ip));
+  const isAssigned = uses.some(
+    (use) => use.kind === "address" && use.ip === ip && use.evidence.place.startsWith("Service "),
+  );
+  return (isAssigned || isHeld(ends.before)) && buildFateOfVip(ends)(ip) === "kept";
+}
+
+function judgeRecord(use: AnswerUse, after: Network, live: Ip | undefined): Harmed | null {
   const { host, name, addresses, old } = use;
   const owner = old.map((ip) => findOwner(after, ip)).find((each) => each?.id === name.split(".")[0]);
-  const reason = describeNeed(use) ?? (owner && `\`${owner.id}\` keeps its address`);
+  const reason = describeNeed(use) ?? describeService(live) ?? (owner && `\`${owner.id}\` keeps its address`);
   if (reason === undefined) return null;
   const why = `\`${host}\` points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, which no known machine has, although ${reason}.`;
   return { name: `dns-record:${name}`, effect: "cuts-off", what: `the name \`${name}\``, why };
 }
 
 /** A machine beyond the fleet's subnets may exist, and a DNS server may know a name that a file loses. */
-function doubtMount(use: AnswerUse, after: Network): Harmed | null {
+function doubtRecord(use: AnswerUse, after: Network, live: Ip | undefined): Harmed | null {
   const { host, name, addresses, need } = use;
   const isServed = [...after.configurations.values()].some(({ answers = [] }) =>
     answers.some((each) => each.name === name),
   );
-  if (need?.by !== "mount" || (addresses.length === 0 && isServed)) return null;
+  const reason = need?.by === "mount" ? describeNeed(use) : describeService(live);
+  if (reason === undefined || (addresses.length === 0 && isServed)) return null;
   const change =
     addresses.length === 0
       ? `no longer has an address for \`${name}\``
       : `points \`${name}\` at \`${addresses.map(formatIp).join(", ")}\`, where no machine is known`;
-  const why = `\`${host}\` ${change}, although ${describeNeed(use)}.`;
+  const why = `\`${host}\` ${change}, although ${reason}.`;
   return { name: `dns-record:${name}`, effect: "may-cut-off", what: `the name \`${name}\``, why };
+}
+
+function describeService(live: Ip | undefined): string | undefined {
+  return live === undefined ? undefined : `a Service or virtual IP stays at \`${formatIp(live)}\``;
 }
 
 function describeNeed({ need, old }: AnswerUse): string | undefined {

@@ -8,8 +8,9 @@ import {
   type StatedDnsmasq,
 } from "#model/index.js";
 import { contains, formatIp, IPV4, type Ip, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
+import { fewQuoted } from "#model/text/index.js";
 import { buildWorldIn, keepFilters } from "#plan/planner/index.js";
-import type { LeaseUse } from "#plan/uses/index.js";
+import { type LeaseUse, listClientsOf, listOffers } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type DhcpMessage, type Hop, probeDhcp, type World } from "#simulate/dataplane/index.js";
 import type { Judge, JudgedChange } from "./judge.js";
@@ -48,6 +49,27 @@ export function judgeLeases(change: JudgedChange): Judge<"lease"> {
     }
     const why = `The DHCP server on \`${host}:${link}\` no longer answers: ${cause}. Its clients lose their addresses when their leases end, or when they restart.`;
     return { name, effect: "cuts-off", what: `the DHCP clients on \`${host}:${link}\``, why };
+  };
+}
+
+/** Whether a DHCP server stops serving hosts that go on asking, or leaves out the router or the DNS servers. */
+export function judgeOffers({ after: target }: JudgedChange): Judge<"offer"> {
+  return ({ host, before, after, clients }) => {
+    const { link } = before.own;
+    const [name, what] = [`dhcp-server:${host}:${link}`, `the DHCP clients on \`${host}:${link}\``];
+    if (after === null) {
+      const served = listOffers(target).flatMap((offer) => listClientsOf(target, offer));
+      const left = clients.filter((id) => !served.includes(id));
+      if (left.length === 0) return null;
+      const why = `\`${host}\` no longer leases addresses on \`${link}\`, and no other server is known to serve ${fewQuoted(left)}.`;
+      return { name, effect: "cuts-off", what, why };
+    }
+    const lost = (["routers", "servers"] as const).find(
+      (key) => (before[key]?.length ?? 0) > 0 && after[key]?.length === 0,
+    );
+    if (lost === undefined) return null;
+    const why = `\`${host}\` no longer hands out a ${lost === "routers" ? "router" : "DNS server"} on \`${link}\`. Clients lose theirs when they renew their leases.`;
+    return { name, effect: "cuts-off", what, why };
   };
 }
 

@@ -1,9 +1,28 @@
-import { cached, type Host, type HostId, linkOf, mapHosts, roleOf, type Snapshot } from "#model/index.js";
-import { type Family, familyOf, formatIp, type Ip } from "#model/ip/index.js";
+import {
+  addressesOfLink,
+  cached,
+  type Host,
+  type HostId,
+  hasRole,
+  isDefaultRoute,
+  linkOf,
+  mapHosts,
+  portsOfLink,
+  roleOf,
+  type Snapshot,
+} from "#model/index.js";
+import { type Family, familyOf, formatIp, formatPrefix, type Ip } from "#model/ip/index.js";
 import { clusterPortsOn, isClusterLink } from "#model/nodes/index.js";
 import { buildWorldIn, stageIn } from "#plan/planner/index.js";
 import type { FlowUse } from "#plan/uses/index.js";
-import { buildChooser, type FlowKey, startWalk, type World, walkFlow } from "#simulate/dataplane/index.js";
+import {
+  buildChooser,
+  type FlowKey,
+  startWalk,
+  topologyOf,
+  type World,
+  walkFlow,
+} from "#simulate/dataplane/index.js";
 import { isFreed, type Judge, type JudgedChange } from "./judge.js";
 import { stateIn } from "./send.js";
 
@@ -47,6 +66,40 @@ export function judgeSizes(change: JudgedChange): Judge<"flow"> {
       effect: "cuts-off",
       what: `the large packets between \`${client.id}\` and \`${server.id}\``,
       why: `\`${narrow}\` lowers its MTU to ${shrunk.get(narrow)}, but the traffic of \`${client.id}\` to \`${formatIp(to.ip)}\`, port ${port?.number}, keeps its size. Large packets are dropped without notice, so it hangs. Lower the MTU of both ends in one change, or stop that traffic first.`,
+    };
+  };
+}
+
+/**
+ * Whether a host lowers the MTU of its way out below that of its containers or guests. They go on announcing their own size, so their
+ * peers send frames that the interface drops without a word, also on new connections. Only a neighbour that is as narrow tells them.
+ */
+export function judgeBridgeSizes({ before, after, loadRules }: JudgedChange): Judge<"network"> {
+  return ({ host: id, evidence, network }) => {
+    const [old, next] = [before, after].map(({ snapshot }) => snapshot.hosts.get(id));
+    if (evidence.kind !== "bridge" || !old || !next || hasRole(evidence.link, "pod-bridge")) return null;
+    // The other end of a port keeps its MTU, whatever becomes of the bridge.
+    const ports = portsOfLink(old, evidence.link);
+    const size = Math.max(
+      ...(ports.length > 0 ? ports : [linkOf(old, evidence.link)]).map((each) => each?.mtu ?? 0),
+    );
+    const narrow = next.links.find((link) => {
+      const isRouted = link.name !== evidence.link && addressesOfLink(next, link.name).length > 0;
+      if (!isRouted || link.mtu >= size || (linkOf(old, link.name)?.mtu ?? 0) <= link.mtu) return false;
+      const others = topologyOf(after.snapshot)
+        .neighboursOf(next, link.name)
+        .filter(({ host }) => host !== next);
+      const isWay = next.routes.some((route) => route.link === link.name && isDefaultRoute(route));
+      return isWay && (others.length === 0 || others.some((each) => each.link.mtu > link.mtu));
+    });
+    if (narrow === undefined) return null;
+    const rules = (loadRules?.()?.hosts.get(id) ?? old).firewall?.files.values() ?? [];
+    const mayClamp = [...rules].some((text) => /TCPMSS|maxseg/.test(text));
+    return {
+      name: `lowered-mtu:${id}`,
+      effect: mayClamp ? "may-cut-off" : "cuts-off",
+      what: `the large packets of the containers or guests in \`${formatPrefix(network)}\``,
+      why: `\`${id}:${narrow.name}\` gets MTU ${narrow.mtu}, but the containers or guests behind \`${evidence.link}\` keep ${size}. Large packets for them are dropped without notice, so their transfers hang. Lower their MTU first.`,
     };
   };
 }

@@ -19,12 +19,15 @@ import { findEndedAddresses } from "./ended-addresses.js";
 import { judgeForwards } from "./ended-forwards.js";
 import { findCovers } from "./find-covers.js";
 import { type Harmed, isFreed, type Judge, type JudgedChange } from "./judge.js";
-import { judgeAddresses, judgeLeasable, judgeRanges } from "./judge-addresses.js";
+import { judgeAddresses, judgeGrownRange, judgeLeasable, judgeRanges } from "./judge-addresses.js";
+import { judgeAdvertisements } from "./judge-advertisements.js";
 import { judgeAnswers } from "./judge-answers.js";
 import { judgeExports } from "./judge-exports.js";
-import { judgeLeases, judgeQueries } from "./judge-leases.js";
+import { judgeInternet } from "./judge-internet.js";
+import { judgeLeases, judgeOffers, judgeQueries } from "./judge-leases.js";
+import { judgeLookup } from "./judge-lookups.js";
 import { judgeResolvers } from "./judge-resolvers.js";
-import { judgeSizes } from "./judge-sizes.js";
+import { judgeBridgeSizes, judgeSizes } from "./judge-sizes.js";
 import { judgeTunnels } from "./judge-tunnels.js";
 import { isInternet } from "./negligible.js";
 import type { AddressClass, PacketLoss } from "./packet-class.js";
@@ -94,7 +97,8 @@ function buildJudge(
   const [mtu, resolver, leasable] = [judgeMtus(change), judgeResolvers(change), judgeLeasable(change, uses)];
   const [tunnel, mount, answer] = [judgeTunnels(change), judgeExports(change), judgeAnswers(change, uses)];
   const [lease, query, size] = [judgeLeases(change), judgeQueries(change), judgeSizes(change)];
-  const forward = judgeForwards(change);
+  const [forward, offer, internet] = [judgeForwards(change), judgeOffers(change), judgeInternet(change)];
+  const [advertisement, bridge] = [judgeAdvertisements(change), judgeBridgeSizes(change)];
   return (use) => {
     switch (use.kind) {
       case "flow":
@@ -119,8 +123,16 @@ function buildJudge(
         return leasable(use);
       case "lease":
         return lease(use);
+      case "offer":
+        return [offer(use) ?? [], judgeGrownRange(change, use)].flat();
+      case "advertisement":
+        return advertisement(use);
+      case "lookup":
+        return judgeLookup(use);
+      case "internet":
+        return internet(use);
       case "network":
-        return judgeNetwork(change, use);
+        return [judgeNetwork(change, use) ?? [], bridge(use) ?? []].flat();
       case "vlan":
         return vlan(use);
       case "mtu":
@@ -147,7 +159,7 @@ function judgeEnded(change: JudgedChange): (addresses: readonly Ip[]) => Harmed 
     if (ip === undefined) return null;
     const what = formatIp(ip);
     const why = advertised.has(ip)
-      ? `\`${advertised.get(ip)}\` no longer gets \`${what}\` from router advertisements, but that address is in use. To keep it, add it as a static address.`
+      ? `${advertised.get(ip)}, but that address is in use. To keep it, add it as a static address.`
       : `The change deletes the virtual IP \`${what}\` without a replacement, but that address is in use.`;
     return { name: what, effect: "cuts-off", what, why };
   };

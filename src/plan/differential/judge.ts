@@ -12,6 +12,8 @@ export interface JudgedChange extends NetworkEnds, Pick<OpenedChange, "renumbere
   readonly losses: readonly PacketLoss[];
   /** The target with its new firewall rules; missing or null if they stay the same. */
   readonly loadRules?: () => Snapshot | null;
+  /** The hosts that get those rules. */
+  readonly listRuled?: () => readonly HostId[];
 }
 
 /** What a change does to a use that it does not keep. `why` is a sentence. */

@@ -28,12 +28,7 @@ export function findOrphanedRoutes(change: JudgedChange): readonly Caveat[] {
   const vips = findNewVips(change);
   const findLeaver = (ip: Ip): HostId | undefined => {
     const id = has.has(ip) || vips.has(ip) || isOnEveryLink(ip) ? undefined : had.get(ip);
-    const [old = 0, next = 0] = [before, after].map(({ snapshot }) => {
-      const host = id && snapshot.hosts.get(id);
-      return host && leasesOf(viewOf(host, familyOf(ip))).length;
-    });
-    // With a new DHCP client, it may get the same address.
-    return next > old ? undefined : id;
+    return id && mayLeaseAgain(change, id, ip) ? undefined : id;
   };
   const findIn = (host: Host, family: Family) =>
     viewOf(host, family).routes.flatMap((route) => {
@@ -62,6 +57,15 @@ export function findOrphanedRoutes(change: JudgedChange): readonly Caveat[] {
       ],
     };
   });
+}
+
+/** With a new DHCP client, a host may get the address that it gives up. */
+export function mayLeaseAgain({ before, after }: JudgedChange, id: HostId, ip: Ip): boolean {
+  const [old = 0, next = 0] = [before, after].map(({ snapshot }) => {
+    const host = snapshot.hosts.get(id);
+    return host && leasesOf(viewOf(host, familyOf(ip))).length;
+  });
+  return next > old;
 }
 
 /** Whether the host's files have a route via this next hop. A DHCP client, a CNI or a routing daemon follows its own. */

@@ -8,9 +8,7 @@ interface OwnChains {
   readonly chains: readonly OwnChain[];
 }
 
-interface OwnChain {
-  readonly name: string;
-  readonly rules: readonly FilterRule[];
+interface OwnChain extends FilterChain {
   /** Only packets for the host itself pass it. */
   readonly isInbound: boolean;
 }
@@ -26,7 +24,9 @@ export const listOwnChains = memoized((firewall: Firewall): OwnChains => {
     const passing = findPassing(table);
     return table.chainNames().flatMap((name): readonly OwnChain[] => {
       const chain = FOREIGN_CHAIN.test(name) ? null : table.chain(name);
-      return chain === null ? [] : [{ name: chain.name, rules: chain.rules, isInbound: !passing.has(name) }];
+      return chain === null
+        ? []
+        : [{ name: chain.name, rules: chain.rules, sourceOf: chain.sourceOf, isInbound: !passing.has(name) }];
     });
   });
   return { tables, chains };

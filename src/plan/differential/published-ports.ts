@@ -14,12 +14,16 @@ const forwardsOf = memoized((firewall: Firewall) => listPortForwards(firewall));
 
 /**
  * A connection as its client has opened it. A snapshot has its server after destination NAT, as for a container's published port, and no
- * packet takes that address across the network.
+ * packet takes that address across the network. If the snapshot does not say what was dialled, the host's rules do.
  */
 export function asDialled(sides: ComparedSides, use: FlowUse, host: HostPair | undefined): FlowUse {
   const { from, to, port, evidence } = use;
   const firewall = host?.before.firewall;
-  if (evidence.kind !== "connection" || evidence.direction !== "through" || !host || !firewall) return use;
+  if (evidence.kind !== "connection" || !host || !firewall) return use;
+  const seen = evidence.dialled;
+  if (seen && port && host.before.addresses.some(({ ip }) => ip === seen.ip))
+    return { ...use, to: { kind: "address", ip: seen.ip }, port: { ...port, number: seen.port } };
+  if (evidence.direction !== "through") return use;
   if (from.kind !== "address" || to.kind !== "address" || !port || familyOf(to.ip) !== sides.family)
     return use;
   if (isOfCluster(sides, to.ip)) return isOfCluster(sides, from.ip) ? use : asToService(sides, use, host);
@@ -49,7 +53,10 @@ function asToService(sides: ComparedSides, use: FlowUse, host: HostPair): FlowUs
   if (from.kind !== "address" || to.kind !== "address" || !port || !firewall) return use;
   const linkTo = (end: "before" | "after", ip: Ip) =>
     ownAddresses(host[end]).find((own) => own.ip !== ip && contains(networkOf(own), ip))?.link;
-  for (const front of listFronts(firewall)) {
+  const seen = use.evidence.kind === "connection" ? use.evidence.dialled?.ip : undefined;
+  for (const front of listFronts(firewall).filter(
+    ({ address }) => (seen ?? ipOfValue(address)) === ipOfValue(address),
+  )) {
     const ip = ipOfValue(front.address);
     const incoming = linkTo("before", ip);
     if (incoming === undefined || linkTo("after", ip) === undefined) continue;

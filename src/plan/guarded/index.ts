@@ -23,6 +23,7 @@ export {
   isResolverFile,
   listLaterDnsServers,
   onlyResolvesNames,
+  readBothEnds,
 } from "./dns-servers.js";
 export { findDnsmasqEdits, listDnsmasqFiles } from "./dnsmasq-files.js";
 export { findFirewalldChanges, isOfFirewalld } from "./firewalld-steps.js";

@@ -6,6 +6,7 @@ import {
   type OpenedChange,
   shareNics,
 } from "#simulate/boot/index.js";
+import { doubtDevices } from "./doubt-devices.js";
 import { noteSettings } from "./note-endpoints.js";
 import { type PlanIntent, planIntent } from "./plan-intent.js";
 
@@ -17,7 +18,8 @@ export interface Change extends OpenedChange {
 }
 
 /** Makes the two ends comparable, notes on their hosts what only a restart can change, and finds what the change must keep. */
-export function prepareChange(opened: OpenedChange): Change {
+export function prepareChange(stated: OpenedChange): Change {
+  const opened = doubtDevices(stated);
   const given = { ...opened, ...noteTunnels(noteMoves(noteElected(forgetLeaving(shareNics(opened))))) };
   const noted = { ...given, ...noteSettings(given) };
   return { ...noted, given, intent: planIntent(noted) };

@@ -28,6 +28,7 @@ export {
   findEndedForwarding,
   findLostPodNetwork,
   findNewWireguard,
+  findUnfilteredPods,
   findUnmodelledBackend,
 } from "./advice/pod-network.js";
 export { describeShrunkTunnel, describeSplitNodes } from "./advice/pod-tunnel.js";

@@ -8,10 +8,11 @@ import {
   listLaterDnsServers,
   onlyResolvesNames,
 } from "#plan/guarded/index.js";
+import type { NetworkEnds } from "#plan/planner/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
 import { listNewAnswers } from "./answers.js";
-import { withCopiedServers } from "./copied-servers.js";
 import { listMovedNames } from "./host-names.js";
+import { listLookups } from "./lookups.js";
 import type { Use } from "./use.js";
 
 /** The DNS servers that a host asks or forwards to now, by whether it still does after the change. */
@@ -40,8 +41,11 @@ export function indexDnsServers(ends: OpenedChange): (host: HostId) => HostDnsSe
   };
 }
 
-/** The hosts of the fleet that a change makes another host's DNS server, and what its DHCP and DNS servers and `/etc/hosts` start to answer. */
-export function listNewServers(ends: OpenedChange): readonly Use[] {
+/**
+ * The hosts of the fleet that a change makes another host's DNS server, the lookups that it sends another way, and what its DHCP and DNS
+ * servers and `/etc/hosts` start to answer. `served` has the same ends with their copied servers.
+ */
+export function listNewServers(ends: OpenedChange, served: NetworkEnds): readonly Use[] {
   const { before, after, requested } = ends;
   const loose = findLooseFiles(ends, "none");
   const filesOf = (host: HostId) => requested.get(host)?.files ?? loose.get(host) ?? [];
@@ -71,9 +75,9 @@ export function listNewServers(ends: OpenedChange): readonly Use[] {
     });
   });
   const names = (after.fleet?.hosts ?? []).flatMap(({ id }) =>
-    listMovedNames(ends, id, filesOf(id)).map((use) => ({ ...use, getsPrograms })),
+    listMovedNames(served, id, filesOf).map((use) => ({ ...use, getsPrograms })),
   );
-  return [...resolvers, ...names, ...listNewAnswers(withCopiedServers(ends), getsPrograms)];
+  return [...resolvers, ...names, ...listLookups(served, filesOf), ...listNewAnswers(served, getsPrograms)];
 }
 
 function without(servers: readonly DnsEndpoint[], others: readonly DnsEndpoint[]): readonly DnsEndpoint[] {

@@ -1,8 +1,9 @@
-import { addTo, etcOf, type HostId, type RequestedFile, tryRead } from "#model/index.js";
+import { addTo, etcOf, type HostId, type RequestedFile, type StatedDnsmasq, tryRead } from "#model/index.js";
 import { type Ip, isLoopbackIp, parseIp } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
+import { joinUrlOf } from "#plan/review/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { AnswerUse } from "./use.js";
+import type { AnswerUse, FileEvidence, Resolver } from "./use.js";
 
 /** A line of hosts(5), for one of its names. */
 interface Entry {
@@ -10,29 +11,37 @@ interface Entry {
   readonly line: number;
 }
 
-/** The names that a new `/etc/hosts` points elsewhere, and those of mounts that it deletes. `files` are the changed files of that host. */
+/** Reads a file in a host's `/etc` at one end of a change; empty if there is no copy. */
+export type ReadEtc = (host: HostId, name: string) => string;
+
+type FilesOf = (host: HostId) => readonly RequestedFile[];
+
+/** The names that a new `/etc/hosts` points elsewhere, and those of mounts that it deletes. `filesOf` has the changed files. */
 export function listMovedNames(
   ends: NetworkEnds,
   host: HostId,
-  files: readonly RequestedFile[],
+  filesOf: FilesOf,
 ): readonly Omit<AnswerUse, "getsPrograms">[] {
-  const file = files.find(({ at }) => at === "/etc/hosts");
+  const file = filesOf(host).find(({ at }) => at === "/etc/hosts");
   if (file === undefined) return [];
-  const was = parseHosts(file.old ?? readEtc(ends.before, host, "hosts") ?? "");
+  const was = parseHosts(readAtEnd(ends, "before", filesOf)(host, "hosts"));
   const is = parseHosts(file.text ?? "");
   const named = new Set([...is.values()].flat().map(({ ip }) => ip));
   const servers = (ends.before.snapshot.hosts.get(host)?.traffic?.connections ?? []).flatMap(
     ({ direction, server }) => (direction === "out" ? server : []),
   );
-  const fstab = files.find(({ at }) => at === "/etc/fstab");
-  const mounted = listMountedNames((fstab ? fstab.text : readEtc(ends.after, host, "fstab")) ?? "");
+  const mounted = listMounts(readAtEnd(ends, "after", filesOf)(host, "fstab")).map(({ name }) => name);
+  const isServed = ends.after.configurations
+    .get(host)
+    ?.dnsmasq?.some(({ hostsFile }) => hostsFile !== "none");
   return [...was].flatMap(([name, entries]) => {
     const later = is.get(name) ?? [];
     const [old = [], addresses = []] = [entries, later].map((some) => some.map(({ ip }) => ip));
     if (addresses.some((ip) => old.includes(ip))) return [];
     const isConnected = later.length > 0 && old.some((ip) => servers.includes(ip) && !named.has(ip));
-    const by = mounted.includes(name) ? "mount" : isConnected && "connection";
+    const by = mounted.includes(name) ? ("mount" as const) : isConnected && ("connection" as const);
     if (later.length === 0 && !by) return [];
+    const need = by ? { host, by } : isServed && findMount(ends, name);
     const { line } = later[0] ?? entries[0] ?? {};
     const evidence = { kind: "file", purpose: "hosts", on: host, place: file.at, line } as const;
     return [
@@ -44,20 +53,73 @@ export function listMovedNames(
         addresses,
         old,
         evidence,
-        ...(by && { need: { host, by } }),
+        ...(need && { need }),
       } as const,
     ];
   });
 }
 
-/** A host that mounts from a name which only DNS gives it. */
+/** A host that mounts from a name which only DNS gives it, in full or by its first label. */
 export function findMount({ after }: NetworkEnds, name: string): AnswerUse["need"] {
-  const host = [...after.snapshot.hosts.keys()].find(
-    (id) =>
-      listMountedNames(readEtc(after, id, "fstab") ?? "").includes(name) &&
-      !parseHosts(readEtc(after, id, "hosts") ?? "").has(name),
+  const read: ReadEtc = (id, file) => readEtc(after, id, file) ?? "";
+  const host = [...after.snapshot.hosts.keys()].find((id) =>
+    listHeldNames(after, id, read).some(
+      (held) => held.evidence.purpose === "storage" && [name, name.split(".")[0]].includes(held.name),
+    ),
   );
   return host && { host, by: "mount" };
+}
+
+interface HeldName {
+  readonly name: string;
+  readonly evidence: FileEvidence;
+}
+
+/** The names that a host needs DNS for: the servers of its mounts, and the one by which it joins its cluster. mDNS answers for `.local`. */
+export function listHeldNames(network: Network, host: HostId, read: ReadEtc): readonly HeldName[] {
+  const held = listMounts(read(host, "fstab")).map(
+    ({ name, line }): HeldName => ({
+      name,
+      evidence: { kind: "file", purpose: "storage", on: host, place: "/etc/fstab", line },
+    }),
+  );
+  const [url, source] = [joinUrlOf(network, host), network.configurations.get(host)?.k3s?.serverSource];
+  if (url !== null && source !== undefined) {
+    const { file: place, line } = source;
+    const evidence = { kind: "file", purpose: "cluster-config", on: null, place, line } as const;
+    held.push({ name: url.name.toLowerCase(), evidence });
+  }
+  const own = held.length === 0 ? null : parseHosts(read(host, "hosts"));
+  return held.filter(
+    ({ name }) => parseIp(name) === null && !/(?:^localhost|\.local)$/.test(name) && !own?.has(name),
+  );
+}
+
+/** The names for which a host's dnsmasq has addresses; null if it has none with files. */
+export function listServedNames({ configurations }: Network, host: HostId, read: ReadEtc): Resolver["names"] {
+  const { dnsmasq = [], answers = [], dhcpReservations = [] } = configurations.get(host) ?? {};
+  const records = answers.flatMap(({ kind, name }) => (kind === "record" ? name : []));
+  if (dnsmasq.length + records.length === 0) return null;
+  const domains = dnsmasq.flatMap((each) => each.domains);
+  const expand = (name: string): readonly string[] =>
+    name.includes(".") ? [name] : [name, ...domains.map((domain) => `${name}.${domain}`)];
+  const uses = (how: StatedDnsmasq["hostsFile"]) => dnsmasq.some(({ hostsFile }) => hostsFile === how);
+  const ofFile = dnsmasq.length === 0 || uses("none") ? [] : [...parseHosts(read(host, "hosts")).keys()];
+  const served = [
+    ...records,
+    ...(uses("expanded") ? ofFile.flatMap(expand) : ofFile),
+    ...dhcpReservations.flatMap(({ name }) => (name === null ? [] : expand(name.toLowerCase()))),
+  ];
+  return { served, isWhole: dnsmasq.length > 0 && dnsmasq.every(({ hasMoreNames }) => !hasMoreNames) };
+}
+
+/** The files of one end, with those that a change file brings. */
+export function readAtEnd(ends: NetworkEnds, end: "before" | "after", filesOf: FilesOf): ReadEtc {
+  return (host, name) => {
+    const file = filesOf(host).find(({ at }) => at === `/etc/${name}`);
+    const written = end === "before" ? file?.old : file && (file.text ?? "");
+    return written ?? readEtc(ends[end], host, name) ?? "";
+  };
 }
 
 /** A file in a host's `/etc`; null if the config directory has no copy. */
@@ -78,8 +140,10 @@ function parseHosts(text: string): ReadonlyMap<string, readonly Entry[]> {
 }
 
 /** The servers in `nas:/path`, `user@nas:path` and `//nas/share`. */
-function listMountedNames(fstab: string): readonly string[] {
-  return [...fstab.matchAll(/^[ \t]*(?:\/\/([\w.-]+)\/|(?:[\w.-]+@)?([\w.-]+):)/gm)].map(([, smb, other]) =>
-    (smb ?? other ?? "").toLowerCase(),
-  );
+function listMounts(fstab: string): readonly { readonly name: string; readonly line: number }[] {
+  return fstab.split("\n").flatMap((text, at) => {
+    const [, smb, other] = /^[ \t]*(?:\/\/([\w.-]+)\/|(?:[\w.-]+@)?([\w.-]+):)/.exec(text) ?? [];
+    const name = (smb ?? other)?.toLowerCase();
+    return name === undefined ? [] : { name, line: at + 1 };
+  });
 }

@@ -11,7 +11,8 @@ import {
 import { contains, type Ip, isIPv6, UNSPECIFIED } from "#model/ip/index.js";
 import type { NetworkEnds } from "#plan/planner/index.js";
 import type { Network } from "#simulate/boot/index.js";
-import type { FileEvidence, FlowUse, LeaseUse, Use } from "./use.js";
+import { findSameOffer, listClientsOf, listOffers } from "./offers.js";
+import type { FileEvidence, FlowUse, LeaseUse, OfferUse, Use } from "./use.js";
 
 /** The first address of a range, or a reserved one. */
 interface Served {
@@ -28,7 +29,7 @@ export function listLeases(ends: NetworkEnds, named: readonly Use[]): readonly U
   const scanned = named.flatMap((use) =>
     use.kind === "range" && use.evidence.key === "dhcp-range" ? use : [],
   );
-  return [...before.snapshot.hosts.values()].flatMap((old) => {
+  const ofHosts = [...before.snapshot.hosts.values()].flatMap((old) => {
     const next = after.snapshot.hosts.get(old.id);
     if (next === undefined) return [];
     const own = scanned.flatMap(({ host, first: client, evidence }) =>
@@ -46,8 +47,28 @@ export function listLeases(ends: NetworkEnds, named: readonly Use[]): readonly U
     );
     return [
       ...distinctBy([...servers, ...clients], ({ role, own }) => `${role} ${own.before.link}`),
+      ...distinctBy(servers, ({ own }) => own.before.ip).map(
+        ({ host, peer: client }): Use => ({ kind: "internet", host, client, evidence: { kind: "lease" } }),
+      ),
       ...listToldServers(ends, old, next),
     ];
+  });
+  return [...ofHosts, ...listOfferUses(ends)];
+}
+
+function listOfferUses({ before, after }: NetworkEnds): readonly OfferUse[] {
+  const later = listOffers(after);
+  return listOffers(before).map((offer) => {
+    const next = findSameOffer(later, offer) ?? null;
+    const staying = listClientsOf(after, next ?? offer);
+    return {
+      kind: "offer",
+      host: offer.host,
+      before: offer,
+      after: next,
+      clients: listClientsOf(before, offer).filter((id) => staying.includes(id)),
+      evidence: evidenceAt(before, offer.source),
+    };
   });
 }
 

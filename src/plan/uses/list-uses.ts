@@ -18,6 +18,8 @@ import { listExits } from "#model/stack/index.js";
 import type { NetworkEnds, PlanIntent } from "#plan/planner/index.js";
 import { joinUrlOf, leadsTo } from "#plan/review/index.js";
 import type { OpenedChange } from "#simulate/boot/index.js";
+import { listAdvertisements } from "./advertisements.js";
+import { withCopiedServers } from "./copied-servers.js";
 import { type HostDnsServers, indexDnsServers, isDnsServerAt, listNewServers } from "./dns-servers.js";
 import { listLeases } from "./leases.js";
 import { isRecordUpdated } from "./name-records.js";
@@ -46,13 +48,16 @@ export function listUses(ends: OpenedChange, intent: PlanIntent, scans?: Scans):
       ...listConnections(host, dns, intent.sshPorts.get(host.id) ?? SSH_PORT),
       ...listServers(host, dns),
       ...listListeners(host),
+      { kind: "internet", host: host.id, evidence: { kind: "route" } } as const,
       ...listInnerNetworks(host, guests.get(host.id) ?? []),
       ...(cluster
         ? [...listClusterNeeds(ends, cluster, host.id), ...listJoinName(ends, cluster, host.id)]
         : []),
     ];
   });
-  return withoutMovedVips(ends, [...ofHosts, ...named, ...listLeases(ends, named), ...listNewServers(ends)]);
+  const served = withCopiedServers(ends);
+  const told = [...listLeases(served, named), ...listAdvertisements(served), ...listNewServers(ends, served)];
+  return withoutMovedVips(ends, [...ofHosts, ...named, ...told]);
 }
 
 function at(ip: Ip): FlowEnd {
@@ -70,8 +75,8 @@ function listConnections(
   const sshPorts = new Set([sshPort, ...logins.map(({ port }) => port.number)]);
   return connections
     .filter(({ server, port }) => !dropped.some((each) => isDnsServerAt(each, server, port.number)))
-    .map(({ client, server, port, direction, count, wayIn: known }) => {
-      const evidence = { kind: "connection", direction, count } as const;
+    .map(({ client, server, port, direction, count, dialled, wayIn: known }) => {
+      const evidence = { kind: "connection", direction, count, ...(dialled && { dialled }) } as const;
       const isSsh = direction === "in" && port.protocol === "tcp" && sshPorts.has(port.number);
       const wayIn = known ?? (isSsh ? "recorded" : undefined);
       return {

@@ -11,6 +11,7 @@ import type {
 } from "#model/index.js";
 import type { Ip, Mac, Prefix } from "#model/ip/index.js";
 import type { AddressRange } from "#model/pools/index.js";
+import type { Offer } from "./offers.js";
 
 /** Something that is needed now, and how that is known. */
 export type Use =
@@ -25,7 +26,11 @@ export type Use =
   | NameUse
   | ListenerUse
   | ResolverUse
-  | AnswerUse;
+  | AnswerUse
+  | OfferUse
+  | LookupUse
+  | AdvertisementUse
+  | InternetUse;
 
 /** Packets must get from one end to the other. */
 export interface FlowUse {
@@ -106,6 +111,68 @@ export interface LeaseUse {
   readonly evidence: FileEvidence | { readonly kind: "lease" };
 }
 
+/** The clients of a DHCP server need it to go on serving their subnet, with a router and a DNS server. */
+export interface OfferUse {
+  readonly kind: "offer";
+  readonly host: HostId;
+  readonly before: Offer;
+  /** null: it no longer serves that link. */
+  readonly after: Offer | null;
+  /** The hosts of the fleet that ask there at both ends. */
+  readonly clients: readonly HostId[];
+  readonly evidence: FileEvidence;
+}
+
+/** A host has IPv6 addresses or routes from router advertisements, and keeps them only while those arrive. */
+export interface AdvertisementUse {
+  readonly kind: "advertisement";
+  readonly host: HostId;
+  readonly link: LinkName;
+  /** The next hops of the routes that it has learnt, and the addresses that it has made. */
+  readonly gateways: readonly Ip[];
+  readonly addresses: readonly Ip[];
+  /** Those that advertisements have made it ask for by DHCPv6. */
+  readonly leased: readonly Ip[];
+  /** The senders that have a login or files. */
+  readonly routers: readonly { readonly host: HostId; readonly link: LinkName }[];
+  /** false if the host only listens, and no router is known to send. */
+  readonly isSeen: boolean;
+  readonly evidence: { readonly kind: "lease" };
+}
+
+/** Hosts look up a name that their files hold, or else the names of the site at large. */
+export interface LookupUse extends Readonly<Record<"before" | "after", Resolver>> {
+  readonly kind: "lookup";
+  /** The first of `hosts`, which all fare alike. */
+  readonly host: HostId;
+  readonly hosts: readonly HostId[];
+  /** Set if the use is that of the DHCP clients which `host` has on this link. */
+  readonly link?: LinkName;
+  readonly name?: string;
+  /** The file with the new settings. */
+  readonly place: string;
+  readonly evidence: FileEvidence | { readonly kind: "dns" };
+}
+
+/** Where a machine asks for names. */
+export interface Resolver {
+  readonly servers: readonly Ip[];
+  readonly search: readonly string[];
+  /** A lease from a server without files may add to both. */
+  readonly isOpen: boolean;
+  /** Of the first server. `names` is null unless it is a dnsmasq with files. `isWhole`: it has no others, except for its DHCP clients'. */
+  readonly isOfFleet: boolean;
+  readonly names: { readonly served: readonly string[]; readonly isWhole: boolean } | null;
+}
+
+/** A host needs the internet, and so does a client of its DHCP server. */
+export interface InternetUse {
+  readonly kind: "internet";
+  readonly host: HostId;
+  readonly client?: Ip;
+  readonly evidence: { readonly kind: "lease" | "route" };
+}
+
 /** A host routes a network of its own: that of its containers or guests, or one behind its tunnel. */
 export interface NetworkUse {
   readonly kind: "network";
@@ -180,7 +247,7 @@ export interface ListenerUse extends Listener {
 
 /** How it is known that a flow is needed. */
 export type UseEvidence =
-  | ({ readonly kind: "connection" } & Pick<UsedConnection, "direction" | "count">)
+  | ({ readonly kind: "connection" } & Pick<UsedConnection, "direction" | "count" | "dialled">)
   | { readonly kind: "dns" | "tunnel" | "cluster" | "probe" }
   | MutualUse["evidence"]
   | FileEvidence;

@@ -49,7 +49,14 @@ export { findFarAddresses } from "./outside-addresses.js";
 export { backendOf } from "./overlay.js";
 export { assignLeases } from "./pod-leases.js";
 export { sharePodRoutes } from "./pod-routes.js";
-export { type FileReader, filesOfEntry, readFormat, readHost, readHosts } from "./read-configurations.js";
+export {
+  type FileReader,
+  filesOfEntry,
+  readFirewalldOnce,
+  readFormat,
+  readHost,
+  readHosts,
+} from "./read-configurations.js";
 export { recordingTree } from "./recording-tree.js";
 export { findRenamedNics, type RenamedNic, withOldNames, wordOfLink } from "./renamed-nics.js";
 export { servicesOf } from "./services.js";

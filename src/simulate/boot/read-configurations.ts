@@ -127,7 +127,7 @@ export function readHost(host: FleetHost, tree: ConfigurationTree, readFile: Fil
 }
 
 /** An IP set may have many thousands of entries, and most changes leave it alone. */
-function readFirewalldOnce(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
+export function readFirewalldOnce(host: FleetHost, tree: ConfigurationTree): HostConfiguration {
   const read = (files: ConfigurationTree): HostConfiguration =>
     readFirewalld(host, files, () => listManagedLinks(host, files));
   return recallReading(readingsOf(host), tree, (asked) => readWatched(asked, read));

@@ -68,7 +68,12 @@ export { findStrayCables } from "./layer2/stray-cables.js";
 export { describeSteps, describeWay, narrow } from "./memory/ages.js";
 export { type DhcpMessage, probeDhcp } from "./netfilter/dhcp-probe.js";
 export { fits } from "./netfilter/elements.js";
-export { type ProbedSide, probeDiscovery, probeTooBig } from "./netfilter/icmpv6-probes.js";
+export {
+  type ProbedSide,
+  probeAdvertisement,
+  probeDiscovery,
+  probeTooBig,
+} from "./netfilter/icmpv6-probes.js";
 export { indexConditions } from "./netfilter/range-index.js";
 export { probeVrrp } from "./netfilter/vrrp-probe.js";
 export { answerArp } from "./routing/arp-answer.js";

@@ -3,6 +3,8 @@ import {
   DISTRIBUTIONS,
   findNodeLink,
   type HostId,
+  hasRole,
+  iptablesOf,
   linkSysctlKey,
   sysctlValue,
 } from "#model/index.js";
@@ -49,6 +51,30 @@ export function findEndedForwarding(before: Network, after: Network): RefusedOut
   if (cut.length === 0) return null;
   const why = `The change turns IP forwarding off on ${fewQuoted(cut)}, which would cut the pods off. Keep it on for cluster nodes.`;
   return about(cut, refused(why));
+}
+
+/**
+ * Pods on one bridge answer each other directly. Only `bridge-nf-call-iptables` shows those frames to connection tracking, which must
+ * translate the reply of a Service's endpoint back. k3s sets it at its start, but a guarded step or a reload of sysctls comes later.
+ */
+export function findUnfilteredPods(before: Network, after: Network): RefusedOutcome | null {
+  const nodes = (after.fleet?.clusters ?? []).flatMap(({ servers, agents }) => [...servers, ...agents]);
+  const cut = nodes.flatMap(({ host }) => {
+    const links = before.snapshot.hosts.get(host)?.links ?? [];
+    const keys = nodeFamiliesOf(after, host).map(
+      (family) => `net.bridge.bridge-nf-call-${iptablesOf(family)}`,
+    );
+    const isOff = ({ configurations }: Network, key: string): boolean =>
+      configurations
+        .get(host)
+        ?.statedSysctls?.findLast((each) => each.key === key)
+        ?.value?.trim() === "0";
+    const key = keys.find((each) => isOff(after, each) && !isOff(before, each));
+    return key !== undefined && links.some(({ name }) => hasRole(name, "pod-bridge")) ? { host, key } : [];
+  });
+  const hosts = cut.map(({ host }) => host);
+  const why = `The change sets \`${cut[0]?.key}\` to 0 on ${fewQuoted(hosts)}. Pods there would lose the Services whose endpoints are on the same node. Keep it at 1 on cluster nodes.`;
+  return cut.length === 0 ? null : about(hosts, refused(why));
 }
 
 /** k3s turns forwarding on only when it starts. A file that turns it off does no harm at boot, but cuts the pods off when it is activated. */

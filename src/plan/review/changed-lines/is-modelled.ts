@@ -134,6 +134,7 @@ function modelledFacts(configuration: HostConfiguration, { hasIpv6 }: LineTrial)
     // No plan starts or stops what sends or takes router advertisements, or knows the MTU of a lease.
     dynamicLinks: dynamicLinks.filter(isOfIpv4).map(({ ignoresMtu: _, ...client }) => client),
     ipv6Daemons: undefined,
+    identities: undefined,
     // No proof covers name resolution, or a sysctl that is not also a step.
     dns: undefined,
     answers: undefined,

@@ -1,4 +1,4 @@
-import type { Ip } from "#model/ip/index.js";
+import { type Ip, isIPv6 } from "#model/ip/index.js";
 import type { Hop } from "../walk/explanation.js";
 import { firstTo } from "../walk/header.js";
 import type { Place } from "../walk/packet.js";
@@ -20,6 +20,12 @@ const HEADERS = {
   server: firstTo({ protocol: "udp", number: 68 }, 67),
 };
 
+/** RFC 8415, 7.2. */
+const HEADERS6 = {
+  client: firstTo({ protocol: "udp", number: 547 }, 546),
+  server: firstTo({ protocol: "udp", number: 546 }, 547),
+};
+
 /** The rule of a host that is sure to drop one of these messages, which follow each other on a link; otherwise null. */
 export function probeDhcp(
   world: World,
@@ -32,7 +38,7 @@ export function probeDhcp(
     return messages.every(({ direction, sender, source, destination }) =>
       passDiscovery(
         walk,
-        { source, destination, isError: false, header: HEADERS[sender] },
+        { source, destination, isError: false, header: (isIPv6(source) ? HEADERS6 : HEADERS)[sender] },
         { from: direction === "out" ? end : null, passes: [], to: direction === "in" ? end : null },
       ),
     );

@@ -54,6 +54,7 @@ const ICMPV6_TYPES: ByType = {
   "echo-request": 128,
   "echo-reply": 129,
   "too-long": 2,
+  "router-advertisement": 134,
   "neighbour-solicitation": 135,
   "neighbour-advertisement": 136,
   redirect: 137,

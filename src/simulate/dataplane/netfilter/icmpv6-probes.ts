@@ -1,12 +1,12 @@
 import type { LinkName } from "#model/index.js";
-import type { Ip } from "#model/ip/index.js";
+import { type Ip, ipv6 } from "#model/ip/index.js";
 import type { CompiledLink } from "../routing/compiled-host.js";
 import { isOpen } from "../walk/asked.js";
 import { buildChooser } from "../walk/chooser.js";
 import type { Hop } from "../walk/explanation.js";
-import { errorAbout, firstTo } from "../walk/header.js";
+import { ECHO_REQUEST, errorAbout, firstTo } from "../walk/header.js";
 import type { Station } from "../walk/held.js";
-import type { Packet } from "../walk/packet.js";
+import type { Packet, Place } from "../walk/packet.js";
 import { startWalk, stateOf, type Walk } from "../walk/walk.js";
 import type { World } from "../walk/world.js";
 import { buildDiscovery, passDiscovery } from "./discovery.js";
@@ -35,6 +35,28 @@ export function probeDiscovery(
         packet,
         packet.source === own ? { from: end, passes: [], to: null } : { from: null, passes: [], to: end },
       ),
+    );
+  });
+}
+
+/** ff02::1; RFC 4861, 4.2. */
+const ALL_NODES = ipv6((0xff02n << 112n) | 1n);
+
+/** The rule by which a host is sure to drop the router advertisements that it sends or receives on a link; otherwise null. */
+export function probeAdvertisement(
+  world: World,
+  { host, link: name }: Place,
+  direction: "in" | "out",
+  source: Ip,
+): Hop | null {
+  const header = { ...ECHO_REQUEST, type: "router-advertisement" } as const;
+  return findDrop(world, (walk) => {
+    const link = linkAt(walk, host, name);
+    const end = link && { host, link };
+    return passDiscovery(
+      walk,
+      { source, destination: ALL_NODES, isError: false, header },
+      { from: direction === "out" ? end : null, passes: [], to: direction === "in" ? end : null },
     );
   });
 }

@@ -27,6 +27,7 @@ export interface Header extends Ports {
     | "datagram"
     | "too-long"
     | "redirect"
+    | "router-advertisement"
     | "neighbour-solicitation"
     | "neighbour-advertisement"
     | "arp";
@@ -77,9 +78,11 @@ export function errorAbout(
   return { ...ECHO_REQUEST, type, about: reverse({ ...header, source, destination }) };
 }
 
-/** Whether a packet resolves an IPv6 neighbour. */
+/** Whether a packet finds an IPv6 neighbour or router. */
 export function isDiscovery({ type }: Pick<Header, "type">): boolean {
-  return type === "neighbour-solicitation" || type === "neighbour-advertisement";
+  return (
+    type === "neighbour-solicitation" || type === "neighbour-advertisement" || type === "router-advertisement"
+  );
 }
 
 /** The other direction. */
