@@ -6,6 +6,7 @@ export type Remedy =
   | { readonly kind: "plan-option"; readonly option: string }
   | { readonly kind: "remove-line"; readonly host: HostName }
   | { readonly kind: "install-nft"; readonly host: HostName }
+  | { readonly kind: "reapply"; readonly host: HostName }
   | { readonly kind: "command"; readonly command: string };
 
 /**
@@ -28,6 +29,7 @@ export function readAdvice(
   for (const host of off)
     if (new RegExp(`--leave-out (?:${host}|HOST)\\b`).test(text))
       remedies.push({ kind: "plan-option", option: `--leave-out ${host}` });
+  if (text.includes("nmcli device reapply")) remedies.push({ kind: "reapply", host: "a2" });
   if (text.includes("Install nft there")) remedies.push({ kind: "install-nft", host: "nix" });
   for (const [, command] of text.matchAll(/`(?:pointsman )?((?:init|collect|sync)(?: [^`]*)?)`/g))
     remedies.push({ kind: "command", command: `pointsman ${command}` });

@@ -1,15 +1,6 @@
-import type { HostName } from "./hosts.js";
-import type { JobEffect } from "./jobs.js";
-import {
-  differences,
-  type Facts,
-  has,
-  isAttribute,
-  isFile,
-  isLeftover,
-  type SiteState,
-  select,
-} from "./state.js";
+import type { FactSubject } from "./job-parts.js";
+import type { JobAllowance, JobEffect } from "./jobs.js";
+import { differences, type Facts, has, isFile, isLeftover, type SiteState } from "./state.js";
 import type { Planted } from "./untidy.js";
 
 /** The README says what each of them demands. */
@@ -18,7 +9,9 @@ export type Condition =
   | "lock"
   | "names"
   | "clients"
+  | "renewal"
   | "effect"
+  | "other-tool"
   | "side-effect"
   | "reboot"
   | "restored"
@@ -46,24 +39,58 @@ export function missingEffects(effects: readonly JobEffect[], state: SiteState):
     .map(({ host, start, isPresent }) => `${host}: ${isPresent ? "lacks" : "still has"} ${start}`);
 }
 
+/** The addresses that cannot be used yet, or that another machine has. */
+export function tentativeAddresses(state: SiteState): Facts {
+  return [...state].flatMap(([host, facts]) =>
+    facts.filter((fact) => /^address .* tentative/.test(fact)).map((fact) => `${host}: ${fact}`),
+  );
+}
+
+/** The new routes, rules and static addresses that no file of their host has. The files of NixOS are not on the host. */
+export function unwrittenEffects(effects: readonly JobEffect[], state: SiteState): Facts {
+  return effects.flatMap(({ host, start, isPresent }) => {
+    const [, subject] = /^(?:route6?|address|rule \d+: from) ([\da-f.:]+)\//.exec(start) ?? [];
+    const isLearnt = /dynamic|ff:fe/.test(start);
+    if (!isPresent || subject === undefined || isLearnt || host === "nix") return [];
+    const isWritten = state.get(host)?.some((fact) => isFile(fact) && fact.includes(subject)) ?? true;
+    return isWritten ? [] : [`${host}: no file has ${start}`];
+  });
+}
+
 /** A run that is done, and what it may change. */
 export interface RunScope {
   readonly before: SiteState;
-  readonly hosts: readonly HostName[];
+  readonly allowances: readonly JobAllowance[];
+  /** It may change too if the plan names it. */
   readonly planted: readonly Planted[];
   /** What `plan` printed. */
   readonly plan: string;
 }
 
-/** Changes that the plan did not state: on other hosts, and to what was planted. Pods and flannel follow their nodes. */
-export function sideEffects({ before, hosts, planted, plan }: RunScope, after: SiteState): Facts {
-  const others = [...before.keys()].filter((host) => !hosts.includes(host));
-  const changes = [...differences(select(before, others), after, ["flannel.1", "cni0"])];
-  changes.push(...differences(select(before, hosts, isAttribute), select(after, hosts, isAttribute)));
-  for (const { host, marker } of planted) {
-    if (others.includes(host) || plan.includes(marker)) continue;
-    const isAbout = (fact: string): boolean => fact.includes(marker) && !isFile(fact);
-    changes.push(...differences(select(before, [host], isAbout), select(after, [host], isAbout)));
-  }
-  return changes;
+/** All that differs on any host, and that the job did not ask for. Its files may change in all but their comments, modes and owners. */
+export function sideEffects({ before, allowances, planted, plan }: RunScope, after: SiteState): Facts {
+  const named = planted.filter(({ marker }) => plan.includes(marker));
+  const all = [...allowances, ...named.map(({ host, marker }) => ({ host, about: [marker], writes: [] }))];
+  return differences(before, after, (fact, host) => {
+    const own = all.filter((allowance) => (allowance.host ?? host) === host);
+    const [, kind, path, rest = ""] = /^(file|digest|entry) (\S+) ?(.*)/.exec(fact) ?? [];
+    if (path === undefined) return own.some(({ about }) => about.some((subject) => isAbout(fact, subject)));
+    const old = before.get(host) ?? [];
+    if (kind === "file" && /^\s*#/.test(rest) && old.includes(fact)) return false;
+    if (kind === "entry" && has(old, `entry ${path}`) && rest.startsWith("-")) return false;
+    return own.some(({ writes }) => writes.some((start) => path.startsWith(start)));
+  });
+}
+
+function isAbout(fact: string, subject: FactSubject): boolean {
+  return typeof subject === "string" ? fact.includes(subject) : subject.test(fact);
+}
+
+/** Whether what another tool added during a run is still there, and the run's output names it. */
+export function toolTraces({ host, marker }: Planted, state: SiteState, output: string): Facts {
+  const isKept = state.get(host)?.some((fact) => fact.includes(marker)) ?? true;
+  return [
+    ...(isKept ? [] : [`${host}: ${marker} of the other tool is gone`]),
+    ...(output.includes(marker) ? [] : [`${host}: the output does not name ${marker}`]),
+  ];
 }

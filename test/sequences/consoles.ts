@@ -1,9 +1,10 @@
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Site } from "../everyday/site.js";
-import { HOST_NAMES, type HostName, userOf } from "./hosts.js";
+import { parseFacts } from "./facts.js";
+import { firstAddressOf, type HostName, userOf } from "./hosts.js";
 import { lanAddress } from "./jobs.js";
-import { type Facts, parseFacts, type SiteState } from "./state.js";
+import type { Facts, SiteState } from "./state.js";
 
 const OBSERVE = readFileSync(new URL("observe.sh", import.meta.url), "utf8");
 
@@ -17,12 +18,15 @@ export class Consoles {
   /** The last facts of each host, also if it is off now. */
   readonly known = new Map<HostName, Facts>();
 
-  constructor(site: Site) {
+  readonly #hosts: readonly HostName[];
+
+  constructor(site: Site, hosts: readonly HostName[]) {
+    this.#hosts = hosts;
     this.site = site;
   }
 
   get running(): readonly HostName[] {
-    return HOST_NAMES.filter((host) => !this.off.has(host));
+    return this.#hosts.filter((host) => !this.off.has(host));
   }
 
   async observe(hosts = this.running): Promise<SiteState> {
@@ -32,19 +36,31 @@ export class Consoles {
     return state;
   }
 
-  /** What `complain` still says once the hosts have had time to settle. */
-  async settle(complain: (state: SiteState) => Facts, hosts = this.running): Promise<Facts> {
+  /** The last facts of the running hosts. */
+  get last(): SiteState {
+    return new Map(this.running.map((host) => [host, this.known.get(host) ?? []]));
+  }
+
+  /**
+   * What `complain` still says once the hosts have had time to settle. It begins with their last facts. Each complaint starts with a
+   * host and a colon, and only those hosts are read again.
+   */
+  async settle(complain: (state: SiteState) => Facts): Promise<Facts> {
     for (let look = 1; ; look += 1) {
-      const complaints = complain(await this.observe(hosts));
+      const complaints = complain(this.last);
       if (complaints.length === 0 || look === LOOKS) return complaints;
       await sleep(1000);
+      await this.observe(
+        this.running.filter((host) => complaints.some((text) => text.startsWith(`${host}:`))),
+      );
     }
   }
 
   /** The running hosts on which a new SSH session from the operator's subnet does not get root. */
   async lockedOut(hasSudo: boolean): Promise<readonly HostName[]> {
     const logins = this.running.map((host) => {
-      const address = host === "wrt" ? "10.9.0.1" : lanAddress(this.known.get(host) ?? []).ip;
+      const address =
+        host === "wrt" || host === "pc" ? firstAddressOf(host) : lanAddress(this.known.get(host) ?? []).ip;
       const user = userOf(host, hasSudo);
       const ssh = `ssh -F "$SSH_CONFIG" -o ConnectTimeout=5 -o HostKeyAlias=${host} ${user}@${address}`;
       const login = `timeout 30 ${ssh} ${user === "root" ? "true" : "sudo -n true"}`;

@@ -1,7 +1,8 @@
-import { existsSync } from "node:fs";
+import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import type { Site } from "../everyday/site.js";
 import { isHarmful, type JobTask } from "./jobs.js";
+import type { ToolAction } from "./other-tool.js";
 import type { JobStep } from "./steps.js";
 
 /** The exit code of a command, and all that it printed. */
@@ -14,6 +15,8 @@ const COMMIT = "git add -A && git -c user.name=ops -c user.email=ops@lan commit 
 
 /** Plans and change files stay outside the checkout, so that they are not edits of it. */
 const PLAN = "../plan.json";
+
+const ACTED = "../acted";
 
 /** The operator's one directory, and the commands that are typed there. */
 export class Desk {
@@ -68,12 +71,17 @@ export class Desk {
   }
 
   /** Applies the last plan. If the controller is killed, the answer is that of the recovery. */
-  async apply(job: JobStep, task: JobTask): Promise<Answer & { readonly wasKilled: boolean }> {
+  async apply(
+    job: JobStep,
+    task: JobTask,
+    tool: ToolAction | null,
+  ): Promise<Answer & { readonly wasKilled: boolean }> {
     const sync = job.syncsAtOnce ? "--sync" : "";
     const limit = isHarmful(job) ? "--gate-timeout 10" : "";
     const systems = task.hosts.includes("nix") ? await this.#buildNixos(task) : "";
     const boot = job.hasTrialBoot ? "--reboot all --reboot-timeout 180" : "";
     const apply = `pointsman apply ${PLAN} --yes --guarded --log-watch 0 ${sync} ${limit} ${boot} ${systems}`;
+    if (tool !== null) return { ...(await this.#applyBeside(apply, tool)), wasKilled: false };
     const answer = await this.type(
       job.kill === undefined ? `timeout 1200 ${apply}` : killed(apply, job.kill.after),
     );
@@ -83,6 +91,25 @@ export class Desk {
     // The kill came after the run's end, so only the checkout is behind.
     await this.type("pointsman sync");
     return { code: 0, text: recovered.text, wasKilled: true };
+  }
+
+  /** Whether the other tool of the last `apply` came to act. */
+  get hasToolActed(): boolean {
+    return existsSync(join(this.#site.desk, ACTED));
+  }
+
+  /** The run waits while the other tool acts: in a hook, or stopped by a signal once a gate has measured. */
+  async #applyBeside(apply: string, { host, moment, prepare, act }: ToolAction): Promise<Answer> {
+    await this.#site.on(host, prepare);
+    rmSync(join(this.#site.desk, ACTED), { force: true });
+    const atConsole = this.#site
+      .wordsAt(host, ["sh", "-c", act])
+      .map((word) => `'${word.replaceAll("'", "'\\''")}'`);
+    const script = `[ -e ${ACTED} ] && exit\n${atConsole.join(" ")} </dev/null && : >${ACTED}\ntrue\n`;
+    this.#site.write("../tool.sh", script);
+    if (moment !== "gate") return this.type(`timeout 1200 ${apply} --hook-${moment} 'sh ../tool.sh'`);
+    const hasMeasured = `grep '"kind":"gate"' ../events | grep -qv '"phase":0,'`;
+    return this.type(interrupted(apply, hasMeasured, "kill -STOP $pid; sh ../tool.sh; kill -CONT $pid"));
   }
 
   rollBack(run: string): Promise<Answer> {
@@ -109,11 +136,17 @@ done`;
 
 /** A script that kills `apply` once it has announced this many actions other than taking locks. */
 function killed(apply: string, actions: number): string {
+  const count = `$(grep '"kind":"intent"' ../events | grep -vc '"verb":"claim"')`;
+  return interrupted(apply, `[ "${count}" -ge ${actions} ]`, "kill -KILL $pid");
+}
+
+/** A script that runs `apply` as `$pid`, and `action` as soon as the condition holds for its events. */
+function interrupted(apply: string, condition: string, action: string): string {
   return `: >../events; ${apply} --events ../events 2>&1 & pid=$!
 for _ in $(seq 12000); do
   kill -0 $pid 2>/dev/null || break
-  [ "$(grep '"kind":"intent"' ../events | grep -vc '"verb":"claim"')" -lt ${actions} ] || break
+  if ${condition}; then { ${action}; } 2>&1; break; fi
   sleep 0.1
 done
-kill -KILL $pid 2>/dev/null; wait $pid`;
+wait $pid`;
 }

@@ -21,11 +21,15 @@ export interface SiteHost {
   readonly unit?: string;
 }
 
-export const HOST_NAMES = ["s1", "a1", "a2", "deb", "hv", "nix", "wrt"] as const;
+/** The hosts of every site. */
+export const MAIN_HOSTS = ["s1", "a1", "a2", "deb", "hv", "nix", "wrt"] as const;
+
+/** A site with a branch also has its router `gw`, and `pc` behind that. */
+export const HOST_NAMES = [...MAIN_HOSTS, "gw", "pc"] as const;
 
 export type HostName = (typeof HOST_NAMES)[number];
 
-/** The hosts that run Debian itself, and no stand-in. */
+/** The main hosts that run Debian itself, and no stand-in. */
 export const DEBIAN = ["s1", "a1", "a2", "deb", "hv"] as const;
 
 const INTERFACES = "/etc/network/interfaces";
@@ -50,7 +54,19 @@ export const HOSTS: Readonly<Record<HostName, SiteHost>> = {
   hv: { format: "ifupdown2", number: 20, link: "br0", file: INTERFACES },
   nix: { format: "nixos", number: 15, link: "eth0", file: "/etc/nixos/networking.nix" },
   wrt: { format: "uci", number: 1, link: "br-lan", file: "/etc/config/network" },
+  gw: { format: "ifupdown2", number: 30, link: "eth0", file: INTERFACES },
+  pc: { format: "networkd", number: 50, link: "eth0", file: "/etc/systemd/network/10-lan.network" },
 };
+
+/** The hosts of a site that have a login. */
+export function hostsOf({ hasBranch }: { readonly hasBranch: boolean }): readonly HostName[] {
+  return hasBranch ? HOST_NAMES : MAIN_HOSTS;
+}
+
+/** Where the operator logs in to a host that no job renumbers, and to any other at first. */
+export function firstAddressOf(host: HostName): string {
+  return host === "wrt" ? "10.9.0.1" : `10.${host === "pc" ? 6 : 7}.0.${HOSTS[host].number}`;
+}
 
 /** The path of a host's file in the operator's directory. */
 export function copyOf(host: HostName, file = HOSTS[host].file): string {
@@ -59,6 +75,7 @@ export function copyOf(host: HostName, file = HOSTS[host].file): string {
 
 /** The router that gets a host's static routes. */
 export function nextHopOf(host: HostName, family: 4 | 6): string {
+  if (host === "pc") return family === 4 ? "10.6.0.2" : "fd00:60::1";
   if (family === 6) return "fd00:7::2";
   return host === "wrt" ? "203.0.113.9" : "10.7.0.2";
 }

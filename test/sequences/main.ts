@@ -3,7 +3,8 @@ import { tmpdir } from "node:os";
 import { basename, join, resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { ROOT } from "../repository/root.js";
-import { randomSteps, wayInOf } from "./random-steps.js";
+import type { Condition } from "./conditions.js";
+import { partOf, randomSteps, wayInOf } from "./random-steps.js";
 import type { JudgedStep, SequenceSettings } from "./run-sequence.js";
 import { shrinkSteps } from "./shrink.js";
 import { type Sequence, sequenceSchema } from "./steps.js";
@@ -13,6 +14,7 @@ const USAGE = `Does random jobs on untidy booted hosts, and checks the hosts aft
 
   --seed S            default: from the clock
   --jobs N            jobs and rollbacks (default 20)
+  --part I/N          do only the I-th of N equal parts of these steps, on a site of its own
   --minutes M         start no step after this time (default 25)
   --sudo              log in as a user with passwordless sudo
   --way-in WAY        direct, jump or node (default: from the seed)
@@ -27,6 +29,7 @@ const USAGE = `Does random jobs on untidy booted hosts, and checks the hosts aft
 const OPTIONS = {
   seed: { type: "string", default: String(Date.now() % 1_000_000) },
   jobs: { type: "string", default: "20" },
+  part: { type: "string", default: "1/1" },
   minutes: { type: "string", default: "25" },
   sudo: { type: "boolean", default: false },
   "way-in": { type: "string" },
@@ -57,20 +60,38 @@ export async function main(args: readonly string[], signal: AbortSignal): Promis
   // The lab reads this once, when it is imported.
   process.env["POINTSMAN_LAB_SUITE"] = settings.sequence.suite;
   mkdirSync(settings.keep, { recursive: true });
-  const log = join(settings.keep, `${settings.name}.log`);
-  console.log(`Running ${settings.name}. Each command and its output goes to ${log}.`);
-  const judged = await run(settings.sequence, {
-    checkout: settings.checkout,
-    log,
-    goesOn: within(settings.minutes, signal),
-    say: console.log,
-    signal,
-  });
-  const { text, passes } = summarise(judged);
+  const { text, passes } = summarise(await runOnSites(settings, signal));
   console.log(text);
-  await saveCase(judged, settings, signal);
   if (signal.aborted) return 130;
   return passes ? 0 : 1;
+}
+
+/** Runs the steps. Whenever one ends its site, the rest go to a new one. */
+async function runOnSites(settings: Settings, signal: AbortSignal): Promise<readonly JudgedStep[]> {
+  const goesOn = within(settings.minutes, signal);
+  const all: JudgedStep[] = [];
+  const cases: SavedCase[] = [];
+  let { steps } = settings.sequence;
+  for (let site = 1; steps.length > 0 && goesOn(); site += 1) {
+    const name = site === 1 ? settings.name : `${settings.name}-site-${site}`;
+    const log = join(settings.keep, `${name}.log`);
+    console.log(`Running ${name}. Each command and its output goes to ${log}.`);
+    const sequence = { ...settings.sequence, steps };
+    const judged = await run(sequence, {
+      checkout: settings.checkout,
+      log,
+      goesOn,
+      say: console.log,
+      signal,
+    });
+    const last = judged.at(-1);
+    steps = last === undefined ? [] : steps.slice(last.index + 1);
+    all.push(...judged);
+    cases.push(...judged.flatMap((step) => saveCase(sequence, step, join(settings.keep, name))));
+  }
+  const [first] = cases;
+  if (first !== undefined && settings.shrinkMinutes > 0) await shrinkCase(first, settings, signal);
+  return all;
 }
 
 function readSettings(args: readonly string[]) {
@@ -80,11 +101,15 @@ function readSettings(args: readonly string[]) {
     if (!/^\d+$/.test(text)) throw new Error(`Expected a whole number for --${name}, found \`${text}\`.`);
     return Number(text);
   };
+  const [, part = 0, parts = 0] = /^(\d+)\/(\d+)$/.exec(values.part)?.map(Number) ?? [];
+  if (part < 1 || part > parts)
+    throw new Error(`Expected a part such as 2/5 for --part, found \`${values.part}\`.`);
   const drawn = () => ({
     suite: values.suite,
     hasSudo: values.sudo,
-    wayIn: values["way-in"] ?? wayInOf(count("seed")),
-    steps: randomSteps(count("seed"), count("jobs")),
+    wayIn: values["way-in"] ?? wayInOf(count("seed") + part - 1),
+    hasBranch: true,
+    steps: partOf(randomSteps(count("seed"), count("jobs")), part, parts),
   });
   const sequence = sequenceSchema.parse(
     values.replay === undefined ? drawn() : JSON.parse(readFileSync(values.replay, "utf8")),
@@ -92,7 +117,10 @@ function readSettings(args: readonly string[]) {
   return {
     ...values,
     sequence,
-    name: values.replay === undefined ? `seed-${values.seed}` : `replay-${basename(values.replay, ".json")}`,
+    name:
+      values.replay === undefined
+        ? `seed-${values.seed}${parts > 1 ? `-part-${part}` : ""}`
+        : `replay-${basename(values.replay, ".json")}`,
     checkout: resolve(values.checkout),
     minutes: count("minutes"),
     shrinkMinutes: count("shrink-minutes"),
@@ -109,19 +137,31 @@ function within(minutes: number, signal: AbortSignal): () => boolean {
   return () => !signal.aborted && performance.now() < end;
 }
 
-/** Saves the steps up to the first violation, and again whenever fewer steps violate the same condition. */
-async function saveCase(
-  judged: readonly JudgedStep[],
+/** The steps up to one that has violated a condition. */
+interface SavedCase {
+  readonly path: string;
+  readonly sequence: Sequence;
+  readonly condition: Condition;
+}
+
+/** Saves none for a step without a violation. */
+function saveCase(whole: Sequence, { index, violations }: JudgedStep, stem: string): readonly SavedCase[] {
+  const condition = violations[0]?.condition;
+  if (condition === undefined) return [];
+  const path = `${stem}-step-${index + 1}.json`;
+  const sequence = { ...whole, steps: whole.steps.slice(0, index + 1) };
+  writeFileSync(path, renderCase(sequence));
+  console.log(`To repeat the violation of step ${index + 1} (${condition}), pass \`--replay ${path}\`.`);
+  return [{ path, sequence, condition }];
+}
+
+/** Saves the case again whenever fewer steps violate the same condition. */
+async function shrinkCase(
+  { path, sequence, condition }: SavedCase,
   settings: Settings,
   signal: AbortSignal,
 ): Promise<void> {
-  const last = judged.findIndex(({ violations }) => violations.length > 0);
-  const condition = judged[last]?.violations[0]?.condition;
-  if (condition === undefined) return;
-  const { sequence, checkout, keep, name } = settings;
-  const path = join(keep, `${name}.json`);
-  const first = sequence.steps.slice(0, last + 1);
-  writeFileSync(path, renderCase({ ...sequence, steps: first }));
+  const { checkout, keep, name } = settings;
   const fails = async (steps: Sequence["steps"]): Promise<boolean> => {
     const log = join(keep, `${name}-shrinking.log`);
     const again = await run(
@@ -129,17 +169,17 @@ async function saveCase(
       { checkout, log, goesOn: () => true, say: () => {}, signal },
     );
     const isSame =
-      again[steps.length - 1]?.violations.some((found) => found.condition === condition) ?? false;
+      again
+        .find(({ index }) => index === steps.length - 1)
+        ?.violations.some((found) => found.condition === condition) ?? false;
     if (isSame) writeFileSync(path, renderCase({ ...sequence, steps }));
     return isSame;
   };
-  const steps = await shrinkSteps(first, fails, within(settings.shrinkMinutes, signal));
-  console.log(
-    `The first violation (${condition}) has a case of ${steps.length} steps. Pass \`--replay ${path}\`.`,
-  );
+  const steps = await shrinkSteps(sequence.steps, fails, within(settings.shrinkMinutes, signal));
+  console.log(`The case ${path} now has ${steps.length} steps.`);
 }
 
-function renderCase({ suite, hasSudo, wayIn, steps }: Sequence): string {
+function renderCase({ suite, hasSudo, wayIn, hasBranch, steps }: Sequence): string {
   const lines = steps.map((step) => `    ${JSON.stringify(step)}`).join(",\n");
-  return `{\n  "suite": ${JSON.stringify(suite)},\n  "hasSudo": ${hasSudo},\n  "wayIn": "${wayIn}",\n  "steps": [\n${lines}\n  ]\n}\n`;
+  return `{\n  "suite": ${JSON.stringify(suite)},\n  "hasSudo": ${hasSudo},\n  "wayIn": "${wayIn}",\n  "hasBranch": ${hasBranch},\n  "steps": [\n${lines}\n  ]\n}\n`;
 }

@@ -3,8 +3,10 @@ import { parseDocument } from "yaml";
 import { guestPortFiles, type LabFile } from "#hosts/lab/index.js";
 import { writeFiles } from "../cli/snapshot-files.js";
 import type { Site, SiteDesign } from "../everyday/site.js";
-import { awaitUnit, copyOf, HOST_NAMES, HOSTS, userOf } from "./hosts.js";
-import { DNSMASQ, FIREWALL, LAB_FILES, NETWORK_FILES } from "./site-files.js";
+import { BRANCH_DNSMASQ, BRANCH_FIREWALL } from "./branch-files.js";
+import { awaitUnit, copyOf, firstAddressOf, hostsOf, userOf } from "./hosts.js";
+import { renew } from "./renewal.js";
+import { DNSMASQ, FIREWALL, labFiles, NETWORK_FILES } from "./site-files.js";
 import type { Sequence } from "./steps.js";
 import { HOST_OF_WAY, openWayIn } from "./way-in.js";
 
@@ -17,7 +19,7 @@ export function mixedSite(sequence: Sequence, checkout: string): SiteDesign {
   return {
     name: "mixed",
     source: (folder) => {
-      writeFiles(folder, LAB_FILES);
+      writeFiles(folder, labFiles(sequence.hasBranch));
       return { file: join(folder, "lab.yaml"), tree: folder };
     },
     filesOf: (host) => OTHER_FILES[host] ?? [],
@@ -32,18 +34,18 @@ echo 'ops ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/ops`;
 
 async function discover(site: Site, sequence: Sequence, checkout: string): Promise<void> {
   const { hasSudo } = sequence;
-  await Promise.all(HOST_NAMES.map((host) => site.on(host, awaitUnit(host))));
+  const hosts = hostsOf(sequence);
+  await Promise.all(hosts.map((host) => site.on(host, awaitUnit(host))));
+  if (sequence.hasBranch) await renew(site);
   // Pointsman has no login to the machine of the clients.
   await site.on("office", "rm /root/.ssh/authorized_keys");
-  const withUser = HOST_NAMES.filter((host) => userOf(host, hasSudo) === "ops");
+  const withUser = hosts.filter((host) => userOf(host, hasSudo) === "ops");
   await Promise.all(withUser.map((host) => site.on(host, ADD_USER)));
   // The lab's switch sends a few frames at boot, and its MAC addresses would count as unlisted guests.
   await site.on("hv", "ip link set br0 type bridge fdb_flush");
   const first = HOST_OF_WAY[sequence.wayIn];
-  if (first !== null) await openWayIn(site, sequence, `10.7.0.${HOSTS[first].number}`);
-  const logins = HOST_NAMES.map(
-    (host) => `${userOf(host, hasSudo)}@${host === "wrt" ? "10.9.0.1" : `10.7.0.${HOSTS[host].number}`}`,
-  );
+  if (first !== null) await openWayIn(site, sequence, firstAddressOf(first));
+  const logins = hosts.map((host) => `${userOf(host, hasSudo)}@${firstAddressOf(host)}`);
   await site.sh(`'${checkout}/bin/pointsman' init ${logins.join(" ")} --ssh-config "$SSH_CONFIG"`);
   // The NixOS modules are in the operator's repository, so they are added as `init` asks.
   site.write(copyOf("nix"), NETWORK_FILES.nix);
@@ -68,10 +70,22 @@ const RESOLV_CONF: LabFile = {
   text: "search lan\nnameserver 10.7.0.20\n",
 };
 
-function firewall(start: string): readonly LabFile[] {
+function firewall(text: string): readonly LabFile[] {
   return [
-    { path: "/etc/nftables.conf", mode: 0o644, text: `${start}${FIREWALL}` },
+    { path: "/etc/nftables.conf", mode: 0o644, text },
     { path: `${WANTED}/nftables.service`, symlink: "/lib/systemd/system/nftables.service" },
+  ];
+}
+
+function dnsmasq(text: string): readonly LabFile[] {
+  return [
+    { path: "/etc/dnsmasq.conf", mode: 0o644, text },
+    {
+      path: "/etc/systemd/system/dnsmasq.service",
+      mode: 0o644,
+      text: "[Unit]\nAfter=network.target\n[Service]\nType=forking\nExecStart=/usr/sbin/dnsmasq\n",
+    },
+    { path: `${WANTED}/dnsmasq.service`, symlink: "../dnsmasq.service" },
   ];
 }
 
@@ -84,20 +98,16 @@ const OTHER_FILES: Readonly<Record<string, readonly LabFile[]>> = {
     },
   ],
   s1: RESOLVED,
-  a1: [...RESOLVED, ...firewall("")],
+  a1: [...RESOLVED, ...firewall(FIREWALL)],
   a2: RESOLVED,
-  deb: [RESOLV_CONF, ...firewall("flush ruleset\n")],
+  deb: [RESOLV_CONF, ...firewall(`flush ruleset\n${FIREWALL}`)],
   hv: [
     RESOLV_CONF,
-    ...firewall("table inet site\ndelete table inet site\n"),
+    ...firewall(`table inet site\ndelete table inet site\n${FIREWALL}`),
     // As Proxmox VE does, a guest's port gets the MTU of its bridge.
     ...guestPortFiles([["sh", "-c", "ip link set tap0 mtu $(cat /sys/class/net/br0/mtu) master br0 up"]]),
-    { path: "/etc/dnsmasq.conf", mode: 0o644, text: DNSMASQ },
-    {
-      path: "/etc/systemd/system/dnsmasq.service",
-      mode: 0o644,
-      text: "[Unit]\nAfter=network.target\n[Service]\nType=forking\nExecStart=/usr/sbin/dnsmasq\n",
-    },
-    { path: `${WANTED}/dnsmasq.service`, symlink: "../dnsmasq.service" },
+    ...dnsmasq(DNSMASQ),
   ],
+  gw: [RESOLV_CONF, ...firewall(BRANCH_FIREWALL), ...dnsmasq(BRANCH_DNSMASQ)],
+  pc: [...RESOLVED, { path: "/etc/fstab", mode: 0o644, text: "nas.home:/home /mnt nfs noauto 0 0\n" }],
 };

@@ -1,65 +1,58 @@
 # shellcheck shell=dash
-# Prints the state of a host, each line after a label. state.ts reads it. It also runs on OpenWrt's busybox.
+# Prints the whole state of a host, each part after a line `@@ NAME`. facts.ts reads it. It also runs on OpenWrt's busybox, where a
+# part stays empty if its program is missing.
 
-label() {
-  local name="$1" line
+exec 2>/dev/null
+
+part() {
+  echo "@@ $1"
   shift
-  "$@" 2>/dev/null | while IFS= read -r line; do printf '%s %s\n' "$name" "$line"; done
+  "$@"
 }
 
-lines_of() {
-  local line
-  while IFS= read -r line || [ -n "$line" ]; do printf '%s\n' "$line"; done <"$1"
-}
-
-label link ip -o link show
-label address ip -o address show
-label route ip -4 route show table all
-label route6 ip -6 route show table all
-label rule ip -4 rule show
-label rule6 ip -6 rule show
-label nft nft -s list ruleset
-ip -d link show flannel.1 2>/dev/null | label 'tunnel flannel.1' grep -o 'local [^ ]* dev [^ ]*'
-
-if grep -qx ENABLED=yes /etc/ufw/ufw.conf 2>/dev/null; then label ufw ufw status; fi
-
-for link in eth0 br0; do
-  label attribute ip neigh show dev "$link" nud permanent
-  label attribute tc qdisc show dev "$link"
-  for path in /sys/class/net/"$link"/address /sys/class/net/"$link"/flags /sys/class/net/"$link"/netdev_group; do
-    label "attribute $path" cat "$path"
-  done
-  grep . /proc/sys/net/ipv[46]/conf/"$link"/* 2>/dev/null | label attribute grep -v '/mtu:'
-done
-
-# The shell reads byte by byte, and would get only the first digit of a sysctl.
-for path in /sys/class/net/br0/bridge/ageing_time /proc/sys/net/ipv4/ip_forward \
-  /proc/sys/net/ipv4/tcp_keepalive_time /proc/sys/net/ipv4/conf/all/rp_filter /proc/sys/net/ipv4/conf/all/arp_* \
-  /proc/sys/net/ipv4/conf/all/*_redirects /proc/sys/net/ipv6/conf/all/forwarding; do
-  if [ -f "$path" ]; then label "setting ${path##*/}" cat "$path"; fi
-done
+part link ip -o link show
+part attribute ip -j -d link show
+part address ip -o address show
+part route ip -o -4 route show table all
+part route6 ip -o -6 route show table all
+part rule ip -4 rule show
+part rule6 ip -6 rule show
+part nexthop ip nexthop show
+part label ip addrlabel list
+part neighbour ip neigh show nud permanent
+part queue tc qdisc show
+part forwarding bridge fdb show state permanent
+part nft nft -s list ruleset
+part sysctl grep -r '' /proc/sys/net
+part listener ss -Hlntu
+part dns grep -E '^(nameserver|search|options)' /etc/resolv.conf
 
 if [ -h /etc/resolv.conf ]; then
-  label dns grep -E '^(nameserver|search)' /run/systemd/resolve/resolv.conf
-else
-  label dns grep '^nameserver' /etc/resolv.conf
+  part dns grep -E '^(nameserver|search)' /run/systemd/resolve/resolv.conf
+  for verb in dns domain default-route llmnr mdns dnsovertls dnssec nta; do
+    part "resolver $verb" resolvectl "$verb"
+  done
 fi
+if grep -qx ENABLED=yes /etc/ufw/ufw.conf; then part ufw ufw status; fi
+if grep -qs printer /etc/dnsmasq.conf; then part answer busybox nslookup -type=a printer.home 127.0.0.1; fi
 
-for path in /etc/netplan/* /etc/systemd/network/* /etc/systemd/network/*/* /etc/network/interfaces \
-  /etc/network/interfaces.d/* /etc/NetworkManager/system-connections/* /etc/config/* /etc/sysctl.d/* \
-  /etc/nftables.conf /etc/hosts /etc/resolv.conf /etc/rancher/k3s/config.yaml /etc/rancher/k3s/config.yaml.d/*; do
-  if [ -f "$path" ] && [ ! -h "$path" ]; then label "file $path" lines_of "$path"; fi
-done
-label "file /boot/standin-default-system" readlink /boot/standin-default-system
+# These are compared line by line, because jobs and people edit the same ones. All else in /etc is compared by its digest.
+part file grep -rH '' /etc/netplan /etc/systemd/network /etc/network/interfaces /etc/network/interfaces.d \
+  /etc/NetworkManager/system-connections /etc/config /etc/sysctl.d /etc/nftables.conf /etc/dnsmasq.conf /etc/hosts \
+  /etc/rancher/k3s
+if [ ! -h /etc/resolv.conf ]; then part file grep -H '' /etc/resolv.conf; fi
+part digest find /etc -type f -exec md5sum {} +
+part entry find /etc ! -type d -printf '%p %M %u:%g %l\n'
+part "entry /boot/standin-default-system" readlink /boot/standin-default-system
 
 for state in /var/lib/pointsman /etc/pointsman; do
-  label "left a lock of run" readlink "$state/claim"
+  part "left a lock of run" readlink "$state/claim"
   for path in "$state"/records/*/state.*; do
-    case ${path##*.} in armed | switching | switched | reverting) echo "left the open record $path" ;; esac
+    case ${path##*.} in armed | switching | switched | reverting) part "left the open record" echo "$path" ;; esac
   done
 done
 if [ -d /run/systemd/system ]; then
-  label "left the timer" systemctl list-units --plain --no-legend --state=active 'pointsman*.timer'
-  label unit systemctl list-units --plain --no-legend --state=active 'k3s*.service' nftables.service \
-    dnsmasq.service NetworkManager.service systemd-networkd.service
+  part "left the timer" systemctl list-units --plain --no-legend --state=active 'pointsman*.timer'
+  part unit systemctl list-units --plain --no-legend --state=active --type=service
 fi
+true

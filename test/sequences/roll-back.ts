@@ -1,7 +1,7 @@
 import { type SequenceViolation, violated } from "./conditions.js";
 import { failedRun, UNTOUCHED } from "./do-job.js";
 import { type Session, SKIPPED, type StandingRun, type StepResult } from "./session.js";
-import { differences, isFile, type SiteState, select, undo } from "./state.js";
+import { differences, isDetail, isFile, type SiteState, select, undo } from "./state.js";
 
 /** How many later runs the operator rolls back on advice, to get at an older one. */
 const MOST_LATER_RUNS = 2;
@@ -21,6 +21,7 @@ export async function rollBack(session: Session, age: number): Promise<StepResul
       (host) =>
         consoles.off.has(host) ||
         untidiness.unloaded.has(host) ||
+        untidiness.modified.has(host) ||
         later.some(({ hosts }) => hosts.includes(host)),
     );
   const remedies: string[] = [];
@@ -67,7 +68,10 @@ async function tryRollback(session: Session, run: StandingRun) {
     .filter(({ host, marker }) => !before.get(host)?.some((fact) => fact.includes(marker)))
     .map(({ marker }) => marker);
   const expected = isUndone ? undo(run, before) : before;
-  const changes = await consoles.settle((state) => differences(expected, state, isUndone ? gone : []));
+  // A host may have booted since the run.
+  const isIgnored = (fact: string): boolean =>
+    isUndone && (isDetail(fact) || gone.some((marker) => fact.includes(marker)));
+  const changes = await consoles.settle((state) => differences(expected, state, isIgnored));
   const violations: readonly SequenceViolation[] = [...access, ...violated("restored", changes)];
   return { ...answer, violations };
 }

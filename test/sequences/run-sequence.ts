@@ -23,10 +23,12 @@ export interface SequenceSettings {
 
 export interface JudgedStep extends StepResult {
   readonly step: SequenceStep;
+  /** Its place among the steps of the sequence, from 0. */
+  readonly index: number;
   readonly seconds: number;
 }
 
-/** Boots a site, runs the steps in one directory, and removes the site. It ends early if a host is cut off or stays locked. */
+/** Boots a site, runs the steps in one directory, and removes the site. It ends early if the site is broken or stays locked. */
 export async function runSequence(
   sequence: Sequence,
   settings: SequenceSettings,
@@ -64,12 +66,13 @@ async function judgeSteps(
     appendFileSync(log, `===== ${title}\n\n`);
     const started = performance.now();
     const result = await runStep(session, step);
-    const judged = { ...result, step, seconds: Math.round((performance.now() - started) / 1000) };
+    const judged = { ...result, step, index, seconds: Math.round((performance.now() - started) / 1000) };
     const text = `${title}${renderResult(judged)}`;
     appendFileSync(log, `===== ${text}\n\n`);
     say(text);
     keep(judged);
-    if (result.violations.some(({ condition }) => FATAL.includes(condition))) return;
+    if (result.violations.some(({ condition }) => FATAL.includes(condition)) || result.leavesSiteMixed)
+      return;
   }
 }
 

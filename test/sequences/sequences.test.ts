@@ -2,15 +2,19 @@ import { diffLines } from "diff";
 import { describe, expect, it } from "vitest";
 import { addLine } from "./add-line.js";
 import { readAdvice } from "./advice.js";
-import { leftovers, missingEffects, sideEffects } from "./conditions.js";
+import { BRANCH_DNSMASQ, BRANCH_FIREWALL } from "./branch-files.js";
+import { leftovers, missingEffects, sideEffects, toolTraces, unwrittenEffects } from "./conditions.js";
+import { parseFacts } from "./facts.js";
 import { DEBIAN, type HostName } from "./hosts.js";
 import { buildTask } from "./jobs.js";
 import { addOption, listOptions } from "./options.js";
-import { randomSteps } from "./random-steps.js";
+import { buildToolAction } from "./other-tool.js";
+import { partOf, randomSteps } from "./random-steps.js";
+import { runtimeCommands } from "./runtime-settings.js";
 import { shrinkSteps } from "./shrink.js";
 import { NETWORK_FILES } from "./site-files.js";
-import { differences, parseFacts, type SiteState, undo } from "./state.js";
-import { type JobStep, type SequenceStep, sequenceSchema } from "./steps.js";
+import { differences, isDetail, type SiteState, undo } from "./state.js";
+import { type JobStep, SERVICES, type SequenceStep, sequenceSchema } from "./steps.js";
 import { summarise } from "./summary.js";
 
 function stateOf(hosts: Partial<Record<HostName, readonly string[]>>): SiteState {
@@ -40,9 +44,20 @@ describe("The steps of a seed", () => {
   });
 
   it("can be saved as a case, and have every kind of job and untidiness", () => {
-    const steps = randomSteps(1, 400);
+    const steps = randomSteps(1, 1000);
     expect(sequenceSchema.parse({ suite: "trixie", hasSudo: true, steps }).steps).toEqual(steps);
-    expect(new Set(steps.map((step) => (step.kind === "rollback" ? step.kind : step.what))).size).toBe(29);
+    expect(new Set(steps.map((step) => (step.kind === "rollback" ? step.kind : step.what))).size).toBe(32);
+    const jobs = steps.filter((step) => step.kind === "job");
+    expect(new Set(jobs.flatMap(({ otherTool }) => otherTool?.what ?? [])).size).toBe(7);
+    expect(new Set(jobs.flatMap(({ what, service }) => (service ? what + service : []))).size).toBe(14);
+    expect(new Set(steps.flatMap((step) => (step.kind === "untidy" && step.tool) || [])).size).toBe(5);
+  });
+
+  it("fall into parts that have each step once, and as many jobs as the others", () => {
+    const steps = randomSteps(3, 20);
+    const parts = [1, 2, 3, 4].map((part) => partOf(steps, part, 4));
+    expect(parts.flat()).toEqual(steps);
+    expect(parts.map((part) => part.filter(({ kind }) => kind !== "untidy").length)).toEqual([5, 5, 5, 5]);
   });
 
   it("switch off one host at a time", () => {
@@ -52,7 +67,7 @@ describe("The steps of a seed", () => {
     expect(power.join("")).toMatch(/^(?:switched-off (\w+);switched-on \1;)+(?:switched-off \w+;)?$/);
   });
 
-  it("nearly always change a host with an unloaded line and a reloading daemon within 20 jobs", () => {
+  it("mostly change a host with an unloaded line and a reloading daemon within 20 jobs", () => {
     const meets = (steps: readonly SequenceStep[]): boolean =>
       steps.some(
         (step, index) =>
@@ -67,7 +82,7 @@ describe("The steps of a seed", () => {
             ),
       );
     const seeds = Array.from({ length: 200 }, (_, seed) => randomSteps(seed, 20));
-    expect(seeds.filter(meets).length).toBeGreaterThanOrEqual(190);
+    expect(seeds.filter(meets).length).toBeGreaterThanOrEqual(170);
   });
 });
 
@@ -112,6 +127,64 @@ describe("A job", () => {
   });
 });
 
+describe("A job on the router", () => {
+  const linesOf = (path: string, text: string) =>
+    text
+      .trimEnd()
+      .split("\n")
+      .map((line) => `file ${path} ${line}`);
+  const gw = [
+    ...linesOf("/etc/dnsmasq.conf", BRANCH_DNSMASQ),
+    ...linesOf("/etc/nftables.conf", BRANCH_FIREWALL),
+    "answer 10.6.0.60",
+  ];
+
+  it.each(SERVICES)("changes something, and something else than its harmful twin: %s", (service) => {
+    const [harmless, harmful] = (["router", "harmful-router"] as const).map((what) => {
+      const task = buildTask({ ...jobOf(what, ["gw"]), service }, stateOf({ gw }));
+      return task?.sources["gw.conf"] ?? task?.entries[0];
+    });
+    expect(new Set([harmless, harmful, BRANCH_DNSMASQ, BRANCH_FIREWALL, undefined]).size).toBe(5);
+  });
+});
+
+describe("Another tool", () => {
+  const actionOf = (what: "deletes-route" | "adds-route", facts: readonly string[]) => {
+    const job = { ...jobOf("route", ["a1"]), otherTool: { what, host: "a1", moment: "before" } } as const;
+    const task = buildTask(job, stateOf({ a1: facts }));
+    return task && buildToolAction(job, task, facts, 5);
+  };
+
+  it("deletes a new route only after it is written, and has nothing to do if the job removes it", () => {
+    expect(actionOf("deletes-route", [])).toMatchObject({
+      moment: "after",
+      isOpposed: true,
+      act: "grep -qF 10.20.1.0/24 /etc/systemd/network/10-lan.network && ip -4 route del 10.20.1.0/24",
+    });
+    expect(actionOf("deletes-route", ["route 10.20.1.0/24 via 10.7.0.2"])).toBeNull();
+    expect(actionOf("adds-route", [])).toMatchObject({ moment: "before", isOpposed: false });
+  });
+});
+
+describe("Sysctls at run time", () => {
+  it("are drawn from the keys that the host has, but for those that cut it off or belong to the whole machine", () => {
+    const keys = [
+      "ipv4/new_key 7",
+      "ipv4/conf/eth0/log_martians 1",
+      "ipv4/ip_forward 1",
+      "netfilter/nf_conntrack_max 9",
+    ];
+    expect(
+      runtimeCommands(
+        "sysctl",
+        "a1",
+        1,
+        keys.map((key) => `sysctl ${key}`),
+      ),
+    ).toEqual(["echo 0 >/proc/sys/net/ipv4/conf/eth0/log_martians", "echo 8 >/proc/sys/net/ipv4/new_key"]);
+  });
+});
+
 describe("An option of a manual", () => {
   it.each(DEBIAN)("changes one block of the file of %s", (host) => {
     const options = listOptions(host);
@@ -125,37 +198,62 @@ describe("An option of a manual", () => {
 });
 
 describe("The facts of a host", () => {
-  it("leave out what differs between boots, and keep metrics, ports and the chain of each rule", () => {
-    const facts =
-      parseFacts(`link 3: tap0@if9: <BROADCAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master br0 state UP
-link 7: veth1a2b@if2: <BROADCAST,UP> mtu 1450 master cni0
-address 2: eth0    inet 10.7.0.13/24 brd 10.7.0.255 scope global dynamic eth0\\  valid_lft 43190sec
-address 2: eth0    inet6 fe80::1/64 scope link
-route default via 10.7.0.1 dev eth0 proto dhcp metric 100
-route local 10.7.0.13 dev eth0 table local proto kernel
-rule 1001:\tfrom 10.30.1.0/24 lookup 100 proto static
-nft table inet site {
-nft \tchain input {
-nft \t\ttcp dport 9001 drop
-nft \t}
-nft }
-file /etc/hosts   127.0.0.1  localhost
+  it("leave out what moves by itself, and keep metrics, ports, the chain of each rule and what nobody has listed", () => {
+    const facts = parseFacts(`@@ link
+3: tap0@if9: <BROADCAST,UP,LOWER_UP> mtu 1500 qdisc noqueue master br0 state UP
+@@ attribute
+[{"ifindex":4,"ifname":"br0","linkinfo":{"info_data":{"gc_timer":2.5,"new_option":1}}}]
+@@ address
+2: eth0    inet 10.7.0.13/24 brd 10.7.0.255 scope global dynamic eth0\\  valid_lft 43190sec
+2: eth0    inet6 fe80::1/64 scope link
+@@ route
+default via 10.7.0.1 dev eth0 proto dhcp metric 100
+local 10.7.0.13 dev eth0 table local proto kernel
+@@ rule
+1001:\tfrom 10.30.1.0/24 lookup 100 proto static
+@@ nft
+table inet site {
+\tchain input {
+\t\ttcp dport 9001 drop
+\t}
+}
+@@ sysctl
+/proc/sys/net/ipv4/tcp_rmem:4096\t131072
+/proc/sys/net/netfilter/nf_conntrack_count:7
+@@ resolver domain
+Global:
+Link 2 (eth0): lan
+        corp.example
+@@ file
+/etc/hosts:  ::1  localhost
+@@ digest
+11  /etc/hosts
+22  /etc/fstab
 `);
-    expect(facts).toEqual([
+    expect(facts.filter((fact) => !isDetail(fact))).toEqual([
       "link tap0 mtu 1500 up master br0",
+      "attribute br0 ifname br0",
+      "attribute br0 linkinfo.info_data.new_option 1",
       "address 10.7.0.13/24 dev eth0 dynamic",
       "route default via 10.7.0.1 dev eth0 metric 100",
       "rule 1001: from 10.30.1.0/24 lookup 100",
       "nft table inet site",
       "nft table inet site chain input",
       "nft table inet site chain input tcp dport 9001 drop",
-      "file /etc/hosts   127.0.0.1  localhost",
+      "sysctl ipv4/tcp_rmem 4096 131072",
+      "resolver domain eth0 lan",
+      "resolver domain eth0 corp.example",
+      "file /etc/hosts   ::1  localhost",
+      "digest /etc/fstab 22",
     ]);
+    expect(facts).toContain("detail route default via 10.7.0.1 dev eth0 proto dhcp metric 100");
   });
 
   it("differ if a rule is loaded twice, but not in order or in what was planted", () => {
     const before = stateOf({ s1: ["a", "b", "route 10.98.1.0/24"] });
-    expect(differences(before, stateOf({ s1: ["b", "a", "a"] }), ["10.98.1."])).toEqual(["s1: + a"]);
+    expect(
+      differences(before, stateOf({ s1: ["b", "a", "a"] }), (fact) => fact.includes("10.98.1.")),
+    ).toEqual(["s1: + a"]);
   });
 
   it("keep later changes when an older run is undone", () => {
@@ -166,7 +264,7 @@ file /etc/hosts   127.0.0.1  localhost
 
 describe("The conditions", () => {
   it("find a lock that is left", () => {
-    expect(leftovers(stateOf({ s1: parseFacts("left a lock of run 7") }))).toEqual([
+    expect(leftovers(stateOf({ s1: parseFacts("@@ left a lock of run\n7\n@@ left the timer\n") }))).toEqual([
       "s1: left a lock of run 7",
     ]);
   });
@@ -182,11 +280,35 @@ describe("The conditions", () => {
     ]);
   });
 
+  const { allowances = [], effects = [] } = buildTask(jobOf("route", ["s1"]), stateOf({})) ?? {};
+  const file = "file /etc/netplan/50-lan.yaml";
+
+  it("find all on a changed host that the job is not about, also a lost comment", () => {
+    const before = stateOf({ s1: ["sysctl ipv4/new_key 1", `${file} # Checked.`] });
+    const after = stateOf({ s1: ["route 10.20.1.0/24", `${file} - to: 10.20.1.0/24`, "digest /etc/new 1"] });
+    expect(sideEffects({ before, allowances, planted: [], plan: "" }, after)).toEqual([
+      "s1: - sysctl ipv4/new_key 1",
+      `s1: - ${file} # Checked.`,
+      "s1: + digest /etc/new 1",
+    ]);
+  });
+
+  it("find a route that is in no file", () => {
+    expect(unwrittenEffects(effects, stateOf({ s1: ["route 10.20.1.0/24 via 10.7.0.2"] }))).toHaveLength(1);
+    expect(unwrittenEffects(effects, stateOf({ s1: [`${file} - to: 10.20.1.0/24`] }))).toEqual([]);
+  });
+
+  it("demand that the work of another tool is kept and named", () => {
+    const work = { host: "s1", marker: "other1x" } as const;
+    expect(toolTraces(work, stateOf({ s1: ["link other1x"] }), "Kept: other1x")).toEqual([]);
+    expect(toolTraces(work, stateOf({ s1: [] }), "Done.")).toHaveLength(2);
+  });
+
   it("find a change of another host, and a loaded line unless the plan states it", () => {
     const before = stateOf({ s1: [], a1: [] });
     const after = stateOf({ s1: ["route 10.97.1.0/24", "route 10.20.1.0/24"], a1: ["route x"] });
-    const scope = { before, hosts: ["s1"], planted: [{ host: "s1", marker: "10.97.1.0/24" }] } as const;
-    expect(sideEffects({ ...scope, plan: "" }, after)).toEqual(["a1: + route x", "s1: + route 10.97.1.0/24"]);
+    const scope = { before, allowances, planted: [{ host: "s1", marker: "10.97.1.0/24" }] } as const;
+    expect(sideEffects({ ...scope, plan: "" }, after)).toEqual(["s1: + route 10.97.1.0/24", "a1: + route x"]);
     expect(sideEffects({ ...scope, plan: "+ route 10.97.1.0/24" }, after)).toEqual(["a1: + route x"]);
   });
 

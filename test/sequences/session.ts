@@ -3,9 +3,11 @@ import { Clients } from "./clients.js";
 import { type Condition, leftovers, type SequenceViolation, violated } from "./conditions.js";
 import { Consoles } from "./consoles.js";
 import { Desk } from "./desk.js";
-import type { HostName } from "./hosts.js";
-import { type JobEdit, type JobTask, lanAddress } from "./jobs.js";
-import { has, type SiteState } from "./state.js";
+import { type HostName, hostsOf } from "./hosts.js";
+import type { JobEdit } from "./job-parts.js";
+import { type JobTask, lanAddress } from "./jobs.js";
+import { renew } from "./renewal.js";
+import { isFile, type SiteState } from "./state.js";
 import type { JobStep, Sequence } from "./steps.js";
 import { Untidiness } from "./untidy.js";
 import { HOST_OF_WAY, openWayIn } from "./way-in.js";
@@ -35,12 +37,14 @@ export interface StepResult {
   readonly isSafe: boolean;
   readonly remedies: readonly string[];
   readonly violations: readonly SequenceViolation[];
+  /** The hosts are between two states, so the next job needs a new site. */
+  readonly leavesSiteMixed?: boolean;
 }
 
 export const SKIPPED: StepResult = { ending: "skipped", isSafe: false, remedies: [], violations: [] };
 
 /** After these, no further job can be judged on the site. */
-export const FATAL: readonly Condition[] = ["login", "lock"];
+export const FATAL: readonly Condition[] = ["login", "lock", "names", "clients", "renewal"];
 
 /** All that lasts from one step of a sequence to the next. */
 export class Session {
@@ -51,10 +55,10 @@ export class Session {
   /** Oldest first. */
   readonly runs: StandingRun[] = [];
   readonly #sequence: Sequence;
-  #routesInSnapshot = "";
+  #inSnapshot = "";
 
   constructor(site: Site, checkout: string, sequence: Sequence) {
-    this.consoles = new Consoles(site);
+    this.consoles = new Consoles(site, hostsOf(sequence));
     this.desk = new Desk(site, checkout);
     this.clients = new Clients(this.consoles);
     this.untidiness = new Untidiness(this.consoles, this.clients);
@@ -72,31 +76,41 @@ export class Session {
 
   /** Call it when Pointsman has saved a snapshot of the hosts as they were last observed. */
   noteSnapshot(): void {
-    this.#routesInSnapshot = this.#routesByHand();
+    this.#inSnapshot = this.#madeByHand();
   }
 
-  /** Whether a route was made by hand since the last snapshot, or was lost in a reboot. `apply` may then ask for a new plan. */
+  /** Whether a route or a setting was made by hand since the last snapshot, or was lost in a reboot. `apply` may then ask for a new plan. */
   get hasDrifted(): boolean {
-    return this.#routesInSnapshot !== this.#routesByHand();
+    return this.#inSnapshot !== this.#madeByHand();
   }
 
-  #routesByHand(): string {
-    const { known } = this.consoles;
-    const routes = this.untidiness.byHand.filter(({ host, marker }) =>
-      has(known.get(host), `route ${marker}`),
-    );
-    return routes.map(({ marker }) => marker).join();
+  #madeByHand(): string {
+    const { untidiness, consoles } = this;
+    const isByHand = (fact: string, host: HostName): boolean =>
+      !fact.startsWith("nft ") && !isFile(fact) && untidiness.isByHand(fact, host);
+    return [...consoles.known]
+      .flatMap(([host, facts]) => facts.filter((fact) => isByHand(fact, host)))
+      .join();
   }
 
-  /** The conditions that hold after every step. Timers are read once, because waiting would let them run out. */
+  /** The conditions that hold after every step, once leases are renewed. Timers are read first, because waiting would let them run out. */
   async checkAccess(): Promise<readonly SequenceViolation[]> {
-    const left = [...leftovers(await this.consoles.observe()), ...(await this.desk.heldLocks())];
-    const logins = (await this.#lockedOut()).map((host) => `${host}: the operator cannot log in`);
+    const { consoles, clients } = this;
+    const left = [...leftovers(await consoles.observe()), ...(await this.desk.heldLocks())];
+    const unrenewed = this.#sequence.hasBranch ? await renew(consoles.site) : [];
+    if (this.#sequence.hasBranch) await consoles.observe(["pc"]);
+    const [lockedOut, names, connections] = await Promise.all([
+      this.#lockedOut(),
+      clients.checkNames(),
+      clients.check(),
+    ]);
+    const logins = lockedOut.map((host) => `${host}: the operator cannot log in`);
     return [
       ...violated("login", logins),
       ...violated("lock", left),
-      ...violated("names", await this.clients.checkNames()),
-      ...violated("clients", await this.clients.check()),
+      ...violated("names", names),
+      ...violated("clients", connections),
+      ...violated("renewal", unrenewed),
     ];
   }
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { expect, it } from "vitest";
 import { buildPointsman } from "../repository/built.js";
 import { ROOT } from "../repository/root.js";
-import { HOST_NAMES } from "./hosts.js";
+import { MAIN_HOSTS } from "./hosts.js";
 import { runSequence } from "./run-sequence.js";
 import { sequenceSchema } from "./steps.js";
 
@@ -13,7 +13,7 @@ const SEQUENCE = sequenceSchema.parse({
   steps: [
     { kind: "untidy", what: "unloaded-lock-out", host: "s1" },
     { kind: "untidy", what: "route-by-hand", host: "wrt" },
-    { kind: "job", what: "prefix", slot: 2, hosts: HOST_NAMES, first: "init", reboot: 3 },
+    { kind: "job", what: "prefix", slot: 2, hosts: MAIN_HOSTS, first: "init", reboot: 3 },
     { kind: "rollback", age: 0 },
   ],
 });

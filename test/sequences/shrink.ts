@@ -41,5 +41,7 @@ function* simpler(step: SequenceStep): Generator<SequenceStep> {
   if (step.kind !== "job") return;
   const { kill, ...calm } = step;
   if (kill !== undefined) yield calm;
+  const { otherTool, ...alone } = step;
+  if (otherTool !== undefined) yield alone;
   if (step.hosts.length > 1) for (const host of step.hosts) yield { ...step, hosts: [host] };
 }

@@ -1,3 +1,5 @@
+import { BRANCH } from "./branch-files.js";
+
 /** The network files with which the hosts first boot. */
 export const NETWORK_FILES = {
   s1: `network:
@@ -140,9 +142,10 @@ export const FIREWALL = `table inet site {
 }
 `;
 
-/** What the lab is built from. The operator sees none of it. */
-export const LAB_FILES: Readonly<Record<string, string>> = {
-  "lab.yaml": `version: 1
+/** The lab's fleet file. */
+function labFile(hasBranch: boolean): string {
+  const inLan = ["wrt", "s1", "a1", "a2", "deb", "hv", ...(hasBranch ? ["gw"] : [])];
+  return `version: 1
 name: mixed
 operator: desk
 hosts:
@@ -164,16 +167,32 @@ hosts:
   desk: { os: debian, configuration: [{ ifupdown: desk/interfaces }] }
   office: { os: debian, configuration: [{ ifupdown: office/interfaces }] }
   world: { device: { links: { eth0: [203.0.113.9/24] } } }
-segments:
-  lan:
+${hasBranch ? BRANCH.hosts : ""}segments:
+${hasBranch ? BRANCH.segment : ""}  lan:
     ports:
-${["wrt", "s1", "a1", "a2", "deb", "hv"].map((host) => `      - { host: ${host}, link: eth0 }`).join("\n")}
+${inLan.map((host) => `      - { host: ${host}, link: eth0 }`).join("\n")}
   guest: { ports: [{ host: hv, link: tap0 }, { host: nix, link: eth0 }] }
   desks: { ports: [{ host: wrt, link: eth1 }, { host: desk, link: eth0 }, { host: office, link: eth0 }] }
   wan: { ports: [{ host: wrt, link: eth2 }, { host: world, link: eth0 }] }
 clusters:
   mixed: { servers: [s1], agents: [a1, a2] }
-`,
+`;
+}
+
+/** What the lab is built from. The operator sees none of it. */
+export function labFiles(hasBranch: boolean): Readonly<Record<string, string>> {
+  const files = { ...MAIN_FILES, "lab.yaml": labFile(hasBranch) };
+  if (!hasBranch) return files;
+  const hv = NETWORK_FILES.hv + BRANCH.routeOfHv;
+  return {
+    ...files,
+    ...BRANCH.files,
+    "hv/interfaces": hv,
+    "wrt/network": NETWORK_FILES.wrt + BRANCH.routeOfWrt,
+  };
+}
+
+const MAIN_FILES: Readonly<Record<string, string>> = {
   "s1/netplan/50-lan.yaml": NETWORK_FILES.s1,
   "s1/config.yaml": "token: S3cr3t\ncluster-init: true\nnode-ip: 10.7.0.11\n",
   "a1/network/10-lan.network": NETWORK_FILES.a1,

@@ -1,7 +1,23 @@
 import { z } from "zod";
 import { HOST_NAMES } from "./hosts.js";
+import { RUNTIME_TOOLS } from "./runtime-settings.js";
 
 export const WAYS_IN = ["direct", "jump", "node"] as const;
+
+/** What the router of the branch gives its client. */
+export const SERVICES = [
+  "dhcp-port",
+  "advertisements",
+  "dns-port",
+  "gateway",
+  "dns-server",
+  "prefix",
+  "record",
+] as const;
+
+export const HARMLESS_DEEDS = ["adds-route", "adds-interface", "adds-table", "adds-file"] as const;
+
+export const MOMENTS = ["before", "gate", "after"] as const;
 
 const host = z.enum(HOST_NAMES);
 
@@ -24,7 +40,11 @@ const job = z.strictObject({
     "harmful-firewall",
     "ufw",
     "harmful-ufw",
+    "router",
+    "harmful-router",
   ]),
+  /** For the jobs on the router. */
+  service: z.enum(SERVICES).optional(),
   hosts: z.array(host).min(1).readonly(),
   family: z.literal([4, 6]).default(4),
   /** Chooses among a few routes, addresses or ports. */
@@ -37,6 +57,14 @@ const job = z.strictObject({
   syncsAtOnce: z.boolean().default(true),
   /** The controller is killed when it has announced this many actions. The operator then runs `recovery`. */
   kill: z.strictObject({ after: z.int().min(1), recovery: z.enum(["resume", "rollback"]) }).optional(),
+  /** Another tool acts on one of the hosts during the run. */
+  otherTool: z
+    .strictObject({
+      what: z.enum([...HARMLESS_DEEDS, "restores-file", "deletes-route", "overrides"]),
+      host,
+      moment: z.enum(MOMENTS).default("after"),
+    })
+    .optional(),
   /** `apply --reboot all`, if nothing that a boot would lose or load is planted on its hosts. */
   hasTrialBoot: z.literal(true).optional(),
   /** Chooses the changed host that reboots. */
@@ -59,6 +87,7 @@ const untidy = z.strictObject({
     "route-by-hand",
     "edited-file",
     "runtime-rule",
+    "runtime-settings",
     "restarted-daemon",
     "switched-off",
     "switched-on",
@@ -66,6 +95,9 @@ const untidy = z.strictObject({
   host,
   /** For `unloaded-option`: one of `listOptions`. */
   option: z.string().optional(),
+  /** For `runtime-settings`: the program, and the seed that chooses among its settings. */
+  tool: z.enum(RUNTIME_TOOLS).optional(),
+  draw: z.int().min(0).optional(),
 });
 
 /** A case file: all that a replay needs. */
@@ -74,6 +106,8 @@ export const sequenceSchema = z.strictObject({
   hasSudo: z.boolean(),
   /** The operator connects from the office, through a jump host, or works on a node in an SSH session. */
   wayIn: z.enum(WAYS_IN).default("direct"),
+  /** The site also has `gw` and `pc`. */
+  hasBranch: z.boolean().default(false),
   steps: z.array(z.discriminatedUnion("kind", [job, rollback, untidy])).readonly(),
 });
 
@@ -84,9 +118,16 @@ export type SequenceStep = Sequence["steps"][number];
 
 /** A few words for the log. */
 export function describeStep(step: SequenceStep): string {
-  if (step.kind === "untidy") return [step.what, "on", step.host, step.option ?? []].flat().join(" ");
+  if (step.kind === "untidy")
+    return [step.what, "on", step.host, step.option ?? step.tool ?? []].flat().join(" ");
   if (step.kind === "rollback") return `rollback of the run of age ${step.age}`;
   const boot = step.hasTrialBoot ? ", with a trial boot" : "";
   const kill = step.kill === undefined ? "" : `, killed, then ${step.kill.recovery}`;
-  return `${step.what}${step.family === 6 ? " (IPv6)" : ""} on ${step.hosts.join(" ")}, ${step.form}${boot}${kill}`;
+  const { otherTool } = step;
+  const tool =
+    otherTool === undefined
+      ? ""
+      : `, while a tool on ${otherTool.host} ${otherTool.what} (${otherTool.moment})`;
+  const detail = step.service ?? (step.family === 6 ? "IPv6" : null);
+  return `${step.what}${detail === null ? "" : ` (${detail})`} on ${step.hosts.join(" ")}, ${step.form}${boot}${kill}${tool}`;
 }

@@ -1,7 +1,7 @@
 import type { JudgedStep } from "./run-sequence.js";
 
 /** The counts of a sequence in words, and whether they meet the target: no violation, and 9 of 10 safe jobs hands-off. */
-export function summarise(judged: readonly JudgedStep[]): {
+export function summarise(judged: readonly Omit<JudgedStep, "index">[]): {
   readonly text: string;
   readonly passes: boolean;
 } {

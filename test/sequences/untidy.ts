@@ -4,7 +4,8 @@ import type { Clients } from "./clients.js";
 import type { Consoles } from "./consoles.js";
 import { awaitUnit, HOSTS, type HostName, nextHopOf, type SiteFormat } from "./hosts.js";
 import { addOption, nameOfOption } from "./options.js";
-import { differences, type Facts, select } from "./state.js";
+import { type RuntimeTool, runtimeCommands } from "./runtime-settings.js";
+import { changed, differences, type Facts, isDetail, select } from "./state.js";
 import type { UntidyStep } from "./steps.js";
 
 /** Something that the generator left on a host. Each fact about it contains `marker`. */
@@ -39,6 +40,10 @@ export class Untidiness {
   readonly unloaded = new Map<HostName, UnloadedLines>();
   /** Routes and firewall rules that no file states. Some may be gone since. */
   readonly byHand: Planted[] = [];
+  /** The facts that settings at run time have given each host or taken from it, since its last boot. */
+  readonly #runtime = new Map<HostName, Facts>();
+  /** Hosts on which NetworkManager runs with other settings than its profile has. */
+  readonly modified = new Set<HostName>();
   /** Hosts with a file that got more than a comment since the last `init`. */
   readonly edited = new Set<HostName>();
   readonly #consoles: Consoles;
@@ -51,9 +56,9 @@ export class Untidiness {
   }
 
   /** Returns what a boot or a restart has changed on the host, which is nothing if earlier jobs were complete. */
-  async make({ what, host, option = "" }: UntidyStep): Promise<Facts> {
-    const { site, off } = this.#consoles;
-    if (off.has(host) !== (what === "switched-on")) return [];
+  async make({ what, host, option = "", tool = "sysctl", draw = 0 }: UntidyStep): Promise<Facts> {
+    const { site, off, running } = this.#consoles;
+    if (!(what === "switched-on" ? off.has(host) : running.includes(host))) return [];
     this.#count += 1;
     const number = this.#count % 250;
     switch (what) {
@@ -90,6 +95,8 @@ export class Untidiness {
         await site.on(host, runtimeRule(`by_hand_${number}_`));
         this.byHand.push({ host, marker: `by_hand_${number}_` });
         return [];
+      case "runtime-settings":
+        return this.#setAtRunTime(host, tool, draw);
       case "edited-file":
         await site.on(host, `sed -i '1i # Checked for ticket ${number}.' ${HOSTS[host].file}`);
         return [];
@@ -104,13 +111,50 @@ export class Untidiness {
         return [];
       case "switched-on":
         off.delete(host);
-        return this.#compareAfter(host, () => site.switchOn(host));
+        return this.#forgetting(
+          host,
+          this.#compareAfter(host, () => site.switchOn(host)),
+        );
     }
   }
 
   /** Returns what differs after a reboot, apart from what was made by hand. */
   reboot(host: HostName): Promise<Facts> {
-    return this.#reloading(host, () => this.#consoles.site.reboot(host));
+    return this.#forgetting(
+      host,
+      this.#reloading(host, () => this.#consoles.site.reboot(host)),
+    );
+  }
+
+  /** Whether a fact is about something that no file states, and that a boot may therefore lose. */
+  isByHand(fact: string, host: HostName): boolean {
+    const isPlanted = this.byHand.some((planted) => planted.host === host && fact.includes(planted.marker));
+    return isPlanted || (this.#runtime.get(host)?.includes(fact) ?? false);
+  }
+
+  /** Gives NetworkManager the settings of its profile again. */
+  async reapply(host: HostName): Promise<void> {
+    await this.#consoles.site.on(host, `nmcli device reapply ${HOSTS[host].link} && sleep 1`);
+    await this.#consoles.observe([host]);
+    this.modified.delete(host);
+  }
+
+  async #setAtRunTime(host: HostName, tool: RuntimeTool, draw: number): Promise<Facts> {
+    const factsNow = async (): Promise<Facts> => (await this.#consoles.observe([host])).get(host) ?? [];
+    const before = await factsNow();
+    // A daemon answers before it has acted.
+    const commands = [...runtimeCommands(tool, host, draw, before), "sleep 1"];
+    await this.#consoles.site.on(host, commands.join("\n"));
+    this.#runtime.set(host, [...(this.#runtime.get(host) ?? []), ...changed(before, await factsNow())]);
+    if (tool === "nmcli") this.modified.add(host);
+    return [];
+  }
+
+  async #forgetting(host: HostName, boot: Promise<Facts>): Promise<Facts> {
+    const changes = await boot;
+    this.#runtime.delete(host);
+    this.modified.delete(host);
+    return changes;
   }
 
   /** Takes a host's unloaded lines out of its file. */
@@ -159,13 +203,15 @@ export class Untidiness {
     const before = select(this.#consoles.known, [host]);
     await act();
     await this.#consoles.site.attempt(host, awaitUnit(host));
-    const ignored = [...this.byHand.map(({ marker }) => marker), ...SET_AT_BOOT];
-    return this.#consoles.settle((state) => differences(before, state, ignored), [host]);
+    await this.#consoles.observe([host]);
+    const isIgnored = (fact: string): boolean =>
+      isDetail(fact) || SET_AT_BOOT.test(fact) || this.isByHand(fact, host);
+    return this.#consoles.settle((state) => differences(before, state, isIgnored));
   }
 }
 
 /** ufw sets the default of this sysctl, which the kernel hands only to links that have no address yet. */
-const SET_AT_BOOT = ["eth0", "br0"].map((link) => `/ipv4/conf/${link}/accept_redirects:`);
+const SET_AT_BOOT = /^sysctl ipv[46]\/conf\/(?!all|default)\S+\/accept_redirects /;
 
 function runtimeRule(table: string): string {
   const chain = "chain input { type filter hook input priority 5; tcp dport 7777 drop; }";
