@@ -73,7 +73,10 @@ const RESOLV_CONF: LabFile = {
 function firewall(text: string): readonly LabFile[] {
   return [
     { path: "/etc/nftables.conf", mode: 0o644, text },
-    { path: `${WANTED}/nftables.service`, symlink: "/lib/systemd/system/nftables.service" },
+    {
+      path: "/etc/systemd/system/sysinit.target.wants/nftables.service",
+      symlink: "/lib/systemd/system/nftables.service",
+    },
   ];
 }
 
