@@ -71,22 +71,28 @@ has_lease_file() { [ -e "$lease_file" ]; }
 
 # lease-gateway LINK GATEWAY: the routes of dhclient and udhcpc look static, so a plan changes them with `ip route`. This first renews
 # the lease, and fails unless it provides the gateway: otherwise the next boot would undo the change.
+lease_gateway() {
+  link=$1
+  find_script_client || { say "$trouble"; return 1; }
+  ask_second_client || { say "$client got no lease on $link within 20 s: check the DHCP server"; return 1; }
+  offered=$(say "$leased" | offered_gateways)
+  within "$2" "$offered" ||
+    { say "the lease of $link provides the gateway \`$(plain "$offered")\`, expected \`$2\`: change the DHCP server first"; return 1; }
+}
+# Sets leased to a new lease, in the syntax of dhclient.leases(5).
 # A second client with the same arguments asks, and configures nothing. The running one is left alone: dhclient has no signal to renew, and
 # udhcpc drops its address 30 s after an unanswered SIGUSR1 (networking/udhcp/dhcpc.c).
-lease_gateway() {
-  link=$1 lease=/run/dhclient-pointsman.lease # AppArmor lets dhclient write only such names
-  find_script_client || { say "$trouble"; return 1; }
-  empty "$lease" || return
+ask_second_client() {
+  local lease="/run/dhclient-pointsman-$link.lease" scratch="$S/second-client-$link" second answered # AppArmor lets dhclient write only such names
+  empty "$lease" && mkdir -p "$scratch" || return
   start_second_client >/dev/null 2>&1 &
   second=$!
   patiently 20 has_lease
   answered=$?
   { kill -9 "$second"; wait "$second"; } 2>/dev/null # on any other signal, it may release the lease
-  offered=$(offered_gateways)
-  rm -f "$lease"
-  [ "$answered" = 0 ] || { say "$client got no lease on $link within 20 s: check the DHCP server"; return 1; }
-  within "$2" "$offered" ||
-    { say "the lease of $link provides the gateway \`$(plain "$offered")\`, expected \`$2\`: change the DHCP server first"; return 1; }
+  leased=$(cat "$lease")
+  rm -rf "$lease" "$scratch"
+  return "$answered"
 }
 # Sets client, and arguments to its command line, one word per line. Any user can fake a command line, so only root's processes count.
 find_script_client() {
@@ -102,23 +108,25 @@ find_script_client() {
   return 1
 }
 start_second_client() {
-  say "$arguments" >"$R/arguments"
+  say "$arguments" >"$scratch/arguments"
   own_leases=/var/lib/dhcp/dhclient.leases last=''
   while IFS= read -r word; do
     [ "$last" != -lf ] || own_leases=$word
     set -- "$@" "$word" && last=$word
-  done <"$R/arguments"
+  done <"$scratch/arguments"
   if [ "$client" = dhclient ]; then
     grep '^default-duid' "$own_leases" >"$lease" # the server may know the host by it
     exec "$@" -d --no-pid -sf /bin/true -lf "$lease"
   fi
-  printf '%s\n' '#!/bin/sh' "[ \"\$1\" != bound ] || printf 'option routers %s\\nroutes %s\\n}\\n' \"\$router\" \"\$staticroutes\" >$lease" >"$R/on-lease"
-  chmod 700 "$R/on-lease" && exec "$@" -f -t 0 -p "$R/udhcpc.pid" -s "$R/on-lease"
+  printf '%s\n' '#!/bin/sh' "[ \"\$1\" != bound ] || printf '%s\\n' \"fixed-address \$ip\" \"option subnet-mask \$subnet\" \\
+    \"option routers \$router\" \"routes \$staticroutes\" \"option domain-name-servers \$dns\" \"option domain-name \$domain\" \\
+    \"option domain-search \$search\" } >$lease" >"$scratch/on-lease"
+  chmod 700 "$scratch/on-lease" && exec "$@" -f -t 0 -p "$scratch/udhcpc.pid" -s "$scratch/on-lease"
 }
 has_lease() { grep -q '^}' "$lease"; }
 # A classless route may be the default route too. dhclient stores each as its prefix length, significant octets and gateway (RFC 3442).
 offered_gateways() {
-  tr ',;' '  ' <"$lease" | awk -v OFS=. '
+  tr ',;' '  ' | awk -v OFS=. '
     $2 == "routers" { for (i = 3; i <= NF; i++) print $i }
     $1 == "routes" { for (i = 2; i < NF; i += 2) if ($i == "0.0.0.0/0") print $(i + 1) }
     $2 ~ /^rfc3442/ { for (i = 3; i < NF; i += 5 + int(($i + 7) / 8)) if ($i == 0) print $(i + 1), $(i + 2), $(i + 3), $(i + 4) }'

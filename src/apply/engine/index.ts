@@ -64,6 +64,7 @@ export type {
   Learnt,
   MeasureCells,
   MeasureHealth,
+  RenewalWatch,
   RunControl,
   RunHooks,
   RunPorts,

@@ -24,6 +24,7 @@ import { Webhook } from "./hooks/webhook.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { healthWith, watchQuorums } from "./quorums/watch-quorums.js";
 import { receiveRequests } from "./received-control.js";
+import { watchRenewals } from "./renewals/renewal-ports.js";
 import type { RunSurroundings } from "./request.js";
 import { readPlanOfRun } from "./run-hosts.js";
 import { readStartNote } from "./start-note.js";
@@ -132,6 +133,7 @@ function portsOf(run: ReadyRun, surroundings: RunSurroundings, ended: AbortSigna
       program.phases.some(hasGuardedSteps) &&
       buildGuardedPorts({ ...run, read, skipped, accepted })),
     audit: buildAuditPort({ ...run, read, accepted }),
+    ...(read && program.fix === undefined && { renewals: watchRenewals({ ...run, read, accepted }) }),
     reach: hosts.reach,
     journal,
     measure: hosts.measure,

@@ -11,6 +11,7 @@
  * - `audit`: parses the readings of a host's whole network, and judges their differences.
  * - `addresses`: finds the addresses that a run takes, and asks by ARP whether another machine has them.
  * - `guarded`: the clients of guarded phases, and what a run learns from the first hosts.
+ * - `renewals`: asks hosts for their leases, router advertisements and names, before a run and at its gates.
  * - `workloads`: what the gates measure of pods and Services.
  * - `late-rollback`: tests the rollback of a finished run against the live state.
  * - `ports`: the interface to the opened hosts.

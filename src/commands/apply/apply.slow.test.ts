@@ -65,6 +65,7 @@ describe("apply", () => {
       "health.json",
       "journal.ndjson",
       "plan.json",
+      "renewals.json",
       "start.json",
     ]);
     for (const { name } of files)

@@ -28,6 +28,6 @@ export {
 export { reachFromHere, stateFolderHere } from "./reach-from-here.js";
 export { readCollected } from "./read-collected.js";
 export { askPools, collectPools, scanForPins } from "./scan-for-pins.js";
-export { collectTraffic } from "./traffic/collect-traffic.js";
+export { collectSockets, collectTraffic, type OpenSocket } from "./traffic/collect-traffic.js";
 export { indexAddresses } from "./traffic/fleet-addresses.js";
 export type { EndedRun } from "./traffic/summarize-traffic.js";

@@ -139,11 +139,41 @@ export async function askName(
   );
   const read = (server: string): PairReading => {
     if (!replies.ok) return { kind: "not-measured", ...replies.error };
-    return replies.value.get(queryOf(server, name)) === "resolves"
+    return isResolved(replies.value, queryOf(server, name))
       ? { kind: "delivered" }
       : { kind: "lost", why: say.noReply };
   };
   return new Map(servers.map((server) => [server, read(server)]));
+}
+
+/** What DNS servers have replied. */
+export interface DnsRecords {
+  readonly answers: (server: string) => boolean;
+  /** Whether the server has an IPv4 address for the name. */
+  readonly has: (server: string, name: string) => boolean;
+}
+
+/** Asks each of these servers for each name, past the host's resolver. Never throws. */
+export async function askRecords(
+  sessionOf: SessionOf,
+  host: HostId,
+  servers: readonly string[],
+  names: readonly string[],
+): Promise<Result<DnsRecords, NoAnswer>> {
+  const queries = servers.flatMap((server) => [
+    greetingOf(server),
+    ...names.map((name) => queryOf(server, name)),
+  ]);
+  const replies = await sendQueries(sessionOf, host, [...new Set(queries)]);
+  if (!replies.ok) return replies;
+  return ok({
+    answers: (server) => findSilent([server], replies.value).length === 0,
+    has: (server, name) => replies.value.get(queryOf(server, name)) === "found",
+  });
+}
+
+function isResolved(replies: Replies, query: string): boolean {
+  return ["found", "resolves"].includes(replies.get(query) ?? "");
 }
 
 function buildTest(
@@ -179,7 +209,7 @@ function testNames(servers: readonly string[], domain: string): DnsTest {
   );
   return {
     queries,
-    findFault: (replies) => (queries.some((query) => replies.get(query) === "resolves") ? null : say.noReply),
+    findFault: (replies) => (queries.some((query) => isResolved(replies, query)) ? null : say.noReply),
   };
 }
 
@@ -208,7 +238,7 @@ async function sendQueries(
   const timeoutMs = STARTING_MS + DNS_SECONDS * 1000;
   const answer = await askHost(sessionOf, host, { script: QUERY_SCRIPT, words, timeoutMs });
   if (!answer.ok) return answer;
-  const lines = [...answer.value.stdout.matchAll(/^(\S+) (resolves|fails|silent)$/gm)];
+  const lines = [...answer.value.stdout.matchAll(/^(\S+) (found|resolves|fails|silent)$/gm)];
   const replies = new Map(lines.map(([, query = "", reply = ""]) => [query, reply]));
   return words.every((query) => replies.has(query)) ? ok(replies) : err({ why: say.noDnsTool });
 }

@@ -13,8 +13,8 @@ export function withResolverFunctions(script: string): string {
 export const DNS_SECONDS = 2;
 
 /**
- * Sends a query for each argument `ADDRESS/PORT/NAME`, all at once, and prints the argument with `resolves` (an answer, or that the name does
- * not exist), `fails` (any other reply) or `silent`. getent(1) cannot tell these apart, and few hosts have dig.
+ * Sends a query for each argument `ADDRESS/PORT/NAME`, all at once, and prints the argument with `found` (an answer), `resolves`
+ * (that the name has none), `fails` (any other reply) or `silent`. getent(1) cannot tell these apart, and few hosts have dig.
  *
  * bash sends the query itself (RFC 1035, 4.1); `dd` joins what it would write line by line into one datagram. A forwarder without
  * internet may pass even `localhost` on and never reply, so that name goes with `version.bind` of class CHAOS, which is answered locally.
@@ -31,14 +31,20 @@ send() {
 }
 exec 3<>"/dev/udp/$1/$3" && send "$2" "\\1" "\\1" || exit
 [ "$2" != localhost ] || send version.bind "\\20" "\\3" || exit
-timeout ${DNS_SECONDS} dd bs=512 count=1 <&3 | od -An -tx1 -j3 -N1
+timeout ${DNS_SECONDS} dd bs=512 count=1 <&3 | od -An -tx1 -j3 -N5
 '
 by_bash() {
-  case $(bash -c "$by_bash" bash "$@") in '') echo silent ;; *[03]) echo resolves ;; *) echo fails ;; esac
+  case $(bash -c "$by_bash" bash "$@") in
+    '') echo silent ;;
+    ' '?3* | ' '?0*' 00 00') echo resolves ;;
+    ' '?0*) echo found ;;
+    *) echo fails ;;
+  esac
 }
 by_nslookup() {
   case $(nslookup -type=a -timeout=${DNS_SECONDS} -retry=1 -port="$3" "$2." "$1" 2>&1) in
-    *NXDOMAIN* | *Name:* | *'No answer'* | *'authoritative answer'*) echo resolves ;;
+    *Name:*) echo found ;;
+    *NXDOMAIN* | *'No answer'* | *'authoritative answer'*) echo resolves ;;
     *"can't find"*) echo fails ;;
     *Usage*) ;;
     *'timed out'* | *refused* | *reach* | *'t connect'* | *permitted*) echo silent ;;

@@ -12,7 +12,7 @@
  */
 
 export { askArpPrograms } from "./arp-programs.js";
-export { askDnsServers, askResolver, type HostResolver } from "./ask-dns.js";
+export { askDnsServers, askRecords, askResolver, type HostResolver } from "./ask-dns.js";
 export type { NoAnswer, ScriptAnswer, ScriptQuestion } from "./ask-host.js";
 export { askHost, giveUpOnSilence } from "./ask-host.js";
 export { askIpv6 } from "./ask-ipv6.js";

@@ -66,6 +66,8 @@ async function flushCaches(run: RunContext, { phase }: RoundTrial): Promise<null
 }
 
 async function prepare(run: RunContext, phase: RunPhase): Promise<Halt | null> {
+  const unasked = (await run.ports.renewals?.begin()) ?? [];
+  if (unasked.length > 0) return halt(unasked.join("; "));
   const rules = rulesOfPhase(run.program, phase);
   const stopped = rules.startsCluster ? await bringBack(run) : null;
   if (stopped !== null) return stopped;

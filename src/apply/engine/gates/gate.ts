@@ -36,7 +36,7 @@ import { type GateAnswer, passGate } from "./measure.js";
 export async function passTrial(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
   const { gate } = rulesOfPhase(run.program, trial.phase);
   return (
-    (await (gate === "guarded" ? gateGuarded(run, trial) : gateOnce(run, trial, trial.phase.gate))) ??
+    (await (gate === "guarded" ? gateGuarded(run, trial) : gateProved(run, trial))) ??
     (await askOperator(run, trial)) ??
     (await inspectHosts(run, trial))
   );
@@ -47,8 +47,32 @@ interface Agreement {
   readonly settleSeconds: number;
 }
 
+async function gateProved(run: RunContext, trial: RoundTrial): Promise<Halt | null> {
+  const measured = await measure(run, trial, trial.phase.gate);
+  const faults = measured.passed ? await findRenewalFaults(run, trial) : [];
+  return recordMeasured(
+    run,
+    trial,
+    faults.length === 0 ? measured : { passed: false, what: faults, disagreements: [] },
+  );
+}
+
+/** A server that has just restarted gets a second chance, if the timers leave room for questions that are not answered. */
+async function findRenewalFaults(run: RunContext, trial: RoundTrial): Promise<readonly string[]> {
+  const { clock, renewals } = run.ports;
+  if (renewals === undefined || isAborted(run)) return [];
+  const startedMs = clock.monotonicMs();
+  const faults = await renewals.findFaults(trial.phase);
+  const hasTime = secondsLeft(run, trial) * 1000 > 2 * (clock.monotonicMs() - startedMs);
+  return faults.length > 0 && hasTime && !isAborted(run) ? renewals.findFaults(trial.phase) : faults;
+}
+
 async function gateOnce(run: RunContext, trial: RoundTrial, often: Agreement): Promise<Halt | null> {
-  const { passed, what, disagreements } = await measure(run, trial, often);
+  return recordMeasured(run, trial, await measure(run, trial, often));
+}
+
+function recordMeasured(run: RunContext, trial: RoundTrial, answer: GateAnswer): Promise<Halt | null> {
+  const { passed, what, disagreements } = answer;
   const ports = blameSwitch(trial.phase.switchTests ?? [], disagreements);
   return recordGate(run, trial, { passed, what: [...ports, ...what] });
 }
@@ -63,7 +87,8 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
   for (const warning of warnings) await note(run, "clients-unknown", warning);
   if (!measured.passed)
     return recordGate(run, trial, { passed: false, what: [...faults, ...explainFailure(phase, measured)] });
-  if (faults.length > 0) return recordGate(run, trial, { passed: false, what: faults });
+  const lost = [...(await findRenewalFaults(run, trial)), ...faults];
+  if (lost.length > 0) return recordGate(run, trial, { passed: false, what: lost });
   const soakSeconds = await findSoakSeconds(run, phase);
   if (soakSeconds === 0) return recordGate(run, trial, measured);
   const settleSeconds = Math.min(soakSeconds, secondsLeft(run, trial) / 2);

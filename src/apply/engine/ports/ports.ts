@@ -98,6 +98,14 @@ export interface Learnt {
   readonly warnings?: readonly string[];
 }
 
+/** Asks hosts for what they renew only after the run: leases, router advertisements and names. Both return clauses. */
+export interface RenewalWatch {
+  /** Notes what the hosts are told, unless that has been done. Returns the reasons why no phase must begin. */
+  readonly begin: () => Promise<readonly string[]>;
+  /** What they would lose after this phase. */
+  readonly findFaults: (phase: RunPhase) => Promise<readonly string[]>;
+}
+
 /** Everything that a run needs of the world. */
 export interface RunPorts {
   readonly reach: HostReach;
@@ -110,6 +118,8 @@ export interface RunPorts {
   readonly heartbeats?: () => Promise<Heartbeats | null>;
   /** Missing if the run has neither corosync nor Ceph to watch. */
   readonly quorums?: QuorumWatch;
+  /** Missing for a fix, which starts from a broken network. */
+  readonly renewals?: RenewalWatch;
   /** Prepares `learn`, and returns the reasons why a guarded phase must not begin. */
   readonly beforeGuarded?: (phase: RunPhase) => Promise<readonly string[]>;
   /** Reads the real state of a guarded phase's hosts, and returns the faults that it shows or predicts for the hosts that follow. */

@@ -117,7 +117,7 @@ function listTestsByPhase(
 }
 
 /** Whether a host routes or bridges for others, so that a change to it can break pairs that it is no end of. */
-function carriesOthers({ hosts, segments }: Snapshot, id: HostId): boolean {
+export function carriesOthers({ hosts, segments }: Snapshot, id: HostId): boolean {
   const host = hosts.get(id);
   if (host === undefined) return false;
   const cables = segments.flatMap(({ ports }) => ports.filter((port) => port.host === id));

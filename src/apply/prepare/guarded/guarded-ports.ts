@@ -20,6 +20,7 @@ import { findFaults, type Lesson } from "./find-faults.js";
 import { say } from "./messages.js";
 import { bringsOwnPath, listSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
 import { readAround, saveState } from "./real-state.js";
+import { trackConnections } from "./track-connections.js";
 
 /** The name of the pre-flight check. Skipping it leaves the decision to the measurements and the clients. */
 export const FIRST_HOST = "first-host";
@@ -50,6 +51,8 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
         );
   return {
     beforeGuarded: async (phase) => {
+      const stalled = await trackConnections(run, phase);
+      if (stalled.length > 0 && run.program.fix === undefined) return stalled;
       if (phase.number <= plan.phases.length) return query(guardedStepsAt(plan, phase.number - 1));
       const silent = await query(splitSteps(plan, phase).own.filter((step) => !bringsOwnPath(step)));
       if (silent.length > 0 || run.program.fix !== undefined) return silent;
@@ -59,6 +62,7 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
     },
     learn: async (phase, hasPassed) => {
       const { own } = splitSteps(plan, phase);
+      if (hasPassed) await trackConnections(run, phase);
       const taken = skipped.includes(NEW_ADDRESS) ? [] : await probeActivated(hosts, own, run.accepted);
       const silent = hasPassed ? await query(own) : [];
       const isRead = run.program.fix === undefined && (hasPassed || teaches(run, phase));

@@ -9,6 +9,8 @@ export const say = {
   forecast: (faults: readonly string[], waiver: string): string =>
     `the same change would break the hosts that follow: ${faults.join("; ")}. If it has a different effect there, pass \`--accept ${waiver}\``,
   notRead: (hosts: readonly string[]): string => `the state of ${fewQuoted(hosts)} could not be read`,
+  untracked: (host: string, server: string, waiver: string): string =>
+    `\`${host}\` does not track its connections yet, so a stateful firewall would stall the idle ones, such as one to \`${server}\`. Install \`perl\` or \`conntrack\` there, or pass \`--accept ${waiver}\``,
   dnsSilent: (server: string, hosts: readonly string[]): string =>
     `The new DNS server \`${server}\` does not answer ${fewQuoted(hosts)}`,
 } as const;

@@ -1,6 +1,7 @@
 import type { PreflightCheck } from "#apply/engine/index.js";
 import { cached, errorMessage, grouped, type HostId } from "#model/index.js";
 import { quoted } from "#model/text/index.js";
+import { isOfRenewals } from "../renewals/waivers.js";
 import type {
   CheckContext,
   CheckedStep,
@@ -35,7 +36,7 @@ export async function preflight(context: PreflightContext): Promise<readonly Pre
   const isFix = context.program.fix !== undefined;
   const checks = CHECKS.filter(({ needsWorkingNetwork }) => !(isFix && needsWorkingNetwork));
   for (const check of checks) results.push(...(await inspect(check, shared)));
-  const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name));
+  const ofRun = accepted.filter((name) => !acceptedByPlan.includes(name) && !isOfRenewals(name));
   return [...results, ...listUnusedWaivers(results, ofRun)];
 }
 

@@ -4,7 +4,8 @@ import { askHost, inParallel, type SessionOf, TOOL_PATH, withNodeTools } from "#
 import { type Host, type HostId, type Traffic, withDefinitions } from "#model/index.js";
 import { formatIp, type Ip, isPublicIp } from "#model/ip/index.js";
 import { indexAddresses, ownIps } from "./fleet-addresses.js";
-import { parseTables } from "./parse-tables.js";
+import { joinTables } from "./join-tables.js";
+import { parseTables, type TrackedRow, type TrafficTables } from "./parse-tables.js";
 import { type EndedRun, isRoutable, summarizeTraffic } from "./summarize-traffic.js";
 import { markWaysIn, parseWayIn, readOwnSession, withoutDeadSessions } from "./ways-in.js";
 
@@ -25,16 +26,10 @@ export async function collectTraffic(
   run?: EndedRun,
   purpose: "stored" | "compared" = "stored",
 ): Promise<ReadonlyMap<HostId, Traffic>> {
-  const script = withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`);
   const fleet = indexAddresses(hosts);
   const known = hosts.filter((host) => ownIps(host).length > 0);
   const found = await inParallel(known, AT_ONCE, async (host) => {
-    const answer = await askHost(sessionOf, host.id, {
-      script,
-      words: [String(MAX_ROWS)],
-      timeoutMs: TABLES_MS,
-    });
-    const tables = answer.ok ? parseTables(answer.value.stdout) : null;
+    const tables = await askTables(sessionOf, host.id);
     if (tables === null) return [];
     const { withPublic, ...stored } = summarizeTraffic(tables, host, fleet, run);
     return [
@@ -58,4 +53,25 @@ export async function collectTraffic(
       withoutDeadSessions(markWaysIn(traffic, host, ways, mayAdd), isGone, readIps),
     ]),
   );
+}
+
+/** A TCP connection of a host, with both ports. */
+export interface OpenSocket extends Pick<TrackedRow, "client" | "server"> {
+  readonly isDialled: boolean;
+}
+
+/** The open TCP connections between a host and other machines; none if it does not answer. */
+export async function collectSockets(sessionOf: SessionOf, host: HostId): Promise<readonly OpenSocket[]> {
+  const tables = await askTables(sessionOf, host);
+  if (tables === null) return [];
+  const own = new Set(tables.sockets.map(({ local }) => local.ip));
+  return joinTables({ ...tables, tracked: [] }, own)
+    .filter(({ client, server, isClosed }) => !isClosed && own.has(client.ip) !== own.has(server.ip))
+    .map(({ client, server }) => ({ client, server, isDialled: own.has(client.ip) }));
+}
+
+async function askTables(sessionOf: SessionOf, host: HostId): Promise<TrafficTables | null> {
+  const script = withNodeTools(`${TOOL_PATH}\n${withDefinitions(readFileSync(SCRIPT, "utf8"))}`);
+  const answer = await askHost(sessionOf, host, { script, words: [String(MAX_ROWS)], timeoutMs: TABLES_MS });
+  return answer.ok ? parseTables(answer.value.stdout) : null;
 }

@@ -85,6 +85,7 @@ describe("The traffic of a host", () => {
     ["a probe from another host", tracked(CLOSED, "10.0.0.2", "10.42.0.9", 80)],
     ["a probe of a former node address", tracked(CLOSED, "10.0.0.1", "10.0.0.9", 6443)],
     ["a query to its own DNS server", tracked(UDP, "10.0.0.1", "10.0.0.53", 53)],
+    ["a question for its lease", tracked(UDP, "10.0.0.1", "10.0.0.9", 67).replaceAll("=40000", "=68")],
     ["a tracked connection whose socket is gone", tracked(OPEN, "10.0.0.1", "10.0.0.5", 2049)],
     ["a socket whose address is gone", "socket tcp 0900000A:9C40 0500000A:0801 01 0"],
     ["a socket whose peer has stopped answering", "socket tcp 0100000A:9C40 0500000A:0801 01 0000000A"],

@@ -75,6 +75,8 @@ export function isRoutable(ip: Ip): boolean {
 function mayBeProbe({ protocol, client, server, isClosed }: TrackedRow, fleet: FleetAddresses): boolean {
   if (protocol === "tcp")
     return isClosed && (PROBED_PORTS.has(server.port) || isWithin(fleet, client.ip, server.ip));
+  // Gates ask for a host's lease, which is a use by itself.
+  if (client.port === 68 && server.port === 67 && fleet.hostOf(client.ip) !== undefined) return true;
   const queried = fleet.hostOf(client.ip)?.dnsServers ?? [];
   return queried
     .flatMap(({ address }) => parseSystemdServer(address) ?? [])

@@ -1,0 +1,180 @@
+import type { RunProgram } from "#apply/engine/index.js";
+import { inParallel } from "#hosts/probe/index.js";
+import { err, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
+import { formatIp, isLinkLocalIp } from "#model/ip/index.js";
+import { isClusterLink } from "#model/nodes/index.js";
+import type { ReadPlan } from "#plan/file/index.js";
+import { carriesOthers } from "../gate-probes/use-cells.js";
+import type { OpenedHosts } from "../ports/opened-hosts.js";
+import { askAnswers, type RenewalAnswer, type RenewalQuestion } from "./ask-answers.js";
+import { askNeeds, type HostNeeds, listAdvertised, listLeased } from "./ask-needs.js";
+import { listAffecting, listTopics, type Providers, type RenewalTopic, TOPICS } from "./exposure.js";
+import { say } from "./messages.js";
+
+/** A run whose gates ask what the hosts will be told. */
+export interface RenewalRun {
+  readonly program: RunProgram;
+  readonly read: Pick<ReadPlan, "plan" | "before" | "after">;
+  readonly hosts: OpenedHosts;
+  /** The hosts just before the run; missing if it is continued. */
+  readonly live?: Snapshot;
+  /** The names that `--accept` was given. */
+  readonly accepted: readonly string[];
+}
+
+/** What a host was told before the run. */
+export interface ToldHost {
+  readonly host: HostId;
+  readonly needs: HostNeeds;
+  /** Only those that got a reply: what did not work before the run fails nothing. */
+  readonly answers: readonly RenewalAnswer[];
+  /** The IPv6 addresses outside the fleet that answered its pings, by which a new prefix is tested. */
+  readonly reached: readonly string[];
+}
+
+/** What the gates compare with. */
+export interface RenewalBaseline {
+  readonly providers: readonly (readonly [HostId, readonly RenewalTopic[]])[];
+  readonly told: readonly ToldHost[];
+}
+
+/** How many hosts ask at a time. */
+export const AT_ONCE = 32;
+const MAX_TARGETS = 6;
+
+type Exposed = RenewalRun & { readonly providers: Providers };
+
+/** Asks the hosts that the run can affect. The error has a clause for each that must be asked and cannot. */
+export async function takeBaseline(run: RenewalRun): Promise<Result<RenewalBaseline, readonly string[]>> {
+  const { program } = run;
+  const steps = program.phases
+    .flatMap((phase) => phase.steps)
+    .filter((step) => listTopics(program, step).length > 0);
+  const obstacles: string[] = [];
+  const survey = async (hosts: readonly HostId[]) => {
+    const found = await inParallel(hosts, AT_ONCE, async (host) => {
+      const needs = await askNeeds(run.hosts.sessionOf, host);
+      if (!needs.ok) obstacles.push(...objectTo(run, host, needs.error.why));
+      return needs.ok ? [[host, needs.value] as const] : [];
+    });
+    return found.flat();
+  };
+  const changed = new Set(steps.map(({ host }) => host));
+  const own = await survey([...changed]);
+  const providers = own.map(([host, needs]) => {
+    const startsServer = steps.some(
+      (step) => step.host === host && step.guarded?.activations.some(({ tool }) => tool === "dnsmasq"),
+    );
+    return [host, startsServer ? TOPICS : listProvided(run.live ?? run.read.before, host, needs)] as const;
+  });
+  const exposed = { ...run, providers: new Map(providers) };
+  const others = program.hosts.filter(
+    (host) => !changed.has(host) && TOPICS.some((topic) => listSteps(exposed, host, topic).length > 0),
+  );
+  const servers = new Set(own.flatMap(([host, { servesDhcp }]) => (servesDhcp ? host : [])));
+  const told = await inParallel([...own, ...(await survey(others))], AT_ONCE, async ([host, needs]) => {
+    const asked = await askFirst(exposed, host, needs);
+    if (!asked.ok) obstacles.push(...objectTo(run, host, asked.error));
+    const all = asked.ok ? asked.value : [];
+    if (all.some((answer) => answer.isUnsent && isAtRisk(exposed, host, answer.question, servers)))
+      obstacles.push(...objectTo(run, host, say.noTool));
+    const answers = all.filter(({ addresses, options }) => addresses.length + options.length > 0);
+    const isAdvertised = answers.some(({ question }) => question.kind === "routers");
+    const mayGetPrefix =
+      isAdvertised && listSteps(exposed, host, "advertisements").some((step) => step.host !== host);
+    const reached = mayGetPrefix ? await pingOutside(run, host, needs) : [];
+    return answers.length === 0 ? [] : [{ host, needs, answers, reached }];
+  });
+  return obstacles.length > 0 ? err(obstacles) : ok({ providers, told: told.flat() });
+}
+
+function objectTo({ accepted }: RenewalRun, host: HostId, why: string): readonly string[] {
+  return accepted.includes(`unasked:${host}`) ? [] : [say.unasked(host, why, `unasked:${host}`)];
+}
+
+/** Every node forwards, but only for pods, unless it is another host's default gateway. */
+function listProvided(state: Snapshot, id: HostId, needs: HostNeeds): readonly RenewalTopic[] {
+  const own = new Set(needs.addresses.map(({ ip }) => ip));
+  const isGateway = [...state.hosts.values()].some(({ routes }) =>
+    routes.some(
+      ({ destination, gateway }) =>
+        destination.length === 0 && gateway !== null && own.has(formatIp(gateway)),
+    ),
+  );
+  const isRouter = needs.forwards && !state.hosts.get(id)?.links.some(isClusterLink);
+  if (isGateway || isRouter || needs.servesDhcp || carriesOthers(state, id)) return TOPICS;
+  return needs.servesDns ? ["names"] : [];
+}
+
+function listSteps(run: Exposed, host: HostId, topic: RenewalTopic) {
+  return run.program.phases.flatMap((phase) => listAffecting(run, phase, host, topic));
+}
+
+/** Only another host's step can change an offer. The first answer tells where a renewal would go. */
+async function askFirst(
+  run: Exposed,
+  host: HostId,
+  needs: HostNeeds,
+): Promise<Result<readonly RenewalAnswer[], string>> {
+  const ifExposed = <T>(topic: RenewalTopic, list: readonly T[]) =>
+    listSteps(run, host, topic).length > 0 ? list : [];
+  const kind = listSteps(run, host, "lease").some((step) => step.host !== host) ? "offer" : "inform";
+  const first = await askAnswers(run.hosts, host, [
+    ...ifExposed("names", needs.names).map(({ name }) => ({ kind: "name", name }) as const),
+    ...ifExposed("lease", listLeased(needs)).map(({ link, ip }) => ({ kind, link, address: ip }) as const),
+    ...ifExposed("advertisements", listAdvertised(needs)).map((link): RenewalQuestion => {
+      const routers = needs.routes.flatMap(
+        (route) => (route.link === link && route.isAdvertised && route.via) || [],
+      );
+      return { kind: "routers", link, awaited: [...new Set(routers)] };
+    }),
+  ]);
+  if (!first.ok) return first;
+  const renewals = first.value.flatMap(({ question, options }): readonly RenewalQuestion[] => {
+    if (question.kind !== "offer" && question.kind !== "inform") return [];
+    const server = (options.find(({ address }) => address === question.address) ?? options[0])?.from;
+    return server ? [{ ...question, kind: "inform", server }] : [];
+  });
+  const second = await askAnswers(run.hosts, host, renewals);
+  return second.ok ? ok([...first.value, ...second.value.filter(({ isUnsent }) => !isUnsent)]) : second;
+}
+
+/** Whether a step without a proof is on the lease's server, or may drop advertisements. Only that is worth a stop. */
+function isAtRisk(
+  run: Exposed,
+  host: HostId,
+  { kind }: RenewalQuestion,
+  servers: ReadonlySet<HostId>,
+): boolean {
+  const guarded = listSteps(run, host, kind === "routers" ? "advertisements" : "lease").filter(
+    (step) => step.guarded !== undefined,
+  );
+  return guarded.some((step) => kind === "routers" || (step.host !== host && servers.has(step.host)));
+}
+
+/** Only addresses that the fleet already sends to: gateways, DNS servers and peers. */
+async function pingOutside(
+  { hosts, read, live, program }: RenewalRun,
+  from: HostId,
+  needs: HostNeeds,
+): Promise<readonly string[]> {
+  const views = [read.before, live ?? []].flat().flatMap((state) => [...state.hosts.values()]);
+  const gateways = views
+    .flatMap(({ ipv6 }) => ipv6?.routes ?? [])
+    .flatMap(({ destination, gateway }) =>
+      destination.length === 0 && gateway !== null && !isLinkLocalIp(gateway) ? formatIp(gateway) : [],
+    );
+  const peers = (read.plan.peersInUse ?? []).flatMap(({ host, address }) => (host === from ? address : []));
+  const inside = new Set(
+    views
+      .filter(({ id }) => program.hosts.includes(id))
+      .flatMap(({ ipv6 }) => ipv6?.addresses ?? [])
+      .map(({ ip }) => formatIp(ip)),
+  );
+  const targets = [...new Set([...peers, ...needs.dnsServers, ...gateways])].filter(
+    (address) => /^[23f][\da-d][\da-f]{2}:[\da-f:]+$/.test(address) && !inside.has(address),
+  );
+  const cells = targets.slice(0, MAX_TARGETS).map((to) => ({ from, to, expected: "any" as const }));
+  const readings = cells.length === 0 ? [] : await hosts.measure(cells);
+  return readings.flatMap(({ cell, observed }) => (observed === "delivered" ? cell.to : []));
+}
