@@ -21,6 +21,7 @@ export { findOrphanedForwards } from "./ended-forwards.js";
 export { type FollowedConnection, followConnections } from "./follow-connections.js";
 export { findGuessedNeighbours } from "./guessed-neighbours.js";
 export { findInterruptions, guardPhase, listWatchedIn } from "./interruptions.js";
+export { judgeBridgeSizes } from "./judge-sizes.js";
 export { describeHarmedUses } from "./judge-uses.js";
 export { findMovedPorts } from "./moved-ports.js";
 export { PART_OF_INTERNET } from "./negligible.js";

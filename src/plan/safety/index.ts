@@ -9,6 +9,7 @@
 
 export { checkClients, type HarmedClient, listClients } from "./check-clients.js";
 export { checkConnections, type ReplayedPlan, reopenChange } from "./check-connections.js";
+export { checkContainers } from "./check-containers.js";
 export { checkOrder, type OrderCheck, orderOf } from "./check-order.js";
 export { choosePeersInUse } from "./choose-peers-in-use.js";
 export { findLostProbes, type LostProbe, type ProbedFlow } from "./find-lost-probes.js";

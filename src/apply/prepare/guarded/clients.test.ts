@@ -122,3 +122,35 @@ describe("The gate of a guarded phase", () => {
     expect((await openRun([[]], { clientsInUse })).judge(closed, later)).toEqual(FINE);
   });
 });
+
+describe("The gate of a guarded phase on a host with containers", () => {
+  const PUBLISHED =
+    "-t nat -A PREROUTING -d 10.0.0.2 -p tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80";
+  const CLIENT =
+    "tracked tcp 6 9 ESTABLISHED src=10.0.1.5 dst=10.0.0.2 sport=40000 dport=8080 src=172.17.0.2 dst=10.0.1.5 sport=80 dport=40000 [ASSURED]";
+  const site = (rules: readonly string[], mtu = 1500, inside = 1500): Snapshot => {
+    const links = {
+      e0: { on: "lan", addresses: ["10.0.0.2/24"], mtu },
+      docker0: { type: { kind: "bridge", isVlanAware: false }, addresses: ["172.17.0.1/16"], mtu: inside },
+      veth1: { master: "docker0", mtu: inside },
+    } as const;
+    return withRules(
+      { ...SITE, a: { ...node(), links, sysctls: { ip_forward: 1 } } },
+      { a: [PUBLISHED, ...rules] },
+    );
+  };
+
+  it("replays a client to the port that it has dialled", async () => {
+    const { judge } = await openRun([[CLIENT]], { before: site([]) });
+    expect(judge(site(["-A FORWARD -p tcp --dport 80 -j DROP"]))).toMatchObject(failing("port 8080 of `a`"));
+    expect(judge(site(["-A FORWARD -p tcp --dport 81 -j DROP", ...drop("--dport 8080")]))).toEqual(FINE);
+  });
+
+  it("keeps the containers' full-size packets", async () => {
+    const [wide, fitted] = await Promise.all(
+      [1500, 1400].map((mtu) => openRun([[]], { before: site([], 1500, mtu) })),
+    );
+    expect(wide?.judge(site([], 1400))).toMatchObject(failing("--accept lowered-mtu:a"));
+    expect(fitted?.judge(site([], 1400, 1400))).toEqual(FINE);
+  });
+});

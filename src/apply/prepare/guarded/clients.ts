@@ -6,12 +6,13 @@ import { collectTraffic, indexAddresses } from "#hosts/collect/index.js";
 import { configuredAddresses, type HostId, hostId, type Snapshot, tryParseJson } from "#model/index.js";
 import { familyOf, formatIp, parseIp } from "#model/ip/index.js";
 import { type ClientInUse, clientInUseSchema, listGivenUp, type ReadPlan } from "#plan/file/index.js";
-import { checkClients } from "#plan/safety/index.js";
+import { checkClients, checkContainers } from "#plan/safety/index.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
 import { createFile } from "../store/durable-files.js";
 import { type RunFolder, readRunFile } from "../store/run-folder.js";
 import { describeClients } from "./describe-clients.js";
 import { listLiveClients, listPlannedClients } from "./list-live-clients.js";
+import { say } from "./messages.js";
 
 /** A run whose guarded steps must keep the hosts open to their clients. */
 export interface ClientRun {
@@ -56,10 +57,15 @@ export function testClients(run: ClientRun, { before, now, later, changed }: Cli
     { ...given, before: now, after: later, changed: following },
     following.length === 0 ? [] : clients,
   );
-  return describeClients(
+  const learnt = describeClients(
     harmed,
     ahead.filter(({ isClosed }) => isClosed),
   );
+  const narrowed = checkContainers({ ...given, before, after: now, changed }).slice(0, 1);
+  return {
+    ...learnt,
+    faults: [...learnt.faults, ...narrowed.map(({ why, name }) => say.narrowed(why, name))],
+  };
 }
 
 /** The result if the hosts of a phase cannot be read after it. */

@@ -26,8 +26,34 @@ export function listLiveClients(
           (each.address === null || formatIp(each.address) === server),
       ) ?? true;
   return distinctBy(
-    [...listClients(listUses(change, change.intent)), ...known].filter(isServed),
+    [
+      ...[...listClients(listUses(change, change.intent)), ...known].filter(isServed),
+      ...listForwarded(plan, traffic),
+    ],
     ({ host, client, server, port }) => `${host} ${client} ${server} ${port.protocol} ${port.number}`,
+  );
+}
+
+/**
+ * The clients of published ports, at the address and port that they have dialled. A node's are left to the probes of workloads: its rules
+ * change whenever a pod starts or ends.
+ */
+function listForwarded(
+  { clusters }: PlanFile,
+  traffic: ReadonlyMap<HostId, Traffic>,
+): readonly ClientInUse[] {
+  const nodes = new Set(clusters.flatMap(({ servers, agents }) => [...servers, ...agents]));
+  return [...traffic].flatMap(([host, { connections }]) =>
+    connections.flatMap(({ client, dialled, port }) =>
+      dialled === undefined || nodes.has(host)
+        ? []
+        : {
+            host,
+            client: formatIp(client),
+            server: formatIp(dialled.ip),
+            port: { ...port, number: dialled.port },
+          },
+    ),
   );
 }
 

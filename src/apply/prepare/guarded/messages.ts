@@ -8,6 +8,7 @@ export const say = {
   dropped: (host: string, rule: string): string => `\`${host}\` drops packets by ${rule}`,
   forecast: (faults: readonly string[], waiver: string): string =>
     `the same change would break the hosts that follow: ${faults.join("; ")}. If it has a different effect there, pass \`--accept ${waiver}\``,
+  narrowed: (why: string, waiver: string): string => `${why} To go on anyway, pass \`--accept ${waiver}\``,
   notRead: (hosts: readonly string[]): string => `the state of ${fewQuoted(hosts)} could not be read`,
   untracked: (host: string, server: string, waiver: string): string =>
     `\`${host}\` does not track its connections yet, so a stateful firewall would stall the idle ones, such as one to \`${server}\`. Install \`perl\` or \`conntrack\` there, or pass \`--accept ${waiver}\``,
