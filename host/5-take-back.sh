@@ -48,12 +48,13 @@ rivals() {
 }
 # Prints the facts in $1 that no command of the change names by address, destination, rule priority or all of a rule's values. Exact
 # matching is not possible: facts may differ after a reboot, and the effect of an interrupted `switch` is unknown.
-unnamed() {
+unnamed() { # FACTS [MORE WORDS]
   [ -n "$1" ] || return 0
-  { cat "$R/words" && printf '\001\n' && say "$1"; } | awk -F "$TAB" "$NETWORK_BITS"'
+  { cat "$R/words" && say "${2:-}" && printf '\001\n' && say "$1"; } | awk -F "$TAB" "$NETWORK_BITS"'
     function host(address) { sub(/\/.*/, "", address); return address }
     function is_named(address) { sub(/\/(32|128)$/, "", address); return address in named }
     /^\001$/ { all = 1; next }
+    !all && $0 == "" { next }
     !all { named[$0]; named[host($0)]; if (/:.*\//) subnets[network_bits($0)]; next }
     { i = $2 == "-6" ? 3 : 2 }
     /^[23]/ { if (host($3) in named) next }

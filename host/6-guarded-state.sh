@@ -27,9 +27,9 @@ watch_options() { # KIND OPTION...
 }
 # Prints the links that lead into a container, and those that Proxmox VE creates for a tagged guest.
 guest_links() { ip -o link show | grep -E ' link-netns|(: |master )vmbr[0-9]+v[0-9]+[: ]' | sed -e 's/^[0-9]*: //' -e 's/[@:].*//'; }
-# Other links that have appeared belong to the change: `before` gets the fact that they did not exist.
+# The links that have appeared, and are not those of guests or others, belong to the change: `before` gets the fact that they did not exist.
 adopt_links() {
-  for link in $(missing "$(own_links)" "$touched$NL$(guest_links)"); do touched=$touched$NL$link before=$before${NL}1$TAB$link$TAB-; done
+  for link in $(missing "$(own_links)" "$touched$NL$(guest_links)$NL$(others_links)"); do touched=$touched$NL$link before=$before${NL}1$TAB$link$TAB-; done
   store before "$before" && store touched "$touched"
 }
 store() { { say "$2" >"$R/$1.new" && mv -f "$R/$1.new" "$R/$1"; } 2>/dev/null; }
@@ -40,7 +40,18 @@ save_state() { # before|after
   store "names-$1" "$(numbered_links)" && store "metrics-$1" "$(address_metrics)" || return
   store "firewall-$1" "$rules" && store "sysctls-$1" "$(sysctls)" && store "leases-$1" "$(leased_links)"
 }
-keep_guarded() { rm -f "$R/guests" "$R/held"; adopt_links && save_view after && save_state after; }
+# At confirmation. What others have changed since the activation is saved as if it had been there before, so that no rollback undoes it.
+keep_guarded() {
+  local came
+  rm -f "$R/guests" "$R/held"
+  adopt_links && save_view after && save_state after || return
+  came=$(others_facts "$(saved after)")
+  came=$(missing "$came" "$(rivals "$came" "$before" by_metric)")
+  before=$(say "$before$NL$came$NL$(routes_of_others "$came" "$(saved after)")" | grep . | sort -u)
+  store before "$before" && store sysctls-before "$(with_values "$(cat "$R/sysctls-before")" "$(others_sysctls)")" &&
+    store firewall-before "$(with_others_rules "$(cat "$R/firewall-before")" "$(cat "$R/firewall-after")")" || return
+  rm -f "$R/activated"
+}
 leased_links() { ip -o -4 addr show | awk '/ dynamic / { print $2 }'; }
 
 changed_tables() { differing_rules "$(cat "$R/firewall-before")" "$(cat "$R/firewall-after")" | cut -f 1,2 | sort -u; }
@@ -66,13 +77,14 @@ without_started_programs() {
 
 # Sets goal, and before, old_sysctls and old_rules to what the rollback must reach. They are stored for a second attempt, if there is room.
 choose_goal() {
-  goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
+  own_rules='' goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
   rules=$(firewall) || rules=$old_rules
   rules=$(without_started_programs "$rules")
   if [ -e "$R/was-confirmed" ] && ! has_booted_new_names; then
     # Days may have passed, so only the differences that the change made are reverted.
     touched=$({ say "$touched" && own_links; } | sort -u)
     before=$(without_change "$before" "$(saved after)" "$(view)")
+    hand_on_sysctls "$old_sysctls"
     old_sysctls=$(without_change "$old_sysctls" "$(cat "$R/sysctls-after")" "$(sysctls)")
     changed=$(changed_tables)
     old_rules=$(merged_rules "$(in_tables 1 "$changed" "$old_rules" && in_tables 0 "$changed" "$rules")" "$rules" stale)
@@ -81,8 +93,9 @@ choose_goal() {
     goal=booted old_rules=$rules before=$(missing "$before" "$(missing "$before" "$(view)")")
   else
     old_rules=$(merged_rules "$old_rules" "$rules") # an undo may flush what others have added by now
+    keep_others_changes "$rules"
   fi
-  store firewall-before "$old_rules"
+  store firewall-before "${own_rules:-$old_rules}"
   rm -f "$R/was-confirmed" 2>/dev/null
 }
 # Facts name their links. So neither the saved nor the present state is the goal if the rollback may rename a NIC.
@@ -94,14 +107,27 @@ has_booted_new_names() {
 booted_with_later() { (cd "$S" && set +f && grep -qsx "$boot" ./*/"${ID%-p[0-9]*}"-p*/goal-boot); }
 # The host has booted from its old files, and the saved state is that of another boot. Only what the undo has removed of it is put back.
 accept_boot() { before=$(without_change "$before" '' "$(view)"); }
-# Prints the facts $3 without the change that led from $1 to $2.
+# Prints the facts $3 without the change that led from $1 to $2. A value that has changed once more since then stays: that of a sysctl, an
+# option or a neighbour, each of a link's, and the way to a destination.
 without_change() {
-  { part old && missing "$1" "$2" && part new && missing "$2" "$1" && part present && say "$3"; } | awk -F "$TAB" '
+  local old new replaced
+  old=$(missing "$1" "$2") new=$(missing "$2" "$1")
+  replaced=$(rivals "$(missing "$3" "$1$NL$2")" "$(missing "$new" "$3")" by_metric)
+  [ -z "$replaced" ] || old=$(missing "$old" "$(rivals "$old" "$replaced" by_metric)")
+  { part new && say "$new" && part present && say "$3" && part old && say "$old"; } | awk -F "$TAB" -v OFS="$TAB" '
     /^\001/ { part = substr($0, 2); next }
+    !NF { next }
     { key = /^[16]/ ? $1 FS $2 : /^[78]/ ? $1 FS $2 FS $3 : $0 }
-    part == "old" { restored[key]; print }
-    part == "new" { added[$0] }
-    part == "present" && !(key in restored) && !($0 in added)' | sort -u
+    part == "new" { given[key] = $0; added[$0] }
+    part == "present" { present[key] = $0 }
+    part == "old" {
+      if (key in given && key in present && split(given[key], was) == NF && split(present[key], now) == NF) {
+        for (i = 3; i <= NF; i++) if (now[i] != was[i]) $i = now[i]
+      }
+      delete present[key]
+      print
+    }
+    END { for (key in present) if (!(present[key] in added)) print present[key] }' | sort -u
 }
 # Waits up to 20 s for the old leases, and until daemons have left the network alone for over a second.
 until_quiet() {

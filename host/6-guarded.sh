@@ -202,12 +202,12 @@ activate() {
   fi
   each_command activate activate_one || return
   trouble='the state directory cannot be written: no space, or read-only'
-  each_file note_written
+  each_file note_written && save_activated
 }
 activate_one() {
   local activated
   rm -f "$R/firewall-activated"
-  empty "$R/begun-$number" && to_disk && run_command || return
+  empty "$R/begun-$number" && to_disk && run_keeping_sysctls || return
   activated=$(firewall)
   store firewall-activated "$activated"
   others_rules_remain "$activated" && guests_remain
@@ -224,12 +224,14 @@ check() {
 }
 # The first half of a rollback. The facts are restored next, and `finish_undo` comes last. Both add to complaints.
 undo() {
+  local is_late=''
   kill_leftover
   said=$(tail_of "$R/output-activate")
   [ -z "$said" ] || [ -e "$R/was-confirmed" ] || grep -qsF -e "$(plain "$said")" "$R/note" || add_note "output of the activation: $said"
   edits=''
   [ ! -e "$R/was-confirmed" ] || each_file note_edit
   [ -z "$edits" ] || { complain "$edits"; return 1; } # a confirmed change with an edited file stays whole
+  [ ! -e "$R/was-confirmed" ] || is_late=yes
   choose_goal
   tend_boot_unit 2>/dev/null
   each_file try_restore_file
@@ -237,8 +239,9 @@ undo() {
   each_command undo undo_tool
   each_file restore_finally
   [ ! -e "$R/kept-others" ] || [ "$rebooted" = yes ] || (umask 022 && keep_others)
+  if [ -n "$is_late" ] && [ "$goal" != booted ]; then follow_later_files && store sysctls-before "$old_sysctls"; fi
   [ "$goal" = booted ] || sysctls_back
-  firewall_back # now, because a lease may depend on it
+  firewall_back_anyway # now, because a lease may depend on it
   until_quiet
   [ "$goal" = booted ] || each_fact "$(cat "$R/metrics-before")" metric_back
   adopt_links
@@ -270,5 +273,5 @@ finish_undo() {
 }
 settings_back() {
   [ "$goal" = booted ] || sysctls_back || complain "$trouble"
-  firewall_back || complain "$trouble"
+  firewall_back_anyway || complain "$trouble"
 }

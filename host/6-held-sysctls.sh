@@ -7,6 +7,7 @@
 # have run by then, so every sysctl gets its value back. That says nothing about the files, and fails nothing.
 
 # Prints PATH:VALUE for every network sysctl of the host and of links $1, except secrets and the old names that the kernel warns of.
+# The options of bridges, their ports and bonds count too, with their paths in /sys: a daemon that starts writes them again.
 # What the kernel adds or drops when some of them are written follows: link-local and temporary addresses, and the routes of the first.
 own_sysctls() (
   cd /proc/sys/net 2>/dev/null || return 0
@@ -20,9 +21,17 @@ own_sysctls() (
       case $file in */stable_secret | */base_reachable_time | */retrans_time) ;; *) files="$files $file" ;; esac
     done
   done
+  options=''
+  for link in $1; do
+    for file in /sys/class/net/"$link"/bridge /sys/class/net/"$link"/brport /sys/class/net/"$link"/bonding; do
+      [ ! -d "$file" ] || options="$options $file/"
+    done
+  done
   set -f
   # shellcheck disable=SC2086 # the paths have no spaces
-  grep -sH '' $files
+  [ -z "$options" ] || options=$(find $options -maxdepth 1 -type f -perm -600 ! -name '*slave' ! -name slaves)
+  # shellcheck disable=SC2086 # the paths have no spaces
+  grep -sH '' $files $options
   { ip -o -6 addr show && ip -6 route show fe80::/64; } 2>/dev/null | awk '
     $3 == "inet6" && / temporary / { print "temporary:" $2, $4 }
     $3 == "inet6" && / scope link / { print "address:" $2, $4 (/ noprefixroute / ? " noprefixroute" : "") }
@@ -68,7 +77,7 @@ undo_sysctls() {
     drop_made_addresses "$changed"
     present=$(daemon_view)
   fi
-  if has_profiles; then restore_link_locals; fi
+  if [ "$daemon" = networkmanager ] || has_profiles; then restore_link_locals; fi
   rm -f "$R/held-sysctls" 2>/dev/null
 }
 # Prints the lines of $1 whose sysctl has another value now. A counter cannot be written.
@@ -80,17 +89,31 @@ reset_sysctls() { # OLD LINKS
 }
 write_sysctls() {
   local row
-  say "$1" | while IFS= read -r row; do [ -z "$row" ] || say "${row#*:}" >"/proc/sys/net/${row%%:*}"; done
+  say "$1" | while IFS= read -r row; do
+    case $row in
+      /*) say "${row#*:}" >"${row%%:*}" ;;
+      ?*) say "${row#*:}" >"/proc/sys/net/${row%%:*}" ;;
+    esac
+  done
 } 2>/dev/null
-# Prints the lines of $1 that belong to the change, because a boot gives the same: those of a link that the daemon has taken on for it, and
-# IPv6 on one that joins or leaves a bridge or bond.
+# Prints the lines of $1 that belong to the change, because a boot gives the same: those of a link that it brings up for the daemon, and
+# IPv6 and the options of one that joins or leaves a bridge or bond.
 of_new_roles() {
-  { part old && cat "$R/old-managed"; part new && daemon_links; part touched && cat "$R/touched"; part stated && stated_by_run; part changed && say "$1"; } 2>/dev/null |
+  list "$S/[rh]*/${ID%-p[0-9]*}-p[0-9]*/forward"
+  {
+    part old && cat "$R/old-managed"
+    part new && daemon_links
+    # shellcheck disable=SC2086 # the paths have no spaces
+    part raised && cat "$R/forward" $paths | grep -E "^ip${TAB}link$TAB(add|.*${TAB}up($TAB|\$))" | tr "$TAB" '\n'
+    part stated && stated_by_run
+    part changed && say "$1"
+  } 2>/dev/null |
     awk -F "[/:$TAB]" -v daemon="$daemon" '
     /^\001/ { part = substr($0, 2); next }
     part != "changed" { if (part != "stated" || $2 == "*") has[part, $1]; next }
+    $1 == "" { if (("stated", $5) in has) print; next }
     $2 !~ /^(conf|neigh)$/ || daemon ~ /^n(etworkd|ixos)$/ && $4 == "disable_ipv6" { next }
-    ("touched", $3) in has && ("new", $3) in has && !(("old", $3) in has) { print; next }
+    ("raised", $3) in has && ("new", $3) in has && !(("old", $3) in has) { print; next }
     ("stated", $3) in has && $1 == "ipv6" && (daemon !~ /^n(etworkd|ixos)$/ || $4 == "addr_gen_mode")'
 }
 # After a rollback, those links have their old roles again.
@@ -119,3 +142,42 @@ restore_link_locals() {
     esac
   done
 } 2>/dev/null
+
+# --- in a guarded step
+
+# Runs the activation. The reload of a network tool may change a sysctl only if a changed line can have asked for that.
+run_keeping_sysctls() {
+  local daemon=other held_sysctls without_ipv6 managed present at_rest
+  if ! is_network_tool "$tool" || [ "$tool" = nixos ] || ! is_own_network || may_set_sysctls; then
+    run_command
+    return
+  fi
+  if [ "$tool" = networkmanager ]; then daemon=networkmanager
+  elif [ -d "$NETWORKD_STATE/links" ] && systemctl is-active -q systemd-networkd; then daemon=networkd; fi
+  managed=$(daemon_links 2>/dev/null)
+  store old-managed "$managed"
+  hold_sysctls "$touched"
+  run_command || return
+  [ "$daemon" = other ] || until_calm
+  undo_sysctls
+  return 0
+}
+# Whether a changed line has another key than those of DNS, NTP, and IPv4 addresses and routes. A part of an IPv6 address looks like one.
+may_set_sysctls() {
+  each_file changed_lines_of_file | awk '
+    function is_other(key) {
+      return key !~ /^(dns.*|domains|search|nameservers|ntp|address(es|[0-9]*)|ipaddr|netmask|gateway4?|route(s|[0-9]*)|to|via|destination|target|metric|table)$/
+    }
+    { $0 = tolower($0); sub(/(^|[ \t])[#;].*/, "") }
+    !NF || /^[ \t]*(\[[a-z]*\][ \t]*$|- [^:]*$)/ { next }
+    !/[=:]/ { if (is_other($1 ~ /^(option|list|config)$/ ? $2 : $1)) found = 1; next }
+    $1 !~ /^-$|[=:]/ && $2 !~ /^=/ { found = 1 }
+    {
+      for (rest = $0; match(rest, /[a-z0-9_-]*[ \t]*[=:]/); rest = substr(rest, RSTART + RLENGTH)) {
+        key = substr(rest, RSTART, RLENGTH - 1); gsub(/[ \t]/, "", key)
+        if (is_other(key)) found = 1
+      }
+    }
+    END { exit !found }'
+}
+changed_lines_of_file() { changed_lines "$(cat "$R/old-$item")" "$(cat "$text")"; } 2>/dev/null

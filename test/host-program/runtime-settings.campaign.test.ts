@@ -3,6 +3,7 @@ import { labReboot } from "#hosts/lab/index.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { FOREIGN, must, platformOf } from "./daemon-platforms.js";
 import { NETWORKMANAGER } from "./daemon-rules.js";
+import { applied, guarded } from "./guarded-host.js";
 import { bootPlatformHosts, type PlatformHosts, type RemoteHost } from "./platform-hosts.js";
 import { sha256, until } from "./test-host.js";
 
@@ -148,12 +149,41 @@ describe.each(["net", "ubu"] as const)("A route on the networkd host %s", (id) =
 });
 
 describe("A route on a host with networkd", () => {
+  it("keeps an option of a bridge that was set against its file", async () => {
+    const host = await prepare("net");
+    const option = "/sys/class/net/br7/bridge/ageing_time";
+    await host.sh(`${FOREIGN}; mkdir -p /run/systemd/network
+printf '[NetDev]\\nName=br7\\nKind=bridge\\n[Bridge]\\nAgeingTimeSec=100\\n' >/run/systemd/network/7.netdev
+networkctl reload; sleep 1; echo 5000 >${option}`);
+    await routeThereAndBack("net", `cat ${option}; ip route`);
+  });
+
   it("keeps a sysctl that was set against its file", async () => {
     const host = await prepare("net", (text) =>
       text.replace("[Network]\n", "$&IPv4ProxyARP=yes\nIPForward=yes\n"),
     );
     await host.sh(sysctls("ipv4/conf/eth0/proxy_arp=0", "ipv4/ip_forward=0", "ipv6/conf/all/forwarding=0"));
     await routeThereAndBack("net");
+  });
+});
+
+describe("A guarded reload of networkd", () => {
+  it.each([
+    ["keeps IPv6 off", "Domains=corp.test", "1"],
+    ["may turn IPv6 on if a changed line asks for it", "LinkLocalAddressing=ipv6", "0"],
+  ])("%s", async (_, line, disabled) => {
+    const host = await prepare("net");
+    await host.sh(sysctls("ipv6/conf/eth0/disable_ipv6=1"));
+    const { path } = ROUTES.net;
+    const files = [{ path, text: `${await host.sh(`cat ${path}`)}[Network]\n${line}\n` }];
+    const activations = [
+      { tool: "networkd", activate: "networkctl reload", undo: "networkctl reload" },
+    ] as const;
+    await applied(host, guarded("", "", { files, activations }));
+    const state = "sleep 1; cat /proc/sys/net/ipv6/conf/eth0/disable_ipv6";
+    expect(await host.sh(state)).toBe(`${disabled}\n`);
+    await must(host, "revert", "run-p1");
+    expect(await host.sh(state)).toBe("1\n");
   });
 });
 
