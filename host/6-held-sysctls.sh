@@ -91,11 +91,17 @@ write_sysctls() {
   local row
   say "$1" | while IFS= read -r row; do
     case $row in
-      /*) say "${row#*:}" >"${row%%:*}" ;;
+      /*) say "${row#*:}" >"${row%%:*}" || set_option "${row%%:*}" "${row#*:}" ;;
       ?*) say "${row#*:}" >"/proc/sys/net/${row%%:*}" ;;
     esac
   done
 } 2>/dev/null
+# In a container, /sys is read-only. `ip` has the same name for most options.
+set_option() { # PATH VALUE
+  local link="${1%/*/*}" type=bridge
+  case $1 in */brport/*) type=bridge_slave ;; */bonding/*) type=bond ;; esac
+  ip link set dev "${link##*/}" type "$type" "${1##*/}" "${2%% *}" </dev/null
+}
 # Prints the lines of $1 that belong to the change, because a boot gives the same: those of a link that it brings up for the daemon, and
 # IPv6 and the options of one that joins or leaves a bridge or bond.
 of_new_roles() {

@@ -152,9 +152,10 @@ describe("A route on a host with networkd", () => {
   it("keeps an option of a bridge that was set against its file", async () => {
     const host = await prepare("net");
     const option = "/sys/class/net/br7/bridge/ageing_time";
-    await host.sh(`${FOREIGN}; mkdir -p /run/systemd/network
+    await host.sh(`${FOREIGN}; umask 022; mkdir -p /run/systemd/network
 printf '[NetDev]\\nName=br7\\nKind=bridge\\n[Bridge]\\nAgeingTimeSec=100\\n' >/run/systemd/network/7.netdev
-networkctl reload; sleep 1; echo 5000 >${option}`);
+networkctl reload; timeout 60 sh -c 'until [ -e ${option} ]; do sleep 0.1; done'
+ip link set dev br7 type bridge ageing_time 5000`);
     await routeThereAndBack("net", `cat ${option}; ip route`);
   });
 
