@@ -167,6 +167,23 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     expect(await readState()).toBe(before);
   });
 
+  it.each(CHANGES)("is audited without a false alarm while pods start and end: $name", async (change) => {
+    const pod = {
+      restartPolicy: "Never",
+      containers: [{ name: "short", image: "localhost/lab/busybox:1", command: ["sleep", "4"] }],
+    };
+    const spec = { completions: 9999, parallelism: 2, backoffLimit: 9999, template: { spec: pod } };
+    const job = JSON.stringify({ apiVersion: "batch/v1", kind: "Job", metadata: { name: "short" }, spec });
+    await site.kubectl(`create -f - <<'END'\n${job}\nEND`);
+    await plan(change);
+    const output = (await site.sh(APPLY)) + (await rollBack());
+    const ended = await site.kubectl("get job short -o 'jsonpath={.status.succeeded}'");
+    await site.kubectl("delete job short --cascade=foreground");
+    await site.awaitHealthy();
+    expect(Number(ended)).toBeGreaterThan(4);
+    expect(output.replaceAll(/\s+/g, " ")).not.toMatch(/Something else|also undone|[nN]ot compared/);
+  });
+
   it("rolls back after a reboot of a control plane that is half moved", async () => {
     const before = await readState();
     await plan(SUBNET);
