@@ -10,6 +10,7 @@ CONFIG_PATHS='/etc/netplan /run/netplan /etc/systemd/network /run/systemd/networ
 # The subcommand. Standard input names more files and directories. A part that cannot be read is followed by `unread`.
 network() {
   part boot && say "$boot"
+  has_iproute2 || part busybox
   part link
   ip -o link show || fail 'the interfaces cannot be read'
   part option && link_options

@@ -73,7 +73,7 @@ ssh -F ${this.sshConfig} root@${host} sh <tool.sh`,
       readdirSync(join(this.#state, "small", "runs"))
         .sort()
         .at(-1) ?? "";
-    return this.#end(command, run, "--yes");
+    return this.#end(command, run, ...(command === "rollback" ? ["--yes"] : []));
   }
 
   async #end(...words: readonly string[]): Promise<Ending> {

@@ -62,7 +62,7 @@ const FORMATS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   "0.5.0": {
     plan: "5251722de2d1",
-    run: "7227953f6071",
+    run: "52609df3e081",
     rollback: "9c00b19f3286",
     watch: "d9af436dab4e",
     snapshot: "837d84d6ebc3",

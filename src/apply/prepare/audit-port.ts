@@ -4,10 +4,16 @@ import { type Fleet, type HostId, sha256Of, treeOf, tryParseJson } from "#model/
 import { parseIpPrefix } from "#model/ip/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import type { BootSources } from "./audit/find-overriding.js";
-import { extendHistory, type HostHistory, historySchema, startHistory } from "./audit/history.js";
+import {
+  extendHistory,
+  type HostHistory,
+  historySchema,
+  startHistory,
+  takeOverHistory,
+} from "./audit/history.js";
 import { judgeHost } from "./audit/judge-host.js";
 import type { MovingParts } from "./audit/parse-ip.js";
-import { parseReading } from "./audit/parse-reading.js";
+import { isLeftOut, parseReading } from "./audit/parse-reading.js";
 import { findPlannedChanges } from "./audit/planned-changes.js";
 import type { OpenedHosts } from "./ports/opened-hosts.js";
 import { bootFiles, NETWORK_FILES, readHostFiles, UNREADABLE } from "./preflight/checks/host-files.js";
@@ -35,8 +41,10 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
   let isFromStart = false;
   const nameOf = (host: HostId): string => join("texts", `network-${sha256Of(host).slice(0, 16)}.json`);
   const historyOf = (host: HostId): HostHistory | undefined => {
-    if (!known.has(host) && !isFromStart)
-      known.set(host, historySchema.safeParse(tryParseJson(readRunFile(folder, nameOf(host)) ?? "")).data);
+    if (!known.has(host) && !isFromStart) {
+      const stored = historySchema.safeParse(tryParseJson(readRunFile(folder, nameOf(host)) ?? "")).data;
+      known.set(host, stored && takeOverHistory(stored));
+    }
     return known.get(host);
   };
   return {
@@ -66,12 +74,13 @@ export function buildAuditPort(run: AuditedRun): HostAudit {
       const steps = program.phases.flatMap((phase) => phase.steps.filter((step) => step.host === host));
       const writes = program.policy.persist === "on-confirm";
       const ends = { before: read?.before.hosts.get(host), after: read?.after.hosts.get(host) };
+      const planned = findPlannedChanges(steps, ends, writes);
       const hasBootFiles = listUntestedAtBoot(program.phases).some((file) => file.host === host);
       return judgeHost(
         {
           host,
           history,
-          planned: findPlannedChanges(steps, ends, writes),
+          planned: { ...planned, added: planned.added.filter((fact) => !isLeftOut(fact, moving)) },
           sources: writes ? bootSourcesOf(run, host) : undefined,
           mayLoseAtBoot: (kind) =>
             hasBootFiles || accepted.includes(`reboot-${host}-${nameOfBootLoss(kind)}`),

@@ -116,10 +116,7 @@ function fitInTurn(
   const fitted = fitFile(item, own, known);
   const sent = fitted.ok ? fitted.value.text : undefined;
   if (next === undefined || own === null || sent === undefined) return [{ item, fitted }];
-  const bytes = Buffer.from(own.text);
-  const text = sent.replace(POINTER, (_, start: string, length: string) =>
-    bytes.toString("utf8", Number(start), Number(start) + Number(length)),
-  );
+  const text = withSecrets(sent, own.text);
   return [
     { item, fitted },
     ...fitInTurn([next, ...rest], { digest: sha256Of(text), text }, textOf(item) ?? ""),
@@ -127,6 +124,13 @@ function fitInTurn(
 }
 
 const POINTER = new RegExp(String.raw`${SECRET_MARK}:(\d+):(\d+):`, "g");
+
+function withSecrets(sent: string, own: string): string {
+  const bytes = Buffer.from(own);
+  return sent.replace(POINTER, (_, start: string, length: string) =>
+    bytes.toString("utf8", Number(start), Number(start) + Number(length)),
+  );
+}
 
 /** A guarded step may replace a file that the plan has not read. */
 function needsOldFile(file: StepFile): boolean {
@@ -187,7 +191,9 @@ function fitCopy(item: StepFile, own: OwnFile, copy: string): Result<FilePatch, 
   if (edit === null) return err("changed");
   if (planned === null) return ok({ before });
   const text = pointAtSecrets(edit.matched, edit.planned, own.text);
-  return text === null ? err("unplaced") : ok({ before, text });
+  if (text === null) return err("unplaced");
+  const whole = withSecrets(text, own.text);
+  return ok({ before, text, ...("kind" in item && whole !== text && { written: sha256Of(whole) }) });
 }
 
 /** The plan's edit, as an edit of the host's file. If that has other comments, a new copy of it takes the old one's place. */

@@ -26,7 +26,9 @@ export async function readHosts(
   if (audit === undefined) return [];
   const replies = await askEach(run, hosts, async ({ client }, host) => {
     const paths = listPaths(run, host);
-    const first = await client.tell(["network"], paths, isHasty ? HASTY_MS : undefined);
+    const first = isHasty
+      ? await client.glance(["network"], paths, HASTY_MS)
+      : await client.tell(["network"], paths);
     const reply = first.kind === "unknown" && !isHasty ? await client.tell(["network"], paths) : first;
     audit.record(host, reply.kind === "done" ? reply.value : null, next(host));
     return reply;
@@ -47,18 +49,9 @@ export async function betweenReadings<Answer>(
   steps: readonly HostStep[],
   work: () => Promise<Answer>,
 ): Promise<Answer> {
-  const { audit, lostLogins } = run.ports;
   const guarded = new Set(steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host)));
-  const read = async (next: Occasion["next"]): Promise<void> => {
-    const hosts = steps.map(({ host }) => host).filter((host) => run.clients.has(host));
-    const lost = lostLogins?.() ?? new Map();
-    for (const host of hosts.filter((each) => lost.has(each))) audit?.record(host, null, next(host));
-    await readHosts(
-      run,
-      hosts.filter((host) => !lost.has(host)),
-      { next, isHasty: true },
-    );
-  };
+  const hosts = steps.map(({ host }) => host).filter((host) => run.clients.has(host));
+  const read = (next: Occasion["next"]): Promise<unknown> => readHosts(run, hosts, { next, isHasty: true });
   await read((host) => (guarded.has(host) ? "guarded" : "proved"));
   const answer = await work();
   await read(() => "others");

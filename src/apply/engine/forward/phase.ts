@@ -33,7 +33,6 @@ export async function runPhase(run: RunContext, phase: RunPhase): Promise<Halt |
     (await tryHosts(run, trial)) ??
     (await decide(run, phase)) ??
     (await carryConfirm(run, phase)) ??
-    (await readSettled(run, phase)) ??
     (await closePhase(run, phase))
   );
 }
@@ -92,15 +91,11 @@ async function decide(run: RunContext, phase: RunPhase): Promise<Halt | null> {
   return null;
 }
 
-/** An activation may go on after it has returned. By now its result is final, and the audit can tell if others undo it. */
-async function readSettled(run: RunContext, { steps }: RunPhase): Promise<null> {
-  const guarded = steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host));
-  await readHosts(run, guarded, { next: () => "others", isHasty: true });
-  return null;
-}
-
 /** After a phase is confirmed, handles second restarts, the operator's hook, services stopped for this phase only, and the pods of moved nodes. */
 export async function closePhase(run: RunContext, phase: RunPhase): Promise<Halt | null> {
+  // An activation may go on after it has returned. By now its result is final, and the audit can tell if others undo it.
+  const activated = phase.steps.flatMap(({ host, guarded }) => (guarded === undefined ? [] : host));
+  await readHosts(run, activated, { next: () => "others", isHasty: true });
   const trouble = await restartAgain(run, phase.turns ?? [], "after");
   if (trouble !== null) return trouble.wasTried ? halt(trouble.why) : pause(run, trouble.why);
   await run.ports.hooks.after(phase, "confirmed");

@@ -93,6 +93,23 @@ export class HostClient {
     return first.kind === "unknown" ? this.#send(args, "", this.requestTimeoutMs) : first;
   }
 
+  /**
+   * Sends a read-only subcommand that must not get in the way of a rollback. It waits for no login, and keeps a session whose host is
+   * merely slow: behind a new firewall, there may be no other.
+   */
+  async glance(args: readonly string[], input: string, timeoutMs: number): Promise<HostReply<string>> {
+    const session = this.#session;
+    if (session === null) return { kind: "unreachable", why: messages.noSession() };
+    const program = ["sh", `${this.#folder()}/pointsman-host`] as const;
+    const answer = await session.run({ words: [...program, ...args], input, timeoutMs });
+    const last =
+      answer.kind === "timed-out"
+        ? await session.run({ words: [...program, "holder"], input: "", timeoutMs })
+        : answer;
+    if (last.kind !== "ended") await this.renew();
+    return replyOf(answer);
+  }
+
   async #claim({ run, controller, predecessors }: Speaker): Promise<HostReply<string>> {
     const before = predecessors === "any" ? [predecessors] : predecessors;
     const reply = await this.#send(["claim", `${run}@${controller}`, ...before], "", this.requestTimeoutMs);

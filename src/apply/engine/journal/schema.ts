@@ -46,6 +46,7 @@ const persistItem = z.discriminatedUnion("kind", [
     path: z.string(),
     before: z.string().nullable(),
     text: z.string(),
+    written: z.string().exactOptional(),
     ...early,
   }),
   z.object({ kind: z.literal("file-delete"), path: z.string(), before: z.string(), ...early }),

@@ -43,6 +43,7 @@ export async function tryBoots(run: RunContext): Promise<Halt | null> {
     if (isAborted(run)) return ABORTED;
     const fault = stepOfBoot(run, host) === "passed" ? null : await tryBoot(run, boot);
     if (fault !== null) return { why: fault, scope: "all" };
+    await readHosts(run, [host], { next: () => "others" });
     const cordoned = turn === undefined ? null : await uncordonNodes(run, turn);
     if (cordoned !== null) throw new RunLeft(cordoned);
   }

@@ -22,6 +22,8 @@ export type PersistItem =
       readonly path: string;
       readonly before: string | null;
       readonly text: string;
+      /** The SHA-256 of the file once the host has put its secrets in. Missing if that is the text's. */
+      readonly written?: string;
     })
   | (Early & { readonly kind: "file-delete"; readonly path: string; readonly before: string })
   /** A NixOS system that is on the host already: its profile and boot entry. */

@@ -17,6 +17,7 @@ export function textOf(file: StepFile): string | null {
 export interface FilePatch {
   readonly text?: string;
   readonly before?: string;
+  readonly written?: string;
 }
 
 /** Applies a patch to each file of a run. */

@@ -8,6 +8,7 @@ import { OUTCOME_WORDS, RECORD_STATES } from "./states.js";
 
 /** The messages of a run; see also `journal/messages.ts`. */
 export const messages = {
+  noSession: (): string => "no session is open",
   answerLost: (why: string): string => `the reply was lost: ${why}`,
   answerLate: (afterMs: number): string => `no answer within ${seconds(afterMs)}`,
   noWords: (code: number): string => `exit code ${code} with no error message`,

@@ -1,11 +1,11 @@
 import { type Host, MAIN_TABLE } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
 import {
-  type Fact,
   type FactName,
   factOfKey,
   isAutomaticAddress,
   keyOfFact,
+  type ObservedFact,
   subjectOf,
   wordAfter,
 } from "./fact.js";
@@ -18,7 +18,7 @@ const NOTHING_MOVES: MovingParts = { addresses: new Set(), networks: [] };
  * Whether a host that has booted from its files has this fact; null if the model cannot tell. Metrics are not compared, because each
  * daemon has its own defaults.
  */
-export function holdsAfterBoot(booted: Host, fact: Fact): boolean | null {
+export function holdsAfterBoot(booted: Host, fact: ObservedFact): boolean | null {
   const { kind, link, name, value } = fact;
   const stacks = [booted, booted.ipv6 ?? []].flat();
   const words = name.split(" ");
@@ -78,7 +78,7 @@ export interface BootAnswers {
 export function findRuntimeFacts(
   { now, atBoot }: BootAnswers,
   booted: Host | undefined,
-): readonly Fact[] | null {
+): readonly ObservedFact[] | null {
   const [present, fresh] = [now, atBoot].map((answer) => parseReading(answer, NOTHING_MOVES));
   if (!present || !fresh || [present, fresh].some(({ unread }) => unread.length > 0)) return null;
   const [parts, boot] = [splitParts(now), splitParts(atBoot)];
@@ -87,7 +87,7 @@ export function findRuntimeFacts(
   const kept = new Set(listeners.flatMap(({ unit, name }) => (started.includes(unit) ? name : [])));
   const runtimeDns = (boot.get("runtime-dns") ?? []).map((line) => line.split("\t")[0]);
   const hasRuntime = hasOthersLinks(parts);
-  const isLost = ({ value, ...fact }: Fact): boolean => {
+  const isLost = ({ value, ...fact }: ObservedFact): boolean => {
     const later = fresh.facts.get(keyOfFact(fact));
     switch (fact.kind) {
       case "listener":
@@ -115,7 +115,11 @@ export function findRuntimeFacts(
     .map((fact) => (fact.kind === "listener" ? { ...fact, value: programs.get(fact.name) ?? "" } : fact));
 }
 
-function isSetAtBoot({ link, name, value }: Fact, booted: Host | undefined, hasRuntime: boolean): boolean {
+function isSetAtBoot(
+  { link, name, value }: ObservedFact,
+  booted: Host | undefined,
+  hasRuntime: boolean,
+): boolean {
   if (name === OF_SYSTEMD || (link !== "" && OF_DAEMONS.test(name)) || (hasRuntime && OF_RUNTIMES.test(name)))
     return true;
   const [, family, key = ""] = /^net\.ipv([46])\.(.*)$/.exec(name) ?? [];

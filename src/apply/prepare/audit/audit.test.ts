@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import type { Actor, AuditGoal, HostStep } from "#apply/engine/index.js";
-import { hostId, sha256Of } from "#model/index.js";
+import { type Host, hostId, sha256Of } from "#model/index.js";
 import { parseIpPrefix } from "#model/ip/index.js";
+import { buildSnapshot } from "../../../../test/builders/fleet-builder.js";
 import { findRuntimeFacts } from "./at-boot.js";
 import { extendHistory, startHistory } from "./history.js";
 import { judgeHost } from "./judge-host.js";
@@ -58,7 +59,7 @@ const STEP: HostStep = {
 /** Each entry says who was at work, and how the host then differs from `HOST`; null if it did not answer. */
 type Story = readonly (readonly [Actor, Parts | null])[];
 
-async function audit(story: Story, goal: AuditGoal = "done", accepts = false) {
+async function audit(story: Story, goal: AuditGoal = "done", accepts = false, after?: Host) {
   const moving = {
     addresses: new Set(["10.7.0.99"]),
     networks: [parseIpPrefix("10.42.0.0/16") ?? []].flat(),
@@ -69,7 +70,7 @@ async function audit(story: Story, goal: AuditGoal = "done", accepts = false) {
     (old, [, parts], index) => extendHistory(old, read(parts), story[index + 1]?.[0] ?? "others"),
     first,
   );
-  const planned = findPlannedChanges([STEP], { before: undefined, after: undefined }, true);
+  const planned = findPlannedChanges([STEP], { before: undefined, after }, true);
   const { faults, remarks } = await judgeHost(
     { host: STEP.host, history, planned, sources: undefined, mayLoseAtBoot: () => accepts },
     goal,
@@ -249,6 +250,51 @@ it("A step is blamed for all that changes until its host is read again", async (
     ["others", { ...DONE, listener: "" }],
   ]);
   expect(faults).toContain("TCP port 5432 is gone");
+});
+
+it("A planned route that is not there at the end rules out Done, also if no reading has seen it", async () => {
+  const after = buildSnapshot({
+    n2: {
+      links: { eth0: { on: "lan", addresses: ["10.7.0.12/24"] } },
+      routes: ["10.80.0.0/24 via 10.7.0.1"],
+    },
+  }).hosts.get(STEP.host);
+  const story = (parts: Parts): Story => [
+    ["proved", null],
+    ["others", { ...DONE, ...parts }],
+  ];
+  expect((await audit(story({ "route 4": HOST["route 4"] }), "done", false, after)).faults).toContain(
+    "`10.80.0.0/24 via 10.7.0.1` on `eth0` is gone",
+  );
+  expect(await audit(story({}), "done", false, after)).toEqual(QUIET);
+});
+
+it("A route that busybox shows without its owner is only named", async () => {
+  const flapped = {
+    ...DONE,
+    busybox: "",
+    "route 4": `${ROUTED["route 4"]}\n10.9.0.0/24 via 10.7.0.13 dev eth0 `,
+  };
+  expect(
+    await audit([
+      ["proved", flapped],
+      ["others", flapped],
+    ]),
+  ).toEqual({ faults: "", remarks: expect.stringContaining("10.9.0.0/24") });
+});
+
+it("A file with secrets is expected as the host completes it", () => {
+  const persist = [
+    {
+      kind: "file",
+      path: FILE,
+      before: null,
+      text: "key: secret-not-copied:5:3:",
+      written: sha256Of("key: abc"),
+    },
+  ] as const;
+  const { files } = findPlannedChanges([{ ...STEP, persist }], { before: undefined, after: undefined }, true);
+  expect(files.get(FILE)).toBe(sha256Of("key: abc"));
 });
 
 it("A rollback that removes what someone else has added says so", async () => {

@@ -1,13 +1,13 @@
 import { maskOutput } from "#formats/secrets/index.js";
 import { list, truncate } from "#model/text/index.js";
 import { type FactName, isAutomaticAddress } from "./fact.js";
-import type { FactDifference } from "./judge-history.js";
+import type { AuditedChange } from "./judge-history.js";
 
 const MOST_NAMED = 12;
 const LONGEST_NAME = 160;
 
 /** Differences as a list of clauses. One that says that an interface has come or gone stands for all its settings. */
-export function describeDifferences(differences: readonly FactDifference[]): string {
+export function describeDifferences(differences: readonly AuditedChange[]): string {
   const whole = differences.filter(
     ({ kind, name, from, to }) => kind === "link" && name === "flags" && (from === null || to === null),
   );
@@ -30,7 +30,7 @@ export function withoutFrames<Named extends FactName>(facts: readonly Named[]): 
 }
 
 /** No digest is shown: that of a short file would give away its secret. */
-function describeDifference(difference: FactDifference): string {
+function describeDifference(difference: AuditedChange): string {
   const { kind, from, to } = difference;
   const fact = describeFact(difference);
   if (kind === "file" || from === null || to === null) {

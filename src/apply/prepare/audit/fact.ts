@@ -26,7 +26,7 @@ export interface FactName {
 }
 
 /** One thing that a host has. `value` is empty if the name says everything. */
-export interface Fact extends FactName {
+export interface ObservedFact extends FactName {
   readonly value: string;
 }
 
@@ -36,6 +36,8 @@ export interface NetworkReading {
   readonly boot: string;
   /** Values by `keyOfFact`. */
   readonly facts: ReadonlyMap<string, string>;
+  /** The `ip` of busybox does not show which program has added a route. */
+  readonly hasProtocols: boolean;
   /** The parts that the host could not print. */
   readonly unread: readonly FactKind[];
 }

@@ -4,7 +4,7 @@ import { holdsAfterBoot, isLoadedAtBoot } from "./at-boot.js";
 import { describeFact } from "./describe-differences.js";
 import { factOfKey, isAutomaticAddress, subjectOf, wordAfter } from "./fact.js";
 import type { HostHistory } from "./history.js";
-import type { FactDifference, HostDifferences } from "./judge-history.js";
+import type { AuditedChange, HostDifferences } from "./judge-history.js";
 
 /** What a host's files say now. Each is asked only if someone else has changed such a file, and gives null if it cannot be read. */
 export interface BootSources {
@@ -55,7 +55,7 @@ export async function findOverriding(
   return null;
 }
 
-function describe(paths: readonly string[], lost: readonly FactDifference[] | null): string | null {
+function describe(paths: readonly string[], lost: readonly AuditedChange[] | null): string | null {
   const opening = `something else has changed ${fewQuoted(paths)} during the run`;
   if (lost === null) return `${opening}, and it is not known whether that overrides the change`;
   return lost.length === 0
@@ -64,15 +64,15 @@ function describe(paths: readonly string[], lost: readonly FactDifference[] | nu
 }
 
 async function findLostByNetworkFiles(
-  intended: readonly FactDifference[],
+  intended: readonly AuditedChange[],
   paths: readonly string[],
   { facts }: HostHistory,
   sources: BootSources,
-): Promise<readonly FactDifference[] | null> {
+): Promise<readonly AuditedChange[] | null> {
   const read = await sources.readNetwork();
   if (read === null) return null;
   const present = facts.map(([key]) => factOfKey(key));
-  const hasTwin = (gone: FactDifference): boolean =>
+  const hasTwin = (gone: AuditedChange): boolean =>
     present.some(
       (fact) =>
         fact.kind === gone.kind &&

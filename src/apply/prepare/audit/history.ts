@@ -2,7 +2,8 @@ import { z } from "zod";
 import type { Actor } from "#apply/engine/index.js";
 import { FACT_KINDS, factOfKey, keyOfFact, type NetworkReading } from "./fact.js";
 
-const actor = z.enum(["others", "proved", "guarded", "boot"]);
+/** `unknown`: the step or someone else. What the plan states is then the step's doing, and the rest is not. */
+const actor = z.enum(["others", "unknown", "proved", "guarded", "boot"]);
 
 /** A fact that differs between two readings in a row. null: the host does not have it. */
 const change = z.object({
@@ -22,7 +23,9 @@ export const historySchema = z.object({
   boot: z.string(),
   /** Of the last reading. */
   facts: z.array(z.tuple([z.string(), z.string()])),
+  /** The parts that the host has never printed, and those that it did not print the last time. */
   unread: z.array(z.enum(FACT_KINDS)),
+  stale: z.array(z.enum(FACT_KINDS)),
   /** Who has been at work since the last reading. */
   by: actor,
   changes: z.array(change),
@@ -32,7 +35,7 @@ export type HostHistory = Readonly<z.infer<typeof historySchema>>;
 export type FactChange = Readonly<z.infer<typeof change>>;
 
 /** If a reading fails, two actors share the time until the next one. Its changes then go to the one that comes later here. */
-const BLAME: readonly Actor[] = ["others", "proved", "boot", "guarded"];
+const BLAME: readonly HostHistory["by"][] = ["others", "proved", "unknown", "boot", "guarded"];
 
 /** The history after a host's first reading. */
 export function startHistory(
@@ -40,7 +43,16 @@ export function startHistory(
   next: Actor,
   isFromStart: boolean,
 ): HostHistory {
-  return { isFromStart, readings: 1, boot, facts: [...facts], unread: [...unread], by: next, changes: [] };
+  return {
+    isFromStart,
+    readings: 1,
+    boot,
+    facts: [...facts],
+    unread: [...unread],
+    stale: [],
+    by: next,
+    changes: [],
+  };
 }
 
 /**
@@ -74,7 +86,7 @@ export function extendHistory(
         key,
         from: old.get(key) ?? null,
         to: now.get(key) ?? null,
-        by,
+        by: by === "proved" && !reading.hasProtocols && factOfKey(key).kind === "route" ? "unknown" : by,
         reading: number,
       }),
     );
@@ -84,9 +96,15 @@ export function extendHistory(
     boot: reading.boot,
     facts: [...now],
     unread: history.unread.filter((kind) => reading.unread.includes(kind)),
+    stale: [...reading.unread],
     by: next,
     changes: [...history.changes, ...changes],
   };
+}
+
+/** The history for a new controller. If the last one died during a proved step, much may have happened since. */
+export function takeOverHistory(history: HostHistory): HostHistory {
+  return history.by === "proved" ? { ...history, by: "unknown" } : history;
 }
 
 type Facts = ReadonlyMap<string, string>;

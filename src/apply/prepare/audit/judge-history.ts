@@ -4,7 +4,7 @@ import type { FactChange, HostHistory } from "./history.js";
 import type { PlannedChanges } from "./planned-changes.js";
 
 /** A fact with two values. null: the host does not have it. */
-export interface FactDifference extends FactName {
+export interface AuditedChange extends FactName {
   readonly from: string | null;
   readonly to: string | null;
 }
@@ -12,20 +12,20 @@ export interface FactDifference extends FactName {
 /** How a host differs from its first reading. */
 export interface HostDifferences {
   /** What the run has changed on purpose, and is still in effect. */
-  readonly intended: readonly FactDifference[];
+  readonly intended: readonly AuditedChange[];
   /** What a step has changed beyond the plan, or a rollback has not restored. */
-  readonly stray: readonly FactDifference[];
+  readonly stray: readonly AuditedChange[];
   /** What a trial boot has lost. */
-  readonly lostAtBoot: readonly FactDifference[];
+  readonly lostAtBoot: readonly AuditedChange[];
   /** What someone else has changed against the run. */
-  readonly undone: readonly FactDifference[];
+  readonly undone: readonly AuditedChange[];
   /** What else others have changed. */
-  readonly foreign: readonly FactDifference[];
+  readonly foreign: readonly AuditedChange[];
   /** What others had changed, until a step took it back. */
-  readonly takenBack: readonly FactDifference[];
+  readonly takenBack: readonly AuditedChange[];
 }
 
-type Verdict = readonly [keyof HostDifferences, FactDifference];
+type Verdict = readonly [keyof HostDifferences, AuditedChange];
 
 /**
  * Sorts all that has changed on a host. `start`: the host is to be as at its first reading. `plan`: it is to differ from that by the
@@ -40,18 +40,19 @@ export function judgeHistory(
   const ofFacts = byKey.flatMap(([key, changes]): readonly Verdict[] => {
     const fact = factOfKey(key);
     if (fact.kind === "file" && planned.files.has(fact.name)) return [];
-    return goal === "start" ? judgeRestored(fact, changes) : judgeChanged(fact, changes, planned);
+    return goal === "start" ? judgeRestored(fact, changes, planned) : judgeChanged(fact, changes, planned);
   });
   const verdicts = [...ofFacts, ...judgeFiles(history, planned, goal)];
-  const of = (kind: keyof HostDifferences): readonly FactDifference[] =>
+  const of = (kind: keyof HostDifferences): readonly AuditedChange[] =>
     verdicts.flatMap(([each, difference]) => (each === kind ? difference : []));
   const intended = of("intended");
+  const undone = of("undone");
   const overriding = of("foreign").filter((other) => intended.some((own) => isPreferred(other, own)));
   return {
     intended,
     stray: of("stray"),
     lostAtBoot: of("lostAtBoot"),
-    undone: [...of("undone"), ...overriding],
+    undone: [...undone, ...overriding, ...findMissing(history, planned, undone)],
     foreign: of("foreign").filter((other) => !overriding.includes(other)),
     takenBack: of("takenBack"),
   };
@@ -59,16 +60,16 @@ export function judgeHistory(
 
 type Changes = readonly [FactChange, ...FactChange[]];
 
-function judgeRestored(fact: FactName, changes: Changes): readonly Verdict[] {
+function judgeRestored(fact: FactName, changes: Changes, planned: PlannedChanges): readonly Verdict[] {
   const [first] = changes;
   const last = changes.at(-1) ?? first;
   const whole = { ...fact, from: first.from, to: last.to };
   if (whole.from === whole.to) {
-    const wasOfOthers = first.by === "others" && last.by !== "others" && !comesByItself(fact);
+    const wasOfOthers = first.by === "others" && isOwn(last) && !comesByItself(fact);
     return wasOfOthers ? [["takenBack", { ...fact, from: first.from, to: first.to }]] : [];
   }
-  if (changes.some(({ by, to }) => by === "others" && to === last.to)) return [["foreign", whole]];
-  return blame(whole, last);
+  if (changes.some((each) => !isOwn(each) && each.to === last.to)) return [["foreign", whole]];
+  return blame(whole, last, planned);
 }
 
 function judgeChanged(fact: FactName, changes: Changes, planned: PlannedChanges): readonly Verdict[] {
@@ -76,14 +77,20 @@ function judgeChanged(fact: FactName, changes: Changes, planned: PlannedChanges)
   const last = changes.at(-1) ?? first;
   const whole = { ...fact, from: first.from, to: last.to };
   const isStated = planned.states(fact);
-  const meant = changes.findLast(({ by }) => by === "guarded" || (by === "proved" && isStated));
+  const meant = changes.findLast(
+    ({ by }) => by === "guarded" || ((by === "proved" || by === "unknown") && isStated),
+  );
   if (meant !== undefined) {
     if (isUndone(fact, meant, changes)) return [["undone", { ...fact, from: meant.to, to: last.to }]];
     return whole.from === whole.to ? [] : [["intended", whole]];
   }
-  if (last.by === "others") return whole.from === whole.to ? [] : [["foreign", whole]];
-  const expected = changes.findLast(({ by }) => by === "others") ?? { to: first.from };
-  return expected.to === last.to || isStated ? [] : blame({ ...whole, from: expected.to }, last);
+  if (!isOwn(last)) return whole.from === whole.to ? [] : [["foreign", whole]];
+  const expected = changes.findLast((each) => !isOwn(each)) ?? { to: first.from };
+  return expected.to === last.to || isStated ? [] : blame({ ...whole, from: expected.to }, last, planned);
+}
+
+function isOwn({ by }: FactChange): boolean {
+  return by !== "others" && by !== "unknown";
 }
 
 /** A program opens its ports, and a link gets its automatic addresses, some time after whatever has started them. */
@@ -92,11 +99,12 @@ function comesByItself(fact: FactName): boolean {
 }
 
 /** The run's own doing counts against it, unless it is just as likely to be chance. */
-function blame(difference: FactDifference, { by }: FactChange): readonly Verdict[] {
+function blame(difference: AuditedChange, { by }: FactChange, planned: PlannedChanges): readonly Verdict[] {
   const isNew = difference.from === null;
   if (isNew && isAutomaticAddress(difference)) return [];
   // keepalived and kube-vip add a single address, and remove it, whenever an election says so.
-  const mayBeElected = difference.kind === "address" && difference.name.endsWith("/32");
+  const mayBeElected =
+    difference.kind === "address" && difference.name.endsWith("/32") && !planned.isStatic(difference);
   if (mayBeElected || (isNew && (by === "boot" || difference.kind === "listener")))
     return [["foreign", difference]];
   if (by !== "boot") return [["stray", difference]];
@@ -104,7 +112,7 @@ function blame(difference: FactDifference, { by }: FactChange): readonly Verdict
 }
 
 /** A daemon that starts afresh may give the same address or route other attributes. */
-function isOnlyRewritten({ kind, from, to }: FactDifference): boolean {
+function isOnlyRewritten({ kind, from, to }: AuditedChange): boolean {
   return (kind === "address" || kind === "route") && from !== null && to !== null;
 }
 
@@ -118,8 +126,9 @@ function isUndone(fact: FactName, meant: FactChange, changes: Changes): boolean 
   if (last === undefined || last.to === meant.to || comesByItself(fact)) return false;
   if (isOnlyRewritten({ ...fact, from: meant.to, to: last.to })) return false;
   if (last.by === "boot") return fact.link === "" && fact.kind !== "rule";
-  if (meant.by === "guarded") return later[0]?.reading !== meant.reading + 1 && last.by === "others";
-  return last.by === "others" && !isSettling(fact, meant);
+  if (isOwn(last)) return false;
+  if (meant.by !== "guarded") return !isSettling(fact, meant);
+  return later[0]?.reading !== meant.reading + 1 || (fact.kind === "file" && last.to === meant.from);
 }
 
 /** udev and daemons go on setting up a link that a command has created. */
@@ -128,8 +137,20 @@ function isSettling({ kind, link, name }: FactName, { from }: FactChange): boole
   return link !== "" && from === null && ["sysctl", "option", "resolver"].includes(kind);
 }
 
+/** If the reading after a step has failed, no two readings differ in what the step added and someone else removed. */
+function findMissing(
+  { facts }: HostHistory,
+  { added }: PlannedChanges,
+  known: readonly FactName[],
+): readonly AuditedChange[] {
+  const gistOf = (fact: FactName): string =>
+    `${fact.kind} ${subjectOf(fact)} ${wordAfter(fact.name.split(" "), "via")}`;
+  const seen = new Set([...facts.map(([key]) => factOfKey(key)), ...known].map(gistOf));
+  return added.filter((fact) => !seen.has(gistOf(fact))).map((fact) => ({ ...fact, from: "", to: null }));
+}
+
 /** Whether a new route takes the packets of one that the run has added. */
-function isPreferred(other: FactDifference, own: FactDifference): boolean {
+function isPreferred(other: AuditedChange, own: AuditedChange): boolean {
   if (other.kind !== "route" || own.kind !== "route" || other.to === null || own.to === null) return false;
   const [theirs, ours] = [other.name.split(" "), own.name.split(" ")];
   const isSamePlace =

@@ -5,7 +5,7 @@ import { describeDifferences } from "./describe-differences.js";
 import type { FactKind } from "./fact.js";
 import { type BootSources, findOverriding } from "./find-overriding.js";
 import type { HostHistory } from "./history.js";
-import { type FactDifference, judgeHistory } from "./judge-history.js";
+import { type AuditedChange, judgeHistory } from "./judge-history.js";
 import type { PlannedChanges } from "./planned-changes.js";
 
 /** A host at the end of a run. */
@@ -27,19 +27,24 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
   const files = goal === "done" || isRestored ? planned.files : new Map();
   const states: PlannedChanges["states"] = (fact) =>
     planned.states(fact) || (fact.kind === "file" && planned.files.has(fact.name));
-  const found = judgeHistory(history, { states, files }, isRestored ? "start" : "plan");
+  const found = judgeHistory(
+    history,
+    { ...planned, states, files, added: goal === "done" ? planned.added : [] },
+    isRestored ? "start" : "plan",
+  );
   const overriding =
     goal === "done" && sources !== undefined ? await findOverriding(found, history, sources) : null;
-  const isAccepted = ({ kind }: FactDifference): boolean => !isRestored && mayLoseAtBoot(kind);
+  const isAccepted = ({ kind }: AuditedChange): boolean => !isRestored && mayLoseAtBoot(kind);
   const foreign = found.foreign.filter(
     ({ kind, name }) => goal !== "kept" || kind !== "file" || !planned.files.has(name),
   );
-  const tell = (opening: string, differences: readonly FactDifference[]): readonly string[] =>
+  const tell = (opening: string, differences: readonly AuditedChange[]): readonly string[] =>
     differences.length === 0 ? [] : [`${opening}: ${describeDifferences(differences)}`];
   const own =
     goal === "rolled-back"
       ? `\`${host}\` is not as it was before`
       : `A step has changed more on \`${host}\` than the plan says`;
+  const unread = [...new Set([...history.unread, ...history.stale])];
   const what = goal === "rolled-back" ? "the rollback" : "the change";
   return {
     faults: [
@@ -55,11 +60,9 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
       ...tell(`Something else has changed \`${host}\` during the run, and that was kept`, foreign),
       ...tell(`The reboot has changed \`${host}\``, found.lostAtBoot.filter(isAccepted)),
       ...tell(`The rollback has also undone what had changed on \`${host}\` after its step`, found.takenBack),
-      ...(history.unread.length === 0
+      ...(unread.length === 0
         ? []
-        : [
-            `Not compared on \`${host}\`, because it cannot print them: its ${list(history.unread)} settings`,
-          ]),
+        : [`Not compared on \`${host}\`, because it cannot print them: its ${list(unread)} settings`]),
     ],
   };
 }

@@ -1,5 +1,5 @@
 import { covers, type Family, formatPrefix, IPV6, type Prefix, parseIpPrefix } from "#model/ip/index.js";
-import { AUTOMATIC_ADDRESSES, type Fact, wordAfter } from "./fact.js";
+import { AUTOMATIC_ADDRESSES, type ObservedFact, wordAfter } from "./fact.js";
 
 /** What programs move at any time, whatever a run does. */
 export interface MovingParts {
@@ -17,7 +17,7 @@ function wordsOf(line: string): readonly string[] {
 const CARRIER_FLAGS = /^(?:LOWER_UP|NO-CARRIER|M-DOWN|DORMANT|RUNNING)$/;
 
 /** A line of `ip -o link`. Each of its pairs of words is a fact, except for the state of the cable and what the kernel counts. */
-export function parseLink(line: string): readonly Fact[] {
+export function parseLink(line: string): readonly ObservedFact[] {
   const [, named = "", flags = "", ...rest] = wordsOf(line);
   const link = named.replace(/(?:@.*)?:$/, "");
   const stated = flags
@@ -46,7 +46,7 @@ function withoutLength(cidr: string): string {
 }
 
 /** A line of `ip -o addr`. */
-export function parseAddress(line: string, moving: MovingParts): readonly Fact[] {
+export function parseAddress(line: string, moving: MovingParts): readonly ObservedFact[] {
   const [, link = "", family = "", cidr = "", ...rest] = wordsOf(line.replace(/\\.*/, ""));
   if (!family.startsWith("inet") || moving.addresses.has(withoutLength(cidr))) return [];
   const fact = { kind: "address", link, value: "" } as const;
@@ -78,7 +78,7 @@ export function parseRoute(
   line: string,
   family: Family,
   { addresses, networks }: MovingParts,
-): readonly Fact[] {
+): readonly ObservedFact[] {
   const [head = [], ...hops] = line.split(/\snexthop\s/).map(wordsOf);
   const type = head.slice(0, 1).filter((word) => ROUTE_TYPES.test(word));
   const [to = "", ...common] = head.slice(type.length);
@@ -89,7 +89,7 @@ export function parseRoute(
   if (
     destination === null ||
     isOfKernel(to, common) ||
-    addresses.has(wordAfter(common, "src")) ||
+    (addresses.has(wordAfter(common, "src")) && wordAfter(common, "proto") !== "static") ||
     addresses.has(to)
   )
     return [];
@@ -119,21 +119,21 @@ function isOfKernel(to: string, words: readonly string[]): boolean {
 }
 
 /** A line of `ip rule`. */
-export function parseRule(line: string, family: Family): readonly Fact[] {
+export function parseRule(line: string, family: Family): readonly ObservedFact[] {
   const [priority = "", ...words] = wordsOf(line.replace(/ proto \S+| \[detached\]/g, ""));
   const name = [priority.replace(":", ""), ...(family === IPV6 ? ["-6"] : []), ...words].join(" ");
   return [{ kind: "rule", link: wordAfter(words, "iif") || wordAfter(words, "oif"), name, value: "" }];
 }
 
 /** A permanent or proxy entry of `ip neigh`. */
-export function parseNeighbour(line: string): readonly Fact[] {
+export function parseNeighbour(line: string): readonly ObservedFact[] {
   const words = wordsOf(line);
   const name = `${words[0]}${words.includes("proxy") ? " proxy" : ""}`;
   return [{ kind: "neighbour", link: wordAfter(words, "dev"), name, value: wordAfter(words, "lladdr") }];
 }
 
 /** All lines of `bridge vlan show`, where an indented one belongs to the port above. */
-export function parseVlans(lines: readonly string[]): readonly Fact[] {
+export function parseVlans(lines: readonly string[]): readonly ObservedFact[] {
   let link = "";
   return lines.flatMap((line) => {
     const words = wordsOf(line);

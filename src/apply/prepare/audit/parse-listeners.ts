@@ -1,5 +1,5 @@
 import { groupBy, KNOWN_DISTRIBUTIONS, servicesOf } from "#model/index.js";
-import type { Fact } from "./fact.js";
+import type { ObservedFact } from "./fact.js";
 
 /** What the host prints about its listening sockets. */
 export interface ListenerLines {
@@ -12,7 +12,7 @@ export interface ListenerLines {
 }
 
 /** A socket that listens. */
-export interface Listener extends Fact {
+export interface ListeningPort extends ObservedFact {
   readonly program: string;
   /** Its systemd service; empty if it was started some other way. */
   readonly unit: string;
@@ -31,7 +31,7 @@ const RUNTIME_UNITS = [...KNOWN_DISTRIBUTIONS.flatMap(servicesOf), "containerd",
  * One fact for each port of the host's own programs, whatever its addresses: a program follows those by itself. Left out are the ports of
  * clients, of Kubernetes and containers, and of tunnels, which have no process.
  */
-export function parseListeners({ sockets, groups, clientPorts }: ListenerLines): readonly Listener[] {
+export function parseListeners({ sockets, groups, clientPorts }: ListenerLines): readonly ListeningPort[] {
   const [lowest = 32768, highest = 60999] = clientPorts.match(/\d+/g)?.map(Number) ?? [];
   const groupsByPid = groupBy(groups, (line) => line.split("/")[2]);
   const isOfClient = ({ protocol, isLocal, port }: Socket): boolean =>

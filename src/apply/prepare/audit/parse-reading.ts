@@ -1,7 +1,14 @@
 import { addTo, hasRole } from "#model/index.js";
-import { IPV4, IPV6 } from "#model/ip/index.js";
+import { covers, IPV4, IPV6, parseIpPrefix } from "#model/ip/index.js";
 import { linkPattern } from "#model/software/index.js";
-import { FACT_KINDS, type Fact, keyOfFact, type NetworkReading } from "./fact.js";
+import {
+  FACT_KINDS,
+  type FactName,
+  keyOfFact,
+  type NetworkReading,
+  type ObservedFact,
+  subjectOf,
+} from "./fact.js";
 import {
   listPassingAddresses,
   type MovingParts,
@@ -12,7 +19,7 @@ import {
   parseRule,
   parseVlans,
 } from "./parse-ip.js";
-import { type Listener, parseListeners } from "./parse-listeners.js";
+import { type ListeningPort, parseListeners } from "./parse-listeners.js";
 import {
   parseDigest,
   parseFirewallLine,
@@ -39,8 +46,16 @@ export function parseReading(answer: string, moving: MovingParts): NetworkReadin
   return {
     boot: parts.get("boot")?.[0] ?? "",
     facts: new Map(facts.map((fact) => [keyOfFact(fact), fact.value])),
+    hasProtocols: !parts.has("busybox"),
     unread: FACT_KINDS.filter((kind) => parts.has(`unread ${kind}`)),
   };
+}
+
+/** Whether a reading leaves out this address or route, whatever its protocol. */
+export function isLeftOut(fact: FactName, { addresses, networks }: MovingParts): boolean {
+  const subject = parseIpPrefix(subjectOf(fact));
+  const isOfPods = subject !== null && networks.some((network) => covers(network, subject));
+  return isOfPods || OTHERS_LINKS.test(fact.link) || addresses.has(subjectOf(fact).replace(/\/.*/, ""));
 }
 
 /** Each part starts with a line of \001 and its heading. */
@@ -57,7 +72,7 @@ export function splitParts(answer: string): ReadingParts {
 }
 
 /** The listeners of an answer. */
-export function listListeners(parts: ReadingParts): readonly Listener[] {
+export function listListeners(parts: ReadingParts): readonly ListeningPort[] {
   return parseListeners({
     sockets: parts.get("listener") ?? [],
     groups: parts.get("cgroup") ?? [],
@@ -72,7 +87,7 @@ export function hasOthersLinks(parts: ReadingParts): boolean {
     .some(({ link }) => OTHERS_LINKS.test(link) && !hasRole(link, "fallback"));
 }
 
-function listFacts(parts: ReadingParts, moving: MovingParts): readonly Fact[] {
+function listFacts(parts: ReadingParts, moving: MovingParts): readonly ObservedFact[] {
   const lines = (heading: string): readonly string[] => parts.get(heading) ?? [];
   const passing = listPassingAddresses(lines("address"), moving);
   const options = parseOptions(lines("option"));

@@ -1,11 +1,11 @@
-import type { Fact } from "./fact.js";
+import type { ObservedFact } from "./fact.js";
 
 /** Routers set these through their advertisements, and a module sets `nf_log` when it is loaded. */
 const OTHERS_SYSCTLS =
   /^net\/ipv6\/(?:conf\/[^/]+\/(?:mtu|hop_limit)|neigh\/[^/]+\/(?:base_reachable|retrans)_time.*)$|\/nf_log\//;
 
 /** A line of `grep -H` in /proc/sys. */
-export function parseSysctl(line: string): readonly Fact[] {
+export function parseSysctl(line: string): readonly ObservedFact[] {
   const [path, value] = splitAtColon(line);
   if (OTHERS_SYSCTLS.test(path)) return [];
   const [, link = ""] = /^net\/[^/]+\/(?:conf|neigh)\/([^/]+)\//.exec(path) ?? [];
@@ -31,8 +31,8 @@ const CHOSEN_OPTIONS = /^(?:active_slave|slaves|queue_id|path_cost)$/;
 const STP_TIMES = /^(?:forward_delay|hello_time|max_age|ageing_time)$/;
 
 /** All lines of `grep -H` in /sys/class/net. */
-export function parseOptions(lines: readonly string[]): readonly Fact[] {
-  const facts = lines.map((line): Fact => {
+export function parseOptions(lines: readonly string[]): readonly ObservedFact[] {
+  const facts = lines.map((line): ObservedFact => {
     const [path, value] = splitAtColon(line);
     const [, link = "", , name = ""] = path.split("/");
     return { kind: "option", link, name, value };
@@ -46,7 +46,7 @@ export function parseOptions(lines: readonly string[]): readonly Fact[] {
 }
 
 /** The lines of resolv.conf(5). The order of the servers counts. */
-export function parseResolvConf(lines: readonly string[]): readonly Fact[] {
+export function parseResolvConf(lines: readonly string[]): readonly ObservedFact[] {
   const values = new Map<string, string>();
   for (const line of lines) {
     const [name = "", ...words] = line.trim().split(/\s+/);
@@ -56,8 +56,8 @@ export function parseResolvConf(lines: readonly string[]): readonly Fact[] {
 }
 
 /** The output of `resolvectl status`, without what resolved chooses or finds out by itself. */
-export function parseResolved(lines: readonly string[]): readonly Fact[] {
-  const facts: Fact[] = [];
+export function parseResolved(lines: readonly string[]): readonly ObservedFact[] {
+  const facts: ObservedFact[] = [];
   let link = "";
   for (const line of lines) {
     const heading = /^(?:Global|Link \d+ \((.*)\))$/.exec(line);
@@ -80,7 +80,7 @@ const EMPTY_FRAME = /^(?:}|:\S+ ACCEPT)$/;
 const OPENWRT_TABLE = "inet fw4";
 
 /** A line of the host program's `firewall`: tool, table, chain and text. */
-export function parseFirewallLine(line: string): readonly Fact[] {
+export function parseFirewallLine(line: string): readonly ObservedFact[] {
   const [tool = "", table = "", chain = "", ...rest] = line.split("\t");
   const text = rest.join(" ").replace(/\s*\{$/, "");
   if (text === "" || EMPTY_FRAME.test(text) || table === OPENWRT_TABLE) return [];
@@ -96,7 +96,7 @@ const UNREAD_FILES =
   /^\/dev\/null$|^\/run\/.*pointsman|\/\.pointsman-|^\/run\/systemd\/network\/10-netplan-|(?:~|\.(?:old|bak|swp|dpkg-\w+))$/;
 
 /** A line of `sha256sum`. */
-export function parseDigest(line: string): readonly Fact[] {
+export function parseDigest(line: string): readonly ObservedFact[] {
   const [, value = "", name = ""] = /^\\?([0-9a-f]{64}) [ *](.*)$/.exec(line) ?? [];
   return name === "" || UNREAD_FILES.test(name) ? [] : [{ kind: "file", link: "", name, value }];
 }

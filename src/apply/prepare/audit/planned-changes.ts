@@ -15,6 +15,10 @@ import { type FactName, isAutomaticAddress, subjectOf, wordAfter } from "./fact.
 export interface PlannedChanges {
   /** Whether a proved step may change this fact. */
   readonly states: (fact: FactName) => boolean;
+  /** Whether the plan knows this address as the host's own, and not as one that an election gives it. */
+  readonly isStatic: (fact: FactName) => boolean;
+  /** The addresses and routes that a command adds, and that the host has at the plan's end. A route has only its destination and gateway. */
+  readonly added: readonly FactName[];
   /** The SHA-256 of each file that a confirmation writes; null if it removes the file. */
   readonly files: ReadonlyMap<string, string | null>;
 }
@@ -36,7 +40,7 @@ export function findPlannedChanges(
 ): PlannedChanges {
   const commands = steps.flatMap(({ forward, revert }) => [...forward, ...revert]).flatMap(splitBatch);
   const subjects = new Set([...commands.flat(), ...listDiffering(ends)]);
-  const links = listRearranged(commands, ends);
+  const { links, masters } = listRearranged(commands, ends);
   const readdressed = new Set(
     commands.flatMap((words) => (objectOf(words) === "addr" || words[0] === "lease-renew" ? words : [])),
   );
@@ -47,8 +51,13 @@ export function findPlannedChanges(
     commands.some(
       (words) => objectOf(words) === object && words.includes(link) && (word === "" || words.includes(word)),
     );
+  const isOfLayout = (fact: FactName): boolean =>
+    links.has(fact.link)
+      ? fact.kind !== "firewall"
+      : masters.has(fact.link) &&
+        (["link", "option", "vlan"].includes(fact.kind) || isAutomaticAddress(fact));
   const states = (fact: FactName): boolean => {
-    if (links.has(fact.link)) return fact.kind !== "firewall";
+    if (isOfLayout(fact)) return true;
     switch (fact.kind) {
       case "link":
         return fact.name === "mtu"
@@ -69,17 +78,50 @@ export function findPlannedChanges(
           commands.some((words) => wordAfter(words, "pref") === subjectOf(fact))
         );
       case "sysctl":
-        return sysctls.has(lastWordOf(fact.name));
+        return hasNewSystem || sysctls.has(withoutPlace(fact.name));
       case "resolver":
         // A lease brings servers and domains. Those of a guarded step reach the daemon with the files of a proved one.
-        return hasGuarded || commands.some(([name]) => name === "lease-renew");
+        return hasGuarded || hasNewSystem || commands.some(([name]) => name === "lease-renew");
       case "file":
       case "firewall":
       case "listener":
         return hasNewSystem;
     }
   };
-  return { states, files: writes ? listWritten(steps) : new Map() };
+  const own = (ends.before?.addresses ?? []).filter(
+    ({ ip, source }) => source !== null && !ends.before?.elected?.some((each) => each.ip === ip),
+  );
+  const isStatic = ({ name }: FactName): boolean =>
+    own.some(({ ip, length }) => `${formatIp(ip)}/${length}` === name);
+  return {
+    states,
+    isStatic,
+    added: hasGuarded ? [] : listAdded(steps, ends.after),
+    files: writes ? listWritten(steps) : new Map(),
+  };
+}
+
+function listAdded(steps: readonly HostStep[], after: Host | undefined): readonly FactName[] {
+  const adding = steps
+    .flatMap(({ forward }) => forward)
+    .flatMap(splitBatch)
+    .filter((words) => words.some((word) => /^(?:add|append|replace)$/.test(word)));
+  const isAdded = (object: string, ...named: readonly string[]): boolean =>
+    adding.some((words) => objectOf(words) === object && named.every((word) => words.includes(word)));
+  return [after ?? [], after?.ipv6 ?? []].flat().flatMap(({ addresses, routes }) => [
+    ...addresses
+      .map(({ link, ip, length }): FactName => ({ kind: "address", link, name: `${formatIp(ip)}/${length}` }))
+      .filter(({ link, name }) => isAdded("addr", link, name) && !name.startsWith("fe80:")),
+    ...routes.flatMap(({ destination, gateway, link, protocol }): readonly FactName[] => {
+      if (gateway === null || !["boot", "static"].includes(protocol)) return [];
+      const [to, via] = [formatPrefix(destination), formatIp(gateway)];
+      const isNamed =
+        isAdded("route", to, via) || (destination.length === 0 && isAdded("route", "default", via));
+      return isNamed && !via.startsWith("fe80:")
+        ? [{ kind: "route", link: link ?? "", name: `${to} via ${via}` }]
+        : [];
+    }),
+  ]);
 }
 
 function splitBatch(words: CommandWords): readonly (readonly string[])[] {
@@ -117,40 +159,51 @@ function describeHost(host: Host | undefined): ReadonlyMap<string, string> {
   ]);
 }
 
-/** The links that are created, deleted, switched on or off, or that join or leave another. All their settings move with that. */
+/**
+ * `links` are created, deleted, switched on or off, or join or leave another, and all their settings move with that. `masters` gain or
+ * lose a port.
+ */
 function listRearranged(
   commands: readonly (readonly string[])[],
   { before, after }: PlannedEnds,
-): ReadonlySet<string> {
-  const named = commands
-    .filter(
-      (words) =>
-        objectOf(words) === "link" &&
-        words.some((word) => /^(?:add|del|delete|(?:no)?master|up|down)$/.test(word)),
-    )
-    .flatMap((words) => ["dev", "name", "master"].map((word) => wordAfter(words, word)));
+): Readonly<Record<"links" | "masters", ReadonlySet<string>>> {
+  const moving = commands.filter(
+    (words) =>
+      objectOf(words) === "link" &&
+      words.some((word) => /^(?:add|del|delete|(?:no)?master|up|down)$/.test(word)),
+  );
   const layoutOf = (link: Link | null): unknown => link && [link.type, link.isUp, link.master, link.mac];
   const differing = [before, after]
     .flatMap((host) => host?.links ?? [])
     .filter(
       ({ name }) =>
         before && after && !isSameButSource(layoutOf(linkOf(before, name)), layoutOf(linkOf(after, name))),
-    )
-    .flatMap(({ name, master }) => [name, master ?? ""]);
-  return new Set([...named, ...differing].filter((name) => name !== ""));
+    );
+  const namesOf = (names: readonly string[]): ReadonlySet<string> =>
+    new Set(names.filter((name) => name !== ""));
+  return {
+    links: namesOf([
+      ...moving.flatMap((words) => [wordAfter(words, "dev"), wordAfter(words, "name")]),
+      ...differing.map(({ name }) => name),
+    ]),
+    masters: namesOf([
+      ...moving.map((words) => wordAfter(words, "master")),
+      ...differing.map(({ master }) => master ?? ""),
+    ]),
+  };
 }
 
 /** A value for `all` or `default` spreads to the links, and forwarding also switches redirects (net/ipv4/devinet.c). */
 function listSysctlNames([program, ...words]: readonly string[]): readonly string[] {
   if (program !== "sysctl") return [];
-  const name = lastWordOf(words.at(-1)?.replace(/=.*/, "") ?? "");
-  return name.includes("forward")
-    ? [name, "ip_forward", "forwarding", "force_forwarding", "accept_redirects"]
-    : [name];
+  const name = withoutPlace(words.at(-1)?.replace(/=.*/, "") ?? "");
+  const followers = ["ip_forward", "forwarding", "force_forwarding", "accept_redirects"];
+  return [name, ...(name.includes("forward") ? followers.map((last) => name.replace(/\w+$/, last)) : [])];
 }
 
-function lastWordOf(sysctl: string): string {
-  return sysctl.slice(sysctl.lastIndexOf(".") + 1);
+/** `net.ipv4.rp_filter` for `net.ipv4.conf.eth0.rp_filter`. */
+function withoutPlace(sysctl: string): string {
+  return sysctl.replace(/\.(?:conf|neigh)\..*\./, ".");
 }
 
 /** A guarded step may write the same file later, and its program may rewrite it. A journal has digests in place of texts. */
@@ -160,6 +213,7 @@ function listWritten(steps: readonly HostStep[]): ReadonlyMap<string, string | n
   return new Map(
     files.map((file) => {
       const text = textOf(file);
+      if ("written" in file && file.written !== undefined) return [file.path, file.written];
       return [
         file.path,
         text === null ? null : (/^sha256:([0-9a-f]{64})$/.exec(text)?.[1] ?? sha256Of(text)),

@@ -2,7 +2,7 @@ import { HostClient } from "#apply/engine/index.js";
 import { err, groupBy, type Host, type HostId, ok, type Result } from "#model/index.js";
 import { findRuntimeFacts } from "../../audit/at-boot.js";
 import { describeFact, withoutFrames } from "../../audit/describe-differences.js";
-import type { Fact, FactKind } from "../../audit/fact.js";
+import type { FactKind, ObservedFact } from "../../audit/fact.js";
 import type { CheckContext } from "./check.js";
 
 /** The end of the name by which `--accept` lets a reboot lose this part of a host's network. */
@@ -45,6 +45,6 @@ export async function readRuntimeState(
   return ok(new Map([...byName].map(([name, same]) => [name, same.map(describe)])));
 }
 
-function describe(fact: Fact): string {
+function describe(fact: ObservedFact): string {
   return fact.value === "" ? describeFact(fact) : `${describeFact(fact)} (\`${fact.value}\`)`;
 }
