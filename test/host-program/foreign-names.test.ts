@@ -28,10 +28,10 @@ const OWN_LINKS = ["eth0", "eno1.20", "bond0", "vmbr0", "br-lan", "wg0"];
 /** The words of a script that are a pod network's interface, or another program's chain. */
 function findForeignNames(script: string): readonly string[] {
   const chain = new RegExp(`^${firewallPattern("chains")}`);
-  // flannel's name also occurs in its subnet file, its annotations, its program and image, k3s's setting and a message.
+  // flannel's name also occurs in its subnet file, its annotations, its program and image, k3s's setting, a message and an activation.
   // Calico's directory and LXC's program only look like interfaces.
   const code = script.replace(
-    /(?:^| )# .*|\/run\/flannel\/|FLANNEL_MTU|flannel(?:\\+\.|\[\.\])alpha|flanneld|flannel-backend|FLANNELD_|~ \/flannel\/|without flannel|\/run\/calico\/|lxc-start/gm,
+    /(?:^| )# .*|\/run\/flannel\/|FLANNEL_MTU|flannel(?:\\+\.|\[\.\])alpha|flanneld|flannel-backend|FLANNELD_|~ \/flannel\/|without flannel|k3s\|flannel|\/run\/calico\/|lxc-start/gm,
     "",
   );
   return (code.match(/[\w.-]+/g) ?? []).filter((word) => isCniLink(word) || chain.test(word));

@@ -91,9 +91,9 @@ export function parseFirewallLine(line: string): readonly ObservedFact[] {
   return [{ kind: "firewall", link, name: `${place} ${text}`, value: "" }];
 }
 
-/** Our own files, those that netplan generates, and the copies that editors and package managers leave, which no program reads. */
+/** Our own files, those that netplan generates, and the copies that editors, ufw and package managers leave, which no program reads. */
 const UNREAD_FILES =
-  /^\/dev\/null$|^\/run\/.*pointsman|\/\.pointsman-|^\/run\/systemd\/network\/10-netplan-|(?:~|\.(?:old|bak|swp|dpkg-\w+))$/;
+  /^\/dev\/null$|^\/run\/.*pointsman|\/\.pointsman-|^\/run\/systemd\/network\/10-netplan-|(?:~|\.(?:old|bak|swp|dpkg-\w+|rules\.\d{8}_\d{6}))$/;
 
 /** A line of `sha256sum`. */
 export function parseDigest(line: string): readonly ObservedFact[] {
