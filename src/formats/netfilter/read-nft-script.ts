@@ -1,3 +1,4 @@
+import { addTo } from "#model/index.js";
 import { IPV4 } from "#model/ip/index.js";
 import { sayOfRules } from "./file-messages.js";
 import type { RuleScript } from "./read-script.js";
@@ -28,12 +29,32 @@ export function readNftTables(draft: RuleDraft, script: RuleScript): void {
   if (statements === null) draft.issues.push(sayOfRules.cutOff(script.sourceOf(0), "balanced braces"));
   const reading: Reading = { ...script, draft, names: new Map() };
   const ofOthers = script.family === IPV4 ? /^table ip6 / : /^table (?:ip )?\S+$/;
-  for (const statement of (statements ?? []).filter(({ text }) => !ofOthers.test(text))) {
+  for (const statement of withoutDeleted(statements ?? []).filter(({ text }) => !ofOthers.test(text))) {
     // An `ip6` table keeps that word in its name, which an `inet` table may share.
     const table = /^table (?:(?:ip|inet) )?((?:ip6 )?[\w.-]+)$/.exec(statement.text)?.[1]?.replace(" ", "_");
     if (table === undefined) readDefinition(reading, statement);
     else readTable({ ...reading, names: new Map(reading.names) }, table, statement.inner);
   }
+}
+
+/**
+ * A file that leaves other programs' tables alone declares its own, and then deletes or flushes it. `flush` keeps the chains and their
+ * policies, so it is understood only while the table is empty.
+ */
+function withoutDeleted(statements: readonly NftStatement[]): readonly NftStatement[] {
+  const tableOf = (text: string): string => text.replace(/^table (?=\S+$)/, "table ip ");
+  const tables = new Map<string, NftStatement[]>();
+  const gone = new Set<NftStatement>();
+  for (const statement of statements) {
+    const [, verb, table = statement.text] =
+      /^(add|delete|destroy|flush) (table [\w .-]+)$/.exec(statement.text) ?? [];
+    const earlier = tables.get(tableOf(table)) ?? [];
+    if (verb === undefined) addTo(tables, tableOf(table), statement);
+    else if (verb === "add") gone.add(statement);
+    else if (verb !== "flush" || earlier.every(({ inner }) => inner.length === 0))
+      for (const each of [statement, ...earlier.splice(0)]) gone.add(each);
+  }
+  return statements.filter((statement) => !gone.has(statement));
 }
 
 function readDefinition({ names, draft, sourceOf }: Reading, { text, inner, line }: NftStatement): void {

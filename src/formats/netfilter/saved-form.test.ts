@@ -27,3 +27,25 @@ it("reports CR LF in nft tables", () => {
   });
   expect(said(draft)).toMatch(/^1 `nft`.*CRLF/);
 });
+
+const DROPS = "table inet t {\n chain in {\n  type filter hook input priority 0; policy drop;\n }\n}\n";
+
+function readTables(text: string): RuleDraft {
+  const draft: RuleDraft = { rules: [], issues: [] };
+  readNftTables(draft, { family: IPV4, text, sourceOf: () => ({ file: "f", line: 1, column: 1 }) });
+  return draft;
+}
+
+it.each([
+  "table inet t\ndelete table inet t",
+  "add table inet t\nflush table inet t",
+  "destroy table inet t",
+])("reads a table after %j as it does after nothing", (opening) =>
+  expect(readTables(`${opening}\n${DROPS}`)).toEqual(readTables(DROPS)),
+);
+
+it("forgets a table that a later line deletes, but no other, and cannot flush one that has chains", () => {
+  expect(readTables(`${DROPS}delete table inet t\n`)).toEqual({ rules: [], issues: [] });
+  expect(readTables(`${DROPS}destroy table ip t\n`)).toEqual(readTables(DROPS));
+  expect(readTables(`${DROPS}flush table inet t\n`).issues).toHaveLength(1);
+});
