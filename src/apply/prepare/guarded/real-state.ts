@@ -93,11 +93,15 @@ function plug(wiring: readonly Segment[], hosts: Snapshot["hosts"]): readonly Se
   }));
 }
 
-/** Learnt neighbours are left out: they would hide a host that no longer answers ARP. */
+/**
+ * Learnt neighbours are left out: they would hide a host that no longer answers ARP. So is an address that a host has just made from an
+ * advertisement: it answers only after duplicate address detection.
+ */
 function replaceHost(known: Host, live: Host | undefined): Host {
   if (live === undefined || live.addresses.length === 0) return known;
   const forgetful = changeViews(live, (view) => ({
     ...view,
+    addresses: view.addresses.filter(({ dad, origin }) => dad !== "tentative" || origin === undefined),
     neighbours: view.neighbours.filter(
       ({ state, isProxy }) => isProxy || state === "permanent" || state === "noarp",
     ),
