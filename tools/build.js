@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import {
   chmodSync,
   existsSync,
-  mkdirSync,
   mkdtempSync,
   readdirSync,
   readFileSync,
@@ -11,14 +10,13 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { installNodePackages } from "./install.js";
 import { ROOT, run } from "./spawn.js";
-import { stripTypes } from "./strip-types.js";
 
 const DIST = join(ROOT, "dist");
 const STAMP = ".stamp";
-const BUILD_TOOLS = ["build.js", "bundle.js", "bundle-types.js", "bundled-libraries.js", "strip-types.js"];
+const BUILD_TOOLS = ["build.js", "bundle.js", "bundle-types.js", "bundled-libraries.js"];
 
 /** Exists during a build, and identifies the building process. */
 const LOCK = join(ROOT, "dist-build.lock");
@@ -68,16 +66,10 @@ function compile(stamp) {
   process.stderr.write("Building dist/ from src/.\n");
   const fresh = mkdtempSync(join(ROOT, "dist-"));
   try {
-    for (const path of listSources()) {
-      const source = join(ROOT, "src", path);
-      const target = join(fresh, path.replace(/ts$/, "js"));
-      mkdirSync(dirname(target), { recursive: true });
-      writeFileSync(target, stripTypes(source, readFileSync(source, "utf8")).code);
-    }
-    const tsc = join(ROOT, "node_modules", "typescript-native", "bin", "tsc");
-    const declare = ["-p", "tsconfig.build.json", "--noCheck", "--emitDeclarationOnly", "--outDir", fresh];
+    const tsc = join(ROOT, "node_modules", "typescript", "bin", "tsc");
+    const emit = ["-p", "tsconfig.build.json", "--noCheck", "--outDir", fresh];
     const code =
-      run(process.execPath, [tsc, ...declare]) ||
+      run(process.execPath, [tsc, ...emit]) ||
       run(process.execPath, [join(ROOT, "tools", "bundle-types.js"), fresh]) ||
       run(process.execPath, [join(ROOT, "tools", "bundle.js"), fresh]);
     if (code !== 0) process.exitCode = code;

@@ -1,9 +1,10 @@
-import { register } from "node:module";
+import { enableCompileCache } from "node:module";
+import { resolveToTypeScript } from "./typescript-hooks.js";
 
 // From here on, Node.js imports the checkout's TypeScript itself. Vite's loader reads every imported name through a chain of getters,
 // which halves the speed of the planner.
-process.setSourceMapsEnabled(true);
-register("./typescript-hooks.js", import.meta.url);
+enableCompileCache();
+resolveToTypeScript({ usesBuild: false });
 
 /**
  * Imports a TypeScript module from JavaScript.

@@ -20,7 +20,7 @@ jobs:
       fail-fast: false
       matrix:
         # The oldest Node.js that package.json allows, and the newest.
-        node: ["20.19.0", latest]
+        node: ["26.0.0", latest]
     steps:
       - uses: actions/checkout@v4
         with:
@@ -43,6 +43,6 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v4
         with:
-          node-version: lts/*
+          node-version: 26
       # The bundled libraries are devDependencies, so none may be omitted.
       - run: npm audit --include=dev

@@ -1,4 +1,4 @@
-import { register } from "node:module";
+import { resolveToTypeScript } from "../../tools/typescript-hooks.js";
 
 /** After this import, modules of test/ can be imported as they are: the corpus is read by the same code as in the tests. */
-register("../../tools/typescript-hooks.js", import.meta.url, { data: { usesBuild: true } });
+resolveToTypeScript({ usesBuild: true });

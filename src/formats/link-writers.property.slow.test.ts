@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bootLinks, type Edit } from "#formats/editing/index.js";
 import { bootHost, hostId, routeText } from "#model/index.js";
@@ -46,7 +46,7 @@ function afterEdits(host: HostFiles, edits: readonly Edit[]): HostFiles {
 describe.each(Object.entries<HostFiles>(LINK_HOSTS))("the links of a host with %s", (name, given) => {
   const canFilter = given.format !== "netplan" && name !== "scripted";
 
-  it("can be stacked and taken apart, which keeps its routes, DNS, comments and line ends", () => {
+  it("can be stacked and taken apart, which keeps its routes, DNS, comments and line ends", async () => {
     const property = fc.property(STACKS, fc.constantFrom("plain", "open", "dos"), (stack, saved) => {
       const layers = layersOf({ ...stack, tagged: canFilter ? stack.tagged : [] });
       const files = Object.entries(given.files).map(([path, text]) => [path, SAVED[saved](text)]);
@@ -63,7 +63,7 @@ describe.each(Object.entries<HostFiles>(LINK_HOSTS))("the links of a host with %
       expect(routesOf(host)).toEqual(routesOf(given));
       expect(Object.values(host.files).join()).not.toMatch(/bond0|br0|side/);
     });
-    fc.assert(property, { numRuns: runs(60) });
+    await fc.assert(property, { numRuns: runs(60) });
   });
 
   it("take an MTU through a new stack, and a first address", () => {

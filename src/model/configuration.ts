@@ -97,13 +97,7 @@ interface StatedSysctl {
 
 /** The tools that set sysctls or routes on links which their files name, without a line that says so. */
 export type ImplicitDefaultOwner =
-  | "device"
-  | "router"
-  | "netifd"
-  | "ifupdown"
-  | "ifupdown2"
-  | "systemd-networkd"
-  | "NetworkManager";
+  "device" | "router" | "netifd" | "ifupdown" | "ifupdown2" | "systemd-networkd" | "NetworkManager";
 
 /** A link configured by DHCP, RA, PPP or the like. */
 export interface DynamicLink {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { canonicalJson, sha256Of, sha256OfJson } from "./digest.js";
 
@@ -9,8 +9,8 @@ describe("Canonical JSON", () => {
     );
   });
 
-  it("means the same value as it was given", () => {
-    fc.assert(
+  it("means the same value as it was given", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(JSON.parse(canonicalJson(value))).toEqual(JSON.parse(JSON.stringify(value)));
       }),

@@ -6,7 +6,7 @@ export class DisjointSets {
   find(member: string): string {
     let root = member;
     for (let up = this.#parents.get(root); up !== undefined; up = this.#parents.get(root)) root = up;
-    for (let at = member; at !== root; ) {
+    for (let at = member; at !== root;) {
       const up = this.#parents.get(at) ?? root;
       this.#parents.set(at, root);
       at = up;

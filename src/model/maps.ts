@@ -1,11 +1,9 @@
 /** Values that have one key: at least one. */
 export type Group<T> = readonly [T, ...T[]];
 
-/** Groups values by a key, in the order in which keys first appear. Node.js 20 has no `Map.groupBy`. */
+/** Groups values by a key, in the order in which keys first appear. The type says that no group is empty. */
 export function groupBy<T, K>(values: Iterable<T>, keyOf: (value: T) => K): ReadonlyMap<K, Group<T>> {
-  const groups = new Map<K, [T, ...T[]]>();
-  for (const value of values) addTo(groups, keyOf(value), value);
-  return groups;
+  return Map.groupBy(values, (value) => keyOf(value)) as Map<K, [T, ...T[]]>;
 }
 
 /** The same groups without their keys. */

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { PLAIN, renderPlanText } from "#output/results/index.js";
@@ -77,12 +77,12 @@ const change: fc.Arbitrary<SiteChange> = fc.record({
 });
 
 describe("The verdict", () => {
-  it("is the same for a change file and its own diff, except that a change file may imply --guarded", () => {
+  it("is the same for a change file and its own diff, except that a change file may imply --guarded", async () => {
     const examples: [SiteChange][] = [
       [{ entries: [`hosts: a, ${BOND}`], files: KEEPALIVED }],
       [{ entries: ["hosts: a, sysctls: { net.ipv4.ip_forward: 0 }"], hasCluster: true, guarded: true }],
     ];
-    fc.assert(
+    await fc.assert(
       fc.property(change, (given) => {
         const diff = planAsDiff(given);
         fc.pre(diff !== null);
@@ -94,8 +94,8 @@ describe("The verdict", () => {
     );
   });
 
-  it("is the same in each format", () => {
-    fc.assert(
+  it("is the same in each format", async () => {
+    await fc.assert(
       fc.property(change, (given) => {
         fc.pre(given.format !== "netplan");
         const own = planAsDiff(given);
@@ -110,7 +110,7 @@ describe("The verdict", () => {
     );
   });
 
-  it("never improves when a harmless route is added", () => {
+  it("never improves when a harmless route is added", async () => {
     const edits = fc.constantFrom<Partial<SiteChange>>(
       {},
       { files: EXPORTS, rewritten: { "b/etc/exports": "/srv 10.0.0.99(rw)\n" } },
@@ -121,7 +121,7 @@ describe("The verdict", () => {
       })),
     );
     const unchanged = change.map((given) => ({ ...given, entries: NO_EDIT }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(change, unchanged), edits, fc.constantFrom("a", "b"), (base, more, host) => {
         const given = { ...base, ...more };
         const route = `hosts: ${host}, routes: { add: [10.99.0.0/16 via 10.0.0.1] }`;

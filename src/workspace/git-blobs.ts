@@ -45,7 +45,7 @@ function fetchBlobs(folder: string, objects: readonly string[]): Map<string, str
   const answer = askGit(folder, ["cat-file", "--batch"], `${objects.join("\n")}\n`);
   if (!answer.isDone) throw new InputError(say.gitFailed(folder, answer.complaint));
   const { output } = answer;
-  for (let at = 0; at < output.length; ) {
+  for (let at = 0; at < output.length;) {
     const end = output.indexOf(0x0a, at);
     if (end < 0) break;
     const [object = "", type, size] = output.toString("latin1", at, end).split(" ");

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import ts from "typescript";
+import ts from "@typescript/typescript6";
 import { ROOT } from "../repository/root.js";
 import { filesBelow, shippedFiles } from "../repository/sources.js";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Snapshot } from "#model/index.js";
 import { buildSnapshot, type HostSketch, type SnapshotSketch } from "./fleet-builder.js";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Segment, Snapshot } from "#model/index.js";
 import { segmentId } from "#model/index.js";
 import { buildSnapshot, type HostSketch } from "./fleet-builder.js";

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
 import type { Host, Operation, Segment, StagedHost } from "#model/index.js";
 import { type Ip, isLoopbackIp } from "#model/ip/index.js";
 import { type HostSketch, ip, type LinkSketch } from "./fleet-builder.js";
 import { buildStaged } from "./random-network.js";
+import { seededNumbers } from "./seeded-numbers.js";
 
 /** A routed network and the phases of a change to it. Each phase lists every host's possible stages and the history that leads to them. */
 export interface Rerouted {
@@ -23,7 +23,7 @@ export const OUTSIDE = ip("198.51.100.9");
  * neighbour entry.
  */
 export function reroutedNetwork(seed: number): Rerouted {
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: MOST_ROLLS });
+  const numbers = seededNumbers(seed, MOST_ROLLS);
   const roll: Roll = (below) => (numbers.pop() ?? 0) % below;
   const segments = setUpSegments(roll);
   const count = Math.max(...segments.flat()) + 1;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type FdbEntry, linkName } from "#model/index.js";
 import { mac } from "#model/ip/index.js";
 import { flannelType, type HostSketch, ip } from "./fleet-builder.js";

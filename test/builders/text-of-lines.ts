@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A few lines that are easily confused with each other, or with diff markers. */
 export const textOfLines = fc

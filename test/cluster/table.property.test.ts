@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeDifference } from "#model/difference/index.js";
 import { foldOverlays, type Host, hostId, linkName, type Snapshot, writeOutSnapshot } from "#model/index.js";
@@ -75,9 +75,9 @@ function classCount(snapshot: Snapshot): number {
 }
 
 describe("flannel's table in place of the entries of live hosts", () => {
-  it("gives every flow the same verdict and hops as the entries, also to nonexistent pods", () => {
+  it("gives every flow the same verdict and hops as the entries, also to nonexistent pods", async () => {
     const extra = [...NODES.keys(), 9].map((each) => offsetIp(podsOf(each), 77));
-    fc.assert(
+    await fc.assert(
       fc.property(damaged, (live) => {
         expect(evaluateMatrix(foldOverlays(live), { extra })).toEqual(evaluateMatrix(live, { extra }));
       }),
@@ -85,8 +85,8 @@ describe("flannel's table in place of the entries of live hosts", () => {
     );
   });
 
-  it("reproduces the entries when expanded", () => {
-    fc.assert(
+  it("reproduces the entries when expanded", async () => {
+    await fc.assert(
       fc.property(damaged, (live) => {
         for (const host of writeOutSnapshot(foldOverlays(live)).hosts.values())
           expect(describeDifference(host, live.hosts.get(host.id) ?? host)).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type ConfigurationEditor,
@@ -36,10 +36,10 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
   const readFiles = (files: Files, path: string): HostConfiguration => read(treeOf(files), path);
 
   describe(`${name}, as any editor`, () => {
-    it("produces files that read back exactly as requested, and preserves untouched lines", () => {
+    it("produces files that read back exactly as requested, and preserves untouched lines", async () => {
       let made = 0;
       let asked = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const before = readFiles(files, path);
           const wanted = editOf(before, seed);
@@ -56,8 +56,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       expect((made / asked) * 100).toBeGreaterThanOrEqual(leastMade);
     });
 
-    it("makes several edits as it would make each in sequence, or refuses them all", () => {
-      fc.assert(
+    it("makes several edits as it would make each in sequence, or refuses them all", async () => {
+      await fc.assert(
         fc.property(sample, fc.array(editSeed, { minLength: 2, maxLength: 4 }), ({ files, path }, seeds) => {
           const before = readFiles(files, path);
           const edits = distinct(seeds.map((seed) => editOf(before, seed)));
@@ -101,8 +101,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       },
     );
 
-    it("changes nothing if the edit is already present", () => {
-      fc.assert(
+    it("changes nothing if the edit is already present", async () => {
+      await fc.assert(
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const wanted = editOf(readFiles(files, path), seed);
           const first = edit(treeOf(files), path, [wanted]);
@@ -114,8 +114,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       );
     });
 
-    it("puts a length back as it was, byte for byte", () => {
-      fc.assert(
+    it("puts a length back as it was, byte for byte", async () => {
+      await fc.assert(
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const there = editOf(readFiles(files, path), { ...seed, kind: 0, length: (seed.length % 22) + 8 });
           if (there.subject !== "address" || there.from === null || there.from.length >= 31) return;
@@ -129,8 +129,8 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       );
     });
 
-    it("keeps DOS line breaks and behaves the same as without them", () => {
-      fc.assert(
+    it("keeps DOS line breaks and behaves the same as without them", async () => {
+      await fc.assert(
         fc.property(sample, editSeed, ({ files, path }, seed) => {
           const dos = withCarriageReturns(files);
           const wanted = editOf(readFiles(files, path), seed);
@@ -144,9 +144,9 @@ export function describeEditor({ name, read, edit, samples, leastMade }: EditorC
       );
     });
 
-    it("never throws on damaged files, and never makes another edit than the one asked for", () => {
+    it("never throws on damaged files, and never makes another edit than the one asked for", async () => {
       const cut = fc.tuple(fc.nat(5000), fc.nat(12), fc.oneof(fc.string({ maxLength: 5 }), word(samples)));
-      fc.assert(
+      await fc.assert(
         fc.property(sample, fc.array(cut, { maxLength: 6 }), editSeed, ({ files, path }, cuts, seed) => {
           const damaged = damage(files, cuts);
           const before = readFiles(damaged, path);

@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { inspect } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { FormatCode } from "#formats/editing/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
@@ -36,8 +36,8 @@ export function describeFormat(name: ConfigFormat, samples: FormatSamples): void
 function testStatements({ read, statements: parse }: FormatCode, { reader }: FormatSamples): void {
   const [path = ""] = reader.paths;
 
-  it("splits damaged files into statements without throwing, each on a line of the file", () => {
-    fc.assert(
+  it("splits damaged files into statements without throwing, each on a line of the file", async () => {
+    await fc.assert(
       fc.property(damaged(reader), (text) => {
         const lines = text.split("\n");
         expect(parse(text, path).filter(({ source }) => lines[source.line - 1] === undefined)).toEqual([]);
@@ -91,8 +91,8 @@ function testFacts(name: ConfigFormat, { reader, editor }: FormatSamples): void 
         expect({ tool, editor }).toEqual({ tool: expect.any(String), editor: expect.any(Object) });
     });
   else
-    it("sets nothing in the kernel but sysctls, and refuses to add an address", () => {
-      fc.assert(
+    it("sets nothing in the kernel but sysctls, and refuses to add an address", async () => {
+      await fc.assert(
         fc.property(damaged(reader), (own) => {
           expect(read(treeWith(own), path).steps.filter(({ unit }) => unit !== "sysctl")).toEqual([]);
         }),

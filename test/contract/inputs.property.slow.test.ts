@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { maskSecrets } from "#formats/secrets/index.js";
@@ -59,8 +59,8 @@ describe.each(OTHER_INPUTS)("The reader of $name", (input) => {
     expect(intact().result === "refused" || intact().lost.length > 0).toBe(true);
   });
 
-  it("never improves the exit code of `plan` or `check` if the file is damaged, empty or too large", () => {
-    fc.assert(
+  it("never improves the exit code of `plan` or `check` if the file is damaged, empty or too large", async () => {
+    await fc.assert(
       fc.property(damages, (damage) => expectNoGain(damage(text))),
       { numRuns: Math.ceil(runs(40) / 2) },
     );
@@ -89,8 +89,8 @@ describe.each(OTHER_INPUTS)("The reader of $name", (input) => {
 
   if (remark === undefined) return;
 
-  it("gives the same verdict with any remark, masked or not, and shows no secret", () => {
-    fc.assert(
+  it("gives the same verdict with any remark, masked or not, and shows no secret", async () => {
+    await fc.assert(
       fc.property(remarks, (words) => {
         const remarked = remark(text, words);
         for (const each of new Set([remarked, maskSecrets(input.path, remarked)])) {
@@ -136,12 +136,12 @@ describe.each(FORMAT_NAMES)("The reader of %s", (dialect: ConfigFormat) => {
   const source = { file: "pointsman.yaml", line: 1, column: 1 };
   const read = (own: string): HostConfiguration => readFormat(place(path, own), { dialect, path, source });
 
-  it("loses nothing of a damaged file, unless it has an issue or an unknown rule", () => {
+  it("loses nothing of a damaged file, unless it has an issue or an unknown rule", async () => {
     const intact = read(text);
     const known = new Set(intact.issues.map(({ message }) => message));
     const listFacts = ({ steps, rules = [], dhcpRanges, dynamicLinks, k3s }: HostConfiguration) =>
       [...steps, ...rules, ...dhcpRanges, ...dynamicLinks, k3s].map(factsOf);
-    fc.assert(
+    await fc.assert(
       fc.property(damages, (damage) => {
         const found = read(damage(text));
         const isTold =
@@ -153,9 +153,9 @@ describe.each(FORMAT_NAMES)("The reader of %s", (dialect: ConfigFormat) => {
     );
   });
 
-  it("finds the same with any comment, masked or not, and keeps no secret", () => {
+  it("finds the same with any comment, masked or not, and keeps no secret", async () => {
     const plain = factsOf(CONFIG_FORMATS[dialect].read(place(path, text), path));
-    fc.assert(
+    await fc.assert(
       fc.property(remarks, (words) => {
         const found = read(text.replace("\n", () => `\n# ${words}\n`));
         expect(factsOf(found)).toBe(plain);

@@ -2,8 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 
 /** The outcome of a lock request. */
 export type Taken =
-  | { readonly kind: "held"; readonly release: () => void }
-  | { readonly kind: "taken"; readonly by: string };
+  { readonly kind: "held"; readonly release: () => void } | { readonly kind: "taken"; readonly by: string };
 
 /** A lock under test. */
 export interface LockUnderTest {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Edit, EditedRoute } from "#formats/editing/index.js";
 import { type HostConfiguration, type LinkName, linkName, MAIN_TABLE, type Route } from "#model/index.js";
 import { DEFAULT_PREFIX, ipv4, prefix } from "#model/ip/index.js";

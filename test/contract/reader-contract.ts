@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { ConfigurationTree, HostConfiguration, Source } from "#model/index.js";
 import { runs } from "../builders/property-runs.js";
@@ -46,17 +46,20 @@ export function describeReader(given: ReaderCase): void {
       ["random characters", fc.string({ unit: "binary", maxLength: 2000 })],
       ["damaged files", damaged(given)],
       ["shuffled words", shuffled(given)],
-    ])("reads %s without throwing, deterministically, with every location inside the file", (_, texts) => {
-      fc.assert(
-        fc.property(path, texts, (at, text) => {
-          const configuration = readText(at, text);
-          const lines = text.split("\n");
-          expect(placesOf(configuration).filter((place) => !isInside(place, lines))).toEqual([]);
-          expect(readText(at, text)).toEqual(configuration);
-        }),
-        { numRuns: runs(500) },
-      );
-    });
+    ])(
+      "reads %s without throwing, deterministically, with every location inside the file",
+      async (_, texts) => {
+        await fc.assert(
+          fc.property(path, texts, (at, text) => {
+            const configuration = readText(at, text);
+            const lines = text.split("\n");
+            expect(placesOf(configuration).filter((place) => !isInside(place, lines))).toEqual([]);
+            expect(readText(at, text)).toEqual(configuration);
+          }),
+          { numRuns: runs(500) },
+        );
+      },
+    );
 
     it.each(paths.flatMap((at) => HEAVY.map(([text, build]) => [text, at, build] as const)))(
       "reads %s at %s in bounded time, with a bounded number of issues",

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import type { Files } from "../rule-files/fleets.js";
 
 const ZONES = ["public", "internal", "trusted", "own"] as const;

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, it } from "vitest";
 import { newRuleCache, readFirewall } from "#formats/netfilter/index.js";
 import { labDown, labExec, labUp } from "#hosts/lab/index.js";
@@ -109,7 +109,7 @@ it("The reader's rules decide like those of the real firewalld", async () => {
   await labUp(made.value, places);
   await sh("systemctl start firewalld NetworkManager; timeout 60 firewall-cmd --state");
   expect(await compare(stock)).toEqual([]);
-  for (const { files, zone } of fc.sample(RANDOM_FIREWALLD, { numRuns: ROUNDS, seed: 1, unbiased: true }))
+  for (const { files, zone } of await fc.sample(fc.noBias(RANDOM_FIREWALLD), { numRuns: ROUNDS, seed: 1 }))
     expect.soft(await compare(fleetWith(files, zone)), JSON.stringify({ zone, files })).toEqual([]);
   expect(Math.min(seen.get("delivered") ?? 0, seen.get("lost") ?? 0)).toBeGreaterThan(FLOWS.length);
   expect(unknown.length).toBeLessThan((ROUNDS * FLOWS.length) / 100);

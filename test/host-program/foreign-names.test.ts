@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { isCniLink, withDefinitions } from "#model/index.js";
 import { firewallPattern, SOFTWARE } from "#model/software/index.js";
@@ -15,9 +15,13 @@ function run(script: string, names: readonly string[]): readonly string[] {
   return output.trim().split("\n");
 }
 
-const RESERVED_LINKS = SOFTWARE.flatMap(({ links = [] }) => links)
-  .filter(([, , certainty]) => certainty === "reserved")
-  .flatMap(([pattern]) => fc.sample(fc.stringMatching(pattern), { numRuns: 20, seed: 1 }));
+const RESERVED_LINKS = (
+  await Promise.all(
+    SOFTWARE.flatMap(({ links = [] }) => links)
+      .filter(([, , certainty]) => certainty === "reserved")
+      .map(([pattern]) => fc.sample(fc.stringMatching(pattern), { numRuns: 20, seed: 1 })),
+  )
+).flat();
 const FOREIGN_LINKS =
   `flannel.1 flannel0 cni0 cali0123456789a calico1 tunl0 bpfin.cali vxlan-v6.calico cilium_host cilium_vxlan
   cilium_net lxc_health lxc1 antrea-gw0 ovn-k8s-mp0 genev_sys_6081 weave kube-bridge dummy-if-kube eni0123456789a azv1 gke0123456789a

@@ -2,7 +2,7 @@ import { appendFileSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, describe, expect, it } from "vitest";
 import { KubeadmSite } from "./cluster.js";
 
@@ -203,9 +203,12 @@ describe("A kubeadm cluster under load", { timeout: HOUR }, () => {
     await plan(SUBNET);
     await site.sh("rm -rf ../state");
     const phases = Array.from(JSON.parse(site.read("plan.json")).phases, (_, index) => index + 1);
-    const random = { seed: SEED, numRuns: 5, unbiased: true };
-    const [chosen = []] = fc.sample(fc.subarray(phases, { minLength: 5, maxLength: 5 }), random);
-    const delays = fc.sample(fc.nat(10), random);
+    const random = { seed: SEED, numRuns: 5 };
+    const [chosen = []] = await fc.sample(
+      fc.noBias(fc.subarray(phases, { minLength: 5, maxLength: 5 })),
+      random,
+    );
+    const delays = await fc.sample(fc.noBias(fc.nat(10)), random);
     const resume = `pointsman resume ${RUN}`;
     await expectNoOutage(`${SUBNET.name}, five kills`, SUBNET, async () => {
       for (const [index, phase] of chosen.entries())

@@ -2,7 +2,7 @@ import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, afterEach, beforeAll, expect, it } from "vitest";
 import { EXIT } from "#output/terminal/index.js";
 import { restartKubeVip } from "./kube-vip.js";
@@ -33,7 +33,7 @@ afterEach(({ task }) => (task.result?.state === "fail" ? site.dump() : undefined
 afterAll(() => (site.design.keptIn ? undefined : site.remove()), HOUR);
 
 it.each(SEEDS)("seed %i: each address ends with one holder", async (seed) => {
-  const [trial] = fc.sample(TRIAL, { seed, numRuns: 1, unbiased: true });
+  const [trial] = await fc.sample(fc.noBias(TRIAL), { seed, numRuns: 1 });
   if (trial === undefined) throw new Error("fast-check gave no value.");
   const { job, failovers, killAt, ending } = trial;
   await restartKubeVip(site);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   applyOperation,
@@ -48,8 +48,8 @@ function missesLink(host: Host, next: Operation): boolean {
   return named.some((name) => name !== made && linkOf(host, linkName(name)) === null);
 }
 
-it("An indexed boot gives the same host as running its steps one by one, and refuses the same steps.", () => {
-  fc.assert(
+it("An indexed boot gives the same host as running its steps one by one, and refuses the same steps.", async () => {
+  await fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = randomOf(seed);
       const operations: Operation[] = [];

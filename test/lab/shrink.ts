@@ -25,7 +25,7 @@ export async function shrinkFleet(
   stillShows: StillShows,
 ): Promise<FleetSpecification> {
   let smallest = fleet;
-  for (let before = ""; before !== JSON.stringify(smallest); ) {
+  for (let before = ""; before !== JSON.stringify(smallest);) {
     before = JSON.stringify(smallest);
     smallest = await withoutHosts(smallest, keep, stillShows);
     smallest = await withoutLines(smallest, stillShows);
@@ -66,7 +66,7 @@ async function withoutItems(
   const lengthOf = (): number =>
     smallest.hosts.find((host) => host.name === place.name)?.[place.list]?.length ?? 0;
   for (let size = lengthOf(); size >= 1; size = Math.floor(size / 2)) {
-    for (let start = 0; start < lengthOf(); ) {
+    for (let start = 0; start < lengthOf();) {
       const smaller = cut(smallest, place, { start, size });
       if (await stillShows(smaller)) smallest = smaller;
       else start += size;

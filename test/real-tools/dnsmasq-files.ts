@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The server has `eth0` with 10.0.0.1/24 and `eth1` with 10.0.1.1/24; each client asks in the network of its number. */
 export const CLIENTS = [1, 2, 3].map((number) => ({
@@ -95,7 +95,7 @@ const other = fc.oneof(
 );
 
 /** A server's files by path under /etc; some lines are in a `conf-dir` or a `dhcp-hostsfile`. */
-export function randomFiles(seed: number): Readonly<Record<string, string>> {
+export async function randomFiles(seed: number): Promise<Readonly<Record<string, string>>> {
   const lines = (
     one: fc.Arbitrary<string>,
     minLength: number,
@@ -110,10 +110,9 @@ export function randomFiles(seed: number): Readonly<Record<string, string>> {
     lines(option, 0, 2),
     fc.constantFrom("\n", "\n", "\r\n"),
   );
-  const [[first, second, hosts, options, listed, included, end] = []] = fc.sample(all, {
+  const [[first, second, hosts, options, listed, included, end] = []] = await fc.sample(fc.noBias(all), {
     seed,
     numRuns: 1,
-    unbiased: true,
   });
   const text = (...parts: readonly (string | readonly string[] | undefined)[]): string =>
     `${parts.flat().join(end)}${end}`;

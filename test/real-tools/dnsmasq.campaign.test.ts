@@ -80,11 +80,11 @@ function leaseOf({ ip, length = 24, gateway, routes = [] }: DhcpReservation, net
   return `${address} via ${router ?? ""} routes ${ways.join(" ")}`.trim();
 }
 
-it("gives each client what dnsmasq gives it, and refuses what dnsmasq refuses", () => {
+it("gives each client what dnsmasq gives it, and refuses what dnsmasq refuses", async () => {
   const counts = { refused: 0, same: 0, addressAlone: 0, noReservation: 0 };
   const differences: string[] = [];
   for (let seed = FIRST; seed < FIRST + COUNT; seed += 1) {
-    const files = randomFiles(seed);
+    const files = await randomFiles(seed);
     const list = (path: string): readonly string[] =>
       Object.keys(files).filter((file) => file.startsWith(`${path}/`));
     const read = readDnsmasq({ read: (path) => files[path] ?? null, list }, "dnsmasq.conf");

@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { labCut, labHeal } from "#hosts/lab/index.js";
 import type { Diagnosis } from "#monitor/diagnose/index.js";
+import { seededNumbers } from "../builders/seeded-numbers.js";
 import { testPlaces } from "../lab-hosts/places.js";
 import { FAULTS, type MadeFault, type Pick, VIP } from "./network-faults.js";
 import { RenumberLab } from "./renumber-lab.js";
@@ -13,7 +13,7 @@ const { places, remove } = testPlaces("refleet");
 afterAll(remove);
 
 function pickBy(seed: number): Pick {
-  const numbers = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 1_000 });
+  const numbers = seededNumbers(seed, 1000);
   return (values) => {
     const value = values[(numbers.pop() ?? 0) % values.length];
     if (value === undefined) throw new RangeError("nothing to choose from");

@@ -48,12 +48,17 @@ function packageFile(): string {
 }
 
 describe.each([
-  { how: "in a project from its file", source: packageFile, isGlobal: false, compiler: "typescript" },
+  {
+    how: "in a project from its file",
+    source: packageFile,
+    isGlobal: false,
+    compiler: "@typescript/typescript6/bin/tsc6",
+  },
   {
     how: "globally from a git URL",
     source: () => `git+${pathToFileURL(ROOT).href}`,
     isGlobal: true,
-    compiler: "typescript-native",
+    compiler: "typescript/bin/tsc",
   },
 ])("The package, installed $how,", ({ source, isGlobal, compiler }) => {
   const prefix = mkdtempSync(join(folder, "home-"));
@@ -128,7 +133,7 @@ describe.each([
     ];
     mkdirSync(join(home, "typed"));
     writeFileSync(join(home, "typed", "use.mts"), lines.join("\n"));
-    const tsc = [process.execPath, join(ROOT, "node_modules", compiler, "bin", "tsc")];
+    const tsc = [process.execPath, join(ROOT, "node_modules", compiler)];
     const types = ["--types", "node", "--typeRoots", join(ROOT, "node_modules", "@types")];
     succeed(home, [...tsc, ...types, "--strict", "--lib", "es2023", "--module", "nodenext", "typed/use.mts"]);
     expect(succeed(home, [process.execPath, "typed/use.mjs"])).toBe("false\n");

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { parseSync } from "rolldown/utils";
 import { describe, expect, it } from "vitest";
@@ -111,4 +111,10 @@ describe("Each shipped file", () => {
     const random = /Math\.random|(?<!import \{ (?:createHash|scryptSync) \} from )"(?:node:)?crypto"/;
     expect(pure.filter((path) => random.test(readFileSync(join(ROOT, path), "utf8")))).toEqual([]);
   });
+});
+
+it("Each property is awaited, or its test could not fail", () => {
+  const isDropped = (path: string): boolean =>
+    /(?<!await )fc\.assert\(/.test(readFileSync(join(ROOT, path), "utf8"));
+  expect(globSync("{src,test}/**/*.ts", { cwd: ROOT }).filter(isDropped)).toEqual([]);
 });

@@ -63,6 +63,7 @@ const LIVE: readonly RecordState[] = ["armed", "switching", "switched"];
  * boot fills it from the files `/etc/test/NAME`. test/contract/host-program-contract.ts is what it has in common with the real one.
  */
 export class FakeHost {
+  readonly name: string;
   readonly kernel = new Map<string, string>();
   readonly files = new Map<string, string>();
   readonly services = new Map<string, "active" | "inactive">();
@@ -93,10 +94,8 @@ export class FakeHost {
   #bootedMs = 0;
   #touches = 0;
 
-  constructor(
-    clock: VirtualClock,
-    readonly name: string,
-  ) {
+  constructor(clock: VirtualClock, name: string) {
+    this.name = name;
     this.#clock = clock;
   }
 

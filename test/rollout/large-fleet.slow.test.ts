@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseEntry, type RunProgram, runProgram } from "#apply/engine/index.js";
 import { choosePeers, deadlineBudget } from "#apply/prepare/index.js";
@@ -87,7 +87,7 @@ describe("The gates of a large fleet", () => {
   it.each(Object.entries(FAULTS))("roll back if any one host %s", async (_, loses) => {
     const due = sampled.phases.at(-1)?.expected.filter(({ expected }) => expected === "delivered") ?? [];
     expect(NODES.filter((n) => !due.some((cell) => loses(n, cell)))).toEqual([]);
-    const property = fc.asyncProperty(fc.constantFrom(...NODES), async (n) => {
+    const property = fc.property(fc.constantFrom(...NODES), async (n) => {
       const { fleet, report } = await rollOut(n, (cell) => loses(n, cell));
       expect(report.outcome.kind).toBe("rolled-back");
       expect(sampled.hosts.filter((host) => !fleet.isOld(host, 1))).toEqual([]);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type JournalEntry,
@@ -132,9 +132,11 @@ class Stage {
   readonly program: RunProgram;
   readonly fleet: FakeFleet;
   readonly unguarded: string[] = [];
+  readonly scene: Scene;
   #requests = 0;
 
-  constructor(readonly scene: Scene) {
+  constructor(scene: Scene) {
+    this.scene = scene;
     const { hosts, phases, strategy, onFailure, order } = scene;
     this.program = buildProgram({ hosts, phases, strategy, policy: { onFailure, order } });
     this.fleet = new FakeFleet(this.program);
@@ -244,7 +246,7 @@ function expectWholeJournal(disk: readonly JournalEntry[]): void {
 describe("A run with arbitrary faults", () => {
   it("reports nothing false, does nothing twice, and ends consistent when resumed after hosts recover", async () => {
     await fc.assert(
-      fc.asyncProperty(scenes, async (scene) => {
+      fc.property(scenes, async (scene) => {
         const stage = new Stage(scene);
         const competitor = {
           ...buildProgram({ hosts: scene.hosts, phases: 0, runId: "rival" }),

@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { loadRules, type RuleDraft, readRuleScript } from "#formats/netfilter/index.js";
 import { IPV4 } from "#model/ip/index.js";
@@ -29,8 +29,8 @@ function listAfter(script: string, input = ""): string {
   return execFileSync("unshare", ["-n", "sh", "-ec", list], { input, encoding: "utf8" });
 }
 
-it("A script leaves the rules that iptables itself makes of it", () => {
-  fc.assert(
+it("A script leaves the rules that iptables itself makes of it", async () => {
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 40, size: "max" }), (lines) => {
       const draft: RuleDraft = { rules: [], issues: [] };
       const text = lines.join("");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import { loadRules, newRuleCache, readFirewall } from "#formats/netfilter/index.js";
@@ -64,9 +64,9 @@ it.each<[ConfigFormat, string, Files]>([
   ],
   ["netfilter", "r", { r: "*filter\n:x - [0:0]\n-A INPUT -s 1.2.3.4 -j x\nCOMMIT\n" }],
   ["netfilter", "r", { r: "table inet t { chain c { type filter hook input priority 0; drop; }\n}\n" }],
-])("A damaged file of %s gives rules that can be read back", (configFormat, path, files) => {
+])("A damaged file of %s gives rules that can be read back", async (configFormat, path, files) => {
   const whole = files[path] ?? "";
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(whole.length), fc.constantFrom(0, 1, 8, 1000), noise, (at, cut, put) => {
       const text = whole.slice(0, at) + put + whole.slice(at + cut);
       const tree = { read: (name: string) => (name === path ? text : (files[name] ?? null)), list: () => [] };

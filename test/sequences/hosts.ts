@@ -1,12 +1,6 @@
 /** The config format of a host. The two ifupdowns share a syntax, but not their behaviour. */
 export type SiteFormat =
-  | "netplan"
-  | "networkd"
-  | "networkmanager"
-  | "ifupdown"
-  | "ifupdown2"
-  | "uci"
-  | "nixos";
+  "netplan" | "networkd" | "networkmanager" | "ifupdown" | "ifupdown2" | "uci" | "nixos";
 
 /** What the jobs know of a host. */
 export interface SiteHost {

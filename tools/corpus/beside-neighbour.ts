@@ -25,8 +25,7 @@ export interface HostFile {
 
 /** `part`: the file is fully understood but sets no address reachable over a cable, so it is not a complete host. */
 export type Standing =
-  | { readonly kind: "definite" | "part" }
-  | { readonly kind: "open"; readonly why: string };
+  { readonly kind: "definite" | "part" } | { readonly kind: "open"; readonly why: string };
 
 /** The neighbour on one of the host's LANs. It leases `own` to the host on request. */
 interface Lan {

@@ -31,7 +31,7 @@ export function receiveRequests(control: RunControl, run: ReceivedRun): RunContr
       answer = given;
     });
     const isOpen = (): boolean => ended?.aborted !== true && openQuestion(journal.entries()) === question;
-    for (let remains = withinMs; answer !== true && remains > 0 && !isOver(answer) && isOpen(); ) {
+    for (let remains = withinMs; answer !== true && remains > 0 && !isOver(answer) && isOpen();) {
       if (question !== null && isRequested(folder, { kind: "confirm", question })) return true;
       await clock.sleep(Math.min(POLL_MS, remains));
       remains = end - clock.monotonicMs();

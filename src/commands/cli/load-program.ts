@@ -18,8 +18,8 @@ export interface LoadedProgram {
 }
 
 /**
- * Loads the bundled command line from a build directory. Compiling it takes as long as the rest of start-up, and Node.js 20 caches
- * compiled code only for scripts. If the cache is missing or V8 rejects it, the source is compiled.
+ * Loads the bundled command line from a build directory. Compiling it takes as long as the rest of start-up, and Node.js's own cache
+ * lacks the functions that V8 compiles on first use. If the cache is missing or V8 rejects it, the source is compiled.
  */
 export function loadProgram(folder: URL): LoadedProgram {
   const file = new URL(PROGRAM, folder);

@@ -115,7 +115,9 @@ function explainUsage(error: CommanderError, guess: string | null, stderr: NodeJ
   if (error.code === "commander.help") return EXIT.usage;
   const [first = "", ...rest] = error.message.replace(/^error: /, "").split("\n");
   const suggestion = guess ?? rest.join(" ").replace(/^\(|\)$/g, "");
-  const message = capitalize(first).replaceAll("'", "`").replace(/[.]?$/, ".");
+  // A stray argument may be a secret whose option was left out, such as the URL of a webhook.
+  const told = error.code === "commander.excessArguments" ? first.replace(/: .*/, "") : first;
+  const message = capitalize(told).replaceAll("'", "`").replace(/[.]?$/, ".");
   const hint = `${suggestion === "" ? "" : `${suggestion} `}See \`pointsman --help\` or \`pointsman COMMAND --help\`.`;
   writeNote(stderr, renderFailure({ kind: "usage", message, where: null, hint, more: [] }), LABEL_WIDTH);
   return EXIT.usage;

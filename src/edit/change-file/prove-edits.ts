@@ -26,7 +26,7 @@ interface Asked {
  */
 export function proveEdits(tree: ConfigurationTree, edited: EditedTexts, given: Asked): void {
   const editsOf = new Map(given.wanted.map(({ host, edits }) => [host.id, splitEdits(edits)]));
-  for (let isSettled = false; !isSettled; ) {
+  for (let isSettled = false; !isSettled;) {
     isSettled = true;
     for (const aim of given.aims)
       if (!proveHost(tree, edited, { ...given, aim, asked: editsOf.get(aim.host.id) ?? [] }))

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseChange } from "./index.js";
 
@@ -157,11 +157,11 @@ describe("a change file in another tool's spelling", () => {
     expect(parseChange(text, "c.yaml")).toMatchObject({ value: { entries: [{ wishes }] } });
   });
 
-  it("never throws on any mix of known keys and values", () => {
+  it("never throws on any mix of known keys and values", async () => {
     const words = [...ACCEPTED, ...CORRECTED].flatMap(([written]) => written.match(/[\w./-]+/g) ?? []);
     const word = fc.constantFrom("constructor", "", ...words);
     const entries = fc.object({ key: word, values: [word, fc.constantFrom(null, 16, true)], maxDepth: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         entries,
         (entry) => !answerTo(JSON.stringify({ version: 1, changes: [entry] })).includes("undefined"),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatSource, type Issue } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
@@ -229,7 +229,7 @@ describe("parseChange: invalid files", () => {
     expect(mistakesIn(entry)).toEqual([expected]);
   });
 
-  it("never throws, whatever the text", () => {
+  it("never throws, whatever the text", async () => {
     const words = fc.constantFrom(
       ..."version: 1|\n|changes:|  - |hosts: all|{|}|[|]|, |prefix: 8|gateway: |none|routes: { add: [|10.0.0.0/8 via 10.0.0.1|renumber: |from: 10.0.0.0/8|cluster: a|flannelBackend: none|routers: {|10.0.0.1: {|forwards: default|__proto__: 1|&a |*a|'".split(
         "|",
@@ -239,7 +239,7 @@ describe("parseChange: invalid files", () => {
       fc.string(),
       fc.array(words, { maxLength: 30 }).map((parts) => parts.join("")),
     );
-    fc.assert(fc.property(texts, (text) => typeof parseChange(text, "c.yaml").ok === "boolean"));
+    await fc.assert(fc.property(texts, (text) => typeof parseChange(text, "c.yaml").ok === "boolean"));
   });
 });
 

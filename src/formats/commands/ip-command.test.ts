@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Operation } from "#model/index.js";
 import { formatIp, formatPrefix } from "#model/ip/index.js";
@@ -197,13 +197,13 @@ describe("parseIpCommand: addresses, links, rules and neighbours", () => {
     });
   });
 
-  it("never throws, whatever the words", () => {
+  it("never throws, whatever the words", async () => {
     const vocabulary = fc.constantFrom(
       ..."ip route addr link rule neigh add del replace set flush dev via table to from type vlan vxlan id mtu 10.0.0.0/8 10.0.0.1 default eth0 0x1 up -6 -4 nud proxy".split(
         " ",
       ),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(vocabulary, fc.string())), (words) => {
         expect(typeof parseIpCommand(words).ok).toBe("boolean");
       }),

@@ -124,7 +124,7 @@ function* leftByBatches(editing: Editing, all: readonly Edit[]): Generator<Edit>
     new Map(all.map((edit) => [edit.subject !== "gateway" && edit.link, edit])).values(),
   );
   let most = all.length > FEW ? all.length : 0;
-  for (let at = 0; at < all.length; ) {
+  for (let at = 0; at < all.length;) {
     const { edits, splices } = gatherBatch(editing, most < 2 ? [] : all.slice(at, at + most), lastOfLinks);
     if (edits.length < 2) {
       yield* all.slice(at, at + 1);

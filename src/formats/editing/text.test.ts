@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { applySplices, insertLines, lineAt, offsetOf, removeLines, replaceAt } from "./text.js";
@@ -47,11 +47,11 @@ describe("Splices of a text", () => {
     expect(applySplices("abcd", [splice(2, 2, "x"), splice(2, 2, "y"), splice(0, 1, "z")])).toBe("zbxycd");
   });
 
-  it("find the line of every offset", () => {
+  it("find the line of every offset", async () => {
     const texts = fc
       .array(fc.constantFrom("a", "bc", "\n", "\r\n", ""), { maxLength: 12 })
       .map((parts) => parts.join(""));
-    fc.assert(
+    await fc.assert(
       fc.property(texts, fc.nat(40), (text, at) => {
         const offset = Math.min(at, text.length);
         const before = text.slice(0, offset).split("\n");

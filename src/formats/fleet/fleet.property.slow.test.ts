@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   type Cluster,
@@ -242,8 +242,8 @@ function withoutPlaces(fleet: Fleet): unknown {
 }
 
 describe("A fleet", () => {
-  it("is the same after it was written and read again", () => {
-    fc.assert(
+  it("is the same after it was written and read again", async () => {
+    await fc.assert(
       fc.property(fleets, (fleet) => {
         const text = renderFleet(fleet);
         const read = parseFleet(text, "f");
@@ -287,13 +287,13 @@ const KEYS = [
 ];
 
 describe("No text makes the reader of fleet files throw", () => {
-  it("random text", () => {
-    fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 200 }), requireAnswer), {
+  it("random text", async () => {
+    await fc.assert(fc.property(fc.string({ unit: "binary", maxLength: 200 }), requireAnswer), {
       numRuns: runs(3000),
     });
   });
 
-  it("random words of the language of fleet files", () => {
+  it("random words of the language of fleet files", async () => {
     const word = fc.constantFrom(
       ...KEYS,
       "- ",
@@ -318,7 +318,7 @@ describe("No text makes the reader of fleet files throw", () => {
       "#",
       "---\n",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(word, { maxLength: 60 }).map((words) => words.join("")),
         requireAnswer,
@@ -327,7 +327,7 @@ describe("No text makes the reader of fleet files throw", () => {
     );
   });
 
-  it("random values under the known keys", () => {
+  it("random values under the known keys", async () => {
     const tree = fc.letrec((tie) => ({
       node: fc.oneof(
         { maxDepth: 5 },
@@ -358,20 +358,20 @@ describe("No text makes the reader of fleet files throw", () => {
       },
       { requiredKeys: ["version"] },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(document, (value) => requireAnswer(JSON.stringify(value))),
       { numRuns: runs(3000) },
     );
   });
 
-  it("a mutation of a whole file", () => {
+  it("a mutation of a whole file", async () => {
     const cut = fc.tuple(fleets, fc.nat(), fc.nat({ max: 30 }), fc.string({ maxLength: 5 }));
     const mutated = cut.map(([fleet, at, length, text]) => {
       const whole = renderFleet(fleet);
       const from = at % whole.length;
       return whole.slice(0, from) + text + whole.slice(from + length);
     });
-    fc.assert(fc.property(mutated, requireAnswer), { numRuns: runs(1000) });
+    await fc.assert(fc.property(mutated, requireAnswer), { numRuns: runs(1000) });
   });
 
   it.each([

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { matchesGlob } from "#formats/reading/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -62,8 +62,8 @@ function withoutPlaces(value: unknown): unknown {
 }
 
 describe("ifupdown, any input", () => {
-  it("reads back what it writes", () => {
-    fc.assert(
+  it("reads back what it writes", async () => {
+    await fc.assert(
       fc.property(fc.array(stanza, { maxLength: 6 }), (stanzas) => {
         expect(withoutPlaces(parseInterfaces(renderInterfaces({ stanzas }), "f").stanzas)).toEqual(
           withoutPlaces(stanzas),
@@ -73,7 +73,7 @@ describe("ifupdown, any input", () => {
     );
   });
 
-  it("matches patterns as a search through all splits would", () => {
+  it("matches patterns as a search through all splits would", async () => {
     const slow = (pattern: string, path: string): boolean => {
       if (pattern === "") return path === "";
       if (pattern.startsWith("*"))
@@ -88,7 +88,7 @@ describe("ifupdown, any input", () => {
       );
     };
     const text = fc.stringMatching(/^[ab/]{0,8}$/);
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.stringMatching(/^[ab/*?]{0,6}$/),
         text,

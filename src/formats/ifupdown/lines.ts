@@ -108,7 +108,7 @@ function splitWords(
   place: (offset: number) => Source,
 ): readonly Word[] {
   const words: Word[] = [];
-  for (let at = span.start; at < span.end; ) {
+  for (let at = span.start; at < span.end;) {
     const end = wordEnd(joined, at, span.end);
     words.push({ text: joined.slice(at, end), source: place(at) });
     at = wordStart(joined, end, span.end);

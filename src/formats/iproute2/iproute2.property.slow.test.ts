@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   applyOperation,
@@ -132,8 +132,8 @@ function sourceless(value: unknown): unknown {
 }
 
 describe("a snapshot directory", () => {
-  it("gives the same snapshot when written and read back", () => {
-    fc.assert(
+  it("gives the same snapshot when written and read back", async () => {
+    await fc.assert(
       fc.property(hosts, (host) => {
         const snapshot: Snapshot = {
           hosts: new Map([[host.id, host]]),
@@ -145,7 +145,7 @@ describe("a snapshot directory", () => {
     );
   });
 
-  it("never makes the reader throw, whatever it contains", () => {
+  it("never makes the reader throw, whatever it contains", async () => {
     const name = fc.constantFrom(
       "wiring.json",
       ...[
@@ -165,7 +165,7 @@ describe("a snapshot directory", () => {
       ].map((file) => `hosts/h/${file}`),
     );
     const text = fc.oneof(fc.string({ unit: "binary" }), fc.json(), fc.string({ unit: "grapheme-ascii" }));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.dictionary(name, text), (files) => {
         const reading = readSnapshot(treeOf(new Map(Object.entries(files))));
         expect(reading.ok || reading.error.length > 0).toBe(true);
@@ -174,14 +174,14 @@ describe("a snapshot directory", () => {
     );
   });
 
-  it("never makes the reader throw if truncated or damaged anywhere", () => {
+  it("never makes the reader throw if truncated or damaged anywhere", async () => {
     const files = renderSnapshot({ hosts: new Map([[BARE.id, BARE]]), segments: [] });
     const damage = fc.record({
       path: fc.constantFrom(...files.keys()),
       at: fc.double({ min: 0, max: 1, noNaN: true }),
       put: fc.string({ maxLength: 3 }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(damage, fc.boolean(), ({ path, at, put }, isCut) => {
         const text = files.get(path) ?? "";
         const offset = Math.floor(at * text.length);
@@ -195,12 +195,12 @@ describe("a snapshot directory", () => {
 });
 
 describe("the JSON scanner", () => {
-  it("finds an error where, and only where, JSON.parse does", () => {
+  it("finds an error where, and only where, JSON.parse does", async () => {
     const damaged = fc.tuple(fc.json(), fc.nat(), fc.string({ maxLength: 2 })).map(([text, at, put]) => {
       const offset = at % (text.length + 1);
       return text.slice(0, offset) + put + text.slice(offset);
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(fc.json(), damaged), (text) => {
         let isJson = true;
         try {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { jsonBatches } from "./json-batches.js";
@@ -14,8 +14,8 @@ function elementsOf(texts: Iterable<string>): unknown {
 const value = fc.oneof(fc.jsonValue({ maxDepth: 2 }), fc.constantFrom('",]', "\\", "},{"));
 const damage = fc.tuple(fc.nat(), fc.nat(1), fc.constantFrom("", "", ",", "]", "[", "}", '"', ",1]", " "));
 
-it("Batches contain the elements of a list, and one is invalid JSON if and only if the text is.", () => {
-  fc.assert(
+it("Batches contain the elements of a list, and one is invalid JSON if and only if the text is.", async () => {
+  await fc.assert(
     fc.property(
       fc.array(value, { minLength: 2 }),
       fc.nat(1),

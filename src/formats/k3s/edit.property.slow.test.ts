@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { compareEdited, type Edit } from "#formats/editing/index.js";
 import type { ConfigurationTree } from "#model/index.js";
@@ -69,8 +69,8 @@ function treeOf(files: Files): ConfigurationTree {
 describe("editK3s: arbitrary edits", () => {
   const edits = fc.uniqueArray(edit, { selector: ({ subject }) => subject, minLength: 1 });
 
-  it("makes exactly the requested change, and keeps all other lines", () => {
-    fc.assert(
+  it("makes exactly the requested change, and keeps all other lines", async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...SAMPLES), edits, ({ path, files }, wanted) => {
         const result = editK3s(treeOf(files), path, wanted);
         if (!result.ok) throw new Error(result.error.message);
@@ -86,9 +86,9 @@ describe("editK3s: arbitrary edits", () => {
     );
   });
 
-  it("never throws on damaged files, and never makes an unrequested edit", () => {
+  it("never throws on damaged files, and never makes an unrequested edit", async () => {
     const cut = fc.tuple(fc.nat(400), fc.nat(8), fc.string({ maxLength: 4 }));
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...SAMPLES),
         fc.array(cut, { maxLength: 4 }),

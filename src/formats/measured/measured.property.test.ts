@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
@@ -21,8 +21,8 @@ const pair: fc.Arbitrary<MeasuredPair> = fc.record({
 });
 
 describe("measured.json", () => {
-  it("reads back what was written", () => {
-    fc.assert(
+  it("reads back what was written", async () => {
+    await fc.assert(
       fc.property(fc.array(pair, { maxLength: 5 }), (pairs) => {
         const measurement = { at: "2026-11-23T03:15:00Z", pairs };
         const text = [...renderMeasurement(measurement)].join("");

@@ -17,7 +17,7 @@ export function splitScript(text: string): readonly ScriptCommand[] | null {
   const commands: ScriptCommand[] = [];
   const script = `${text}\n`;
   let open = { words: [] as string[], line: 0, before: ";" };
-  for (let at = 0, line = 0; at < script.length; ) {
+  for (let at = 0, line = 0; at < script.length;) {
     TOKEN.lastIndex = at;
     const [whole, operator, word] = TOKEN.exec(script) ?? [];
     if (whole === undefined) return null;

@@ -45,21 +45,7 @@ export interface AttributesExpression {
 }
 
 export type BinaryOperator =
-  | "->"
-  | "||"
-  | "&&"
-  | "=="
-  | "!="
-  | "<"
-  | "<="
-  | ">"
-  | ">="
-  | "//"
-  | "+"
-  | "-"
-  | "*"
-  | "/"
-  | "++";
+  "->" | "||" | "&&" | "==" | "!=" | "<" | "<=" | ">" | ">=" | "//" | "+" | "-" | "*" | "/" | "++";
 
 /** A literal piece, or an expression between `${` and `}`. */
 export type StringPart = string | Expression;

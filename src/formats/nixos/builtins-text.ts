@@ -95,7 +95,7 @@ function replaced(session: Session, wanted: readonly Entry[], given: readonly En
   if (from.includes("")) return unknown("it replaces an empty string");
   return costing(session, (whole.length * (from.length + 1)) >>> 4, () => {
     const parts: string[] = [];
-    for (let index = 0; index < whole.length; ) {
+    for (let index = 0; index < whole.length;) {
       const found = from.findIndex((part) => typeof part === "string" && whole.startsWith(part, index));
       const match = from[found];
       parts.push(typeof match === "string" ? String(to[found] ?? "") : whole.charAt(index));

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { ConfigurationTree } from "#model/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -166,8 +166,8 @@ describe("the static reader and nix", () => {
   // If nix is missing, the test above reports it, and fails in continuous integration.
   it.runIf(isNixThere)(
     "give the same boot for every module of the grammar",
-    () => {
-      fc.assert(
+    async () => {
+      await fc.assert(
         fc.property(module, (text) => {
           const { json, complaint } = evaluate(text);
           const fromFiles = readNixos(treeOf(text), "module.nix");

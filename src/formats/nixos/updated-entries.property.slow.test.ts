@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { updatedEntries } from "./updated-entries.js";
@@ -7,8 +7,8 @@ const name = fc.nat(150).map(String);
 const small = fc.array(fc.tuple(name, fc.nat()), { maxLength: 4 }).map((entries) => new Map(entries));
 const step = fc.record({ back: fc.nat(2), other: fc.oneof(small, small, fc.nat(5)), isLeft: fc.boolean() });
 
-it("Sets merged in any way have the same entries and order as copies, whatever is merged later.", () => {
-  fc.assert(
+it("Sets merged in any way have the same entries and order as copies, whatever is merged later.", async () => {
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 30, maxLength: 60 }), (steps) => {
       const first: ReadonlyMap<string, number> = new Map(
         Array.from({ length: 62 }, (_, n) => [String(n), n]),

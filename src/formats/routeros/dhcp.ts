@@ -173,7 +173,7 @@ function parseRoutes(hex: string): Routes {
   const routes: Exclude<Routes, "unread">[number][] = [];
   const numberAt = (start: number, end: number): Ip =>
     ipv4(Number.parseInt(hex.slice(start, end).padEnd(8, "0"), 16));
-  for (let at = 0; at < hex.length; ) {
+  for (let at = 0; at < hex.length;) {
     const length = Number.parseInt(hex.slice(at, at + 2), 16);
     const router = at + 2 + 2 * Math.ceil(length / 8);
     if (length > 32 || router + 8 > hex.length) return "unread";

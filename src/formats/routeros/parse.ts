@@ -110,7 +110,7 @@ function readWord(cursor: Cursor): ExportWord {
 function readBrackets(cursor: Cursor): string {
   const { text, at: start } = cursor;
   const ends = text[start] === "{" ? "" : "\n";
-  for (let depth = 0; (text[cursor.at] ?? ends) !== ends; ) {
+  for (let depth = 0; (text[cursor.at] ?? ends) !== ends;) {
     const character = text[cursor.at] ?? "";
     if (character === '"') readQuoted(cursor);
     else if (skip(cursor, CONTINUATION) === "") cursor.at += 1;

@@ -87,7 +87,7 @@ function findQuotedCommands(text: string): readonly Span[] {
 
 function splitLines(text: string): readonly Span[] {
   const lines: Span[] = [];
-  for (let at = 0; at < text.length; ) {
+  for (let at = 0; at < text.length;) {
     const line = matchAt(LINE, text, at);
     const [, single, double] = OPEN_QUOTE.exec(line) ?? [];
     const quote = single ?? double;

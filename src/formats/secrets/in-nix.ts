@@ -92,7 +92,7 @@ export function findInNix(text: string): readonly Span[] {
   const referenced = new Set(references.map(({ 2: name = "" }) => name));
   const scope = { above: [], path: [], names: [], within: null };
   const scan: Scan = { text, found: [], referenced, outer: [], scope, string: null, lastString: null };
-  for (let at = 0; at < text.length; )
+  for (let at = 0; at < text.length;)
     at += (scan.string === null ? readCode(scan, at) : readString(scan, scan.string, at)).length;
   if (scan.string !== null) endString(scan, scan.string, text.length);
   return scan.found.flat();

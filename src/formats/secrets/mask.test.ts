@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { maskOutput, maskSecrets, maskState } from "./mask.js";
@@ -173,9 +173,9 @@ describe("Masking", () => {
   const PATHS = ["a.yaml", "a.nix", "a.sh", "a"];
   const PARTS = `"|'|''|\${|}|{|[|]|\\|\n|\r\n| |  |#|:|: |=|;|,|- |$(|)|\`|<<|token|--token|-t|up |sh -c |x|://|@|&|*`;
 
-  it("keeps the lines of any text", () => {
+  it("keeps the lines of any text", async () => {
     const text = fc.array(fc.constantFrom(...PARTS.split("|"), "|"), { maxLength: 30, size: "max" });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...PATHS), text, (path, parts) => {
         const ends = (each: string): string => each.replaceAll(/[^\r\n]/g, "");
         expect(ends(maskSecrets(path, parts.join("")))).toBe(ends(parts.join("")));

@@ -47,7 +47,7 @@ export function splitCommands(text: string): Script {
     hereStrings: [],
   };
   const reading: Reading = { text, script, command: startCommand(script), redirect: "", endOfDocument: null };
-  for (let at = 0; at < text.length; ) at = readToken(reading, at);
+  for (let at = 0; at < text.length;) at = readToken(reading, at);
   return script;
 }
 

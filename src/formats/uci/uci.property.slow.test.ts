@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { renderUci } from "../../../test/writers/uci.js";
@@ -47,8 +47,8 @@ const sections = fc.uniqueArray(section, {
 });
 
 describe("UCI, any input", () => {
-  it("reads back what it writes", () => {
-    fc.assert(
+  it("reads back what it writes", async () => {
+    await fc.assert(
       fc.property(sections, (written) => {
         expect(content(parseUci(renderUci({ sections: written }), "f"))).toEqual(
           content({ sections: written }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { parseSimpleYaml } from "./parse-simple.js";
@@ -52,8 +52,8 @@ it.each(SAMPLES)("Typical YAML is simple: sample %#.", (text) => {
   expect({ tree: parseSimpleYaml(text, "a.yaml"), problems: [] }).toEqual(parseAnyYaml(text, "a.yaml"));
 });
 
-it("Any text parsed as simple YAML has the same tree as with the full parser, and no problems.", () => {
-  fc.assert(
+it("Any text parsed as simple YAML has the same tree as with the full parser, and no problems.", async () => {
+  await fc.assert(
     fc.property(
       fc.constantFrom(...SAMPLES),
       fc.array(damage, { minLength: 1, maxLength: 3 }),

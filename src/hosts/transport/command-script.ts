@@ -27,7 +27,7 @@ function renderInput(input: string): string {
   const pieces: string[] = [];
   for (const [index, part] of input.split("\0").entries()) {
     if (index > 0) pieces.push("printf '\\000'\n");
-    for (let at = 0; at < part.length; ) {
+    for (let at = 0; at < part.length;) {
       const end = endOfPiece(part, at);
       pieces.push(`printf %s ${singleQuote(part.slice(at, end))}\n`);
       at = end;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MarkedStream } from "./marked-stream.js";
 
@@ -9,7 +9,7 @@ describe("MarkedStream", () => {
     const text = fc.string({ unit: "grapheme", maxLength: 300 });
     const cuts = fc.array(fc.nat({ max: 700 }), { maxLength: 30 });
     await fc.assert(
-      fc.asyncProperty(text, text, fc.nat({ max: 255 }), cuts, async (noise, said, code, at) => {
+      fc.property(text, text, fc.nat({ max: 255 }), cuts, async (noise, said, code, at) => {
         const stream = new MarkedStream();
         const answer = stream.read(MARK);
         const bytes = Buffer.from(`${noise}\n${MARK}<\n${said}\n${MARK}>${code}\n${noise}`);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -30,7 +30,7 @@ describe.each([["dash"], ["bash"], ["busybox", "ash"]] as const)("a session of %
       { minLength: 1, maxLength: 4 },
     );
     await fc.assert(
-      fc.asyncProperty(words, word, async (given, input) => {
+      fc.property(words, word, async (given, input) => {
         const answer = await session.run({
           words: ["sh", "-c", 'printf "%s\\0" "$@"; cat >&2', "sh", ...given],
           input,

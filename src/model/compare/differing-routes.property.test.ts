@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { ipv4, prefix } from "#model/ip/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -17,8 +17,8 @@ const route = fc.tuple(few, few, few, few, few).map(([network, metric, gateway, 
 });
 const table = fc.array(route, { maxLength: 5 });
 
-it("For two sorted tables, exactly the slots whose routes differ remain.", () => {
-  fc.assert(
+it("For two sorted tables, exactly the slots whose routes differ remain.", async () => {
+  await fc.assert(
     fc.property(table, table, table, (shared, left, right) => {
       const have = [...shared, ...left].sort(compareRoutes);
       const want = [...structuredClone(shared), ...right].sort(compareRoutes);

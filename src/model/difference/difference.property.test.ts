@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseIpCommand } from "#formats/commands/index.js";
 import {
@@ -91,10 +91,10 @@ const host: fc.Arbitrary<Host> = fc.array(operations, { maxLength: 12 }).map((do
 );
 
 describe("findDifference", () => {
-  it("returns operations that the kernel accepts in order and that produce the other host", () => {
+  it("returns operations that the kernel accepts in order and that produce the other host", async () => {
     let found = 0;
     let all = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(host, host, (before, after) => {
         const difference = findDifference(before, after);
         all += 1;
@@ -117,8 +117,8 @@ describe("findDifference", () => {
     expect(found / all).toBeGreaterThan(0.8);
   });
 
-  it("finds nothing between a host and itself", () => {
-    fc.assert(
+  it("finds nothing between a host and itself", async () => {
+    await fc.assert(
       fc.property(host, (same) => {
         expect(findDifference(same, same)).toEqual({ kind: "found", operations: [], stages: [same] });
       }),
@@ -133,8 +133,8 @@ const settings = fc.record({
 });
 
 describe("findDifference, make before break", () => {
-  it("never leaves a host without an address or a destination that it has on both sides", () => {
-    fc.assert(
+  it("never leaves a host without an address or a destination that it has on both sides", async () => {
+    await fc.assert(
       fc.property(settings, settings, (old, next) => {
         const [before, after] = [old, next].map(({ length: bits, gateway, extra }) =>
           buildHost("a", {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { renderOperation } from "#formats/iproute2/index.js";
 import type { Host, PortVlans } from "#model/index.js";
@@ -54,7 +54,7 @@ describe("The VLANs of a bridge port", () => {
     ]);
   });
 
-  it("always end as the target has them", () => {
+  it("always end as the target has them", async () => {
     const vlan = fc.integer({ min: 1, max: 6 });
     const vlans: fc.Arbitrary<PortVlans> = fc
       .record({ ids: fc.uniqueArray(vlan), plain: fc.uniqueArray(vlan), pvid: fc.option(vlan) })
@@ -63,7 +63,7 @@ describe("The VLANs of a bridge port", () => {
         const tagged = ids.filter((id) => !plain.includes(id)).sort((a, b) => a - b);
         return { untagged, tagged, pvid: pvid !== null && ids.includes(pvid) ? pvid : null };
       });
-    fc.assert(
+    await fc.assert(
       fc.property(vlans, vlans, (before, after) => {
         expect(findDifference(hypervisor(before), hypervisor(after)).kind).toBe("found");
       }),

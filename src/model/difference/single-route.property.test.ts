@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { compareRoutes, type Host, inFamily, operation, type Route, tryOperation } from "#model/index.js";
 import { familyOf } from "#model/ip/index.js";
@@ -45,7 +45,7 @@ it.each([false, true])(
   },
 );
 
-it("undoes one route of a long table by the same commands as a comparison of the whole hosts", () => {
+it("undoes one route of a long table by the same commands as a comparison of the whole hosts", async () => {
   const route = fc.tuple(
     fc.boolean(),
     fc.nat(2),
@@ -53,7 +53,7 @@ it("undoes one route of a long table by the same commands as a comparison of the
     fc.constantFrom("static", "boot", "ra", "bird"),
   );
   let shortcuts = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(fc.constantFrom(...KINDS), route), { minLength: 5 }), (commands) => {
       let host = START;
       for (const [kind, parts] of commands) {

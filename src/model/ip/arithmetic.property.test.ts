@@ -1,5 +1,5 @@
 import { BlockList } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
   addressCount,
@@ -19,8 +19,8 @@ const addresses = fc.integer({ min: 0, max: 0xffffffff }).map(ipv4);
 const lengths = fc.integer({ min: 0, max: 32 });
 
 describe("the arithmetic of addresses", () => {
-  it("finds the prefixes that two addresses share, as Node.js does", () => {
-    fc.assert(
+  it("finds the prefixes that two addresses share, as Node.js does", async () => {
+    await fc.assert(
       fc.property(addresses, addresses, lengths, (a, b, length) => {
         const network = new BlockList();
         network.addSubnet(formatIp(a), length);
@@ -29,8 +29,8 @@ describe("the arithmetic of addresses", () => {
     );
   });
 
-  it("splits an address into its network and a host number that fits", () => {
-    fc.assert(
+  it("splits an address into its network and a host number that fits", async () => {
+    await fc.assert(
       fc.property(addresses, lengths, (ip, length) => {
         const { from, to } = spanOf(prefix(ip, length));
         expect(offsetIp(networkPart(ip, length), hostPart(ip, length))).toBe(ip);

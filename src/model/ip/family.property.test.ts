@@ -1,5 +1,5 @@
 import { BlockList } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   buildLongestPrefixMatch,
@@ -19,9 +19,9 @@ import {
 
 it.each(FAMILIES)(
   "$name networks contain the same addresses as those of Node.js",
-  ({ name, bits, fromBits }) => {
+  async ({ name, bits, fromBits }) => {
     const type = name === "IPv4" ? "ipv4" : "ipv6";
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.bigInt(0n, (1n << BigInt(bits)) - 1n),
         fc.nat(bits),

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { broadcastOf, formatIp, ipv4, maskOf, parseIPv4, parseNetmask } from "./index.js";
 
 const address = fc.integer({ min: 0, max: 0xffffffff }).map(ipv4);
 
 describe("An IPv4 address", () => {
-  it("round-trips through its text", () => {
-    fc.assert(fc.property(address, (one) => parseIPv4(formatIp(one)) === one));
+  it("round-trips through its text", async () => {
+    await fc.assert(fc.property(address, (one) => parseIPv4(formatIp(one)) === one));
   });
 
   it.each(["", "10.0.0", "10.0.0.256", "10.0.0.01", "0x0a.0.0.1", "10.0.0.1 ", "10.0.0.1.1", "167772161"])(

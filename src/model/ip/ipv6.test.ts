@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import {
@@ -39,8 +39,8 @@ describe("parseIPv6", () => {
     expect(parseIPv6(text)).toBeNull();
   });
 
-  it("reads back the address of any 128 bits", () => {
-    fc.assert(
+  it("reads back the address of any 128 bits", async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: 0n, max: 2n ** 128n - 1n }), (value) => {
         expect([parseIPv6(ipv6(value)), wideBitsOf(ipv6(value))]).toEqual([ipv6(value), value]);
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { ipv4 } from "./ipv4.js";
@@ -21,8 +21,8 @@ function longest(networks: readonly Prefix[], one: ReturnType<typeof ipv4>): rea
     : holding.filter((each) => each.length === length).map(({ index }) => index);
 }
 
-it("The table finds the same as a scan of every network", () => {
-  fc.assert(
+it("The table finds the same as a scan of every network", async () => {
+  await fc.assert(
     fc.property(fc.array(network, { maxLength: 12 }), address, (networks, one) => {
       const table = buildLongestPrefixMatch(networks.map((each, value) => ({ prefix: each, value })));
       expect(table.lookup(one)).toEqual(longest(networks, one));
@@ -31,8 +31,8 @@ it("The table finds the same as a scan of every network", () => {
   );
 });
 
-it("Two networks that share an address are nested, and each round-trips through its text", () => {
-  fc.assert(
+it("Two networks that share an address are nested, and each round-trips through its text", async () => {
+  await fc.assert(
     fc.property(network, network, address, (a, b, one) => {
       if (contains(a, one) && contains(b, one)) expect(overlaps(a, b)).toBe(true);
       if (covers(a, b) && contains(b, one)) expect(contains(a, one)).toBe(true);

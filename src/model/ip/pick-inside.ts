@@ -38,7 +38,7 @@ export function pickInside(
 function findRoom(prefix: Prefix, owned: ReadonlySet<Ip>, table: LongestPrefixMatch<Prefix>): Ip | null {
   const { from, to } = wideSpanOf(prefix);
   const { bits, fromBits } = familyOf(prefix.address);
-  for (let at = from; at <= to; ) {
+  for (let at = from; at <= to;) {
     const address = fromBits(at);
     const longest = table.lookup(address)?.[0] ?? prefix;
     if (longest !== prefix) at = wideSpanOf(longest).to + 1n;

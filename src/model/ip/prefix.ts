@@ -144,7 +144,7 @@ export function networksBetween(first: Ip, last: Ip): readonly Prefix[] {
   if (around.address === first && lastIpOf(around) === last) return [around];
   const end = wideBitsOf(last);
   const networks: Prefix[] = [];
-  for (let at = wideBitsOf(first); at <= end; ) {
+  for (let at = wideBitsOf(first); at <= end;) {
     let size = 1n;
     let length: number = bits;
     for (; at % (2n * size) === 0n && at + 2n * size - 1n <= end; length -= 1) size *= 2n;

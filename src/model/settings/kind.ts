@@ -31,12 +31,7 @@ export interface SettingStage<Setting> {
 
 /** Work that all members of a cluster finish before the next pass begins. */
 export type SettingPass =
-  | "address"
-  | "names"
-  | "waiting"
-  | "server"
-  | "agent"
-  | `${"smaller" | "larger"}-pods`;
+  "address" | "names" | "waiting" | "server" | "agent" | `${"smaller" | "larger"}-pods`;
 
 /** What the gates check while a host has a setting. */
 export interface SettingProbe {

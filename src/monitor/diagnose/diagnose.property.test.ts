@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { diagnosePaste } from "./diagnose.js";
@@ -10,9 +10,9 @@ const LINES = ["faults", "variants"]
   .replace(/\{\{(.*?)\|.*?\}\}/g, "$1")
   .split("\n");
 
-it("Any truncated and shuffled lines yield causes in full sentences, each with a line, or a list of missing data", () => {
+it("Any truncated and shuffled lines yield causes in full sentences, each with a line, or a list of missing data", async () => {
   const cut = fc.tuple(fc.constantFrom(...LINES), fc.nat(200)).map(([line, end]) => line.slice(0, end));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(cut, { maxLength: 60, size: "max" }), (lines) => {
       const { causes, missing } = diagnosePaste([{ file: "-", text: lines.join("\n"), host: null }]);
       for (const { summary, evidence } of causes) {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { hostId } from "#model/index.js";
 import { ipv4 } from "#model/ip/index.js";
@@ -33,8 +33,8 @@ const ask = (
 const pace = [fc.nat(1_000_000), fc.integer({ min: 1, max: 6 })] as const;
 
 describe("The ring", () => {
-  it("probes every target in every round, and every pair within one cycle, however few pairs work", () => {
-    fc.assert(
+  it("probes every target in every round, and every pair within one cycle, however few pairs work", async () => {
+    await fc.assert(
       fc.property(fc.subarray([...mesh(9)]), ...pace, (pairs, first, peers) => {
         const turn = Array.from({ length: Math.ceil(8 / peers) }, (_, step) =>
           ask(pairs, first + step, peers),
@@ -52,8 +52,8 @@ describe("The ring", () => {
     );
   });
 
-  it("gives each host of a full mesh the same load", () => {
-    fc.assert(
+  it("gives each host of a full mesh the same load", async () => {
+    await fc.assert(
       fc.property(fc.integer({ min: 2, max: 14 }), ...pace, (size, round, peers) => {
         const chosen = choosePairs(buildRing(mesh(size)), { round, peers, isFull: false, red: [] });
         expect([...chosen.values()].map(({ length }) => length)).toEqual(

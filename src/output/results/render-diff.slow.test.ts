@@ -1,5 +1,5 @@
 import { applyPatch } from "diff";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { textOfLines } from "../../../test/builders/text-of-lines.js";
 import { renderDiff } from "./render-diff.js";
@@ -41,8 +41,10 @@ describe("A diff", () => {
   const patched = (before: string, after: string): string | false =>
     applyPatch(before, renderDiff([{ path: "f", before, after }]), { autoConvertLineEndings: false });
 
-  it("turns the old text into the new one", () => {
-    fc.assert(fc.property(textOfLines, textOfLines, (before, after) => patched(before, after) === after));
+  it("turns the old text into the new one", async () => {
+    await fc.assert(
+      fc.property(textOfLines, textOfLines, (before, after) => patched(before, after) === after),
+    );
   });
 
   const lines = Array.from({ length: 50_000 }, (_, index) => `line ${index}`);

@@ -2,7 +2,7 @@ import { spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { runs } from "../../../test/builders/property-runs.js";
 import { textOfLines } from "../../../test/builders/text-of-lines.js";
@@ -15,9 +15,9 @@ describe("A diff", () => {
   });
   afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-  it("is accepted by `git apply` and `patch -p1`, whatever the texts and names", () => {
+  it("is accepted by `git apply` and `patch -p1`, whatever the texts and names", async () => {
     const name = fc.constantFrom("f", "folder/f.nix", "with blank.conf", "ünicode");
-    fc.assert(
+    await fc.assert(
       fc.property(name, textOfLines, textOfLines, (path, before, after) => {
         fc.pre(before !== after && before !== "" && after !== "");
         const diff = renderDiff([{ path, before, after }]);

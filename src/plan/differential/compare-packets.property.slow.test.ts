@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { need } from "#model/index.js";
 import { formatPrefix } from "#model/ip/index.js";
@@ -79,7 +79,7 @@ function passes(rules: readonly Rule[], { from, to, port }: (typeof PACKETS)[num
   );
 }
 
-it("The classes lose exactly the packets that the old rules pass and the new ones drop", () => {
+it("The classes lose exactly the packets that the old rules pass and the new ones drop", async () => {
   const rules = fc.array(
     fc.record({
       from: fc.option(fc.constantFrom(...SOURCES), { freq: 3 }),
@@ -89,7 +89,7 @@ it("The classes lose exactly the packets that the old rules pass and the new one
     }),
     { maxLength: 8 },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(rules, rules, (before, after) => {
       expect(selectLost(compare(before.map(render), after.map(render)))).toEqual(
         PACKETS.filter((packet) => passes(before, packet) && !passes(after, packet)),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
@@ -23,9 +23,9 @@ function listLosses({ losses }: PacketComparison): readonly string[] {
   });
 }
 
-it("Skipping twins and what a change cannot reach finds the same losses as trying every host", () => {
+it("Skipping twins and what a change cannot reach finds the same losses as trying every host", async () => {
   const seen = { losing: 0, shorter: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(variedChange(7), ({ before, after }) => {
       const ends = changeBetween(asNetwork(before), asNetwork(after));
       const intent = planIntent(ends);
@@ -52,9 +52,9 @@ function orderOf({ before, between, after }: VariedChange): Parameters<typeof fi
   return { change: { before, changes }, phases: [{ steps }], strategy: "live" };
 }
 
-it("The short comparison finds an interruption exactly if trying every host and port does", () => {
+it("The short comparison finds an interruption exactly if trying every host and port does", async () => {
   const seen = new Set<boolean>();
-  fc.assert(
+  await fc.assert(
     fc.property(variedChange(7), (change) => {
       const { before, after } = change;
       const ends = changeBetween(asNetwork(before), asNetwork(keepFilters(before, after)));

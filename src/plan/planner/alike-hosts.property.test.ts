@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Operation, StagedHost } from "#model/index.js";
 import { type PhaseProblem, provePhase } from "#plan/proof/index.js";
@@ -80,9 +80,9 @@ const change = fc.record({
   turns: three(three(fc.nat(2)).map((reached) => reached.toSorted())),
 });
 
-it("Phases that share results among bystanders have the verdicts of proofs of the whole fleet.", () => {
+it("Phases that share results among bystanders have the verdicts of proofs of the whole fleet.", async () => {
   let leftOut = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(change, ({ router, node, operations, turns }) => {
       const alike = fleetOf((host) => (host === 0 ? router : node));
       for (const phase of [1, 2, 3]) {
@@ -97,9 +97,9 @@ it("Phases that share results among bystanders have the verdicts of proofs of th
   expect(leftOut).toBeGreaterThan(0);
 });
 
-it("Phases of a small fleet share results too, and count the same walks as without.", () => {
+it("Phases of a small fleet share results too, and count the same walks as without.", async () => {
   let shared = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(change, ({ router, node, operations, turns }) => {
       const alike = fleetOf((host) => (host === 0 ? router : node), 4);
       for (const phase of [1, 2, 3]) {

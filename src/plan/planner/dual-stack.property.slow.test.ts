@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import {
   type Flow,
@@ -142,9 +142,9 @@ function isSafeByBruteForce({ hosts, whole, segments, demandOf }: PhaseQuestion)
   });
 }
 
-it("The proof of a dual-stack phase equals brute force, and each counterexample names a state that fails", () => {
+it("The proof of a dual-stack phase equals brute force, and each counterexample names a state that fails", async () => {
   const seen = new Set<string>();
-  fc.assert(
+  await fc.assert(
     fc.property(changes, fc.array(fc.nat(7), { minLength: 4, maxLength: 4 }), ([before, after], cuts) => {
       const found = findChanges(before, after);
       if (found.kind !== "found") throw new Error(JSON.stringify(found));

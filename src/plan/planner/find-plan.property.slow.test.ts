@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { StagedHost } from "#model/index.js";
 import { allowedStages } from "#plan/search/index.js";
@@ -26,9 +26,9 @@ function evaluatorOf({ before: { segments } }: RandomChange, staged: readonly St
 }
 
 describe("findPlan against brute force over all states", () => {
-  it("proves phases in which every state keeps all flows that work before and after, with no loops", () => {
+  it("proves phases in which every state keeps all flows that work before and after, with no loops", async () => {
     let proved = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(randomChange(5), ringChange(5)), (change) => {
         const outcome = planLive(change);
         if (outcome.kind !== "proved") return;
@@ -46,9 +46,9 @@ describe("findPlan against brute force over all states", () => {
     expect(proved).toBeGreaterThan(RUNS / 10);
   });
 
-  it("finds a plan if and only if some order of single operations is safe", () => {
+  it("finds a plan if and only if some order of single operations is safe", async () => {
     const seen = { proved: 0, severalPhases: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(randomChange(3), ringChange(5)), (change) => {
         const outcome = planLive(change);
         if (outcome.kind !== "proved" && outcome.kind !== "impossible") return;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Flow, hostId, type Snapshot } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
@@ -56,9 +56,9 @@ function conclude(change: ChangeToRate, rated: RatedChange, phases: readonly Pha
   };
 }
 
-it("The proof for hosts that differ a little gives every flow the results of a proof for each host", () => {
+it("The proof for hosts that differ a little gives every flow the results of a proof for each host", async () => {
   let folded = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(variedChange(7), (ends) => {
       const change = toRate(ends);
       const [short, full] = [rateFlows(change), rateEachHost(change)];

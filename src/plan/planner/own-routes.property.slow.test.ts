@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { hostId, type Invariant, type Snapshot } from "#model/index.js";
 import { parseIpPrefix } from "#model/ip/index.js";
@@ -91,9 +91,9 @@ function requireReach(text: string): readonly Invariant[] {
       ];
 }
 
-it("Exchanging nodes together with the networks that only they route to changes no result", () => {
+it("Exchanging nodes together with the networks that only they route to changes no result", async () => {
   let folded = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.constantFrom(...NODES), fc.constantFrom(...ODD)), { maxLength: 2 }),
       fc.subarray(OF_ROUTER, { maxLength: 1 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Host, Snapshot, StagedHost } from "#model/index.js";
 import {
@@ -50,9 +50,9 @@ function changeOf({ id, stages }: StagedHost): HostChange {
 }
 
 describe("The search against brute force over all orders", () => {
-  it("finds phases of good states if there is a safe order, and says impossible if there is none", () => {
+  it("finds phases of good states if there is a safe order, and says impossible if there is none", async () => {
     const seen = { proved: 0, severalPhases: 0, impossible: 0, "gave-up": 0, unknown: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(stagedNetwork(4, 3), (network) => {
         const found = search(network)[0]?.search;
         const evaluated = { staged: network.hosts, segments: network.segments };

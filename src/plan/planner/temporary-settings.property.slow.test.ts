@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { describeDifference } from "#model/difference/index.js";
 import { allowedStages, TEMPORARY_KINDS, type TemporaryKind } from "#plan/search/index.js";
@@ -89,9 +89,9 @@ function phasesOf({ change, phases }: Proved): { readonly firstBack: number; rea
 }
 
 describe("Plans with temporary settings against brute force over all states", () => {
-  it("are made only if no plain order works, keep every flow in every state, and remove the settings at the end", () => {
+  it("are made only if no plain order works, keep every flow in every state, and remove the settings at the end", async () => {
     const seen = { impossible: 0, helped: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(changes, (change) => {
         const plain = planLive(change, []);
         if (plain.kind !== "impossible" && plain.kind !== "proved") return;

@@ -82,7 +82,7 @@ function revertThrough(stages: readonly Host[]): readonly Operation[] {
   // kernel.
   if (first !== undefined && last !== undefined && isDevice(first)) return findStep(last, first) ?? [];
   const operations: Operation[] = [];
-  for (let place = stages.length - 1; place > 0; ) {
+  for (let place = stages.length - 1; place > 0;) {
     const step = leave(stages, place);
     if (step === null) return [];
     operations.push(...step.operations);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseFleet } from "#formats/fleet/index.js";
 import { type Host, hostId, treeOf } from "#model/index.js";
@@ -29,15 +29,12 @@ const COMMANDS = [
 ];
 
 /** A host with 32 VLANs below some commands, and the same with one command more or less. */
-const CHANGES = fc
-  .sample(fc.subarray(COMMANDS), Math.ceil(runs(100) / 100) * COMMANDS.length)
-  .map(
-    (own, at) =>
-      [
-        own,
-        COMMANDS.filter((each, place) => own.includes(each) !== (place === at % COMMANDS.length)),
-      ] as const,
-  );
+const CHANGES = (
+  await fc.sample(fc.subarray(COMMANDS), { numRuns: Math.ceil(runs(100) / 100) * COMMANDS.length })
+).map(
+  (own, at) =>
+    [own, COMMANDS.filter((each, place) => own.includes(each) !== (place === at % COMMANDS.length))] as const,
+);
 
 function open(commands: readonly string[]): Network {
   if (!FLEET.ok) throw new Error(FLEET.error[0]?.message);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { findChanges, type HostChange, isWiringHost, joinWiring, resolveWiring } from "#plan/search/index.js";
 import { runs } from "../../../test/builders/property-runs.js";
@@ -35,9 +35,9 @@ function ownChanges({ before, after }: WiringChange): readonly HostChange[] {
 }
 
 describe("A rewiring plan against brute force over all orders of ports, cables and operations", () => {
-  it("has phases of good states if there is a safe order, and is impossible if there is none", () => {
+  it("has phases of good states if there is a safe order, and is impossible if there is none", async () => {
     const seen: Record<string, number> = {};
-    fc.assert(
+    await fc.assert(
       fc.property(wiringChange, (change) => {
         const found = plan(change);
         seen[`${change.kind} ${found.kind}`] = (seen[`${change.kind} ${found.kind}`] ?? 0) + 1;
@@ -68,8 +68,8 @@ describe("A rewiring plan against brute force over all orders of ports, cables a
 });
 
 describe("joinWiring", () => {
-  it("preserves the wiring of both networks once its parts are resolved", () => {
-    fc.assert(
+  it("preserves the wiring of both networks once its parts are resolved", async () => {
+    await fc.assert(
       fc.property(wiringChange, ({ before, after }) => {
         const joined = joinWiring(before, after);
         for (const [end, plain] of [

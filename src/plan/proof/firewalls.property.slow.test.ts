@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, StagedHost } from "#model/index.js";
 import { formatIp } from "#model/ip/index.js";
@@ -89,9 +89,9 @@ function prove(network: StagedNetwork): (flow: Flow) => readonly Verdict[] | und
 const networks = fc.oneof(symmetricNetwork(4, 2), stagedNetwork(4, 2));
 
 describe("The proof with firewalls", () => {
-  it("matches brute force for every ping and connection, even when it folds hosts", () => {
+  it("matches brute force for every ping and connection, even when it folds hosts", async () => {
     let folded = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(networks, fc.nat(), (bare, seed) => {
         const network = withFirewalls(bare, seed);
         const [proved, evaluated] = [prove(network), bruteForce(network)];
@@ -107,7 +107,7 @@ describe("The proof with firewalls", () => {
     expect(folded).toBeGreaterThan(0);
   });
 
-  it("proves a working flow through an unknown match only if it works in all states, whatever the match does", () => {
+  it("proves a working flow through an unknown match only if it works in all states, whatever the match does", async () => {
     const secrets = fc.constantFrom(
       "-s 10.0.0.0/24",
       "-i e0",
@@ -117,7 +117,7 @@ describe("The proof with firewalls", () => {
       "-m conntrack --ctstate INVALID",
     );
     let kept = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(networks, fc.nat(), secrets, (bare, seed, secret) => {
         const rules = (match: string): readonly string[] => [
           `-t mangle -A PREROUTING ${match} -j DROP`,

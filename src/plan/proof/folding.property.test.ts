@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { HostId, StagedHost } from "#model/index.js";
 import { type Ip, ipv4 } from "#model/ip/index.js";
@@ -56,9 +56,9 @@ function apart({ hosts }: StagedNetwork): ReadonlyMap<HostId, string> {
 }
 
 describe("The proof with equivalent hosts folded", () => {
-  it("matches the unfolded proof for every flow", () => {
+  it("matches the unfolded proof for every flow", async () => {
     const seen = { folded: 0, meshes: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(symmetricNetwork(5, 2), stagedNetwork(5, 3)), (network) => {
         const { names } = classifyHosts(network.hosts, network.segments);
         if (new Set(names).size < names.length) {
@@ -73,8 +73,8 @@ describe("The proof with equivalent hosts folded", () => {
     expect(seen.meshes).toBeGreaterThan(0);
   });
 
-  it("matches brute force for every flow", () => {
-    fc.assert(
+  it("matches brute force for every flow", async () => {
+    await fc.assert(
       fc.property(symmetricNetwork(4, 2), (network) => {
         const folded = verdictsOf(network, new Map());
         const expected = bruteForce(network);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Flow, hostId, type StagedHost } from "#model/index.js";
 import { buildWorld, evaluateFlow, ownedAddresses, type Verdict } from "#simulate/dataplane/index.js";
@@ -91,9 +91,9 @@ const flat = fc
   });
 
 describe("provePhase of full-size packets against brute force over all states", () => {
-  it("is safe if and only if every state delivers the required flows", () => {
+  it("is safe if and only if every state delivers the required flows", async () => {
     const seen = { proved: 0, hazard: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(network, fc.nat(), (given, pick) => {
         const flows = fullFlows(given);
         const flow = flows[pick % flows.length];
@@ -122,8 +122,8 @@ describe("provePhase of full-size packets against brute force over all states", 
     expect(Math.min(seen.proved, seen.hazard)).toBeGreaterThan(RUNS / 20);
   });
 
-  it("gives the same result with and without folding equivalent hosts", () => {
-    fc.assert(
+  it("gives the same result with and without folding equivalent hosts", async () => {
+    await fc.assert(
       fc.property(fc.oneof(network, flat), (given) => {
         const proof = provePhase({
           ...given,

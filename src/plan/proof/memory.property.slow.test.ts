@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, Host, HostId, LinkName, Neighbour, StagedHost } from "#model/index.js";
 import { type Ip, ipv4, isLoopbackIp, type Mac } from "#model/ip/index.js";
@@ -18,9 +18,9 @@ const RUNS = runs(100);
 const MAX_COMBINATIONS = 128;
 
 describe("provePhase with what caches remember, against brute force over all states and all old entries", () => {
-  it("finds the same verdicts for every flow", () => {
+  it("finds the same verdicts for every flow", async () => {
     const seen = { old: 0, flows: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(rememberingNetwork(4), (network) => {
         const expected = bruteForce(network);
         fc.pre(expected !== null);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, HostId } from "#model/index.js";
 import { ipv4, isLoopbackIp } from "#model/ip/index.js";
@@ -10,8 +10,8 @@ import { provePhase } from "./index.js";
 const RUNS = runs(150);
 
 describe("provePhase against brute force over all states", () => {
-  it("finds the same verdicts for every flow", () => {
-    fc.assert(
+  it("finds the same verdicts for every flow", async () => {
+    await fc.assert(
       fc.property(stagedNetwork(5, 3), (network) => {
         const expected = bruteForce(network);
         const proof = provePhase({ ...network, demandOf: () => "free", labels: new Map(), maxWalks: 1e7 });
@@ -26,8 +26,8 @@ describe("provePhase against brute force over all states", () => {
     );
   });
 
-  it("is safe if and only if no state violates a requirement, and its counterexample does violate it", () => {
-    fc.assert(
+  it("is safe if and only if no state violates a requirement, and its counterexample does violate it", async () => {
+    await fc.assert(
       fc.property(stagedNetwork(4, 3), fc.nat(), (network, pick) => {
         const expected = bruteForce(network);
         const keys = [...expected.keys()];

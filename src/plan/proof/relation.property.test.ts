@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { UnknownFilter } from "#model/index.js";
 import {
@@ -76,9 +76,9 @@ function withFilters({ hosts, segments }: StagedNetwork, which: number): StagedN
 }
 
 describe("The proof of flows that meet unknown firewalls", () => {
-  it("holds in every state for every firewall with which the flow works now", () => {
+  it("holds in every state for every firewall with which the flow works now", async () => {
     const seen = { proved: 0, asked: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(routedNetwork(4), stagedNetwork(3, 2)),
         fc.nat(31),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Flow, HostId, Requirement, StagedHost } from "#model/index.js";
 import {
@@ -31,9 +31,9 @@ interface Outcome {
 const SEEDS: [number][] = [[4], [8], [13], [17], [20]];
 
 describe("the proof of routed networks against brute force over all states", () => {
-  it("finds every flow's verdicts, and a hazard if and only if a state violates its requirement", () => {
+  it("finds every flow's verdicts, and a hazard if and only if a state violates its requirement", async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => {
         const network = reroutedNetwork(seed);
         const flows = bruteForce(network);
@@ -57,9 +57,9 @@ describe("the proof of routed networks against brute force over all states", () 
     expect([...seen].sort()).toEqual(["delivered", "exits", "free", "full"]);
   });
 
-  it("predicts only stages that break a flow whenever they coincide", () => {
+  it("predicts only stages that break a flow whenever they coincide", async () => {
     let foreseen = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => {
         const network = reroutedNetwork(seed);
         const { whole: hosts, segments } = network;

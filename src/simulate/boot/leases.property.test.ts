@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { bootHost, emptyConfiguration, type Host, linkName, type Snapshot } from "#model/index.js";
 import { buildSnapshotWorld, evaluateFlow } from "#simulate/dataplane/index.js";
@@ -78,7 +78,7 @@ function buildOpen(drawn: readonly Drawn[]): Snapshot {
 }
 
 describe("A verdict in a network with leases", () => {
-  it("is unknown, or that of the network with real leases", () => {
+  it("is unknown, or that of the network with real leases", async () => {
     const seen = { delivered: 0, lost: 0 };
     const agrees = (drawn: readonly Drawn[]): void => {
       const open = buildOpen(drawn);
@@ -94,7 +94,7 @@ describe("A verdict in a network with leases", () => {
         }
       }
     };
-    fc.assert(fc.property(fc.tuple(anyHost, anyHost, anyHost), agrees), {
+    await fc.assert(fc.property(fc.tuple(anyHost, anyHost, anyHost), agrees), {
       seed: 17,
       numRuns: 60,
     });

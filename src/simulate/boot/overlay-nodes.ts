@@ -86,8 +86,7 @@ export function mayHideSettings(issue: Issue): boolean {
 }
 
 type Found =
-  | { readonly node: StartedNode; readonly issues: readonly Issue[] }
-  | { readonly issues: readonly Issue[] };
+  { readonly node: StartedNode; readonly issues: readonly Issue[] } | { readonly issues: readonly Issue[] };
 
 function findNode(
   { cluster, configurations }: OverlayMembers,

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { CONFIG_FORMATS } from "#formats/index.js";
 import type { ConfigFormat, HostConfiguration } from "#model/index.js";
@@ -126,8 +126,8 @@ function factsOf(configuration: HostConfiguration): unknown {
 
 it.each(FILES)(
   "Masking changes nothing that the reader of %s finds in %s (%#)",
-  (dialect, path, template) => {
-    fc.assert(
+  async (dialect, path, template) => {
+    await fc.assert(
       fc.property(values, (chosen: Readonly<Record<string, string>>) => {
         const tree = treeOf({
           [path]: template.replaceAll(/NAME|WGKEY|HEX|PHRASE|NUMBER/g, (word) => chosen[word] ?? ""),

@@ -5,15 +5,7 @@ import type { NoteData } from "./note-fields.js";
 
 /** What a host is told to do; see the host program. */
 export type HostSubcommand =
-  | "claim"
-  | "arm"
-  | "switch"
-  | "extend"
-  | "confirm"
-  | "revert"
-  | "release"
-  | "unclaim"
-  | "flush";
+  "claim" | "arm" | "switch" | "extend" | "confirm" | "revert" | "release" | "unclaim" | "flush";
 
 interface Beginning {
   /** Who runs the controller; for display. */

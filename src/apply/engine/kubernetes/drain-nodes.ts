@@ -83,7 +83,7 @@ async function evictAll(
   restartBatch: ClusterBatch,
   pods: readonly KubePod[],
 ): Promise<string | null> {
-  for (let left = pods; left.length > 0; ) {
+  for (let left = pods; left.length > 0;) {
     const before = left;
     const fewer = await keepTrying(
       run,

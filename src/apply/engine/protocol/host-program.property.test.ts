@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseArmed, parseStatus, whyOf } from "./parse-answers.js";
 import { renderCommands, stagePersist } from "./stage-text.js";
@@ -10,8 +10,8 @@ const line = fc.oneof(
 const text = fc.array(line, { maxLength: 8 }).map((lines) => lines.join("\n"));
 
 describe("Any text as an answer", () => {
-  it("returns a value or an error message, and never throws", () => {
-    fc.assert(
+  it("returns a value or an error message, and never throws", async () => {
+    await fc.assert(
       fc.property(text, (answer) => {
         for (const result of [parseStatus(answer), parseArmed(answer)]) {
           if (!result.ok) expect(result.error).toMatch(/^Expected /);
@@ -23,11 +23,11 @@ describe("Any text as an answer", () => {
 });
 
 describe("Any words as commands", () => {
-  it("are refused, or read back by TABs and line feeds exactly as they were", () => {
+  it("are refused, or read back by TABs and line feeds exactly as they were", async () => {
     const command = fc
       .tuple(fc.constantFrom("ip", "bridge", "sysctl"), fc.array(fc.string({ unit: "binary" })))
       .map(([first, rest]): [string, ...string[]] => [first, ...rest]);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(command), (lines) => {
         const rendered = renderCommands(lines);
         const bad = lines.flat().some((word) => word === "" || /[\t\n\0]/.test(word));
@@ -42,8 +42,8 @@ describe("Any words as commands", () => {
 });
 
 describe("Any path as an item", () => {
-  it("stays one line of as many words as the kind has", () => {
-    fc.assert(
+  it("stays one line of as many words as the kind has", async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: "binary" }), (path) => {
         const { persist } = stagePersist([{ kind: "file", path, before: null, text: "" }]);
         expect(persist.split("\n")).toHaveLength(2);

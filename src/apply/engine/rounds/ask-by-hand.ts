@@ -29,7 +29,7 @@ async function waitForIt(run: RunContext, question: ManualStepsQuestion, detail:
   const asked = (control.isDone?.(question, PATIENCE_SECONDS * 1000) ?? Promise.resolve(false)).then(
     (isDone) => answers.push(isDone),
   );
-  for (let extendedMs = clock.monotonicMs(); answers.length === 0; ) {
+  for (let extendedMs = clock.monotonicMs(); answers.length === 0;) {
     leaveIfWished(run);
     const nowMs = clock.monotonicMs();
     if (nowMs >= untilMs || (question.way === "there" && control.wish() === "abort")) return false;

@@ -33,7 +33,7 @@ export async function waitForOperator(
   const untilMs = clock.monotonicMs() + deadlineSeconds * PATIENCE * 1000;
   const answers: boolean[] = [];
   const asked = question.ask(untilMs - clock.monotonicMs()).then((yes) => answers.push(yes));
-  for (let lookedMs = clock.monotonicMs(); answers.length === 0; ) {
+  for (let lookedMs = clock.monotonicMs(); answers.length === 0;) {
     leaveIfWished(run);
     if (control.wish() === "abort") return ABORTED;
     const secondsLeft = Math.round((untilMs - clock.monotonicMs()) / 1000);

@@ -56,7 +56,7 @@ export async function waitForRollbackTimers(
   const fullMs = clock.monotonicMs() + run.program.policy.deadlineSeconds * 1000;
   const latestOf = (host: HostId): number => run.deadlines.get(deadlineKey(record, host))?.latestMs ?? fullMs;
   let silent = hosts;
-  for (let triedMs = clock.monotonicMs(); silent.length > 0; ) {
+  for (let triedMs = clock.monotonicMs(); silent.length > 0;) {
     leaveIfWished(run);
     const leftMs = Math.max(...silent.map(latestOf)) + GRACE_MS - clock.monotonicMs();
     if (leftMs <= 0) break;

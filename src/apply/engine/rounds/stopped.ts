@@ -4,20 +4,24 @@ import { type HostReply, holderIn } from "../terms/host-reply.js";
 /** The run is interrupted, to be resumed; armed timers fire by themselves. */
 export class RunLeft extends Error {
   readonly code = "run-left";
+  /** What the run cannot wait for any longer; null if the operator requested it. */
+  readonly why: string | null;
 
-  /** @param why what the run cannot wait for any longer; null if the operator requested it. */
-  constructor(readonly why: string | null = null) {
+  constructor(why: string | null = null) {
     super(why ?? "the operator interrupted the run");
+    this.why = why;
   }
 }
 
 /** Another controller works on the run: the hosts no longer obey this one. */
 export class TakenOver extends Error {
   readonly code = "taken-over";
+  /** As `RUN@CONTROLLER`. */
+  readonly by: string;
 
-  /** @param by as `RUN@CONTROLLER`. */
-  constructor(readonly by: string) {
+  constructor(by: string) {
     super(`the run was taken over by ${by}`);
+    this.by = by;
   }
 }
 

@@ -4,13 +4,7 @@
  * being written; `reverting`; `reverted`: the kernel and the files are as when it was armed; `failed`: the operator must intervene.
  */
 export type RecordState =
-  | "armed"
-  | "switching"
-  | "switched"
-  | "confirmed"
-  | "reverting"
-  | "reverted"
-  | "failed";
+  "armed" | "switching" | "switched" | "confirmed" | "reverting" | "reverted" | "failed";
 
 /** One record that a host keeps: one change of it in one phase of one run. */
 export interface HostRecord {

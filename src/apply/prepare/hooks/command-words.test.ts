@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseCommandWords } from "./command-words.js";
 
@@ -25,9 +25,9 @@ describe("A command of the operator", () => {
     expect(parseCommandWords(text)).toEqual({ ok: false, error: "The command is empty." });
   });
 
-  it("round-trips any words quoted as for sh", () => {
+  it("round-trips any words quoted as for sh", async () => {
     const quote = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.string({ minLength: 1 }), fc.array(fc.string()), (program, rest) => {
         const words = [program, ...rest];
         expect(parseCommandWords(words.map(quote).join(" "))).toEqual({ ok: true, value: words });

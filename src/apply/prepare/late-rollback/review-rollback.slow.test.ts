@@ -158,10 +158,7 @@ const FILTER = { before: `${PLAIN}; a: sysctl rp_filter=0`, after: `${PLAIN}; a:
 describe("What someone has changed since a run", () => {
   it.each<[string, Case]>([
     ["later-value:a:mtu:e1:8000", { ...JUMBO, today: JUMBO.after.replace("9000", "8000") }],
-    [
-      "later-value:a:rp_filter:1",
-      { ...FILTER, today: FILTER.after.replace("filter=2", "filter=1") },
-    ],
+    ["later-value:a:rp_filter:1", { ...FILTER, today: FILTER.after.replace("filter=2", "filter=1") }],
     [
       "later-file:a:/etc/netplan/90.yaml",
       { ...BRIDGE, laterFile: "network:\n  bridges:\n    br0:\n      mtu: 1500" },

@@ -1,5 +1,5 @@
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, it } from "vitest";
 import type { RunProgram } from "#apply/engine/index.js";
 import { parseIpCommand } from "#formats/commands/index.js";
@@ -180,9 +180,9 @@ describe("A proved plan gives a program whose rollback restores the original sta
     thereAndBack(built);
   });
 
-  it("for any small change of one or two hosts", () => {
+  it("for any small change of one or two hosts", async () => {
     let plans = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(changes, ({ before, after }) => {
         const built = build(before, after);
         if (built === null) return;

@@ -50,7 +50,7 @@ export function parseDhcp(sender: string, packet: Buffer): ServedOptions | null 
 
 function splitOptions(bytes: Buffer): readonly (readonly [code: number, value: Buffer])[] {
   const options: [number, Buffer][] = [];
-  for (let at = 0; at < bytes.length && bytes[at] !== 255; ) {
+  for (let at = 0; at < bytes.length && bytes[at] !== 255;) {
     const [code = 0, length = 0] = bytes.subarray(at);
     if (code !== 0) options.push([code, bytes.subarray(at + 2, at + 2 + length)]);
     at += code === 0 ? 1 : 2 + length;
@@ -68,7 +68,7 @@ function chooseRoutes(
 
 function readClasslessRoutes(bytes: Buffer): ServedOptions["routes"] {
   const routes: { to: string; via: string }[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const length = bytes[at] ?? 0;
     const end = at + 1 + Math.ceil(length / 8);
     const [via] = readAddresses(bytes.subarray(end, end + 4), 4);
@@ -152,7 +152,7 @@ function readIp(bytes: Buffer, size: 4 | 16): Ip {
 function readDomains(bytes: Buffer): readonly string[] {
   const read = (start: number): { readonly labels: readonly string[]; readonly end: number } => {
     const labels: string[] = [];
-    for (let at = start; ; ) {
+    for (let at = start; ;) {
       const [size = 0, low = 0] = bytes.subarray(at);
       if (size === 0) return { labels, end: at + 1 };
       if (size >= 0xc0) {
@@ -164,7 +164,7 @@ function readDomains(bytes: Buffer): readonly string[] {
     }
   };
   const domains: string[] = [];
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const { labels, end } = read(at);
     domains.push(labels.join("."));
     at = end;

@@ -98,7 +98,7 @@ function appendDurably(path: string, line: Buffer, expectedBytes: number): void 
     const found = fstatSync(file).size;
     if (found !== expectedBytes) throw new JournalError("changed", path, { expectedBytes, found });
     try {
-      for (let done = 0; done < line.length; ) done += writeSync(file, line, done);
+      for (let done = 0; done < line.length;) done += writeSync(file, line, done);
       fsyncSync(file);
     } catch (error) {
       cutQuietly(file, expectedBytes);

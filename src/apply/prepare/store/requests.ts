@@ -5,8 +5,7 @@ import type { RunFolder } from "./run-folder.js";
 
 /** A request to a run from another terminal: roll everything back, or confirm the question of one journal entry. */
 export type LeftRequest =
-  | { readonly kind: "abort" }
-  | { readonly kind: "confirm"; readonly question: number };
+  { readonly kind: "abort" } | { readonly kind: "confirm"; readonly question: number };
 
 /** Leaves a request in a run's directory for its controller. Idempotent. */
 export function leaveRequest(folder: RunFolder, request: LeftRequest, by: string): void {

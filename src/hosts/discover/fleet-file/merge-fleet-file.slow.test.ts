@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { compact, type TreeMap } from "./described.js";
@@ -64,11 +64,11 @@ const FORMS: Readonly<Record<string, (tree: TreeMap) => string>> = {
 describe("A fleet file containing the previous findings", () => {
   it.each(Object.entries(FORMS))(
     "is updated to the current findings, however many edits coincide: %s",
-    (_, write) => {
+    async (_, write) => {
       const runs = fc
         .tuple(fc.integer({ min: 1, max: 3 }), fc.nat(2), fc.boolean())
         .chain(([count, more, hasCluster]) => fc.tuple(fleet(count, false), fleet(count + more, hasCluster)));
-      fc.assert(
+      await fc.assert(
         fc.property(runs, ([last, now]) => {
           expect(unordered(parse(update(write(last), now, last)))).toEqual(unordered(now));
         }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ip, net } from "../../../../test/builders/fleet-builder.js";
 import type { HostSurvey } from "./host-survey.js";
@@ -84,8 +84,8 @@ describe("A host survey", () => {
     expect(read(text).kubernetes.cni).toBe(cni);
   });
 
-  it("is rejected if truncated, and never throws", () => {
+  it("is rejected if truncated, and never throws", async () => {
     expect(parseSurvey("hostname n1\n")).toBeNull();
-    fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void parseSurvey(`${text}\nend\n`)));
+    await fc.assert(fc.property(fc.string({ unit: "binary" }), (text) => void parseSurvey(`${text}\nend\n`)));
   });
 });

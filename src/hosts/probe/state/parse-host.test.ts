@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { runs } from "../../../../test/builders/property-runs.js";
 import { parseHost } from "./parse-host.js";
@@ -75,7 +75,7 @@ describe("The output of a host's collection script", () => {
     expect(parseHost("raw etcd\n \nend").files.size).toBe(0);
   });
 
-  it("never throws, whatever it is", () => {
+  it("never throws, whatever it is", async () => {
     const word = fc.constantFrom(
       "file ",
       "raw forward ",
@@ -89,7 +89,7 @@ describe("The output of a host's collection script", () => {
       ":",
       "x",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.oneof(word, fc.string()), { maxLength: 40 }), (words) => {
         parseHost(words.join(""));
       }),

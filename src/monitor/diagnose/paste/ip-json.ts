@@ -13,7 +13,7 @@ type Entry = Readonly<Record<string, unknown>>;
  * number of its first line. Other JSON is unchanged. In a truncated list, the complete entries are used.
  */
 export function* expandJson(lines: readonly string[]): Generator<Numbered> {
-  for (let at = 0; at < lines.length; ) {
+  for (let at = 0; at < lines.length;) {
     const isList = /^\[ ?\{/.test(lines[at] === "[" ? `[${lines[at + 1]}` : (lines[at] ?? ""));
     const { entries, end } = isList ? splitList(lines, at) : { entries: [], end: at + 1 };
     const read = entries.flatMap(({ number, text }) =>

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Segment, StagedHost } from "#model/index.js";
 import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
@@ -146,44 +146,47 @@ function waysTo(
 }
 
 describe("joinStages with random commands for VLANs and bridges", () => {
-  it.each([IPV4, IPV6])("has a state for each real one that a $name flow cannot tell from it", (family) => {
-    const picks = fc.array(
-      fc.noBias(fc.tuple(fc.nat(999), fc.nat(999), fc.nat(999), fc.nat(5), fc.constantFrom(1, 2, 3, 9))),
-      {
-        minLength: 12,
-        maxLength: 12,
-      },
-    );
-    let joinedRuns = 0;
-    fc.assert(
-      fc.property(
-        fc.tuple(commands, commands, commands),
-        fc.nat(16),
-        fc.nat(2),
-        picks,
-        (lines, cut, filter, all) => {
-          const phase = secondPhase(lines, cut, family, filter);
-          const { hosts, joinings } = joinStages(phase);
-          if (joinings.size === 0) return;
-          joinedRuns += 1;
-          for (const pick of all) {
-            const to = ip(inFamily(`10.${pick[3]}.0.${pick[4]}`, family));
-            const state = phase.hosts.map(
-              ({ way, stages }, at) => (way?.left.length ?? 0) + ((pick[at] ?? 0) % stages.length),
-            );
-            const standIn = hosts.map(({ id }, at) => {
-              const [joining, stage = 0] = [joinings.get(id), state[at]];
-              const numbers = joining && numberJoined(joining, to);
-              return numbers?.joined.lastIndexOf(numbers.real[stage] ?? -1) ?? stage;
-            });
-            expect(waysTo(to, hosts, standIn, phase.segments)).toEqual(
-              waysTo(to, phase.hosts, state, phase.segments),
-            );
-          }
+  it.each([IPV4, IPV6])(
+    "has a state for each real one that a $name flow cannot tell from it",
+    async (family) => {
+      const picks = fc.array(
+        fc.noBias(fc.tuple(fc.nat(999), fc.nat(999), fc.nat(999), fc.nat(5), fc.constantFrom(1, 2, 3, 9))),
+        {
+          minLength: 12,
+          maxLength: 12,
         },
-      ),
-      { numRuns: runs(10), endOnFailure: true },
-    );
-    expect(joinedRuns).toBeGreaterThan(runs(10) / 4);
-  });
+      );
+      let joinedRuns = 0;
+      await fc.assert(
+        fc.property(
+          fc.tuple(commands, commands, commands),
+          fc.nat(16),
+          fc.nat(2),
+          picks,
+          (lines, cut, filter, all) => {
+            const phase = secondPhase(lines, cut, family, filter);
+            const { hosts, joinings } = joinStages(phase);
+            if (joinings.size === 0) return;
+            joinedRuns += 1;
+            for (const pick of all) {
+              const to = ip(inFamily(`10.${pick[3]}.0.${pick[4]}`, family));
+              const state = phase.hosts.map(
+                ({ way, stages }, at) => (way?.left.length ?? 0) + ((pick[at] ?? 0) % stages.length),
+              );
+              const standIn = hosts.map(({ id }, at) => {
+                const [joining, stage = 0] = [joinings.get(id), state[at]];
+                const numbers = joining && numberJoined(joining, to);
+                return numbers?.joined.lastIndexOf(numbers.real[stage] ?? -1) ?? stage;
+              });
+              expect(waysTo(to, hosts, standIn, phase.segments)).toEqual(
+                waysTo(to, phase.hosts, state, phase.segments),
+              );
+            }
+          },
+        ),
+        { numRuns: runs(10), endOnFailure: true },
+      );
+      expect(joinedRuns).toBeGreaterThan(runs(10) / 4);
+    },
+  );
 });

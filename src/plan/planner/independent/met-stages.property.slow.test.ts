@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { type Family, IPV4, IPV6, type Ip } from "#model/ip/index.js";
 import { type PhaseProblem, provePhase } from "#plan/proof/index.js";
@@ -105,10 +105,10 @@ function expectSameVerdicts(
 
 it.each([IPV4, IPV6])(
   "The proof of $name finds the same verdicts without the hosts that a flow cannot meet",
-  (family) => {
+  async (family) => {
     const walks = { short: 0, full: 0 };
     const outside = ["10.7.0.9", "10.8.0.9"].map((text) => ip(inFamily(text, family)));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.tuple(commands, commands, commands), fc.nat(2), (lines, filter) =>
         expectSameVerdicts(buildPhase(lines, family, { "conf.all.rp_filter": filter }), outside, walks),
       ),
@@ -135,7 +135,7 @@ const SURROUNDINGS = [
   ["rule add pref 9 lookup main suppress_prefixlength 23", "rule add pref 10 to 10.V.0.0/16 prohibit"],
 ];
 
-it("The proof finds the same verdicts without the changes of a prefix length that a flow cannot meet", () => {
+it("The proof finds the same verdicts without the changes of a prefix length that a flow cannot meet", async () => {
   const walks = { short: 0, full: 0 };
   const outside = ["10.1.0.77", "10.1.0.200", "10.1.0.255", "10.1.1.9", "10.2.3.255", "10.7.0.9"].map(ip);
   const [before, changes] = [linesOf(SURROUNDINGS, 1), linesOf(LENGTHS, 2)];
@@ -145,7 +145,7 @@ it("The proof finds the same verdicts without the changes of a prefix length tha
     "conf.all.arp_announce": fc.nat(2),
     "conf.all.promote_secondaries": fc.nat(1),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.tuple(changes, changes, changes),
       fc.tuple(before, before, before),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseIpCommand } from "#formats/commands/index.js";
 import { hostId, mapHosts, type Snapshot, type StagedHost, tryOperation } from "#model/index.js";
@@ -156,9 +156,9 @@ const BEHIND_A = { c: ["10.0.0.0/8 via 10.0.0.1 src 10.1.1.3"], d: ["10.0.0.0/8 
 describe("joinStages against brute force over all stages", () => {
   it.each([IPV4, IPV6])(
     "leaves out only stages that no $name flow can tell from one that remains",
-    (family) => {
+    async (family) => {
       const routers = fc.constantFrom([0, 2], [2, 0], [2, 3]);
-      fc.assert(
+      await fc.assert(
         fc.property(
           fc.tuple(tangled, tangled, tangled),
           routers,

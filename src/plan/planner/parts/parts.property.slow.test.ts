@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { changeSchema } from "#formats/change/index.js";
@@ -34,8 +34,8 @@ describe("Everyday changes", () => {
     expect(keys.filter((key) => !text.includes(`${key}: `))).toEqual([]);
   });
 
-  it("that keep the cluster running one after the other do so as one change", () => {
-    fc.assert(
+  it("that keep the cluster running one after the other do so as one change", async () => {
+    await fc.assert(
       fc.property(site, change, change, (given, first, second) => {
         const files = buildSiteFiles(given);
         const [one, other] = [EVERYDAY_CHANGES[first], EVERYDAY_CHANGES[second]];
@@ -50,13 +50,13 @@ describe("Everyday changes", () => {
     );
   });
 
-  it("get the same verdict and strategy with more nodes of the same kind", () => {
+  it("get the same verdict and strategy with more nodes of the same kind", async () => {
     const entries = fc.oneof(
       { weight: 5, arbitrary: change.map((name): readonly string[] => EVERYDAY_CHANGES[name]) },
       fc.subarray(HARMFUL, { minLength: 1, maxLength: 1 }),
     );
     const changes = fc.array(entries, { minLength: 1, maxLength: 2 }).map((all) => all.flat());
-    fc.assert(
+    await fc.assert(
       fc.property(site, fc.integer({ min: 3, max: 20 }), changes, (given, more, all) => {
         const [few, many] = [given.nodes, given.nodes + more].map((nodes) => {
           const planned = planEntries(buildSiteFiles({ ...given, nodes }), all);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { Flow, Host, Segment, StagedHost } from "#model/index.js";
 import { buildChooser, buildWorld, ownedAddresses, startWalk, walkFlow } from "#simulate/dataplane/index.js";
@@ -54,9 +54,9 @@ function listOutcomes({ hosts, segments }: Staged): (flow: Flow) => readonly str
   };
 }
 
-it("A flow that a change cannot reach takes the same paths in every state, whatever an unread host does with it", () => {
+it("A flow that a change cannot reach takes the same paths in every state, whatever an unread host does with it", async () => {
   const counts = { none: 0, tunnel: 0, flow: 0 };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.oneof(ofTwoStates, ofManyStages), fc.nat(5), ({ hosts, segments }, hidden) => {
       const start = hosts.map(({ id, stages }) => ({ id, stages: stages.slice(0, 1) }));
       const [now, always] = [start, hosts].map((some) => listOutcomes({ hosts: some, segments }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Ip } from "#model/ip/index.js";
 import {
@@ -20,9 +20,9 @@ import { isShownByEnds, type OverApproximation } from "./over-approximation.js";
 const SEEDS: [number][] = [[31], [14]];
 
 describe("the graphs' over-approximations against the enumeration of all states and caches", () => {
-  it("contain every verdict and exit, for small and full-size packets, in successive phases", () => {
+  it("contain every verdict and exit, for small and full-size packets, in successive phases", async () => {
     const seen = new Set<string>();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.noBias(fc.nat()), (seed) => {
         const { segments, whole, phases, targets } = reroutedNetwork(seed);
         for (const hosts of [whole, ...phases, ...phases.slice(1, 2)]) {
@@ -49,9 +49,9 @@ describe("the graphs' over-approximations against the enumeration of all states 
     ]);
   });
 
-  it("do so in networks of bridges, proxies and shared addresses", () => {
+  it("do so in networks of bridges, proxies and shared addresses", async () => {
     let bounded = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(stagedNetwork(5, 3), routedNetwork(6)), ({ hosts, segments }) => {
         const world = buildWorld(hosts, segments);
         const bounds = openBounds({ world, hosts }, segments);

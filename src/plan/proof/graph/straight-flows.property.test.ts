@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Segment, StagedHost } from "#model/index.js";
 import { buildWorld, evaluateFlow, type FlowResult } from "#simulate/dataplane/index.js";
@@ -8,13 +8,13 @@ import { reroutedNetwork } from "../../../../test/builders/rerouted-network.js";
 import { buildStraightEvaluator } from "./straight-flows.js";
 
 describe("buildStraightEvaluator", () => {
-  it("returns the same verdicts, paths, drops and redirects as the walks", () => {
+  it("returns the same verdicts, paths, drops and redirects as the walks", async () => {
     const rerouted = fc.noBias(fc.nat()).map((seed) => {
       const { whole: hosts, segments } = reroutedNetwork(seed);
       return { hosts, segments };
     });
     let read = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(rerouted, stagedNetwork(5, 3)), (network) => {
         read += compare(network, [...network.hosts.keys()]).length;
       }),

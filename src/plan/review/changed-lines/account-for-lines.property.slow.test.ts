@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { PlanResult } from "#commands/index.js";
 import { parseFleet } from "#formats/fleet/index.js";
@@ -117,7 +117,7 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
     });
   });
 
-  it.each(marked)("is accounted for as $mark at $file:$line", (at) => {
+  it.each(marked)("is accounted for as $mark at $file:$line", async (at) => {
     const mutation = fc.record({
       does: fc.constantFrom<"other" | "none">("other", /[A-Z]/.test(at.mark) ? "none" : "other"),
       invented: fc.nat().map((number) => [`zq${number.toString(36)}`, `secret${number}`] as const),
@@ -135,10 +135,9 @@ describe.each(Object.entries(MARKED_HOSTS))("A changed line of %s", (configForma
       expect([...new Set(found.dns.map(placeOf))]).toEqual(placesIf("D"));
       expect(JSON.stringify(found)).not.toContain("secret");
     });
-    fc.assert(property, {
+    await fc.assert(property, {
       numRuns: Math.ceil(runs(100) / 8),
       endOnFailure: true,
-      includeErrorInReport: true,
       seed: seedOf(at),
     });
   });

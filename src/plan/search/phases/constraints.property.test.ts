@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type HostId, hostId } from "#model/index.js";
 import { runs } from "../../../../test/builders/property-runs.js";
@@ -38,9 +38,9 @@ function ranges(all: readonly Mover[]): fc.Arbitrary<readonly HostRange[]> {
 }
 
 describe("waysToAvoid and solve", () => {
-  it("find the fewest phases in which none of the forbidden sets of stages can meet, or say that there are none", () => {
+  it("find the fewest phases in which none of the forbidden sets of stages can meet, or say that there are none", async () => {
     const seen = { found: 0, impossible: 0 };
-    fc.assert(
+    await fc.assert(
       fc.property(
         movers.chain((all) => fc.tuple(fc.constant(all), fc.array(ranges(all), { maxLength: 4 }))),
         ([all, forbidden]) => {

@@ -46,7 +46,7 @@ function withOtherLinks({ stages }: StagedHost): readonly Host[] {
 /** Links that carry frames to other hosts: segment ports, and links stacked on them. */
 function reachingLinks(host: Host, isWired: (name: LinkName) => boolean): ReadonlySet<LinkName> {
   const reach = new Set(host.links.map(({ name }) => name).filter(isWired));
-  for (let size = -1; size !== reach.size; ) {
+  for (let size = -1; size !== reach.size;) {
     size = reach.size;
     for (const link of host.links) {
       const below = link.type.kind === "vlan" ? [link.type.lower] : portsOf(host, link.name);

@@ -32,9 +32,7 @@ import {
 } from "./frame.js";
 
 export type Resolution =
-  | { readonly kind: "resolved"; readonly mac: Mac }
-  | { readonly kind: "failed" }
-  | UnknownWay;
+  { readonly kind: "resolved"; readonly mac: Mac } | { readonly kind: "failed" } | UnknownWay;
 
 /** Finds the next hop's MAC address, from the cache or else by ARP, where the kernel may use any of several replies. */
 export function resolveNeighbour(walk: Walk, egress: Egress): Resolution {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { hostId, linkName, type Segment, segmentId } from "#model/index.js";
 import { buildHost } from "../../../../test/builders/fleet-builder.js";
@@ -77,14 +77,14 @@ function readAll(world: World, layer2: Layer2): unknown {
   );
 }
 
-it("Frames take the same ways whether leaves are attached late or built with the fleet.", () => {
+it("Frames take the same ways whether leaves are attached late or built with the fleet.", async () => {
   const stack = fc.constantFrom<object>(...LEAVES, ...LEAVES, ...LEAVES, ...SWITCHES);
   const host = fc.record({
     stacks: fc.tuple(stack, stack),
     second: fc.constantFrom("a", "a", "b"),
     vlan: fc.constantFrom(undefined, undefined, undefined, 20),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(host, { minLength: 2, maxLength: 5 }), fc.nat(31), (drawn, state) => {
       const [world, segments] = worldOf(drawn);
       const stageOf = (at: number): number => (state >> at) & 1;

@@ -22,8 +22,7 @@ export interface SpreadFrame {
 
 /** A bond sends a frame on an ignored cable or its echo misleads a bridge, or either may happen. */
 export type SpreadLoss =
-  | UnknownWay
-  | ({ readonly kind: "lost"; readonly why: string; readonly isEchoed?: true } & Crossed);
+  UnknownWay | ({ readonly kind: "lost"; readonly why: string; readonly isEchoed?: true } & Crossed);
 
 type Crossed = Pick<Leg, "host" | "link">;
 

@@ -121,7 +121,7 @@ function scan(
   search: Search,
   { chain, candidates, next: first, from, back }: Cursor,
 ): Cursor | Outcomes | null {
-  for (let next = first; next < candidates.length; ) {
+  for (let next = first; next < candidates.length;) {
     const index = candidates[next++] ?? 0;
     const rule = chain.rules[index];
     const { marks } = search;

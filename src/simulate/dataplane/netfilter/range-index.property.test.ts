@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { runs } from "../../../../test/builders/property-runs.js";
 import { indexConditions } from "./range-index.js";
 
 it.each([Number, BigInt])(
   "An index finds each item whose conditions are met, once and in order (%#)",
-  (convert) => {
+  async (convert) => {
     const range = fc
       .tuple(fc.nat(40), fc.nat(20))
       .map(([from, more]) => ({ from: convert(from), to: convert(from + more) }));
@@ -14,7 +14,7 @@ it.each([Number, BigInt])(
       ranges: fc.array(range, { maxLength: 3 }),
     });
     const packet = fc.record({ a: fc.nat(60), b: fc.nat(60) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(condition, { maxLength: 3 })), packet, (items, values) => {
         const isMet = (place: number) =>
           items[place]?.every(({ field, ranges }) =>
