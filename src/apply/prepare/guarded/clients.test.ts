@@ -128,11 +128,11 @@ describe("The gate of a guarded phase on a host with containers", () => {
     "-t nat -A PREROUTING -d 10.0.0.2 -p tcp --dport 8080 -j DNAT --to-destination 172.17.0.2:80";
   const CLIENT =
     "tracked tcp 6 9 ESTABLISHED src=10.0.1.5 dst=10.0.0.2 sport=40000 dport=8080 src=172.17.0.2 dst=10.0.1.5 sport=80 dport=40000 [ASSURED]";
-  const site = (rules: readonly string[], mtu = 1500, inside = 1500): Snapshot => {
+  const site = (rules: readonly string[], mtu = 1500, inside = 1500, port = "veth1"): Snapshot => {
     const links = {
       e0: { on: "lan", addresses: ["10.0.0.2/24"], mtu },
       docker0: { type: { kind: "bridge", isVlanAware: false }, addresses: ["172.17.0.1/16"], mtu: inside },
-      veth1: { master: "docker0", mtu: inside },
+      [port]: { master: "docker0", mtu: inside },
     } as const;
     return withRules(
       { ...SITE, a: { ...node(), links, sysctls: { ip_forward: 1 } } },
@@ -152,5 +152,12 @@ describe("The gate of a guarded phase on a host with containers", () => {
     );
     expect(wide?.judge(site([], 1400))).toMatchObject(failing("--accept lowered-mtu:a"));
     expect(fitted?.judge(site([], 1400, 1400))).toEqual(FINE);
+  });
+
+  it("passes a step that also starts the containers anew, if their packets fit", async () => {
+    const { judge } = await openRun([[]], { before: site([]) });
+    expect(judge(site([], 1400, 1400, "veth2"))).toEqual(FINE);
+    for (const now of [site([], 1400, 1450, "veth2"), site([], 1400, 1400)])
+      expect(judge(now)).toMatchObject(failing("--accept lowered-mtu:a"));
   });
 });
