@@ -15,9 +15,10 @@ done | grep -E '^client ([^ ]*busybox )?[^ ]*(dhclient|udhcpc) '
 # UDP 53 and 67, other than on 127.0.0.0/8 and ::1.
 cat /proc/net/udp /proc/net/udp6 | awk '$2 ~ /:00(35|43)$/ && $2 !~ /^(......7F|7F......|0*10*):/ { print "serves", substr($2, length($2) - 3) }'
 grep -q 1 /proc/sys/net/ipv4/ip_forward /proc/sys/net/ipv6/conf/all/forwarding && echo forwards
+# The user and password of a URL go first, because they may have characters that end a match.
 while [ $# -ge 2 ]; do
   for file in $1; do
-    if [ -f "$file" ]; then sed 's/#.*//' "$file" | grep -oE -e "$2" | head -n 200 | sed "s|^|held $file |"; fi
+    if [ -f "$file" ]; then sed 's|://[^[:blank:]/]*@|://|; s/#.*//' "$file" | grep -oE -e "$2" | head -n 200 | sed "s|^|held $file |"; fi
   done
   shift 2
 done

@@ -38,6 +38,9 @@ it.each([
 it.each([
   ["fstab", "//store/c /c cifs password=hunter2\n"],
   ["config.yaml", "server: https://api.lan/hunter2\ntoken: hunter2\n"],
+  ["config.yaml", "server: https://me:hunter2@api.lan\n"],
+  ["config.yaml", "server: https://hunter2+x@api.lan\n"],
+  ["config.yaml", "server: https://hunter2#x@api.lan\n"],
 ])("A secret in %s does not leave the host", (name, text) => {
   expect(search(name, text).stdout).not.toContain("hunter2");
 });
@@ -45,5 +48,5 @@ it.each([
 it("The user and password of a URL are not taken for a server", () => {
   expect(
     search("config.yaml", "server: https://me:123@api.lan\nendpoint: http://me:pass!word@b\n").names,
-  ).toEqual([]);
+  ).toEqual(["api.lan 443", "b 80"]);
 });
