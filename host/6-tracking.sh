@@ -3,8 +3,8 @@
 # --- connections that a new firewall has never seen
 
 # track load|loaded: enters the TCP connections on standard input into connection tracking, unless it has them. Each line is
-# `CLIENT PORT SERVER PORT`. With `loaded`, a kernel that has not loaded that module is left alone. Prints `tracked`, or `untracked` if
-# that failed on a host that tracks nothing.
+# `CLIENT PORT SERVER PORT`. With `loaded`, a kernel that has not loaded that module is left alone. Prints `tracked` if they are entered.
+# Otherwise it prints `seen-only` if the host tracks the connections that it sees, and `untracked` if it tracks nothing.
 #
 # The kernel takes the first packet that it sees of a connection for the start of a new one. A stateful firewall that is loaded over an idle
 # connection therefore drops what the server sends next, until the client happens to speak.
@@ -12,11 +12,11 @@ track() {
   local settings=/proc/sys/net/netfilter connections
   connections=$(grep -xE '[0-9a-f.:]+ [0-9]+ [0-9a-f.:]+ [0-9]+')
   if [ "${1:-}" != load ] && [ ! -e "$settings/nf_conntrack_count" ]; then
-    say tracked
+    say untracked
   elif say "$connections" | perl -e "$TRACK_CONNECTIONS" 2>/dev/null || say "$connections" | track_by_tool 2>/dev/null; then
     say tracked
   elif grep -qs '^[1-9]' "$settings/nf_conntrack_count"; then
-    say tracked
+    say seen-only
   else
     say untracked
   fi

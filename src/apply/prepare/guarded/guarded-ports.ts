@@ -20,7 +20,7 @@ import { findFaults, type Lesson } from "./find-faults.js";
 import { say } from "./messages.js";
 import { bringsOwnPath, listSilent, NEW_DNS, queryNewServers } from "./new-dns.js";
 import { readAround, saveState } from "./real-state.js";
-import { trackConnections } from "./track-connections.js";
+import { buildTracker } from "./track-connections.js";
 
 /** The name of the pre-flight check. Skipping it leaves the decision to the measurements and the clients. */
 export const FIRST_HOST = "first-host";
@@ -49,9 +49,10 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
       : listSilent(await queryNewServers(hosts.measure, steps)).flatMap(({ line, waiver }) =>
           run.accepted.includes(waiver) ? [] : line,
         );
+  const tracker = buildTracker(run);
   return {
     beforeGuarded: async (phase) => {
-      const stalled = await trackConnections(run, phase);
+      const stalled = await tracker.before(phase);
       if (stalled.length > 0 && run.program.fix === undefined) return stalled;
       if (phase.number <= plan.phases.length) return query(guardedStepsAt(plan, phase.number - 1));
       const silent = await query(splitSteps(plan, phase).own.filter((step) => !bringsOwnPath(step)));
@@ -62,12 +63,13 @@ export function buildGuardedPorts(run: GuardedRun): Pick<RunPorts, "beforeGuarde
     },
     learn: async (phase, hasPassed) => {
       const { own } = splitSteps(plan, phase);
-      if (hasPassed) await trackConnections(run, phase);
+      const unseen = hasPassed ? await tracker.after(phase) : [];
+      const stalled = run.program.fix === undefined ? unseen : [];
       const taken = skipped.includes(NEW_ADDRESS) ? [] : await probeActivated(hosts, own, run.accepted);
       const silent = hasPassed ? await query(own) : [];
       const isRead = run.program.fix === undefined && (hasPassed || teaches(run, phase));
       const learnt = isRead ? await learn(run, phase, hasPassed) : { faults: [] };
-      return { ...learnt, faults: [...taken, ...silent, ...learnt.faults] };
+      return { ...learnt, faults: [...taken, ...silent, ...stalled, ...learnt.faults] };
     },
   };
 }

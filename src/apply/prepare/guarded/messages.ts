@@ -12,6 +12,8 @@ export const say = {
   notRead: (hosts: readonly string[]): string => `the state of ${fewQuoted(hosts)} could not be read`,
   untracked: (host: string, server: string, waiver: string): string =>
     `\`${host}\` does not track its connections yet, so a stateful firewall would stall the idle ones, such as one to \`${server}\`. Install \`perl\` or \`conntrack\` there, or pass \`--accept ${waiver}\``,
+  beganTracking: (host: string, server: string, waiver: string): string =>
+    `\`${host}\` has begun to track its connections, and does not know the idle ones, such as one to \`${server}\`. A stateful firewall stalls those. Install \`perl\` or \`conntrack\` there, or pass \`--accept ${waiver}\``,
   dnsSilent: (server: string, hosts: readonly string[]): string =>
     `The new DNS server \`${server}\` does not answer ${fewQuoted(hosts)}`,
 } as const;
