@@ -22,6 +22,13 @@ export interface RenewalAnswer {
   readonly options: readonly ServedOptions[];
 }
 
+/** Why a host has not asked. */
+export interface Unasked {
+  readonly why: string;
+  /** Its host program does not know these questions. */
+  readonly isRefused: boolean;
+}
+
 /** A second DHCP client gets 20 s. */
 const QUESTIONS_MS = 30_000;
 
@@ -30,12 +37,13 @@ export async function askAnswers(
   { reach, hostProgram }: Pick<OpenedHosts, "reach" | "hostProgram">,
   host: HostId,
   questions: readonly RenewalQuestion[],
-): Promise<Result<readonly RenewalAnswer[], string>> {
+): Promise<Result<readonly RenewalAnswer[], Unasked>> {
   if (questions.length === 0) return ok([]);
   const client = new HostClient({ reach, hostProgram, host, requestTimeoutMs: QUESTIONS_MS });
   const reply = await client.look(["ask", ...new Set(questions.map(wordOf))]);
   await client.renew();
-  if (reply.kind !== "done") return err(reply.why.replace(/\.$/, ""));
+  if (reply.kind !== "done")
+    return err({ why: reply.why.replace(/\.$/, ""), isRefused: reply.kind === "refused" });
   const lines = reply.value.split("\n");
   return ok(
     questions.map((question) => {

@@ -1,13 +1,13 @@
 import type { RunProgram } from "#apply/engine/index.js";
 import { inParallel } from "#hosts/probe/index.js";
 import { err, type HostId, ok, type Result, type Snapshot } from "#model/index.js";
-import { formatIp, isLinkLocalIp } from "#model/ip/index.js";
+import { contains, formatIp, isLinkLocalIp, parseIp, prefix } from "#model/ip/index.js";
 import { isClusterLink } from "#model/nodes/index.js";
 import type { ReadPlan } from "#plan/file/index.js";
 import { carriesOthers } from "../gate-probes/use-cells.js";
 import type { OpenedHosts } from "../ports/opened-hosts.js";
-import { askAnswers, type RenewalAnswer, type RenewalQuestion } from "./ask-answers.js";
-import { askNeeds, type HostNeeds, listAdvertised, listLeased } from "./ask-needs.js";
+import { askAnswers, type RenewalAnswer, type RenewalQuestion, type Unasked } from "./ask-answers.js";
+import { askNeeds, type HostNeeds, listAdvertised, listLeased, type NeededAddress } from "./ask-needs.js";
 import { listAffecting, listTopics, type Providers, type RenewalTopic, TOPICS } from "./exposure.js";
 import { say } from "./messages.js";
 
@@ -42,7 +42,11 @@ export interface RenewalBaseline {
 export const AT_ONCE = 32;
 const MAX_TARGETS = 6;
 
-type Exposed = RenewalRun & { readonly providers: Providers };
+type Exposed = RenewalRun & {
+  readonly providers: Providers;
+  /** The hosts with a step that serve or relay DHCP, or may start to. */
+  readonly servers: ReadonlyMap<HostId, HostNeeds>;
+};
 
 /** Asks the hosts that the run can affect. The error has a clause for each that must be asked and cannot. */
 export async function takeBaseline(run: RenewalRun): Promise<Result<RenewalBaseline, readonly string[]>> {
@@ -61,22 +65,26 @@ export async function takeBaseline(run: RenewalRun): Promise<Result<RenewalBasel
   };
   const changed = new Set(steps.map(({ host }) => host));
   const own = await survey([...changed]);
-  const providers = own.map(([host, needs]) => {
-    const startsServer = steps.some(
+  const startsServer = (host: HostId): boolean =>
+    steps.some(
       (step) => step.host === host && step.guarded?.activations.some(({ tool }) => tool === "dnsmasq"),
     );
-    return [host, startsServer ? TOPICS : listProvided(run.live ?? run.read.before, host, needs)] as const;
-  });
-  const exposed = { ...run, providers: new Map(providers) };
+  const providers = own.map(
+    ([host, needs]) =>
+      [host, startsServer(host) ? TOPICS : listProvided(run.live ?? run.read.before, host, needs)] as const,
+  );
+  const servers = own.filter(([host, { servesDhcp }]) => servesDhcp || startsServer(host));
+  const exposed = { ...run, providers: new Map(providers), servers: new Map(servers) };
   const others = program.hosts.filter(
     (host) => !changed.has(host) && TOPICS.some((topic) => listSteps(exposed, host, topic).length > 0),
   );
-  const servers = new Set(own.flatMap(([host, { servesDhcp }]) => (servesDhcp ? host : [])));
   const told = await inParallel([...own, ...(await survey(others))], AT_ONCE, async ([host, needs]) => {
     const asked = await askFirst(exposed, host, needs);
-    if (!asked.ok) obstacles.push(...objectTo(run, host, asked.error));
+    // A run that an earlier release has begun keeps that release's host program, and goes on as it would have.
+    if (!asked.ok && !(asked.error.isRefused && run.live === undefined))
+      obstacles.push(...objectTo(run, host, asked.error.why));
     const all = asked.ok ? asked.value : [];
-    if (all.some((answer) => answer.isUnsent && isAtRisk(exposed, host, answer.question, servers)))
+    if (all.some((answer) => answer.isUnsent && isAtRisk(exposed, host, needs, answer.question)))
       obstacles.push(...objectTo(run, host, say.noTool));
     const answers = all.filter(({ addresses, options }) => addresses.length + options.length > 0);
     const isAdvertised = answers.some(({ question }) => question.kind === "routers");
@@ -110,18 +118,23 @@ function listSteps(run: Exposed, host: HostId, topic: RenewalTopic) {
   return run.program.phases.flatMap((phase) => listAffecting(run, phase, host, topic));
 }
 
-/** Only another host's step can change an offer. The first answer tells where a renewal would go. */
+/**
+ * Some servers take a DHCPDISCOVER for the end of the lease, so it is sent only for a step on the server. The first answer tells where a
+ * renewal would go.
+ */
 async function askFirst(
   run: Exposed,
   host: HostId,
   needs: HostNeeds,
-): Promise<Result<readonly RenewalAnswer[], string>> {
+): Promise<Result<readonly RenewalAnswer[], Unasked>> {
   const ifExposed = <T>(topic: RenewalTopic, list: readonly T[]) =>
     listSteps(run, host, topic).length > 0 ? list : [];
-  const kind = listSteps(run, host, "lease").some((step) => step.host !== host) ? "offer" : "inform";
+  const kindOf = (link: string) => (listOnServer(run, host, needs, link).length > 0 ? "offer" : "inform");
   const first = await askAnswers(run.hosts, host, [
     ...ifExposed("names", needs.names).map(({ name }) => ({ kind: "name", name }) as const),
-    ...ifExposed("lease", listLeased(needs)).map(({ link, ip }) => ({ kind, link, address: ip }) as const),
+    ...ifExposed("lease", listLeased(needs)).map(
+      ({ link, ip }) => ({ kind: kindOf(link), link, address: ip }) as const,
+    ),
     ...ifExposed("advertisements", listAdvertised(needs)).map((link): RenewalQuestion => {
       const routers = needs.routes.flatMap(
         (route) => (route.link === link && route.isAdvertised && route.via) || [],
@@ -140,16 +153,30 @@ async function askFirst(
 }
 
 /** Whether a step without a proof is on the lease's server, or may drop advertisements. Only that is worth a stop. */
-function isAtRisk(
-  run: Exposed,
-  host: HostId,
-  { kind }: RenewalQuestion,
-  servers: ReadonlySet<HostId>,
-): boolean {
-  const guarded = listSteps(run, host, kind === "routers" ? "advertisements" : "lease").filter(
-    (step) => step.guarded !== undefined,
-  );
-  return guarded.some((step) => kind === "routers" || (step.host !== host && servers.has(step.host)));
+function isAtRisk(run: Exposed, host: HostId, needs: HostNeeds, question: RenewalQuestion): boolean {
+  if (question.kind === "name") return false;
+  const steps =
+    question.kind === "routers"
+      ? listSteps(run, host, "advertisements")
+      : listOnServer(run, host, needs, question.link).filter(
+          (step) => run.servers.get(step.host)?.servesDhcp,
+        );
+  return steps.some(({ guarded }) => guarded !== undefined);
+}
+
+/** The steps on hosts that may serve a link's lease. A server on another link of the client, as behind a router's uplink, does not. */
+function listOnServer(run: Exposed, host: HostId, { addresses }: HostNeeds, link: string) {
+  return listSteps(run, host, "lease").filter((step) => {
+    const served = step.host === host ? undefined : run.servers.get(step.host)?.addresses;
+    if (served === undefined) return false;
+    const shared = addresses.filter((own) => served.some(({ ip }) => isInSubnet(own, ip)));
+    return shared.length === 0 || shared.some((own) => own.link === link);
+  });
+}
+
+function isInSubnet({ ip, length }: NeededAddress, text: string): boolean {
+  const [own, other] = [parseIp(ip), parseIp(text)];
+  return own !== null && other !== null && contains(prefix(own, length), other);
 }
 
 /** Only addresses that the fleet already sends to: gateways, DNS servers and peers. */

@@ -11,7 +11,7 @@ import { judgeName } from "./judge-names.js";
 import { judgeOptions } from "./judge-options.js";
 import { say } from "./messages.js";
 import type { ServedOptions } from "./parse-options.js";
-import { isWaived, waiverOf } from "./waivers.js";
+import { isWaived, listServing, waiverOf } from "./waivers.js";
 
 /** What a host would lose, and the name that accepts it. */
 export interface RenewalFault {
@@ -33,9 +33,13 @@ const TOPIC_OF = {
 export async function judgeHost(run: Run, phase: RunPhase, told: ToldHost): Promise<readonly RenewalFault[]> {
   const { host } = told;
   const due = told.answers.filter(
-    ({ question }) =>
-      isDue(run, phase, host, TOPIC_OF[question.kind]) &&
-      !isWaived(run.accepted, { host, search: told.needs.search }, question),
+    (answer) =>
+      isDue(run, phase, host, TOPIC_OF[answer.question.kind]) &&
+      !isWaived(
+        run.accepted,
+        { host, search: told.needs.search, serving: listServing(run.read, answer) },
+        answer.question,
+      ),
   );
   if (due.length === 0 || run.accepted.includes(`unasked:${host}`)) return [];
   const unasked = (why: string) => [{ host, what: say.notAsked(why), waiver: `unasked:${host}` }];
@@ -52,7 +56,9 @@ export async function judgeHost(run: Run, phase: RunPhase, told: ToldHost): Prom
     host,
     kept.map(({ question }) => question),
   );
-  if (!asked.ok) return unasked(asked.error);
+  if (!asked.ok) return unasked(asked.error.why);
+  // A new NixOS system may lack the tool, which is not a server's silence.
+  if (asked.value.some(({ isUnsent }) => isUnsent)) return unasked(say.noTool);
   const faults: RenewalFault[] = [];
   for (const [index, now] of asked.value.entries()) {
     const waiver = waiverOf(host, now.question);
@@ -122,6 +128,7 @@ async function judgeAnswer(
     host,
     link,
     leased,
+    serving: listServing(run.read, before),
     needs,
     before: was,
     now: is,

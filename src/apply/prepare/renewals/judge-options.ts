@@ -17,6 +17,8 @@ export interface ToldLink {
   readonly link: string;
   /** The leased address; null for advertisements. */
   readonly leased: string | null;
+  /** The interfaces that may serve the link, as `HOST:LINK`. */
+  readonly serving: readonly string[];
   /** What the host uses. It may ignore any option. */
   readonly needs: HostNeeds;
   readonly before: ServedOptions;
@@ -145,10 +147,12 @@ async function testNewGateway(told: ToldLink, via: string): Promise<"silent" | "
 
 /** A client asks the first server that answers, and takes its word that a name does not exist. */
 async function testDns(told: ToldLink, source: string): Promise<readonly string[]> {
-  const { hosts, accepted, host, link, needs, before, now } = told;
-  const isAccepted = (name: string): boolean =>
-    name.startsWith("local-names:") || now.dns.some((server) => name === `dhcp-dns:${server}`);
-  if (accepted.some(isAccepted)) return [];
+  const { hosts, accepted, host, link, serving, needs, before, now } = told;
+  const waivers = [
+    ...[host, ...serving].map((each) => `local-names:${each}`),
+    ...now.dns.map((server) => `dhcp-dns:${server}`),
+  ];
+  if (waivers.some((name) => accepted.includes(name))) return [];
   const used = listServers(needs);
   const takesServers = [...before.dns, ...now.dns].some((server) => used.includes(server));
   const lostDomains = before.search.filter((domain) => !now.search.includes(domain));
@@ -172,7 +176,9 @@ async function testDns(told: ToldLink, source: string): Promise<readonly string[
     spell(name, domains).some((each) => has(server, each));
   return needs.names
     .filter(({ name }) => was !== undefined && finds(was, name, needs.search) && !finds(is, name, search))
-    .filter(({ name }) => !isWaived(accepted, { host, search: needs.search }, { kind: "name", name }))
+    .filter(
+      ({ name }) => !isWaived(accepted, { host, search: needs.search, serving }, { kind: "name", name }),
+    )
     .map((held) => say.nameWouldGo(source, held));
 }
 

@@ -11,7 +11,7 @@ import { hostsIn, measuring, sessionsAnswering } from "../../../../test/run/scri
 import { watchRenewals } from "./renewal-ports.js";
 
 const STATE = lanOf({ gw: "10.0.0.1/24", pc: "10.0.0.7/24", web: "10.0.0.8/24" });
-const NEEDS: Readonly<Record<string, string>> = {
+const NEEDS = {
   gw: "serves 0043\nserves 0035",
   pc: `address 2: e0    inet 10.0.0.7/24 scope global dynamic e0
 route4 default via 10.0.0.1 dev e0 proto dhcp
@@ -32,21 +32,37 @@ interface Given {
   readonly before?: Partial<typeof WORKING>;
   readonly accepted?: readonly string[];
   readonly told?: Told;
+  /** In place of those in `NEEDS`. */
+  readonly needs?: Readonly<Record<string, string>>;
+  /** Further hosts, which are like `pc`. */
+  readonly others?: readonly string[];
+  /** The hosts have a program that does not know the questions. */
+  readonly hasOldProgram?: boolean;
+  readonly isNew?: boolean;
+  /** The run is continued without this host. */
+  readonly down?: string;
 }
 
 /** A run with one phase for each step. `gate` tests one of them while the hosts get these answers, as a controller that has resumed. */
-async function begin(steps: readonly HostStep[], { before, accepted = [], told }: Given = {}) {
+async function begin(steps: readonly HostStep[], given: Given = {}) {
+  const { before, accepted = [], told, others = [] } = given;
+  const needs: Readonly<Record<string, string>> = {
+    ...NEEDS,
+    ...Object.fromEntries(others.map((host) => [host, NEEDS.pc])),
+    ...given.needs,
+  };
   const path = mkdtempSync(join(tmpdir(), "renewals-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const phases = runPhases(...steps.map((each) => ({ steps: [each] })));
   const asked: string[] = [];
-  const watch = (answers: Readonly<Record<string, string>>) => {
+  const watch = (answers: Readonly<Record<string, string>>, down?: string) => {
     const open: HostReach["open"] = async (host) =>
       ok({
         host,
         close: async () => {},
         run: async ({ words: [, , verb = "", ...words] }) => {
           asked.push(...words);
+          if (given.hasOldProgram) return { kind: "ended", code: 64, stdout: "", stderr: "expected version" };
           const lines = words.map((word) =>
             (answers[verb === "ask" ? word.replace(/,.*/, "") : verb] ?? "").replace(/^(?=.)/gm, `${word} `),
           );
@@ -54,12 +70,17 @@ async function begin(steps: readonly HostStep[], { before, accepted = [], told }
         },
       });
     const sessionOf = sessionsAnswering((host, script) =>
-      script.includes("print_resolver") ? "by-files\nnameserver 10.0.0.1" : (NEEDS[host] ?? ""),
+      script.includes("print_resolver") ? "by-files\nnameserver 10.0.0.1" : (needs[host] ?? ""),
     );
     const measure = measuring({ "pc 10.0.0.50:2049": "lost" });
     const caveats = told && [{ kind: "lease" as const, message: "", told: [told] }];
     return watchRenewals({
-      program: { ...buildProgram(), phases, hosts: ["gw", "pc", "web"].map(hostId) },
+      program: {
+        ...buildProgram(),
+        phases,
+        hosts: ["gw", "pc", "web", ...others].filter((host) => host !== down).map(hostId),
+      },
+      ...(given.isNew && { live: STATE }),
       read: { plan: { ...planWith(), ...(caveats && { caveats }) }, before: STATE, after: STATE },
       hosts: hostsIn(STATE, { reach: { open }, sessionOf, measure }),
       folder: { path, runId: "r", fleet: "f" },
@@ -68,7 +89,7 @@ async function begin(steps: readonly HostStep[], { before, accepted = [], told }
   };
   const obstacles = await watch({ ...WORKING, ...before }).begin();
   const gate = async (now: Partial<typeof WORKING>, index = 0): Promise<string> => {
-    const resumed = watch({ ...WORKING, ...now });
+    const resumed = watch({ ...WORKING, ...now }, given.down);
     await resumed.begin();
     const faults = await Promise.all(phases.slice(index, index + 1).map(resumed.findFaults));
     return faults.flat().join();
@@ -105,6 +126,43 @@ describe("The gate after a step on a client's server", () => {
     expect(await (await begin(steps, { accepted: [name] })).gate(now)).toBe("");
   });
 
+  it.each(["dhcp-server:far:e0", "dhcp-server:gw:e1"])("asks although %s is accepted", async (name) => {
+    expect(await (await begin(steps, { accepted: [name] })).gate({ offer: "" })).toContain("no DHCP server");
+  });
+
+  it.each([
+    ["local-names:gw:e0", /^$/],
+    ["local-names:pc", /^$/],
+    ["local-names:web", /could not be tested/],
+  ])("tests a new DNS server unless %s is of that client", async (name, fault) => {
+    const offer = (dns: string) => `${WORKING.offer}\nlease option domain-name-servers ${dns};`;
+    const { gate } = await begin(steps, { before: { offer: offer("10.0.0.1") }, accepted: [name] });
+    expect(await gate({ offer: offer("10.0.0.9") })).toMatch(fault);
+  });
+
+  it("does not blame the server if the client has lost its tool", async () => {
+    expect(await (await begin(steps)).gate({ offer: "unsent" })).toMatch(/needs `perl`.*unasked:pc/);
+  });
+
+  it("does not keep the rollback waiting for all of a large fleet", async () => {
+    const { gate, asked } = await begin(steps, { others: Array.from({ length: 200 }, (_, at) => `h${at}`) });
+    const countOffers = () => asked.splice(0).filter((word) => word.startsWith("offer")).length;
+    countOffers();
+    expect([await gate({}), countOffers()]).toEqual(["", 201]);
+    expect(await gate({ offer: "" })).toContain("no DHCP server");
+    expect(countOffers()).toBeLessThan(64);
+  });
+
+  it("passes in a run that an earlier release has begun, whose host program cannot ask", async () => {
+    const { obstacles, gate } = await begin(steps, { hasOldProgram: true });
+    expect([obstacles, await gate({})]).toEqual([[], ""]);
+    expect((await begin(steps, { hasOldProgram: true, isNew: true })).obstacles).toHaveLength(1);
+  });
+
+  it("does not ask a client that the run does without", async () => {
+    expect(await (await begin(steps, { down: "pc" })).gate({ offer: "" })).toBe("");
+  });
+
   it("holds a changed answer to the plan, even if it works", async () => {
     const told: Told = {
       kind: "router",
@@ -135,6 +193,25 @@ it.each([step("web", "ufw"), step("gw", "chrony")])(
     expect(asked).toEqual([]);
   },
 );
+
+describe("A DHCPDISCOVER", () => {
+  const listOffers = (asked: readonly string[]) => asked.filter((word) => word.startsWith("offer"));
+
+  it("is not sent for a step on a host that only forwards", async () => {
+    const { asked } = await begin([step("web", "ufw")], { needs: { web: "forwards" } });
+    expect([listOffers(asked), asked.includes("inform,e0,10.0.0.7")]).toEqual([[], true]);
+  });
+
+  it("is not sent on a router's uplink for a server behind it, and is not missed there", async () => {
+    const uplink = "address 3: wan    inet 192.0.2.7/24 scope global dynamic wan";
+    const gw = "serves 0043\naddress 2: e0    inet 10.0.0.1/24 scope global e0";
+    const { asked } = await begin([step("gw", "ufw")], { needs: { gw, pc: `${NEEDS.pc}\n${uplink}` } });
+    expect(listOffers(asked)).toEqual(["offer,e0,10.0.0.7"]);
+    const pc = `address 2: e0    inet 10.0.0.7/24 scope global e0\n${uplink}`;
+    const before = { offer: "unsent", inform: "unsent" };
+    expect((await begin([step("gw", "ufw")], { needs: { gw, pc }, before })).obstacles).toEqual([]);
+  });
+});
 
 it("A question waits for a later step that may mend its answer, but not for a firewall", async () => {
   const { gate } = await begin([

@@ -27,9 +27,16 @@ export function watchRenewals(run: RenewalRun & { readonly folder: RunFolder }):
     },
     findFaults: async (phase) => {
       const exposed = { ...run, providers: new Map(baseline?.providers) };
-      const faults = await inParallel(baseline?.told ?? [], AT_ONCE, (told) =>
-        judgeHost(exposed, phase, told),
-      );
+      // A run that is continued may do without a host that has gone down.
+      const present = (baseline?.told ?? []).filter(({ host }) => run.program.hosts.includes(host));
+      let faulty = 0;
+      const faults = await inParallel(present, AT_ONCE, async (told) => {
+        // Each silence takes seconds, for which the rollback would wait.
+        if (faulty >= MAX_WAIVERS) return [];
+        const found = await judgeHost(exposed, phase, told);
+        if (found.length > 0) faulty += 1;
+        return found;
+      });
       return describe(faults.flat());
     },
   };
