@@ -1,4 +1,5 @@
 import { findByName } from "./by-name.js";
+import { findInMounts } from "./in-mounts.js";
 import { isPlain } from "./names.js";
 import { matchesOf, type Span } from "./spans.js";
 
@@ -26,6 +27,15 @@ const FORMS = [
   // The logins of mount.cifs and curlftpfs.
   /(?<![\w-])user(?:name)?=[^\s,%]{1,99}%([^\s,]+)/dg,
   /\bcurlftpfs#[^\s:/]{1,99}:(?!\/\/)(\S{1,200})@/dg,
+  // A TSIG or OMAPI key and an option of ISC's DHCP server, wherever its braces put them.
+  /(?<=(?:^|[{;])[ \t]{0,40})secret\s{1,99}"?([\w+/=]+)"?[ \t]{0,9};/dgm,
+  /\boption [\w.-]{0,40}password[ \t]{1,40}"([^"\n]+)"/dg,
+  // Kea's JSON, which may start with a comment and break a line anywhere.
+  /(?:password|secret)"\s{0,99}:\s{0,99}"((?:[^"\\\n]|\\.){1,999})"/dg,
+  // What a DHCP server hands out: the CHAP logins of RFC 4173, iPXE's passwords, and those of Avaya's phones.
+  /\biscsi:([^\s@"]{1,400})@/dg,
+  /\bdhcp[-_]option[^\n]{0,80}?[:=,']175, ?19[13], ?"?([^\s"']+)/dg,
+  /\b(?:PROCPSWD|SNMPSTRING)=([^\s",]+)/dg,
   // keepalived, also within one line of braces.
   /\bauth_pass[ \t]{1,40}["']?([^\s"'}]+)/dg,
   // An environment variable of a pod.
@@ -64,7 +74,7 @@ export function findByForm(text: string): readonly Span[] {
   const inUrls = matchesOf(URL, text).flatMap(({ 0: url, index }) =>
     findInUrl(url).map(([start, end]): Span => [index + start, index + end]),
   );
-  return [...formed, ...random, ...inUrls];
+  return [...formed, ...random, ...inUrls, ...findInMounts(text)];
 }
 
 /** The password or the token before `@`, and parts of the path or query that are as random as those of a webhook. */

@@ -145,6 +145,31 @@ describe("In a file", () => {
   });
 });
 
+describe("In the files of servers and mounts", () => {
+  it.each([
+    ["fstab", `//nas/a /a cifs user=a,password=«x'y"z;b=c&-d»,uid=7 0 0`],
+    ["fstab", "//nas/a /a cifs user=a%«x,,hush»,credentials=/root/.smb 0 0"],
+    ["fstab", "//a:«hush»@nas/a /a smbfs rw 0 0\na:«hush»@nas /b fuse.curlftpfs proxy_user=a:«hush»,rw"],
+    ["fstab", "mfs:/ /a moosefs mfsmd5pass=«hush» 0 0\nb /b fuse.s3fs use_sse=«custom:hush» 0 0 # old"],
+    ["fstab", "u@nas:/ /a fuse.sshfs ssh_command=«sshpass\\040-p\\040hush»,StrictHostKeyChecking=no 0 0"],
+    ["fstab", "u@nas:/a@b /a fuse.sshfs IdentityFile=/root/k 0 0\nkeyserver:/a /b nfs sec=krb5,user 0 0"],
+    [
+      "dhcpd.conf",
+      'key «a {»\n  algorithm hmac-md5; secret «hush»;\n}\nkey «b {»\n  secret\n    "«hush==»";\n}',
+    ],
+    ["dhcpd.conf", 'host a { option ipxe.password "«hush»"; }'],
+    [
+      "dhcpd.conf",
+      'option root-path "iscsi:«a:hush»@10.0.0.5::::iqn.a";\nfilename "iscsi:10.0.0.5::::iqn.a";',
+    ],
+    ["kea-dhcp4.conf", '// Kea\n{ "lease-database": {\n  "password":\n    "«hush»",\n  "port": 3306 } }'],
+    ["dnsmasq.conf", "dhcp-option=encap:175, 191, «hush»\ndhcp-option=242,MCPORT=1719,PROCPSWD=«2723»"],
+    ["rules.v4", "-A INPUT -p tcp -m multiport --dports 175,191,200 -j ACCEPT"],
+  ])("only the secrets are masked: %s with %j", (path, text) => {
+    expectMasked((each) => maskSecrets(path, each), `${text}\n`);
+  });
+});
+
 describe("In output", () => {
   it.each([
     "# k3s agent -t «hush» --server https://10.0.0.1:6443",
