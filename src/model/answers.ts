@@ -21,8 +21,12 @@ const KINDS: Readonly<Partial<Record<string, ServedAnswer["kind"]>>> = {
 /** Reads the fields of dnsmasq's `dhcp-option`, which OpenWrt passes on. Empty for other options, and for those of a vendor. */
 export function parseServedOption(fields: readonly string[], source: Source): readonly ServedAnswer[] {
   const at = fields.findIndex((field) => /^(?:\d+$|(?:option6?|vendor|encap|vi-encap):)/.test(field));
-  const kind = KINDS[fields[at]?.toLowerCase() ?? ""];
-  const addresses = fields.slice(at + 1).flatMap((field) => parseIPv4(field) ?? []);
+  const [option = "", ...values] = fields.slice(at);
+  // A client that gets classless routes ignores the router option, and takes their default route; RFC 3442.
+  const isClassless = /^(?:121|option:classless-static-route)$/i.test(option);
+  const words = isClassless ? values.filter((_, place) => values[place - 1]?.endsWith("/0")) : values;
+  const kind = isClassless && words.length > 0 ? "router" : KINDS[option.toLowerCase()];
+  const addresses = words.flatMap((word) => parseIPv4(word) ?? []);
   return kind === undefined ? [] : [{ kind, name: "", addresses, source }];
 }
 

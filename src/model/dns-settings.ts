@@ -24,6 +24,8 @@ export interface DnsConfiguration {
   readonly search: readonly string[];
   /** False if the files turn off the servers of an IPv4 lease. */
   readonly usesLease: boolean;
+  /** They turn off only its servers. networkd has another switch for its search domains, and NetworkManager has one for both. */
+  readonly keepsLeaseDomains?: true;
   readonly source: Source;
 }
 

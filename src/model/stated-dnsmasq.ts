@@ -26,6 +26,8 @@ interface RangeOptions {
   readonly servers: readonly Ip[];
   /** Missing if the tags do not decide them, or if classless routes replace them. */
   readonly routers?: readonly Ip[];
+  /** The default gateways among those routes. */
+  readonly gateways?: readonly Ip[];
   readonly search: readonly string[];
   readonly source: Source;
 }

@@ -65,6 +65,19 @@ function withDocker(start = {}, dialled = "10.0.0.7"): Variant {
   };
 }
 
+const [FSTAB, HOSTS] = ["app/etc/fstab", "app/etc/hosts"];
+const CLOSE = "ufw delete allow from 10.0.0.0/24 to any port 5432 proto tcp";
+
+/** `app` and `web` are DHCP clients, of a server with or without files. No snapshot shows their leases. */
+function withLeases(isServerKnown: boolean): Variant {
+  const start = {
+    [APP]: "[Match]\nName=eth0\n[Network]\nDHCP=ipv4\n[DHCPv4]\nUseDomains=yes\n",
+    ...edited(WEB, "method=manual", "method=auto"),
+    ...(!isServerKnown && { [DNSMASQ]: "interface=eth0\n" }),
+  };
+  return { start, options: "" };
+}
+
 const CERTAIN: readonly (readonly [
   what: string,
   name: string,
@@ -101,6 +114,37 @@ const CERTAIN: readonly (readonly [
     "dhcp-server:gw:eth0",
     added(DNSMASQ, "dhcp-option=3"),
     added(DNSMASQ, "dhcp-option=3,10.0.0.1"),
+  ],
+  [
+    "a router outside the clients' subnet",
+    "dhcp-server:gw:eth0",
+    added(DNSMASQ, "dhcp-option=option:router,10.0.1.1"),
+    added(DNSMASQ, "dhcp-option=option:router,10.0.0.2"),
+  ],
+  [
+    "classless routes without a default route",
+    "dhcp-server:gw:eth0",
+    added(DNSMASQ, "dhcp-option=121,10.90.0.0/16,10.0.0.2"),
+    added(DNSMASQ, "dhcp-option=121,10.90.0.0/16,10.0.0.2,0.0.0.0/0,10.0.0.1"),
+  ],
+  [
+    "a mistyped gateway among classless routes",
+    "dhcp-router:10.0.0.11",
+    added(DNSMASQ, "dhcp-option=option:classless-static-route,0.0.0.0/0,10.0.0.11"),
+    added(DNSMASQ, "dhcp-option=option:classless-static-route,0.0.0.0/0,0.0.0.0"),
+  ],
+  [
+    "a new line of /etc/hosts that hides the record of a mount",
+    "dns-record:nas",
+    { [HOSTS]: "10.0.0.29 nas\n" },
+    { [HOSTS]: "10.0.0.20 nas\n10.0.0.29 printer\n" },
+    { start: { [HOSTS]: "127.0.0.1 localhost\n" } },
+  ],
+  [
+    "a command in a shell of its own",
+    "web-to-10.0.0.7",
+    command("app", `timeout 20 sh -c '${CLOSE}'`),
+    command("app", "timeout 20 sh -c 'ufw delete allow 8081/tcp'"),
   ],
   [
     "a range that goes while a host asks",
@@ -147,7 +191,7 @@ const CERTAIN: readonly (readonly [
   [
     "a deleted rule of ufw",
     "web-to-10.0.0.7",
-    command("app", "ufw delete allow from 10.0.0.0/24 to any port 5432 proto tcp"),
+    command("app", CLOSE),
     command("app", "ufw delete allow 8081/tcp"),
   ],
   [
@@ -279,6 +323,33 @@ const POSSIBLE: readonly (readonly [
     },
   ],
   [
+    "the unknown search domain of a lease, which NetworkManager drops with its servers",
+    "Any search domain that a lease gives",
+    "hosts: web, dns: { servers: [10.0.0.53] }",
+    "hosts: web, dns: { servers: [10.0.0.53], search: [office.lan] }",
+    withLeases(false),
+  ],
+  [
+    "the search domain of a lease, which only networkd keeps",
+    "search domain lan goes",
+    "hosts: web, dns: { servers: [10.0.0.1] }",
+    "hosts: app, dns: { servers: [10.0.0.1] }",
+    withLeases(true),
+  ],
+  [
+    "rules that a file replaces at once",
+    "is not simulated",
+    command("app", "iptables -F && iptables-restore /etc/site.rules"),
+    command("app", "iptables -I INPUT -p tcp --dport 81 -j ACCEPT && netfilter-persistent save"),
+  ],
+  [
+    "a route through a VPN box for a server that only a file names",
+    "93.184.216.10 is named in",
+    "hosts: gw, routes: { add: [93.184.216.0/24 via 10.0.0.2] }",
+    "hosts: gw, routes: { add: [93.184.217.0/24 via 10.0.0.2] }",
+    { start: { [FSTAB]: "93.184.216.10:/backup /mnt nfs4 defaults 0 0\n" } },
+  ],
+  [
     "a new UUID",
     "gets another IPv6 address",
     { [WEB]: `${NOW[WEB]?.replace("3d5e", "4e6f")}route1=fd00::/64\n` },
@@ -310,6 +381,19 @@ describe("a harm that begins at the next renewal, advertisement or lookup", () =
     expect([bad.code, good.code], bad.text).toEqual([0, 0]);
     expect(bad.text).toContain(words);
     expect(good.text).not.toContain(words);
+  });
+});
+
+describe("a public DNS server for a host that mounts", () => {
+  it.for([
+    ["sshfs#me@nas.lan:/a /mnt fuse rw", 3],
+    ["https://nas.lan/dav /mnt davfs rw", 3],
+    ["https://dav.example.com/a /mnt davfs rw", 0],
+    ["gdrive:backup /mnt rclone rw", 0],
+    ["bucket:/a /mnt fuse.s3fs rw", 0],
+  ] as const)("`%s` exits %i", async ([line, code]) => {
+    const start = { [FSTAB]: `${line} 0 0\n` };
+    expect(await plan("hosts: app, dns: { servers: [9.9.9.9] }", { start })).toMatchObject({ code });
   });
 });
 

@@ -41,9 +41,15 @@ interface CommandedRules {
 }
 
 const TOOL = /^(?:ufw|ip6?tables(?:-legacy|-nft)?|nft|firewall-cmd)$/;
+/** The words before a command that do not change what it does. */
+const WRAPPER = /^(?:sudo|env|exec|command|timeout|\d+s?|then|else|do|if|!|\w+=.*)$/;
 /** These only show rules, or load the files that are compared anyway. */
 const ONLY_LOADS =
   /^(?:nft (?:-\w+ )*(?:list |-f )|firewall-cmd (?:-q )?--(?:reload|state|check-config|list-|query-))/;
+
+/** These replace the rules of iptables with those of a file. */
+const RESTORES =
+  /^(?:ip6?tables(?:-legacy|-nft)?-restore|netfilter-persistent (?:re)?(?:load|start)|(?:systemctl (?:re)?(?:load|start)|service) (?:netfilter-persistent|ip6?tables)\b)/;
 
 /** Runs the commands of ufw, iptables and firewalld in a change file on the target. `loaded` has both ends with the rules of their files, if those differ. */
 export function runOwnCommands(change: OpenedChange, loaded: NetworkEnds | null): CommandedRules {
@@ -67,13 +73,18 @@ export function runOwnCommands(change: OpenedChange, loaded: NetworkEnds | null)
 function listCalls(script: string): readonly Call[] {
   const commands = splitScript(script) ?? [];
   const isPlain = commands.every(({ words }) => !/^(?:if|for|while|until|case)$/.test(words[0] ?? ""));
-  return commands.flatMap(({ words: all, before }) => {
-    const at = all.findIndex((word) => !/^(?:sudo|then|else|do|if|!|\w+=.*)$/.test(word));
+  const named = commands.map(({ words: all, before }) => {
+    const at = all.findIndex((word) => !WRAPPER.test(word));
     const [tool, words] = [all[at]?.replace(/.*\//, "") ?? "", all.slice(at + 1)];
-    const text = [tool, ...words].join(" ");
+    return { tool, words, text: [tool, ...words].join(" "), runs: isPlain && before !== "||" };
+  });
+  const restored = named.findLastIndex(({ text }) => RESTORES.test(text));
+  return named.flatMap(({ tool, words, text, runs }, at): readonly Call[] => {
+    if (/^(?:ba|da)?sh$/.test(tool) && /^-[a-z]*c$/.test(words[0] ?? ""))
+      return listCalls(words[1] ?? "").map((call) => ({ ...call, isCertain: call.isCertain && runs }));
     if (!TOOL.test(tool) || ONLY_LOADS.test(text)) return [];
-    const isCertain = isPlain && before !== "||" && !/[$`]/.test(text);
-    return { tool, words, isCertain, source: { file: "activate", line: 1, column: 1 } };
+    const isCertain = runs && !/[$`]/.test(text) && !(at < restored && tool.includes("tables"));
+    return [{ tool, words, isCertain, source: { file: "activate", line: 1, column: 1 } }];
   });
 }
 

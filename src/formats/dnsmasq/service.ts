@@ -1,4 +1,4 @@
-import type { Source, StatedDnsmasq } from "#model/index.js";
+import { parseServedOption, type Source, type StatedDnsmasq } from "#model/index.js";
 import { contains, type Ip, parseIPv4, parsePrefix, UNSPECIFIED } from "#model/ip/index.js";
 import type { DnsmasqRange } from "./entries.js";
 import type { DnsmasqSetting } from "./parse.js";
@@ -27,13 +27,16 @@ export function readService(
       values?.flatMap((value) => parseIPv4(value) ?? []) ?? usual;
     const [dns, router] = [find(/^(?:6|option:dns-server)$/i), find(/^(?:3|option:router)$/i)];
     if (dns === null) return [];
-    const hasRoutes = find(/^(?:121|option:classless-static-route)$/i)?.values !== null;
+    const routes = find(/^(?:121|option:classless-static-route)$/i)?.values;
     const domains = [/^(?:119|option:domain-search)$/i, /^(?:15|option:domain-name)$/i].map(find);
     const search = domains.find((each) => each?.values)?.values ?? findDomain(all(/^domain$/), client);
     return {
       client,
       servers: addressesOf(dns, servesDns ? [UNSPECIFIED] : []),
-      ...(router !== null && !hasRoutes && { routers: addressesOf(router, [UNSPECIFIED]) }),
+      ...(router !== null && routes === null && { routers: addressesOf(router, [UNSPECIFIED]) }),
+      ...(routes?.[0]?.includes("/") && {
+        gateways: parseServedOption(["121", ...routes], source).flatMap(({ addresses }) => addresses),
+      }),
       search: search.map((domain) => domain.toLowerCase()),
       source: dns.source ?? source,
     };

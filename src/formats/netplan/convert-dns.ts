@@ -14,16 +14,18 @@ export function convertDns({ fields, renderer, source }: NetplanDevice): DnsConf
   );
   const { servers, unread } = readDnsServers([...written, ...passedList(passed, "dns")], parseServerUri);
   const needsTls = textOf(passed, "connection.dns-over-tls")?.value === "2";
+  // `use-dns` has no effect under NetworkManager; netplan(5).
+  const usesLease = isManaged
+    ? booleanOf(passed, "ipv4.ignore-auto-dns") !== true
+    : booleanOf(fieldsOf(fields, "dhcp4-overrides"), "use-dns") !== false;
   return buildDns(source, {
     servers: needsTls ? servers.map((server) => ({ ...server, transport: "tls" })) : servers,
     unread,
     search: [...textsOf(nameservers, "search"), ...passedList(passed, "dns-search")].map(
       ({ value }) => value,
     ),
-    // `use-dns` has no effect under NetworkManager; netplan(5).
-    usesLease: isManaged
-      ? booleanOf(passed, "ipv4.ignore-auto-dns") !== true
-      : booleanOf(fieldsOf(fields, "dhcp4-overrides"), "use-dns") !== false,
+    usesLease,
+    ...(!usesLease && !isManaged && { keepsLeaseDomains: true }),
   });
 }
 

@@ -94,7 +94,9 @@ function parseDns(file: OpenFile, network: Settings | null): NetworkDocument["dn
   const cleared = lines.slice(0, lines.length - takeAll(network, "DNS").length).flatMap(wordsOf);
   return [
     buildDns(file.source, { role: "cleared", ...readDnsServers(cleared, parseSystemdServer) }),
-    { ...own, usesLease: readBoolean(useDns?.value ?? "") !== false },
+    readBoolean(useDns?.value ?? "") === false
+      ? { ...own, usesLease: false, keepsLeaseDomains: true as const }
+      : own,
     buildDns(file.source, { role: "announced", ...readDnsServers(announced, parsePlainServer) }),
   ].filter(statesDns);
 }

@@ -4,13 +4,15 @@ import {
   cached,
   fixedAddresses,
   type HostId,
+  holdsIp,
   networkOf,
+  type Snapshot,
   type StatedDnsmasq,
 } from "#model/index.js";
 import { contains, formatIp, IPV4, type Ip, LIMITED_BROADCAST, UNSPECIFIED } from "#model/ip/index.js";
 import { fewQuoted } from "#model/text/index.js";
 import { buildWorldIn, keepFilters } from "#plan/planner/index.js";
-import { type LeaseUse, listClientsOf, listOffers } from "#plan/uses/index.js";
+import { type LeaseUse, listClientsOf, listOffers, type Offer } from "#plan/uses/index.js";
 import type { Network } from "#simulate/boot/index.js";
 import { type DhcpMessage, type Hop, probeDhcp, type World } from "#simulate/dataplane/index.js";
 import type { Judge, JudgedChange } from "./judge.js";
@@ -64,13 +66,26 @@ export function judgeOffers({ after: target }: JudgedChange): Judge<"offer"> {
       const why = `\`${host}\` no longer leases addresses on \`${link}\`, and no other server is known to serve ${fewQuoted(left)}.`;
       return { name, effect: "cuts-off", what, why };
     }
-    const lost = (["routers", "servers"] as const).find(
-      (key) => (before[key]?.length ?? 0) > 0 && after[key]?.length === 0,
-    );
-    if (lost === undefined) return null;
-    const why = `\`${host}\` no longer hands out a ${lost === "routers" ? "router" : "DNS server"} on \`${link}\`. Clients lose theirs when they renew their leases.`;
-    return { name, effect: "cuts-off", what, why };
+    const fault = findOfferFault(before, after, target.snapshot);
+    const why = `\`${host}\` ${fault} on \`${link}\`. Clients fail when they renew their leases.`;
+    return fault === null ? null : { name, effect: "cuts-off", what, why };
   };
+}
+
+/** A client may reach a router outside its subnet by ARP, so one that a host has is left to the judge of answers. */
+function findOfferFault(before: Offer, after: Offer, { hosts }: Snapshot): string | null {
+  if (before.servers?.length && after.servers?.length === 0) return "no longer hands out a DNS server";
+  const [was = [], is] = [before, after].map(({ gateways, routers }) => gateways ?? routers);
+  if (was.length === 0 || is === undefined) return null;
+  if (is.length === 0)
+    return after.gateways === undefined
+      ? "no longer hands out a router"
+      : "replaces the router with classless routes that lack `0.0.0.0/0`";
+  const isNear = ({ own }: Offer, ip: Ip): boolean => contains(networkOf(own), ip);
+  const isUsable = (ip: Ip): boolean =>
+    isNear(after, ip) || [...hosts.values()].some((each) => holdsIp(each, ip));
+  if (!was.some((ip) => isNear(before, ip)) || is.some(isUsable)) return null;
+  return `hands out the router \`${is.map(formatIp).join(", ")}\`, which is outside the subnet`;
 }
 
 /** A client whose renewal is dropped asks by broadcast, so only that decides for a server. dnsmasq also answers through its UDP socket. */

@@ -67,12 +67,26 @@ function judgeSiteNames(use: LookupUse): Harmed | null {
     dropped.flatMap((domain) => (name.endsWith(`.${domain}`) ? name.slice(0, -domain.length - 1) : [])),
   );
   const areFound = short.length > 0 && short.every((name) => (findAnswer(after, name) ?? name) !== name);
-  if (dropped.length === 0 || areFound) return null;
+  if (dropped.length === 0) return doubtLeaseDomains(use);
+  if (areFound) return null;
   return {
     ...doubt,
     name: `search-domain:${dropped[0]}`,
     what: `the short names in ${fewQuoted(dropped)}`,
     why: `The search domain ${fewQuoted(dropped)} goes from ${who}, so short names in it no longer resolve.`,
+  };
+}
+
+/** Without a snapshot or the server's files, nothing shows the domains of a lease. A domain that the change states is taken to replace them. */
+function doubtLeaseDomains({ before, after, host, hosts, place }: LookupUse): Harmed | null {
+  const isReplaced = after.search.some((domain) => !before.search.includes(domain));
+  if (!before.isSearchOpen || after.isSearchOpen || isReplaced) return null;
+  return {
+    name: `local-names:${host}`,
+    effect: "may-cut-off",
+    at: { place, hosts: [] },
+    what: `the short names of ${fewQuoted(hosts)}`,
+    why: `Any search domain that a lease gives ${fewQuoted(hosts)} goes too, so short names in it no longer resolve. State that domain, or plan from a snapshot.`,
   };
 }
 

@@ -34,15 +34,23 @@ export function listMovedNames(
   const isServed = ends.after.configurations
     .get(host)
     ?.dnsmasq?.some(({ hostsFile }) => hostsFile !== "none");
-  return [...was].flatMap(([name, entries]) => {
+  // A new line hides what DNS answers.
+  const hidden = mounted.filter((name) => is.has(name) && !was.has(name));
+  const answered = new Map(
+    [
+      ...[...was].map(([name, entries]) => [name, entries.map(({ ip }) => ip)] as const),
+      ...hidden.map((name) => [name, listRecorded(ends.before, name)] as const),
+    ].filter(([, old]) => old.length > 0),
+  );
+  return [...answered].flatMap(([name, old]) => {
     const later = is.get(name) ?? [];
-    const [old = [], addresses = []] = [entries, later].map((some) => some.map(({ ip }) => ip));
+    const addresses = later.map(({ ip }) => ip);
     if (addresses.some((ip) => old.includes(ip))) return [];
     const isConnected = later.length > 0 && old.some((ip) => servers.includes(ip) && !named.has(ip));
     const by = mounted.includes(name) ? ("mount" as const) : isConnected && ("connection" as const);
     if (later.length === 0 && !by) return [];
     const need = by ? { host, by } : isServed && findMount(ends, name);
-    const { line } = later[0] ?? entries[0] ?? {};
+    const { line } = later[0] ?? was.get(name)?.[0] ?? {};
     const evidence = { kind: "file", purpose: "hosts", on: host, place: file.at, line } as const;
     return [
       {
@@ -57,6 +65,13 @@ export function listMovedNames(
       } as const,
     ];
   });
+}
+
+/** The addresses that the fleet's DNS servers have for a name, in full or as a first label. */
+function listRecorded({ configurations }: Network, name: string): readonly Ip[] {
+  return [...configurations.values()]
+    .flatMap(({ answers = [] }) => answers)
+    .flatMap((each) => ([each.name, each.name.split(".")[0]].includes(name) ? each.addresses : []));
 }
 
 /** A host that mounts from a name which only DNS gives it, in full or by its first label. */
@@ -139,11 +154,16 @@ function parseHosts(text: string): ReadonlyMap<string, readonly Entry[]> {
   return names;
 }
 
-/** The servers in `nas:/path`, `user@nas:path` and `//nas/share`. */
+/** The kinds of mounts whose source starts with a server. For rclone and s3fs, the same form names a remote or a bucket. */
+const OF_SERVER = /^(?:fuse\.)?(?:nfs4?|glusterfs|ceph|sshfs|moosefs|auto)$/;
+
+/** The servers in `nas:/path`, `user@nas:path`, `sshfs#nas:path`, `//nas/share` and `https://nas/path`. */
 function listMounts(fstab: string): readonly { readonly name: string; readonly line: number }[] {
   return fstab.split("\n").flatMap((text, at) => {
-    const [, smb, other] = /^[ \t]*(?:\/\/([\w.-]+)\/|(?:[\w.-]+@)?([\w.-]+):)/.exec(text) ?? [];
-    const name = (smb ?? other)?.toLowerCase();
+    const [source = "", , type = ""] = text.trim().split(/\s+/);
+    const inUrl = /^(?:[a-z]+:)?\/\/(?:[^/@]*@)?([\w.-]+)(?:[/:]|$)/.exec(source)?.[1];
+    const [, helper, first] = /^(sshfs#)?(?:[\w.-]+@)?([\w.-]+):(?!\/\/)/.exec(source) ?? [];
+    const name = (inUrl ?? (helper || OF_SERVER.test(type) ? first : undefined))?.toLowerCase();
     return name === undefined ? [] : { name, line: at + 1 };
   });
 }

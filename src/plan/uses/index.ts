@@ -23,7 +23,7 @@ export {
   nameOfWhole,
   namesOfUse,
 } from "./names.js";
-export { listClientsOf, listOffers } from "./offers.js";
+export { listClientsOf, listOffers, type Offer } from "./offers.js";
 export type {
   AdvertisementUse,
   AnswerUse,

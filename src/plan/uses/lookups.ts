@@ -63,8 +63,8 @@ export function listLookups(
   );
 }
 
-function keyOf({ servers, search, isOpen, names }: Resolver): string {
-  return JSON.stringify([servers.map(formatIp), search, isOpen, names]);
+function keyOf({ servers, search, isOpen, isSearchOpen, names }: Resolver): string {
+  return JSON.stringify([servers.map(formatIp), search, isOpen, isSearchOpen, names]);
 }
 
 function listOfHost(
@@ -88,9 +88,10 @@ function listOfHost(
   if (!isEdited && stated.isOpen && later.isOpen) return [];
   const before = asSeen(was, id, stated);
   // A lease that stays goes on giving what no file states.
-  const kept = later.isOpen ? before.search.filter((domain) => !stated.search.includes(domain)) : [];
+  const kept = later.isSearchOpen ? before.search.filter((domain) => !stated.search.includes(domain)) : [];
   const asked = later.isOpen && later.servers.length === 0 ? buildResolver(is, id, before.servers) : later;
-  const after = { ...asked, search: [...later.search, ...kept], isOpen: later.isOpen };
+  const { isOpen, isSearchOpen } = later;
+  const after = { ...asked, search: [...later.search, ...kept], isOpen, isSearchOpen };
   const place = next.find(({ servers, search }) => servers.length + search.length > 0)?.source.file;
   const use = { kind: "lookup", host: id, hosts: [id], before, after, place: place ?? RESOLV_CONF } as const;
   return [
@@ -106,13 +107,11 @@ function asSeen(end: End, id: HostId, stated: Resolver): Resolver {
   if (!stated.isOpen) {
     const leased = end.offersTo.get(id)?.search ?? [];
     const isTaken = (domain: string): boolean => !leased.includes(domain) || seen?.includes(domain) !== false;
-    return { ...stated, search: stated.search.filter(isTaken) };
+    return { ...stated, search: stated.search.filter(isTaken), isSearchOpen: stated.isSearchOpen && !seen };
   }
   const asked = dnsServers.flatMap(({ address }) => parseSystemdServer(address)?.ip ?? []);
-  return buildResolver(end, id, asked.length > 0 ? asked : stated.servers, [
-    ...stated.search,
-    ...(seen ?? []),
-  ]);
+  const servers = asked.length > 0 ? asked : stated.servers;
+  return { ...buildResolver(end, id, servers, [...stated.search, ...(seen ?? [])]), isSearchOpen: !seen };
 }
 
 /** A `resolv.conf` that no program generates hides all other settings. */
@@ -124,16 +123,23 @@ function resolverOf(end: End, host: HostId, settings: readonly DnsConfiguration[
     (each) => each.source.file.endsWith(RESOLV_CONF) && serversOf(each).length > 0,
   );
   const own = fixed.length > 0 ? fixed : clients;
-  const takesLease =
+  const takes = (allows: (each: DnsConfiguration) => boolean): boolean =>
     fixed.length === 0 &&
     (end.network.configurations.get(host)?.dynamicLinks ?? []).some(
       ({ link, protocol }) =>
-        protocol === "dhcp" && own.every((each) => each.usesLease || (each.link ?? link) !== link),
+        protocol === "dhcp" && own.every((each) => allows(each) || (each.link ?? link) !== link),
     );
-  const offer = takesLease ? end.offersTo.get(host) : undefined;
-  const servers = [...own.flatMap(serversOf), ...(offer?.servers ?? [])];
-  const search = [...own.flatMap((each) => each.search), ...(offer?.search ?? [])];
-  return { ...buildResolver(end, host, servers, search), isOpen: takesLease && offer?.servers === undefined };
+  const takesServers = takes(({ usesLease }) => usesLease);
+  const takesDomains = takes(({ usesLease, keepsLeaseDomains = false }) => usesLease || keepsLeaseDomains);
+  const offer = end.offersTo.get(host);
+  const servers = [...own.flatMap(serversOf), ...((takesServers && offer?.servers) || [])];
+  const search = [...own.flatMap((each) => each.search), ...((takesDomains && offer?.search) || [])];
+  const isUnknown = offer?.servers === undefined;
+  return {
+    ...buildResolver(end, host, servers, search),
+    isOpen: takesServers && isUnknown,
+    isSearchOpen: takesDomains && isUnknown,
+  };
 }
 
 /** The first server decides: a resolver takes its word that a name does not exist. */
@@ -153,6 +159,7 @@ function buildResolver(
     servers,
     search: [...new Set(domains)],
     isOpen: false,
+    isSearchOpen: false,
     isOfFleet: Boolean(owner),
     names: owner ? listServedNames(network, owner, read) : null,
   };

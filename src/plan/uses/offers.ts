@@ -17,6 +17,8 @@ export interface Offer {
   /** The server's address there. */
   readonly own: Address;
   readonly routers?: readonly Ip[] | undefined;
+  /** The default gateways among classless routes, which replace the routers. */
+  readonly gateways?: readonly Ip[] | undefined;
   readonly servers?: readonly Ip[] | undefined;
   readonly search?: readonly string[] | undefined;
   readonly source: Source;
@@ -62,8 +64,8 @@ function readOptions(
   const told = dnsmasq.length > 1 ? [] : dnsmasq.flatMap((each) => each.told);
   const found = told.find(({ client }) => contains(networkOf(own), client));
   if (found === undefined) return {};
-  const { routers, servers, search, source } = found;
-  return { routers: fill(routers), servers: fill(servers), search, source };
+  const { routers, gateways, servers, search, source } = found;
+  return { routers: fill(routers), gateways: fill(gateways), servers: fill(servers), search, source };
 }
 
 /** The offer of the same server on the same link, by preference for the same subnet. */

@@ -158,8 +158,9 @@ export interface LookupUse extends Readonly<Record<"before" | "after", Resolver>
 export interface Resolver {
   readonly servers: readonly Ip[];
   readonly search: readonly string[];
-  /** A lease from a server without files may add to both. */
+  /** A lease from a server without files may add to the servers, or to the search domains. */
   readonly isOpen: boolean;
+  readonly isSearchOpen: boolean;
   /** Of the first server. `names` is null unless it is a dnsmasq with files. `isWhole`: it has no others, except for its DHCP clients'. */
   readonly isOfFleet: boolean;
   readonly names: { readonly served: readonly string[]; readonly isWhole: boolean } | null;

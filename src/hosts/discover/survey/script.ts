@@ -135,7 +135,7 @@ if [ ! -e /etc/NIXOS ] && [ ! -d /etc/nixos ]; then
   ${IS_RESOLV_CONF_GENERATED} || copy /etc/resolv.conf
   copy /etc/hosts /etc/keepalived/keepalived.conf /etc/keepalived/conf.d/*.conf
   for file in /etc/systemd/resolved.conf /etc/systemd/resolved.conf.d/*.conf; do ! grep -qsE '^ *(DNS|Domains) *=' "$file" || copy "$file"; done
-  ! grep -qsE '^[[:space:]]*(//|[^#[:space:]/]*@)?[A-Za-z][A-Za-z0-9._-]*[:/]' /etc/fstab || copy /etc/fstab
+  ! grep -qsE '^[[:space:]]*(sshfs#)?(//|[^#[:space:]/]*@)?[A-Za-z][A-Za-z0-9._-]*[:/]' /etc/fstab || copy /etc/fstab
 ${SERVER_FILES.map(([units, paths]) => `  ! runs ${units} || copy ${paths}`).join("\n")}
 fi
 copy /etc/pve/firewall/*.fw /etc/pve/local/host.fw
