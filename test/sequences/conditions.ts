@@ -73,7 +73,7 @@ export function sideEffects({ before, allowances, planted, plan }: RunScope, aft
   const all = [...allowances, ...named.map(({ host, marker }) => ({ host, about: [marker], writes: [] }))];
   return differences(before, after, (fact, host) => {
     const own = all.filter((allowance) => (allowance.host ?? host) === host);
-    const [, kind, path, rest = ""] = /^(file|digest|entry) (\S+) ?(.*)/.exec(fact) ?? [];
+    const [, kind, path, rest = ""] = /^(?:detail )?(file|digest|entry) (\S+) ?(.*)/.exec(fact) ?? [];
     if (path === undefined) return own.some(({ about }) => about.some((subject) => isAbout(fact, subject)));
     const old = before.get(host) ?? [];
     if (kind === "file" && /^\s*#/.test(rest) && old.includes(fact)) return false;

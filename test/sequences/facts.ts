@@ -26,6 +26,9 @@ const MOVING = new RegExp(
 /** These links are made anew at each start, with the defaults of that moment. */
 const OF_PODS = /^(?!file |detail ).*veth-|^sysctl \S+\/(?:flannel\.1|cni0)\//;
 
+/** NixOS runs the units of a new system from its next boot on. */
+const OF_NEXT_SYSTEM = /^(?:digest|entry) \/etc\/systemd\/system\/(?:\S+\/)?network-(?:addresses-|setup)/;
+
 /**
  * Turns the output of `observe.sh` into facts. One that starts with `detail` may differ between two ways to the same state, such as a
  * command and a boot.
@@ -41,7 +44,7 @@ export function parseFacts(output: string): Facts {
   const hasLines = new Set(facts.flatMap((fact) => /^file (\S+)/.exec(fact)?.[1] ?? []));
   return facts
     .filter((fact) => !MOVING.test(fact) && !hasLines.has(/^digest (\S+)/.exec(fact)?.[1] ?? ""))
-    .map((fact) => (OF_PODS.test(fact) ? `detail ${fact}` : fact));
+    .map((fact) => (OF_PODS.test(fact) || OF_NEXT_SYSTEM.test(fact) ? `detail ${fact}` : fact));
 }
 
 type Reader = (lines: readonly string[], name: string) => Facts;
