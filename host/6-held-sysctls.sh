@@ -168,22 +168,28 @@ run_keeping_sysctls() {
   undo_sysctls
   return 0
 }
-# Whether a changed line has another key than those of DNS, NTP, and IPv4 addresses and routes. A part of an IPv6 address looks like one.
-may_set_sysctls() {
-  each_file changed_lines_of_file | awk '
+# Whether a file changes in more than DNS, NTP, and IPv4 addresses and routes.
+may_set_sysctls() { ! each_file keeps_other_lines; }
+# The order counts, because the same line may stand under several interfaces.
+keeps_other_lines() { [ "$(other_lines "$R/old-$item")" = "$(other_lines "$text")" ]; }
+# Prints the lines of file $1 that have another key than those. A part of an IPv6 address looks like one. An item of a YAML list has the
+# key of its list.
+other_lines() {
+  [ ! -f "$1" ] || awk '
     function is_other(key) {
       return key !~ /^(dns.*|domains|search|nameservers|ntp|address(es|[0-9]*)|ipaddr|netmask|gateway4?|route(s|[0-9]*)|to|via|destination|target|metric|table)$/
     }
-    { $0 = tolower($0); sub(/(^|[ \t])[#;].*/, "") }
-    !NF || /^[ \t]*(\[[a-z]*\][ \t]*$|- [^:]*$)/ { next }
-    !/[=:]/ { if (is_other($1 ~ /^(option|list|config)$/ ? $2 : $1)) found = 1; next }
-    $1 !~ /^-$|[=:]/ && $2 !~ /^=/ { found = 1 }
+    { $0 = tolower($0); sub(/(^|[ \t])[#;].*/, ""); sub(/[ \t\r]+$/, "") }
+    !NF { next }
+    $1 ~ /^[^=:]+:$/ { list = substr($1, 1, length($1) - 1) }
+    /^[ \t]*(\[[a-z0-9]*\]|- [^:]*)$/ { if (list != "" && is_other(list)) print; next }
+    $1 == "option" && $2 == "interface" { next } # of a route
+    !/[=:]/ { if (is_other($1 ~ /^(option|list|config)$/ ? $2 : $1)) print; next }
+    $1 !~ /^-$|[=:]/ && $2 !~ /^=/ { print; next }
     {
       for (rest = $0; match(rest, /[a-z0-9_-]*[ \t]*[=:]/); rest = substr(rest, RSTART + RLENGTH)) {
         key = substr(rest, RSTART, RLENGTH - 1); gsub(/[ \t]/, "", key)
-        if (is_other(key)) found = 1
+        if (is_other(key)) { print; next }
       }
-    }
-    END { exit !found }'
+    }' "$1"
 }
-changed_lines_of_file() { changed_lines "$(cat "$R/old-$item")" "$(cat "$text")"; } 2>/dev/null
