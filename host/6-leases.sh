@@ -54,7 +54,9 @@ checked_lease_line() {
 }
 
 # After a restart, networkd 252 configures the addresses that it finds again, but without their metric. The route to their network then
-# outranks those of other links. Prints LINK ADDRESS METRIC, and networkd's file if the link has a lease.
+# outranks those of other links. It repeats that at each renewal, because it takes a metric only for an address that it does not know yet
+# (networkd-address.c, link_request_address), and forgets one only when the kernel reports it as deleted.
+# Prints LINK ADDRESS METRIC, and networkd's file if the link has a lease.
 address_metrics() {
   ip -o -4 addr show | while read -r index link _ address word metric _; do
     [ "$word" != metric ] || say "$link$TAB$address$TAB$metric$TAB$(ls "/run/systemd/netif/leases/${index%:}" 2>/dev/null)"
