@@ -3,45 +3,60 @@
 
 # --- what others change after a guarded step has been activated, and its rollback keeps
 
-# At the end of the activation. Whatever appears later is someone else's, unless the step's own programs can be slow to add it.
+# The tools that are done when their activation returns, or whose later additions can be recognised. Any other, such as a command, netifd
+# or keepalived, may go on changing the host, and that may be the reason for the rollback.
+FINISHED_TOOLS='sysctl|netplan|networkd|networkmanager|ifupdown2|wg-quick|nftables|fw4|ufw|firewalld'
+FINISHED_TOOLS="$FINISHED_TOOLS|resolved|dnsmasq|unbound|exportfs|chrony|haproxy"
+
+# At the end of the activation. Nothing is saved if a part cannot be read, or the step's own changes would pass for later ones.
 save_activated() {
-  local links touched="$touched"
-  links=$(own_links)
+  local links values facts touched="$touched"
+  links=$(own_links) && [ -n "$links" ] && values=$(sysctls) && [ -n "$values" ] || return 0
   touched=$(say "$touched$NL$links" | sort -u)
-  store links-activated "$links" && store sysctls-activated "$(sysctls)" && store activated "$(view)"
+  facts=$(view) && [ -n "$facts" ] || return 0
+  store links-activated "$links" && store sysctls-activated "$values" && store activated "$facts"
 }
-# Whether the step's changes can be told from those of others. A service or a command may go on changing the host, and that may be why
-# the timer has expired.
+knows_activated() { [ -e "$R/activated" ] && [ "$rebooted" = no ]; }
+# Whether what has appeared since the activation is someone else's.
 knows_others() {
-  [ -e "$R/activated" ] && [ "$rebooted" = no ] || return
-  [ "$verb" != expire ] || ! activates 'command|k3s|flannel|nixos'
+  knows_activated && awk -F "$TAB" -v finished="^($FINISHED_TOOLS)\$" '$1 == "activate" && $3 !~ finished { exit 1 }' "$R/guarded"
 }
 # Prints the words of the step's files and commands.
 words_of_step() { { texts_of .; cut -f 4- "$R/guarded"; } | grep -oE '[A-Za-z0-9._:/-]+' | sed 's/:$//'; }
-others_links() {
-  knows_others || return 0
-  missing "$(own_links)" "$(cat "$R/links-activated")$NL$touched$NL$(words_of_step)"
-}
-# Prints the addresses, routes and rules among facts $1 that others have added. A daemon gives its own the protocol `static`.
-others_facts() {
+others_links() { ! knows_others || later_links; }
+others_facts() { ! knows_others || later_facts "$1"; }
+later_links() { missing "$(own_links)" "$(cat "$R/links-activated")$NL$touched$NL$(words_of_step)"; }
+# Prints the addresses, routes and rules among facts $1 that have appeared since the activation, without those that are plainly the step's.
+# A daemon gives its own the protocol `static`.
+later_facts() {
   local came
-  knows_others || return 0
   came=$(missing "$1" "$(cat "$R/activated")$NL$before" | grep "^[245]$TAB")
   [ -n "$came" ] || return 0
   ! activates "$NETWORK_TOOLS" || came=$(say "$came" | grep -v "${TAB}proto${TAB}static")
   unnamed "$(say "$came" | grep -v "${TAB}proto${TAB}kernel")" "$(words_of_step)"
+}
+# Prints the host's own firewall rules in $1 that have appeared since the activation, and that the rollback removes.
+dropped_rules() {
+  [ ! -e "$R/firewall-activated" ] || missing "$(differing_rules '' "$1")" "$old_rules$NL$(cat "$R/firewall-activated")"
 }
 # Prints the kernel's routes among facts $2 that came with the addresses in $1.
 routes_of_others() {
   say "$1" | grep -q "^2$TAB" || return 0
   missing "$2" "$(cat "$R/activated")$NL$before" | grep "^5$TAB.*${TAB}proto${TAB}kernel"
 }
-# Prints the sysctls that others have set. Daemons and services write those of links and of forwarding, and do so late.
+# Prints the sysctls that others have set. Daemons write those of links and of forwarding, and do so late. A key that the step names may
+# have been loaded from its file again, also by a pattern, so its last part is enough.
 others_sysctls() {
   local changed
   knows_others || return 0
   changed=$(missing "$(sysctls)" "$(cat "$R/sysctls-activated")")
-  if activates "$NETWORK_TOOLS|k3s|flannel"; then say "$changed" | grep -vE '/(conf|neigh)/|forward'; else say "$changed"; fi
+  ! activates "$NETWORK_TOOLS" || changed=$(say "$changed" | grep -vE '/(conf|neigh)/|forward')
+  [ -n "$changed" ] || return 0
+  { words_of_step; part changed && say "$changed"; } | awk -F "$TAB" '
+    /^\001/ { all = 1; next }
+    !all { if (sub(/.*[.\/]/, "")) named[$0]; next }
+    { key = $2; sub(/.*\//, "", key) }
+    !(key in named)'
 }
 # Prints facts $1, with the values that facts $2 have for the same sysctls.
 with_values() {
@@ -52,16 +67,21 @@ with_values() {
 }
 # Prints rules $1 with the rules that others have added to the host's own since the activation, as $2 has them. A rule goes to the start
 # of its chain if it is there now, and else to its end. One is left out if its chain, its table, its target or its set goes with the step.
-# A policy is never kept.
+# A policy is never kept, nor is another copy of a rule that the step has left: its loader may have run again. networkd and
+# NetworkManager add their rules for masquerading only once the link is up.
 with_others_rules() {
+  local reloaded=''
   if ! knows_others || [ ! -e "$R/firewall-activated" ]; then say "$1"; return; fi
-  { part old && say "$1" && part activated && cat "$R/firewall-activated" && part present && say "$2"; } | awk "$RULES"'
-    { has[part, table]; has[part, chain] }
+  ! activates "$NETWORK_TOOLS" || reloaded=yes
+  { part old && say "$1" && part activated && cat "$R/firewall-activated" && part present && say "$2"; } | awk -v reloaded="$reloaded" "$RULES"'
+    { has[part, $1]; has[part, table]; has[part, chain] }
     part == "old" { old[++count] = $0; chains[count] = chain; tables[count] = table; texts[count] = text; last[chain] = ends[table] = count; is_old[$0]; next }
-    part == "activated" { known[$0]++; next }
+    part == "activated" { known[$0]; next }
     text == "}" && (("activated", chain) in has || ("old", chain) in has) { next }
-    known[$0]-- > 0 { if (text !~ /^(:|type |chain |set |map )/) follows[chain]; next }
+    $0 in known { if (text !~ /^(:|type |chain |set |map )/) follows[chain]; next }
     owner != "" || $0 in is_old || text ~ /^:[^ ]* (ACCEPT|DROP)$/ { next }
+    ("old", $1) in has && !(("activated", $1) in has) { next } # `firewall` passes over a failure of iptables-nft
+    reloaded && /io[.]systemd[.]nat|nm-sh/ { next }
     match(text, /@[^ ]+/) { jump = substr(text, RSTART + 1, RLENGTH - 1) }
     !(("old", chain) in has) && ("activated", chain) in has && !($1 != "nft" && $3 ~ /^(INPUT|OUTPUT|FORWARD|PREROUTING|POSTROUTING)$/) { next }
     $1 == "nft" && !(("old", table) in has) && ("activated", table) in has { next }
@@ -83,33 +103,84 @@ with_others_rules() {
       for (table in added) printf "%s", added[table]
     }'
 }
-# Adds what others have changed to the goal of a rollback, and sets stay and theirs. $1 has the present firewall rules.
+# Adds what others have changed to the goal of a rollback, and sets stay, theirs and others_rules. $1 has the present firewall rules.
 keep_others_changes() {
-  local came touched="$touched"
-  knows_others || return 0
+  local came with_others touched="$touched"
+  knows_activated || return 0
   touched=$(say "$touched$NL$(cat "$R/links-activated")" | sort -u)
   present=$(view) || return 0
-  came=$(others_facts "$present")
+  came=$(later_facts "$present")
+  if ! knows_others; then
+    note_lines 'what appeared after the activation was rolled back too, because the step may have added it' \
+      "$(missing "$(later_links)" "$(guest_links)"; say "$came" | cut -f 2-; dropped_rules "$1")"
+    return 0
+  fi
   lost=$(rivals "$came" "$before" by_metric)
   stay=$(missing "$came" "$lost")
   theirs=$(routes_of_others "$stay" "$present")
   old_sysctls=$(with_values "$old_sysctls" "$(others_sysctls)")
-  own_rules=$old_rules
-  old_rules=$(with_others_rules "$old_rules" "$1")
-  came=$(missing "$(differing_rules '' "$1")" "$old_rules$NL$(cat "$R/firewall-activated" 2>/dev/null)")
-  [ -z "$came" ] || add_note "a firewall rule of other software was lost with the change: $(first "$came" | tr "$TAB" ' ')"
+  with_others=$(with_others_rules "$old_rules" "$1")
+  others_rules=$others_rules$NL$(missing "$with_others" "$old_rules")
+  old_rules=$with_others
+  note_lost_rules "$(dropped_rules "$1")"
 }
 # The rules of others must not stop the rollback: one may need a set that only the step had.
 firewall_back_anyway() {
+  local own
   firewall_back && return
-  [ "${own_rules:-$old_rules}" != "$old_rules" ] || return
-  add_note "a firewall rule of other software was lost with the change: $(first "$(missing "$old_rules" "$own_rules")" | tr "$TAB" ' ')"
-  old_rules=$own_rules
+  own=$(missing "$old_rules" "$others_rules")
+  [ "$own" != "$old_rules" ] || return
+  note_lost_rules "$(missing "$old_rules" "$own")"
+  old_rules=$own
   firewall_back
+}
+note_lost_rules() { note_lines 'a firewall rule of other software was lost with the change' "$1"; }
+note_lines() { # TEXT LINES; notes nothing without lines
+  local listed
+  listed=$(say "$2" | tr "$TAB" ' ' | awk '
+    NF && ++count <= 8 { printf "%s%s", (count > 1 ? ", " : ""), $0 }
+    END { if (count > 8) printf " and %d more", count - 8 }')
+  [ -z "$listed" ] || add_note "$1: $listed"
 }
 
 # --- after the confirmation
 
+# Prints the routes among the present facts $3 that have appeared since the change from $1 to $2, and go with it: its own in another form,
+# such as with `onlink`, and those that need a link, a source address or a gateway's network that the rollback removes.
+routes_of_step() {
+  local later
+  later=$(missing "$3" "$1$NL$2" | grep "^5$TAB")
+  [ -n "$later" ] || return 0
+  {
+    part new && missing "$2" "$1"
+    part kept && say "$1" && missing "$3" "$2" | grep "^2$TAB"
+    part later && say "$later"
+  } | awk -F "$TAB" "$NETWORK_BITS"'
+    function way(  i, key) {
+      i = $2 == "-6" ? 3 : 2
+      key = $2 FS $i ($i ~ /^(blackhole|unreachable|prohibit|throw)$/ ? FS $(i + 1) : "")
+      for (; i < NF; i++) if ($i ~ /^(via|dev|table)$/) key = key FS $(i + 1)
+      return key
+    }
+    function is_in(side, address,  bits, size) {
+      bits = network_bits(address "/128")
+      for (size = length(bits); size > 0; size--) if ((side, substr(bits, 1, size)) in has) return 1
+      return 0
+    }
+    function needs_step(word, value) {
+      if (word == "via") return is_in("new", value) && !is_in("kept", value)
+      return word == "src" && ("new", value) in has && !(("kept", value) in has) || word == "dev" && value in made
+    }
+    /^\001/ { part = substr($0, 2); next }
+    /^1/ && part == "kept" && NF == 3 { made[$2] }
+    /^2/ { has[part, network_bits($4 == "peer" ? $5 : $3)]; sub(/\/.*/, "", $3); has[part, $3] }
+    /^5/ && part == "new" { ways[way()] }
+    part == "later" {
+      goes = way() in ways
+      for (i = 2; i < NF; i++) if (needs_step($i, $(i + 1))) goes = 1
+      if (goes) print
+    }'
+}
 # Gives old_sysctls the value that a boot would give, for each key that a later file names. It may repeat the value of the step.
 follow_later_files() {
   local folder name later stated files=''

@@ -42,14 +42,17 @@ save_state() { # before|after
 }
 # At confirmation. What others have changed since the activation is saved as if it had been there before, so that no rollback undoes it.
 keep_guarded() {
-  local came
+  local came own with_others
   rm -f "$R/guests" "$R/held"
   adopt_links && save_view after && save_state after || return
   came=$(others_facts "$(saved after)")
   came=$(missing "$came" "$(rivals "$came" "$before" by_metric)")
   before=$(say "$before$NL$came$NL$(routes_of_others "$came" "$(saved after)")" | grep . | sort -u)
+  own=$(cat "$R/firewall-before")
+  with_others=$(with_others_rules "$own" "$(cat "$R/firewall-after")")
+  came=$(cat "$R/firewall-others" 2>/dev/null; missing "$with_others" "$own")
   store before "$before" && store sysctls-before "$(with_values "$(cat "$R/sysctls-before")" "$(others_sysctls)")" &&
-    store firewall-before "$(with_others_rules "$(cat "$R/firewall-before")" "$(cat "$R/firewall-after")")" || return
+    store firewall-others "$came" && store firewall-before "$with_others" || return
   rm -f "$R/activated"
 }
 leased_links() { ip -o -4 addr show | awk '/ dynamic / { print $2 }'; }
@@ -77,13 +80,16 @@ without_started_programs() {
 
 # Sets goal, and before, old_sysctls and old_rules to what the rollback must reach. They are stored for a second attempt, if there is room.
 choose_goal() {
-  own_rules='' goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
+  goal=saved old_sysctls=$(cat "$R/sysctls-before") old_rules=$(cat "$R/firewall-before")
+  others_rules=$(cat "$R/firewall-others" 2>/dev/null)
   rules=$(firewall) || rules=$old_rules
   rules=$(without_started_programs "$rules")
   if [ -e "$R/was-confirmed" ] && ! has_booted_new_names; then
     # Days may have passed, so only the differences that the change made are reverted.
     touched=$({ say "$touched" && own_links; } | sort -u)
-    before=$(without_change "$before" "$(saved after)" "$(view)")
+    present=$(view)
+    lost=$(routes_of_step "$before" "$(saved after)" "$present")
+    before=$(without_change "$before" "$(saved after)" "$(missing "$present" "$lost")")
     hand_on_sysctls "$old_sysctls"
     old_sysctls=$(without_change "$old_sysctls" "$(cat "$R/sysctls-after")" "$(sysctls)")
     changed=$(changed_tables)
@@ -93,9 +99,9 @@ choose_goal() {
     goal=booted old_rules=$rules before=$(missing "$before" "$(missing "$before" "$(view)")")
   else
     old_rules=$(merged_rules "$old_rules" "$rules") # an undo may flush what others have added by now
-    keep_others_changes "$rules"
   fi
-  store firewall-before "${own_rules:-$old_rules}"
+  store firewall-before "$old_rules"
+  keep_others_changes "$rules"
   rm -f "$R/was-confirmed" 2>/dev/null
 }
 # Facts name their links. So neither the saved nor the present state is the goal if the rollback may rename a NIC.

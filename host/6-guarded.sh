@@ -208,8 +208,7 @@ activate_one() {
   local activated
   rm -f "$R/firewall-activated"
   empty "$R/begun-$number" && to_disk && run_keeping_sysctls || return
-  activated=$(firewall)
-  store firewall-activated "$activated"
+  activated=$(firewall) && store firewall-activated "$activated"
   others_rules_remain "$activated" && guests_remain
 }
 # Daemons and leases keep changing the kernel after an activation has returned, so the kernel is left to the gate.
