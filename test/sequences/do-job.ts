@@ -263,7 +263,11 @@ async function checkDone(
   const unloaded = [...untidiness.unloaded.values()].flatMap(({ host, marker, isOption }) =>
     (isOption ? OPTION_VALUES : [marker]).map((value) => ({ host, marker: value })),
   );
-  const scope = { before, allowances: task.allowances, planted: [...unloaded, ...untidiness.byHand], plan };
+  const booted = job.hasTrialBoot
+    ? task.hosts.map((host) => ({ host, about: [/^detail /], writes: [] }))
+    : [];
+  const allowances = [...task.allowances, ...booted];
+  const scope = { before, allowances, planted: [...unloaded, ...untidiness.byHand], plan };
   const withoutTool = (state: SiteState): SiteState =>
     select(state, consoles.running, (fact, host) => !isOfTool(attempt, fact, host));
   const unstated = await consoles.settle((state) => sideEffects(scope, withoutTool(state)));
