@@ -58,13 +58,19 @@ async function gateProved(run: RunContext, trial: RoundTrial): Promise<Halt | nu
 }
 
 /** A server that has just restarted gets a second chance, if the timers leave room for questions that are not answered. */
-async function findRenewalFaults(run: RunContext, trial: RoundTrial): Promise<readonly string[]> {
+async function findRenewalFaults(
+  run: RunContext,
+  trial: RoundTrial,
+  mayPass = true,
+): Promise<readonly string[]> {
   const { clock, renewals } = run.ports;
   if (renewals === undefined || isAborted(run)) return [];
   const startedMs = clock.monotonicMs();
   const faults = await renewals.findFaults(trial.phase);
   const hasTime = secondsLeft(run, trial) * 1000 > 2 * (clock.monotonicMs() - startedMs);
-  return faults.length > 0 && hasTime && !isAborted(run) ? renewals.findFaults(trial.phase) : faults;
+  return faults.length > 0 && mayPass && hasTime && !isAborted(run)
+    ? renewals.findFaults(trial.phase)
+    : faults;
 }
 
 async function gateOnce(run: RunContext, trial: RoundTrial, often: Agreement): Promise<Halt | null> {
@@ -87,7 +93,7 @@ async function gateGuarded(run: RunContext, trial: RoundTrial): Promise<Halt | n
   for (const warning of warnings) await note(run, "clients-unknown", warning);
   if (!measured.passed)
     return recordGate(run, trial, { passed: false, what: [...faults, ...explainFailure(phase, measured)] });
-  const lost = [...(await findRenewalFaults(run, trial)), ...faults];
+  const lost = [...(await findRenewalFaults(run, trial, faults.length === 0)), ...faults];
   if (lost.length > 0) return recordGate(run, trial, { passed: false, what: lost });
   const soakSeconds = await findSoakSeconds(run, phase);
   if (soakSeconds === 0) return recordGate(run, trial, measured);
