@@ -223,7 +223,11 @@ describe("changeLive", () => {
 
   it("lets flannel follow a lower MTU of the underlying link, during rollback too", () => {
     const mtu = 1400;
-    const file = planFile(collect(), `  - { hosts: role=node, mtu: ${mtu} }\n`, "full-stop");
+    const file = planFile(
+      collect((host) => host),
+      `  - { hosts: role=node, mtu: ${mtu} }\n`,
+      "full-stop",
+    );
     const [{ operations = [], revert = [] } = {}] = file.phases.flatMap(({ steps }) => steps);
     expect(operations.map(({ command }) => command)).toEqual([
       `ip link set dev e0 mtu ${mtu}`,

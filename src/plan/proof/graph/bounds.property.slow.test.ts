@@ -17,7 +17,7 @@ import { narrowWorld } from "./narrow-world.js";
 import { isShownByEnds, type OverApproximation } from "./over-approximation.js";
 
 /** Networks that together cover every case that the test requires. */
-const SEEDS: [number][] = [[31], [14]];
+const SEEDS: [number][] = [[4], [7]];
 
 describe("the graphs' over-approximations against the enumeration of all states and caches", () => {
   it("contain every verdict and exit, for small and full-size packets, in successive phases", async () => {
