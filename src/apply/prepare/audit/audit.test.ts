@@ -244,6 +244,17 @@ describe("Someone else rules out Done by", () => {
   });
 });
 
+it("A spare NIC that was up for a while counts as restored, although it keeps its queue", async () => {
+  const nic = (flags: string, queue: string): Parts =>
+    plus("link", `3: eth1: <${flags}> mtu 1500 qdisc ${queue}`);
+  const story: Story = [
+    ["others", nic("BROADCAST", "noop")],
+    ["proved", nic("BROADCAST,UP", "fq_codel")],
+    ["proved", nic("BROADCAST", "fq_codel")],
+  ];
+  expect((await audit(story, "rolled-back")).faults).toBe("");
+});
+
 it("A step is blamed for all that changes until its host is read again", async () => {
   const { faults } = await audit([
     ["proved", null],

@@ -30,7 +30,12 @@ export function parseLink(line: string): readonly ObservedFact[] {
   );
   return [
     { name: "flags", value: stated.join(",") },
-    ...pairs.filter(({ name }) => !/^(?:state|mode|link-netns.*|altname|permaddr)$/.test(name)),
+    ...pairs
+      .filter(({ name }) => !/^(?:state|mode|link-netns.*|altname|permaddr)$/.test(name))
+      .filter(
+        // A link gets its queue when it first comes up, and keeps it.
+        ({ name }) => name !== "qdisc" || stated.includes("UP"),
+      ),
     ...(alias === -1 ? [] : [{ name: "alias", value: rest.slice(alias + 1).join(" ") }]),
   ].map((pair) => ({ kind: "link", link, ...pair }));
 }
