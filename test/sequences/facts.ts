@@ -16,6 +16,8 @@ const MOVING = new RegExp(
     // `ufw reset` keeps dated copies of the rules, and leaves its empty chains until the next boot. `ufw status` has its rules.
     String.raw`^(?:digest|entry) /etc/ufw/\S+\.rules\.\d`,
     "^nft .*ufw6?-|^nft table ip6? filter(?: chain [A-Z]+(?: type .* policy accept;)?)?$",
+    // ifupdown2 writes this at its first reload.
+    "^(?:digest|entry) /etc/iproute2/rt_tables.d/ifupdown2_vrf_map.conf ",
     // The stand-in for NixOS notes its last activation here.
     "^entry /etc/nixos/standin-system ",
     // A prefix that is no longer advertised runs out. The address stands for its route.
@@ -25,6 +27,9 @@ const MOVING = new RegExp(
 
 /** These links are made anew at each start, with the defaults of that moment. */
 const OF_PODS = /^(?!file |detail ).*veth-|^sysctl \S+\/(?:flannel\.1|cni0)\//;
+
+/** ifupdown2 gives a bridge its own defaults when it reloads, and leaves the kernel's at boot. */
+const OF_RELOAD = /^attribute \S+ linkinfo\.info_(?:slave_data\.cost|data\.mcast_hash_max) /;
 
 /** NixOS runs the units of a new system from its next boot on. */
 const OF_NEXT_SYSTEM = /^(?:digest|entry) \/etc\/systemd\/system\/(?:\S+\/)?network-(?:addresses-|setup)/;
@@ -44,7 +49,9 @@ export function parseFacts(output: string): Facts {
   const hasLines = new Set(facts.flatMap((fact) => /^file (\S+)/.exec(fact)?.[1] ?? []));
   return facts
     .filter((fact) => !MOVING.test(fact) && !hasLines.has(/^digest (\S+)/.exec(fact)?.[1] ?? ""))
-    .map((fact) => (OF_PODS.test(fact) || OF_NEXT_SYSTEM.test(fact) ? `detail ${fact}` : fact));
+    .map((fact) =>
+      [OF_PODS, OF_RELOAD, OF_NEXT_SYSTEM].some((pattern) => pattern.test(fact)) ? `detail ${fact}` : fact,
+    );
 }
 
 type Reader = (lines: readonly string[], name: string) => Facts;
