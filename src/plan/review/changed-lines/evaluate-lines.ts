@@ -31,8 +31,10 @@ export function findDnsCaveats(
       ? "They are written when the change is confirmed, and take effect at the next boot."
       : "They are written and activated with the change.";
   };
+  const isActivated = ({ dialect }: ChangedLine): boolean =>
+    isGuarded && (isWrittenFormat(dialect) || dialect === "dnsmasq");
   return grouped(
-    dns.filter(({ dialect }) => !isGuarded || !isWrittenFormat(dialect)),
+    dns.filter((line) => !isActivated(line)),
     whenOf,
   ).map((lines) => ({
     kind: "dns",
