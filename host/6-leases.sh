@@ -67,9 +67,36 @@ metric_back() {
   [ -z "$lease_file" ] || patiently 5 has_lease_file # the metric goes only when the server answers
   # Without its lifetimes, a lease would become permanent.
   lifetimes=$(ip -o -4 addr show dev "$1" | grep -F " inet $2 " | sed -n '/ metric /d; s/sec//g; s/.*valid_lft/valid_lft/p')
+  if [ -n "$lifetimes" ] && has_lease_file && lease_anew "$1" "$2"; then return 0; fi
   [ -z "$lifetimes" ] || ip addr change "$2" dev "$1" metric "$3" $lifetimes || :
 }
 has_lease_file() { [ -e "$lease_file" ]; }
+# To the kernel, the same address with an empty peer is another one, and to networkd it is the same. So deleting such a twin makes networkd
+# forget the address while the host keeps it, and the renewal brings the metric back for good. Other programs that follow addresses would be
+# misled too until that renewal, which is worth it only if another route competes for the subnet.
+lease_anew() { # LINK ADDRESS/LENGTH
+  local link="$1" address="$2" twin="${2%/*} peer 0.0.0.0/${2#*/}"
+  only_systemd_follows_addresses || has_competing_route "$link" "${address%/*}" || return
+  # shellcheck disable=SC2086 # three words
+  ip addr add $twin dev "$link" scope host && ip addr del $twin dev "$link" || return
+  networkctl renew "$link" && patiently 3 has_metric
+} >/dev/null 2>&1
+has_metric() { ip -o -4 addr show dev "$link" | grep -qF " inet $address metric "; }
+# The bit 0x10 of a routing socket's groups is RTMGRP_IPV4_IFADDR (rtnetlink.h).
+only_systemd_follows_addresses() {
+  local pid
+  {
+    for pid in 1 $(systemctl show -p MainPID --value systemd-networkd systemd-resolved systemd-timesyncd); do ls -l "/proc/$pid/fd"; done
+    cat /proc/net/netlink
+  } | awk '
+    /socket:/ { gsub(/[^0-9]/, "", $NF); own[$NF]; next }
+    $2 == "0" && $4 ~ /[13579bdf].$/ && !($NF in own) { exit 1 }'
+}
+has_competing_route() { # LINK ADDRESS
+  local subnet
+  subnet=$(ip -4 route show dev "$1" proto kernel src "$2" | cut -d ' ' -f 1)
+  [ -n "$subnet" ] && ip -4 route show exact "$subnet" | grep -qvF " dev $1 "
+}
 
 # lease-gateway LINK GATEWAY: the routes of dhclient and udhcpc look static, so a plan changes them with `ip route`. This first renews
 # the lease, and fails unless it provides the gateway: otherwise the next boot would undo the change.
