@@ -130,7 +130,11 @@ function gateway({ job, host, facts }: JobTarget): HostTask | null {
     ...(isFirst ? { edit: { path: copyOf(host), rewrite } } : {}),
     gains: [`${start} ${next}`],
     loses: [`${start} ${old}`],
-    about: [start],
+    // NixOS also has a route to its gateway.
+    about: [
+      start,
+      ...(host === "nix" ? [old, next].map((address) => `${start.split(" ")[0]} ${address} dev`) : []),
+    ],
   };
 }
 
