@@ -168,7 +168,7 @@ run_keeping_sysctls() {
   undo_sysctls
   return 0
 }
-# Whether a file changes in more than DNS, NTP, and IPv4 addresses and routes.
+# Whether a file changes in more than DNS, NTP, and IPv4 addresses, leases and routes.
 may_set_sysctls() { ! each_file keeps_other_lines; }
 # The order counts, because the same line may stand under several interfaces.
 keeps_other_lines() { [ "$(other_lines "$R/old-$item")" = "$(other_lines "$text")" ]; }
@@ -177,10 +177,11 @@ keeps_other_lines() { [ "$(other_lines "$R/old-$item")" = "$(other_lines "$text"
 other_lines() {
   [ ! -f "$1" ] || awk '
     function is_other(key) {
-      return key !~ /^(dns.*|domains|search|nameservers|ntp|address(es|[0-9]*)|ipaddr|netmask|gateway4?|route(s|[0-9]*)|to|via|destination|target|metric|table)$/
+      return key !~ /^(dns.*|domains|search|nameservers|ntp|dhcp4?|address(es|[0-9]*)|ipaddr|netmask|gateway4?|route(s|[0-9]*)|to|via|destination|target|metric|table)$/
     }
     { $0 = tolower($0); sub(/(^|[ \t])[#;].*/, ""); sub(/[ \t\r]+$/, "") }
-    !NF { next }
+    /^\[/ { section = $0 }
+    !NF || section == "[ipv4]" && /^method=(auto|manual)$/ { next }
     $1 ~ /^[^=:]+:$/ { list = substr($1, 1, length($1) - 1) }
     /^[ \t]*(\[[a-z0-9]*\]|- [^:]*)$/ { if (list != "" && is_other(list)) print; next }
     $1 == "option" && $2 == "interface" { next } # of a route
