@@ -97,7 +97,10 @@ describe("Another tool that acts during a run", () => {
   ])("with a later sysctl file for %s ends a change of somaxconn with %i", async (key, code) => {
     const tool = site.otherTool("n3", `echo ${key}=5 >/etc/sysctl.d/zzz-other.conf`);
     const ending = await site.change({ hosts: ["n3"], sysctl: { "net.core.somaxconn": 9000 } }, ...tool);
-    await site.on("n3", "rm /etc/sysctl.d/zzz-other.conf");
+    await site.on(
+      "n3",
+      `rm /etc/sysctl.d/zzz-other.conf${code === 0 ? "" : "; sysctl -w net.core.somaxconn=4096"}`,
+    );
     expectEnding(ending, code, "/etc/sysctl.d/zzz-other.conf");
     if (code === 0) expectQuiet(await site.follow("rollback"));
   });

@@ -55,6 +55,17 @@ export async function findOverriding(
   return null;
 }
 
+/** The sysctls to which a rollback has given the value of a file that someone else wrote meanwhile. That is their change. */
+export async function findLoadedForOthers(
+  { stray, foreign }: HostDifferences,
+  sources: BootSources,
+): Promise<readonly AuditedChange[]> {
+  const sysctls = stray.filter(({ kind }) => kind === "sysctl");
+  const hasFile = foreign.some(({ kind, name }) => kind === "file" && SETTINGS_FILES.sysctl.test(name));
+  const answer = sysctls.length > 0 && hasFile ? await sources.readSettings() : null;
+  return sysctls.filter((fact) => answer !== null && isLoadedAtBoot(answer, fact, fact.to) === true);
+}
+
 function describe(paths: readonly string[], lost: readonly AuditedChange[] | null): string | null {
   const opening = `something else has changed ${fewQuoted(paths)} during the run`;
   if (lost === null) return `${opening}, and it is not known whether that overrides the change`;

@@ -3,7 +3,7 @@ import type { HostId } from "#model/index.js";
 import { list } from "#model/text/index.js";
 import { describeDifferences } from "./describe-differences.js";
 import type { FactKind } from "./fact.js";
-import { type BootSources, findOverriding } from "./find-overriding.js";
+import { type BootSources, findLoadedForOthers, findOverriding } from "./find-overriding.js";
 import type { HostHistory } from "./history.js";
 import { type AuditedChange, judgeHistory } from "./judge-history.js";
 import type { PlannedChanges } from "./planned-changes.js";
@@ -35,7 +35,9 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
   const overriding =
     goal === "done" && sources !== undefined ? await findOverriding(found, history, sources) : null;
   const isAccepted = ({ kind }: AuditedChange): boolean => !isRestored && mayLoseAtBoot(kind);
-  const foreign = found.foreign.filter(
+  const loaded =
+    goal === "rolled-back" && sources !== undefined ? await findLoadedForOthers(found, sources) : [];
+  const foreign = [...found.foreign, ...loaded].filter(
     ({ kind, name }) => goal !== "kept" || kind !== "file" || !planned.files.has(name),
   );
   const tell = (opening: string, differences: readonly AuditedChange[]): readonly string[] =>
@@ -48,7 +50,10 @@ export async function judgeHost(audited: AuditedHost, goal: AuditGoal): Promise<
   const what = goal === "rolled-back" ? "the rollback" : "the change";
   return {
     faults: [
-      ...tell(own, found.stray),
+      ...tell(
+        own,
+        found.stray.filter((each) => !loaded.includes(each)),
+      ),
       ...tell(
         `The reboot of \`${host}\` has lost what existed only at run time`,
         found.lostAtBoot.filter((each) => !isAccepted(each)),
