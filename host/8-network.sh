@@ -14,6 +14,7 @@ network() {
   part link
   ip -o link show || fail 'the interfaces cannot be read'
   part option && link_options
+  part failed && failed_links
   part address
   ip -o addr show || fail 'the addresses cannot be read'
   part route 4
@@ -42,6 +43,12 @@ writable_values() { # DIRECTORY...; the interface is in field $field of a path
 all_sysctls() (cd /proc/sys && field=4 writable_values net)
 link_options() (cd /sys/class/net && set +f && field=2 writable_values ./*/bridge ./*/brport ./*/bonding)
 
+# networkd gives up a link if the kernel refuses one of its settings, and then renews no lease there.
+failed_links() {
+  if is_own_network && grep -rqsx ADMIN_STATE=failed "$NETWORKD_STATE/links"; then
+    timeout 5 networkctl --no-legend --no-pager list | awk '$5 == "failed" { print $2 }'
+  fi
+}
 resolver_settings() {
   # A namespace sees the resolver of the machine around it.
   is_own_network || return 0

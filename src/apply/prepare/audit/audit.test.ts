@@ -104,6 +104,7 @@ const HARMS: readonly (readonly [string, Parts])[] = [
   ],
   ["the firewall's `iptables -t filter :INPUT DROP` is new", swap("firewall", "ACCEPT", "DROP")],
   ["the listener on TCP port 5432 is gone", { listener: "" }],
+  ["`networkd setup` of `eth0` (`failed`) is new", { failed: "eth0" }],
 ];
 
 describe.each(HARMS)("That %s", (clause, harm) => {

@@ -49,6 +49,9 @@ export const AUTOMATIC_ADDRESSES = {
   linkLocal: "link-local",
 } as const;
 
+/** The name of a link's fact that is there only while networkd has given the link up. */
+export const FAILED_SETUP = "networkd setup";
+
 /** A key for maps of facts. */
 export function keyOfFact({ kind, link, name }: FactName): string {
   return `${kind}\t${link}\t${name}`;

@@ -1,5 +1,5 @@
 import { groupBy } from "#model/index.js";
-import { type FactName, factOfKey, isAutomaticAddress, subjectOf, wordAfter } from "./fact.js";
+import { FAILED_SETUP, type FactName, factOfKey, isAutomaticAddress, subjectOf, wordAfter } from "./fact.js";
 import type { FactChange, HostHistory } from "./history.js";
 import type { PlannedChanges } from "./planned-changes.js";
 
@@ -101,7 +101,7 @@ function comesByItself(fact: FactName): boolean {
 /** The run's own doing counts against it, unless it is just as likely to be chance. */
 function blame(difference: AuditedChange, { by }: FactChange, planned: PlannedChanges): readonly Verdict[] {
   const isNew = difference.from === null;
-  if (isNew && isAutomaticAddress(difference)) return [];
+  if (isNew ? isAutomaticAddress(difference) : difference.name === FAILED_SETUP) return [];
   // keepalived and kube-vip add a single address, and remove it, whenever an election says so.
   const mayBeElected =
     difference.kind === "address" && difference.name.endsWith("/32") && !planned.isStatic(difference);

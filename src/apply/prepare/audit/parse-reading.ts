@@ -3,6 +3,7 @@ import { covers, IPV4, IPV6, parseIpPrefix } from "#model/ip/index.js";
 import { linkPattern } from "#model/software/index.js";
 import {
   FACT_KINDS,
+  FAILED_SETUP,
   type FactName,
   keyOfFact,
   type NetworkReading,
@@ -98,6 +99,7 @@ function listFacts(parts: ReadingParts, moving: MovingParts): readonly ObservedF
       .flatMap(parseLink)
       .filter(({ link, name }) => name !== "address" || !bridges.has(link)),
     ...options,
+    ...lines("failed").map((link) => ({ kind: "link", link, name: FAILED_SETUP, value: "failed" }) as const),
     ...parseVlans(lines("vlan")),
     ...lines("address").flatMap((line) => parseAddress(line, moving)),
     ...(
