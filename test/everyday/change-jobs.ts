@@ -253,6 +253,6 @@ function switchUfwOn(allowed: readonly string[], isInScript = false): string {
     "ufw route allow from 10.42.0.0/16",
     "ufw --force enable",
   ];
-  const activate = isInScript ? `sh -c '${commands.join(" && ")}'` : commands.join(" && ");
+  const activate = isInScript ? `eval '${commands.join(" && ")}'` : commands.join(" && ");
   return `hosts: role=node, activate: "${activate}", undo: ufw --force reset`;
 }

@@ -196,7 +196,7 @@ describe("ufw, turned on by a guarded step", () => {
     ...options: readonly string[]
   ): Promise<{ readonly code: Run["code"]; readonly text: string }> {
     const commands = [...rules.map((rule) => `ufw allow ${rule}`), "ufw --force enable"].join(" && ");
-    const activate = isInScript ? `sh -c '${commands}'` : commands;
+    const activate = isInScript ? `eval '${commands}'` : commands;
     const changes = [{ hosts: [host], activate, undo: "ufw --force reset" }];
     writeFileSync(join(home.desk, "ufw.yaml"), JSON.stringify({ version: 1, changes }));
     const planned = await run("plan", "--change", "../ufw.yaml", "-o", "plan.json");
