@@ -49,6 +49,7 @@ function traceOther(name: string, cell: string): FlowResult {
   return result.value.flow;
 }
 
+// The live states are other people's files, and so are not in the repository.
 describe.skipIf(states.length === 0)("Live states of real nodes", () => {
   it.each(states)("match the kernel for every ping: %s", (name) => {
     const flows = evaluateMatrix(readLabSnapshot(join(FOLDER, name)));

@@ -33,6 +33,7 @@ const FILES: Files = {
 
 const cells = z.record(z.string(), z.boolean());
 
+// The live states are other people's files, and so are not in the repository.
 describe.skipIf(!hasLiveStates("the comparison of firewall files with the rules that real hosts loaded"))(
   "Files substituted for the rules that real hosts loaded from them",
   () => {
