@@ -45,7 +45,7 @@ export { withPodNetworks, withPodNetworksAtEnds } from "./open-pod-networks.js";
 export { withQuorums } from "./open-quorums.js";
 export { openScans } from "./open-scans.js";
 export { readPackageVersion } from "./package-version.js";
-export { readOldTexts, readPlannedTexts } from "./planned-texts.js";
+export { readOldTexts, readPlannedTexts, readStartText } from "./planned-texts.js";
 export { isChangeFile, openPlannedTree, type PlannedTree } from "./planned-tree.js";
 export { ARP_FILE, readArpAnswers } from "./read-arp-answers.js";
 export { MEASURED_FILE } from "./read-measured.js";

@@ -50,6 +50,15 @@ export function readOldTexts(plan: PlanFile, planned: PlannedTree): ReadonlyMap<
   return new Map(copies);
 }
 
+/** The masked text of a file at the start of a plan, which need not list it; null if there was no such file. */
+export function readStartText(plan: PlanFile, fleet: string, path: string): Result<string | null, Failure> {
+  const [start] = openStarts(plan, locateEnds(plan, fleet));
+  return attempt(() => {
+    const text = start?.read(path) ?? null;
+    return ok(text === null ? null : maskSecrets(path, text));
+  });
+}
+
 /** The file trees that may contain the old texts. */
 function openStarts(plan: PlanFile, planned: PlannedTree): readonly ConfigurationTree[] {
   const open = (reference: string | null): readonly ConfigurationTree[] => {

@@ -176,7 +176,7 @@ describe("A change that touches a host that is down", () => {
     const refusal = await planIn(folder, ...ends);
     expect(refusal).toMatchObject({ code: 3, text: expect.stringContaining("--leave-out a2") });
     const { plan, text } = await planIn(folder, ...ends, "--leave-out", "a2");
-    expect(text).toContain(`Later plans will not include ${pathOf("a2")}`);
+    expect(text).toContain("To update a2 then");
     expect(plan.down).toMatchObject([{ guardedFiles: [pathOf("a2")], onReturn: { result: "unknown" } }]);
     await expectProved(folder);
     const back = site([], withRouterId(51));

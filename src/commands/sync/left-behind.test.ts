@@ -67,3 +67,27 @@ describe("A host that was left out of edited files", () => {
     });
   });
 });
+
+describe("A host that was left out of a file that only a guarded step writes", () => {
+  const pathOf = (host: string) => `${host}/keepalived/keepalived.conf`;
+  const conf = (id: number) =>
+    `vrrp_instance lan {\n  interface eth0\n  virtual_router_id ${id}\n  virtual_ipaddress {\n    10.10.0.9/24\n  }\n}\n`;
+  const withId = (id: number) => Object.fromEntries(["a1", "a2"].map((host) => [pathOf(host), conf(id)]));
+
+  it("gets it from the next plan, although the edit is in both its ends by then", async () => {
+    const folder = saveFiles({ ...downSiteFiles(), ...withId(51) });
+    writeFiles(join(folder, "new"), { ...downSiteFiles(), ...withId(52) });
+    saveSnapshot(folder, "first", ["a2"]);
+    await plan(folder, "first", ".", "--leave-out", "a2", "--guarded");
+    const read = need(loadPlan(join(folder, "plan.json")));
+    const fleetFile = join(folder, "pointsman.yaml");
+    const behind = listBehind({ folder: { runId: "r1" }, read, end: "after", fleetFile });
+    expect(behind).toEqual([{ host: "a2", path: pathOf("a2"), run: "r1", text: conf(51) }]);
+    saveSnapshot(folder, "second", []);
+    expect(await plan(folder, "second", "new")).toMatchObject({ result: "nothing-to-do" });
+    const applied = renderAppliedFiles({ digests: {}, unsynced: [], behind });
+    writeFiles(join(folder, "second"), Object.fromEntries(applied));
+    const { guarded } = await plan(folder, "second", "new", "--guarded");
+    expect(guarded.batches.flat()).toMatchObject([{ host: "a2" }]);
+  });
+});

@@ -1,6 +1,6 @@
 import { fewQuoted, shellQuote } from "#model/text/index.js";
-import type { ChangedFile, ReadPlan } from "#plan/file/index.js";
-import { type AppliedFiles, readPlannedTexts } from "#workspace/index.js";
+import { type ChangedFile, lastingStepsOf, type ReadPlan } from "#plan/file/index.js";
+import { type AppliedFiles, readPlannedTexts, readStartText } from "#workspace/index.js";
 import type { RunEnd } from "./sync-files.js";
 
 type Behind = NonNullable<AppliedFiles["behind"]>;
@@ -18,21 +18,35 @@ export function listBehind(run: EndedRun, earlier: Behind = []): Behind {
   const { folder, read, end, fleetFile } = run;
   if (end === "before") return earlier.filter((file) => file.run !== folder.runId);
   const { plan } = read;
-  const kept = earlier.filter(({ path }) => !plan.files.some((file) => file.path === path));
-  const files = listOwnFiles(read).filter(({ path }) => !kept.some((file) => file.path === path));
+  const written = listWritten(read);
+  const kept = earlier.filter(({ path }) => !written.has(path));
+  const isNew = (path: string): boolean => !kept.some((file) => file.path === path);
+  const own = listOwnFiles(read);
+  const files = own.flatMap((host) => host.files).filter(({ path }) => isNew(path));
   const texts = readPlannedTexts({ ...plan, files }, fleetFile, read.before);
-  const added = (texts.ok ? texts.value : []).flatMap(({ file: { host, path, before }, before: text }) =>
+  const modelled = (texts.ok ? texts.value : []).flatMap(({ file: { host, path, before }, before: text }) =>
     text === null ? [] : { host, path, run: folder.runId, text: before === null ? null : text },
   );
-  return [...kept, ...added];
+  const guarded = own.flatMap(({ host, guardedFiles = [] }) =>
+    guardedFiles.filter(isNew).flatMap((path) => {
+      const text = readStartText(plan, fleetFile, path);
+      return text.ok ? { host, path, run: folder.runId, text: text.value } : [];
+    }),
+  );
+  return [...kept, ...modelled, ...guarded];
 }
 
-/** One text cannot stand for a file that other hosts have got, and nix reads only files on disk. Guarded files are not recorded. */
-function listOwnFiles({ plan }: ReadPlan): ChangedFile[] {
-  const isOwn = ({ path, dialect }: ChangedFile): boolean =>
-    dialect !== "nixos" && !plan.files.some((file) => file.path === path);
-  return (plan.down ?? []).flatMap(({ files, guardedFiles }) =>
-    guardedFiles === undefined && files.every(isOwn) ? files : [],
+function listWritten({ plan }: ReadPlan): ReadonlySet<string> {
+  const sources = lastingStepsOf(plan).flatMap(({ files }) => files.flatMap(({ source }) => source ?? []));
+  return new Set([...plan.files, ...sources].map(({ path }) => path));
+}
+
+/** The hosts that are down, and whose old texts can be recorded. One text cannot stand for a file that other hosts have got, and nix reads only files on disk. */
+function listOwnFiles(read: ReadPlan): NonNullable<ReadPlan["plan"]["down"]> {
+  const written = listWritten(read);
+  const isOwn = ({ path, dialect }: ChangedFile): boolean => dialect !== "nixos" && !written.has(path);
+  return (read.plan.down ?? []).filter(
+    ({ files, guardedFiles = [] }) => files.every(isOwn) && !guardedFiles.some((path) => written.has(path)),
   );
 }
 

@@ -7,10 +7,7 @@ export function downLines(down: readonly DownHost[] = []): readonly string[] {
   const alike = grouped(down, ({ host, onReturn: { result, findings }, guardedFiles }) =>
     result === "broken" || findings.length > 0 || guardedFiles !== undefined ? `host ${host}` : result,
   );
-  const behind = down.flatMap(({ host, isLeftOut, guardedFiles }) =>
-    isLeftOut && guardedFiles === undefined ? host : [],
-  );
-  const missed = down.flatMap(({ guardedFiles = [] }) => guardedFiles);
+  const behind = down.flatMap(({ host, isLeftOut }) => (isLeftOut ? host : []));
   return [
     ...alike.map((same) =>
       describeReturn(
@@ -21,11 +18,6 @@ export function downLines(down: readonly DownHost[] = []): readonly string[] {
     ...(behind.length === 0
       ? []
       : [`To update ${fewQuoted(behind)} then, run \`pointsman collect\` and plan the same change again.`]),
-    ...(missed.length === 0
-      ? []
-      : [
-          `Later plans will not include ${fewQuoted(missed)} by themselves. To catch up, run \`pointsman collect\` and plan with \`--guarded\` from the same old files again.`,
-        ]),
   ];
 }
 
