@@ -5,7 +5,6 @@ import { isInstalled, ROOT, run } from "./spawn.js";
 
 /** Scripts that are older than this check. Remove one from the list once it passes; add none. */
 const OLDER = new Set([
-  "examples/ci/review.sh",
   "host/0-start.sh",
   "host/1-locks.sh",
   "host/2-records.sh",

@@ -15,6 +15,7 @@ export {
   readAppliedFiles,
   renderAppliedFiles,
 } from "./applied-files.js";
+export { findChangeFiles } from "./change-files.js";
 export { changeLive } from "./change-live.js";
 export { type FoundSource, findSource, type SourceSearch } from "./find-source.js";
 export { FLEET_FILE, findWorkingState, listSnapshots, newSnapshotFolder } from "./find-working-state.js";
@@ -24,7 +25,7 @@ export { readGuardedTexts } from "./guarded-texts.js";
 export { holdHosts } from "./hold-hosts.js";
 export { leaveOut } from "./leave-out.js";
 export { findChangeOfPlan, listConfigFiles, listSnapshotFiles, listSourceFiles } from "./list-inputs.js";
-export { loadFleet } from "./load-fleet.js";
+export { loadFleet, loadFleetOfTree } from "./load-fleet.js";
 export { loadLive } from "./load-live.js";
 export { loadPlan } from "./load-plan.js";
 export { loadSnapshot } from "./load-snapshot.js";
@@ -39,6 +40,7 @@ export {
   type NetworkSource,
   openNetwork,
   openWholeNetwork,
+  type StandIn,
 } from "./open-network.js";
 export { withOtherInputs } from "./open-other-inputs.js";
 export { withPodNetworks, withPodNetworksAtEnds } from "./open-pod-networks.js";

@@ -1,7 +1,16 @@
 import { type EditedFleet, editFleet } from "#edit/change-file/index.js";
 import { parseChange } from "#formats/change/index.js";
 import { CONFIG_FORMATS } from "#formats/index.js";
-import { attempt, err, type Failure, failureOfIssues, ok, type Result, type Snapshot } from "#model/index.js";
+import {
+  attempt,
+  err,
+  type Failure,
+  failureOfIssues,
+  ok,
+  overlayTree,
+  type Result,
+  type Snapshot,
+} from "#model/index.js";
 import { readingOnce, readNamedFile } from "./folder-tree.js";
 import { findLeftOut } from "./leave-out.js";
 import { loadFleet } from "./load-fleet.js";
@@ -58,12 +67,13 @@ export function openEdits(
   if (!parsed.ok) return err(failureOfIssues(parsed.error, ""));
   const sources = readSources(parsed.value, from.file);
   if (!sources.ok) return sources;
-  const loaded = loadFleet(from.file);
+  const loaded = from.standIn === undefined ? loadFleet(from.file) : ok(from.standIn.loaded);
   if (!loaded.ok) return loaded;
   const leftOut = findLeftOut(loaded.value.fleet, request.leaveOut ?? []);
   if (!leftOut.ok) return leftOut;
   const tree = openTree(from.file, from.tree);
   if (!tree.ok) return tree;
+  const files = from.standIn?.texts ? overlayTree(tree.value, from.standIn.texts) : tree.value;
   const placeInTree = placesInTree(from.file, from.tree);
   const edited = attempt(() =>
     editFleet({
@@ -75,8 +85,8 @@ export function openEdits(
       formats: CONFIG_FORMATS,
       placeOf: (source) => (source.file === change ? source : placeInTree(source)),
       loaded: withStatePorts(loaded.value, live ?? from.state),
-      tree: readingOnce(tree.value),
-      readManifests: () => openManifestFiles(tree.value, loaded.value.fleet).texts,
+      tree: readingOnce(files),
+      readManifests: () => openManifestFiles(files, loaded.value.fleet).texts,
       readBalancers: (network) =>
         directory === undefined ? undefined : withBalancers({ ...network, directory }).balancers,
       live,

@@ -7,7 +7,7 @@ import {
   type Result,
   type Snapshot,
 } from "#model/index.js";
-import { joinLive, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
+import { joinLive, type LoadedFleet, type Network, networkOf, wholeNetwork } from "#simulate/boot/index.js";
 import { findUnsynced } from "./applied-files.js";
 import { readingOnce } from "./folder-tree.js";
 import { loadFleet, loadFleetOfTree } from "./load-fleet.js";
@@ -40,6 +40,15 @@ export interface FleetSource {
   readonly nix?: NixUse;
   /** The live state: its ports determine which link a file means by a MAC address or a pattern. */
   readonly state?: Snapshot;
+  /** @internal */
+  readonly standIn?: StandIn | undefined;
+}
+
+/** What is read in place of the files on disk. */
+export interface StandIn {
+  readonly loaded: LoadedFleet;
+  /** Edits of the config files that are not written. */
+  readonly texts?: FileTexts;
 }
 
 /** Live state and the fleet that it belongs to. */
@@ -113,9 +122,17 @@ function openLive({ directory, fleet }: LiveSource): Result<Network, Failure> {
   return live.ok ? ok(joinLive(live.value, known.value)) : live;
 }
 
-function openFleet(source: FleetSource, texts: FileTexts = new Map()): Result<Network, Failure> {
-  const { file, tree: reference = null, nix, state, isInTree } = source;
-  const loaded = isInTree === true ? loadFleetOfTree(file, reference) : loadFleet(file);
+function loadFleetOf({ file, tree = null, isInTree, standIn }: FleetSource): Result<LoadedFleet, Failure> {
+  if (standIn !== undefined) return ok(standIn.loaded);
+  return isInTree === true ? loadFleetOfTree(file, tree) : loadFleet(file);
+}
+
+function openFleet(
+  source: FleetSource,
+  texts: FileTexts = source.standIn?.texts ?? new Map(),
+): Result<Network, Failure> {
+  const { file, tree: reference = null, nix, state } = source;
+  const loaded = loadFleetOf(source);
   if (!loaded.ok) return loaded;
   const tree = openTree(file, reference);
   if (!tree.ok) return tree;

@@ -18,6 +18,7 @@ import { registerProve } from "../prove/command.js";
 import { registerRehearse } from "../rehearse/command.js";
 import { registerReport } from "../report/command.js";
 import { registerResume } from "../resume/command.js";
+import { registerReview } from "../review/command.js";
 import { registerRollback } from "../rollback/command.js";
 import { registerShow } from "../show/command.js";
 import { registerStatus } from "../status/command.js";
@@ -42,6 +43,7 @@ const COMMANDS = {
   "Plan and review a change:": [
     registerEdit,
     registerPlan,
+    registerReview,
     registerShow,
     registerProve,
     registerReport,

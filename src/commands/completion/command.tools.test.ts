@@ -19,7 +19,7 @@ afterAll(() => rmSync(home, { recursive: true, force: true }));
 
 describe("Completion", () => {
   it.each([
-    ["re", "report rehearse resume"],
+    ["re", "review report rehearse resume"],
     ["docs lost-", "lost-quorum"],
     ["lab l", "list loss"],
     ["plan --to", "--to --to-fleet --to-snapshot"],

@@ -2,7 +2,7 @@ import { readdirSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { maskTree } from "#formats/secrets/index.js";
 import type { Repository } from "#hosts/discover/index.js";
-import { cached, err, type Failure, ok, type Result, tryRead } from "#model/index.js";
+import { type ConfigurationTree, cached, err, type Failure, ok, type Result, tryRead } from "#model/index.js";
 import { askGit, openFolderTree } from "#workspace/index.js";
 import { say } from "./messages.js";
 
@@ -20,9 +20,18 @@ export function openRepository(folder: string, name: string, most = MOST_FILES):
   const git = tryRead(() => askGit(folder, ["ls-files", "-z", "--cached", "--others", "--exclude-standard"]));
   const listed =
     git?.isDone && git.output.length > 0 ? git.output.toString("utf8").split("\0") : walk(folder, most);
+  return buildRepository(opened.value, listed, { name, most });
+}
+
+/** The same for any file tree, such as a commit. */
+export function buildRepository(
+  files: ConfigurationTree,
+  listed: readonly string[],
+  { name, most = MOST_FILES }: { readonly name: string; readonly most?: number },
+): Result<Repository, Failure> {
   const paths = [...new Set(listed)].filter((path) => path !== "" && !NOT_SEARCHED.test(path));
   if (paths.length > most) return err(say.tooManyFiles(most));
-  const masked = maskTree(opened.value);
+  const masked = maskTree(files);
   const [texts, lists] = [new Map<string, string | null>(), new Map<string, readonly string[]>()];
   const read = (path: string): string | null => tryRead(() => masked.read(path));
   const tree = {
@@ -30,8 +39,7 @@ export function openRepository(folder: string, name: string, most = MOST_FILES):
     read: (path: string) => (path.endsWith(".nix") ? cached(texts, path, read) : read(path)),
     list: (below: string) => cached(lists, below, () => tryRead(() => masked.list(below)) ?? []),
   };
-  const matches = (path: string, sign: RegExp): boolean =>
-    sign.test(tryRead(() => opened.value.read(path)) ?? "");
+  const matches = (path: string, sign: RegExp): boolean => sign.test(tryRead(() => files.read(path)) ?? "");
   return ok({ name, paths: paths.filter((path) => !path.endsWith("/")).sort(), tree, matches });
 }
 

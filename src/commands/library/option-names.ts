@@ -14,7 +14,7 @@ export const OPTIONS = {
   check: [...SOURCE, ...OUTPUT, "verbose"],
   trace: [...SOURCE, ...PACKETS, ...OUTPUT],
   matrix: [...SOURCE, "to", ...PACKETS, ...OUTPUT],
-  edit: ["fleet", "from", "snapshot", "change", "diff", "rulesOnly", "json", "output", ...NIX],
+  edit: ["fleet", "from", "snapshot", "change", "diff", "write", "rulesOnly", "json", "output", ...NIX],
   plan: [
     ...ENDS,
     ...CHOICES,

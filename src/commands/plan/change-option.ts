@@ -1,7 +1,7 @@
 import type { EditedFleet } from "#edit/change-file/index.js";
 import { type EditView, renderEditJson, renderEditText } from "#output/results/index.js";
 import { type CommandContext, EXIT, orFail, seeEntries, usageFailure } from "#output/terminal/index.js";
-import { loadSnapshot, type NixUse } from "#workspace/index.js";
+import { loadSnapshot, type NixUse, type StandIn } from "#workspace/index.js";
 import { editView } from "../edit/edit-view.js";
 import { editRunning } from "./edit-running.js";
 import type { GivenInputs } from "./name-inputs.js";
@@ -23,6 +23,8 @@ export interface ChangeOptions {
   readonly accept?: readonly string[];
   readonly json?: true;
   readonly verbose?: true;
+  /** From `review`, which knows the fleets already. */
+  readonly standIns?: { readonly from: StandIn; readonly to?: StandIn };
 }
 
 /** The edits that `--change` asks for, and how they are shown. */
@@ -47,7 +49,13 @@ export function readChange(options: ChangeOptions): EditedChange | null {
     );
   const live =
     snapshot === undefined ? {} : { live: orFail(loadSnapshot(snapshot)).snapshot, directory: snapshot };
-  const source = { kind: "fleet", file: fleet, tree: from ?? null, nix: nixOf(options) } as const;
+  const source = {
+    kind: "fleet",
+    file: fleet,
+    tree: from ?? null,
+    nix: nixOf(options),
+    standIn: options.standIns?.from,
+  } as const;
   const result = orFail(
     editRunning({
       from: source,

@@ -25,6 +25,7 @@ import { settleEnds } from "#plan/planner/index.js";
 import { guideToCilium } from "#plan/review/index.js";
 import type { DecidedChange } from "#verdict/index.js";
 import { readPlannedTexts } from "#workspace/index.js";
+import { doubtChangeFiles } from "./change-files.js";
 import { type EditedChange, nixOf, printRefusedEdit, readChange } from "./change-option.js";
 import { findDoubts } from "./find-doubts.js";
 import { warnOfIdleNames } from "./idle-names.js";
@@ -50,6 +51,7 @@ export interface MadePlan {
   /** Set if its start is known to differ from the hosts. */
   readonly outdated: Failure | null;
   readonly view: () => PlanView;
+  readonly details: PlanDetails;
   /** Prints its text, and `next` as the last line. */
   readonly print: (next: string | null, context: CommandContext) => Promise<void>;
 }
@@ -109,7 +111,7 @@ async function planAndWrite(
   const view = () => viewPlan(file, ways);
   const readTexts = () => readPlannedTexts(file, fleet, result.change.before.snapshot);
   const print: MadePlan["print"] = (next, to) => printPlan(view(), { ...details, readTexts }, next, to);
-  return { file, result, ways, options, isAccepted, outdated, view, print };
+  return { file, result, ways, options, isAccepted, outdated, view, details, print };
 }
 
 async function chooseStart(given: PlanOptions, context: CommandContext): Promise<PlanOptions> {
@@ -195,7 +197,10 @@ function waysOf({ outcome: whole, change: { before, after } }: DecidedChange): W
 
 /** If `--strict` refuses the plan, says why and sets the exit code. */
 function passesStrict(result: DecidedChange, options: PlanOptions, context: CommandContext): boolean {
-  const doubts = options.strict === true ? findDoubts(result, options.allowGuarded) : [];
+  const doubts =
+    options.strict === true
+      ? [...doubtChangeFiles(options), ...findDoubts(result, options.allowGuarded)]
+      : [];
   if (doubts.length > 0) {
     context.note(`${doubts.map((doubt) => `Refused by \`--strict\`: ${doubt}\n`).join("")}\n`);
     context.exitWith(EXIT.refused);

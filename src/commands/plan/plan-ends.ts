@@ -129,9 +129,10 @@ function readNamedEnds(options: ChangeOptions, context: CommandContext): NamedEn
     if ((from ?? snapshot) === undefined)
       throw usageFailure("The current state is missing: no `--from` or `--snapshot` was given.", NEXT);
     const isInTree = options.ownFleets === true;
+    const shared = { isInTree, nix: nixOf(options) };
     return {
-      from: { kind: "fleet", file: fleet, tree: from ?? null, isInTree, nix: nixOf(options) },
-      to: { kind: "fleet", file: toFleet ?? fleet, tree: to, isInTree, nix: nixOf(options) },
+      from: { kind: "fleet", file: fleet, tree: from ?? null, ...shared, standIn: options.standIns?.from },
+      to: { kind: "fleet", file: toFleet ?? fleet, tree: to, ...shared, standIn: options.standIns?.to },
       inputs: { kind: "files", fleet, from: from ?? null, to, toFleet, ownFleets: isInTree },
     };
   }

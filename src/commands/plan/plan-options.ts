@@ -79,7 +79,7 @@ export function buildPlanOptions(): Readonly<
     strict: [
       new Option(
         "--strict",
-        "also exit 3 for a guarded plan, a new warning, a possible loss, a hard-coded old address or interface, or an unknown effect on the cluster",
+        "also exit 3 for a guarded plan, a new warning, a possible loss, a hard-coded old address or interface, an unknown effect on the cluster, or a new change file that is not planned",
       ),
       new Option("--allow-guarded", "let a guarded plan pass --strict"),
     ],

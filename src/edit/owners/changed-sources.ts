@@ -1,3 +1,4 @@
+import { isMeantAsChange } from "#formats/change/index.js";
 import { type FileOwner, tryRead } from "#model/index.js";
 import { findIps, formatIp } from "#model/ip/index.js";
 import { type Caveat, listHostFiles } from "#plan/file/index.js";
@@ -45,7 +46,14 @@ export function findSourceCaveats(ends: OpenedChange): readonly Caveat[] {
 
 /** The changed files from which this program may generate others. */
 export function listChangedSources(ends: OpenedChange, owner: FileOwner): readonly string[] {
-  return listUnreadPaths(ends, (path) => isAmong(SOURCES[owner], path) && !path.endsWith(".md"));
+  return listSources(ends, SOURCES[owner]);
+}
+
+/** A change file may lie in a directory such as `roles/` too. */
+function listSources(ends: OpenedChange, patterns: readonly RegExp[]): readonly string[] {
+  return listUnreadPaths(ends, (path) => isAmong(patterns, path) && !path.endsWith(".md")).filter(
+    (path) => !isMeantAsChange(textOf(ends.after, path) || textOf(ends.before, path), path),
+  );
 }
 
 function findChangedSources(ends: OpenedChange): {
@@ -55,7 +63,7 @@ function findChangedSources(ends: OpenedChange): {
 } {
   const { before, after } = ends;
   const patterns = Object.values(SOURCES).flat();
-  const paths = listUnreadPaths(ends, (path) => isAmong(patterns, path) && !path.endsWith(".md"));
+  const paths = listSources(ends, patterns);
   if (paths.length === 0) return { owners: [], places: [] };
   const links = listLinks(ends);
   const edited = findEditedFiles(ends);

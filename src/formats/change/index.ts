@@ -18,6 +18,7 @@ export type {
   StatedRouter,
   Wish,
 } from "./change.js";
+export { isMeantAsChange } from "./is-change.js";
 export { changeJsonSchema } from "./json-schema.js";
 export { parseChange } from "./parse.js";
 export { changeSchema } from "./schema.js";

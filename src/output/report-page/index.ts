@@ -16,6 +16,7 @@
  */
 
 export { buildPage } from "./build-page.js";
+export { buildReviewPage, type ReviewedPart } from "./build-review-page.js";
 export { buildWatchPage } from "./build-watch-page.js";
 export { redactPage } from "./redact/redact-page.js";
 export { renderHtml } from "./render/html.js";

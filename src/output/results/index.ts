@@ -95,4 +95,5 @@ export {
 export { describeStaleFiles } from "./stale-files.js";
 export { colouredStyle, PLAIN, type TextStyle } from "./style-text.js";
 export { describeTemporarySetting } from "./temporary-setting-text.js";
+export { listUnreadFiles } from "./unaccounted-text.js";
 export type { VerifyView } from "./verify-view.js";

@@ -30,7 +30,7 @@ export async function writeOutputTree(
   if (names.length > 0)
     throw usageFailure(
       "The output directory is not empty.",
-      "Choose a new or empty directory. To edit config files in place, pipe `pointsman edit --diff` to `git apply`.",
+      "Choose a new or empty directory. To edit config files in place, run `pointsman edit --write`.",
       folder,
     );
   await addOutputFiles(folder, files, options);
